@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buildBundles, bundle, run, runIn, Running, startDev } from './dev-process';
-import { batch, MetadataLogFolder, snapshot, topic, WRITTEN } from './metadata-log';
+import { batch, TemporaryMetadataLog, snapshot, topic, WRITTEN } from './metadata-log';
 import { until } from './until';
 
 jest.setTimeout(60_000);
@@ -33,9 +33,9 @@ async function interrupt(tail: Running): Promise<void> {
 }
 
 describe('metadata tail --follow on a log that is being written', () => {
-  let log: MetadataLogFolder;
+  let log: TemporaryMetadataLog;
   beforeAll(buildBundles);
-  beforeEach(() => (log = new MetadataLogFolder()));
+  beforeEach(() => (log = new TemporaryMetadataLog()));
   afterEach(() => log.remove());
 
   it('prints each record once, across a partially written batch and segment boundaries, until a signal', async () => {

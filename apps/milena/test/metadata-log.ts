@@ -49,7 +49,7 @@ export function topicId(name: string): string {
 }
 
 /** A metadata log in a new temporary directory. */
-export class MetadataLogFolder {
+export class TemporaryMetadataLog {
   readonly path = mkdtempSync(join(tmpdir(), 'milena-log-'));
   readonly #files = join(this.path, '__cluster_metadata-0');
 

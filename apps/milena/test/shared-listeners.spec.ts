@@ -21,7 +21,7 @@ import { numberedAcl } from '@milena/metadata';
 import { errorName, offset, timestampMs, type Endpoint } from '@milena/model';
 import { encodeBatch } from '@milena/record-batch';
 import { createGrpcConnector } from '@milena/rpc';
-import { SecurityFolder } from '../src/commands/security/security-folder';
+import { SecurityDirectory } from '../src/commands/security/security-directory';
 import type { ClientSecurity } from '../src/kafka/client-security';
 import { connectToBroker, type KafkaClient } from '../src/kafka/kafka-client';
 import { CLUSTER_ID, CONTROLLER_ID, InProcessCluster } from './in-process-cluster';
@@ -33,7 +33,7 @@ const HEALTH = '/grpc.health.v1.Health/Check';
 const REPLICA_RPC = '/milena.replica.v1.ReplicaService/OffsetForLeaderEpoch';
 
 const path = mkdtempSync(join(tmpdir(), 'milena-certificates-'));
-const folder = new SecurityFolder(path);
+const folder = new SecurityDirectory(path);
 const opened: { close(): void }[] = [];
 let cluster: InProcessCluster;
 
@@ -150,7 +150,7 @@ describe('the only listener of a broker serves clients and replication', () => {
     cluster = new InProcessCluster({ ...TLS_KEYS, ...ACL_KEYS, ...PLAIN_KEYS });
     const broker = await replicate('SASL_SSL', { 'security.inter.broker.protocol': 'SASL_SSL' }, { ...tlsAs(), sasl });
     await expect(createTopic(await client(broker, tlsAs('admin')), [1])).rejects.toThrow('closed the connection');
-    const otherCa = new SecurityFolder(folder.path('other'));
+    const otherCa = new SecurityDirectory(folder.path('other'));
     await otherCa.make();
     await otherCa.issue('node', { roles: ['broker'] });
     await client(broker, { ...tlsAs('other/node'), sasl });

@@ -17,7 +17,7 @@ describe('the shop', () => {
   });
 
   test('produces an order once when the produce response is lost', async () => {
-    await kafka.faults.dropAnswer('Produce', { times: 1 });
+    await kafka.faults.dropResponse('Produce', { times: 1 });
     expect(await order('b')).toBe(202);
     expect(await kafka.messages('orders')).toHaveLength(1);
   });

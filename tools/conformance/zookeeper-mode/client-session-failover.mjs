@@ -52,12 +52,12 @@ async function fill({ callTo }, { ask }) {
   for (const { ok, error } of await Promise.all(written)) expect(ok, `creating partitions: ${error}`);
 }
 
-async function readAll({ open, callTo, answersTo }, address, inFlightMax) {
+async function readAll({ open, callTo, pipelineCalls }, address, inFlightMax) {
   const { session } = open(address, { inFlightMax });
   const { value } = await session.ask(callTo.getChildren('/partitions'));
   same('partitions', value.names.length, partitions);
   const started = performance.now();
-  for await (const { value: read } of answersTo(
+  for await (const { value: read } of pipelineCalls(
     session,
     value.names.map((id) => callTo.getData(state(id))),
   ))

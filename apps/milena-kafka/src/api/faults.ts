@@ -49,7 +49,7 @@ export interface Faults {
    * Processes matching requests, then closes the connection instead of sending the response, so the client cannot know
    * the outcome.
    */
-  dropAnswer(api: ApiName, scope?: RequestScope): Promise<RequestFault>;
+  dropResponse(api: ApiName, scope?: RequestScope): Promise<RequestFault>;
   /**
    * Closes the connections that have sent a request matching the scope. Resolves to the number of closed connections.
    */

@@ -12,7 +12,7 @@ export class Activity {
   #count = 0;
   #failure: Error | undefined;
 
-  happened(): void {
+  notifyWaiters(): void {
     this.#count += 1;
     for (const wake of this.#waiting) setImmediate(wake);
     this.#waiting.clear();
@@ -21,7 +21,7 @@ export class Activity {
   /** Rejects all current and future waiters with `failure`. */
   end(failure: Error): void {
     this.#failure ??= failure;
-    this.happened();
+    this.notifyWaiters();
   }
 
   /** Calls `look` after each event until `isDone` or the timeout. Resolves to the last result. */
@@ -33,7 +33,7 @@ export class Activity {
     let isOver = timeoutMs <= 0;
     const timer = nodeTimers.after(timeoutMs, () => {
       isOver = true;
-      this.happened();
+      this.notifyWaiters();
     });
     try {
       for (;;) {
@@ -69,7 +69,7 @@ export class Activity {
     let isSettled = false;
     void Promise.allSettled([work]).then(() => {
       isSettled = true;
-      this.happened();
+      this.notifyWaiters();
     });
     await this.until(() => isSettled || what);
     return work;

@@ -8,10 +8,10 @@ import type { Disk, DiskSpace, Platform } from '@milena/platform';
 import { deriveScramKeys } from '@milena/platform-node/portable';
 import { createActiveControllerChannel } from '@milena/raft-driver';
 import { HOST } from '../control/json-lines';
-import { Life } from './life';
-import { CONTROLLER, createNodeBase, type NodeStart, type Surroundings } from './node-base';
+import { NodeIncarnation } from './node-incarnation';
+import { CONTROLLER, createNodeBase, type NodeStart, type ClusterEnvironment } from './node-base';
 import type { RequestFaults } from './request-faults';
-import { clientListenerName, createLogins, SASL_LISTENER } from './sasl-listener';
+import { clientListenerName, createSaslAuthentication, SASL_LISTENER } from './sasl-listener';
 import { serverConfig } from './server-config';
 
 const CONNECTIONS_MAX = 10_000;
@@ -19,7 +19,7 @@ const CONNECTIONS_MAX = 10_000;
  * Free space reported for a full disk, as a fraction of the reserve: too little for producers, but enough for offset
  * commits and replication.
  */
-const SHARE_OF_RESERVE = 0.9;
+const FULL_DISK_RESERVE_RATIO = 0.9;
 
 type Base = Awaited<ReturnType<typeof createNodeBase>>;
 
@@ -36,7 +36,7 @@ export class BrokerNode {
   constructor(
     readonly id: number,
     private readonly disk: Disk,
-    private readonly around: Surroundings,
+    private readonly around: ClusterEnvironment,
     private readonly faults: RequestFaults,
   ) {
     const { port = 0 } = around.options;
@@ -51,7 +51,7 @@ export class BrokerNode {
   async start(): Promise<void> {
     if (this.#end !== undefined) return;
     const { around, id: nodeId } = this;
-    const life = new Life();
+    const life = new NodeIncarnation();
     this.#end = async () => life.end();
     const server = serverConfig(around.options, nodeId);
     const start: NodeStart = {
@@ -74,7 +74,7 @@ export class BrokerNode {
     await base.metadataLog.start();
     await around.activity.race(broker.start(), `broker ${nodeId} is not ready`);
     this.server = broker;
-    around.activity.happened();
+    around.activity.notifyWaiters();
   }
 
   /** Kills the broker and resolves when its port is free. */
@@ -87,7 +87,7 @@ export class BrokerNode {
   #space(path: string, { server }: NodeStart): DiskSpace {
     const space = this.disk.space(path);
     const reserveBytes = diskReserveBytes(server.number('log.dir.reserve.bytes'), space.totalBytes);
-    return this.isDiskFull ? { ...space, freeBytes: Math.ceil(reserveBytes * SHARE_OF_RESERVE) - 1 } : space;
+    return this.isDiskFull ? { ...space, freeBytes: Math.ceil(reserveBytes * FULL_DISK_RESERVE_RATIO) - 1 } : space;
   }
 
   #createListener({ logger, meter }: Platform, { server, life }: NodeStart): KafkaListener {
@@ -106,7 +106,7 @@ export class BrokerNode {
         try {
           return await this.faults.apply(request, () => broker.handleRequest(frame, connection, turn));
         } finally {
-          activity.happened();
+          activity.notifyWaiters();
         }
       },
     });
@@ -122,7 +122,7 @@ export class BrokerNode {
     if (!logs.ok) throw new Error(logs.error.message);
     this.logs = logs.value;
     const channel = () => createActiveControllerChannel({ ...base, bootstrap: [CONTROLLER] });
-    const logins = createLogins(server, platform.logger);
+    const logins = createSaslAuthentication(server, platform.logger);
     const address = { host: HOST, port: this.#port };
     const listeners = [
       // With SASL this listener has no socket: only the in-memory requests of the probes use it.

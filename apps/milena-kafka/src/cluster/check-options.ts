@@ -7,7 +7,7 @@ const BROKERS_MAX = 9;
  * Throws on an unknown option name. Callers without type checking would otherwise have a misspelled option silently
  * ignored.
  */
-export function checkNames<Options extends object>(
+export function checkPropertyNames<Options extends object>(
   given: Options,
   known: readonly (keyof Options & string)[],
   of: string,
@@ -23,20 +23,24 @@ export function checkNames<Options extends object>(
 }
 
 /** Throws unless `value` is undefined or an integer from `min` to `max`. */
-export function checkWhole(name: string, value: number | undefined, [min, max]: readonly [number, number]): void {
+export function checkIntegerInRange(
+  name: string,
+  value: number | undefined,
+  [min, max]: readonly [number, number],
+): void {
   if (value === undefined || (Number.isInteger(value) && value >= min && value <= max)) return;
   throw new Error(`${name} must be an integer from ${min} to ${max}, got ${JSON.stringify(value)}`);
 }
 
 /** Throws on the first invalid option. Config keys and topics are validated where they are used. */
 export function checkOptions(options: KafkaOptions): void {
-  checkNames(
+  checkPropertyNames(
     options,
     ['topics', 'brokers', 'port', 'dataDir', 'config', 'env', 'developmentDefaults', 'log'],
     'the cluster options',
   );
-  checkWhole('brokers', options.brokers, [1, BROKERS_MAX]);
+  checkIntegerInRange('brokers', options.brokers, [1, BROKERS_MAX]);
   if (!['debug', 'info', 'warn', 'error'].includes(options.log ?? 'warn'))
     throw new Error('log must be debug, info, warn or error');
-  checkWhole('port', options.port, [0, 65_535]);
+  checkIntegerInRange('port', options.port, [0, 65_535]);
 }

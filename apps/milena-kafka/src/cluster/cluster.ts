@@ -5,15 +5,15 @@ import type { MetadataImage } from '@milena/metadata';
 import { randomUuid, type TopicPartition } from '@milena/model';
 import { limitOpenFiles, type Disk, type DiskLock } from '@milena/platform';
 import { createMemoryDisk, createMemoryNetwork } from '@milena/platform/memory';
-import { claimedDisk, claimFolder } from '@milena/platform-node/portable';
+import { claimedDisk, claimDirectory } from '@milena/platform-node/portable';
 import { readMetaProperties } from '@milena/raft-driver';
 import type { KafkaOptions } from '../api/options';
 import { Activity } from './activity';
 import { BrokerNode } from './broker-node';
 import { checkOptions } from './check-options';
-import { Life } from './life';
+import { NodeIncarnation } from './node-incarnation';
 import { MovableTime } from './movable-time';
-import { CONTROLLER_ID, type Surroundings } from './node-base';
+import { CONTROLLER_ID, type ClusterEnvironment } from './node-base';
 import { RequestFaults } from './request-faults';
 import { serverConfig } from './server-config';
 import { startController } from './start-controller';
@@ -29,11 +29,11 @@ const OPEN_FILES_MAX = 200;
  */
 export class Cluster {
   readonly activity = new Activity();
-  readonly trueTime = new MovableTime(() => this.activity.happened());
-  readonly time = new MovableTime(() => this.activity.happened());
+  readonly trueTime = new MovableTime(() => this.activity.notifyWaiters());
+  readonly time = new MovableTime(() => this.activity.notifyWaiters());
   readonly requestFaults = new RequestFaults(this.trueTime, this.activity);
   readonly brokers: BrokerNode[] = [];
-  readonly #controllerLife = new Life();
+  readonly #controllerIncarnation = new NodeIncarnation();
   #claim: DiskLock | undefined;
 
   constructor(private readonly options: KafkaOptions) {
@@ -44,12 +44,12 @@ export class Cluster {
     const { options, time, trueTime, activity } = this;
     const { brokers = 1, dataDir } = options;
     const server = serverConfig(options, CONTROLLER_ID);
-    const root = dataDir === undefined ? '/data' : await this.#claimFolder(dataDir, brokers);
-    const life = this.#controllerLife;
+    const root = dataDir === undefined ? '/data' : await this.#lockDataDirectory(dataDir, brokers);
+    const life = this.#controllerIncarnation;
     const disk = life.disk(this.#newDisk(), {});
     const clusterId = readMetaProperties(disk, `${root}/node-${CONTROLLER_ID}`)?.clusterId ?? randomUuid(randomBytes);
     const network = createMemoryNetwork({ clock: trueTime, timers: trueTime, latencyMs: { min: 0, max: 0 } });
-    const around: Surroundings = { options, clusterId, network, time, trueTime, activity, root };
+    const around: ClusterEnvironment = { options, clusterId, network, time, trueTime, activity, root };
     await startController(around, { nodeId: CONTROLLER_ID, server, life, disk });
     for (let id = 1; id <= brokers; id += 1) {
       this.brokers.push(new BrokerNode(id, this.#newDisk(), around, this.requestFaults));
@@ -114,15 +114,15 @@ export class Cluster {
       await Promise.all(kept.map((server) => server.stop()));
     } finally {
       this.activity.end(new Error('this Kafka was stopped'));
-      for (const each of [this.#controllerLife, this.time, this.trueTime]) each.end();
+      for (const each of [this.#controllerIncarnation, this.time, this.trueTime]) each.end();
       await Promise.all(this.brokers.map((broker) => broker.kill()));
       this.#claim?.release();
     }
   }
 
-  async #claimFolder(dataDir: string, brokers: number): Promise<string> {
+  async #lockDataDirectory(dataDir: string, brokers: number): Promise<string> {
     const root = resolve(dataDir).replaceAll(sep, '/');
-    this.#claim = await claimFolder(root);
+    this.#claim = await claimDirectory(root);
     if (this.#claim === undefined) throw new Error(`dataDir ${root} is in use by another Kafka`);
     if (claimedDisk.exists(`${root}/node-${brokers + 1}`))
       throw new Error(

@@ -7,7 +7,7 @@ import { createNodeCompressor, createNodeRandom, PORTABLE_CODECS } from '@milena
 import { createRaftDriver, formatStorage, ownMetaProperties } from '@milena/raft-driver';
 import type { KafkaOptions } from '../api/options';
 import type { Activity } from './activity';
-import type { Life } from './life';
+import type { NodeIncarnation } from './node-incarnation';
 import type { MovableTime } from './movable-time';
 import { stderrLogger } from './stderr-logger';
 
@@ -17,7 +17,7 @@ export const CONTROLLER_ID = 101;
 export const CONTROLLER = { host: `node-${CONTROLLER_ID}`, port: 9093 };
 
 /** The environment shared by all nodes of a cluster. */
-export interface Surroundings {
+export interface ClusterEnvironment {
   readonly options: KafkaOptions;
   readonly clusterId: Uuid;
   readonly network: MemoryNetwork;
@@ -37,7 +37,7 @@ export interface Surroundings {
 export interface NodeStart {
   readonly nodeId: number;
   readonly server: ServerConfig;
-  readonly life: Life;
+  readonly life: NodeIncarnation;
   readonly disk: Disk;
 }
 
@@ -45,7 +45,7 @@ export interface NodeStart {
  * Creates what both controller and brokers need: platform, data directory, network endpoint and metadata log (not yet
  * started).
  */
-export async function createNodeBase(around: Surroundings, { nodeId, server, life, disk }: NodeStart) {
+export async function createNodeBase(around: ClusterEnvironment, { nodeId, server, life, disk }: NodeStart) {
   const { options, clusterId, network, trueTime, activity, root } = around;
   const platform: Platform = {
     ...{ clock: trueTime, timers: life.timers(trueTime), disk, tracer: noTracer, meter: noMeter },

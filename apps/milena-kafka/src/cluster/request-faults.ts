@@ -1,12 +1,12 @@
 import type { BrokerContext } from '@milena/broker-server';
 import { ByteReader, MalformedInput } from '@milena/bytes';
 import { nearestKey } from '@milena/config-schema';
-import { includesVersion, KAFKA_APIS, readRequestHeader, refusalOf, type Frame } from '@milena/kafka-protocol';
+import { includesVersion, KAFKA_APIS, readRequestHeader, errorResponseOf, type Frame } from '@milena/kafka-protocol';
 import { isErrorName, type ErrorName } from '@milena/model';
 import type { Timers } from '@milena/platform';
 import type { RequestScope, Scope } from '../api/faults';
 import type { Activity } from './activity';
-import { checkNames, checkWhole } from './check-options';
+import { checkPropertyNames, checkIntegerInRange } from './check-options';
 import { namesIn, type Names } from './request-names';
 
 /** The effect of a fault on a matching request. */
@@ -40,7 +40,7 @@ const SCOPE = ['clientId', 'topic', 'group', 'broker'] as const;
 /** Maximum number of topic names, and of group names, tracked per connection. */
 const NAMES_MAX = 10_000;
 
-function fits({ clientId, topic, group, broker }: Scope, sender: Sender): boolean {
+function matchesScope({ clientId, topic, group, broker }: Scope, sender: Sender): boolean {
   const isFrom = (clientId ?? sender.clientId) === sender.clientId && (broker ?? sender.broker) === sender.broker;
   return (
     isFrom && (topic === undefined || sender.topics.has(topic)) && (group === undefined || sender.groups.has(group))
@@ -61,8 +61,8 @@ export class RequestFaults {
   ) {}
 
   add(api: string, effect: RequestEffect, scope: RequestScope): Pick<Rule, 'hits' | 'undo'> {
-    checkNames(scope, [...SCOPE, 'times'], 'the fault scope');
-    checkWhole('times', scope.times, [1, Number.MAX_SAFE_INTEGER]);
+    checkPropertyNames(scope, [...SCOPE, 'times'], 'the fault scope');
+    checkIntegerInRange('times', scope.times, [1, Number.MAX_SAFE_INTEGER]);
     const apis = KAFKA_APIS.map(({ name }) => name);
     if (!apis.includes(api))
       throw new Error(`unknown Kafka API ${api}; try ${nearestKey(api, apis) ?? apis.join(', ')}`);
@@ -77,8 +77,8 @@ export class RequestFaults {
   }
 
   closeConnections(scope: Scope): number {
-    checkNames(scope, SCOPE, 'the fault scope');
-    const meant = [...this.#connections.values()].filter((sender) => fits(scope, sender));
+    checkPropertyNames(scope, SCOPE, 'the fault scope');
+    const meant = [...this.#connections.values()].filter((sender) => matchesScope(scope, sender));
     for (const { close } of meant) close();
     return meant.length;
   }
@@ -104,7 +104,7 @@ export class RequestFaults {
     const rule = from.closed.aborted && isLookedAtAfter ? undefined : this.#ruleFor(api.name, sender);
     if (rule === undefined) return fetched ?? carryOut();
     rule.hits += 1;
-    this.activity.happened();
+    this.activity.notifyWaiters();
     const { effect } = rule;
     if ('error' in effect) {
       // With acks=0 there is no response: closing the connection is the only way to report an error.
@@ -112,7 +112,7 @@ export class RequestFaults {
       return api.encodeResponse(
         apiVersion,
         correlationId,
-        refusalOf(api, apiVersion, request, effect.error as ErrorName),
+        errorResponseOf(api, apiVersion, request, effect.error as ErrorName),
       );
     }
     const answer = fetched ?? (await carryOut());
@@ -123,7 +123,7 @@ export class RequestFaults {
 
   #ruleFor(api: string, sender: Sender): Rule | undefined {
     return [...this.#rules].find(
-      ({ scope, hits, ...each }) => each.api === api && hits < (scope.times ?? Infinity) && fits(scope, sender),
+      ({ scope, hits, ...each }) => each.api === api && hits < (scope.times ?? Infinity) && matchesScope(scope, sender),
     );
   }
 

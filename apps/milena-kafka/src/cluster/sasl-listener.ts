@@ -1,6 +1,6 @@
 import { saslFindings } from '@milena/config';
 import type { ServerConfig } from '@milena/config-schema';
-import { Logins, Passwords } from '@milena/authentication';
+import { SaslAuthenticator, PasswordVerifier } from '@milena/authentication';
 import type { Logger } from '@milena/platform';
 
 /** Name and security protocol of the client listener when `sasl.enabled.mechanisms` is set. */
@@ -12,7 +12,7 @@ export function clientListenerName(server: ServerConfig): string {
 }
 
 /** The SASL authentication of the client listener; undefined without SASL. Throws if a `sasl.*` key is wrong or missing. */
-export function createLogins(server: ServerConfig, logger: Logger): Logins | undefined {
+export function createSaslAuthentication(server: ServerConfig, logger: Logger): SaslAuthenticator | undefined {
   if (clientListenerName(server) !== SASL_LISTENER) {
     if (server.isGiven('sasl.jaas.config')) throw new Error('config: sasl.jaas.config needs sasl.enabled.mechanisms');
     return undefined;
@@ -20,8 +20,8 @@ export function createLogins(server: ServerConfig, logger: Logger): Logins | und
   const listener = { name: SASL_LISTENER, hasTls: false, hasSasl: true, clientAuth: 'none', keys: () => server };
   const problems = [...saslFindings(listener)].map(([key, message]) => `config: ${key} ${message}`);
   if (problems.length > 0) throw new Error(problems.join('\n'));
-  return new Logins(listener, {
-    passwords: new Passwords(),
+  return new SaslAuthenticator(listener, {
+    passwords: new PasswordVerifier(),
     audit: (event) => logger.warn('failed to authenticate client', { ...event }),
     logger,
   });

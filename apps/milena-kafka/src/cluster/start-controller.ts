@@ -1,12 +1,12 @@
 import { createControllerServer } from '@milena/controller-server';
 import { metadataFolder, readBootstrapCheckpoint } from '@milena/raft-driver';
-import { CONTROLLER, createNodeBase, type NodeStart, type Surroundings } from './node-base';
+import { CONTROLLER, createNodeBase, type NodeStart, type ClusterEnvironment } from './node-base';
 
 /**
  * Starts a single-voter controller quorum that runs until its incarnation ends. Resolves when it accepts broker
  * registrations.
  */
-export async function startController(around: Surroundings, start: NodeStart): Promise<void> {
+export async function startController(around: ClusterEnvironment, start: NodeStart): Promise<void> {
   const base = await createNodeBase(around, start);
   const controller = createControllerServer({
     ...base,

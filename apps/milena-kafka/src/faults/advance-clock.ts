@@ -8,7 +8,7 @@ import { partitionsOf, topicNames } from '../probes/partitions';
  * suspends expiration for a second, and expiration checks run twice a second. Firing every timer of a week would take
  * minutes.
  */
-const WALKED_MS = 2_000;
+const STEPPED_TAIL_MS = 2_000;
 /** Maximum event loop turns per step, so that continuously active clients cannot block the clock. */
 const TURNS_MAX = 1_000;
 
@@ -34,12 +34,12 @@ export async function advanceClock(cluster: Cluster, ms: number): Promise<void> 
   const { time } = cluster;
   time.wallAheadMs += ms;
   for (let leftMs = ms; leftMs > 0;) {
-    const stepMs = Math.min(leftMs, Math.max(leftMs - WALKED_MS, time.nextInMs, 1));
+    const stepMs = Math.min(leftMs, Math.max(leftMs - STEPPED_TAIL_MS, time.nextInMs, 1));
     leftMs -= stepMs;
     time.skip(stepMs);
     await untilQuiet(cluster);
   }
-  for (const server of cluster.servers) server.lookAtDisks();
+  for (const server of cluster.servers) server.checkFreeSpace();
   rollIdleSegments(cluster);
   const compacted = Promise.all(cluster.servers.map((server) => server.compactLogs()));
   await cluster.activity.race(compacted, 'the log cleaner has not finished');

@@ -23,7 +23,7 @@ export function fillDisk(cluster: Cluster, id: number | null): () => void {
   const set = (isFull: boolean): void => {
     for (const broker of id === null ? cluster.brokers : [cluster.broker(id)]) {
       broker.isDiskFull = isFull;
-      broker.server?.lookAtDisks();
+      broker.server?.checkFreeSpace();
     }
   };
   set(true);

@@ -2,7 +2,7 @@ import type { Cluster } from '../cluster/cluster';
 import { describeGroup } from '../probes/groups';
 import { coordinatorOf } from '../probes/offsets';
 
-const LEAVES = -1;
+const LEAVE_GROUP_MEMBER_EPOCH = -1;
 
 /**
  * Leaves the group on behalf of the matching members, which see the same errors as after a session timeout. Resolves to
@@ -23,7 +23,13 @@ export async function expireMembers(
   for (const { memberId, clientId } of members) {
     const { error } = await (isClassic
       ? coordinator.leaveGroup({ groupId, members: [{ memberId }] })
-      : coordinator.consumerHeartbeat({ groupId, memberId, clientId, clientHost: '', memberEpoch: LEAVES }));
+      : coordinator.consumerHeartbeat({
+          groupId,
+          memberId,
+          clientId,
+          clientHost: '',
+          memberEpoch: LEAVE_GROUP_MEMBER_EPOCH,
+        }));
     if (error !== 'NONE') throw new Error(`cannot remove member ${memberId} from group ${groupId}: ${error}`);
   }
   return members.length;

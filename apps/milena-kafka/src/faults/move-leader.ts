@@ -1,6 +1,6 @@
 import { alterPartitionReassignments, electLeaders } from '@milena/kafka-protocol';
 import type { Cluster } from '../cluster/cluster';
-import { ask, granted, TIMEOUT } from '../probes/ask';
+import { sendDirectRequest, requireSuccess, TIMEOUT } from '../probes/send-direct-request';
 import { untilCoordinated } from '../probes/groups';
 
 /**
@@ -19,16 +19,16 @@ export async function moveLeader(
   const what = `move the leader of ${topic}-${partition}`;
   if (next === undefined) throw new Error(`cannot ${what}: no other matching broker is in the ISR [${isr.join(', ')}]`);
   const partitions = [{ partitionIndex: partition, replicas: [...new Set([next, ...replicas])] }];
-  const ordered = await ask(cluster.anyServer, alterPartitionReassignments, {
+  const ordered = await sendDirectRequest(cluster.anyServer, alterPartitionReassignments, {
     topics: [{ name: topic, partitions }],
     ...TIMEOUT,
   });
-  granted(what, ordered.responses[0]?.partitions[0]);
-  const elected = await ask(cluster.anyServer, electLeaders, {
+  requireSuccess(what, ordered.responses[0]?.partitions[0]);
+  const elected = await sendDirectRequest(cluster.anyServer, electLeaders, {
     topicPartitions: [{ topic, partitions: [partition] }],
     ...TIMEOUT,
   });
-  granted(what, elected.replicaElectionResults[0]?.partitionResult[0]);
+  requireSuccess(what, elected.replicaElectionResults[0]?.partitionResult[0]);
   await untilCoordinated(cluster);
   return next;
 }

@@ -13,7 +13,7 @@ function asText({ key, value, headers, ...place }: Message<Buffer>): Message {
   return { ...place, key: text(key), value: text(value), headers: Object.fromEntries(texts) };
 }
 
-function whatThereIs(topic: string, all: readonly Message<Body>[]): string {
+function describeMessages(topic: string, all: readonly Message<Body>[]): string {
   const lines = all
     .slice(-SHOWN_MAX)
     .map((message) => inspect(message, { breakLength: Infinity, maxStringLength: 200 }));
@@ -46,7 +46,7 @@ export async function waitForMessages(
     if (typeof until === 'function' ? until(all) : all.length >= (until ?? 0)) return all;
     if (leftMs <= 0) {
       const wanted = typeof until === 'function' ? `messages that satisfy ${String(until)}` : `${until} messages`;
-      throw new Error(`waited ${milliseconds(timeout)} ms for ${wanted}; ${missing ?? whatThereIs(topic, all)}`);
+      throw new Error(`waited ${milliseconds(timeout)} ms for ${wanted}; ${missing ?? describeMessages(topic, all)}`);
     }
     waitMs = leftMs;
   }

@@ -1,7 +1,7 @@
 import { alterConfigs, deleteRecords } from '@milena/kafka-protocol';
 import type { TopicOptions } from '../api/options';
 import type { Cluster } from '../cluster/cluster';
-import { ask, granted, TIMEOUT } from './ask';
+import { sendDirectRequest, requireSuccess, TIMEOUT } from './send-direct-request';
 import { partitionsOf } from './partitions';
 
 /** Kafka's config resource type for topics. */
@@ -12,8 +12,8 @@ async function configure(cluster: Cluster, name: string, config: TopicOptions['c
   const present = cluster.image().config({ type: 'TOPIC', name });
   if (present.size === configs.length && configs.every((each) => present.get(each.name) === each.value)) return;
   const resources = [{ resourceType: TOPIC, resourceName: name, configs }];
-  const { responses } = await ask(cluster.anyServer, alterConfigs, { resources, validateOnly: false });
-  granted(`configure topic ${name}`, responses[0]);
+  const { responses } = await sendDirectRequest(cluster.anyServer, alterConfigs, { resources, validateOnly: false });
+  requireSuccess(`configure topic ${name}`, responses[0]);
   await cluster.untilSettled();
 }
 
@@ -21,7 +21,7 @@ async function configure(cluster: Cluster, name: string, config: TopicOptions['c
 async function deleteAllRecords(cluster: Cluster, name: string): Promise<boolean> {
   for (const at of partitionsOf(cluster, name)) {
     const topics = [{ name, partitions: [{ partitionIndex: at.partition, offset: -1 }] }];
-    const answer = await ask(cluster.leaderOf(at), deleteRecords, { topics, ...TIMEOUT });
+    const answer = await sendDirectRequest(cluster.leaderOf(at), deleteRecords, { topics, ...TIMEOUT });
     if (answer.topics[0]?.partitions[0]?.errorCode !== 0) return false;
   }
   return true;

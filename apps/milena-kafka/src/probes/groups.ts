@@ -2,7 +2,7 @@ import { consumerAssignment } from '@milena/kafka-protocol';
 import { OFFSETS_TOPIC } from '@milena/metadata';
 import { topicPartitionName, type TopicPartition } from '@milena/model';
 import type { Group, GroupCondition, GroupMember } from '../api/kafka';
-import { checkNames } from '../cluster/check-options';
+import { checkPropertyNames } from '../cluster/check-options';
 import type { Cluster } from '../cluster/cluster';
 import { committedBy, coordinatorOf, offsetAt } from './offsets';
 import { partitionsOf } from './partitions';
@@ -103,7 +103,7 @@ export function waitForGroup(
   condition: GroupCondition,
   timeoutMs: number,
 ): Promise<Group> {
-  checkNames(condition, ['members', 'lag'], 'the group condition');
+  checkPropertyNames(condition, ['members', 'lag'], 'the group condition');
   async function look(): Promise<Group | string> {
     const { state, members } = await describeGroup(cluster, groupId);
     const positions = await positionsOf(cluster, groupId, members);

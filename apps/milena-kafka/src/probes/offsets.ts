@@ -4,7 +4,7 @@ import { OFFSETS_TOPIC } from '@milena/metadata';
 import { errorInfo, errorName, type TopicPartition } from '@milena/model';
 import type { PartitionOffsets } from '../api/kafka';
 import type { Cluster } from '../cluster/cluster';
-import { ask, granted } from './ask';
+import { sendDirectRequest, requireSuccess } from './send-direct-request';
 import { noSuchTopic, partitionsOf } from './partitions';
 
 const TIMESTAMPS = { start: -2, end: -1 } as const;
@@ -15,11 +15,12 @@ const TIMESTAMPS = { start: -2, end: -1 } as const;
 export function offsetAt(cluster: Cluster, at: TopicPartition, which: keyof typeof TIMESTAMPS): Promise<number> {
   const topics = [{ name: at.topic, partitions: [{ partitionIndex: at.partition, timestamp: TIMESTAMPS[which] }] }];
   return cluster.activity.until<number>(async () => {
-    const answer = (await ask(cluster.leaderOf(at), listOffsets, { replicaId: -1, topics })).topics[0]?.partitions[0];
+    const answer = (await sendDirectRequest(cluster.leaderOf(at), listOffsets, { replicaId: -1, topics })).topics[0]
+      ?.partitions[0];
     const error = errorName(answer?.errorCode ?? -1);
     return errorInfo(error).retriable
       ? `ListOffsets for ${at.topic} still fails with ${error}`
-      : granted(`read ${at.topic}`, answer).offset;
+      : requireSuccess(`read ${at.topic}`, answer).offset;
   });
 }
 

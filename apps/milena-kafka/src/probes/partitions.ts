@@ -2,9 +2,9 @@ import { createTopics } from '@milena/kafka-protocol';
 import { isInternalTopic } from '@milena/metadata';
 import type { TopicPartition } from '@milena/model';
 import type { TopicOptions } from '../api/options';
-import { checkNames, checkWhole } from '../cluster/check-options';
+import { checkPropertyNames, checkIntegerInRange } from '../cluster/check-options';
 import type { Cluster } from '../cluster/cluster';
-import { ask, TIMEOUT } from './ask';
+import { sendDirectRequest, TIMEOUT } from './send-direct-request';
 
 /** Returns the partitions of a topic; empty if the topic does not exist. */
 export function partitionsOf(cluster: Cluster, topic: string): readonly TopicPartition[] {
@@ -26,16 +26,16 @@ export function noSuchTopic(cluster: Cluster, topic: string): string {
  * Creates topics without their initial messages. Resolves to the CreateTopics result of each, once all brokers have the
  * metadata.
  */
-export async function makeTopics(cluster: Cluster, entries: readonly (readonly [string, TopicOptions])[]) {
+export async function createEmptyTopics(cluster: Cluster, entries: readonly (readonly [string, TopicOptions])[]) {
   const topics = entries.map(([name, options]) => {
-    checkNames(options, ['partitions', 'replicationFactor', 'config', 'messages'], `topic ${name}`);
-    checkWhole(`partitions of ${name}`, options.partitions, [1, 10_000]);
-    checkWhole(`replicationFactor of ${name}`, options.replicationFactor, [1, cluster.brokers.length]);
+    checkPropertyNames(options, ['partitions', 'replicationFactor', 'config', 'messages'], `topic ${name}`);
+    checkIntegerInRange(`partitions of ${name}`, options.partitions, [1, 10_000]);
+    checkIntegerInRange(`replicationFactor of ${name}`, options.replicationFactor, [1, cluster.brokers.length]);
     const { partitions = -1, replicationFactor = -1, config = {} } = options;
     const configs = Object.entries(config).map(([key, value]) => ({ name: key, value: String(value) }));
     return { name, numPartitions: partitions, replicationFactor, assignments: [], configs };
   });
-  const answer = await ask(cluster.anyServer, createTopics, { topics, ...TIMEOUT });
+  const answer = await sendDirectRequest(cluster.anyServer, createTopics, { topics, ...TIMEOUT });
   await cluster.untilSettled();
   return answer.topics;
 }

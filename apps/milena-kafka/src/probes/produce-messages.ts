@@ -2,11 +2,11 @@ import { produce } from '@milena/kafka-protocol';
 import { NO_EPOCH, timestampMs, ZERO_OFFSET, type TopicPartition } from '@milena/model';
 import { encodeBatch, type NewRecord } from '@milena/record-batch';
 import type { Content, MessageInput, NewMessage } from '../api/options';
-import { checkNames, checkWhole } from '../cluster/check-options';
+import { checkPropertyNames, checkIntegerInRange } from '../cluster/check-options';
 import type { Cluster } from '../cluster/cluster';
-import { ask, granted, TIMEOUT } from './ask';
+import { sendDirectRequest, requireSuccess, TIMEOUT } from './send-direct-request';
 import { partitionOfKey } from './partition-of-key';
-import { makeTopics, partitionsOf } from './partitions';
+import { createEmptyTopics, partitionsOf } from './partitions';
 
 /** The default `batch.size` of a Kafka producer. */
 const BATCH_BYTES = 16 * 1024;
@@ -24,9 +24,9 @@ function bytesOf(content: Content = null): Buffer | null {
 
 function place(input: MessageInput, partitions: number): Placed {
   const message: NewMessage = typeof input === 'string' || input instanceof Uint8Array ? { value: input } : input;
-  checkNames(message, ['key', 'value', 'headers', 'partition', 'timestamp'], 'a message');
-  checkWhole('partition', message.partition, [0, partitions - 1]);
-  checkWhole('timestamp', message.timestamp, [0, Number.MAX_SAFE_INTEGER]);
+  checkPropertyNames(message, ['key', 'value', 'headers', 'partition', 'timestamp'], 'a message');
+  checkIntegerInRange('partition', message.partition, [0, partitions - 1]);
+  checkIntegerInRange('timestamp', message.timestamp, [0, Number.MAX_SAFE_INTEGER]);
   const key = bytesOf(message.key);
   const { partition = key === null ? 0 : partitionOfKey(key, partitions), timestamp } = message;
   const headers = Object.entries(message.headers ?? {}).map(([name, value]) => ({ key: name, value: bytesOf(value) }));
@@ -43,9 +43,9 @@ async function append(cluster: Cluster, to: TopicPartition, placed: readonly Pla
     return;
   }
   const topicData = [{ name: to.topic, partitionData: [{ index: to.partition, records }] }];
-  const answering = ask(cluster.leaderOf(to), produce, { acks: -1, topicData, ...TIMEOUT });
+  const answering = sendDirectRequest(cluster.leaderOf(to), produce, { acks: -1, topicData, ...TIMEOUT });
   const { responses } = await cluster.activity.race(answering, `the leader of ${to.topic} has not responded`);
-  const { baseOffset } = granted(`write to ${to.topic}`, responses[0]?.partitionResponses[0]);
+  const { baseOffset } = requireSuccess(`write to ${to.topic}`, responses[0]?.partitionResponses[0]);
   for (const [index, each] of placed.entries()) each.offset = baseOffset + index;
 }
 
@@ -53,9 +53,9 @@ async function append(cluster: Cluster, to: TopicPartition, placed: readonly Pla
  * Produces messages with acks=all, creating the topic if needed. Resolves to the partition and offset of each message.
  */
 export async function produceMessages(cluster: Cluster, topic: string, messages: readonly MessageInput[]) {
-  const [made] = partitionsOf(cluster, topic).length === 0 ? await makeTopics(cluster, [[topic, {}]]) : [];
+  const [made] = partitionsOf(cluster, topic).length === 0 ? await createEmptyTopics(cluster, [[topic, {}]]) : [];
   const partitions = partitionsOf(cluster, topic);
-  if (partitions.length === 0) granted(`create topic ${topic}`, made);
+  if (partitions.length === 0) requireSuccess(`create topic ${topic}`, made);
   const placed = [messages].flat().map((message) => place(message, partitions.length));
   for (const partition of new Set(placed.map((each) => each.partition)))
     await append(

@@ -4,7 +4,7 @@ import type { Compressor } from '@milena/platform';
 import { BATCH_HEADER_BYTES, batchesOf, decodeRecords, replaceRecords, type BatchView } from '@milena/record-batch';
 import type { Message } from '../api/kafka';
 import type { Cluster } from '../cluster/cluster';
-import { ask, granted } from './ask';
+import { sendDirectRequest, requireSuccess } from './send-direct-request';
 import { offsetAt } from './offsets';
 import { noSuchTopic, partitionsOf } from './partitions';
 
@@ -25,8 +25,8 @@ export async function* committedBatches(cluster: Cluster, at: TopicPartition, fr
     const topics = [
       { topic: at.topic, partitions: [{ partition: at.partition, fetchOffset: next, partitionMaxBytes: PAGE_BYTES }] },
     ];
-    const { responses } = await ask(cluster.leaderOf(at), fetch, { ...FETCH, topics });
-    const { records, abortedTransactions } = granted(`read ${at.topic}`, responses[0]?.partitions[0]);
+    const { responses } = await sendDirectRequest(cluster.leaderOf(at), fetch, { ...FETCH, topics });
+    const { records, abortedTransactions } = requireSuccess(`read ${at.topic}`, responses[0]?.partitions[0]);
     if (records === null || records.length === 0) return;
     const aborted = [...(abortedTransactions ?? [])];
     for (const batch of batchesOf(records)) {

@@ -2,7 +2,7 @@ import { deleteTopics } from '@milena/kafka-protocol';
 import type { TopicPartition } from '@milena/model';
 import type { Topics } from '../api/options';
 import type { Cluster } from '../cluster/cluster';
-import { ask, granted, TIMEOUT } from './ask';
+import { sendDirectRequest, requireSuccess, TIMEOUT } from './send-direct-request';
 import { emptyTopic } from './empty-topic';
 import { partitionsOf, topicNames } from './partitions';
 import { produceMessages } from './produce-messages';
@@ -40,7 +40,7 @@ function rollLogs(cluster: Cluster): void {
  * Waits until all replicas agree on the log start offsets, then checkpoints them. Otherwise deleted records would
  * reappear after a leader change or a broker restart.
  */
-async function keepLogStarts(cluster: Cluster): Promise<void> {
+async function checkpointLogStartOffsets(cluster: Cluster): Promise<void> {
   const directories = cluster.brokers.flatMap(({ logs }) => logs ?? []);
   const partitions = topicNames(cluster).flatMap((name) => partitionsOf(cluster, name));
   const isAgreed = (at: TopicPartition) =>
@@ -66,18 +66,21 @@ export async function reset(cluster: Cluster, first: Topics | undefined): Promis
     await produceMessages(cluster, name, options.messages ?? []);
   }
   if (doomed.size > 0) {
-    const { responses } = await ask(cluster.anyServer, deleteTopics, { topicNames: [...doomed], ...TIMEOUT });
-    for (const outcome of responses) granted(`delete topic ${outcome.name}`, outcome);
+    const { responses } = await sendDirectRequest(cluster.anyServer, deleteTopics, {
+      topicNames: [...doomed],
+      ...TIMEOUT,
+    });
+    for (const outcome of responses) requireSuccess(`delete topic ${outcome.name}`, outcome);
   }
   await createTopics(cluster, Object.fromEntries(toCreate));
   await cluster.untilSettled();
-  await keepLogStarts(cluster);
+  await checkpointLogStartOffsets(cluster);
 }
 
 /**
  * Deletes the groups without members, optionally only among `only`. Returns the ids of the groups that are not empty.
  */
-export async function forgetGroups(cluster: Cluster, only?: readonly string[]): Promise<readonly string[]> {
+export async function deleteEmptyGroups(cluster: Cluster, only?: readonly string[]): Promise<readonly string[]> {
   const kept: string[] = [];
   for (const { context } of cluster.servers) {
     const { groups } = await context.groups.listGroups({ states: [], types: [] });

@@ -1,7 +1,7 @@
 import type { TopicOptions, Topics } from '../api/options';
 import type { Cluster } from '../cluster/cluster';
-import { granted } from './ask';
-import { makeTopics } from './partitions';
+import { requireSuccess } from './send-direct-request';
+import { createEmptyTopics } from './partitions';
 import { produceMessages } from './produce-messages';
 
 /** Normalizes `Topics` to pairs of name and options. */
@@ -16,6 +16,7 @@ export function topicEntries(topics: Topics = []): readonly (readonly [string, T
 export async function createTopics(cluster: Cluster, topics: Topics): Promise<void> {
   const entries = topicEntries(topics);
   if (entries.length === 0) return;
-  for (const outcome of await makeTopics(cluster, entries)) granted(`create topic ${outcome.name}`, outcome);
+  for (const outcome of await createEmptyTopics(cluster, entries))
+    requireSuccess(`create topic ${outcome.name}`, outcome);
   for (const [name, { messages = [] }] of entries) await produceMessages(cluster, name, messages);
 }

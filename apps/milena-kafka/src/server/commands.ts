@@ -5,13 +5,13 @@ import { advanceClock } from '../faults/advance-clock';
 import { fillDisk, killBroker, restartBroker } from '../faults/broker-faults';
 import { expireMembers } from '../faults/expire-members';
 import { moveLeader } from '../faults/move-leader';
-import { StandingFaults } from '../faults/standing-faults';
+import { InjectedFaults } from '../faults/injected-faults';
 import type { RequestEffect } from '../cluster/request-faults';
 import { untilCoordinated, waitForGroup } from '../probes/groups';
 import { offsetsOf } from '../probes/offsets';
 import { produceMessages } from '../probes/produce-messages';
 import { readMessages } from '../probes/read-messages';
-import { forgetGroups, reset } from '../probes/reset';
+import { deleteEmptyGroups, reset } from '../probes/reset';
 import { createTopics, topicEntries } from '../probes/topics';
 
 /** The commands that a test can run on a cluster. Arguments and results are sent as JSON. */
@@ -33,7 +33,7 @@ export async function startCommands(options: KafkaOptions): Promise<Commands> {
 
 function commandsOf(cluster: Cluster, { topics }: KafkaOptions) {
   const { requestFaults, activity } = cluster;
-  const faults = new StandingFaults();
+  const faults = new InjectedFaults();
   /** Groups that had members at the last reset. */
   let lingering: readonly string[] = [];
   return {
@@ -49,10 +49,10 @@ function commandsOf(cluster: Cluster, { topics }: KafkaOptions) {
     expireMembers: expireMembers.bind(undefined, cluster),
     restartBroker: restartBroker.bind(undefined, cluster),
     closeConnections: (scope: Scope) => requestFaults.closeConnections(scope),
-    killBroker: async (id: number) => faults.keep({ undo: await killBroker(cluster, id) }),
-    fillDisk: (id: number | null) => faults.keep({ undo: fillDisk(cluster, id) }),
+    killBroker: async (id: number) => faults.register({ undo: await killBroker(cluster, id) }),
+    fillDisk: (id: number | null) => faults.register({ undo: fillDisk(cluster, id) }),
     disturb: (api: string, effect: RequestEffect, scope: RequestScope) =>
-      faults.keep(requestFaults.add(api, effect, scope)),
+      faults.register(requestFaults.add(api, effect, scope)),
     async hit(id: number, times: number, timeoutMs: number): Promise<void> {
       const hits = (): number => faults.hits(id);
       await activity.until(
@@ -65,10 +65,10 @@ function commandsOf(cluster: Cluster, { topics }: KafkaOptions) {
     async reset(): Promise<void> {
       await faults.clear();
       await reset(cluster, topics);
-      lingering = await forgetGroups(cluster);
+      lingering = await deleteEmptyGroups(cluster);
     },
     async finishReset(): Promise<void> {
-      lingering = await forgetGroups(cluster, lingering);
+      lingering = await deleteEmptyGroups(cluster, lingering);
     },
     stop: () => cluster.stop(),
   };

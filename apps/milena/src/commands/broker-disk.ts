@@ -1,4 +1,4 @@
-import { DISK_REFILLED, diskReserveBytes } from '@milena/config-schema';
+import { DISK_RESERVE_RESUME_FACTOR, diskReserveBytes } from '@milena/config-schema';
 import { describeConfigs, describeLogDirs } from '@milena/kafka-protocol';
 import type { KafkaClient } from '../kafka/kafka-client';
 
@@ -35,5 +35,5 @@ async function configuredReserve(broker: KafkaClient, id: number): Promise<numbe
 
 function stateOf(freeBytes: number, reserveBytes: number): BrokerDisk['state'] {
   if (freeBytes < reserveBytes) return 'full';
-  return freeBytes < reserveBytes * DISK_REFILLED ? 'nearly full' : 'ok';
+  return freeBytes < reserveBytes * DISK_RESERVE_RESUME_FACTOR ? 'nearly full' : 'ok';
 }

@@ -63,7 +63,7 @@ export async function getConfig(
 ): Promise<void> {
   const subject = `${resource} ${name}`;
   const rows = await withCluster(options, async (cluster) => {
-    const client = await whoKnows(cluster, resource, name);
+    const client = await brokerForConfig(cluster, resource, name);
     const wanted = {
       resourceType: RESOURCE_TYPES[resource],
       resourceName: name,
@@ -103,7 +103,7 @@ export async function setConfig(
   ];
   if (changes.length === 0) throw new CommandFailure(2, 'nothing to change: specify key=value or --delete key');
   await withCluster(options, async (cluster) => {
-    const client = await whoKnows(cluster, resource, name);
+    const client = await brokerForConfig(cluster, resource, name);
     const configs = changes.map(({ name: key, value, change }) => {
       return { name: key, configOperation: OPERATIONS[change], value };
     });
@@ -128,7 +128,7 @@ export async function setConfig(
 /**
  * Returns the broker to send a config request to: the named broker for a broker config, any broker for a topic config.
  */
-async function whoKnows(cluster: ClusterClient, resource: ConfigResource, name: string): Promise<KafkaClient> {
+async function brokerForConfig(cluster: ClusterClient, resource: ConfigResource, name: string): Promise<KafkaClient> {
   if (resource === 'topic') return cluster.any;
   if (!/^\d{1,9}$/.test(name)) throw new CommandFailure(2, `broker ${name}: must be a numeric broker id`);
   return cluster.broker(Number(name));

@@ -11,7 +11,7 @@ export async function deleteGroupsCommand(groupIds: readonly string[], options: 
     const deleted: { readonly groupId: string }[] = [];
     try {
       for (const groupId of groupIds) {
-        await cluster.askCoordinator(groupId, async (coordinator) => {
+        await cluster.callCoordinator(groupId, async (coordinator) => {
           const { results } = await coordinator.request(deleteGroups, { groupsNames: [groupId] });
           return results[0] ?? { errorCode: 0 };
         });

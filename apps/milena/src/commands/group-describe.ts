@@ -84,7 +84,7 @@ export async function describeGroupsCommand(groupIds: readonly string[], options
 }
 
 async function describeGroup(cluster: ClusterClient, groupId: string): Promise<DescribedGroup> {
-  const group = await cluster.askCoordinator(groupId, async (coordinator) => {
+  const group = await cluster.callCoordinator(groupId, async (coordinator) => {
     const body = { groups: [groupId], includeAuthorizedOperations: false };
     const [described] = (await coordinator.request(describeGroups, body)).groups;
     if (described !== undefined) return described;
@@ -163,7 +163,7 @@ async function groupOffsets(
 }
 
 async function committedOffsets(cluster: ClusterClient, groupId: string): Promise<ReadonlyMap<string, Committed>> {
-  const answer = await cluster.askCoordinator(groupId, async (coordinator) => {
+  const answer = await cluster.callCoordinator(groupId, async (coordinator) => {
     const body = { groupId, topics: null, groups: [{ groupId, topics: null }], requireStable: false };
     const response = await coordinator.request(offsetFetch, body, { versionMax: OFFSETS_BY_NAME_VERSION });
     return response.groups[0] ?? response;

@@ -1,6 +1,6 @@
 import { listGroups } from '@milena/kafka-protocol';
 import { withCluster, type ClusterClient } from '../kafka/cluster-client';
-import { retryPassingErrors } from '../kafka/retry-passing-errors';
+import { retryOnRetriableError } from '../kafka/retry-on-retriable-error';
 import { printRows, type Column } from '../output/printer';
 import type { ClusterOptions } from './cluster-options';
 
@@ -32,7 +32,7 @@ export async function allGroups(cluster: ClusterClient): Promise<readonly Listed
     live.map(async ({ brokerId }) => {
       const client = await cluster.broker(brokerId);
       const body = { statesFilter: [], typesFilter: [] };
-      const { groups } = await retryPassingErrors(`groups of broker ${brokerId}`, () =>
+      const { groups } = await retryOnRetriableError(`groups of broker ${brokerId}`, () =>
         client.request(listGroups, body),
       );
       return groups.map(({ groupId, groupState, groupType, protocolType }) => {

@@ -82,7 +82,7 @@ export async function resetOffsets(of: OffsetsOf, options: ResetOffsetsOptions):
     }));
     const body = { groupId, memberId: '', topics: [{ name, partitions }] };
     if (options.dryRun !== true)
-      await cluster.askCoordinator(groupId, async (coordinator) => {
+      await cluster.callCoordinator(groupId, async (coordinator) => {
         const outcome = firstError(
           (await coordinator.request(offsetCommit, body, { versionMax: BY_NAME_VERSION })).topics,
         );
@@ -103,7 +103,7 @@ export async function deleteOffsets(of: OffsetsOf, options: ClusterOptions): Pro
   await withCluster(options, async (cluster) => {
     const indexes = await partitionsOf(cluster, of);
     const topics = [{ name: topic, partitions: indexes.map((partitionIndex) => ({ partitionIndex })) }];
-    await cluster.askCoordinator(groupId, async (coordinator) => {
+    await cluster.callCoordinator(groupId, async (coordinator) => {
       const answer = await coordinator.request(offsetDelete, { groupId, topics });
       return answer.errorCode === 0 ? firstError(answer.topics) : answer;
     });

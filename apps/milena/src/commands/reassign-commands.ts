@@ -12,7 +12,7 @@ import { partitionNumber, placement } from './partition-numbers';
 const CHANGE_TIMEOUT_MS = 15_000;
 const CHANGE_BOUNDS = { timeoutMs: CHANGE_TIMEOUT_MS + 5_000 };
 /** Poll interval of `--wait`. */
-const LOOK_MS = 500;
+const POLL_INTERVAL_MS = 500;
 
 /** Options of `topic reassign`. */
 export interface ReassignOptions extends ClusterOptions {
@@ -21,7 +21,7 @@ export interface ReassignOptions extends ClusterOptions {
   readonly wait?: true;
 }
 
-interface MovingRow {
+interface ReassignmentRow {
   readonly topic: string;
   readonly partition: number;
   readonly replicas: readonly number[];
@@ -29,7 +29,7 @@ interface MovingRow {
   readonly removing: readonly number[];
 }
 
-const COLUMNS: readonly Column<MovingRow>[] = [
+const COLUMNS: readonly Column<ReassignmentRow>[] = [
   { heading: 'TOPIC', cell: ({ topic }) => topic },
   { heading: 'PARTITION', cell: ({ partition }) => partition },
   { heading: 'REPLICAS', cell: ({ replicas }) => replicas.join(',') },
@@ -55,7 +55,10 @@ export async function reassignTopic(topic: string, words: readonly string[], opt
     const named = asked.map(({ partition }) => partition);
     const isAll = options.cancel === true && named.length === 0;
     const partitions = isAll
-      ? (await moving(client, topic)).map(({ partition }) => ({ partitionIndex: partition, replicas: null }))
+      ? (await ongoingReassignments(client, topic)).map(({ partition }) => ({
+          partitionIndex: partition,
+          replicas: null,
+        }))
       : asked.map((each) => ({
           partitionIndex: each.partition,
           replicas: 'brokerIds' in each ? each.brokerIds : null,
@@ -75,10 +78,10 @@ export async function reassignTopic(topic: string, words: readonly string[], opt
         throwOnError(`partition ${topic}-${partitionIndex}`, errorCode, errorMessage);
       }
     }
-    let rows = await moving(client, topic);
+    let rows = await ongoingReassignments(client, topic);
     while (options.wait === true && rows.length > 0) {
-      await delay(LOOK_MS);
-      rows = await moving(client, topic);
+      await delay(POLL_INTERVAL_MS);
+      rows = await ongoingReassignments(client, topic);
     }
     await printRows(options.output, rows, COLUMNS);
   });
@@ -87,14 +90,14 @@ export async function reassignTopic(topic: string, words: readonly string[], opt
 /** `milena topic reassignments [topic...]`: prints the reassignments in progress. */
 export async function listReassignments(topics: readonly string[], options: ClusterOptions): Promise<void> {
   await withCluster(options, async ({ any: client }) => {
-    const all = await moving(client);
+    const all = await ongoingReassignments(client);
     const rows = all.filter(({ topic }) => topics.length === 0 || topics.includes(topic));
     await printRows(options.output, rows, COLUMNS);
   });
 }
 
 /** Lists the reassignments in progress, optionally of one topic, sorted by topic and partition. */
-async function moving(client: KafkaClient, topic?: string): Promise<readonly MovingRow[]> {
+async function ongoingReassignments(client: KafkaClient, topic?: string): Promise<readonly ReassignmentRow[]> {
   const response = await client.request(listPartitionReassignments, { topics: null });
   throwOnError('reassignments', response.errorCode, response.errorMessage);
   const rows = response.topics.flatMap(({ name, partitions }) =>

@@ -34,7 +34,7 @@ export async function completions(
   source: NameSource,
 ): Promise<readonly Candidate[]> {
   const current = words.at(-1) ?? '';
-  const typed = understand(program, words.slice(0, -1));
+  const typed = parseTypedWords(program, words.slice(0, -1));
   const candidates = await candidatesFor(typed, current, source);
   return candidates.filter(({ word }) => word.startsWith(current));
 }
@@ -73,7 +73,7 @@ async function valuesOf(
   return names.map((each) => plain(each, kind));
 }
 
-function understand(program: Command, words: readonly string[]): Typed {
+function parseTypedWords(program: Command, words: readonly string[]): Typed {
   let command = program;
   let waiting: Option | undefined;
   let given: string[] = [];

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { Option, type Command } from 'commander';
-import { DEV_DATA } from '../dev/dev-folders';
+import { DEV_DATA } from '../dev/dev-directories';
 import type { DevOptions } from '../dev/dev-options';
 import { bootstrapServerOption, count, countOrNone, repeated } from './option-kinds';
 import type { ProgramContext } from './program-context';

@@ -2,7 +2,7 @@ import { tmpdir } from 'node:os';
 import { resolve } from 'node:path';
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { EXPERIMENTS, LAB_MODES, type LabOptions } from '../lab/lab-options';
-import { count, outputOption, wholeNumber } from './option-kinds';
+import { count, outputOption, nonNegativeInteger } from './option-kinds';
 import type { ProgramContext } from './program-context';
 
 const PARTITIONS_MAX = 100_000;
@@ -44,7 +44,7 @@ function listOption<Item>(
 }
 
 function sizes(text: string): readonly number[] {
-  const numbers = text.split(',').map(wholeNumber);
+  const numbers = text.split(',').map(nonNegativeInteger);
   if (numbers.some((each) => each < 1 || each > PARTITIONS_MAX)) {
     throw new InvalidArgumentError(`Each must be from 1 to ${PARTITIONS_MAX}.`);
   }

@@ -1,10 +1,10 @@
 import { Argument, type Command } from 'commander';
 import type { DumpOptions } from '../commands/metadata/metadata-dump';
 import type { TailOptions } from '../commands/metadata/metadata-tail';
-import { DEV_DATA, nodeFolder } from '../dev/dev-folders';
+import { DEV_DATA, devNodeDirectory } from '../dev/dev-directories';
 import { devKind } from '../dev/dev-kinds';
 import type { OutputFormat } from '../output/printer';
-import { outputOption, wholeNumber } from './option-kinds';
+import { outputOption, nonNegativeInteger } from './option-kinds';
 
 const LINES = 10;
 
@@ -17,7 +17,7 @@ export function addMetadata(program: Command): void {
     .command('dump')
     .description('Print all records of a metadata log')
     .addArgument(pathArgument())
-    .option('--from <offset>', 'First offset to print', wholeNumber, 0)
+    .option('--from <offset>', 'First offset to print', nonNegativeInteger, 0)
     .addOption(outputOption())
     .action(async (path: string, options: DumpOptions) =>
       (await import('../commands/metadata/metadata-dump.js')).dumpMetadata(path, options),
@@ -26,7 +26,7 @@ export function addMetadata(program: Command): void {
     .command('tail')
     .description('Print the last records of a metadata log')
     .addArgument(pathArgument())
-    .option('-n, --lines <n>', 'Number of records to print', wholeNumber, LINES)
+    .option('-n, --lines <n>', 'Number of records to print', nonNegativeInteger, LINES)
     .option('-f, --follow', 'Keep printing new records until interrupted')
     .addOption(outputOption())
     .action(async (path: string, options: TailOptions) =>
@@ -62,5 +62,5 @@ function pathArgument(): Argument {
   return new Argument(
     '[path]',
     'A log directory, its __cluster_metadata-0 directory, or one segment or snapshot file',
-  ).default(nodeFolder(DEV_DATA, 'controller', devKind('controller').firstId));
+  ).default(devNodeDirectory(DEV_DATA, 'controller', devKind('controller').firstId));
 }

@@ -15,21 +15,21 @@ export function bootstrapServerOption(): Option {
 }
 
 /** Parses a non-negative integer. */
-export function wholeNumber(text: string): number {
+export function nonNegativeInteger(text: string): number {
   if (!/^\d{1,15}$/.test(text)) throw new InvalidArgumentError('It must be a non-negative integer.');
   return Number(text);
 }
 
 /** Parses a count from 1 to 32767. */
 export function count(text: string): number {
-  const value = wholeNumber(text);
+  const value = nonNegativeInteger(text);
   if (value < 1 || value > 32_767) throw new InvalidArgumentError('It must be from 1 to 32767.');
   return value;
 }
 
 /** Parses a number of services from 0 to 99. */
 export function countOrNone(text: string): number {
-  const value = wholeNumber(text);
+  const value = nonNegativeInteger(text);
   if (value > 99) throw new InvalidArgumentError('It must be from 0 to 99.');
   return value;
 }

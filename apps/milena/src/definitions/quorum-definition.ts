@@ -2,7 +2,7 @@ import { Option, type Command } from 'commander';
 import type { DescribeOptions } from '../commands/quorum/quorum-describe';
 import type { RecoverOptions } from '../commands/quorum/quorum-recover';
 import type { AddControllerOptions, RemoveControllerOptions } from '../commands/quorum/quorum-voters';
-import { commandConfigOption, outputOption, wholeNumber } from './option-kinds';
+import { commandConfigOption, outputOption, nonNegativeInteger } from './option-kinds';
 import type { ProgramContext } from './program-context';
 
 const TIMEOUT_MS = 30_000;
@@ -22,7 +22,7 @@ export function addQuorum(program: Command, { environment }: ProgramContext): vo
     .addOption(timeoutOption())
     .action(async (options: AddControllerOptions) => (await voters()).addController(options, environment));
   quorumCommand(quorum, 'remove-controller', 'Remove a controller from the voters, whether or not it is running')
-    .requiredOption('--controller-id <id>', 'Node id of the controller', wholeNumber)
+    .requiredOption('--controller-id <id>', 'Node id of the controller', nonNegativeInteger)
     .requiredOption('--controller-directory-id <id>', 'Directory id of the controller, as shown by quorum describe')
     .addOption(timeoutOption())
     .action(async (options: RemoveControllerOptions) => (await voters()).removeController(options));
@@ -55,5 +55,5 @@ function quorumCommand(parent: Command, name: string, description: string): Comm
 }
 
 function timeoutOption(): Option {
-  return new Option('--timeout <ms>', 'Timeout of the voter change').argParser(wholeNumber).default(TIMEOUT_MS);
+  return new Option('--timeout <ms>', 'Timeout of the voter change').argParser(nonNegativeInteger).default(TIMEOUT_MS);
 }

@@ -1,7 +1,7 @@
 import { Option, type Command } from 'commander';
 import type { ConsumeOptions } from '../commands/consume';
 import type { ProduceOptions } from '../commands/produce';
-import { bootstrapServerOption, commandConfigOption, outputOption, repeated, wholeNumber } from './option-kinds';
+import { bootstrapServerOption, commandConfigOption, outputOption, repeated, nonNegativeInteger } from './option-kinds';
 
 /** `milena produce` and `milena consume`. */
 export function addRecords(program: Command): void {
@@ -14,7 +14,7 @@ export function addRecords(program: Command): void {
     .option(
       '-p, --partition <n>',
       'Target partition (default: by key hash, or round-robin per batch without a key)',
-      wholeNumber,
+      nonNegativeInteger,
     )
     .addOption(new Option('--acks <n>', 'Required acknowledgments').choices(['0', '1', 'all']).default('all'))
     .addOption(
@@ -39,14 +39,14 @@ export function addRecords(program: Command): void {
     )
     .option('-p, --partition <n>', 'Partition to read (default: all partitions); repeatable', partitions, [])
     .option('-g, --group <group>', 'Join this consumer group and commit the offsets of printed records')
-    .option('-n, --count <n>', 'Exit after this many records', wholeNumber)
+    .option('-n, --count <n>', 'Exit after this many records', nonNegativeInteger)
     .option(
       '-f, --format <format>',
       'json, ndjson, or a template with %t topic, %p partition, %o offset, %k key, %v value, %T timestamp, %h headers',
       '%v\\n',
     )
     .option('-e, --exit', 'Exit at the current end of the partitions', false)
-    .option('--timeout <ms>', 'Fail with exit code 124 after this time', wholeNumber)
+    .option('--timeout <ms>', 'Fail with exit code 124 after this time', nonNegativeInteger)
     .addOption(bootstrapServerOption())
     .addOption(commandConfigOption())
     .action(async (topics: string[], options: ConsumeOptions) =>
@@ -55,5 +55,5 @@ export function addRecords(program: Command): void {
 }
 
 function partitions(text: string, before: readonly number[]): readonly number[] {
-  return [...before, wholeNumber(text)];
+  return [...before, nonNegativeInteger(text)];
 }

@@ -10,7 +10,7 @@ const CLIENT_ID = 'milena-demo';
 const SEND_INTERVAL_MS = 500;
 const COMMIT_INTERVAL_MS = 1_000;
 /** Delay before a failed client is restarted. */
-const AGAIN_AFTER_MS = 2_000;
+const RESTART_DELAY_MS = 2_000;
 const STOP_WITHIN_MS = 4_000;
 /** Limits prefetching, so that the backlog of a slow group stays in the log and not in this process. */
 const READ_AHEAD = { highWaterMark: 20, maxBytes: 16 * 1024 };
@@ -46,7 +46,7 @@ async function repeated(who: string, signal: AbortSignal, run: () => Promise<voi
     } catch (error) {
       if (signal.aborted) return;
       process.stderr.write(`milena demo: ${recordClientFailure(who, error).message.replaceAll('\n', ' ')}\n`);
-      await delay(AGAIN_AFTER_MS, undefined, { signal }).catch(() => undefined);
+      await delay(RESTART_DELAY_MS, undefined, { signal }).catch(() => undefined);
     }
   }
 }

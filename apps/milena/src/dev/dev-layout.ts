@@ -38,7 +38,7 @@ export async function layOutCluster(options: DevOptions): Promise<DevState> {
     shims: group('shims'),
   };
   await checkPorts(state);
-  writeDevState(options.data, { ...state, ...withThoseNotAskedFor(state, before) });
+  writeDevState(options.data, { ...state, ...withUnstartedNodes(state, before) });
   return state;
 }
 
@@ -59,7 +59,7 @@ function layOutKind(
 }
 
 /** Retains the services that this run does not start, so that they get the same ids and ports in a later run. */
-function withThoseNotAskedFor(
+function withUnstartedNodes(
   state: DevState,
   before: DevState | undefined,
 ): Pick<DevState, 'brokers' | 'gateways' | 'shims'> {

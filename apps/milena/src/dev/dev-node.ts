@@ -4,8 +4,8 @@ import { loadConfig, propertiesText, type NodeConfig } from '@milena/config';
 import { DEVELOPMENT_DEFAULTS } from '@milena/config-schema';
 import { unreachable } from '@milena/model';
 import { CommandFailure } from '../command-failure';
-import type { SecurityFolder } from '../commands/security/security-folder';
-import { nodeFolder } from './dev-folders';
+import type { SecurityDirectory } from '../commands/security/security-directory';
+import { devNodeDirectory } from './dev-directories';
 import { DEV_KINDS, MONITOR, type DevRole } from './dev-kinds';
 import type { DevOptions } from './dev-options';
 import type { DevNodeState, DevState } from './dev-state';
@@ -31,7 +31,7 @@ export function writeNodeConfigs(
   state: DevState,
   options: DevOptions,
   environment: NodeJS.ProcessEnv,
-  secured?: SecurityFolder,
+  secured?: SecurityDirectory,
 ): readonly DevNode[] {
   const settings = Object.fromEntries(options.set.map(keyAndValue));
   const servers = state.controllers.map(({ listeners }) => listeners['CONTROLLER'] ?? '').join(',');
@@ -44,7 +44,7 @@ export function writeNodeConfigs(
   mkdirSync(options.data, { recursive: true });
   return DEV_KINDS.flatMap(({ role, group }) =>
     state[group].map(({ id, listeners }: DevNodeState) => {
-      const folder = nodeFolder(options.data, role, id);
+      const folder = devNodeDirectory(options.data, role, id);
       const configFile = `${folder}.properties`;
       const own = { 'process.roles': role, 'node.id': `${id}`, ...listenerKeys(role, listeners), 'log.dirs': folder };
       const security = secured?.serverKeys({ name: `${role}-${id}`, clients: 'PLAINTEXT' });

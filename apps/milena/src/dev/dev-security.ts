@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { CommandFailure } from '../command-failure';
-import { OWN_MACHINE, SecurityFolder } from '../commands/security/security-folder';
-import { nodeFolder } from './dev-folders';
+import { LOOPBACK_HOSTS, SecurityDirectory } from '../commands/security/security-directory';
+import { devNodeDirectory } from './dev-directories';
 import { DEV_KINDS } from './dev-kinds';
 import type { DevOptions } from './dev-options';
 import type { DevState } from './dev-state';
@@ -14,11 +14,11 @@ import type { DevState } from './dev-state';
 export async function secureCluster(
   state: DevState,
   { secure, data }: DevOptions,
-): Promise<SecurityFolder | undefined> {
+): Promise<SecurityDirectory | undefined> {
   if (secure !== true) return undefined;
-  const folder = new SecurityFolder(join(data, 'security'));
+  const folder = new SecurityDirectory(join(data, 'security'));
   if (!folder.isMade) {
-    if (state.controllers.some(({ id }) => existsSync(nodeFolder(data, 'controller', id))))
+    if (state.controllers.some(({ id }) => existsSync(devNodeDirectory(data, 'controller', id))))
       throw new CommandFailure(
         2,
         `${data} contains a cluster that was created without --secure: use another --data directory`,
@@ -26,7 +26,7 @@ export async function secureCluster(
     await folder.make();
   }
   const issued = DEV_KINDS.flatMap(({ role, group }) =>
-    state[group].map(({ id }) => folder.issue(`${role}-${id}`, { roles: [role], hosts: OWN_MACHINE })),
+    state[group].map(({ id }) => folder.issue(`${role}-${id}`, { roles: [role], hosts: LOOPBACK_HOSTS })),
   );
   await Promise.all(issued);
   return folder;

@@ -3,7 +3,7 @@ import { createGrpcConnector, createServiceClient } from '@milena/rpc';
 import type { Endpoint } from '@milena/model';
 import type { ClientSecurity } from '../kafka/client-security';
 
-const ANSWER_WITHIN_MS = 1_000;
+const HEALTH_CHECK_TIMEOUT_MS = 1_000;
 
 /** Checks repeatedly whether one service is ready. */
 export interface ReadinessProbe {
@@ -17,7 +17,7 @@ export function createHealthProbe(endpoint: Endpoint, security?: ClientSecurity)
   const client = createServiceClient(channel, Health);
   return {
     async isReady() {
-      const outcome = await client.check({}, { timeoutMs: ANSWER_WITHIN_MS });
+      const outcome = await client.check({}, { timeoutMs: HEALTH_CHECK_TIMEOUT_MS });
       return outcome.ok && outcome.value.status === ServingStatus.SERVING;
     },
     close: () => channel.close(),

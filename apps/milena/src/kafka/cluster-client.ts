@@ -3,7 +3,7 @@ import { CommandFailure } from '../command-failure';
 import { clientSecurity, type ClientSecurity, type CommandConfig } from './client-security';
 import { connectToBroker, connectToCluster, type KafkaClient } from './kafka-client';
 import { throwOnError } from './kafka-failure';
-import { retryPassingErrors, type CodedAnswer } from './retry-passing-errors';
+import { retryOnRetriableError, type ResponseWithErrorCode } from './retry-on-retriable-error';
 
 const GROUP_KEY_TYPE = 0;
 
@@ -23,7 +23,7 @@ export interface ClusterClient {
   /**
    * Sends a request to a group's coordinator, retrying on retriable errors. Throws a CommandFailure for other errors.
    */
-  askCoordinator<Answer extends CodedAnswer>(
+  callCoordinator<Answer extends ResponseWithErrorCode>(
     groupId: string,
     ask: (coordinator: KafkaClient) => Promise<Answer>,
   ): Promise<Answer & { readonly coordinatorId: number }>;
@@ -81,12 +81,12 @@ class ConnectedCluster implements ClusterClient {
     );
   }
 
-  askCoordinator<Answer extends CodedAnswer>(
+  callCoordinator<Answer extends ResponseWithErrorCode>(
     groupId: string,
     ask: (coordinator: KafkaClient) => Promise<Answer>,
   ): Promise<Answer & { readonly coordinatorId: number }> {
     const body = { key: groupId, keyType: GROUP_KEY_TYPE, coordinatorKeys: [groupId] };
-    return retryPassingErrors(`group ${groupId}`, async () => {
+    return retryOnRetriableError(`group ${groupId}`, async () => {
       const answer = await this.any.request(findCoordinator, body);
       const found = answer.coordinators[0] ?? answer;
       // Use the FindCoordinator error in place of the response: it is retried or thrown, and never reaches the caller.

@@ -14,7 +14,7 @@ import { CommandFailure, type FailureExitCode } from '../command-failure';
 import { bootstrapEndpoints } from './bootstrap-endpoints';
 import type { ClientSecurity } from './client-security';
 import { NO_BROKER_HINT, throwOnError } from './kafka-failure';
-import { logIn } from './log-in';
+import { authenticateWithSasl } from './authenticate-with-sasl';
 
 const CLIENT_ID = 'milena-cli';
 const SIZE_BYTES = 4;
@@ -66,12 +66,12 @@ export async function connectToBroker(
   timeoutMs = 5_000,
   { tls, sasl }: ClientSecurity = {},
 ): Promise<KafkaClient> {
-  const client = await greet(endpoint, timeoutMs, tls);
+  const client = await connectAndNegotiateVersions(endpoint, timeoutMs, tls);
   if (sasl === undefined) return client;
   const who = `user ${sasl.username}`;
   try {
     throwOnError(who, (await client.request(saslHandshake, sasl)).errorCode, null);
-    await logIn(sasl, async (message) => {
+    await authenticateWithSasl(sasl, async (message) => {
       const answer = await client.request(saslAuthenticate, { authBytes: Buffer.from(message) });
       throwOnError(who, answer.errorCode, answer.errorMessage);
       return answer.authBytes.toString();
@@ -83,7 +83,11 @@ export async function connectToBroker(
   }
 }
 
-async function greet(endpoint: Endpoint, timeoutMs: number, tls: ClientSecurity['tls']): Promise<KafkaClient> {
+async function connectAndNegotiateVersions(
+  endpoint: Endpoint,
+  timeoutMs: number,
+  tls: ClientSecurity['tls'],
+): Promise<KafkaClient> {
   const broker = endpointText(endpoint);
   const exchange = createExchange(await openSocket(endpoint, timeoutMs, tls), broker);
   const header = { apiVersion: 0, correlationId: 0, clientId: CLIENT_ID };

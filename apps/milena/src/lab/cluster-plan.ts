@@ -6,7 +6,7 @@ const ZOOKEEPER_ID = 101;
 /** Size limit of the shim's znode tree. Each partition needs two znodes of about 0.5 KB. */
 const TREE_BYTES_MAX = `${256 * 1024 * 1024}`;
 /** Disables automatic leader rebalancing, so that only the experiment moves leadership. */
-const STILL = { 'auto.leader.rebalance.enable': 'false' };
+const NO_LEADER_REBALANCE = { 'auto.leader.rebalance.enable': 'false' };
 
 /** The plan of one cluster process: its listeners (`host:port` by name) and its Kafka config. */
 export interface NodePlan {
@@ -38,7 +38,7 @@ export function kraftPlan(ports: Iterator<number>): readonly NodePlan[] {
       'inter.broker.listener.name': 'INTERNAL',
       ...quorumKeys(quorum),
       ...monitorKey(listeners),
-      ...STILL,
+      ...NO_LEADER_REBALANCE,
     },
   }));
 }
@@ -52,7 +52,7 @@ export function zookeeperModePlan(ports: Iterator<number>, connect: string): rea
       'zookeeper.connect': connect,
       listeners: listenersText(listeners, ['PLAINTEXT', 'INTERNAL']),
       ...monitorKey(listeners),
-      ...STILL,
+      ...NO_LEADER_REBALANCE,
     };
     return { role: 'broker', id, listeners, settings };
   });

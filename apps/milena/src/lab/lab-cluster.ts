@@ -35,7 +35,7 @@ export class LabCluster {
   constructor(
     readonly mode: LabMode,
     { data, zookeeper }: Pick<LabOptions, 'data' | 'zookeeper'>,
-    { environment, signal, ports }: LabSurroundings,
+    { environment, signal, ports }: LabEnvironment,
   ) {
     const lost = new AbortController();
     this.waitLimits = { withinMs: WITHIN_MS, signal: AbortSignal.any([signal, lost.signal]) };
@@ -89,7 +89,7 @@ export class LabCluster {
 }
 
 /** The environment, abort signal and reserved ports of a lab cluster. */
-export interface LabSurroundings {
+export interface LabEnvironment {
   readonly environment: NodeJS.ProcessEnv;
   readonly signal: AbortSignal;
   readonly ports: readonly number[];
@@ -99,7 +99,7 @@ export interface LabSurroundings {
 export async function withLabCluster(
   mode: LabMode,
   options: Pick<LabOptions, 'data' | 'zookeeper'>,
-  surroundings: Omit<LabSurroundings, 'ports'>,
+  surroundings: Omit<LabEnvironment, 'ports'>,
   run: (cluster: LabCluster) => Promise<void>,
 ): Promise<void> {
   const cluster = new LabCluster(mode, options, { ...surroundings, ports: await reservePorts(PORTS_MAX) });

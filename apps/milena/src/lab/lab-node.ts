@@ -12,7 +12,7 @@ import type { NodePlan } from './cluster-plan';
 const STOP_WITHIN_MS = 60_000;
 
 /** The directory and environment shared by the processes of a lab cluster. */
-export interface LabPlace {
+export interface LabNodeContext {
   readonly folder: string;
   readonly environment: NodeJS.ProcessEnv;
   /** Called when a process exits unexpectedly. */
@@ -31,7 +31,7 @@ export class LabNode {
   /** Writes the node's configuration file. Throws a CommandFailure if the configuration is invalid. */
   constructor(
     { role, id, listeners, settings }: NodePlan,
-    private readonly place: LabPlace,
+    private readonly place: LabNodeContext,
   ) {
     const folder = join(place.folder, `${role}-${id}`);
     mkdirSync(folder, { recursive: true });

@@ -3,9 +3,9 @@ import { topicCreated } from './experiments/topic-created';
 import { withLabCluster, type LabCluster } from './lab-cluster';
 import type { Experiment, LabMode, LabOptions } from './lab-options';
 import { medians, type Measurement, type Observed } from './measurement';
-import { Ballast } from './topics';
+import { BackgroundTopics } from './topics';
 
-const RUN: Readonly<Record<Experiment, (cluster: LabCluster, ballast: Ballast) => Promise<Observed>>> = {
+const RUN: Readonly<Record<Experiment, (cluster: LabCluster, ballast: BackgroundTopics) => Promise<Observed>>> = {
   'topic-created': topicCreated,
   'controlled-shutdown': controlledShutdown,
   'controller-dies': controllerDies,
@@ -34,7 +34,7 @@ async function measureCluster(
   { partitions: sizes, experiment: experiments, rounds }: LabOptions,
   { onProgress, onMeasured }: LabRun,
 ): Promise<void> {
-  const ballast = new Ballast(cluster);
+  const ballast = new BackgroundTopics(cluster);
   for (const partitions of sizes) {
     onProgress(`${mode}: growing to ${partitions} partitions`);
     await cluster.start();

@@ -5,7 +5,7 @@ import { connectToBroker, type KafkaClient } from '../kafka/kafka-client';
 import { throwOnError } from '../kafka/kafka-failure';
 import type { LabCluster } from './lab-cluster';
 import type { LabNode } from './lab-node';
-import { toldByAll, type ToldTopic } from './watch-brokers';
+import { awaitMetadataOnAllBrokers, type ReportedTopic } from './watch-brokers';
 
 /** Maximum partitions per topic, so that a Metadata request for one topic takes only milliseconds. */
 const TOPIC_PARTITIONS_MAX = 1_000;
@@ -33,12 +33,12 @@ export async function deleteTopic(broker: LabNode, name: string): Promise<void> 
 }
 
 /** Whether a topic exists with `count` partitions, each led by one of `leaders`. */
-export function isLed({ errorCode, partitions }: ToldTopic, count: number, leaders: ReadonlySet<number>): boolean {
+export function isLed({ errorCode, partitions }: ReportedTopic, count: number, leaders: ReadonlySet<number>): boolean {
   return errorCode === 0 && partitions.length === count && partitions.every(({ leaderId }) => leaders.has(leaderId));
 }
 
 /** The background topics that bring a cluster to the size being measured. */
-export class Ballast {
+export class BackgroundTopics {
   readonly #topics: { readonly name: string; readonly partitions: number }[] = [];
 
   constructor(private readonly cluster: LabCluster) {}
@@ -69,14 +69,14 @@ export class Ballast {
   async settle(): Promise<void> {
     const { brokers, waitLimits } = this.cluster;
     const { topics } = this;
-    const inSync = ({ partitions }: ToldTopic) => partitions.every(({ isrNodes }) => isrNodes.length === REPLICAS);
-    await toldByAll(brokers, { topics, what: 'all replicas in sync', holds: inSync }, waitLimits);
+    const inSync = ({ partitions }: ReportedTopic) => partitions.every(({ isrNodes }) => isrNodes.length === REPLICAS);
+    await awaitMetadataOnAllBrokers(brokers, { topics, what: 'all replicas in sync', holds: inSync }, waitLimits);
     await withClient(await this.cluster.controller(), (client) =>
       until('preferred leaders to be elected', waitLimits, () => electPreferred(client)),
     );
-    const preferred = ({ partitions }: ToldTopic) =>
+    const preferred = ({ partitions }: ReportedTopic) =>
       partitions.every(({ leaderId, replicaNodes }) => leaderId === replicaNodes[0]);
-    await toldByAll(brokers, { topics, what: 'preferred leaders', holds: preferred }, waitLimits);
+    await awaitMetadataOnAllBrokers(brokers, { topics, what: 'preferred leaders', holds: preferred }, waitLimits);
   }
 }
 

@@ -4,17 +4,17 @@ import type { LabNode } from './lab-node';
 import { until, type WaitLimits } from '../dev/until';
 
 /** Timeout of a Metadata request; a large, busy cluster responds slowly. */
-const ANSWER_WITHIN_MS = 60_000;
+const METADATA_TIMEOUT_MS = 60_000;
 
 /** A topic in a Metadata response. */
-export type ToldTopic = ResponseOf<typeof metadata>['topics'][number];
+export type ReportedTopic = ResponseOf<typeof metadata>['topics'][number];
 
 /** A condition on the metadata of a set of topics. */
 export interface Expectation {
   readonly topics: readonly string[];
   /** Description of the condition, for the timeout error. */
   readonly what: string;
-  holds(topic: ToldTopic): boolean;
+  holds(topic: ReportedTopic): boolean;
 }
 
 /**
@@ -22,21 +22,25 @@ export interface Expectation {
  * polled one at a time, which is cheap for any number of partitions. That is valid because these conditions stay true
  * once met.
  */
-export function toldByAll(
+export function awaitMetadataOnAllBrokers(
   brokers: readonly LabNode[],
   expectation: Expectation,
   waitLimits: WaitLimits,
 ): Promise<readonly number[]> {
-  return Promise.all(brokers.map((broker) => toldBy(broker, expectation, waitLimits)));
+  return Promise.all(brokers.map((broker) => awaitMetadataOnBroker(broker, expectation, waitLimits)));
 }
 
-async function toldBy(broker: LabNode, { topics, what, holds }: Expectation, waitLimits: WaitLimits): Promise<number> {
+async function awaitMetadataOnBroker(
+  broker: LabNode,
+  { topics, what, holds }: Expectation,
+  waitLimits: WaitLimits,
+): Promise<number> {
   const client = await connectToBroker(broker.endpoint('PLAINTEXT'));
   try {
     for (const name of topics) {
       await until(`broker ${broker.id} to report ${what}`, waitLimits, async () => {
         const body = { topics: [{ name }], allowAutoTopicCreation: false };
-        const { topics: told } = await client.request(metadata, body, { timeoutMs: ANSWER_WITHIN_MS });
+        const { topics: told } = await client.request(metadata, body, { timeoutMs: METADATA_TIMEOUT_MS });
         return told[0] !== undefined && holds(told[0]) ? true : undefined;
       });
     }

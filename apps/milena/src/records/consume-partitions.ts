@@ -25,7 +25,7 @@ export interface ConsumePartitionsOptions {
   readonly signal: AbortSignal;
 }
 
-type FetchAnswer = Awaited<ReturnType<Consumer['fetch']>>;
+type FetchResult = Awaited<ReturnType<Consumer['fetch']>>;
 
 interface Position {
   readonly topic: string;
@@ -54,7 +54,7 @@ export async function consumePartitions(options: ConsumePartitionsOptions, sink:
       }),
     );
     const topicOf = new Map([...known].map(([name, { id }]) => [id, name]));
-    for (const answer of answers) await printAnswer(answer, topicOf, { wanted, exitAtEnd }, sink);
+    for (const answer of answers) await printFetchResult(answer, topicOf, { wanted, exitAtEnd }, sink);
   }
 }
 
@@ -105,8 +105,8 @@ function fetchOptions(
   return { node, topics, minBytes: 1, maxBytes: FETCH_BYTES_MAX, maxWaitTime: FETCH_WAIT_MS };
 }
 
-async function printAnswer(
-  { responses }: FetchAnswer,
+async function printFetchResult(
+  { responses }: FetchResult,
   topicOf: ReadonlyMap<string, string>,
   { wanted, exitAtEnd }: { readonly wanted: readonly Position[]; readonly exitAtEnd: boolean },
   sink: RecordSink,

@@ -11,7 +11,7 @@ const FILE_BYTES_MAX = 64 * 2 ** 20;
 const WARNINGS_PER_SECOND_MAX = 5;
 /** Budgets for denials and for failed authentications, as fractions of a principal's budget for changes. */
 const REJECTION_SHARE = { perSource: 1 / 16, total: 1 / 4 } as const;
-const FACT_CHARACTERS_MAX = { change: 8_192, other: 512 } as const;
+const FIELD_CHARACTERS_MAX = { change: 8_192, other: 512 } as const;
 const SOURCE_CHARACTERS_MAX = 256;
 /** A `suppressed` record follows this long after the first event that it counts, and names at most this many sources. */
 const SUMMARY = { delayMs: 60_000, sourcesMax: 16 } as const;
@@ -26,7 +26,7 @@ const linesOf = (text: string): readonly string[] => text.split('\n').slice(0, -
 const bytesOf = (record: object): number => Buffer.byteLength(JSON.stringify(record)) + FRAME_BYTES;
 
 function bounded(event: AuditEvent): AuditEvent {
-  const most = FACT_CHARACTERS_MAX[event.event === 'change' ? 'change' : 'other'];
+  const most = FIELD_CHARACTERS_MAX[event.event === 'change' ? 'change' : 'other'];
   const cut = (value: unknown, text = JSON.stringify(value) ?? ''): unknown =>
     text.length > most ? `${text.slice(0, most)}...` : value;
   return Object.fromEntries(Object.entries(event).map(([name, value]) => [name, cut(value)])) as AuditEvent;
@@ -68,7 +68,7 @@ export class AuditLog {
   #overBudgetCount = 0;
   #suppressed: { count: number; readonly sources: Map<string, number>; readonly timer: NodeJS.Timeout } | undefined;
   #second = { at: 0, warnings: 0 };
-  #isInDoubt = true;
+  #needsRecovery = true;
 
   /** Throws when the file cannot be written, or when another node uses it. */
   constructor({ file, principalBytesPerHour, logger, nowMs = () => performance.now() }: AuditLogOptions) {
@@ -101,14 +101,14 @@ export class AuditLog {
     }
     const { principal, remoteAddress, api } = change;
     const by = 'audit.log.principal.bytes.per.hour';
-    if (this.#noteRejection({ event: 'denied', principal, remoteAddress, api, by })) this.#overBudgetCount += 1;
+    if (this.#recordRejection({ event: 'denied', principal, remoteAddress, api, by })) this.#overBudgetCount += 1;
     return false;
   };
 
   /** Records an event. A change is always written, because `admitChange` has already charged it. */
   readonly note: Audit = (event) => {
     if (event.event === 'change') this.#write(bounded(event));
-    else this.#noteRejection(event);
+    else this.#recordRejection(event);
   };
 
   /** Writes the pending count of suppressed events and unlocks the file. Later events are not written. */
@@ -119,7 +119,7 @@ export class AuditLog {
   }
 
   /** Records a denial or a failed authentication. Returns whether the event was within its budgets. */
-  #noteRejection(event: AuditEvent): boolean {
+  #recordRejection(event: AuditEvent): boolean {
     if (this.#mayWarn()) this.#logger.warn('request denied or authentication failed', bounded(event));
     if (this.#file === undefined) return true;
     const { rejectionsBySource, rejectionsByEvent } = this.#budgets;
@@ -167,13 +167,13 @@ export class AuditLog {
       if (this.#file !== undefined) this.#append(this.#file, record);
     } catch (error) {
       if (this.#dropped === 0) this.#logger.error('failed to write the audit log', { file: this.#file, error });
-      this.#isInDoubt = true;
+      this.#needsRecovery = true;
       this.#dropped += 1;
     }
   }
 
   #append(file: string, record: object): void {
-    if (this.#isInDoubt) this.#findEnd(file);
+    if (this.#needsRecovery) this.#recoverTail(file);
     if ((statSync(file, { throwIfNoEntry: false })?.size ?? 0) > FILE_BYTES_MAX) {
       renameSync(file, `${file}.1`);
       this.#logger.info('rotated the audit log', { file, lastHash: this.#previous });
@@ -186,7 +186,7 @@ export class AuditLog {
   }
 
   /** Restores the hash of the last line from the file, and truncates a partial line left by a crash or a full disk. */
-  #findEnd(file: string): void {
+  #recoverTail(file: string): void {
     for (const path of [file, `${file}.1`].filter(existsSync)) {
       const tail = readTail(path);
       const unfinished = tail.length - tail.lastIndexOf('\n') - 1;
@@ -196,7 +196,7 @@ export class AuditLog {
       this.#previous = hashOf(last);
       break;
     }
-    this.#isInDoubt = false;
+    this.#needsRecovery = false;
   }
 }
 

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { createDelta, emptyImage, type MetadataImage, type ScramCredential } from '@milena/metadata';
-import { Passwords } from './passwords';
+import { PasswordVerifier } from './password-verifier';
 
 const mechanism = 'SCRAM-SHA-512';
 const JAVA_SALT = Buffer.from('1k9x0c3v7b2n8m4q6w5e1r0t9y');
@@ -20,7 +20,7 @@ const cluster = (...users: ScramCredential[]) => imageWith([credential('', Buffe
 
 /** What a newly started node sends in its first SCRAM message. */
 function challenge(image: MetadataImage, user = 'unknown') {
-  const { salt, iterations } = new Passwords().credential(image, user, mechanism);
+  const { salt, iterations } = new PasswordVerifier().credential(image, user, mechanism);
   return { salt, iterations };
 }
 

@@ -1,4 +1,4 @@
 export { AllowedHosts } from './allowed-hosts';
 export { SCRAM_SHAPE } from './decoy-credentials';
-export { Logins } from './logins';
-export { Passwords } from './passwords';
+export { SaslAuthenticator } from './sasl-authenticator';
+export { PasswordVerifier } from './password-verifier';

@@ -1,5 +1,5 @@
 import { deriveScramKeys, scramHashes } from '@milena/platform-node';
-import { NO_PROXY, scramClient, scramServer, WRONG_PASSWORD } from '@milena/security';
+import { AUTHORIZATION_ID_MISMATCH, scramClient, scramServer, WRONG_PASSWORD } from '@milena/security';
 
 const mechanism = 'SCRAM-SHA-256';
 const hashes = scramHashes(mechanism);
@@ -38,6 +38,6 @@ describe('SCRAM', () => {
   });
 
   it('rejects an authorization id that differs from the user name', () => {
-    expect(server()('n,a=admin,n=alice,r=x')).toMatchObject({ refusal: NO_PROXY });
+    expect(server()('n,a=admin,n=alice,r=x')).toMatchObject({ refusal: AUTHORIZATION_ID_MISMATCH });
   });
 });

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import type { ServerConfig } from '@milena/config-schema';
 import type { Logger } from '@milena/platform';
-import type { Proven, Unproven } from '@milena/security';
+import type { SaslSuccess, SaslFailure } from '@milena/security';
 
 /** Accepted JWT signature algorithms. Asymmetric only: with a shared key, every broker could issue tokens. */
 const ALGORITHMS = [...['RS', 'PS', 'ES'].flatMap((kind) => [256, 384, 512].map((bits) => `${kind}${bits}`)), 'EdDSA'];
@@ -9,10 +9,10 @@ const ALGORITHMS = [...['RS', 'PS', 'ES'].flatMap((kind) => [256, 384, 512].map(
 const COOLDOWN_MS = 5_000;
 
 /** Validates a JWT and resolves to its user or to the reason it is invalid. Never rejects. */
-export type CheckToken = (token: string) => Promise<Proven | Unproven>;
+export type CheckToken = (token: string) => Promise<SaslSuccess | SaslFailure>;
 
 /** Creates a function that fetches the JWKS. If a fetch fails, the function returns the last JWKS that it fetched. */
-function keySource(logger: Logger) {
+function createJwksFetcher(logger: Logger) {
   let last = '{"keys":[]}';
   return async (url: string, options: RequestInit): Promise<Response> => {
     try {
@@ -35,7 +35,7 @@ export async function createTokenCheck(keys: ServerConfig, logger: Logger): Prom
   const keySet = createRemoteJWKSet(new URL(keys.string('sasl.oauthbearer.jwks.endpoint.url') ?? ''), {
     cacheMaxAge: keys.number('sasl.oauthbearer.jwks.endpoint.refresh.ms'),
     cooldownDuration: COOLDOWN_MS,
-    [customFetch]: keySource(logger),
+    [customFetch]: createJwksFetcher(logger),
   });
   const claim = keys.string('sasl.oauthbearer.sub.claim.name');
   const demands = {

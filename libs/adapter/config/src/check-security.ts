@@ -20,14 +20,16 @@ const MAP = 'listener.security.protocol.map';
  */
 export function securityProblems(config: NodeConfig): readonly ConfigProblem[] {
   const { server } = config;
-  return [...ofNode(config), ...ofServices(config), ...ofClients(config)].map(([key, message]) => ({
-    key,
-    message,
-    origin: server.isGiven(key) ? server.origin(key) : undefined,
-  }));
+  return [...nodeFindings(config), ...serviceListenerFindings(config), ...clientListenerFindings(config)].map(
+    ([key, message]) => ({
+      key,
+      message,
+      origin: server.isGiven(key) ? server.origin(key) : undefined,
+    }),
+  );
 }
 
-function* ofNode({ server, zookeeper }: NodeConfig): Iterable<Finding> {
+function* nodeFindings({ server, zookeeper }: NodeConfig): Iterable<Finding> {
   for (const [name, protocol] of protocolMap(server))
     if (!SECURITY_PROTOCOLS.some((each) => each === protocol))
       yield [MAP, `${name}:${protocol}: the security protocol must be one of ${SECURITY_PROTOCOLS.join(', ')}`];
@@ -38,7 +40,7 @@ function* ofNode({ server, zookeeper }: NodeConfig): Iterable<Finding> {
     yield ['authorizer.class.name', `must be ${STANDARD_AUTHORIZER}`];
 }
 
-function* ofServices(config: NodeConfig): Iterable<Finding> {
+function* serviceListenerFindings(config: NodeConfig): Iterable<Finding> {
   const { server, listeners, security, serviceListeners } = config;
   const peerName = server.string('inter.broker.listener.name').toUpperCase();
   const named = serviceListeners.filter((name) => protocolMap(server).has(name)).map(security);
@@ -52,7 +54,7 @@ function* ofServices(config: NodeConfig): Iterable<Finding> {
     const { hasSasl, clientAuth } = security(own.name);
     // A listener that is open to Kafka clients too is reported by ofClients.
     if (own === listeners.peer && !hasSasl && clientAuth !== 'required') continue;
-    for (const [key, message] of unlessPrivate(server, own.name, own.bind))
+    for (const [key, message] of unauthenticatedAccessFindings(server, own.name, own.bind))
       yield [
         key,
         hasSasl ? `brokers authenticate each other with TLS certificates, not with SASL: ${message}` : message,
@@ -60,7 +62,12 @@ function* ofServices(config: NodeConfig): Iterable<Finding> {
   }
 }
 
-function* ofClients({ server, listeners, endpoints: { admin, zookeeper }, security }: NodeConfig): Iterable<Finding> {
+function* clientListenerFindings({
+  server,
+  listeners,
+  endpoints: { admin, zookeeper },
+  security,
+}: NodeConfig): Iterable<Finding> {
   if (zookeeper?.secureClient !== undefined && !security('ZOOKEEPER_SECURE').hasTls)
     yield [MAP, 'the listener ZOOKEEPER_SECURE needs TLS; add ZOOKEEPER_SECURE:SSL or ZOOKEEPER_SECURE:SASL_SSL'];
   const ofShim = { ZOOKEEPER: zookeeper?.client, ZOOKEEPER_SECURE: zookeeper?.secureClient };
@@ -70,16 +77,18 @@ function* ofClients({ server, listeners, endpoints: { admin, zookeeper }, securi
     const listener = security(name);
     const isZookeeper = Object.values(ofShim).includes(bind);
     if (listener.hasSasl)
-      yield* isZookeeper ? ofDigest(listener) : [...saslFindings(listener), ...ofCleartext(listener, bind)];
+      yield* isZookeeper
+        ? digestUserFindings(listener)
+        : [...saslFindings(listener), ...cleartextCredentialFindings(listener, bind)];
     const needsLogin =
       listener.hasSasl && (!isZookeeper || server.boolean('zookeeper.session.require.client.sasl.auth'));
-    if (!needsLogin && listener.clientAuth !== 'required') yield* unlessPrivate(server, name, bind);
+    if (!needsLogin && listener.clientAuth !== 'required') yield* unauthenticatedAccessFindings(server, name, bind);
     if (listener.hasSasl && !listener.hasTls && (bind === admin?.grpc || bind === admin?.http))
       yield [MAP, `gateway clients would send their passwords unencrypted; use ${name}:SASL_SSL`];
   }
 }
 
-function* unlessPrivate(server: ServerConfig, name: string, bind: Endpoint): Iterable<Finding> {
+function* unauthenticatedAccessFindings(server: ServerConfig, name: string, bind: Endpoint): Iterable<Finding> {
   const key = 'allow.unauthenticated.network.access';
   if (LOOPBACK.test(bind.host) || server.boolean(key)) return;
   yield [
@@ -88,7 +97,7 @@ function* unlessPrivate(server: ServerConfig, name: string, bind: Endpoint): Ite
   ];
 }
 
-function* ofDigest({ name, keys }: ListenerSecurity): Iterable<Finding> {
+function* digestUserFindings({ name, keys }: ListenerSecurity): Iterable<Finding> {
   if (jaasUsers(keys('DIGEST-MD5').text('sasl.jaas.config')).size === 0)
     yield [
       MAP,
@@ -96,7 +105,7 @@ function* ofDigest({ name, keys }: ListenerSecurity): Iterable<Finding> {
     ];
 }
 
-function* ofCleartext({ name, hasTls, keys }: ListenerSecurity, bind: Endpoint): Iterable<Finding> {
+function* cleartextCredentialFindings({ name, hasTls, keys }: ListenerSecurity, bind: Endpoint): Iterable<Finding> {
   const key = 'sasl.allow.cleartext.credentials';
   if (hasTls || LOOPBACK.test(bind.host) || keys().boolean(key)) return;
   for (const mechanism of keys().list('sasl.enabled.mechanisms'))

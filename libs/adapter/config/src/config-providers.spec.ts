@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { brokerConfigLines, groupConfigLines } from '@milena/config-schema';
+import { describeBrokerConfigEntries, describeGroupConfigEntries } from '@milena/config-schema';
 import { loadConfig } from './load-config';
 
 const PACKAGE = 'org.apache.kafka.common.config.provider';
@@ -145,7 +145,7 @@ describe('config providers', () => {
       { COUNT: '7' },
     );
     const layers = { server, cluster: new Map(), broker: new Map() };
-    const lines = [...brokerConfigLines(layers), ...groupConfigLines(new Map(), layers)];
+    const lines = [...describeBrokerConfigEntries(layers), ...describeGroupConfigEntries(new Map(), layers)];
     expect(JSON.stringify(lines)).not.toContain('s3cret');
     expect(lines.find(({ name }) => name === 'broker.rack')).toMatchObject({ sensitive: true, source: 'static' });
     expect(lines.find(({ name }) => name === 'num.partitions')).toMatchObject({ value: '7' });

@@ -32,7 +32,7 @@ export function zookeeperTls(server: ServerConfig, problems: ConfigProblem[]): Z
   const trusted = storeContent(server, 'zookeeper.ssl.truststore', problems);
   const own = storeContent(server, 'zookeeper.ssl.keystore', problems);
   const password = server.text('zookeeper.ssl.keystore.password');
-  checkKey(server, { own, password }, problems);
+  checkPrivateKey(server, { own, password }, problems);
   return {
     ...(trusted === undefined ? {} : { trusted }),
     ...(own === undefined ? {} : { own }),
@@ -42,7 +42,7 @@ export function zookeeperTls(server: ServerConfig, problems: ConfigProblem[]): Z
 }
 
 /** Reports an unusable private key at startup, instead of on every connection attempt. */
-function checkKey(
+function checkPrivateKey(
   server: ServerConfig,
   { own, password }: { readonly own: Buffer | undefined; readonly password: string | undefined },
   problems: ConfigProblem[],

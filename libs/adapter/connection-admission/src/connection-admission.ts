@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { KeyCounts } from '@milena/model';
 import type { Counter, Logger, Meter } from '@milena/platform';
-import type { Handshake, Secured } from '@milena/tls';
+import type { Handshake, TlsConnection } from '@milena/tls';
 import type { AdmissionLimits } from './admission-limits';
 
 /**
@@ -91,15 +91,15 @@ export class ConnectionAdmission {
   admit(
     socket: Socket,
     handshake: Handshake | undefined,
-    serve: (admitted: AdmittedConnection, secured: Secured | undefined) => void,
+    serve: (admitted: AdmittedConnection, secured: TlsConnection | undefined) => void,
   ): void {
     const ip = socket.on('error', () => undefined).remoteAddress?.replace(/^::ffff:/, '');
     if (ip === undefined) return void socket.destroy();
-    const exceeded = this.#makeRoom(ip);
+    const exceeded = this.#evictIfFull(ip);
     if (exceeded !== undefined) return this.#reject({ ip, socket }, exceeded);
     const connection: Connection = { ip, socket, kind: 'unauthenticated', isOpen: true };
     const admitted = this.#track(connection);
-    const finish = (secured?: Secured): void => {
+    const finish = (secured?: TlsConnection): void => {
       this.#pending.delete(connection);
       if (!socket.destroyed) serve(admitted, secured);
     };
@@ -119,7 +119,7 @@ export class ConnectionAdmission {
    * Evicts a connection if that is needed to admit a new one from `ip`. Returns the limit that rejects the new one, if
    * any.
    */
-  #makeRoom(ip: string): Reason | undefined {
+  #evictIfFull(ip: string): Reason | undefined {
     const reserve = this.#options.isShared === true ? SHARED_PORT_RESERVE : 0;
     const perIpMax = this.limits.connectionsPerIpMax(ip);
     if (perIpMax === 0) return 'max_connections_per_ip';

@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import type { Secured } from '@milena/tls';
+import type { TlsConnection } from '@milena/tls';
 import type { AdmittedConnection, ConnectionAdmission } from './connection-admission';
 
 /** A second protocol on the port of a gRPC server (decision 59). It gets every connection that is neither HTTP/2 nor framed. */
@@ -9,5 +9,5 @@ export interface SharedPort {
   /** Admits the connections of both protocols. */
   readonly admission: ConnectionAdmission;
   /** Takes over a paused connection whose first bytes are in the socket's read buffer. `secured` is its TLS handshake, if any. */
-  accept(socket: Socket, secured: Secured | undefined, admitted: AdmittedConnection): void;
+  accept(socket: Socket, secured: TlsConnection | undefined, admitted: AdmittedConnection): void;
 }

@@ -1,5 +1,5 @@
 import { BadFrameSize, FrameAssembler } from './frame-assembler';
-import { FrameBuffers } from './frame-buffers';
+import { FrameBufferPool } from './frame-buffer-pool';
 
 function framed(...bodies: readonly string[]): Buffer {
   return Buffer.concat(
@@ -28,12 +28,12 @@ describe('FrameAssembler', () => {
   it.each([1, 2, 3, 7, 4_999, stream.length])('yields the same frames when bytes arrive %i at a time', (step) => {
     const chunks: Buffer[] = [];
     for (let at = 0; at < stream.length; at += step) chunks.push(stream.subarray(at, at + step));
-    expect(collect(new FrameAssembler(new FrameBuffers(), 10_000), chunks)).toEqual(bodies);
+    expect(collect(new FrameAssembler(new FrameBufferPool(), 10_000), chunks)).toEqual(bodies);
   });
 
   it('joins a frame that arrived in many chunks', () => {
     const body = Array.from({ length: 700_000 }, (_, index) => index.toString(36)).join('');
-    const buffers = new FrameBuffers();
+    const buffers = new FrameBufferPool();
     const chunks: Buffer[] = [];
     const large = framed(body, 'next');
     for (let at = 0; at < large.length; at += 100_001) chunks.push(large.subarray(at, at + 100_001));
@@ -41,14 +41,14 @@ describe('FrameAssembler', () => {
   });
 
   it('returns the bytes consumed when the callback stops it, and resumes from there', () => {
-    const assembler = new FrameAssembler(new FrameBuffers(), 10_000);
+    const assembler = new FrameAssembler(new FrameBufferPool(), 10_000);
     const consumed = assembler.push(stream, () => false);
     expect(consumed).toBe(5);
     expect(collect(assembler, [stream.subarray(consumed)])).toEqual(bodies.slice(1));
   });
 
   it.each([-1, 0, 10_001, 0x7fffffff, -0x80000000])('rejects a size of %i before it allocates a buffer', (size) => {
-    const buffers = new FrameBuffers();
+    const buffers = new FrameBufferPool();
     const prefix = Buffer.alloc(8);
     prefix.writeInt32BE(size);
     expect(() => new FrameAssembler(buffers, 10_000).push(prefix, () => true)).toThrow(BadFrameSize);
@@ -56,7 +56,7 @@ describe('FrameAssembler', () => {
   });
 
   it('allocates little for a frame that declares a huge size and sends few bytes', () => {
-    const buffers = new FrameBuffers();
+    const buffers = new FrameBufferPool();
     const assembler = new FrameAssembler(buffers, 100 * 1024 * 1024);
     const prefix = Buffer.alloc(14);
     prefix.writeInt32BE(100 * 1024 * 1024);
@@ -66,7 +66,7 @@ describe('FrameAssembler', () => {
   });
 
   it('allocates at most about twice the bytes received of a frame that declares a huge size', () => {
-    const buffers = new FrameBuffers();
+    const buffers = new FrameBufferPool();
     const assembler = new FrameAssembler(buffers, 100 * 1024 * 1024);
     const prefix = Buffer.alloc(4);
     prefix.writeInt32BE(100 * 1024 * 1024);
@@ -78,30 +78,30 @@ describe('FrameAssembler', () => {
   });
 });
 
-describe('FrameBuffers', () => {
+describe('FrameBufferPool', () => {
   it('reuses a returned buffer, and never one that is still in use', () => {
-    const buffers = new FrameBuffers();
+    const buffers = new FrameBufferPool();
     const first = buffers.lend(100_000);
     expect(buffers.lend(100_000)).not.toBe(first);
-    buffers.giveBack(first);
+    buffers.recycle(first);
     expect(buffers.lend(90_000)).toBe(first);
   });
 
   it('pools no more bytes than its limit', () => {
-    const buffers = new FrameBuffers(200_000);
+    const buffers = new FrameBufferPool(200_000);
     const lent = [buffers.lend(100_000), buffers.lend(100_000)];
-    for (const buffer of lent) buffers.giveBack(buffer);
+    for (const buffer of lent) buffers.recycle(buffer);
     const again = [buffers.lend(100_000), buffers.lend(100_000)];
     expect(again.filter((buffer) => lent.includes(buffer))).toHaveLength(1);
   });
 
   it('frees the buffers that were not used between two trims', () => {
-    const buffers = new FrameBuffers();
+    const buffers = new FrameBufferPool();
     const lent = [buffers.lend(100_000), buffers.lend(100_000), buffers.lend(100_000)];
-    for (const buffer of lent) buffers.giveBack(buffer);
+    for (const buffer of lent) buffers.recycle(buffer);
     buffers.trim();
     const needed = buffers.lend(100_000);
-    buffers.giveBack(needed);
+    buffers.recycle(needed);
     buffers.trim();
     const again = [buffers.lend(100_000), buffers.lend(100_000)];
     expect(again.filter((buffer) => lent.includes(buffer))).toEqual([needed]);

@@ -1,6 +1,6 @@
-import type { FrameBuffers } from './frame-buffers';
-import { FramePieces } from './frame-pieces';
-import type { PartialRequest } from './unfinished-requests';
+import type { FrameBufferPool } from './frame-buffer-pool';
+import { FrameChunks } from './frame-chunks';
+import type { PartialRequest } from './partial-request-tracker';
 
 /** A complete request without its size prefix. `bytes` is valid until `buffer` is returned to the pool. */
 export interface AssembledFrame {
@@ -26,10 +26,10 @@ export class FrameAssembler {
   #prefixBytes = 0;
   #size = -1;
   /** The bytes received so far of the current frame, once its size is known. */
-  #pieces: FramePieces | undefined;
+  #pieces: FrameChunks | undefined;
 
   constructor(
-    readonly buffers: FrameBuffers,
+    readonly buffers: FrameBufferPool,
     public frameBytesMax: number,
   ) {}
 
@@ -76,12 +76,12 @@ export class FrameAssembler {
     if (this.#prefixBytes === 4) {
       this.#size = this.#prefix.readInt32BE(0);
       if (this.#size <= 0 || this.#size > this.frameBytesMax) throw new BadFrameSize(this.#size, this.frameBytesMax);
-      this.#pieces = new FramePieces(this.buffers, this.#size);
+      this.#pieces = new FrameChunks(this.buffers, this.#size);
     }
     return count;
   }
 
-  #takeFrame(pieces: FramePieces): AssembledFrame {
+  #takeFrame(pieces: FrameChunks): AssembledFrame {
     const buffer = pieces.join();
     this.#reset();
     return { bytes: buffer.subarray(0, this.#size), buffer };

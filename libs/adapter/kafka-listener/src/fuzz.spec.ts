@@ -1,6 +1,6 @@
 import { fuzzFraming } from '@milena/platform/testing';
 import { BadFrameSize, FrameAssembler } from './frame-assembler';
-import { FrameBuffers } from './frame-buffers';
+import { FrameBufferPool } from './frame-buffer-pool';
 
 const BYTES_MAX = 1_000;
 
@@ -8,7 +8,7 @@ it('corrupt requests are either framed or rejected', () =>
   fuzzFraming({
     isAllowed: (length) => length > 0 && length <= BYTES_MAX,
     open(onFrame, onRefused) {
-      const assembler = new FrameAssembler(new FrameBuffers(), BYTES_MAX);
+      const assembler = new FrameAssembler(new FrameBufferPool(), BYTES_MAX);
       return (chunk) => {
         try {
           assembler.push(chunk, ({ bytes }) => (onFrame(bytes), true));

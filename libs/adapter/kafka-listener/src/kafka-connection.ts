@@ -1,4 +1,4 @@
-import type { LateBytes } from '@milena/bytes';
+import type { LazyBytes } from '@milena/bytes';
 import type { Turn } from '@milena/platform';
 
 /** Identifies a client connection, for example in log lines. */
@@ -18,16 +18,16 @@ export interface KafkaConnection extends ConnectionInfo {
   /** Aborted when the connection closes, after which no response can be delivered. */
   readonly closed: AbortSignal;
   /** Reports successful authentication, which lifts the limits for unauthenticated clients. */
-  admit(): void;
+  markAuthenticated(): void;
   /** Closes the connection after the response to the in-flight request. */
-  dismiss(): void;
+  closeAfterResponse(): void;
 }
 
 /**
- * A response without its size prefix, as one buffer or in parts. `LateBytes` parts are read lazily, as the client
+ * A response without its size prefix, as one buffer or in parts. `LazyBytes` parts are read lazily, as the client
  * reads.
  */
-export type AnswerFrame = Buffer | readonly (Buffer | LateBytes)[];
+export type ResponseFrame = Buffer | readonly (Buffer | LazyBytes)[];
 
 /**
  * Handles one request frame and resolves to the response, or to undefined if the request has none. `frame` is valid
@@ -35,4 +35,8 @@ export type AnswerFrame = Buffer | readonly (Buffer | LateBytes)[];
  * has passed on its `turn`. A rejection closes the connection after the responses to earlier requests; an invariant
  * violation is not caught and terminates the process.
  */
-export type FrameHandler = (frame: Buffer, connection: KafkaConnection, turn: Turn) => Promise<AnswerFrame | undefined>;
+export type FrameHandler = (
+  frame: Buffer,
+  connection: KafkaConnection,
+  turn: Turn,
+) => Promise<ResponseFrame | undefined>;

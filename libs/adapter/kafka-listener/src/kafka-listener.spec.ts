@@ -3,7 +3,7 @@ import { connect, type Socket } from 'node:net';
 import { ConnectionAdmission, DEFAULT_ADMISSION_LIMITS, type AdmissionLimits } from '@milena/connection-admission';
 import type { Endpoint } from '@milena/model';
 import { noMeter, silentLogger, type Logger } from '@milena/platform';
-import type { AnswerFrame, FrameHandler } from './kafka-connection';
+import type { ResponseFrame, FrameHandler } from './kafka-connection';
 import { createKafkaListener, type KafkaListener, type KafkaListenerOptions } from './kafka-listener';
 import { ListenFailure } from './listen-failure';
 
@@ -62,7 +62,7 @@ function admissionWith(limits: Partial<AdmissionLimits> = {}): ConnectionAdmissi
 
 /** Creates a handler whose requests the test completes, in any order. */
 function createManualHandler() {
-  const calls: { readonly body: string; readonly settle: (answer: AnswerFrame | undefined) => void }[] = [];
+  const calls: { readonly body: string; readonly settle: (answer: ResponseFrame | undefined) => void }[] = [];
   let wake: () => void = () => {};
   const handle: FrameHandler = (frame) =>
     new Promise((resolve) => {
@@ -238,7 +238,7 @@ describe('a kafka listener', () => {
 
   it('evicts a client that has sent requests without completing SASL, and never one that has completed it', async () => {
     const handle: FrameHandler = (frame, connection, turn) => {
-      if (frame.toString() === 'password') connection.admit();
+      if (frame.toString() === 'password') connection.markAuthenticated();
       return echo(frame, connection, turn);
     };
     const limits = { beforeLogin: { requestBytesMax: 100, timeoutMs: 60_000 } };

@@ -8,17 +8,17 @@ import {
 } from '@milena/connection-admission';
 import { endpointText, type Endpoint } from '@milena/model';
 import type { Counter, Logger, Meter } from '@milena/platform';
-import type { Handshake, Secured } from '@milena/tls';
-import type { AnswerSharing } from './answer-output';
+import type { Handshake, TlsConnection } from '@milena/tls';
+import type { SharedResponseResources } from './response-writer';
 import { DEFAULT_CONNECTION_LIMITS, type ConnectionLimits } from './connection-limits';
-import { FrameBuffers } from './frame-buffers';
+import { FrameBufferPool } from './frame-buffer-pool';
 import type { FrameHandler, ConnectionInfo } from './kafka-connection';
 import { ListenFailure } from './listen-failure';
-import { RefusalLog } from './refusal-log';
-import { SendTurns } from './send-turns';
+import { BadRequestLog } from './bad-request-log';
+import { SendScheduler } from './send-scheduler';
 import { ServedConnection } from './served-connection';
 import { attachReader, READ_BYTES } from './socket-reader';
-import { UnfinishedRequests } from './unfinished-requests';
+import { PartialRequestTracker } from './partial-request-tracker';
 
 /** Principal of a client that has presented no certificate. */
 const ANONYMOUS = 'User:ANONYMOUS';
@@ -63,13 +63,16 @@ class Listener implements KafkaListener {
   readonly #options: KafkaListenerOptions;
   readonly #limits: ConnectionLimits;
   readonly #server: Server;
-  readonly #buffers: FrameBuffers;
-  readonly #answers: AnswerSharing = { buffers: new FrameBuffers(), turns: new SendTurns(() => performance.now()) };
+  readonly #buffers: FrameBufferPool;
+  readonly #responses: SharedResponseResources = {
+    buffers: new FrameBufferPool(),
+    turns: new SendScheduler(() => performance.now()),
+  };
   readonly #readBuffer = Buffer.allocUnsafeSlow(READ_BYTES);
   readonly #connections = new Set<ServedConnection>();
   readonly #starved = new Set<ServedConnection>();
-  readonly #unfinished: UnfinishedRequests<ServedConnection>;
-  readonly #refusals: RefusalLog;
+  readonly #partialRequests: PartialRequestTracker<ServedConnection>;
+  readonly #badRequestLog: BadRequestLog;
   readonly #accepted: Counter;
   readonly #countTraffic: (inBytes: number, outBytes: number) => void;
   #nextConnectionId = 1;
@@ -83,9 +86,9 @@ class Listener implements KafkaListener {
     this.#limits = { ...DEFAULT_CONNECTION_LIMITS, ...options.limits };
     // Size the pool to the limit for partial requests; otherwise requests that never complete cause garbage
     // collections.
-    this.#buffers = new FrameBuffers(this.#limits.unfinishedBytesMax);
-    this.#unfinished = new UnfinishedRequests(this.#limits);
-    this.#refusals = new RefusalLog(options.logger, () => performance.now());
+    this.#buffers = new FrameBufferPool(this.#limits.unfinishedBytesMax);
+    this.#partialRequests = new PartialRequestTracker(this.#limits);
+    this.#badRequestLog = new BadRequestLog(options.logger, () => performance.now());
     this.#server = createServer({ pauseOnConnect: true, allowHalfOpen: true, noDelay: true, keepAlive: true });
     this.#server.on('connection', (socket) =>
       options.admission.admit(socket, options.handshake, (admitted, secured) => this.#serve(socket, secured, admitted)),
@@ -144,19 +147,19 @@ class Listener implements KafkaListener {
     this.#server.close();
     this.#options.admission.closePending();
     for (const connection of [...this.#connections]) connection.drain();
-    if (this.#connections.size > 0) await this.#closedOrCutOff(drainMs);
+    if (this.#connections.size > 0) await this.#awaitClosed(drainMs);
     clearInterval(this.#sweep);
     clearInterval(this.#trim);
   }
 
-  async #closedOrCutOff(drainMs: number): Promise<void> {
+  async #awaitClosed(drainMs: number): Promise<void> {
     const closed = new Promise<void>((resolve) => (this.#allClosed = resolve));
     const cutOff = setTimeout(() => this.closeConnections(() => true), drainMs);
     await closed;
     clearTimeout(cutOff);
   }
 
-  #serve(accepted: Socket, secured: Secured | undefined, admitted: AdmittedConnection): void {
+  #serve(accepted: Socket, secured: TlsConnection | undefined, admitted: AdmittedConnection): void {
     const stream = secured?.socket ?? accepted;
     const info = {
       id: this.#nextConnectionId++,
@@ -180,14 +183,14 @@ class Listener implements KafkaListener {
       handle: this.#options.handle,
       limits: this.#limits,
       buffers: this.#buffers,
-      unfinished: this.#unfinished,
-      answers: this.#answers,
+      unfinished: this.#partialRequests,
+      answers: this.#responses,
       logger: this.#options.logger,
       now: () => performance.now(),
       onTraffic: this.#countTraffic,
       onStarved: (starved) => this.#starved.add(starved),
-      onReleased: () => this.#relieve(),
-      onRefused: (refused, error) => this.#refusals.refused(refused, error),
+      onReleased: () => this.#resumeStarved(),
+      onBadRequest: (refused, error) => this.#badRequestLog.logBadRequest(refused, error),
     });
   }
 
@@ -198,9 +201,9 @@ class Listener implements KafkaListener {
   }
 
   /** Resumes reading on the connections that were waiting for memory. */
-  #relieve(): void {
+  #resumeStarved(): void {
     if (this.#starved.size === 0) return;
-    if (this.#buffers.lentBytes - this.#unfinished.heldBytes > this.#limits.heldBytesMax) return;
+    if (this.#buffers.lentBytes - this.#partialRequests.heldBytes > this.#limits.heldBytesMax) return;
     const starved = [...this.#starved];
     this.#starved.clear();
     for (const connection of starved) connection.reconsider();
@@ -208,15 +211,15 @@ class Listener implements KafkaListener {
 
   #trimBuffers(): void {
     this.#buffers.trim();
-    this.#answers.buffers.trim();
+    this.#responses.buffers.trim();
   }
 
   #enforceTimeouts(): void {
     for (const connection of [...this.#connections]) connection.enforceTimeouts();
-    for (const connection of this.#unfinished.stalled(performance.now())) {
-      connection.cutOff('partial request stalled while request memory is exhausted');
+    for (const connection of this.#partialRequests.stalled(performance.now())) {
+      connection.closeWithReason('partial request stalled while request memory is exhausted');
     }
-    this.#unfinished.readOn();
+    this.#partialRequests.resumeWaiting();
   }
 
   /** The interval of timeout checks: a quarter of the shortest timeout, but between 5 ms and 5 s. */

@@ -3,11 +3,11 @@ import fc from 'fast-check';
 import { silentLogger } from '@milena/platform';
 import { ScriptedPeer } from '@milena/platform/testing';
 import { DEFAULT_CONNECTION_LIMITS } from './connection-limits';
-import { FrameBuffers } from './frame-buffers';
+import { FrameBufferPool } from './frame-buffer-pool';
 import { ServedConnection, type ServedConnectionOptions } from './served-connection';
-import { SendTurns } from './send-turns';
+import { SendScheduler } from './send-scheduler';
 import { attachStream, READ_BYTES } from './socket-reader';
-import { UnfinishedRequests } from './unfinished-requests';
+import { PartialRequestTracker } from './partial-request-tracker';
 
 const HELD_BYTES_MAX = 1000;
 
@@ -18,14 +18,14 @@ function servedConnectionOptions(): Omit<ServedConnectionOptions, 'handle'> {
   return {
     info: { id: 1, listenerName: 'PLAINTEXT', remoteAddress: 'client:1', principal: 'User:ANONYMOUS' },
     limits: DEFAULT_CONNECTION_LIMITS,
-    buffers: new FrameBuffers(),
-    unfinished: new UnfinishedRequests(DEFAULT_CONNECTION_LIMITS),
-    answers: { buffers: new FrameBuffers(), turns: new SendTurns(() => 0) },
+    buffers: new FrameBufferPool(),
+    unfinished: new PartialRequestTracker(DEFAULT_CONNECTION_LIMITS),
+    answers: { buffers: new FrameBufferPool(), turns: new SendScheduler(() => 0) },
     logger: silentLogger,
     now: () => 0,
     onTraffic() {},
     onStarved() {},
-    onRefused() {},
+    onBadRequest() {},
     onReleased() {},
   };
 }
@@ -54,7 +54,7 @@ type Scenario = typeof scenario extends fc.Arbitrary<infer T> ? T : never;
 class Scene {
   readonly requests: readonly string[];
   readonly peer: ScriptedPeer;
-  readonly #buffers = new FrameBuffers();
+  readonly #buffers = new FrameBufferPool();
   readonly #unanswered: (() => void)[] = [];
   readonly #takenByOthers: Buffer[] = [];
   #isStarved = false;
@@ -75,7 +75,7 @@ class Scene {
       buffers: this.#buffers,
       onStarved: () => (this.#isStarved = true),
       onReleased: () => this.#relieve(),
-      onRefused: (_, error) => {
+      onBadRequest: (_, error) => {
         throw error;
       },
     });
@@ -109,7 +109,7 @@ class Scene {
         return this.#takenByOthers.push(this.#buffers.lend(HELD_BYTES_MAX + 1)) > 0;
       case 'feed': {
         const buffer = this.#takenByOthers.pop();
-        if (buffer !== undefined) this.#buffers.giveBack(buffer);
+        if (buffer !== undefined) this.#buffers.recycle(buffer);
         this.#relieve();
         return buffer !== undefined;
       }
@@ -131,7 +131,7 @@ describe('a served connection', () => {
           for (const step of last) if (scene.step(step)) idle = 0;
           await turn();
         }
-        expect(scene.peer.answers()).toEqual(scene.requests.map((request) => `answer to ${request}`));
+        expect(scene.peer.responses()).toEqual(scene.requests.map((request) => `answer to ${request}`));
         expect(scene.peer.socket.isPaused()).toBe(false);
       }),
       { seed: 15, numRuns: 300 },

@@ -1,16 +1,16 @@
 import type { Socket } from 'node:net';
 import { invariant, InvariantViolation } from '@milena/model';
 import { RequestPipeline, type Logger } from '@milena/platform';
-import { AnswerOutput, type AnswerSharing } from './answer-output';
+import { ResponseWriter, type SharedResponseResources } from './response-writer';
 import type { ConnectionLimits } from './connection-limits';
 import { BadFrameSize, FrameAssembler, type AssembledFrame } from './frame-assembler';
-import type { FrameBuffers } from './frame-buffers';
-import type { AnswerFrame, ConnectionInfo, FrameHandler, KafkaConnection } from './kafka-connection';
+import type { FrameBufferPool } from './frame-buffer-pool';
+import type { ResponseFrame, ConnectionInfo, FrameHandler, KafkaConnection } from './kafka-connection';
 import { READ_BYTES } from './socket-reader';
-import type { UnfinishedRequests } from './unfinished-requests';
+import type { PartialRequestTracker } from './partial-request-tracker';
 
 /** Minimum rate at which a partial request must arrive, in bytes per second. */
-const FRAME_PACE_MIN = 1024;
+const FRAME_RATE_MIN = 1024;
 
 /**
  * Consecutive full reads after which a connection yields to others. Node would otherwise do 32 reads without yielding.
@@ -22,10 +22,10 @@ export interface ServedConnectionOptions {
   readonly info: ConnectionInfo;
   readonly handle: FrameHandler;
   readonly limits: ConnectionLimits;
-  readonly buffers: FrameBuffers;
+  readonly buffers: FrameBufferPool;
   /** The partly received requests of all connections. */
-  readonly unfinished: UnfinishedRequests<ServedConnection>;
-  readonly answers: AnswerSharing;
+  readonly unfinished: PartialRequestTracker<ServedConnection>;
+  readonly answers: SharedResponseResources;
   readonly logger: Logger;
   /** Returns the monotonic time in milliseconds. */
   readonly now: () => number;
@@ -38,7 +38,7 @@ export interface ServedConnectionOptions {
    */
   onStarved(connection: ServedConnection): void;
   /** Called when the connection is closed because of a bad request. */
-  onRefused(connection: ConnectionInfo, error: unknown): void;
+  onBadRequest(connection: ConnectionInfo, error: unknown): void;
   /** Called when a request buffer has been returned to the pool. */
   onReleased(): void;
 }
@@ -50,9 +50,9 @@ export interface ServedConnectionOptions {
 export class ServedConnection {
   readonly #options: ServedConnectionOptions;
   readonly #assembler: FrameAssembler;
-  readonly #requests: RequestPipeline<AssembledFrame, AnswerFrame | undefined>;
+  readonly #requests: RequestPipeline<AssembledFrame, ResponseFrame | undefined>;
   #socket: Socket | undefined;
-  #output: AnswerOutput | undefined;
+  #output: ResponseWriter | undefined;
   #reading = true;
   /** True once the connection accepts no more requests. */
   #draining = false;
@@ -65,7 +65,7 @@ export class ServedConnection {
   /** Number of consecutive reads that filled the read buffer. */
   #fullReads = 0;
   #lastTrafficMs: number;
-  #loginByMs: number;
+  #authenticationDeadlineMs: number;
   #frameCheck: { readonly atMs: number; readonly receivedBytes: number } | undefined;
   #stalledSinceMs: number | undefined;
   /** When the socket last accepted a chunk of a response. */
@@ -76,17 +76,17 @@ export class ServedConnection {
     const { beforeLogin, requestBytesMax } = options.limits;
     const { authenticate = () => true } = options;
     const admit = (): void => {
-      this.#loginByMs = Infinity;
+      this.#authenticationDeadlineMs = Infinity;
       this.#assembler.frameBytesMax = requestBytesMax;
       if (!authenticate()) this.drain();
     };
     const connection: KafkaConnection = {
       ...options.info,
       closed: this.#closing.signal,
-      admit,
-      dismiss: () => this.drain(),
+      markAuthenticated: admit,
+      closeAfterResponse: () => this.drain(),
     };
-    this.#loginByMs = options.now() + (beforeLogin?.timeoutMs ?? Infinity);
+    this.#authenticationDeadlineMs = options.now() + (beforeLogin?.timeoutMs ?? Infinity);
     this.#assembler = new FrameAssembler(options.buffers, beforeLogin?.requestBytesMax ?? requestBytesMax);
     this.#requests = new RequestPipeline({
       capacity: options.limits.queuedRequestsMax,
@@ -95,8 +95,8 @@ export class ServedConnection {
           ? options.handle(bytes, connection, turn)
           : Promise.resolve(undefined),
       onReleased: ({ buffer }) => this.#release(buffer),
-      onAnswer: (answer) => this.#answered(answer),
-      onRejected: (error) => this.#refuse(error),
+      onResponse: (answer) => this.#sendResponse(answer),
+      onRejected: (error) => this.#rejectRequest(error),
     });
     this.#lastTrafficMs = options.now();
   }
@@ -112,23 +112,23 @@ export class ServedConnection {
   /** Starts serving a paused socket whose bytes arrive at `receive`; `onClosed` is called once. */
   attach(socket: Socket, onClosed: () => void): void {
     this.#socket = socket;
-    this.#output = new AnswerOutput(socket, this.#options.answers, {
+    this.#output = new ResponseWriter(socket, this.#options.answers, {
       onSent: (bytes) => {
         this.#lastSentMs = this.#options.now();
         this.#options.onTraffic(0, bytes);
       },
-      onAllTaken: () => this.#backlogTaken(),
-      onBroken: (error) => this.#breakOff(error),
+      onDrained: () => this.#onBacklogDrained(),
+      onReadFailed: (error) => this.#abortResponse(error),
     });
     socket.on('error', (error) =>
       this.#options.logger.debug('client connection failed', { ...this.info, error: error.message }),
     );
-    socket.on('end', () => this.#takeNoMore());
+    socket.on('end', () => this.#stopAcceptingRequests());
     socket.once('close', () => {
       this.#closing.abort('closed');
       this.#leftover = undefined;
       this.#assembler.abandon();
-      this.#options.unfinished.note(this, undefined, this.#options.now());
+      this.#options.unfinished.update(this, undefined, this.#options.now());
       this.#requests.close();
       this.#output?.abandon();
       this.#options.onReleased();
@@ -143,22 +143,22 @@ export class ServedConnection {
     this.#receivedBytes += chunk.length;
     this.#lastTrafficMs = this.#options.now();
     this.#options.onTraffic(chunk.length, 0);
-    this.#cut(chunk);
+    this.#assembleFrames(chunk);
     this.#fullReads = chunk.length < READ_BYTES ? 0 : this.#fullReads + 1;
-    if (this.#fullReads === FULL_READS_MAX) setImmediate(() => this.#readOn());
-    this.#regulate();
+    if (this.#fullReads === FULL_READS_MAX) setImmediate(() => this.#resumeAfterYield());
+    this.#updateReading();
   }
 
-  #readOn(): void {
+  #resumeAfterYield(): void {
     this.#fullReads = 0;
-    this.#regulate();
+    this.#updateReading();
   }
 
   /** Completes the in-flight requests, drops the queued ones, then closes the connection. */
   drain(): void {
     this.#leftover = undefined;
     this.#requests.dropWaiting();
-    this.#takeNoMore();
+    this.#stopAcceptingRequests();
   }
 
   destroy(): void {
@@ -168,49 +168,49 @@ export class ServedConnection {
   }
 
   /** Closes the connection and logs the reason. */
-  cutOff(reason: string): void {
+  closeWithReason(reason: string): void {
     this.#options.logger.debug('closing a connection', { ...this.info, reason });
     this.destroy();
   }
 
   /** Resumes reading after `onStarved`, if memory is available now. */
   reconsider(): void {
-    this.#regulate();
+    this.#updateReading();
   }
 
   /** Closes the connection if one of its timeouts has expired. */
   enforceTimeouts(): void {
     const { limits, now } = this.#options;
     const nowMs = now();
-    if (nowMs > this.#loginByMs) return this.cutOff('authentication timed out');
+    if (nowMs > this.#authenticationDeadlineMs) return this.closeWithReason('authentication timed out');
     const waitingSinceMs = this.#stalledSinceMs ?? this.#endedAtMs;
     if (
       waitingSinceMs !== undefined &&
       nowMs - Math.max(waitingSinceMs, this.#lastSentMs) > limits.responseStallTimeoutMs
     ) {
-      return this.cutOff('client does not read its responses');
+      return this.closeWithReason('client does not read its responses');
     }
     if (this.#requests.size > 0 || this.#draining) return;
-    if (this.#frameCheck !== undefined) return this.#enforceFramePace(this.#frameCheck, nowMs);
+    if (this.#frameCheck !== undefined) return this.#enforceFrameRate(this.#frameCheck, nowMs);
     const idleMs = nowMs - this.#lastTrafficMs;
-    if (this.#receivedBytes === 0 && idleMs > limits.firstByteTimeoutMs) this.cutOff('client sent no request');
-    else if (idleMs > limits.idleTimeoutMs) this.cutOff('idle');
+    if (this.#receivedBytes === 0 && idleMs > limits.firstByteTimeoutMs) this.closeWithReason('client sent no request');
+    else if (idleMs > limits.idleTimeoutMs) this.closeWithReason('idle');
   }
 
   /** Accepts no more requests, responds to those already accepted, then closes the connection. */
-  #takeNoMore(): void {
+  #stopAcceptingRequests(): void {
     this.#draining = true;
-    this.#endWhenAnswered();
+    this.#endWhenIdle();
   }
 
-  #endWhenAnswered(): void {
+  #endWhenIdle(): void {
     if (this.#draining && this.#requests.size === 0 && this.#leftover === undefined) this.#end();
   }
 
   /**
    * Pauses or resumes reading, depending on the request queue, the response backlog and the listener's request memory.
    */
-  #regulate(): void {
+  #updateReading(): void {
     if (this.#isClosed || this.#draining) return;
     const hasTurn = this.#fullReads < FULL_READS_MAX;
     const reading = hasTurn && this.#hasMemory() && this.#leftover === undefined && this.#stalledSinceMs === undefined;
@@ -223,21 +223,21 @@ export class ServedConnection {
   /** Whether there is memory to read more. If not, `reconsider` is called once there may be. */
   #hasMemory(): boolean {
     const { limits, buffers, unfinished, onStarved } = this.#options;
-    if (this.#assembler.midFrame) return unfinished.mayReadOn(this);
+    if (this.#assembler.midFrame) return unfinished.mayRead(this);
     const isThere = buffers.lentBytes - unfinished.heldBytes <= limits.heldBytesMax;
     if (!isThere) onStarved(this);
     return isThere;
   }
 
-  #enforceFramePace(check: { readonly atMs: number; readonly receivedBytes: number }, nowMs: number): void {
+  #enforceFrameRate(check: { readonly atMs: number; readonly receivedBytes: number }, nowMs: number): void {
     const elapsedMs = nowMs - check.atMs;
     if (elapsedMs <= this.#options.limits.frameTimeoutMs) return;
     const pace = ((this.#receivedBytes - check.receivedBytes) * 1000) / elapsedMs;
-    if (pace < FRAME_PACE_MIN) this.cutOff('request too slow');
+    if (pace < FRAME_RATE_MIN) this.closeWithReason('request too slow');
     else this.#frameCheck = { atMs: nowMs, receivedBytes: this.#receivedBytes };
   }
 
-  #cut(chunk: Buffer): void {
+  #assembleFrames(chunk: Buffer): void {
     const take = (frame: AssembledFrame): boolean => {
       invariant(this.#requests.offer(frame), 'a frame is assembled only if the pipeline has capacity for it');
       return !this.#requests.isFull;
@@ -247,34 +247,34 @@ export class ServedConnection {
       // follow.
       const consumed = this.#requests.isFull ? 0 : this.#assembler.push(chunk, take);
       this.#leftover = consumed < chunk.length ? Buffer.from(chunk.subarray(consumed)) : undefined;
-      this.#options.unfinished.note(this, this.#assembler.partial, this.#lastTrafficMs);
+      this.#options.unfinished.update(this, this.#assembler.partial, this.#lastTrafficMs);
       this.#frameCheck = this.#assembler.midFrame
         ? (this.#frameCheck ?? { atMs: this.#lastTrafficMs, receivedBytes: this.#receivedBytes })
         : undefined;
     } catch (error) {
       if (!(error instanceof BadFrameSize)) throw error;
-      this.#options.onRefused(this.info, error);
+      this.#options.onBadRequest(this.info, error);
       this.#socket?.pause();
-      this.#takeNoMore();
+      this.#stopAcceptingRequests();
     }
   }
 
   /** Splits the leftover bytes into frames once the pipeline is less than half full. */
-  #cutLeftover(): void {
+  #assembleLeftover(): void {
     const leftover = this.#leftover;
     const isHalfFree = !this.#requests.isFull && this.#requests.size * 2 < this.#options.limits.queuedRequestsMax;
     if (leftover === undefined || !isHalfFree) return;
     this.#leftover = undefined;
-    this.#cut(leftover);
-    this.#regulate();
+    this.#assembleFrames(leftover);
+    this.#updateReading();
   }
 
   #release(buffer: Buffer): void {
-    this.#options.buffers.giveBack(buffer);
+    this.#options.buffers.recycle(buffer);
     this.#options.onReleased();
   }
 
-  #answered(answer: AnswerFrame | undefined): void {
+  #sendResponse(answer: ResponseFrame | undefined): void {
     this.#lastTrafficMs = this.#options.now();
     const output = this.#output;
     if (answer !== undefined && output !== undefined && this.#endedAtMs === undefined) {
@@ -283,22 +283,22 @@ export class ServedConnection {
       if (output.backlogBytes > responseBacklogBytesMax) output.flush();
       if (output.backlogBytes > responseBacklogBytesMax) this.#awaitBacklog();
     }
-    this.#cutLeftover();
-    this.#endWhenAnswered();
+    this.#assembleLeftover();
+    this.#endWhenIdle();
   }
 
   /** Pauses request handling and reading until the client has read its responses. */
   #awaitBacklog(): void {
     this.#stalledSinceMs ??= this.#options.now();
     this.#requests.pause();
-    this.#regulate();
+    this.#updateReading();
   }
 
-  #backlogTaken(): void {
+  #onBacklogDrained(): void {
     if (this.#stalledSinceMs === undefined) return;
     this.#stalledSinceMs = undefined;
     this.#requests.resume();
-    this.#regulate();
+    this.#updateReading();
   }
 
   /** Sends the queued responses, then closes the connection. */
@@ -308,17 +308,17 @@ export class ServedConnection {
     this.#output?.end();
   }
 
-  #refuse(error: unknown): void {
-    this.#options.onRefused(this.info, error);
+  #rejectRequest(error: unknown): void {
+    this.#options.onBadRequest(this.info, error);
     this.#draining = true;
     this.#leftover = undefined;
     this.#end();
   }
 
   /** Closes the connection because a partly sent response cannot be completed. */
-  #breakOff(error: unknown): void {
+  #abortResponse(error: unknown): void {
     if (error instanceof InvariantViolation) throw error;
-    this.#options.onRefused(this.info, error);
+    this.#options.onBadRequest(this.info, error);
     this.destroy();
   }
 }

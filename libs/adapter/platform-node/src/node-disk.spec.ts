@@ -36,14 +36,14 @@ describe('nodeDisk', () => {
   it('reports the path, operation and cause of an error', () => {
     writeFileSync(`${folder}/file`, '');
     try {
-      nodeDisk.makeFolder(`${folder}/file/below`);
+      nodeDisk.makeDirectory(`${folder}/file/below`);
       throw new Error('it should have failed');
     } catch (error) {
       expect(error).toBeInstanceOf(DiskError);
       expect(error).toMatchObject({
         code: 'ENOTDIR',
         path: `${folder}/file/below`,
-        message: expect.stringContaining('makeFolder'),
+        message: expect.stringContaining('makeDirectory'),
       });
       expect((error as DiskError).cause).toMatchObject({ syscall: 'mkdir' });
     }

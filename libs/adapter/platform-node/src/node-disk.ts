@@ -49,15 +49,15 @@ export const nodeDisk: Disk = {
   list(folder) {
     return unlessMissing('list', folder, () => readdirSync(folder).sort(), []);
   },
-  isFolder(path) {
+  isDirectory(path) {
     return unlessMissing('isFolder', path, () => statSync(path).isDirectory(), false);
   },
   space(path) {
     const { blocks, bavail, bsize } = diskCall('space', path, () => statfsSync(path));
     return { totalBytes: blocks * bsize, freeBytes: bavail * bsize };
   },
-  makeFolder(path) {
-    diskCall('makeFolder', path, () => mkdirSync(path, { recursive: true }));
+  makeDirectory(path) {
+    diskCall('makeDirectory', path, () => mkdirSync(path, { recursive: true }));
   },
   rename(from, to) {
     diskCall('rename', from, () => renameSync(from, to));
@@ -74,8 +74,8 @@ export const nodeDisk: Disk = {
   removeFile(path) {
     unlessMissing('removeFile', path, () => unlinkSync(path), undefined);
   },
-  removeFolder(path) {
-    diskCall('removeFolder', path, () => rmSync(path, { recursive: true, force: true }));
+  removeDirectory(path) {
+    diskCall('removeDirectory', path, () => rmSync(path, { recursive: true, force: true }));
   },
   lock: takeFileLock,
   lockHolder: fileLockHolder,

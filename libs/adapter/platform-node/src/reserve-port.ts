@@ -9,7 +9,7 @@ const LOOPBACK = '127.0.0.1';
 type PortRange = readonly [first: number, end: number];
 
 /** Ports below the ephemeral range for outgoing connections, which starts at 32768 on Linux and 49152 elsewhere. */
-const LISTENING_PORTS: PortRange = [10_000, 32_768];
+const NON_EPHEMERAL_PORTS: PortRange = [10_000, 32_768];
 
 /**
  * Reserves a free TCP port on loopback for the lifetime of this process. No other caller on this machine gets the port,
@@ -18,7 +18,7 @@ const LISTENING_PORTS: PortRange = [10_000, 32_768];
  * The reservation is a UDP socket bound to the same port number. It does not interfere with TCP listeners, and the
  * operating system releases it when the process exits.
  */
-export async function reservePort([first, end]: PortRange = LISTENING_PORTS): Promise<number> {
+export async function reservePort([first, end]: PortRange = NON_EPHEMERAL_PORTS): Promise<number> {
   const count = end - first;
   const from = randomInt(count);
   for (let step = 0; step < count; step += 1) {

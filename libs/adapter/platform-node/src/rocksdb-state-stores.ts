@@ -35,7 +35,7 @@ function failure(error: unknown, folder: string): StateStoreError {
   return new StateStoreError(LOCK_HELD.test(String(error)) ? 'LOCKED' : 'IO', folder, 'open', { cause: error });
 }
 
-async function openOrBegin(folder: string, logger: Logger): Promise<RocksDB> {
+async function openOrRecreate(folder: string, logger: Logger): Promise<RocksDB> {
   const engine = await loadEngine(folder);
   try {
     return await openDatabase(engine, folder);
@@ -60,7 +60,7 @@ export function createRocksDbStateStores({ logger }: { readonly logger: Logger }
   return {
     has: existsSync,
     async open(folder: string): Promise<StateStore> {
-      return createRocksDbStore(await openOrBegin(folder, logger), folder);
+      return createRocksDbStore(await openOrRecreate(folder, logger), folder);
     },
   };
 }

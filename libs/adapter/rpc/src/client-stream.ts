@@ -33,7 +33,7 @@ class ClientStream implements ChannelStream {
     this.#requests = requests;
     this.#queue = new SendQueue(call, maxQueuedBytes);
     const late: ChannelFailure = { reason: 'timeout', message: `failed to connect within ${connectTimeoutMs} ms` };
-    this.#connectTimer = setTimeout(() => this.#giveUp(late), connectTimeoutMs);
+    this.#connectTimer = setTimeout(() => this.#abort(late), connectTimeoutMs);
     call.on('metadata', () => clearTimeout(this.#connectTimer));
     call.on('data', (message: Uint8Array) => this.#receive(message));
     call.on('end', () => {
@@ -51,7 +51,7 @@ class ClientStream implements ChannelStream {
   send(message: Uint8Array): void {
     if (!this.#sending) return;
     this.#requests.add(1);
-    if (!this.#queue.offer(message)) this.#giveUp({ reason: 'cancelled', message: this.#queue.overflowText });
+    if (!this.#queue.offer(message)) this.#abort({ reason: 'cancelled', message: this.#queue.overflowText });
   }
 
   end(): void {
@@ -61,7 +61,7 @@ class ClientStream implements ChannelStream {
   }
 
   cancel(): void {
-    this.#giveUp(CANCELLED);
+    this.#abort(CANCELLED);
   }
 
   #receive(message: Uint8Array): void {
@@ -69,7 +69,7 @@ class ClientStream implements ChannelStream {
     try {
       this.handlers.onMessage(message);
     } catch (error) {
-      if (error instanceof MalformedInput) this.#giveUp({ reason: 'cancelled', message: error.message });
+      if (error instanceof MalformedInput) this.#abort({ reason: 'cancelled', message: error.message });
       else rethrowOutside(error);
     }
   }
@@ -81,7 +81,7 @@ class ClientStream implements ChannelStream {
     else if (this.#drained) this.#close(undefined);
   }
 
-  #giveUp(failure: ChannelFailure): void {
+  #abort(failure: ChannelFailure): void {
     if (this.#over) return;
     this.#stop();
     this.call.cancel();

@@ -84,7 +84,7 @@ export class GrpcChannel implements Channel {
 
   #callerOf(method: string): FramedCaller {
     let caller = this.#callers.get(method);
-    if (caller === undefined || caller.isUsedUp) {
+    if (caller === undefined || caller.needsReplacement) {
       const call = { ...this.settings, endpoint: this.endpoint, method, requests: UNCOUNTED };
       caller = new FramedCaller((handlers) => openFramedStream(call, handlers));
       this.#callers.set(method, caller);

@@ -32,25 +32,25 @@ import {
   type UnaryHandler,
 } from '@milena/platform';
 import { Health } from '@milena/proto';
-import type { Secured } from '@milena/tls';
+import type { TlsConnection } from '@milena/tls';
 import { createCallInstruments, type ObservedCall, type ObserveCall } from './call-instruments';
 import { failureStatus } from './failure-status';
 import { acceptFramedStream } from './framed/accept-framed-stream';
-import { FramedCallee, type AnswerCall } from './framed/framed-callee';
+import { FramedCallee, type FramedCallHandler } from './framed/framed-callee';
 import { guardStreams, type CheckHeaders } from './guard-streams';
 import type { HealthService } from './health-service';
-import { answerIdentified, type Identify } from './identified-call';
+import { handleAuthenticatedCall, type AuthenticateCaller } from './authenticated-call';
 import { CALL_ID_KEY, incomingCallId } from './incoming-call-id';
 import { incomingTrace } from './incoming-trace';
 import { deserializeBytes, serializeBytes } from './pass-through';
 import { PeerConnections, type PeerConnection } from './peer-connections';
 import { createReflection, REFLECTION_METHODS } from './reflection/reflection-service';
 import { acceptServerStream } from './server-stream';
-import { answerUnary, respondWith } from './server-unary';
-import { sortConnection, type SortedConnection, type Sorting } from './sort-connection';
+import { runUnaryHandler, respondWith } from './server-unary';
+import { detectProtocol, type DetectedConnection, type ServerTlsMode } from './detect-protocol';
 
 /** Settings of a server. Times are milliseconds, sizes bytes. */
-export interface GrpcServerOptions extends Sorting {
+export interface GrpcServerOptions extends ServerTlsMode {
   /** Address to listen on; empty for all interfaces. */
   readonly host: string;
   /** Port to listen on; 0 selects a free port. */
@@ -60,11 +60,11 @@ export interface GrpcServerOptions extends Sorting {
    */
   readonly admits?: (method: string, caller: CallContext) => boolean;
   /** Decides whether a TLS connection may make calls at all, for a handshake that also accepts clients of a shared protocol. */
-  readonly admitsConnection?: (secured: Secured) => boolean;
+  readonly admitsConnection?: (secured: TlsConnection) => boolean;
   /**
    * Authenticates a call of a registered unary method before its message is read. The handler receives the principal.
    */
-  readonly identify?: Identify;
+  readonly identify?: AuthenticateCaller;
   /** Checks the HTTP/2 headers of every call before any other processing, including health and reflection calls. */
   readonly checkHeaders?: CheckHeaders;
   /** The health service to serve alongside the registered methods. */
@@ -207,7 +207,7 @@ class RegisteringServer implements GrpcServer {
         if (protocol === 'framed') this.#serveFramed(socket, connection, maxQueuedBytes);
         else injector.injectConnection(socket.setTimeout(0));
       });
-    // The first byte decides whether there is a TLS handshake, so `sortConnection` does it.
+    // The first byte decides whether there is a TLS handshake, so `detectProtocol` does it.
     const sockets = createServer((accepted) =>
       admission.admit(accepted, undefined, (admitted) => serve(accepted, admitted)),
     );
@@ -250,12 +250,12 @@ class RegisteringServer implements GrpcServer {
     accepted: Socket,
     admitted: AdmittedConnection,
     connections: PeerConnections,
-    serveCalls: (sorted: SortedConnection) => void,
+    serveCalls: (sorted: DetectedConnection) => void,
   ): void {
     const { admitsConnection } = this.options;
     const shared = this.#shared;
     this.#watch(accepted, connections);
-    sortConnection(accepted, { ...this.options, isOtherPlaintext: shared?.hasTls === false }, (sorted) => {
+    detectProtocol(accepted, { ...this.options, isOtherPlaintext: shared?.hasTls === false }, (sorted) => {
       const { socket, secured, protocol } = sorted;
       if (shared !== undefined && protocol === 'other') {
         if (shared.hasTls !== (secured !== undefined)) return void socket.destroy();
@@ -297,10 +297,10 @@ class RegisteringServer implements GrpcServer {
   #acceptCalls(method: string, stream: ChannelStream, connection: PeerConnection): StreamHandlers | undefined {
     const handler = this.#unary.get(method);
     if (handler === undefined || this.options.identify !== undefined || this.#listening === undefined) return undefined;
-    const answer: AnswerCall = (request, origin) => {
+    const answer: FramedCallHandler = (request, origin) => {
       const observed = this.#begin(method, connection, true, origin.trace);
       const context = { ...connection.context, ...origin, ...(observed.trace && { trace: observed.trace }) };
-      return answerUnary(() => handler(request, context, connection), observed);
+      return runUnaryHandler(() => handler(request, context, connection), observed);
     };
     const callee: FramedCallee = new FramedCallee(stream, answer, () => this.#callees.delete(callee));
     this.#callees.add(callee);
@@ -353,9 +353,14 @@ class RegisteringServer implements GrpcServer {
           identify !== undefined,
           'a unary call is served as a stream only if the server authenticates callers',
         );
-        return answerIdentified(identify, (request, caller) => handler(request, caller, connection), call, context);
+        return handleAuthenticatedCall(
+          identify,
+          (request, caller) => handler(request, caller, connection),
+          call,
+          context,
+        );
       };
-      void answerUnary(carryOut, observed).then((outcome) => respondWith(outcome, respond));
+      void runUnaryHandler(carryOut, observed).then((outcome) => respondWith(outcome, respond));
     };
     // A client stream is identical on the wire, but grpc-js does not read its message until the handler requests it.
     grpc.register(method, answer, serializeBytes, deserializeBytes, identify === undefined ? 'unary' : 'clientStream');

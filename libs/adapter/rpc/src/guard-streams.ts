@@ -6,7 +6,7 @@ import { invariant } from '@milena/model';
  * Burst limit for stream resets from a peer. It equals the limit of concurrent calls, which a peer may all cancel at
  * once.
  */
-const RESETS_AT_ONCE = 128;
+const RESET_BURST = 128;
 /** Sustained limit for stream resets from a peer, per second. */
 const RESETS_PER_SECOND = 32;
 /** Maximum bytes that one call may send to the health or reflection service, which need no authentication. */
@@ -16,7 +16,7 @@ const OPEN_CALL_BYTES_MAX = 64 * 1024;
 export type CheckHeaders = (headers: IncomingHttpHeaders) => string | undefined;
 
 /** The private members of a grpc-js 1.14 server that `guardStreams` uses. */
-interface Insides {
+interface GrpcServerInternals {
   readonly commonServerOptions?: Record<string, unknown>;
   _streamHandler?: (interceptors: unknown, stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => void;
 }
@@ -31,13 +31,13 @@ interface Insides {
  * - A call that `checkHeaders` rejects gets PERMISSION_DENIED, including health and reflection calls.
  */
 export function guardStreams(server: Server, checkHeaders?: CheckHeaders): void {
-  const insides = server as unknown as Insides;
+  const insides = server as unknown as GrpcServerInternals;
   const { commonServerOptions, _streamHandler: serve } = insides;
   invariant(
     commonServerOptions !== undefined && serve !== undefined,
     'the grpc-js server has the expected private members',
   );
-  Object.assign(commonServerOptions, { streamResetBurst: RESETS_AT_ONCE, streamResetRate: RESETS_PER_SECOND });
+  Object.assign(commonServerOptions, { streamResetBurst: RESET_BURST, streamResetRate: RESETS_PER_SECOND });
   insides._streamHandler = (interceptors, stream, headers) => {
     if (stream.destroyed || stream.closed) return void stream.on('error', () => {}).destroy();
     const rejection = checkHeaders?.(headers);

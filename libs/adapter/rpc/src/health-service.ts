@@ -49,11 +49,11 @@ const decodeWith =
 class ServingStates implements HealthService {
   readonly #states = new Map<string, Serving>([['', false]]);
   readonly #watchers = new Map<Watcher, ServingStatus>();
-  #asking: NodeJS.Timeout | undefined;
+  #pollTimer: NodeJS.Timeout | undefined;
 
   setServing(service: string, serving: Serving): void {
     this.#states.set(service, serving);
-    this.#tellAll();
+    this.#notifyWatchers();
   }
 
   #status(service: string): ServingStatus {
@@ -62,10 +62,10 @@ class ServingStates implements HealthService {
     return (typeof serving === 'boolean' ? serving : serving()) ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
   }
 
-  #tellAll(): void {
-    clearTimeout(this.#asking);
-    for (const watcher of [...this.#watchers.keys()]) this.#tell(watcher);
-    if (this.#watchers.size > 0) this.#asking = setTimeout(() => this.#tellAll(), WATCH_INTERVAL_MS).unref();
+  #notifyWatchers(): void {
+    clearTimeout(this.#pollTimer);
+    for (const watcher of [...this.#watchers.keys()]) this.#notifyWatcher(watcher);
+    if (this.#watchers.size > 0) this.#pollTimer = setTimeout(() => this.#notifyWatchers(), WATCH_INTERVAL_MS).unref();
   }
 
   register(grpc: Server): void {
@@ -115,12 +115,12 @@ class ServingStates implements HealthService {
     call.on('close', forget);
     call.on('error', forget);
     this.#watchers.set(call, ServingStatus.UNKNOWN);
-    if (this.#watchers.size === 1) this.#tellAll();
-    else this.#tell(call);
+    if (this.#watchers.size === 1) this.#notifyWatchers();
+    else this.#notifyWatcher(call);
   }
 
   /** Sends the serving status to a watcher if it has changed. */
-  #tell(watcher: Watcher): void {
+  #notifyWatcher(watcher: Watcher): void {
     const status = this.#status(watcher.request.service);
     if (this.#watchers.get(watcher) === status) return;
     this.#watchers.set(watcher, status);

@@ -8,7 +8,7 @@ export {
   type ObservedCall,
 } from './call-instruments';
 export { grpcStatusCode } from './grpc-status';
-export type { Identify } from './identified-call';
+export type { AuthenticateCaller } from './authenticated-call';
 export { incomingTrace } from './incoming-trace';
 export { rethrowOutside } from './pass-through';
 export { failureDetails, type FailureDetail } from './failure-details';

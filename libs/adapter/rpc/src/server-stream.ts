@@ -45,7 +45,7 @@ class ServerStream implements ChannelStream {
 
   send(message: Uint8Array): void {
     if (this.#sending && !this.#queue.offer(message)) {
-      this.#giveUp({ reason: 'cancelled', message: this.#queue.overflowText });
+      this.#abort({ reason: 'cancelled', message: this.#queue.overflowText });
     }
   }
 
@@ -58,7 +58,7 @@ class ServerStream implements ChannelStream {
   }
 
   cancel(): void {
-    this.#giveUp(CANCELLED);
+    this.#abort(CANCELLED);
   }
 
   #receive(message: Uint8Array): void {
@@ -66,12 +66,12 @@ class ServerStream implements ChannelStream {
     try {
       this.#handlers.onMessage(message);
     } catch (error) {
-      if (error instanceof MalformedInput) this.#refuse(error);
+      if (error instanceof MalformedInput) this.#rejectMessage(error);
       else rethrowOutside(error);
     }
   }
 
-  #refuse({ message }: MalformedInput): void {
+  #rejectMessage({ message }: MalformedInput): void {
     if (!this.#sending) return;
     this.#sending = false;
     this.call.emit('error', failureStatus({ code: 'INVALID_REQUEST', message }));
@@ -82,7 +82,7 @@ class ServerStream implements ChannelStream {
    * Aborts the stream. A status would queue behind unsent messages, so if the peer has stopped reading, this closes the
    * connection instead.
    */
-  #giveUp(failure: ChannelFailure): void {
+  #abort(failure: ChannelFailure): void {
     if (!this.#sending) return;
     this.#sending = false;
     if (this.#queue.isEmpty) this.call.emit('error', { code: status.CANCELLED, details: failure.message });

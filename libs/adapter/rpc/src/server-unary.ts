@@ -6,9 +6,9 @@ import type { ObservedCall } from './call-instruments';
 import { failureStatus } from './failure-status';
 import { rethrowOutside } from './pass-through';
 
-type Answer = () => Promise<Result<Uint8Array>>;
+type RunHandler = () => Promise<Result<Uint8Array>>;
 
-async function outcomeOf(answer: Answer): Promise<Result<Uint8Array> | undefined> {
+async function outcomeOf(answer: RunHandler): Promise<Result<Uint8Array> | undefined> {
   try {
     return await answer();
   } catch (error) {
@@ -21,7 +21,10 @@ async function outcomeOf(answer: Answer): Promise<Result<Uint8Array> | undefined
 /**
  * Runs the handler of a unary call. Resolves to undefined if it violated an invariant, which terminates the process.
  */
-export async function answerUnary(answer: Answer, observed: ObservedCall): Promise<Result<Uint8Array> | undefined> {
+export async function runUnaryHandler(
+  answer: RunHandler,
+  observed: ObservedCall,
+): Promise<Result<Uint8Array> | undefined> {
   const outcome = await outcomeOf(answer);
   if (outcome !== undefined) observed.end(outcome.ok ? undefined : statusOf(outcome.error));
   return outcome;

@@ -1,11 +1,11 @@
 import type { Distribution, MetricLabels } from '@milena/platform';
-import type { KeptSeries, ScrapedValue } from './metric-family';
+import type { RecordedSeries, ScrapedValue } from './metric-family';
 
 /** Upper bounds of the buckets, in seconds. */
 const BOUNDS = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10] as const;
 
 /** Durations counted in fixed buckets: a Prometheus histogram. */
-export class BucketHistogram implements Distribution, KeptSeries {
+export class BucketHistogram implements Distribution, RecordedSeries {
   readonly #counts = new Float64Array(BOUNDS.length + 1);
   #sum = 0;
 

@@ -10,7 +10,7 @@ export interface ScrapedValue extends MetricSample {
 }
 
 /** A series that accumulates values between scrapes, as opposed to one that is read by a callback. */
-export interface KeptSeries {
+export interface RecordedSeries {
   /** Returns the current samples. */
   scrape(name: string, labels: MetricLabels): readonly ScrapedValue[];
 }
@@ -20,8 +20,8 @@ const SERIES_MAX = 50_000;
 
 /** All series that have the same metric name. */
 export class MetricFamily {
-  readonly #kept = new Map<string, { readonly labels: MetricLabels; readonly series: KeptSeries }>();
-  readonly #asked: ReadMetric[] = [];
+  readonly #recorded = new Map<string, { readonly labels: MetricLabels; readonly series: RecordedSeries }>();
+  readonly #callbacks: ReadMetric[] = [];
 
   constructor(
     readonly name: string,
@@ -32,26 +32,26 @@ export class MetricFamily {
   /**
    * Returns the series with these labels, created by `create` on first use. Series above the limit are not exported.
    */
-  series<Series extends KeptSeries>(labels: MetricLabels, create: () => Series): Series {
+  series<Series extends RecordedSeries>(labels: MetricLabels, create: () => Series): Series {
     const key = keyOf(labels);
-    const found = this.#kept.get(key);
+    const found = this.#recorded.get(key);
     if (found !== undefined) return found.series as Series;
     const series = create();
-    if (this.#kept.size < SERIES_MAX) this.#kept.set(key, { labels, series });
+    if (this.#recorded.size < SERIES_MAX) this.#recorded.set(key, { labels, series });
     return series;
   }
 
   /** Registers `read` to be called at each scrape. */
-  ask(read: ReadMetric): void {
-    this.#asked.push(read);
+  addCallback(read: ReadMetric): void {
+    this.#callbacks.push(read);
   }
 
   /** Returns the samples of all series. If two callbacks return the same labels, the one registered last wins. */
   scrape(): readonly ScrapedValue[] {
-    const kept = [...this.#kept.values()].flatMap(({ labels, series }) => series.scrape(this.name, labels));
-    if (this.#asked.length === 0) return kept;
+    const kept = [...this.#recorded.values()].flatMap(({ labels, series }) => series.scrape(this.name, labels));
+    if (this.#callbacks.length === 0) return kept;
     const asked = new Map<string, ScrapedValue>();
-    for (const read of this.#asked) {
+    for (const read of this.#callbacks) {
       const answer = read();
       const samples = typeof answer === 'number' ? [{ labels: {}, value: answer }] : answer;
       for (const sample of samples) if (asked.size < SERIES_MAX) asked.set(keyOf(sample.labels), sample);

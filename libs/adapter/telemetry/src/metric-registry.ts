@@ -1,7 +1,7 @@
 import { invariant } from '@milena/model';
 import type { Counter, Distribution, Meter, MetricLabels, ReadMetric } from '@milena/platform';
 import { BucketHistogram } from './bucket-histogram';
-import { MetricFamily, type KeptSeries, type MetricType, type ScrapedValue } from './metric-family';
+import { MetricFamily, type RecordedSeries, type MetricType, type ScrapedValue } from './metric-family';
 import { RecentQuantiles } from './recent-quantiles';
 
 const NO_LABELS: MetricLabels = {};
@@ -13,7 +13,7 @@ export class MetricRegistry implements Meter {
   constructor(private readonly nowMs: () => number) {}
 
   counter(name: string, help: string, labels = NO_LABELS): Counter {
-    return this.#family(name, help, 'counter').series(labels, () => new KeptCounter());
+    return this.#family(name, help, 'counter').series(labels, () => new RecordedCounter());
   }
 
   histogram(name: string, help: string, labels = NO_LABELS): Distribution {
@@ -25,11 +25,11 @@ export class MetricRegistry implements Meter {
   }
 
   gauge(name: string, help: string, read: ReadMetric): void {
-    this.#family(name, help, 'gauge').ask(read);
+    this.#family(name, help, 'gauge').addCallback(read);
   }
 
   total(name: string, help: string, read: ReadMetric): void {
-    this.#family(name, help, 'counter').ask(read);
+    this.#family(name, help, 'counter').addCallback(read);
   }
 
   /** Every metric, in the order of first registration. */
@@ -48,7 +48,7 @@ export class MetricRegistry implements Meter {
   }
 }
 
-class KeptCounter implements Counter, KeptSeries {
+class RecordedCounter implements Counter, RecordedSeries {
   #value = 0;
 
   add(amount: number): void {

@@ -9,7 +9,7 @@ import { limitPipelining } from './pipelining-limit';
 /** Connection limit. No monitoring connection counts as authenticated, so a new scrape or probe is always admitted. */
 const CONNECTIONS_MAX = 1_000;
 /** Maximum number of pending requests per connection. Scrapers send one request at a time. */
-const UNANSWERED_MAX = 8;
+const PENDING_REQUESTS_MAX = 8;
 const HEADERS_MAX = 50;
 const HEADER_BYTES_MAX = 8 * 1024;
 const HEADERS_WITHIN_MS = 5_000;
@@ -52,7 +52,7 @@ export function createMonitorServer(
     connectionsCheckingInterval: HEADERS_WITHIN_MS,
   });
   server.maxHeadersCount = HEADERS_MAX;
-  limitPipelining(server, UNANSWERED_MAX);
+  limitPipelining(server, PENDING_REQUESTS_MAX);
   const limits = { ...DEFAULT_ADMISSION_LIMITS, connectionsMax: CONNECTIONS_MAX };
   admitHttp(server, new ConnectionAdmission({ listener: 'MONITOR', limits, logger, meter }), handshake);
   server.on('request', (request, response) => {

@@ -9,7 +9,7 @@ interface Parsed extends Socket {
 /**
  * The `onIncoming` result that aborts parsing like a malformed request: Node responds 400 and closes the connection.
  */
-const REFUSED = -1;
+const ABORT_PARSING = -1;
 
 /**
  * Limits the number of pending requests per HTTP connection. A flood of pipelined requests is cheap to send and
@@ -28,7 +28,7 @@ export function limitPipelining(server: Server, unansweredMax: number): void {
     const onIncoming = parser?.onIncoming;
     if (!parser || onIncoming === undefined) return;
     parser.onIncoming = (request, keepsAlive) =>
-      (unanswered.get(socket) ?? 0) < unansweredMax ? onIncoming(request, keepsAlive) : REFUSED;
+      (unanswered.get(socket) ?? 0) < unansweredMax ? onIncoming(request, keepsAlive) : ABORT_PARSING;
   });
   server.on('request', ({ socket }: IncomingMessage, response: ServerResponse) => {
     count(socket, 1);

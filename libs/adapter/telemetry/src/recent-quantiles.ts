@@ -1,5 +1,5 @@
 import type { Distribution, MetricLabels } from '@milena/platform';
-import type { KeptSeries, ScrapedValue } from './metric-family';
+import type { RecordedSeries, ScrapedValue } from './metric-family';
 
 /** The percentiles that Kafka's histograms show over JMX. */
 const QUANTILES = ['0.50', '0.75', '0.95', '0.98', '0.99', '0.999'] as const;
@@ -15,15 +15,15 @@ const WINDOW_MS = 150_000;
  * two alternating windows. The windows rotate during a scrape, so recording needs no clock. Without scrapes, the
  * quantiles cover everything since the start.
  */
-export class RecentQuantiles implements Distribution, KeptSeries {
+export class RecentQuantiles implements Distribution, RecordedSeries {
   #current = new Float64Array(BUCKETS);
-  #former = new Float64Array(BUCKETS);
+  #previous = new Float64Array(BUCKETS);
   #count = 0;
   #sum = 0;
-  #turnedMs: number;
+  #rotatedAtMs: number;
 
   constructor(private readonly nowMs: () => number) {
-    this.#turnedMs = nowMs();
+    this.#rotatedAtMs = nowMs();
   }
 
   record(value: number): void {
@@ -34,8 +34,8 @@ export class RecentQuantiles implements Distribution, KeptSeries {
   }
 
   scrape(name: string, labels: MetricLabels): readonly ScrapedValue[] {
-    const counts = this.#current.map((count, bucket) => count + (this.#former[bucket] ?? 0));
-    this.#turn();
+    const counts = this.#current.map((count, bucket) => count + (this.#previous[bucket] ?? 0));
+    this.#rotateWindows();
     const total = counts.reduce((sum, count) => sum + count, 0);
     const quantiles = QUANTILES.map((quantile) => ({
       labels: { ...labels, quantile },
@@ -48,10 +48,10 @@ export class RecentQuantiles implements Distribution, KeptSeries {
     ];
   }
 
-  #turn(): void {
-    if (this.nowMs() - this.#turnedMs < WINDOW_MS) return;
-    this.#turnedMs = this.nowMs();
-    [this.#former, this.#current] = [this.#current, this.#former.fill(0)];
+  #rotateWindows(): void {
+    if (this.nowMs() - this.#rotatedAtMs < WINDOW_MS) return;
+    this.#rotatedAtMs = this.nowMs();
+    [this.#previous, this.#current] = [this.#current, this.#previous.fill(0)];
   }
 }
 

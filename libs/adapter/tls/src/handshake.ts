@@ -4,7 +4,7 @@ import { endpointText } from '@milena/model';
 import type { KeyStores } from './key-stores';
 import { peerCertificate, type PeerCertificate } from './peer-certificate';
 
-const WITHIN_MS = 10_000;
+const HANDSHAKE_TIMEOUT_MS = 10_000;
 
 /** The identity of a client, as established by the TLS handshake. */
 export interface TlsPeer {
@@ -16,7 +16,7 @@ export interface TlsPeer {
 }
 
 /** A connection that has completed its TLS handshake. */
-export interface Secured extends TlsPeer {
+export interface TlsConnection extends TlsPeer {
   readonly socket: Socket;
 }
 
@@ -24,7 +24,7 @@ export interface Secured extends TlsPeer {
  * Performs the server's TLS handshake on a new connection. Never rejects: on failure it closes the socket and resolves
  * to undefined.
  */
-export type Handshake = (socket: Socket) => Promise<Secured | undefined>;
+export type Handshake = (socket: Socket) => Promise<TlsConnection | undefined>;
 
 /** The TLS settings of a listener. */
 export interface HandshakeOptions {
@@ -48,14 +48,14 @@ export interface HandshakeOptions {
  */
 const plainOf = (secure: TLSSocket): Socket => (secure as unknown as { readonly _parent: Socket })._parent;
 
-const distrust = ({ authorizationError }: TLSSocket): string =>
+const untrustedReason = ({ authorizationError }: TLSSocket): string =>
   `the client certificate is not trusted: ${String(authorizationError)}`;
 
 function peerOf(socket: TLSSocket, { clientAuth, principalOf, wallMs = Date.now }: HandshakeOptions): TlsPeer | string {
   const shown = socket.getPeerX509Certificate();
   if (shown === undefined || (clientAuth === 'optional' && !socket.authorized))
     return clientAuth === 'required' ? 'the client sent no certificate' : { principal: undefined, uris: [] };
-  if (!socket.authorized) return distrust(socket);
+  if (!socket.authorized) return untrustedReason(socket);
   // A resumed session reuses the verification result of its first handshake, so check the expiry again.
   if (shown.validToDate.getTime() < wallMs()) return 'the client certificate is not trusted: CERT_HAS_EXPIRED';
   const { subject, uris } = peerCertificate(shown);
@@ -79,7 +79,7 @@ export function createHandshake(options: HandshakeOptions): Handshake {
   server.on('secureConnection', (secure) => waiting.get(plainOf(secure))?.(secure, peerOf(secure, options)));
   // An error without a reason means that the client just disconnected, as port probes do.
   server.on('tlsClientError', ({ reason }: Error & { reason?: string }, secure) =>
-    waiting.get(plainOf(secure))?.(secure, secure.authorizationError ? distrust(secure) : reason),
+    waiting.get(plainOf(secure))?.(secure, secure.authorizationError ? untrustedReason(secure) : reason),
   );
   return (plain) =>
     new Promise((resolve) => {
@@ -95,8 +95,8 @@ export function createHandshake(options: HandshakeOptions): Handshake {
         resolve(undefined);
       };
       const late = setTimeout(
-        () => fail(plain, `the TLS handshake timed out after ${WITHIN_MS} ms`),
-        WITHIN_MS,
+        () => fail(plain, `the TLS handshake timed out after ${HANDSHAKE_TIMEOUT_MS} ms`),
+        HANDSHAKE_TIMEOUT_MS,
       ).unref();
       waiting.set(plain, (socket, outcome) => {
         waiting.delete(plain);

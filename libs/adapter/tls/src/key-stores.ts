@@ -11,12 +11,12 @@ import { pemContent, pkcs12Content, type StoreContent } from './store-content';
 export type SslKeys = (key: Extract<keyof typeof SERVER_KEYS, `ssl.${string}`>) => string | undefined;
 
 /** The TLS options and secure context built from one version of the keystore and truststore. */
-export interface Loaded {
+export interface LoadedStores {
   readonly options: SecureContextOptions;
   readonly context: SecureContext;
 }
 
-const LOOK_EVERY_MS = 1_000;
+const CHECK_INTERVAL_MS = 1_000;
 const STORES = ['ssl.keystore', 'ssl.truststore'] as const;
 
 function binaryContent(keys: SslKeys, store: (typeof STORES)[number], bytes: Buffer): StoreContent {
@@ -53,7 +53,7 @@ function opensslName(suite: string): string {
   return suite.replace(/^TLS_(RSA_)?|WITH_|CBC_|(?<=POLY1305)_SHA256|(?<=AES)_/g, '').replaceAll('_', '-');
 }
 
-function load(keys: SslKeys): Loaded {
+function load(keys: SslKeys): LoadedStores {
   const own = readStore(keys, 'ssl.keystore', [keys('ssl.keystore.key'), keys('ssl.keystore.certificate.chain')]);
   const trusted = readStore(keys, 'ssl.truststore', [keys('ssl.truststore.certificates')]);
   const versions = keys('ssl.enabled.protocols') || SERVER_KEYS['ssl.enabled.protocols'].default;
@@ -93,9 +93,9 @@ export interface KeyStoresOptions {
  * certificates.
  */
 export class KeyStores {
-  #loaded: Loaded;
+  #loaded: LoadedStores;
   #stamp: string;
-  #lookedAtMs = -Infinity;
+  #checkedAtMs = -Infinity;
 
   /** Throws an error that names the store if one cannot be loaded. */
   constructor(
@@ -111,10 +111,10 @@ export class KeyStores {
    * Returns the current stores, checking the files at most once per second. Returns the same object until a file
    * changes.
    */
-  current(): Loaded {
+  current(): LoadedStores {
     const nowMs = this.options.nowMs?.() ?? performance.now();
-    if (nowMs - this.#lookedAtMs < LOOK_EVERY_MS) return this.#loaded;
-    this.#lookedAtMs = nowMs;
+    if (nowMs - this.#checkedAtMs < CHECK_INTERVAL_MS) return this.#loaded;
+    this.#checkedAtMs = nowMs;
     const stamp = this.#stampNow();
     if (stamp === this.#stamp) return this.#loaded;
     this.#stamp = stamp;
@@ -129,7 +129,7 @@ export class KeyStores {
     return this.#loaded;
   }
 
-  #load(): Loaded {
+  #load(): LoadedStores {
     const loaded = load(this.keys);
     const { cert } = loaded.options;
     this.options.checkUris?.(typeof cert === 'string' ? peerCertificate(new X509Certificate(cert)).uris : []);

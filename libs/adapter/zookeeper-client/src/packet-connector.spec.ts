@@ -21,7 +21,7 @@ describe('a connection', () => {
   afterEach(() => void server.close());
 
   /** Opens a connection and returns its events in order. Calls `act` on each event. */
-  function story(act: (connection: PacketConnection, step: string) => void): Promise<readonly string[]> {
+  function recordEvents(act: (connection: PacketConnection, step: string) => void): Promise<readonly string[]> {
     const steps: string[] = [];
     return new Promise((resolve) => {
       const add = (step: string): void => {
@@ -49,7 +49,7 @@ describe('a connection', () => {
         socket.write(Buffer.concat([framed('one').subarray(5), framed('two'), framed('three')]));
       });
     };
-    const told = await story((connection, step) => {
+    const told = await recordEvents((connection, step) => {
       if (step === 'open') for (const text of ['abc', 'def']) connection.send(Buffer.from(text));
       if (step === 'two') connection.close();
     });
@@ -59,12 +59,12 @@ describe('a connection', () => {
 
   it('closes on a packet that exceeds the size limit', async () => {
     serve = (socket) => void socket.write(Buffer.concat([framed('short'), framed('x'.repeat(21))]));
-    const told = await story(() => undefined);
+    const told = await recordEvents(() => undefined);
     expect(told).toEqual(['open', 'short', 'closed: invalid packet length 21: the limit is 20 bytes']);
   });
 
   it('reports why it failed to connect', async () => {
     await new Promise((resolve) => server.close(resolve));
-    expect(await story(() => undefined)).toEqual([`closed: connect ECONNREFUSED 127.0.0.1:${port}`]);
+    expect(await recordEvents(() => undefined)).toEqual([`closed: connect ECONNREFUSED 127.0.0.1:${port}`]);
   });
 });

@@ -23,7 +23,7 @@ const scenario = fc.record({
 type Scenario = typeof scenario extends fc.Arbitrary<infer T> ? T : never;
 
 /** A connection whose handler responds either synchronously or on demand, as configured per packet. */
-class Scene {
+class ConnectionFixture {
   readonly requests: readonly string[];
   readonly peer: ScriptedPeer;
   readonly #unanswered: (() => void)[] = [];
@@ -36,8 +36,8 @@ class Scene {
       admitted: { ip: 'client', authenticate: () => true, moveTo() {} },
       requiresSasl: false,
       handler: {
-        wordOf: () => undefined,
-        answerWord: () => '',
+        parseFourLetterWord: () => undefined,
+        runFourLetterWord: () => '',
         accept: (client) => ({ receive: (packet) => this.#receive(client, packet.toString()), closed() {} }),
       },
       limits: { ...DEFAULT_LISTENER_LIMITS, backlogBytesMax },
@@ -72,7 +72,7 @@ describe('an accepted connection', () => {
   it('responds to every request in order and keeps reading, for any interleaving of reads and responses', async () => {
     await fc.assert(
       fc.asyncProperty(scenario, async ({ script, ...setting }) => {
-        const scene = new Scene(setting);
+        const scene = new ConnectionFixture(setting);
         for (const step of script) {
           scene.step(step);
           await turn();
@@ -81,7 +81,7 @@ describe('an accepted connection', () => {
           for (const step of ['send', 'answer', 'take'] as const) if (scene.step(step)) idle = 0;
           await turn();
         }
-        expect(scene.peer.answers()).toEqual(scene.requests.map((request) => `answer to ${request}`));
+        expect(scene.peer.responses()).toEqual(scene.requests.map((request) => `answer to ${request}`));
         expect(scene.peer.socket.isPaused()).toBe(false);
       }),
       { seed: 15, numRuns: 300 },
@@ -89,7 +89,12 @@ describe('an accepted connection', () => {
   });
 
   it('discards buffered input that follows an invalid length', async () => {
-    const scene = new Scene({ packets: [[4, true]], reads: [0], backlogBytesMax: 200, highWaterMarkBytes: 100 });
+    const scene = new ConnectionFixture({
+      packets: [[4, true]],
+      reads: [0],
+      backlogBytesMax: 200,
+      highWaterMarkBytes: 100,
+    });
     const [lie, packet] = [Buffer.alloc(4, 0xff), Buffer.from('\0\0\0\x02s1')];
     scene.step('send');
     await turn();

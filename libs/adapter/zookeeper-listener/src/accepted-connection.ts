@@ -9,7 +9,7 @@ import type { ClientSocket, PacketHandler, ZookeeperHandler } from './zookeeper-
 /** Maximum number of packets handled for one socket before yielding to the event loop. */
 const PACKETS_PER_TURN = 64;
 /** Minimum transfer rate in bytes per second for a partial packet to stay exempt from the packet timeout. */
-const PACKET_PACE_MIN = 1024;
+const PACKET_RATE_MIN = 1024;
 const FIRST_BYTES = 4;
 
 /** Options of `AcceptedConnection`. */
@@ -58,7 +58,7 @@ export class AcceptedConnection implements ClientSocket {
     this.#assembler = new PacketAssembler(options.limits.packetBytesMax);
     this.#output = new SocketOutput(socket, (bytes) => options.onTraffic(0, bytes));
     socket.on('data', (chunk) => this.#receive(chunk));
-    socket.on('error', (error) => options.logger.debug('connection error', this.#facts(error.message)));
+    socket.on('error', (error) => options.logger.debug('connection error', this.#logFields(error.message)));
     socket.on('end', () => this.close());
     socket.on('drain', () => this.#drained());
     socket.once('close', () => {
@@ -76,7 +76,7 @@ export class AcceptedConnection implements ClientSocket {
   send(packet: Buffer): void {
     if (this.#endedAtMs !== undefined) return;
     this.#output.send(packet);
-    if (this.#output.backlogBytes > this.options.limits.unsentBytesMax) this.#cutOff('send buffer limit exceeded');
+    if (this.#output.backlogBytes > this.options.limits.unsentBytesMax) this.#disconnect('send buffer limit exceeded');
   }
 
   /**
@@ -105,11 +105,11 @@ export class AcceptedConnection implements ClientSocket {
     if (this.#endedAtMs !== undefined) {
       if (nowMs - this.#endedAtMs > limits.lingerMs) this.destroy();
     } else if (this.#stalledSinceMs !== undefined && nowMs - this.#stalledSinceMs > limits.stallTimeoutMs) {
-      this.#cutOff('client is not reading responses');
+      this.#disconnect('client is not reading responses');
     } else if (this.#first !== undefined && nowMs - this.#openedAtMs > limits.firstBytesTimeoutMs) {
-      this.#cutOff('timed out waiting for the first bytes');
+      this.#disconnect('timed out waiting for the first bytes');
     } else if (this.#packetBegun !== undefined) {
-      this.#enforcePace(this.#packetBegun, nowMs);
+      this.#enforceMinRate(this.#packetBegun, nowMs);
     }
   }
 
@@ -117,42 +117,42 @@ export class AcceptedConnection implements ClientSocket {
     if (this.#endedAtMs !== undefined) return;
     this.#receivedBytes += chunk.length;
     this.options.onTraffic(chunk.length, 0);
-    if (this.#first === undefined) return this.#cut(chunk);
+    if (this.#first === undefined) return this.#splitPackets(chunk);
     const first = this.#first.length === 0 ? chunk : Buffer.concat([this.#first, chunk]);
     if (first.length < FIRST_BYTES) {
       this.#first = Buffer.from(first);
       return;
     }
     this.#first = undefined;
-    const word = this.options.handler.wordOf(first);
-    if (word !== undefined) return this.#answerWord(word);
+    const word = this.options.handler.parseFourLetterWord(first);
+    if (word !== undefined) return this.#respondToWord(word);
     this.#client = this.options.handler.accept(this);
-    this.#cut(first);
+    this.#splitPackets(first);
   }
 
-  #answerWord(word: string): void {
-    const text = this.options.handler.answerWord(word);
+  #respondToWord(word: string): void {
+    const text = this.options.handler.runFourLetterWord(word);
     this.options.onTraffic(0, Buffer.byteLength(text));
     this.#endedAtMs = this.options.now();
     this.socket.end(text);
   }
 
-  #cut(chunk: Buffer): void {
+  #splitPackets(chunk: Buffer): void {
     let left = PACKETS_PER_TURN;
     try {
       const consumed = this.#assembler.push(chunk, (packet) => {
         this.#handle(packet);
         left -= 1;
-        return left > 0 && this.#mayGoOn();
+        return left > 0 && this.#canContinue();
       });
       this.#leftover = consumed < chunk.length && this.#endedAtMs === undefined ? chunk.subarray(consumed) : undefined;
     } catch (error) {
       if (!(error instanceof BadPacketLength)) throw error;
-      return this.#cutOff(error.message);
+      return this.#disconnect(error.message);
     }
     this.#notePacketBegun();
-    if (this.#leftover !== undefined && this.#mayGoOn()) setImmediate(() => this.#goOn());
-    this.#regulate();
+    if (this.#leftover !== undefined && this.#canContinue()) setImmediate(() => this.#continueReading());
+    this.#applyBackpressure();
   }
 
   #handle(packet: Buffer): void {
@@ -163,11 +163,11 @@ export class AcceptedConnection implements ClientSocket {
     this.#isBusy = true;
     void answering.then(() => {
       this.#isBusy = false;
-      this.#goOn();
+      this.#continueReading();
     });
   }
 
-  #mayGoOn(): boolean {
+  #canContinue(): boolean {
     if (this.#output.backlogBytes > this.options.limits.backlogBytesMax) {
       this.#output.flush();
       if (this.socket.writableNeedDrain) this.#stalledSinceMs ??= this.options.now();
@@ -175,24 +175,24 @@ export class AcceptedConnection implements ClientSocket {
     return !this.#isBusy && this.#endedAtMs === undefined && this.#stalledSinceMs === undefined;
   }
 
-  #goOn(): void {
+  #continueReading(): void {
     const leftover = this.#leftover;
-    if (!this.#mayGoOn()) return;
+    if (!this.#canContinue()) return;
     this.#leftover = undefined;
-    if (leftover !== undefined) this.#cut(leftover);
-    else this.#regulate();
+    if (leftover !== undefined) this.#splitPackets(leftover);
+    else this.#applyBackpressure();
   }
 
   #drained(): void {
     if (this.#stalledSinceMs === undefined) return;
     this.#stalledSinceMs = undefined;
-    this.#goOn();
+    this.#continueReading();
   }
 
   /** Applies backpressure: reads only while all earlier input is handled and the client keeps up with the output. */
-  #regulate(): void {
+  #applyBackpressure(): void {
     if (this.#endedAtMs !== undefined) return;
-    if (this.#leftover === undefined && this.#mayGoOn()) this.socket.resume();
+    if (this.#leftover === undefined && this.#canContinue()) this.socket.resume();
     else this.socket.pause();
   }
 
@@ -203,20 +203,20 @@ export class AcceptedConnection implements ClientSocket {
         : undefined;
   }
 
-  #enforcePace(begun: { readonly atMs: number; readonly receivedBytes: number }, nowMs: number): void {
+  #enforceMinRate(begun: { readonly atMs: number; readonly receivedBytes: number }, nowMs: number): void {
     const elapsedMs = nowMs - begun.atMs;
     if (elapsedMs <= this.options.limits.packetTimeoutMs) return;
     const pace = ((this.#receivedBytes - begun.receivedBytes) * 1000) / elapsedMs;
-    if (pace < PACKET_PACE_MIN) this.#cutOff('timed out receiving a packet');
+    if (pace < PACKET_RATE_MIN) this.#disconnect('timed out receiving a packet');
     else this.#packetBegun = { atMs: nowMs, receivedBytes: this.#receivedBytes };
   }
 
-  #cutOff(reason: string): void {
-    this.options.logger.debug('closing connection', this.#facts(reason));
+  #disconnect(reason: string): void {
+    this.options.logger.debug('closing connection', this.#logFields(reason));
     this.destroy();
   }
 
-  #facts(reason: string): Readonly<Record<string, unknown>> {
+  #logFields(reason: string): Readonly<Record<string, unknown>> {
     return { client: this.remoteAddress, reason };
   }
 }

@@ -13,7 +13,7 @@ export class BadPacketLength extends Error {
 }
 
 /** Initial buffer size for a packet. The buffer grows as data arrives, because the declared length is untrusted. */
-const FIRST_ROOM_BYTES = 16 * 1024;
+const INITIAL_BUFFER_BYTES = 16 * 1024;
 const LENGTH_BYTES = 4;
 
 /** Splits a byte stream into packets, each prefixed with a four-byte length. */
@@ -67,7 +67,7 @@ export class PacketAssembler {
       this.#begin();
       return chunk.subarray(at, at + count);
     }
-    const partial = this.#room(this.#filled + count);
+    const partial = this.#ensureCapacity(this.#filled + count);
     chunk.copy(partial, this.#filled, at, at + count);
     this.#filled += count;
     if (this.#filled < this.#length) return undefined;
@@ -82,11 +82,11 @@ export class PacketAssembler {
     this.#partial = undefined;
   }
 
-  #room(needed: number): Buffer {
+  #ensureCapacity(needed: number): Buffer {
     const current = this.#partial;
     if (current !== undefined && current.length >= needed) return current;
     const grown = Buffer.allocUnsafe(
-      Math.min(this.#length, Math.max(FIRST_ROOM_BYTES, needed, (current?.length ?? 0) * 2)),
+      Math.min(this.#length, Math.max(INITIAL_BUFFER_BYTES, needed, (current?.length ?? 0) * 2)),
     );
     current?.copy(grown, 0, 0, this.#filled);
     this.#partial = grown;

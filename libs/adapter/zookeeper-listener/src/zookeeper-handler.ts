@@ -29,7 +29,7 @@ export interface ZookeeperHandler {
   /** Accepts a connection whose first bytes are not a four-letter word. */
   accept(socket: ClientSocket): PacketHandler;
   /** Returns the response to a four-letter word. The listener sends it and closes the connection. */
-  answerWord(word: string): string;
+  runFourLetterWord(word: string): string;
   /** Parses the first four bytes of a connection as a four-letter word. Returns undefined if they are not one. */
-  wordOf(firstBytes: Buffer): string | undefined;
+  parseFourLetterWord(firstBytes: Buffer): string | undefined;
 }

@@ -35,8 +35,8 @@ class EchoHandler {
     };
   }
 
-  answerWord = (word: string): string => `answer to ${word}`;
-  wordOf = (first: Buffer): string | undefined =>
+  runFourLetterWord = (word: string): string => `answer to ${word}`;
+  parseFourLetterWord = (first: Buffer): string | undefined =>
     ['ruok', 'stat'].find((word) => first.toString('latin1', 0, 4) === word);
 }
 

@@ -75,10 +75,10 @@ export {
 } from './broker/list-topic-configs-rpc';
 export { deleteShareStateRpc } from './share/delete-share-state-rpc';
 export { initializeShareStateRpc, type InitializeShareState } from './share/initialize-share-state-rpc';
-export { readShareStateRpc, type ReadShareState, type SharedState } from './share/read-share-state-rpc';
-export type { SharedPartition, SharedRecords } from './share/share-wire';
-export { writeLettersRpc, type LetterBatch } from './share/write-letters-rpc';
+export { readShareStateRpc, type ReadShareState, type PersistedShareState } from './share/read-share-state-rpc';
+export type { SharePartitionId, ShareStateBatchData } from './share/share-wire';
+export { writeLettersRpc, type DeadLetterBatch } from './share/write-letters-rpc';
 export { writeShareStateRpc, type WriteShareState } from './share/write-share-state-rpc';
 export { addPartitionsRpc, type AddTransactionPartitions } from './transaction/add-partitions-rpc';
-export { writeMarkersRpc, type TransactionEnd } from './transaction/write-markers-rpc';
+export { writeMarkersRpc, type TxnMarkerEntry } from './transaction/write-markers-rpc';
 export { alterAclsRpc } from './controller/alter-acls-rpc';

@@ -1,7 +1,7 @@
 export { decide, type AppendedRange, type Decision, type UnfinishedSweep } from './decision';
 export { controllerDefaults, type ControllerDefaults } from './controller-defaults';
-export { abortRecords, bootstrapRecords, type FirstLevels } from './cluster/bootstrap';
-export { hasControllerRecords, levelsRefusal } from './cluster/feature-levels';
+export { abortRecords, bootstrapRecords, type BootstrapMetadata } from './cluster/bootstrap';
+export { hasControllerRecords, finalizedFeaturesError } from './cluster/feature-levels';
 export { KRAFT_VERSION_FEATURE, ZNODES_FEATURE } from './cluster/feature-names';
 export { kraftVersionRecords } from './cluster/kraft-version';
 export {
@@ -80,7 +80,7 @@ export {
   type TopicConfigRules,
 } from './topics/create-topics';
 export type { ReplicaAssignment } from './topics/manual-assignment';
-export { TOPIC_NAME_MAX_LENGTH, topicNameRefusal } from './topics/topic-name';
+export { TOPIC_NAME_MAX_LENGTH, topicNameError } from './topics/topic-name';
 export {
   deleteTopics,
   type DeletedTopic,

@@ -26,7 +26,7 @@ class Run {
     this.scenario = scenario;
     this.model = new EligibilityModel((image, topic) => minInsyncReplicasOf(image, topic, defaults));
     scenario.onAppend = (before, after, records) => {
-      this.wrong.push(...wrongIn(after, scenario), ...wrongBetween(before, after, unclean));
+      this.wrong.push(...violationsIn(after, scenario), ...violationsBetween(before, after, unclean));
       for (const record of records) {
         if (record.type === 'RegisterBrokerRecord' && this.isLossy) this.model.lost(record.brokerId);
       }
@@ -105,7 +105,7 @@ function* partitionsOf(image: MetadataImage): Iterable<readonly [string, Partiti
 }
 
 /** The invariants that the partitions of an image violate. */
-function wrongIn(image: MetadataImage, { defaults }: Scenario): string[] {
+function violationsIn(image: MetadataImage, { defaults }: Scenario): string[] {
   const wrong: string[] = [];
   for (const [key, state, topic] of partitionsOf(image)) {
     const { replicas, isr, elr, lastKnownElr, leader, directories } = state;
@@ -139,7 +139,7 @@ function isSame(former: PartitionState, state: PartitionState): boolean {
 }
 
 /** The invariants that one decision violated for existing partitions. */
-function wrongBetween(before: MetadataImage, after: MetadataImage, uncleanAllowed: boolean): string[] {
+function violationsBetween(before: MetadataImage, after: MetadataImage, uncleanAllowed: boolean): string[] {
   const wrong: string[] = [];
   const old = new Map([...partitionsOf(before)].map(([key, state]) => [key, state]));
   for (const [key, state] of partitionsOf(after)) {

@@ -1,22 +1,22 @@
 export {
   NEW_GROUP,
-  NEW_POSITION,
+  INITIAL_ASSIGNMENT,
   ownerKey,
   stateOf,
   type ConsumerGroup,
   type ConsumerGroupState,
   type ConsumerMember,
   type GroupProtocol,
-  type MemberPosition,
+  type CurrentAssignment,
 } from './consumer-groups/consumer-group';
 export {
   eachPartition,
   hasSamePartitions,
   includesPartition,
-  isWithin,
+  isPartitionSubset,
   NO_PARTITIONS,
-  PartitionsEdit,
-  type HeldPartitions,
+  PartitionsBuilder,
+  type OwnedPartitions,
   type Partitions,
 } from './consumer-groups/partitions';
 export { replayConsumerGroup } from './consumer-groups/replay-consumer-group';
@@ -27,39 +27,39 @@ export { decodeCoordinatorRecord, encodeCoordinatorRecord } from './records/coor
 export type { ShareGroupChange, ShareGroupRecord } from './records/share-group-record';
 export { isStreamsGroupRecord, type StreamsGroupChange, type StreamsGroupRecord } from './records/streams-group-record';
 export { decodeTasks, encodeTasks } from './records/task-values';
-export { forgettingOfShareGroup, replayShareGroup } from './share-groups/replay-share-group';
+export { shareGroupTombstones, replayShareGroup } from './share-groups/replay-share-group';
 export {
   NEW_SHARE_GROUP,
-  NEW_SHARE_POSITION,
+  INITIAL_SHARE_ASSIGNMENT,
   NO_STATE,
   type NamedPartitions,
   type ShareGroup,
   type ShareMember,
-  type SharePosition,
+  type ShareCurrentAssignment,
   type StatePartitions,
 } from './share-groups/share-group';
 export { replayStreamsGroup } from './streams-groups/replay-streams-group';
 export {
   NEW_STREAMS_GROUP,
-  NEW_STREAMS_POSITION,
+  INITIAL_STREAMS_ASSIGNMENT,
   streamsStateOf,
   taskKey,
   type Endpoint,
   type StreamsGroup,
   type StreamsGroupState,
   type StreamsMember,
-  type StreamsPosition,
+  type StreamsCurrentAssignment,
 } from './streams-groups/streams-group';
 export {
   areTasksWithin,
   eachTask,
   hasSameTasks,
   haveTaskInCommon,
-  isNoTask,
+  hasNoTasks,
   NO_TASKS,
-  TasksEdit,
+  TasksBuilder,
   tasksOf,
-  type HeldTasks,
+  type OwnedTasks,
   type TaskRole,
   type Tasks,
 } from './streams-groups/tasks';

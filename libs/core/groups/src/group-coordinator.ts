@@ -7,7 +7,7 @@ import { Groups, GROUPS_MAX } from './classic-groups/groups';
 import { heartbeat } from './classic-groups/heartbeat';
 import { joinGroup } from './classic-groups/join-group';
 import { leaveGroup, leaveMissingGroup } from './classic-groups/leave-group';
-import { answerJoin, answerSync, failedJoin, failedSync } from './classic-groups/membership';
+import { completeJoinRequest, completeSyncRequest, failedJoin, failedSync } from './classic-groups/membership';
 import { syncGroup } from './classic-groups/sync-group';
 import { ClassicRequests } from './consumer-groups/classic/classic-requests';
 import { ConsumerGroups } from './consumer-groups/consumer-groups';
@@ -35,15 +35,15 @@ import type {
   DeleteOffsetsRequest,
   DeleteOffsetsResponse,
 } from './offset-requests';
-import { expireOffsets, forgetTopics } from './offsets/cleanup';
-import { commitOffsets, committed, keepOffsets } from './offsets/commit-offsets';
-import { deleteGroup, deleteKeptGroup } from './offsets/delete-group';
+import { expireOffsets, deleteOffsetsOfTopics } from './offsets/cleanup';
+import { commitOffsets, uniformCommitResponse, writeOffsets } from './offsets/commit-offsets';
+import { deleteGroup, deleteModernGroup } from './offsets/delete-group';
 import { deleteOffsets, deletionError } from './offsets/delete-offsets';
 import { groupMembership } from './offsets/group-membership';
 import { validateOffsetCommit } from './offsets/validate-offset-commit';
 import { ShareGroups } from './share-groups/share-groups';
 import type { ShareHeartbeatRequest } from './share-groups/share-heartbeat';
-import { readByStreams } from './streams-groups/offset-checks';
+import { streamsInputTopics } from './streams-groups/offset-checks';
 import type { StreamsGroupDescription } from './streams-groups/describe-streams-group';
 import { StreamsGroups } from './streams-groups/streams-groups';
 import type { StreamsHeartbeatRequest, StreamsHeartbeatResponse } from './streams-groups/streams-heartbeat';
@@ -92,7 +92,7 @@ export class GroupCoordinator {
   readonly #outbox: Outbox;
   readonly #deletedTopics = new Set<string>();
   readonly #expiry = new Deadline(() => this.#expire());
-  readonly #topicCleanup = new Deadline(() => this.#forgetTopics());
+  readonly #topicCleanup = new Deadline(() => this.#cleanUpDeletedTopics());
   #now: Moment = { monotonicMs: 0, wallMs: 0 };
 
   constructor(options: GroupCoordinatorOptions) {
@@ -137,8 +137,8 @@ export class GroupCoordinator {
     this.#step(now, () => {
       for (const group of this.#groups.known()) {
         for (const member of group.members.values()) {
-          answerJoin(this.#context, member, failedJoin(member.memberId, 'NOT_COORDINATOR'));
-          answerSync(this.#context, member, failedSync('NOT_COORDINATOR'));
+          completeJoinRequest(this.#context, member, failedJoin(member.memberId, 'NOT_COORDINATOR'));
+          completeSyncRequest(this.#context, member, failedSync('NOT_COORDINATOR'));
         }
       }
     });
@@ -155,13 +155,13 @@ export class GroupCoordinator {
   }
 
   /** Records that the share coordinator has initialized the group's share state for these partitions. */
-  shareStatesKept(groupId: string, partitions: Partitions, now: Moment, respond: Respond<ErrorName>): void {
-    this.#step(now, () => this.#shareGroups.hasStates(groupId, partitions, respond));
+  shareStatesInitialized(groupId: string, partitions: Partitions, now: Moment, respond: Respond<ErrorName>): void {
+    this.#step(now, () => this.#shareGroups.onStatesInitialized(groupId, partitions, respond));
   }
 
   /** Records that the share coordinator has deleted the group's share state for these topics. */
-  shareTopicsForgotten(groupId: string, topicIds: ReadonlySet<string>, now: Moment, respond: Respond<ErrorName>): void {
-    this.#step(now, () => this.#shareGroups.forgetTopics(groupId, topicIds, respond));
+  shareStatesDeleted(groupId: string, topicIds: ReadonlySet<string>, now: Moment, respond: Respond<ErrorName>): void {
+    this.#step(now, () => this.#shareGroups.onStatesDeleted(groupId, topicIds, respond));
   }
 
   /** Handles StreamsGroupHeartbeat (KIP-1071). */
@@ -173,7 +173,7 @@ export class GroupCoordinator {
     const { groupId, memberId, sessionTimeoutMs } = request;
     const { sessionTimeoutMinMs, sessionTimeoutMaxMs } = this.#context.settings;
     this.#step(now, () => {
-      const refuse = (error: ErrorName): void => this.#outbox.answer(respond, failedJoin(memberId, error));
+      const refuse = (error: ErrorName): void => this.#outbox.addResponse(respond, failedJoin(memberId, error));
       if (groupId === '') return refuse('INVALID_GROUP_ID');
       if (sessionTimeoutMs < sessionTimeoutMinMs || sessionTimeoutMs > sessionTimeoutMaxMs) {
         return refuse('INVALID_SESSION_TIMEOUT');
@@ -184,7 +184,7 @@ export class GroupCoordinator {
       const streams = this.#streamsGroups.find(groupId);
       if (streams?.members.isEmpty() === false)
         return refuse(memberId === '' ? 'INCONSISTENT_GROUP_PROTOCOL' : 'UNKNOWN_MEMBER_ID');
-      if (streams !== undefined) this.#streamsGroups.forgetEmpty(groupId, streams);
+      if (streams !== undefined) this.#streamsGroups.removeEmptyGroup(groupId, streams);
       const found = this.#groups.find(groupId);
       if (found === undefined && memberId !== '') return refuse('UNKNOWN_MEMBER_ID');
       if (found === undefined && this.#groups.size >= GROUPS_MAX) return refuse('COORDINATOR_NOT_AVAILABLE');
@@ -197,7 +197,7 @@ export class GroupCoordinator {
   syncGroup(request: SyncGroupRequest, now: Moment, respond: Respond<SyncGroupResponse>): void {
     this.#inGroup(request, now, {
       consumers: (group) => this.#classicRequests.syncGroup(group, request, respond),
-      missing: (error) => this.#outbox.answer(respond, failedSync(error)),
+      missing: (error) => this.#outbox.addResponse(respond, failedSync(error)),
       found: (group) => syncGroup(this.#context, group, request, respond),
     });
   }
@@ -205,16 +205,16 @@ export class GroupCoordinator {
   heartbeat(request: HeartbeatRequest, now: Moment, respond: Respond<HeartbeatResponse>): void {
     this.#inGroup(request, now, {
       consumers: (group) => this.#classicRequests.heartbeat(group, request, respond),
-      missing: (error) => this.#outbox.answer(respond, { error }),
-      found: (group) => this.#outbox.answer(respond, { error: heartbeat(this.#context, group, request) }),
+      missing: (error) => this.#outbox.addResponse(respond, { error }),
+      found: (group) => this.#outbox.addResponse(respond, { error: heartbeat(this.#context, group, request) }),
     });
   }
 
   leaveGroup(request: LeaveGroupRequest, now: Moment, respond: Respond<LeaveGroupResponse>): void {
     this.#inGroup(request, now, {
       consumers: (group) => this.#classicRequests.leaveGroup(group, request, respond),
-      missing: (error) => this.#outbox.answer(respond, leaveMissingGroup(request, error)),
-      found: (group) => this.#outbox.answer(respond, leaveGroup(this.#context, group, request)),
+      missing: (error) => this.#outbox.addResponse(respond, leaveMissingGroup(request, error)),
+      found: (group) => this.#outbox.addResponse(respond, leaveGroup(this.#context, group, request)),
     });
   }
 
@@ -223,12 +223,12 @@ export class GroupCoordinator {
     this.#step(now, () => {
       const membership = groupMembership(this.#context.image().group(groupId), this.#context.topics());
       if (membership !== undefined) {
-        return keepOffsets(this.#context, request, respond, validateOffsetCommit(membership, request));
+        return writeOffsets(this.#context, request, respond, validateOffsetCommit(membership, request));
       }
       const found = this.#groups.find(groupId);
       const isShared = this.#shareGroups.find(groupId) !== undefined;
       if (isShared || (found === undefined && generationId >= 0)) {
-        return this.#outbox.answer(respond, committed(request, 'GROUP_ID_NOT_FOUND'));
+        return this.#outbox.addResponse(respond, uniformCommitResponse(request, 'GROUP_ID_NOT_FOUND'));
       }
       const group = found ?? this.#groups.create(groupId);
       commitOffsets(this.#context, group, request, respond);
@@ -245,15 +245,15 @@ export class GroupCoordinator {
       }
       const streams = this.#streamsGroups.find(request.groupId);
       if (streams !== undefined) {
-        const read = readByStreams(streams);
+        const read = streamsInputTopics(streams);
         return deleteOffsets(this.#context, (topic) => read.has(topic), request, respond);
       }
       const group = this.#groups.find(request.groupId);
       const error = group === undefined ? 'GROUP_ID_NOT_FOUND' : deletionError(group);
       if (group === undefined || error !== undefined) {
-        return this.#outbox.answer(respond, { error: error ?? 'GROUP_ID_NOT_FOUND', topics: [] });
+        return this.#outbox.addResponse(respond, { error: error ?? 'GROUP_ID_NOT_FOUND', topics: [] });
       }
-      deleteOffsets(this.#context, (topic) => group.isRead(topic), request, respond);
+      deleteOffsets(this.#context, (topic) => group.isSubscribedTo(topic), request, respond);
       this.#groups.releaseIfVacant(group);
     });
   }
@@ -262,15 +262,15 @@ export class GroupCoordinator {
     this.#step(now, () => {
       const kept = this.#context.image().group(groupId);
       if ((kept?.consumer ?? kept?.share ?? kept?.streams) !== undefined && kept !== undefined) {
-        return deleteKeptGroup(this.#context, groupId, kept, (error) =>
-          this.#outbox.answer(respond, { groupId, error }),
+        return deleteModernGroup(this.#context, groupId, kept, (error) =>
+          this.#outbox.addResponse(respond, { groupId, error }),
         );
       }
       const group = this.#groups.find(groupId);
-      if (group === undefined) return this.#outbox.answer(respond, { groupId, error: 'GROUP_ID_NOT_FOUND' });
+      if (group === undefined) return this.#outbox.addResponse(respond, { groupId, error: 'GROUP_ID_NOT_FOUND' });
       deleteGroup(this.#context, group, (error) => {
         if (error === 'NONE') this.#groups.drop(group);
-        this.#outbox.answer(respond, { groupId, error });
+        this.#outbox.addResponse(respond, { groupId, error });
       });
     });
   }
@@ -291,7 +291,7 @@ export class GroupCoordinator {
   topicsDeleted(topics: Iterable<string>, now: Moment): void {
     this.#step(now, () => {
       for (const topic of topics) if (this.#deletedTopics.size < DELETED_TOPICS_MAX) this.#deletedTopics.add(topic);
-      this.#forgetTopics();
+      this.#cleanUpDeletedTopics();
     });
   }
 
@@ -301,7 +301,7 @@ export class GroupCoordinator {
   #consumersToJoin({ groupId }: JoinGroupRequest): GroupEdit | undefined {
     const edit = this.#consumerGroups.edit(groupId);
     if (edit?.group.members.isEmpty() !== true) return edit;
-    this.#consumerGroups.forgetEmpty(edit);
+    this.#consumerGroups.deleteEmptyGroup(edit);
     return undefined;
   }
 
@@ -328,8 +328,8 @@ export class GroupCoordinator {
     this.#deadlines.set(this.#expiry, this.#now.monotonicMs + delayMs);
   }
 
-  #forgetTopics(): void {
-    if (forgetTopics(this.#context, this.#deletedTopics)) {
+  #cleanUpDeletedTopics(): void {
+    if (deleteOffsetsOfTopics(this.#context, this.#deletedTopics)) {
       this.#deadlines.set(this.#topicCleanup, this.#now.monotonicMs + NEXT_PASS_MS);
     } else {
       this.#deletedTopics.clear();

@@ -1,7 +1,7 @@
 export { unknownGroup } from './classic-groups/describe-group';
 export { failedJoin, failedSync } from './classic-groups/membership';
 export {
-  refusedHeartbeat,
+  failedHeartbeat,
   type ConsumerHeartbeatRequest,
   type ConsumerHeartbeatResponse,
 } from './consumer-groups/consumer-heartbeat';
@@ -53,7 +53,7 @@ export type {
   OffsetToCommit,
   TopicOutcomes,
 } from './offset-requests';
-export { committed as commitOutcome } from './offsets/commit-offsets';
+export { uniformCommitResponse as commitOutcome } from './offsets/commit-offsets';
 export { fetchOffsets } from './offsets/fetch-offsets';
 export type { GroupEvent, RequestedWrite, Respond } from './outbox';
 export { describeShareGroup, missingShareGroup, type ShareGroupDescription } from './share-groups/describe-share-group';
@@ -64,7 +64,7 @@ export {
   type StreamsGroupDescription,
 } from './streams-groups/describe-streams-group';
 export {
-  refusedStreamsHeartbeat,
+  failedStreamsHeartbeat,
   type StreamsHeartbeatRequest,
   type StreamsHeartbeatResponse,
   type TaskOffsets,

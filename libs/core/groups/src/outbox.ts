@@ -47,7 +47,7 @@ export class Outbox {
     private readonly inStep: (now: Moment, run: () => void) => void,
   ) {}
 
-  answer<Response>(respond: Respond<Response>, response: Response): void {
+  addResponse<Response>(respond: Respond<Response>, response: Response): void {
     this.#effects.push(() => respond(response));
   }
 

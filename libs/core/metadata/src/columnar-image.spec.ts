@@ -140,7 +140,9 @@ function expectToHost({ image, reference }: Stage): void {
     }
   }
   const states = [...reference.values()].flatMap(({ partitions }) => partitions);
-  expect(image.ledByOthersCount()).toBe(states.filter(({ leader, replicas }) => leader !== replicas[0]).length);
+  expect(image.preferredReplicaImbalanceCount()).toBe(
+    states.filter(({ leader, replicas }) => leader !== replicas[0]).length,
+  );
 }
 
 function load(base: MetadataImage, snapshot: MetadataImage) {

@@ -101,6 +101,6 @@ export type {
 } from './znodes/znode-records';
 export type { ZnodeLookup, ZnodeMoment, ZnodesEditor } from './znodes/znodes-editor';
 export { noZnodes, type ZnodesImage } from './znodes/znodes-image';
-export { ACL_WORDS, aclKey, CLUSTER_RESOURCE, type Acl } from './acls/acl';
+export { ACL_CODES, aclKey, CLUSTER_RESOURCE, type Acl } from './acls/acl';
 export { ALL_ACLS, coversName, isAclFilter, matchesAcl, type AclFilter } from './acls/acl-filter';
 export { numberedAcl, parseAcl, readAcl, type NumberedAcl } from './acls/acl-forms';

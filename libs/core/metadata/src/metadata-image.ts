@@ -145,8 +145,8 @@ export class MetadataImage {
   /**
    * The number of partitions not led by their preferred leader, including offline ones. Scans all, at a few ns each.
    */
-  ledByOthersCount(): number {
-    return this.#contents.topics.ledByOthersCount();
+  preferredReplicaImbalanceCount(): number {
+    return this.#contents.topics.nonPreferredLeaderCount();
   }
 
   /** The dynamic configuration of a resource, without defaults; empty if nothing is set. */

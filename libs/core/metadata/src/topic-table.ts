@@ -18,7 +18,7 @@ export interface TopicEntry extends TopicRows {
 const FIRST = 0;
 const COUNT = 1;
 /** The partition count that marks the slot of a deleted topic. The slot is not reused. */
-const GONE = -1;
+const DELETED = -1;
 
 /** The columns of the topic table. Each topic occupies one slot (row). */
 interface Columns {
@@ -75,7 +75,7 @@ export class TopicTable {
     for (let start = 0; start < rows.size; start += PAGE_ROWS) {
       const page = rows.pageOf(start);
       const end = Math.min(rows.size, start + PAGE_ROWS);
-      for (let slot = start; slot < end; slot++) if (page?.[COUNT * PAGE_ROWS + slot - start] !== GONE) yield slot;
+      for (let slot = start; slot < end; slot++) if (page?.[COUNT * PAGE_ROWS + slot - start] !== DELETED) yield slot;
     }
   }
 
@@ -139,7 +139,7 @@ export class TopicTableEdit {
   /** All topics, in insertion order. No topic may be added during the iteration. */
   *all(): Iterable<TopicEntry> {
     for (let slot = 0; slot < this.#rows.size; slot++) {
-      const entry = this.#rows.get(slot, COUNT) === GONE ? undefined : this.#entry(slot);
+      const entry = this.#rows.get(slot, COUNT) === DELETED ? undefined : this.#entry(slot);
       if (entry !== undefined) yield entry;
     }
   }
@@ -168,7 +168,7 @@ export class TopicTableEdit {
     if (slot === undefined) return;
     this.#byId.remove(id, this.#ids);
     this.#byName.remove(name, this.#names);
-    this.#rows.set(slot, COUNT, GONE);
+    this.#rows.set(slot, COUNT, DELETED);
     this.#ids.set(slot, '');
     this.#names.set(slot, '');
     this.#live -= 1;

@@ -88,8 +88,8 @@ export class TopicsDelta {
    * leader.
    */
   clearElr(topicName: string | undefined): void {
-    for (const topic of this.#topicsMeant(topicName)) {
-      for (const partitionId of this.#edit.extraordinary(topic)) {
+    for (const topic of this.#selectedTopics(topicName)) {
+      for (const partitionId of this.#edit.partitionsWithExtras(topic)) {
         const { isr = [], elr = [], lastKnownElr = [] } = this.#edit.partition(topic, partitionId) ?? {};
         if (isr.length === 0 || elr.length + lastKnownElr.length === 0) continue;
         const cleared = { partitionId, elr: [], lastKnownElr: [] };
@@ -107,7 +107,7 @@ export class TopicsDelta {
     return topic.name;
   }
 
-  #topicsMeant(name: string | undefined): Iterable<TopicEntry> {
+  #selectedTopics(name: string | undefined): Iterable<TopicEntry> {
     if (name === undefined) return this.#edit.all();
     const topic = this.#edit.topicByName(name);
     invariant(topic !== undefined, 'a metadata record must refer to an existing topic', { name });

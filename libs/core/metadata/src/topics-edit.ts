@@ -43,7 +43,7 @@ export class TopicsEdit {
     if (this.#last?.id === id) return this.#last;
     const topic = this.#topics.byId(id);
     invariant(topic !== undefined, 'a metadata record must refer to an existing topic', { topicId: id });
-    this.#settle();
+    this.#flushLastTopic();
     this.#last = topic;
     return topic;
   }
@@ -53,18 +53,18 @@ export class TopicsEdit {
   }
 
   topicByName(name: string): TopicEntry | undefined {
-    this.#settle();
+    this.#flushLastTopic();
     return this.#topics.byName(name);
   }
 
   /** All topics. No topic may be added or moved during the iteration. */
   all(): Iterable<TopicEntry> {
-    this.#settle();
+    this.#flushLastTopic();
     return this.#topics.all();
   }
 
   addTopic(id: Uuid, name: string): void {
-    this.#settle();
+    this.#flushLastTopic();
     this.#last = { id, name, first: this.#partitions.size, count: 0 };
     this.#topics.add(this.#last);
   }
@@ -84,7 +84,7 @@ export class TopicsEdit {
   }
 
   /** The indexes of a topic's partitions with non-default extras: recovering, being reassigned, or with an ELR. */
-  *extraordinary({ first, count }: TopicEntry): Iterable<number> {
+  *partitionsWithExtras({ first, count }: TopicEntry): Iterable<number> {
     for (let index = 0; index < count; index++)
       if (this.#partitions.get(first + index, COLUMN.extras) !== 0) yield index;
   }
@@ -94,7 +94,7 @@ export class TopicsEdit {
     const row = this.#partitions.push(rowOfPartition(this.#lists, state));
     this.#countReplicas(row, 1);
     this.#partitionCount += 1;
-    if (this.#last?.id !== topic.id) this.#settle();
+    if (this.#last?.id !== topic.id) this.#flushLastTopic();
     this.#last = { id: topic.id, name: topic.name, first, count: topic.count + 1 };
     this.#lastGrew = true;
   }
@@ -110,7 +110,7 @@ export class TopicsEdit {
 
   /** Returns the new version. The builder must not be written afterwards. */
   apply(): TopicsImage {
-    this.#settle();
+    this.#flushLastTopic();
     const contents: TopicsContents = {
       ...this.#base,
       topics: this.#topics.apply(),
@@ -119,11 +119,11 @@ export class TopicsEdit {
       partitionCount: this.#partitionCount,
       replicaCounts: this.#nextReplicaCounts(),
     };
-    return new TopicsImage(hasTooMuchSpare(contents) ? cleanCopy(contents) : contents);
+    return new TopicsImage(needsCompaction(contents) ? compactedCopy(contents) : contents);
   }
 
   /** Writes the row range of the cached topic back to the topic table. */
-  #settle(): void {
+  #flushLastTopic(): void {
     if (this.#last !== undefined && this.#lastGrew) this.#topics.place(this.#last.id, this.#last);
     this.#lastGrew = false;
   }
@@ -154,7 +154,7 @@ export class TopicsEdit {
   }
 }
 
-function hasTooMuchSpare(contents: TopicsContents): boolean {
+function needsCompaction(contents: TopicsContents): boolean {
   const { topics, partitions, partitionCount, lists, listsInUse, spareMax } = contents;
   const pairs = [
     [partitions.size - partitionCount, partitionCount],
@@ -164,7 +164,7 @@ function hasTooMuchSpare(contents: TopicsContents): boolean {
   return pairs.some(([spare, inUse]) => spare > inUse + spareMax);
 }
 
-function cleanCopy(contents: TopicsContents): TopicsContents {
+function compactedCopy(contents: TopicsContents): TopicsContents {
   const { topics, partitions, lists } = contents;
   const nextTopics = new TopicTable().edit();
   const nextPartitions = emptyPartitionTable().edit();

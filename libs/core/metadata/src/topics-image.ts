@@ -2,7 +2,7 @@ import { Map } from 'immutable';
 import { NO_NODE, type Uuid } from '@milena/model';
 import type { IntTable } from './columns/int-table';
 import { PartitionLists } from './columns/partition-lists';
-import { COLUMN, countLedByOthers, emptyPartitionTable, rowsWhere } from './columns/partition-table';
+import { COLUMN, countNonPreferredLeaders, emptyPartitionTable, rowsWhere } from './columns/partition-table';
 import type { PartitionState } from './partition-state';
 import { TopicImage } from './topic-image';
 import { TopicTable, type TopicEntry } from './topic-table';
@@ -85,13 +85,13 @@ export class TopicsImage {
   }
 
   /** The number of partitions not led by their preferred leader, including offline ones. Scans all partitions. */
-  ledByOthersCount(): number {
+  nonPreferredLeaderCount(): number {
     const { topics, partitions, lists } = this.contents;
     const preferred = new Int32Array(lists.brokers.size);
     for (let number = 0; number < preferred.length; number++)
       preferred[number] = lists.brokers.get(number)[0] ?? NO_NODE;
     let count = 0;
-    for (const slot of topics.slots()) count += countLedByOthers(partitions, topics.rowsAt(slot), preferred);
+    for (const slot of topics.slots()) count += countNonPreferredLeaders(partitions, topics.rowsAt(slot), preferred);
     return count;
   }
 

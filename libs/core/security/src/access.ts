@@ -1,4 +1,4 @@
-import { ACL_WORDS, CLUSTER_RESOURCE, type Acl } from '@milena/metadata';
+import { ACL_CODES, CLUSTER_RESOURCE, type Acl } from '@milena/metadata';
 import type { Audit } from './audit';
 import { decideAccess, writesSomeTopic, type AccessRules, type Caller } from './decide-access';
 
@@ -12,10 +12,10 @@ const OPERATIONS = {
 } as const;
 
 /** The resource types on which requests are authorized. */
-export type Guarded = keyof typeof OPERATIONS | 'TRANSACTIONAL_ID';
+export type AuthorizedResourceType = keyof typeof OPERATIONS | 'TRANSACTIONAL_ID';
 
 /** The Kafka authorization error of a resource type. */
-export type Denial = `${Guarded}_AUTHORIZATION_FAILED`;
+export type Denial = `${AuthorizedResourceType}_AUTHORIZATION_FAILED`;
 
 /** Authorizes the operations of one request for its caller. The resource name may be omitted for the cluster. */
 export class Access {
@@ -30,7 +30,11 @@ export class Access {
    * Authorizes an operation on a resource that the request names. Returns undefined if allowed; otherwise audits the
    * denial and returns the error.
    */
-  denial(operation: Operation, resourceType: Guarded, resourceName = CLUSTER_RESOURCE): Denial | undefined {
+  denial(
+    operation: Operation,
+    resourceType: AuthorizedResourceType,
+    resourceName = CLUSTER_RESOURCE,
+  ): Denial | undefined {
     if (this.judged === undefined) return undefined;
     const { rules, caller, api, audit } = this.judged;
     const action = { operation, resourceType, resourceName };
@@ -44,7 +48,7 @@ export class Access {
    * Whether an operation is allowed, without auditing a denial. For filtering lists, and for the first of two
    * alternative checks.
    */
-  may(operation: Operation, resourceType: Guarded, resourceName = CLUSTER_RESOURCE): boolean {
+  may(operation: Operation, resourceType: AuthorizedResourceType, resourceName = CLUSTER_RESOURCE): boolean {
     const { judged } = this;
     return (
       judged === undefined ||
@@ -65,7 +69,7 @@ export class Access {
   operationBits(resourceType: keyof typeof OPERATIONS, resourceName?: string): number {
     const allowed = OPERATIONS[resourceType].filter((operation) => this.may(operation, resourceType, resourceName));
     return allowed.includes('DESCRIBE')
-      ? allowed.reduce((bits, operation) => bits | (1 << ACL_WORDS.operation[operation]), 0)
+      ? allowed.reduce((bits, operation) => bits | (1 << ACL_CODES.operation[operation]), 0)
       : 0;
   }
 }

@@ -15,7 +15,7 @@ export class AclIndex {
   }
 
   /** Returns the ACLs whose pattern matches a resource, for all principals. */
-  about(type: Acl['resourceType'], name: string): readonly Acl[] {
+  forResource(type: Acl['resourceType'], name: string): readonly Acl[] {
     const patterns = [`LITERAL ${name}`, 'LITERAL *'];
     for (const length of this.#prefixLengths)
       if (length <= name.length) patterns.push(`PREFIXED ${name.slice(0, length)}`);
@@ -23,7 +23,7 @@ export class AclIndex {
   }
 
   /** Returns the ACLs whose principal is exactly `principal`. */
-  naming(principal: string): readonly Acl[] {
+  forPrincipal(principal: string): readonly Acl[] {
     return this.#byPrincipal.get(principal) ?? [];
   }
 }

@@ -4,7 +4,7 @@ import type { AclIndex } from './acl-index';
 
 /** The principal of an unauthenticated client. */
 export const ANONYMOUS = 'User:ANONYMOUS';
-const EVERYBODY = 'User:*';
+const WILDCARD_PRINCIPAL = 'User:*';
 
 /** The ACLs and settings on which authorization decisions are based. */
 export interface AccessRules {
@@ -21,7 +21,7 @@ export type Caller = Pick<Acl, 'principal' | 'host'>;
 export type Action = Pick<Acl, 'operation' | 'resourceType' | 'resourceName'>;
 
 /** An authorization decision, with the ACL or setting that determined it. */
-export interface Verdict {
+export interface AuthorizationDecision {
   readonly isAllowed: boolean;
   readonly by: Acl | 'super.users' | 'allow.everyone.if.no.acl.found' | 'no ACL allows it';
 }
@@ -44,7 +44,7 @@ function coversHost(aclHost: string, address: string): boolean {
 }
 
 function applies(acl: Acl, { principal, host }: Caller, operation: Acl['operation']): boolean {
-  if (acl.principal !== principal && acl.principal !== EVERYBODY) return false;
+  if (acl.principal !== principal && acl.principal !== WILDCARD_PRINCIPAL) return false;
   if (!coversHost(acl.host, host)) return false;
   if (acl.operation === operation || acl.operation === 'ALL') return true;
   return acl.permissionType === 'ALLOW' && IMPLIED_BY[operation]?.includes(acl.operation) === true;
@@ -54,9 +54,9 @@ function applies(acl: Acl, { principal, host }: Caller, operation: Acl['operatio
  * Authorizes an action (KIP-801). Super users are always allowed. Otherwise a matching DENY ACL wins over a matching
  * ALLOW ACL.
  */
-export function decideAccess(rules: AccessRules, caller: Caller, action: Action): Verdict {
+export function decideAccess(rules: AccessRules, caller: Caller, action: Action): AuthorizationDecision {
   if (rules.superUsers.includes(caller.principal)) return { isAllowed: true, by: 'super.users' };
-  const about = rules.acls.about(action.resourceType, action.resourceName);
+  const about = rules.acls.forResource(action.resourceType, action.resourceName);
   if (about.length === 0 && rules.allowsWithoutAcl) return { isAllowed: true, by: 'allow.everyone.if.no.acl.found' };
   const applying = about.filter((acl) => applies(acl, caller, action.operation));
   const by = applying.find(({ permissionType }) => permissionType === 'DENY') ?? applying[0];
@@ -68,7 +68,7 @@ export function decideAccess(rules: AccessRules, caller: Caller, action: Action)
  * (KIP-679).
  */
 export function writesSomeTopic(rules: AccessRules, caller: Caller): boolean {
-  const own = [caller.principal, EVERYBODY].flatMap((principal) => rules.acls.naming(principal));
+  const own = [caller.principal, WILDCARD_PRINCIPAL].flatMap((principal) => rules.acls.forPrincipal(principal));
   // No ACL names a topic that ends in NUL, so such a name represents any topic with that prefix.
   const names = own.map((acl) =>
     coversName(acl, `${acl.resourceName}\0`) ? `${acl.resourceName}\0` : acl.resourceName,

@@ -1,14 +1,20 @@
-export { Access, type Denial, type Guarded, type Operation } from './access';
+export { Access, type Denial, type AuthorizedResourceType, type Operation } from './access';
 export { AclIndex } from './acl-index';
 export { withoutSecrets, type AdmitChange, type Audit, type AuditEvent } from './audit';
 export { Authorizer } from './authorizer';
 export { ANONYMOUS, decideAccess, superUsersIn } from './decide-access';
 export { principalMapper } from './principal-mapper';
-export { Budgets, quotaBudgets } from './quotas/budgets';
+export { QuotaBuckets, createQuotaBuckets } from './quotas/quota-buckets';
 export { clientLimit, type ClientQuotaKey } from './quotas/client-limit';
 export { digestServer } from './sasl/digest-md5';
 export { parseBearer, parsePlain } from './sasl/first-messages';
-export { NO_PROXY, WRONG_PASSWORD, type Proven, type SaslStep, type Unproven } from './sasl/sasl-step';
+export {
+  AUTHORIZATION_ID_MISMATCH,
+  WRONG_PASSWORD,
+  type SaslSuccess,
+  type SaslStep,
+  type SaslFailure,
+} from './sasl/sasl-step';
 export { scramClient, scramServer } from './sasl/scram';
 export { serverRole } from './server-role';
 export { mayCall, PROCESS_ROLES, roleUri, SERVICE_CALLERS, SERVICE_ROLES, type ServiceRole } from './service-callers';

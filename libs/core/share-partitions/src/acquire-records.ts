@@ -1,4 +1,4 @@
-import { isDone, isFree, type Acquisition, type RecordRun } from './record-run';
+import { isDone, isAvailable, type Acquisition, type RecordRun } from './record-run';
 import type { RecordRuns } from './record-runs';
 import { throttledRecordsMax } from './throttled-records-max';
 
@@ -14,7 +14,7 @@ export interface ReadBatch {
 }
 
 /** A member's request to acquire records from batches read from the log. */
-export interface Acquiring extends Acquisition {
+export interface AcquireRequest extends Acquisition {
   /** The offset at which the read started. Offsets between it and the batches were removed by compaction. */
   readonly from: number;
   readonly batches: readonly ReadBatch[];
@@ -39,7 +39,7 @@ export interface AcquiredRange {
  */
 export function acquireRecords(
   runs: RecordRuns,
-  acquiring: Acquiring,
+  acquiring: AcquireRequest,
   { locksMax, deliveriesMax }: { readonly locksMax: number; readonly deliveriesMax: number },
 ): readonly AcquiredRange[] {
   const { memberId, untilMs, recordsMax, isStrict, batchSize } = acquiring;
@@ -50,13 +50,13 @@ export function acquireRecords(
   for (const { firstOffset, lastOffset, isSkipped } of acquiring.batches) {
     if (lastOffset < position) continue;
     if (count >= recordsMax) break;
-    giveUp(runs, position, firstOffset - 1);
+    archiveRange(runs, position, firstOffset - 1);
     position = Math.max(position, firstOffset);
-    if (isSkipped === true) giveUp(runs, position, lastOffset);
+    if (isSkipped === true) archiveRange(runs, position, lastOffset);
     else {
       const last = Math.min(lastOffset, runs.endOffset + newRecordsMax(runs, locksMax) - 1);
       extend(runs, last);
-      for (const run of runs.within(position, last).filter(isFree)) {
+      for (const run of runs.within(position, last).filter(isAvailable)) {
         // A delivery is a complete batch or, where batches are small, as much of the run as the member requests.
         const runLast = runs.within(run.first, run.first + recordsMax - 1)[0]?.last ?? run.last;
         const records = Math.max(lastOffset - firstOffset, runLast - run.first) + 1;
@@ -111,8 +111,8 @@ function extend(runs: RecordRuns, last: number): void {
 }
 
 /** Archives the available offsets in a range, because they hold no records or only aborted ones. */
-function giveUp(runs: RecordRuns, first: number, last: number): void {
+function archiveRange(runs: RecordRuns, first: number, last: number): void {
   if (first > last) return;
   extend(runs, last);
-  runs.change(first, last, (run): RecordRun => (isFree(run) ? { ...run, state: 'archived' } : run));
+  runs.change(first, last, (run): RecordRun => (isAvailable(run) ? { ...run, state: 'archived' } : run));
 }

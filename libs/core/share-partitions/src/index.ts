@@ -1,6 +1,6 @@
 export { acknowledgementsOf, type Acknowledgement, type AcknowledgementBatch } from './acknowledgement';
 export type { AcquiredRange, ReadBatch } from './acquire-records';
-export { SharePartition, type GivenUpRecords, type SharePartitionLimits } from './share-partition';
+export { SharePartition, type UndeliverableRecords, type SharePartitionLimits } from './share-partition';
 export { shareKey, type ShareState } from './share-state/share-state';
 export {
   deleteShareState,
@@ -10,7 +10,7 @@ export {
   snapshotsOf,
   writeShareState,
   type ShareStateDecision,
-  type ShareStateMoment,
+  type ShareStateContext,
 } from './share-state/share-state-decisions';
 export type { ShareStateRecord } from './share-state/share-state-record';
 export { decodeShareStateRecord, encodeShareStateRecord } from './share-state/share-state-record-codec';

@@ -29,12 +29,12 @@ export function isDone({ state, acquisition }: RecordRun): boolean {
 }
 
 /** Whether the records can be acquired. */
-export function isFree({ state, acquisition }: RecordRun): boolean {
+export function isAvailable({ state, acquisition }: RecordRun): boolean {
   return acquisition === undefined && state === 'available';
 }
 
 /** Whether the records are acquired and not yet acknowledged. */
-export function isHeld({ acquisition, settledBy }: RecordRun): boolean {
+export function isAwaitingAcknowledgement({ acquisition, settledBy }: RecordRun): boolean {
   return acquisition !== undefined && settledBy === undefined;
 }
 

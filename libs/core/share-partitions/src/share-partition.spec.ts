@@ -160,9 +160,9 @@ describe('a share partition', () => {
 
   it('drops records before the log start offset', () => {
     const { shared, acknowledge } = given('a', 4);
-    shared.logBeginsAt(2);
+    shared.updateLogStartOffset(2);
     expect([shared.startOffset, acknowledge('a', said('accept', 0, 3)).ok]).toEqual([2, true]);
-    shared.logBeginsAt(50);
+    shared.updateLogStartOffset(50);
     expect([shared.startOffset, shared.nextOffset]).toEqual([50, 50]);
   });
 });

@@ -1,8 +1,8 @@
 import { failure, success, type Result } from '@milena/model';
 import type { DeliveryState, ShareProgress, StateBatch } from './share-state/share-state';
-import { acquireRecords, newRecordsMax, type AcquiredRange, type Acquiring } from './acquire-records';
+import { acquireRecords, newRecordsMax, type AcquiredRange, type AcquireRequest } from './acquire-records';
 import type { Acknowledgement, AcknowledgementType } from './acknowledgement';
-import { isFree, isHeld, type RecordRun } from './record-run';
+import { isAvailable, isAwaitingAcknowledgement, type RecordRun } from './record-run';
 import { RecordRuns } from './record-runs';
 
 /** The delivery limits of a share group. */
@@ -14,7 +14,7 @@ export interface SharePartitionLimits {
 }
 
 /** Delivered records that were archived without being accepted, and so are candidates for a dead-letter topic. */
-export interface GivenUpRecords {
+export interface UndeliverableRecords {
   readonly firstOffset: number;
   readonly lastOffset: number;
   /** How many times the records were delivered. */
@@ -28,7 +28,7 @@ export interface ProgressWrite {
   readonly write: number;
   readonly progress: ShareProgress;
   /** The records that were rejected or reached the delivery count limit since the previous write. */
-  readonly givenUp: readonly GivenUpRecords[];
+  readonly givenUp: readonly UndeliverableRecords[];
 }
 
 /**
@@ -39,7 +39,7 @@ export interface ProgressWrite {
  */
 export class SharePartition {
   readonly #runs: RecordRuns;
-  #givenUp: GivenUpRecords[] = [];
+  #givenUp: UndeliverableRecords[] = [];
   #write = 1;
 
   constructor({ startOffset, batches }: ShareProgress) {
@@ -63,7 +63,7 @@ export class SharePartition {
 
   /** The next fetch offset: the first available record, or the end offset if there is none. */
   get nextOffset(): number {
-    for (const run of this.#runs) if (isFree(run)) return run.first;
+    for (const run of this.#runs) if (isAvailable(run)) return run.first;
     return this.#runs.endOffset;
   }
 
@@ -80,13 +80,13 @@ export class SharePartition {
     let next: number | undefined;
     for (const run of this.#runs) {
       const { untilMs } = run.acquisition ?? {};
-      if (isHeld(run) && untilMs !== undefined && untilMs < (next ?? Infinity)) next = untilMs;
+      if (isAwaitingAcknowledgement(run) && untilMs !== undefined && untilMs < (next ?? Infinity)) next = untilMs;
     }
     return next;
   }
 
   /** Acquires the available records of the fetched batches for a member. */
-  acquire(acquiring: Acquiring, limits: SharePartitionLimits): readonly AcquiredRange[] {
+  acquire(acquiring: AcquireRequest, limits: SharePartitionLimits): readonly AcquiredRange[] {
     const acquired = acquireRecords(this.#runs, acquiring, limits);
     this.#runs.trim();
     return acquired;
@@ -111,7 +111,10 @@ export class SharePartition {
         return failure('INVALID_REQUEST', `Cannot acknowledge offset ${lastOffset}: it has never been acquired.`);
       const found = this.#runs.within(firstOffset, lastOffset);
       const isComplete = found[0]?.first === firstOffset && found.at(-1)?.last === lastOffset;
-      if (!isComplete || !found.every((run) => isHeld(run) && run.acquisition?.memberId === memberId)) {
+      if (
+        !isComplete ||
+        !found.every((run) => isAwaitingAcknowledgement(run) && run.acquisition?.memberId === memberId)
+      ) {
         return failure(
           'INVALID_RECORD_STATE',
           `Cannot acknowledge offsets ${firstOffset} to ${lastOffset}: not all are acquired by this member.`,
@@ -132,16 +135,16 @@ export class SharePartition {
 
   /** Releases the records that a member has acquired. Returns whether there were any. */
   release(memberId: string, limits: SharePartitionLimits): boolean {
-    return this.#letGo((run) => run.acquisition?.memberId === memberId, limits);
+    return this.#releaseWhere((run) => run.acquisition?.memberId === memberId, limits);
   }
 
   /** Releases the records whose locks have expired. Returns whether there were any. */
   expire(nowMs: number, limits: SharePartitionLimits): boolean {
-    return this.#letGo(({ acquisition }) => (acquisition?.untilMs ?? Infinity) <= nowMs, limits);
+    return this.#releaseWhere(({ acquisition }) => (acquisition?.untilMs ?? Infinity) <= nowMs, limits);
   }
 
   /** Drops the records before a new log start offset. */
-  logBeginsAt(offset: number): void {
+  updateLogStartOffset(offset: number): void {
     this.#runs.cut(offset);
     this.#runs.trim();
   }
@@ -180,8 +183,8 @@ export class SharePartition {
     this.#runs.trim();
   }
 
-  #letGo(isOver: (run: RecordRun) => boolean, limits: SharePartitionLimits): boolean {
-    const over = [...this.#runs].filter((run) => isHeld(run) && isOver(run));
+  #releaseWhere(isOver: (run: RecordRun) => boolean, limits: SharePartitionLimits): boolean {
+    const over = [...this.#runs].filter((run) => isAwaitingAcknowledgement(run) && isOver(run));
     for (const { first, last } of over) {
       this.#runs.change(first, last, (run) => settled({ ...run, state: this.#stateAfter('release', run, limits) }));
     }

@@ -10,7 +10,7 @@ export interface TransactionPartitions extends ProducerIdentity {
 }
 
 /** Returns the error that prevents a producer from writing under its transactional id now, if any. */
-function refusal(known: Transaction | undefined, producer: ProducerIdentity): ErrorName | undefined {
+function producerError(known: Transaction | undefined, producer: ProducerIdentity): ErrorName | undefined {
   if (known?.producerId !== producer.producerId) return 'INVALID_PRODUCER_ID_MAPPING';
   if (known.producerEpoch !== producer.producerEpoch) return 'PRODUCER_FENCED';
   const isEnding = known.status === 'PrepareCommit' || known.status === 'PrepareAbort';
@@ -28,7 +28,7 @@ export function addPartitions(
   wallMs: number,
 ): TransactionDecision<ErrorName> {
   const known = image.find(request.transactionalId);
-  const error = refusal(known, request);
+  const error = producerError(known, request);
   if (error !== undefined || known === undefined) return unchanged(error ?? 'INVALID_PRODUCER_ID_MAPPING');
   const isOpen = known.status === 'Ongoing';
   if (isOpen && missing(known, request).length === 0) return unchanged('NONE');
@@ -48,7 +48,7 @@ export function addPartitions(
  */
 export function verifyPartitions(image: TransactionsImage, request: TransactionPartitions): ErrorName {
   const known = image.find(request.transactionalId);
-  const error = refusal(known, request);
+  const error = producerError(known, request);
   if (error !== undefined || known === undefined) return error ?? 'INVALID_PRODUCER_ID_MAPPING';
   return known.status === 'Ongoing' && missing(known, request).length === 0 ? 'NONE' : 'TRANSACTION_ABORTABLE';
 }

@@ -9,7 +9,7 @@ import {
   unchanged,
   type Transaction,
   type TransactionDecision,
-  type TransactionMoment,
+  type TransactionDecisionContext,
 } from './transaction';
 import type { TransactionsImage } from './transactions-image';
 
@@ -28,7 +28,7 @@ export interface EndTransactionResponse extends ProducerIdentity {
 
 type Decision = TransactionDecision<EndTransactionResponse | typeof NEEDS_PRODUCER_ID>;
 
-function refused(error: ErrorName): Decision {
+function rejected(error: ErrorName): Decision {
   return unchanged({ error, producerId: NO_PRODUCER_ID, producerEpoch: NO_EPOCH });
 }
 
@@ -44,13 +44,13 @@ function accepted({ producerId, producerEpoch }: Transaction): Decision {
 export function endTransaction(
   image: TransactionsImage,
   request: EndTransactionRequest,
-  moment: TransactionMoment,
+  moment: TransactionDecisionContext,
 ): Decision {
   const known = image.find(request.transactionalId);
-  if (known === undefined) return refused('INVALID_PRODUCER_ID_MAPPING');
-  const isRepeated = isRepetition(known, request);
-  if (known.producerId !== request.producerId && !isRepeated) return refused('INVALID_PRODUCER_ID_MAPPING');
-  if (known.producerEpoch !== request.producerEpoch && !isRepeated) return refused('PRODUCER_FENCED');
+  if (known === undefined) return rejected('INVALID_PRODUCER_ID_MAPPING');
+  const isRepeated = isRetry(known, request);
+  if (known.producerId !== request.producerId && !isRepeated) return rejected('INVALID_PRODUCER_ID_MAPPING');
+  if (known.producerEpoch !== request.producerEpoch && !isRepeated) return rejected('PRODUCER_FENCED');
   const { status } = known;
   const isCommit = request.outcome === 'commit';
   switch (status) {
@@ -61,17 +61,17 @@ export function endTransaction(
       // A producer that has its new epoch may already be ending its next, empty transaction.
       const isNext = known.version >= EPOCH_PER_TRANSACTION && !isRepeated;
       const isDecided = isNext || status === (isCommit ? 'PrepareCommit' : 'PrepareAbort');
-      return refused(isDecided ? 'CONCURRENT_TRANSACTIONS' : 'INVALID_TXN_STATE');
+      return rejected(isDecided ? 'CONCURRENT_TRANSACTIONS' : 'INVALID_TXN_STATE');
     }
     case 'Empty':
     case 'CompleteCommit':
     case 'CompleteAbort': {
       const hasOwnEpoch = request.version >= EPOCH_PER_TRANSACTION;
       if (!isRepeated && hasOwnEpoch)
-        return isCommit ? refused('INVALID_TXN_STATE') : abortNothing(known, request, moment);
+        return isCommit ? rejected('INVALID_TXN_STATE') : abortEmptyTransaction(known, request, moment);
       return status === (isCommit ? 'CompleteCommit' : 'CompleteAbort')
         ? accepted(known)
-        : refused('INVALID_TXN_STATE');
+        : rejected('INVALID_TXN_STATE');
     }
     default:
       return unreachable(status);
@@ -79,19 +79,23 @@ export function endTransaction(
 }
 
 /** Whether the request retries an EndTxn that succeeded, from a producer that missed the epoch bump. */
-function isRepetition(known: Transaction, { producerId, producerEpoch }: ProducerIdentity): boolean {
+function isRetry(known: Transaction, { producerId, producerEpoch }: ProducerIdentity): boolean {
   if (known.version < EPOCH_PER_TRANSACTION || known.status === 'Ongoing' || known.status === 'Empty') return false;
   if (known.producerId === producerId) return known.producerEpoch === producerEpoch + 1;
   return known.previousProducerId === producerId && isEpochExhausted(producerEpoch) && known.producerEpoch === 0;
 }
 
-function prepare(known: Transaction, request: EndTransactionRequest, moment: TransactionMoment): Decision {
+function prepare(known: Transaction, request: EndTransactionRequest, moment: TransactionDecisionContext): Decision {
   const status = request.outcome === 'commit' ? 'PrepareCommit' : 'PrepareAbort';
   return ended(known, request, moment, { status });
 }
 
 /** Aborts an empty transaction. The client cannot know whether anything was written, so its epoch is bumped anyway. */
-function abortNothing(known: Transaction, request: EndTransactionRequest, moment: TransactionMoment): Decision {
+function abortEmptyTransaction(
+  known: Transaction,
+  request: EndTransactionRequest,
+  moment: TransactionDecisionContext,
+): Decision {
   const nothing = { status: 'PrepareAbort', partitions: [], startedMs: moment.wallMs } as const;
   return ended(known, request, moment, nothing);
 }
@@ -99,7 +103,7 @@ function abortNothing(known: Transaction, request: EndTransactionRequest, moment
 function ended(
   known: Transaction,
   { transactionalId, version }: EndTransactionRequest,
-  { wallMs, freshProducerId }: TransactionMoment,
+  { wallMs, freshProducerId }: TransactionDecisionContext,
   change: Pick<Transaction, 'status'> & Partial<Transaction>,
 ): Decision {
   const { producerId, producerEpoch } = known;

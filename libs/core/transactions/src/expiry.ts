@@ -17,7 +17,7 @@ export function abortTimedOut(image: TransactionsImage, wallMs: number): Transac
 }
 
 /** Expires transactional ids that have been unused for `expirationMs` (`transactional.id.expiration.ms`). */
-export function forgetUnused(
+export function expireTransactionalIds(
   image: TransactionsImage,
   { wallMs, expirationMs }: { readonly wallMs: number; readonly expirationMs: number },
 ): TransactionDecision<void> {

@@ -5,13 +5,13 @@ export {
   type EndTransactionRequest,
   type EndTransactionResponse,
 } from './end-transaction';
-export { abortTimedOut, forgetUnused } from './expiry';
+export { abortTimedOut, expireTransactionalIds } from './expiry';
 export { initProducerId, type InitProducerRequest, type InitProducerResponse } from './init-producer-id';
 export {
   NEEDS_PRODUCER_ID,
   type Transaction,
   type TransactionDecision,
-  type TransactionMoment,
+  type TransactionDecisionContext,
   type TransactionRecord,
   type TransactionStatus,
 } from './transaction';

@@ -8,7 +8,7 @@ import {
   unchanged,
   type Transaction,
   type TransactionDecision,
-  type TransactionMoment,
+  type TransactionDecisionContext,
 } from './transaction';
 import type { TransactionsImage } from './transactions-image';
 
@@ -32,7 +32,7 @@ export interface InitProducerResponse extends ProducerIdentity {
 
 type Decision = TransactionDecision<InitProducerResponse | typeof NEEDS_PRODUCER_ID>;
 
-function refusal(error: ErrorName): InitProducerResponse {
+function errorResponse(error: ErrorName): InitProducerResponse {
   return { error, producerId: NO_PRODUCER_ID, producerEpoch: NO_EPOCH };
 }
 
@@ -44,22 +44,22 @@ function refusal(error: ErrorName): InitProducerResponse {
 export function initProducerId(
   image: TransactionsImage,
   request: InitProducerRequest,
-  moment: TransactionMoment,
+  moment: TransactionDecisionContext,
 ): Decision {
   const { transactionalId, expected } = request;
   const known = image.find(transactionalId);
   if (known === undefined && image.size >= TRANSACTIONAL_IDS_MAX)
-    return unchanged(refusal('COORDINATOR_NOT_AVAILABLE'));
+    return unchanged(errorResponse('COORDINATOR_NOT_AVAILABLE'));
   if (known === undefined) return begin(request, moment, { previousProducerId: NO_PRODUCER_ID, last: NO_EPOCH });
-  if (expected !== undefined && !mayGoOn(known, expected)) return unchanged(refusal('PRODUCER_FENCED'));
+  if (expected !== undefined && !isCurrentProducer(known, expected)) return unchanged(errorResponse('PRODUCER_FENCED'));
   switch (known.status) {
     case 'PrepareCommit':
     case 'PrepareAbort':
-      return unchanged(refusal('CONCURRENT_TRANSACTIONS'));
+      return unchanged(errorResponse('CONCURRENT_TRANSACTIONS'));
     case 'Ongoing':
       return {
         records: fenceTransaction(transactionalId, known, moment.wallMs),
-        response: refusal('CONCURRENT_TRANSACTIONS'),
+        response: errorResponse('CONCURRENT_TRANSACTIONS'),
       };
     case 'Empty':
     case 'CompleteCommit':
@@ -71,13 +71,13 @@ export function initProducerId(
 }
 
 /** Whether the producer is the one last initialized, including when it retries after a lost response. */
-function mayGoOn(known: Transaction, { producerId, producerEpoch }: ProducerIdentity): boolean {
+function isCurrentProducer(known: Transaction, { producerId, producerEpoch }: ProducerIdentity): boolean {
   const isRepeated = producerEpoch === known.lastProducerEpoch && known.status !== 'Ongoing';
   if (producerId === known.producerId) return producerEpoch === known.producerEpoch || isRepeated;
   return producerId === known.previousProducerId && isEpochExhausted(producerEpoch) && isRepeated;
 }
 
-function nextEpoch(known: Transaction, request: InitProducerRequest, moment: TransactionMoment): Decision {
+function nextEpoch(known: Transaction, request: InitProducerRequest, moment: TransactionDecisionContext): Decision {
   const { producerId, producerEpoch } = known;
   const { expected, timeoutMs, transactionalId } = request;
   const isPresent = expected?.producerId === producerId && expected.producerEpoch === producerEpoch;
@@ -102,7 +102,7 @@ function nextEpoch(known: Transaction, request: InitProducerRequest, moment: Tra
 /** Initializes the transactional id with a new producer id and epoch 0. */
 function begin(
   { transactionalId, timeoutMs }: InitProducerRequest,
-  { wallMs, freshProducerId: producerId }: TransactionMoment,
+  { wallMs, freshProducerId: producerId }: TransactionDecisionContext,
   former: { readonly previousProducerId: ProducerId; readonly last: number },
 ): Decision {
   if (producerId === undefined) return unchanged(NEEDS_PRODUCER_ID);

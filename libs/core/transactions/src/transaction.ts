@@ -53,7 +53,7 @@ export interface TransactionDecision<Response> {
 }
 
 /** The external inputs of a transaction decision. */
-export interface TransactionMoment {
+export interface TransactionDecisionContext {
   readonly wallMs: number;
   /** An unused producer id. Set only after a decision has returned `NEEDS_PRODUCER_ID`. */
   readonly freshProducerId?: ProducerId;

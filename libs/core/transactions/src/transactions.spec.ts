@@ -2,7 +2,7 @@ import type { ProducerIdentity } from '@milena/coordinator';
 import { producerId, type ErrorName } from '@milena/model';
 import { addPartitions, verifyPartitions } from './add-partitions';
 import { completeTransaction, endTransaction } from './end-transaction';
-import { abortTimedOut, forgetUnused } from './expiry';
+import { abortTimedOut, expireTransactionalIds } from './expiry';
 import { initProducerId } from './init-producer-id';
 import { NEEDS_PRODUCER_ID, type Transaction, type TransactionDecision } from './transaction';
 import { decodeTransactionRecord, encodeTransactionRecord } from './transaction-record-codec';
@@ -12,7 +12,7 @@ const transactionalId = 'orders';
 const PARTITIONS = [{ topic: 'events', partitions: [0, 1] }];
 
 /** Drives one transactional id as its coordinator does, passing every record through the codec. */
-class Scene {
+class TransactionFixture {
   image = TransactionsImage.empty;
   wallMs = 1_000_000;
   #nextId = 100;
@@ -76,7 +76,7 @@ function shown(answer: ({ readonly error: ErrorName } & ProducerIdentity) | type
 
 describe('a transactional id', () => {
   it('gets a new epoch for every transaction (KIP-890)', () => {
-    const scene = new Scene();
+    const scene = new TransactionFixture();
     expect(scene.init()).toBe('100/0');
     expect([scene.add(100, 0), scene.end(100, 0, 'commit'), scene.shown]).toEqual([
       'NONE',
@@ -99,7 +99,7 @@ describe('a transactional id', () => {
   });
 
   it('gets a new epoch when an empty transaction is aborted, and cannot commit an empty one', () => {
-    const scene = new Scene();
+    const scene = new TransactionFixture();
     scene.init();
     expect([scene.end(100, 0, 'commit'), scene.end(100, 0, 'abort'), scene.complete()]).toEqual([
       'INVALID_TXN_STATE',
@@ -110,7 +110,7 @@ describe('a transactional id', () => {
   });
 
   it('keeps its epoch with older clients', () => {
-    const scene = new Scene();
+    const scene = new TransactionFixture();
     scene.init();
     scene.add(100, 0);
     expect([scene.end(100, 0, 'commit', 0), scene.end(100, 0, 'commit', 0), scene.end(100, 0, 'abort', 0)]).toEqual([
@@ -123,7 +123,7 @@ describe('a transactional id', () => {
   });
 
   it('fences the previous producer and aborts its open transaction', () => {
-    const scene = new Scene();
+    const scene = new TransactionFixture();
     scene.init();
     scene.add(100, 0);
     expect([scene.init(), scene.shown]).toEqual(['CONCURRENT_TRANSACTIONS', 'PrepareAbort 100/1']);
@@ -136,7 +136,7 @@ describe('a transactional id', () => {
   });
 
   it('bumps the epoch of a recovering producer once, however often it retries (KIP-360)', () => {
-    const scene = new Scene();
+    const scene = new TransactionFixture();
     scene.init();
     const before = { producerId: producerId(100), producerEpoch: 0 };
     expect([scene.init(before), scene.init(before)]).toEqual(['100/1', '100/1']);
@@ -145,7 +145,7 @@ describe('a transactional id', () => {
   });
 
   it('gets a new producer id when its epochs are exhausted', () => {
-    const scene = new Scene();
+    const scene = new TransactionFixture();
     scene.init();
     const nearlyUsedUp = { ...scene.state, producerEpoch: 0x7ffe };
     scene.image = scene.image.replay([{ type: 'Transaction', transactionalId, value: nearlyUsedUp }]);
@@ -162,7 +162,7 @@ describe('a transactional id', () => {
   });
 
   it('gives retried requests the same response after a failover', () => {
-    const scene = new Scene();
+    const scene = new TransactionFixture();
     scene.init();
     scene.add(100, 0);
     scene.end(100, 0, 'commit');
@@ -175,13 +175,13 @@ describe('a transactional id', () => {
   });
 
   it('has its transaction aborted on timeout, and expires when unused', () => {
-    const scene = new Scene();
+    const scene = new TransactionFixture();
     scene.init();
     scene.add(100, 0);
     const later = (ms: number) => {
       scene.wallMs += ms;
       scene.apply(() => abortTimedOut(scene.image, scene.wallMs));
-      scene.apply(() => forgetUnused(scene.image, { wallMs: scene.wallMs, expirationMs: 100_000 }));
+      scene.apply(() => expireTransactionalIds(scene.image, { wallMs: scene.wallMs, expirationMs: 100_000 }));
       return scene.image.size === 0 ? 'nothing' : scene.shown;
     };
     expect([later(60_000), later(1), later(200_000)]).toEqual([
@@ -194,7 +194,7 @@ describe('a transactional id', () => {
   });
 
   it('has its transactions time out as usual after the wall clock jumped forward and back', () => {
-    const scene = new Scene();
+    const scene = new TransactionFixture();
     scene.wallMs += 900_000_000;
     scene.init();
     scene.wallMs -= 900_000_000;
@@ -205,7 +205,7 @@ describe('a transactional id', () => {
   });
 
   it('verifies that its open transaction includes the given partitions', () => {
-    const scene = new Scene();
+    const scene = new TransactionFixture();
     scene.init();
     const verify = (partition: number, epoch = 0) =>
       verifyPartitions(scene.image, {

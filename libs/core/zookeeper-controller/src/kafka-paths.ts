@@ -18,7 +18,7 @@ export const PRODUCER_IDS_PATH = '/latest_producer_id_block';
 /** Znode whose version generates ids for brokers that have no configured id. */
 export const BROKER_SEQUENCE_PATH = '/brokers/seqid';
 /** Parent znode of the copies of corrupt config znodes. Apache Kafka has no such path. */
-export const DAMAGED_PATH = '/config/damaged';
+export const CORRUPT_CONFIG_PATH = '/config/damaged';
 
 /** Parent znode of the configs of each resource type. */
 export const CONFIG_PATHS: Readonly<Record<ConfigResourceType, string>> = {
@@ -29,7 +29,7 @@ export const CONFIG_PATHS: Readonly<Record<ConfigResourceType, string>> = {
 };
 
 /** Roots of the subtrees that hold all cluster metadata. `loadCluster` needs each of them in full. */
-export const CLUSTER_BRANCHES: readonly string[] = [
+export const CLUSTER_SUBTREES: readonly string[] = [
   BROKERS_PATH,
   TOPICS_PATH,
   DELETIONS_PATH,
@@ -39,7 +39,7 @@ export const CLUSTER_BRANCHES: readonly string[] = [
 ];
 
 /** Znodes without data that every broker creates at startup if they are missing, parents first. */
-export const DIRECTORIES: readonly string[] = [
+export const PERSISTENT_PATHS: readonly string[] = [
   '/admin',
   DELETIONS_PATH,
   '/brokers',
@@ -49,7 +49,7 @@ export const DIRECTORIES: readonly string[] = [
   '/config',
   '/config/changes',
   ...Object.values(CONFIG_PATHS),
-  DAMAGED_PATH,
+  CORRUPT_CONFIG_PATH,
   PRODUCER_IDS_PATH,
 ];
 

@@ -1,12 +1,12 @@
 import type { AclEntry } from '@milena/metadata';
 import { CREATOR_ACL, OPEN_ACL, READ_ONLY_ACL } from '@milena/zookeeper';
-import { CONFIG_PATHS, DAMAGED_PATH } from './kafka-paths';
+import { CONFIG_PATHS, CORRUPT_CONFIG_PATH } from './kafka-paths';
 
 /** Returns the ACL to set on a new znode at the given path. */
 export type ZnodeAcl = (path: string) => readonly AclEntry[];
 
 /** Subtrees that may contain passwords. */
-const SENSITIVE_PATHS = ['/config/users', CONFIG_PATHS.BROKER, DAMAGED_PATH, '/delegation_token'];
+const SENSITIVE_PATHS = ['/config/users', CONFIG_PATHS.BROKER, CORRUPT_CONFIG_PATH, '/delegation_token'];
 
 /** ACL policy that grants all permissions to everyone. */
 export const openZnodes: ZnodeAcl = () => OPEN_ACL;

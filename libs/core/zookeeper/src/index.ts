@@ -42,7 +42,7 @@ export {
   NOT_SERVING,
   notWhitelisted,
   whitelistedWords,
-  type AnsweredWord,
+  type SupportedWord,
 } from './protocol/four-letter-word';
 export {
   encodeConnectResponse,
@@ -114,4 +114,4 @@ export {
   type WriteDecision,
   type WriteSettings,
 } from './writes/decide-writes';
-export { decideAttach, decideExpiry, decidePerished, type AttachDecision } from './writes/decide-sessions';
+export { decideAttach, decideExpiry, decideZnodeExpiry, type AttachDecision } from './writes/decide-sessions';

@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ClientStory } from './testing/client-story';
+import { ClientScenario } from './testing/client-scenario';
 import { playTranscript } from './testing/play-transcript';
-import { TreeStory } from './testing/tree-story';
+import { TreeScenario } from './testing/tree-scenario';
 
 const testdata = join(__dirname, '..', 'testdata');
 
@@ -10,8 +10,8 @@ const testdata = join(__dirname, '..', 'testdata');
 const rewrite = process.env.REWRITE === '1';
 
 describe.each([
-  ['the tree', '.', TreeStory],
-  ['a client', 'client', ClientStory],
+  ['the tree', '.', TreeScenario],
+  ['a client', 'client', ClientScenario],
 ])('transcripts of %s', (_, room, Story) => {
   const folder = join(testdata, room);
   it.each(readdirSync(folder).filter((name) => name.endsWith('.txt')))('%s', (file) => {

@@ -1,10 +1,10 @@
 import { failure, invariant, NO_TIMESTAMP, success, type Offset, type Result, type TimestampMs } from '@milena/model';
 import { DiskError } from '@milena/platform';
-import { noteProducer, type LoggedBatch } from './logged-batch';
+import { updateProducerState, type LoggedBatch } from './logged-batch';
 import type { LogState } from './log-state';
 import type { LogAppend } from './partition-log';
 import { placeFollowerBatches, placeLeaderBatches, type PlacedBatches } from './place-batches';
-import { addSegment, makeFolder, rollLog } from './roll-log';
+import { addSegment, createPartitionDirectory, rollLog } from './roll-log';
 import { truncateFullyAndStartAt, truncateTo } from './truncate-log';
 
 /**
@@ -89,12 +89,12 @@ function writeRun(log: LogState, bytes: Buffer, headers: readonly LoggedBatch[])
     const epoch = header.partitionLeaderEpoch;
     const isNewEpoch = epoch >= 0 && epoch !== log.epochs.latestEpoch;
     if (isNewEpoch && log.epochs.assign(epoch, header.baseOffset)) log.flusher.epochsChanged();
-    noteProducer(log.producers, header, log.segments.active);
+    updateProducerState(log.producers, header, log.segments.active);
   }
 }
 
 function begin(log: LogState): void {
-  makeFolder(log);
+  createPartitionDirectory(log);
   addSegment(log, log.logEndOffset);
 }
 

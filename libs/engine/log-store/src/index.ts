@@ -16,7 +16,7 @@ export type { AbortedTransaction } from './segments/transaction-index';
 export { openPartitionLog } from './open-partition-log';
 export type { CheckedEnd, RecoveryRules } from './recovery-rules';
 export { type LogDirectory, type LogDirectoryOptions } from './directory/log-directory';
-export type { FormerLives } from './checkpoints/boot-note';
+export type { IntactIncarnations } from './checkpoints/boot-marker';
 export type { CheckpointedOffset } from './checkpoints/offset-checkpoint';
 export type { MissingRecords } from './checkpoints/missing-records';
 export { openLogDirectory } from './directory/open-log-directory';

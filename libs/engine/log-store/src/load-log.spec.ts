@@ -4,7 +4,7 @@ import { createMemoryDisk, createRecordingLogger, type MemoryDisk } from '@milen
 import { writeFile } from './checkpoints/small-file';
 import type { PartitionLog, PartitionLogOptions } from './partition-log';
 import { segmentFileName } from './segments/segment-files';
-import { at, batch, damage, fill, FOLDER, idempotent, open, SMALL, valueOf } from './testing/log-fixture';
+import { at, batch, corruptFile, fill, FOLDER, idempotent, open, SMALL, valueOf } from './testing/log-fixture';
 
 const BATCH_BYTES = batch(2).length;
 const MAGIC_AT = 16;
@@ -51,7 +51,7 @@ describe('recovery reports data loss', () => {
   it('except for a torn last append, wherever it was cut', async () => {
     for (let missing = 1; missing < BATCH_BYTES; missing += 1) {
       const disk = await written();
-      damage(disk, name(40), (bytes) => bytes.subarray(0, -missing));
+      corruptFile(disk, name(40), (bytes) => bytes.subarray(0, -missing));
       expect(reopened(disk)).toMatchObject({ end: 58, isLossTold: false });
     }
   });
@@ -60,14 +60,14 @@ describe('recovery reports data loss', () => {
     const [disk, empty] = [await written(), batch(1, { baseOffset: at(60), partitionLeaderEpoch: 2 }).subarray(0, 61)];
     empty.writeInt32BE(49 + 256, 8);
     empty.writeUInt32BE(crc32c(empty.subarray(21)), 17);
-    damage(disk, name(40), (bytes) => Buffer.concat([bytes, empty]));
+    corruptFile(disk, name(40), (bytes) => Buffer.concat([bytes, empty]));
     expect(reopened(disk)).toMatchObject({ end: 60, isLossTold: true });
   });
 
   it('for a complete but invalid header, and for a batch whose offset decreases', async () => {
     for (const tail of [Buffer.alloc(61), batch(2, { baseOffset: at(59), partitionLeaderEpoch: 2 })]) {
       const disk = await written();
-      damage(disk, name(40), (bytes) => Buffer.concat([bytes, tail]));
+      corruptFile(disk, name(40), (bytes) => Buffer.concat([bytes, tail]));
       expect(reopened(disk)).toMatchObject({ end: 60, isLossTold: true });
     }
   });
@@ -77,8 +77,8 @@ describe('recovery reports data loss', () => {
     [0, false],
   ])('for a segment of %i batches after a torn one: %s', async (batches, isLossTold) => {
     const disk = await written();
-    damage(disk, name(20), (bytes) => Buffer.concat([bytes, Buffer.alloc(5)]));
-    damage(disk, name(40), (bytes) => bytes.subarray(0, batches * BATCH_BYTES));
+    corruptFile(disk, name(20), (bytes) => Buffer.concat([bytes, Buffer.alloc(5)]));
+    corruptFile(disk, name(40), (bytes) => bytes.subarray(0, batches * BATCH_BYTES));
     expect(reopened(disk)).toMatchObject({ end: 40, isLossTold, truncatedBytes: 5 + batches * BATCH_BYTES });
   });
 
@@ -107,7 +107,7 @@ describe('the recovery point', () => {
     const disk = await written();
     expect(reopened(disk, { cleanShutdown: true }).recoveryPoint).toBe(60);
     expect(snapshotsOf(disk)).toEqual([20, 40, 60]);
-    damage(disk, name(40), (bytes) => bytes.subarray(0, -1));
+    corruptFile(disk, name(40), (bytes) => bytes.subarray(0, -1));
     expect(reopened(disk, { cleanShutdown: true })).toMatchObject({ end: 58, recoveryPoint: 0 });
   });
 });
@@ -205,7 +205,7 @@ it.each<[string, Partial<PartitionLogOptions>, readonly string[], boolean]>([
 
 it('a first segment that is re-created after a clean shutdown is fsynced by the first flush', async () => {
   const disk = createMemoryDisk();
-  disk.makeFolder(FOLDER);
+  disk.makeDirectory(FOLDER);
   await disk.fsyncDirectory('/');
   writeFile(disk, EPOCHS, Buffer.from('0\n0\n'));
   await open(disk, { cleanShutdown: true }).flush();

@@ -5,7 +5,7 @@ import type { BatchHeader } from '@milena/record-batch';
 import { LeaderEpochCache, ProducerState } from '@milena/replication';
 import { finishSwaps } from './compaction/swap-segments';
 import { LEADER_EPOCH_FILE } from './log-flusher';
-import { mendFailedSync } from './checkpoints/failed-sync';
+import { rewriteAfterFailedSync } from './checkpoints/failed-sync';
 import { parseLeaderEpochCheckpoint } from './checkpoints/leader-epoch-checkpoint';
 import { UnsyncedMarker } from './checkpoints/unsynced-marker';
 import { LogSegment } from './segments/log-segment';
@@ -227,7 +227,7 @@ class LogLoader {
       // Leader epochs never decrease, so this batch is left over from a truncation that was not durable.
       if (header.partitionLeaderEpoch < this.#epoch) break;
       if (recoveryRules?.accepts(header, { offset: end, epoch: this.#epoch }) === false) break;
-      segment.note(header, position, config.indexIntervalBytes);
+      segment.indexBatch(header, position, config.indexIntervalBytes);
       if (takesEpochs) this.#assignEpoch(header);
       validBytes = position + header.sizeInBytes;
       end = header.nextOffset;
@@ -296,7 +296,7 @@ class LogLoader {
     const producers = new ProducerState();
     snapshots.removeWhere((at) => at > this.#end);
     const unindexed = this.#scanned.filter((segment) => this.#segments.all.includes(segment));
-    mendFailedSync(
+    rewriteAfterFailedSync(
       disk,
       folder,
       unindexed.map(({ file }) => file),
@@ -320,7 +320,7 @@ class LogLoader {
 
   #remove(segment: LogSegment): void {
     const { logger, folder } = this.options;
-    segment.putAway();
+    segment.markDeleted();
     segment.remove().catch((error: unknown) => logger.error('failed to delete segment', { folder, error }));
   }
 }

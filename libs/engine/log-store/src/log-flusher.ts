@@ -1,7 +1,7 @@
 import { minOffset, type Offset } from '@milena/model';
 import { DiskError, type Disk, type SyncOptions } from '@milena/platform';
 import type { LeaderEpochCache } from '@milena/replication';
-import { noteFailedSync } from './checkpoints/failed-sync';
+import { markFailedSync } from './checkpoints/failed-sync';
 import { formatLeaderEpochCheckpoint } from './checkpoints/leader-epoch-checkpoint';
 import type { LogSegment } from './segments/log-segment';
 import type { PartitionMetadata } from './checkpoints/partition-metadata';
@@ -26,7 +26,7 @@ export interface FlushedLog {
  * What a flush must fsync besides segments: the partition directory, its parent directories and the leader epoch
  * checkpoint.
  */
-interface Marks {
+interface DirtyFlags {
   readonly names: boolean;
   readonly parents: readonly string[];
   readonly epochs: boolean;
@@ -48,10 +48,10 @@ export class LogFlusher {
    */
   #truncatedTo: Offset | undefined;
   #dataChanged: boolean;
-  #namesChanged: boolean;
+  #directoryChanged: boolean;
   #parents: readonly string[];
   #epochsChanged: boolean;
-  #hasSegmentsAsLeft: boolean;
+  #isUnchangedSinceShutdown: boolean;
   /** Closed segments whose trimmed indexes are not yet fsynced, regardless of the recovery point. */
   #rolled: LogSegment[] = [];
 
@@ -66,16 +66,16 @@ export class LogFlusher {
   ) {
     this.#recoveryPoint = recoveryPoint;
     this.#parents = isAsLeft ? [] : parents;
-    this.#dataChanged = this.#namesChanged = this.#epochsChanged = !isAsLeft;
-    this.#hasSegmentsAsLeft = isAsLeft;
+    this.#dataChanged = this.#directoryChanged = this.#epochsChanged = !isAsLeft;
+    this.#isUnchangedSinceShutdown = isAsLeft;
   }
 
   /**
    * Whether the segments are unchanged since a clean shutdown, so that the next shutdown need not write anything for
    * them.
    */
-  get hasSegmentsAsLeft(): boolean {
-    return this.#hasSegmentsAsLeft && !this.#dataChanged && !this.#namesChanged;
+  get isUnchangedSinceShutdown(): boolean {
+    return this.#isUnchangedSinceShutdown && !this.#dataChanged && !this.#directoryChanged;
   }
 
   get recoveryPoint(): Offset {
@@ -104,7 +104,7 @@ export class LogFlusher {
   /** Reports that `segment` was rolled. The next flush fsyncs its indexes, because recovery will trust them. */
   rolled(segment: LogSegment): void {
     this.#rolled.push(segment);
-    this.#namesChanged = true;
+    this.#directoryChanged = true;
   }
 
   dataChanged(): void {
@@ -112,8 +112,8 @@ export class LogFlusher {
   }
 
   /** Reports that a file in the partition directory was created, renamed or deleted. */
-  namesChanged(): void {
-    this.#namesChanged = true;
+  directoryChanged(): void {
+    this.#directoryChanged = true;
   }
 
   epochsChanged(): void {
@@ -164,22 +164,22 @@ export class LogFlusher {
     if (segments.isEmpty) return end;
     const unsynced = new Set([...this.#rolled, ...(this.#dataChanged ? segments.from(this.#recoveryPoint) : [])]);
     this.#rolled = [];
-    const marks = { names: this.#namesChanged, parents: this.#parents, epochs: this.#epochsChanged };
-    this.#hasSegmentsAsLeft = this.hasSegmentsAsLeft;
-    this.#dataChanged = this.#namesChanged = this.#epochsChanged = false;
+    const marks = { names: this.#directoryChanged, parents: this.#parents, epochs: this.#epochsChanged };
+    this.#isUnchangedSinceShutdown = this.isUnchangedSinceShutdown;
+    this.#dataChanged = this.#directoryChanged = this.#epochsChanged = false;
     this.#parents = [];
     this.#truncatedTo = undefined;
     try {
       for (const segment of unsynced) if (!this.#isStopped) await segment.sync(segment !== segments.active, options);
-      if (!this.#isStopped) await this.#syncNames(marks, options);
+      if (!this.#isStopped) await this.#syncMetadata(marks, options);
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
       // The directory was renamed during the flush because the partition was removed, so the error does not matter.
       if (this.#isStopped) return this.#recoveryPoint;
-      if (error.isForWantOfRoom) {
-        this.#remember(marks);
+      if (error.isOutOfSpace) {
+        this.#restoreDirtyFlags(marks);
       } else {
-        noteFailedSync(this.log.disk, this.log.folder);
+        markFailedSync(this.log.disk, this.log.folder);
         this.fail(error);
       }
       throw error;
@@ -188,9 +188,9 @@ export class LogFlusher {
   }
 
   /** Restores the dirty flags after a flush ran out of disk space, so that the next flush repeats all the work. */
-  #remember({ names, parents, epochs }: Marks): void {
+  #restoreDirtyFlags({ names, parents, epochs }: DirtyFlags): void {
     this.#dataChanged = true;
-    this.#namesChanged ||= names;
+    this.#directoryChanged ||= names;
     this.#epochsChanged ||= epochs;
     this.#parents = parents;
   }
@@ -201,7 +201,7 @@ export class LogFlusher {
     return this.#recoveryPoint;
   }
 
-  async #syncNames(marks: Marks, options?: SyncOptions): Promise<void> {
+  async #syncMetadata(marks: DirtyFlags, options?: SyncOptions): Promise<void> {
     const { disk, folder, epochs, metadata } = this.log;
     await metadata.save(options);
     if (this.#isStopped) return;

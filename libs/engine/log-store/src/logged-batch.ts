@@ -22,7 +22,11 @@ export function loggedBatch(header: BatchHeader, readBatch: () => Buffer): Logge
  * Applies a batch to the producer state. If it is an abort marker, adds the transaction to the transaction index of
  * `segment`.
  */
-export function noteProducer(producers: ProducerState, batch: LoggedBatch, segment: LogSegment | undefined): void {
+export function updateProducerState(
+  producers: ProducerState,
+  batch: LoggedBatch,
+  segment: LogSegment | undefined,
+): void {
   if (!batch.isControl) return producers.update(batch);
   if (batch.marker === undefined) return;
   const ended = producers.endTransaction(batch, batch.marker);

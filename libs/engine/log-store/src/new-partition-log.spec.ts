@@ -56,7 +56,7 @@ describe('a partition that has never been written to', () => {
   it("starts at the leader's offset once there is free space", async () => {
     const disk = createMemoryDisk();
     const { log } = await created(disk);
-    disk.fail({ operation: 'makeFolder', code: 'ENOSPC', times: 1 });
+    disk.fail({ operation: 'makeDirectory', code: 'ENOSPC', times: 1 });
     expect(() => log.truncateFullyAndStartAt(at(100))).toThrow(DiskError);
     log.truncateFullyAndStartAt(at(100));
     disk.crash('keep');
@@ -64,7 +64,7 @@ describe('a partition that has never been written to', () => {
     expect([found?.topicId, found?.logStartOffset, found?.logEndOffset]).toEqual([TOPIC_ID, 100, 100]);
   });
 
-  it.each(['makeFolder', 'open', 'pwrite'] as const)(
+  it.each(['makeDirectory', 'open', 'pwrite'] as const)(
     'accepts its first records later if the disk is full (%s)',
     async (operation) => {
       const disk = createMemoryDisk();

@@ -2,7 +2,7 @@ import { ZERO_OFFSET, type Uuid } from '@milena/model';
 import { LeaderEpochCache, ProducerState } from '@milena/replication';
 import { PartitionMetadata } from './checkpoints/partition-metadata';
 import { ProducerSnapshots } from './checkpoints/producer-snapshots';
-import { parentFolder } from './checkpoints/small-file';
+import { parentDirectory } from './checkpoints/small-file';
 import { UnsyncedMarker } from './checkpoints/unsynced-marker';
 import { SupersededSegments } from './compaction/superseded-segments';
 import { LogFlusher } from './log-flusher';
@@ -30,7 +30,7 @@ export function newPartitionLog(options: PartitionLogOptions & { readonly topicI
     producers: new ProducerState(),
     snapshots: new ProducerSnapshots(disk, folder, logger),
     unsyncedMarker: new UnsyncedMarker(options, []),
-    flusher: new LogFlusher(flushed, ZERO_OFFSET, { parents: [parentFolder(folder)], isAsLeft: false }),
+    flusher: new LogFlusher(flushed, ZERO_OFFSET, { parents: [parentDirectory(folder)], isAsLeft: false }),
     recovery: { scannedSegments: 0, truncatedBytes: 0, lostDurableData: false },
     logStartOffset: ZERO_OFFSET,
     logEndOffset: ZERO_OFFSET,

@@ -7,16 +7,16 @@ import type { LogState } from './log-state';
 import type { PartitionLog, PartitionLogOptions } from './partition-log';
 import { PartitionMetadata } from './checkpoints/partition-metadata';
 import { SegmentedLog } from './segmented-log';
-import { parentFolder } from './checkpoints/small-file';
+import { parentDirectory } from './checkpoints/small-file';
 
 /**
  * Returns the directories to fsync so that `folder` survives a crash: its parent, and the parent of each ancestor that
  * does not exist yet.
  */
 function unsyncedParents(disk: Disk, folder: string): readonly string[] {
-  const parents = [parentFolder(folder)];
+  const parents = [parentDirectory(folder)];
   for (let missing = parents[0]; missing !== undefined && missing !== '/' && !disk.exists(missing);) {
-    missing = parentFolder(missing);
+    missing = parentDirectory(missing);
     parents.push(missing);
   }
   return parents;
@@ -30,7 +30,7 @@ function unsyncedParents(disk: Disk, folder: string): readonly string[] {
 export function openPartitionLog(options: PartitionLogOptions): PartitionLog {
   const { disk, folder, topicId, onFailed, isRenamed = false } = options;
   const parents = unsyncedParents(disk, folder);
-  disk.makeFolder(folder);
+  disk.makeDirectory(folder);
   const loaded = loadLog(options);
   const metadata = PartitionMetadata.read(disk, folder, options.cleanShutdown);
   if (topicId !== undefined && metadata.topicId === undefined) {

@@ -1,4 +1,4 @@
-import type { LateBytes } from '@milena/bytes';
+import type { LazyBytes } from '@milena/bytes';
 import type { Offset, ProducerId, Result, TimestampMs, TopicPartition, Uuid } from '@milena/model';
 import type { Clock, Disk, DiskError, Logger, SyncOptions } from '@milena/platform';
 import type { ProducerEntry } from '@milena/replication';
@@ -112,7 +112,7 @@ export interface LogReadResult {
 
 /** Records located in a log, either already read or to be read later. */
 export interface LocatedRecords {
-  readonly records: Buffer | LateBytes;
+  readonly records: Buffer | LazyBytes;
   /** Exclusive upper bound of the offsets in `records`. */
   readonly upTo: Offset;
 }

@@ -2,7 +2,7 @@ import { MalformedInput } from '@milena/bytes';
 import { maxOffset, type Offset } from '@milena/model';
 import type { BatchHeader } from '@milena/record-batch';
 import { ProducerState, type ProducerEntry } from '@milena/replication';
-import { loggedBatch, noteProducer } from './logged-batch';
+import { loggedBatch, updateProducerState } from './logged-batch';
 import { scanHeaders, type ScannedBatch } from './segments/batch-scan';
 import type { LogSegment } from './segments/log-segment';
 import type { LoadedProducers, ProducerSnapshots } from './checkpoints/producer-snapshots';
@@ -33,9 +33,9 @@ export function rebuildProducers(rebuild: ProducerRebuild): void {
   for (const segment of unindexed) segment.transactionIndex.clear();
   for (const segment of segments.from(snapshot.offset)) {
     const indexed = unindexed.includes(segment) ? segment : undefined;
-    for (const batch of untilDamaged(segment.headersFrom(maxOffset(snapshot.offset, segment.baseOffset)))) {
+    for (const batch of untilCorrupt(segment.headersFrom(maxOffset(snapshot.offset, segment.baseOffset)))) {
       if (batch.header.baseOffset < snapshot.offset) continue;
-      noteProducer(
+      updateProducerState(
         producers,
         loggedBatch(batch.header, () => segment.bytesOf(batch)),
         indexed,
@@ -48,7 +48,7 @@ export function rebuildProducers(rebuild: ProducerRebuild): void {
  * Yields batches up to the first corrupt one. Corruption in one segment must not prevent the rest of the log from
  * loading.
  */
-function* untilDamaged(batches: Iterable<ScannedBatch>): Generator<ScannedBatch, void, undefined> {
+function* untilCorrupt(batches: Iterable<ScannedBatch>): Generator<ScannedBatch, void, undefined> {
   try {
     for (const batch of batches) yield batch;
   } catch (error) {
@@ -80,6 +80,6 @@ function* headersBefore(end: Offset, segments: SegmentList): Generator<BatchHead
     if (left <= 0) break;
   }
   for (const { segment, from, to } of ranges) {
-    for (const { header } of untilDamaged(scanHeaders(segment.file, from, to))) yield header;
+    for (const { header } of untilCorrupt(scanHeaders(segment.file, from, to))) yield header;
   }
 }

@@ -12,7 +12,7 @@ import {
   at,
   batch,
   contents,
-  damage,
+  corruptFile,
   fileBytes,
   fill,
   FOLDER,
@@ -61,7 +61,7 @@ describe.each(readdirSync(TESTDATA).filter((name) => name.endsWith('-compacted.j
   describe.each([true, false])('with index files: %s', (hasIndexes) => {
     function copiedPartition(): MemoryDisk {
       const disk = createMemoryDisk();
-      disk.makeFolder(FOLDER);
+      disk.makeDirectory(FOLDER);
       for (const name of Object.keys(files).filter((each) => each.includes('/')))
         writeFile(disk, name.replace('compacted-0', FOLDER), bytesOf(name));
       if (!hasIndexes) removeIndexes(disk);
@@ -124,9 +124,9 @@ describe('an offset gap between two segments', () => {
 
   it('may follow a segment that compaction emptied', async () => {
     const disk = await threeSegments();
-    damage(disk, logName(0), () => Buffer.alloc(0));
+    corruptFile(disk, logName(0), () => Buffer.alloc(0));
     for (const name of [segmentFileName(at(0), 'index'), segmentFileName(at(0), 'timeindex')])
-      damage(disk, name, () => Buffer.alloc(0));
+      corruptFile(disk, name, () => Buffer.alloc(0));
     expect(contents(open(disk, { firstDirtyOffset: at(20) }))).toHaveLength(20);
   });
 
@@ -274,7 +274,7 @@ describe('quarantine', () => {
     ['a tail of zeros', (bytes) => Buffer.concat([bytes, Buffer.alloc(500)])],
   ])('does not keep %s', async (_name, change) => {
     const disk = await threeSegments();
-    damage(disk, logName(40), change);
+    corruptFile(disk, logName(40), change);
     expect(open(disk).recovery.truncatedBytes).toBeGreaterThan(0);
     expect(quarantined(disk)).toEqual([]);
   });
@@ -314,7 +314,7 @@ describe.each([0, 1])('a message in format v%i', (magic) => {
 
   it.each([0, 60])('fails the start and removes nothing, with recovery point %i', async (recoveryPoint) => {
     const disk = await threeSegments();
-    damage(disk, logName(0), () => message);
+    corruptFile(disk, logName(0), () => message);
     const segments = () => [0, 20, 40].map((base) => fileBytes(disk, logName(base)));
     const before = segments();
     expect(() => open(disk, { recoveryPoint: at(recoveryPoint) })).toThrow(`message format v${magic}`);
@@ -323,7 +323,7 @@ describe.each([0, 1])('a message in format v%i', (magic) => {
 
   it('is corruption when its CRC does not match', async () => {
     const disk = await threeSegments();
-    damage(disk, logName(0), () => Buffer.from(message).fill(1, message.length - 1));
+    corruptFile(disk, logName(0), () => Buffer.from(message).fill(1, message.length - 1));
     expect(open(disk).logEndOffset).toBe(0);
   });
 });
@@ -332,7 +332,7 @@ describe('a batch with magic 3 at offset 24', () => {
   /** Sets the magic of `count` batches. Another checksum stands for a format with a different header. */
   async function withMagic3({ count, keepsCrc }: { count: number; keepsCrc: boolean }): Promise<MemoryDisk> {
     const disk = await threeSegments();
-    damage(disk, logName(20), (bytes) => {
+    corruptFile(disk, logName(20), (bytes) => {
       for (let index = 2; index < 2 + count; index += 1) {
         bytes.writeInt8(3, index * BATCH_BYTES + 16);
         if (!keepsCrc) bytes.writeInt32BE(0, index * BATCH_BYTES + 17);

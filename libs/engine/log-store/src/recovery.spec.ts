@@ -8,7 +8,7 @@ import {
   at,
   batch,
   contents,
-  damage,
+  corruptFile,
   fileBytes,
   fill,
   FOLDER,
@@ -113,7 +113,7 @@ describe('recovery', () => {
     const disk = createMemoryDisk();
     const log = open(disk);
     fill(log, 3);
-    damage(disk, FIRST_LOG, (bytes) => bytes.subarray(0, bytes.length - 5));
+    corruptFile(disk, FIRST_LOG, (bytes) => bytes.subarray(0, bytes.length - 5));
     const reopened = open(disk);
     expect(reopened.logEndOffset).toBe(4);
     expect(reopened.recovery).toMatchObject({ truncatedBytes: batch(2).length - 5, lostDurableData: false });
@@ -124,7 +124,7 @@ describe('recovery', () => {
   it('truncates a tail of zeros, as left by a file that grew without its data', () => {
     const disk = createMemoryDisk();
     fill(open(disk), 2);
-    damage(disk, FIRST_LOG, (bytes) => Buffer.concat([bytes, Buffer.alloc(500)]));
+    corruptFile(disk, FIRST_LOG, (bytes) => Buffer.concat([bytes, Buffer.alloc(500)]));
     expect(contents(open(disk))).toEqual(['0..1@0', '2..3@0']);
   });
 
@@ -133,7 +133,9 @@ describe('recovery', () => {
     fill(open(former), 2, { epoch: 1 });
     fill(open(disk), 1, { epoch: 4 });
     disk.crash('keep');
-    damage(disk, FIRST_LOG, (bytes) => Buffer.concat([bytes, fileBytes(former, FIRST_LOG).subarray(bytes.length)]));
+    corruptFile(disk, FIRST_LOG, (bytes) =>
+      Buffer.concat([bytes, fileBytes(former, FIRST_LOG).subarray(bytes.length)]),
+    );
     expect(contents(open(disk))).toEqual(['0..1@4']);
   });
 
@@ -170,7 +172,7 @@ describe('recovery', () => {
     expect(intact.length).toBeGreaterThan(12);
     disk.removeFile(`${FOLDER}/${name}`);
     for (const change of [undefined, (bytes: Buffer) => bytes.subarray(0, 13), (bytes: Buffer) => bytes.fill(0)]) {
-      if (change !== undefined) damage(disk, name, change);
+      if (change !== undefined) corruptFile(disk, name, change);
       expect(visible(open(disk, { cleanShutdown: true }))).toEqual(before);
     }
   });
@@ -180,7 +182,7 @@ describe('recovery', () => {
     const log = variedLog(disk);
     const before = visible(log);
     await log.close();
-    damage(disk, 'leader-epoch-checkpoint', () => Buffer.from('0\n7\n'));
+    corruptFile(disk, 'leader-epoch-checkpoint', () => Buffer.from('0\n7\n'));
     expect(visible(open(disk, { cleanShutdown: true }))).toEqual(before);
     disk.removeFile(`${FOLDER}/leader-epoch-checkpoint`);
     expect(visible(open(disk, { cleanShutdown: true }))).toEqual(before);
@@ -192,7 +194,7 @@ describe('recovery', () => {
     const before = visible(log);
     await log.close();
     const snapshot = disk.list(FOLDER).findLast((name) => name.endsWith('.snapshot'))!;
-    damage(disk, snapshot, (bytes) => bytes.fill(0xff, bytes.length - 3));
+    corruptFile(disk, snapshot, (bytes) => bytes.fill(0xff, bytes.length - 3));
     expect(visible(open(disk, { cleanShutdown: true }))).toEqual(before);
   });
 
@@ -258,7 +260,7 @@ describe('power failures', () => {
   it('recovers from a crash in the middle of recovery', () => {
     const disk = createMemoryDisk();
     const before = contents(variedLog(disk));
-    damage(disk, FIRST_LOG, (bytes) => bytes);
+    corruptFile(disk, FIRST_LOG, (bytes) => bytes);
     for (let round = 0; round < 3; round += 1) {
       open(disk);
       disk.crash('keep');
@@ -271,7 +273,7 @@ describe('power failures', () => {
     const log = open(disk);
     fill(log, 30);
     const names = disk.list(FOLDER).filter((name) => name.endsWith('.log'));
-    damage(disk, names[0]!, (bytes) => Buffer.concat([bytes, batch(2, { baseOffset: at(200) })]));
+    corruptFile(disk, names[0]!, (bytes) => Buffer.concat([bytes, batch(2, { baseOffset: at(200) })]));
     const reopened = open(disk);
     expect(reopened.segmentCount).toBe(1);
     expect(contents(reopened).at(-1)).toBe('200..201@0');
@@ -287,7 +289,7 @@ describe('recovery rules', () => {
   });
   const withGap = (disk: MemoryDisk): void => {
     fill(open(disk), 30);
-    damage(disk, FIRST_LOG, (bytes) => {
+    corruptFile(disk, FIRST_LOG, (bytes) => {
       const [first] = [...batchesOf(bytes)].map(({ header }) => header.sizeInBytes);
       bytes.writeUInt8(1, (first ?? 0) + 6); // a bit of the second batch's base offset, which the CRC does not cover
       return bytes;
@@ -315,7 +317,7 @@ describe('recovery rules', () => {
     const log = open(disk);
     fill(log, 30);
     await log.flush();
-    damage(disk, 'leader-epoch-checkpoint', () => Buffer.from('0\n1\n7 0\n'));
+    corruptFile(disk, 'leader-epoch-checkpoint', () => Buffer.from('0\n1\n7 0\n'));
     expect(open(disk, { recoveryRules: rules(0) }).latestEpoch).toBe(0);
   });
 });

@@ -5,15 +5,15 @@ import type { LogState } from './log-state';
 import { segmentFileName } from './segments/segment-files';
 
 /** Creates the partition directory and its partition.metadata. A log has no directory before its first write. */
-export function makeFolder({ options, metadata }: LogState): void {
-  options.disk.makeFolder(options.folder);
+export function createPartitionDirectory({ options, metadata }: LogState): void {
+  options.disk.makeDirectory(options.folder);
   metadata.write();
 }
 
 /** Adds an empty active segment at `base`. */
 export function addSegment(log: LogState, base: Offset): void {
   log.segments.push(createSegment(log, base));
-  log.flusher.namesChanged();
+  log.flusher.directoryChanged();
 }
 
 function createSegment(log: LogState, base: Offset): LogSegment {

@@ -217,7 +217,7 @@ export class SegmentedLog implements PartitionLog {
     try {
       if (this.failure !== undefined) return;
       await flusher.flush();
-      if (segments.isEmpty || flusher.hasSegmentsAsLeft) return;
+      if (segments.isEmpty || flusher.isUnchangedSinceShutdown) return;
       snapshots.write(this.logEndOffset, producers);
       segments.active.deactivate();
       await segments.active.sync(true);

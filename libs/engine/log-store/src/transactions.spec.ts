@@ -1,7 +1,7 @@
 import { NO_OFFSET, offset, producerId } from '@milena/model';
 import { createMemoryDisk } from '@milena/platform/testing';
 import { encodeTransactionMarker, type TransactionOutcome } from '@milena/record-batch';
-import { at, batch, damage, fileBytes, NOW, open, valueOf } from './testing/log-fixture';
+import { at, batch, corruptFile, fileBytes, NOW, open, valueOf } from './testing/log-fixture';
 import type { PartitionLog } from './partition-log';
 
 /** Appends a transactional batch with the producer's next sequence number. */
@@ -92,9 +92,9 @@ describe('transactions in a log', () => {
       const indexes = disk.list(log.folder).filter((name) => name.endsWith('.txnindex'));
       expect(indexes.length).toBeGreaterThan(3);
       if (how === 'with corrupt indexes') {
-        damage(disk, indexes[0]!, (bytes) => bytes.subarray(0, bytes.length - 1));
-        damage(disk, indexes[1]!, (bytes) => Buffer.alloc(bytes.length));
-        damage(disk, indexes[2]!, (bytes) => Buffer.concat([bytes.subarray(34), bytes.subarray(0, 34)]));
+        corruptFile(disk, indexes[0]!, (bytes) => bytes.subarray(0, bytes.length - 1));
+        corruptFile(disk, indexes[1]!, (bytes) => Buffer.alloc(bytes.length));
+        corruptFile(disk, indexes[2]!, (bytes) => Buffer.concat([bytes.subarray(34), bytes.subarray(0, 34)]));
       }
       if (how === 'with the index of a snapshot gone') {
         for (const name of disk.list(log.folder))

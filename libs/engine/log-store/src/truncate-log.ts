@@ -5,7 +5,7 @@ import type { ScannedBatch } from './segments/batch-scan';
 import type { LogSegment } from './segments/log-segment';
 import type { LogState } from './log-state';
 import { rebuildProducers } from './rebuild-producers';
-import { addSegment, makeFolder } from './roll-log';
+import { addSegment, createPartitionDirectory } from './roll-log';
 
 /**
  * Removes segments in the given order, which must leave a valid log if it is interrupted. The files are renamed before
@@ -14,33 +14,33 @@ import { addSegment, makeFolder } from './roll-log';
  */
 export function removeSegments(log: LogState, removed: readonly LogSegment[]): void {
   if (removed.length === 0) return;
-  whole(log, () => {
-    for (const segment of removed) segment.putAway();
+  failLogOnError(log, () => {
+    for (const segment of removed) segment.markDeleted();
   });
   for (const segment of removed) {
     segment.remove().catch((error: unknown) => {
       log.options.logger.error('failed to delete segment files', { folder: log.options.folder, error });
     });
   }
-  log.flusher.namesChanged();
+  log.flusher.directoryChanged();
 }
 
 /** Implements `PartitionLog.truncateTo`: removes all batches that contain offsets from `to` on. */
 export function truncateTo(log: LogState, to: Offset): boolean {
-  return whole(log, () => cut(log, to));
+  return failLogOnError(log, () => truncateSegments(log, to));
 }
 
 /** Implements `PartitionLog.truncateFullyAndStartAt`: removes all data and starts an empty log at `startOffset`. */
 export function truncateFullyAndStartAt(log: LogState, startOffset: Offset, logStartOffset = startOffset): void {
-  if (log.segments.isEmpty) makeFolder(log);
-  whole(log, () => startOver(log, startOffset, logStartOffset));
+  if (log.segments.isEmpty) createPartitionDirectory(log);
+  failLogOnError(log, () => startOver(log, startOffset, logStartOffset));
 }
 
 /**
  * Runs a multi-step change and marks the log as failed if a step fails, because the log is then in an unknown state.
  * Corrupt data found on the way is reported as a DiskError with EBADMSG, the code that file systems use for it.
  */
-export function whole<T>(log: LogState, change: () => T): T {
+export function failLogOnError<T>(log: LogState, change: () => T): T {
   try {
     return change();
   } catch (cause) {
@@ -51,7 +51,7 @@ export function whole<T>(log: LogState, change: () => T): T {
   }
 }
 
-function cut(log: LogState, to: Offset): boolean {
+function truncateSegments(log: LogState, to: Offset): boolean {
   if (to >= log.logEndOffset) {
     // Epochs may have been assigned beyond the data (KAFKA-10706).
     if (log.epochs.truncateFromEnd(to)) log.flusher.epochsChanged();
@@ -66,7 +66,7 @@ function cut(log: LogState, to: Offset): boolean {
   const activeEnd = above[0]?.baseOffset ?? log.logEndOffset;
   removeSegments(log, above.toReversed());
   const { active } = log.segments;
-  const cut = batchToCut(active, to, activeEnd);
+  const cut = firstBatchToTruncate(active, to, activeEnd);
   // Batches cannot be split, so truncating inside a batch removes all of it.
   const end = cut === undefined ? to : minOffset(to, cut.header.baseOffset);
   if (cut !== undefined) active.truncate(cut.position, end);
@@ -82,7 +82,7 @@ function cut(log: LogState, to: Offset): boolean {
  * the CRC does not cover them, and a corrupt one could cause batches below `to` to be truncated too. Compaction leaves
  * offset gaps between batches, so the batch after the truncation point is checked as well.
  */
-function batchToCut(segment: LogSegment, to: Offset, end: Offset): ScannedBatch | undefined {
+function firstBatchToTruncate(segment: LogSegment, to: Offset, end: Offset): ScannedBatch | undefined {
   let found: ScannedBatch | undefined;
   let next: Offset | undefined;
   for (const batch of segment.headersFrom(to)) {
@@ -124,7 +124,7 @@ function markTruncation(log: LogState, at: Offset): void {
   try {
     log.unsyncedMarker.lowerTo(at);
   } catch (error) {
-    if (!(error instanceof DiskError && error.isForWantOfRoom)) throw error;
+    if (!(error instanceof DiskError && error.isOutOfSpace)) throw error;
   }
 }
 

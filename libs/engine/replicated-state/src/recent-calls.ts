@@ -1,9 +1,9 @@
 import type { Offset } from '@milena/model';
-import { placeOfCall, type CallPlace } from '@milena/platform';
+import { parseCallId, type CallSequence } from '@milena/platform';
 import type { AppendedRange, CallMemory } from './state-machine';
 
 /** The effect that an executed call had on the state. */
-export interface CarriedOutCall<State> {
+export interface ExecutedCall<State> {
   /** The state against which the call was executed. */
   readonly before: State;
   /** The state after the call's records were replayed. */
@@ -26,15 +26,15 @@ const COST_MAX = 100_000;
  * obsolete.
  */
 export class RecentCalls<State> {
-  readonly #kinds = new Map<string, CallsOfOneKind<State>>();
+  readonly #kinds = new Map<string, CallCache<State>>();
 
   /**
    * Returns the effect of a call, `over` if its caller has made a later call since, or undefined if the call is
    * unknown.
    */
-  find(callId: string | undefined): CarriedOutCall<State> | 'over' | undefined {
+  find(callId: string | undefined): ExecutedCall<State> | 'over' | undefined {
     if (callId === undefined) return undefined;
-    const place = placeOfCall(callId);
+    const place = parseCallId(callId);
     for (const calls of this.#kinds.values()) {
       const call = calls.find(place);
       if (call !== undefined) return call;
@@ -42,10 +42,10 @@ export class RecentCalls<State> {
     return undefined;
   }
 
-  note(callId: string, call: CarriedOutCall<State>, { kind, cost }: CallMemory): void {
-    const calls = this.#kinds.get(kind) ?? new CallsOfOneKind();
+  note(callId: string, call: ExecutedCall<State>, { kind, cost }: CallMemory): void {
+    const calls = this.#kinds.get(kind) ?? new CallCache();
     this.#kinds.set(kind, calls);
-    calls.note(placeOfCall(callId), call, cost);
+    calls.note(parseCallId(callId), call, cost);
   }
 
   /**
@@ -63,23 +63,23 @@ interface LastCall<State> {
    * Undefined if the call was rolled back. The entry remains, so that earlier calls of the series still count as
    * obsolete.
    */
-  readonly call: CarriedOutCall<State> | undefined;
+  readonly call: ExecutedCall<State> | undefined;
   /** Total cost of all earlier calls of this kind. */
   readonly costBefore: number;
 }
 
-class CallsOfOneKind<State> {
+class CallCache<State> {
   /** The last call of each series, oldest first. */
   readonly #last = new Map<string, LastCall<State>>();
   #cost = 0;
 
-  find({ series, number }: CallPlace): CarriedOutCall<State> | 'over' | undefined {
+  find({ series, number }: CallSequence): ExecutedCall<State> | 'over' | undefined {
     const last = this.#last.get(series);
     if (last === undefined || number > last.number) return undefined;
     return number < last.number ? 'over' : last.call;
   }
 
-  note({ series, number }: CallPlace, call: CarriedOutCall<State>, cost: number): void {
+  note({ series, number }: CallSequence, call: ExecutedCall<State>, cost: number): void {
     // An obsolete call, which a leader executed because it did not know of the later one.
     if (number < (this.#last.get(series)?.number ?? 0)) return;
     this.#last.delete(series);

@@ -2,7 +2,7 @@ import { failure, invariant, type Offset, type Result } from '@milena/model';
 import type { CallOrigin, Timers, Tracer } from '@milena/platform';
 import type { LeadershipFailures } from './leadership-failures';
 import { ParkedResponses } from './parked-responses';
-import { RecentCalls, type CarriedOutCall } from './recent-calls';
+import { RecentCalls, type ExecutedCall } from './recent-calls';
 import type { CommittedValues, Decide, Decision, ReplicatedLog, StateMachine } from './state-machine';
 
 /** The options of `createReplicatedState`. */
@@ -170,10 +170,7 @@ export class ReplicatedState<State, R, Written = Uint8Array, Read = Buffer> {
     this.#parked.abandonAll(this.#options.failures);
   }
 
-  #decided<Response>(
-    decide: Decide<State, R, Response>,
-    call: CarriedOutCall<State> | undefined,
-  ): Decision<R, Response> {
+  #decided<Response>(decide: Decide<State, R, Response>, call: ExecutedCall<State> | undefined): Decision<R, Response> {
     if (call === undefined) return decide(this.#latest);
     const { respond } = decide(call.before, call.after);
     return { records: [], respond: () => respond(call.appended) };
@@ -202,7 +199,7 @@ export class ReplicatedState<State, R, Written = Uint8Array, Read = Buffer> {
     );
   }
 
-  #remember(callId: string | undefined, records: readonly R[], call: CarriedOutCall<State>): void {
+  #remember(callId: string | undefined, records: readonly R[], call: ExecutedCall<State>): void {
     if (callId === undefined) return;
     const { machine } = this.#options;
     this.#calls.note(callId, call, machine.memoryOf?.(records) ?? { kind: '', cost: records.length });

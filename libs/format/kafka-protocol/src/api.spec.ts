@@ -6,7 +6,7 @@ import type { Field, Fields, ScalarType } from './field';
 import { joinFrame } from './frame';
 import { deleteGroups, fetch, shareFetch } from './index';
 import { KAFKA_APIS } from './kafka-apis';
-import { refusalOf } from './refusal';
+import { errorResponseOf } from './error-response';
 import { readRequestHeader } from './request-header';
 import { includesVersion } from './version-range';
 
@@ -160,7 +160,7 @@ describe('an error response', () => {
         api,
         api.encodeRequest({ apiVersion: version, correlationId: 1, clientId: null }, request),
       );
-      const answer = joinFrame(api.encodeResponse(version, 1, refusalOf(api, version, body, 'POLICY_VIOLATION')));
+      const answer = joinFrame(api.encodeResponse(version, 1, errorResponseOf(api, version, body, 'POLICY_VIOLATION')));
       return codesIn(api.decodeResponse(version, answer).body);
     });
     expect(codes).toContain(api.name === 'DescribeLogDirs' && version < 3 ? 0 : 44); // those versions have no top-level error code
@@ -198,6 +198,11 @@ it('sets the error on the acknowledgements of a ShareFetch too', () => {
     partitionIndex,
     acknowledgementBatches,
   }));
-  const { responses } = refusalOf(shareFetch, 1, { topics: [{ partitions }] } as never, 'TOPIC_AUTHORIZATION_FAILED');
+  const { responses } = errorResponseOf(
+    shareFetch,
+    1,
+    { topics: [{ partitions }] } as never,
+    'TOPIC_AUTHORIZATION_FAILED',
+  );
   expect(responses[0]?.partitions).toMatchObject([{ acknowledgeErrorCode: 29 }, { acknowledgeErrorCode: 0 }]);
 });

@@ -1,4 +1,4 @@
-import type { LateBytes } from '@milena/bytes';
+import type { LazyBytes } from '@milena/bytes';
 import { ZERO_UUID, type Int64, type Uuid } from '@milena/model';
 import { NO_VERSIONS, versionRange, type VersionRange } from './version-range';
 
@@ -151,7 +151,7 @@ export const bytes = scalar<Buffer>('bytes', EMPTY_BYTES);
  * Record batches as opaque bytes. Decoding returns a view into the frame; encoding neither copies nor reads large
  * values.
  */
-export const records = scalar<Buffer, Buffer | LateBytes>('records', EMPTY_BYTES);
+export const records = scalar<Buffer, Buffer | LazyBytes>('records', EMPTY_BYTES);
 /** Array of 8-bit integers. */
 export const int8List = scalarList<number>('int8');
 /** Array of 16-bit integers. */

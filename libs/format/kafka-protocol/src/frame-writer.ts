@@ -1,4 +1,4 @@
-import { bytesNow, ByteWriter, type LateBytes } from '@milena/bytes';
+import { materializeBytes, ByteWriter, type LazyBytes } from '@milena/bytes';
 import type { Frame } from './frame';
 
 /** Byte ranges of at least this size become separate pieces of the frame. Smaller ones are cheaper to copy. */
@@ -7,7 +7,7 @@ const VIEW_BYTES_MIN = 4096;
 interface Splice {
   /** Position in the written bytes at which the view is inserted. */
   readonly position: number;
-  readonly view: Buffer | LateBytes;
+  readonly view: Buffer | LazyBytes;
 }
 
 /** Writes a frame: values go to `out`, large byte ranges are spliced in as views when the frame is finished. */
@@ -20,15 +20,15 @@ export class FrameWriter {
   }
 
   /** Appends bytes, without copying them if they are large. They must not change until the frame has been sent. */
-  view(bytes: Buffer | LateBytes): void {
-    if (bytes.length < VIEW_BYTES_MIN) this.out.bytes(bytesNow(bytes));
+  view(bytes: Buffer | LazyBytes): void {
+    if (bytes.length < VIEW_BYTES_MIN) this.out.bytes(materializeBytes(bytes));
     else this.#splices.push({ position: this.out.length, view: bytes });
   }
 
   /** Returns the pieces of the frame in order. The writer must not be used afterwards. */
   finish(): Frame {
     const written = this.out.finish();
-    const pieces: (Buffer | LateBytes)[] = [];
+    const pieces: (Buffer | LazyBytes)[] = [];
     let from = 0;
     for (const { position, view } of this.#splices) {
       if (position > from) pieces.push(written.subarray(from, position));

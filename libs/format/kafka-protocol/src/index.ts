@@ -140,7 +140,7 @@ export {
 export { shareSnapshotKey, shareSnapshotValue, shareUpdateKey, shareUpdateValue } from './records/share-state';
 export { transactionLogKey, transactionLogValue } from './records/transaction-log';
 export type { RecordSchema, RecordVersions } from './records/record-schema';
-export { refusalOf } from './refusal';
-export { ANSWERED_ITEMS } from './answered-items';
+export { errorResponseOf } from './error-response';
+export { RESPONSE_ITEM_SOURCES } from './response-item-sources';
 /** @public The conformance case security/expensive-requests loads this at run time. */
 export { requestElementsMax } from './request-elements-max';

@@ -1,4 +1,4 @@
-import type { ByteWriter, LateBytes } from '@milena/bytes';
+import type { ByteWriter, LazyBytes } from '@milena/bytes';
 import { invariant, unreachable, uuidToBytes, type Int64 } from '@milena/model';
 import type { Field, Fields, MessageInput, ScalarType } from './field';
 import { joinFrame } from './frame';
@@ -137,7 +137,7 @@ function scalarWriter(name: string, type: ScalarType, nullable: boolean, flexibl
     case 'bytes':
     case 'records': {
       const writeLength = flexible ? writeCompactLength : (out: ByteWriter, length: number) => out.int32(length);
-      return (writer, value: Buffer | LateBytes | null) => {
+      return (writer, value: Buffer | LazyBytes | null) => {
         if (value === null) return writeLength(writer.out, nullLength(name, nullable));
         writeLength(writer.out, value.length);
         writer.view(value);

@@ -18,32 +18,32 @@ export interface RecordRules {
 }
 
 /** A rejected record: its index in the batch and the reason (KIP-467). */
-export interface RefusedRecord {
+export interface RejectedRecord {
   readonly index: number;
   readonly message: string;
 }
 
 /** The error for a rejected batch, with the offending records if individual records caused it. */
-export interface RefusedBatch extends Failure {
-  readonly records?: readonly RefusedRecord[];
+export interface RejectedBatch extends Failure {
+  readonly records?: readonly RejectedRecord[];
 }
 
 /** A `Result` whose error can list the offending records. */
 export type BatchResult<T> =
-  { readonly ok: true; readonly value: T } | { readonly ok: false; readonly error: RefusedBatch };
+  { readonly ok: true; readonly value: T } | { readonly ok: false; readonly error: RejectedBatch };
 
 /** Maximum number of record errors reported for one batch, which may have millions of records. */
-export const REFUSED_RECORDS_MAX = 10_000;
+export const REJECTED_RECORDS_MAX = 10_000;
 
 const NO_KEY = 'a compacted topic requires every record to have a key';
-const UNTIMELY =
+const TIMESTAMP_OUT_OF_RANGE =
   'the record timestamp is outside the range allowed by message.timestamp.before.max.ms and message.timestamp.after.max.ms';
 const APPEND_TIME = 'a producer must not set the timestamp type to LogAppendTime';
 
 function timestampError(timestamp: number, header: BatchHeader, rules: RecordRules): string | undefined {
   if (rules.timestampType === 'CreateTime' && timestamp !== NO_TIMESTAMP) {
     const isAllowed = timestamp >= rules.oldest && timestamp <= rules.newest && Number.isSafeInteger(timestamp);
-    return isAllowed ? undefined : UNTIMELY;
+    return isAllowed ? undefined : TIMESTAMP_OUT_OF_RANGE;
   }
   return header.timestampType === 'LogAppendTime' ? APPEND_TIME : undefined;
 }
@@ -54,11 +54,11 @@ function timestampError(timestamp: number, header: BatchHeader, rules: RecordRul
  * none has one. Errors: INVALID_TIMESTAMP if any record has an invalid timestamp, otherwise INVALID_RECORD.
  */
 export function checkRecords(records: Buffer, header: BatchHeader, rules: RecordRules): BatchResult<TimestampMs> {
-  const refused: RefusedRecord[] = [];
+  const refused: RejectedRecord[] = [];
   let refusedCount = 0;
   const refuse = (index: number, message: string): void => {
     refusedCount += 1;
-    if (refusedCount <= REFUSED_RECORDS_MAX) refused.push({ index, message });
+    if (refusedCount <= REJECTED_RECORDS_MAX) refused.push({ index, message });
   };
   let isUntimely = false;
   let maxTimestamp: number = NO_TIMESTAMP;

@@ -3,7 +3,7 @@ import type { BatchHeader } from './batch-header';
 import { walkRecords } from './record-walk';
 
 /** The offset and timestamp of a record. */
-export interface RecordPlace {
+export interface RecordOffsetAndTimestamp {
   readonly offset: Offset;
   readonly timestamp: TimestampMs;
 }
@@ -15,9 +15,9 @@ export interface RecordPlace {
 export function findRecord(
   header: BatchHeader,
   records: Buffer,
-  isWanted: (place: RecordPlace) => boolean,
-): RecordPlace | undefined {
-  let found: RecordPlace | undefined;
+  isWanted: (place: RecordOffsetAndTimestamp) => boolean,
+): RecordOffsetAndTimestamp | undefined {
+  let found: RecordOffsetAndTimestamp | undefined;
   walkRecords(records, header, ({ offsetDelta, timestampDelta }) => {
     const isStamped = header.timestampType === 'LogAppendTime';
     const timestamp = (isStamped ? header.maxTimestamp : header.baseTimestamp + timestampDelta) as TimestampMs;

@@ -17,13 +17,13 @@ export { checkProducedFrame } from './produced-frame';
 export { validateProducedBatch } from './validate-produced-batch';
 export {
   checkRecords,
-  REFUSED_RECORDS_MAX,
+  REJECTED_RECORDS_MAX,
   type BatchResult,
   type RecordRules,
-  type RefusedBatch,
-  type RefusedRecord,
+  type RejectedBatch,
+  type RejectedRecord,
 } from './check-records';
-export { findRecord, type RecordPlace } from './find-record';
+export { findRecord, type RecordOffsetAndTimestamp } from './find-record';
 export { replaceRecords } from './replace-records';
 export { walkRecords, type WalkedRecord } from './record-walk';
 export { chooseRecords, deleteHorizonOf, emptyBatch, retainRecords, type RetainedRecords } from './retain-records';

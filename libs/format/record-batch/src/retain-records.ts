@@ -57,7 +57,7 @@ export function retainRecords(
   const kept =
     deleteHorizon === undefined || deleteHorizon === header.baseTimestamp
       ? places.map(({ start, end }) => records.subarray(start, end))
-      : [countedFrom(deleteHorizon, header, records, places)];
+      : [rebaseTimestamps(deleteHorizon, header, records, places)];
   const retained = Buffer.concat([batch.subarray(0, BATCH_HEADER_BYTES), ...kept]);
   let attributes = header.attributes & ~BATCH_ATTRIBUTE.compressionMask;
   if (deleteHorizon !== undefined) {
@@ -90,7 +90,7 @@ function sealed(batch: Buffer, attributes: number, recordCount: number): Buffer 
 }
 
 /** Re-encodes records with timestamp deltas relative to `base`. */
-function countedFrom(
+function rebaseTimestamps(
   base: TimestampMs,
   header: BatchHeader,
   records: Buffer,

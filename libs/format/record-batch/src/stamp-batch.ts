@@ -8,7 +8,7 @@ export interface BatchStamp {
   readonly partitionLeaderEpoch: number;
 }
 
-const KEPT_ATTRIBUTES = BATCH_ATTRIBUTE.compressionMask | BATCH_ATTRIBUTE.transactional | BATCH_ATTRIBUTE.control;
+const PRESERVED_ATTRIBUTES = BATCH_ATTRIBUTE.compressionMask | BATCH_ATTRIBUTE.transactional | BATCH_ATTRIBUTE.control;
 
 function writeInt64(batch: Buffer, value: number, at: number): void {
   batch.writeInt32BE(Math.floor(value / 2 ** 32), at);
@@ -27,7 +27,7 @@ export function stampBatch(batch: Buffer, { baseOffset, partitionLeaderEpoch }: 
  */
 export function stampTimestamps(batch: Buffer, type: TimestampType, maxTimestamp: TimestampMs): void {
   const attributes = batch.readInt16BE(BATCH_FIELD.attributes);
-  const wanted = (attributes & KEPT_ATTRIBUTES) | (type === 'LogAppendTime' ? BATCH_ATTRIBUTE.logAppendTime : 0);
+  const wanted = (attributes & PRESERVED_ATTRIBUTES) | (type === 'LogAppendTime' ? BATCH_ATTRIBUTE.logAppendTime : 0);
   const high = batch.readInt32BE(BATCH_FIELD.maxTimestamp);
   const isSame = high * 2 ** 32 + batch.readUInt32BE(BATCH_FIELD.maxTimestamp + 4) === maxTimestamp;
   if (wanted === attributes && isSame) return;

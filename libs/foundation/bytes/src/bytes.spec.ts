@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { ByteReader, MalformedInput } from './byte-reader';
 import { ByteWriter } from './byte-writer';
 import { crc32c } from './crc32c';
-import { keptBytes } from './kept-bytes';
+import { detachedBytes } from './detached-bytes';
 
 function written(write: (writer: ByteWriter) => void): Buffer {
   const writer = new ByteWriter(1);
@@ -105,9 +105,9 @@ describe('crc32c', () => {
 describe('bytes retained for a long time', () => {
   it('do not keep their underlying allocation alive, and are not copied if they fill most of it', () => {
     const chunk = Buffer.allocUnsafeSlow(65_536).fill('x');
-    const small = keptBytes(chunk.subarray(10, 20));
+    const small = detachedBytes(chunk.subarray(10, 20));
     expect([small.toString(), small.buffer.byteLength]).toEqual(['xxxxxxxxxx', 10]);
     const large = chunk.subarray(0, 40_000);
-    expect(keptBytes(large)).toBe(large);
+    expect(detachedBytes(large)).toBe(large);
   });
 });

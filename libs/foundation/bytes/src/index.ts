@@ -2,5 +2,5 @@ export { ByteReader, MalformedInput } from './byte-reader';
 export { ByteWriter } from './byte-writer';
 export { crc32 } from './crc32';
 export { crc32c } from './crc32c';
-export { keptBytes } from './kept-bytes';
-export { bytesNow, type LateBytes } from './late-bytes';
+export { detachedBytes } from './detached-bytes';
+export { materializeBytes, type LazyBytes } from './lazy-bytes';

@@ -11,7 +11,7 @@ const CLUSTER_ONLY: ReadonlySet<string> = new Set(['unclean.leader.election.enab
  * Per-listener security configs. Kafka can update them dynamically and Milena cannot, so storing one would falsely
  * suggest that it secures the listener.
  */
-const OF_A_LISTENER = /^listener\.name\..*\.(ssl|sasl)\./;
+const LISTENER_SECURITY_KEY = /^listener\.name\..*\.(ssl|sasl)\./;
 
 /**
  * Validates the complete dynamic configuration of one broker (`brokers` is `one`) or the cluster-wide default (`all`).
@@ -22,12 +22,12 @@ export function validateBrokerConfig(
   entries: Iterable<readonly [key: string, text: string]>,
   brokers: 'one' | 'all',
 ): Result<void> {
-  const messages = [...entries].flatMap(([key, text]) => refusal(key, text, brokers) ?? []);
+  const messages = [...entries].flatMap(([key, text]) => brokerConfigError(key, text, brokers) ?? []);
   return messages.length === 0 ? success(undefined) : failure('INVALID_REQUEST', messages.join('; '));
 }
 
-function refusal(key: string, text: string, brokers: 'one' | 'all'): string | undefined {
-  if (OF_A_LISTENER.test(key))
+function brokerConfigError(key: string, text: string, brokers: 'one' | 'all'): string | undefined {
+  if (LISTENER_SECURITY_KEY.test(key))
     return `${key} cannot be updated dynamically; to rotate a keystore or truststore, replace its file`;
   // Providers for dynamic values would let a client read the broker's files and environment (CVE-2024-31141).
   if (/^config\.providers(\.|$)/.test(key)) return `${key} cannot be updated dynamically`;

@@ -1,7 +1,7 @@
 import { validateGroupConfig } from './group-config';
 import { resolveServerConfig } from './resolve-server-config';
 
-function refusal(key: string, text: string, server: Readonly<Record<string, string>> = {}) {
+function validationError(key: string, text: string, server: Readonly<Record<string, string>> = {}) {
   const keys = { 'process.roles': 'broker', 'node.id': '1', 'controller.listener.names': 'C', ...server };
   const origin = { source: 'file', place: 'f:1' } as const;
   const resolved = resolveServerConfig(
@@ -27,13 +27,17 @@ describe('group configs', () => {
     ['errors.deadletterqueue.topic.name', ['', 'dlq.orders'], []],
     ['retention.ms', [], ['5']],
   ])('accepts the same values for %s as Kafka', (key, good, bad) => {
-    expect(good.map((text) => refusal(key, text))).toEqual(good.map(() => undefined));
-    expect(bad.map((text) => refusal(key, text))).toEqual(bad.map(() => expect.stringMatching(/^INVALID_CONFIG/)));
+    expect(good.map((text) => validationError(key, text))).toEqual(good.map(() => undefined));
+    expect(bad.map((text) => validationError(key, text))).toEqual(
+      bad.map(() => expect.stringMatching(/^INVALID_CONFIG/)),
+    );
   });
 
   it('enforces the bounds of the broker configs', () => {
     const server = { 'group.consumer.max.session.timeout.ms': '90000' };
-    expect(refusal('consumer.session.timeout.ms', '90000', server)).toBeUndefined();
-    expect(refusal('consumer.session.timeout.ms', '90001', server)).toContain('group.consumer.max.session.timeout.ms');
+    expect(validationError('consumer.session.timeout.ms', '90000', server)).toBeUndefined();
+    expect(validationError('consumer.session.timeout.ms', '90001', server)).toContain(
+      'group.consumer.max.session.timeout.ms',
+    );
   });
 });

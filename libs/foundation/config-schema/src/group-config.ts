@@ -28,11 +28,11 @@ export function validateGroupConfig(
   entries: Iterable<readonly [key: string, text: string]>,
   server: ServerConfig,
 ): Result<void> {
-  const messages = [...entries].flatMap(([key, text]) => refusal(key, text, server) ?? []);
+  const messages = [...entries].flatMap(([key, text]) => groupConfigError(key, text, server) ?? []);
   return messages.length === 0 ? success(undefined) : failure('INVALID_CONFIG', messages.join('; '));
 }
 
-function refusal(key: string, text: string, server: ServerConfig): string | undefined {
+function groupConfigError(key: string, text: string, server: ServerConfig): string | undefined {
   const definition = groupKey(key);
   if (definition === undefined) return `unknown group config ${key}`;
   const parsed = parseValue(definition, text);

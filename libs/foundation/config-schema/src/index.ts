@@ -4,10 +4,10 @@ export { problemText, type ConfigEntry, type ConfigOrigin, type ConfigProblem, t
 export { hasConfigVariable, replaceConfigVariables, type ConfigVariable } from './security/config-variables';
 export type { ServerConfig, TopicConfig } from './typed-config';
 export { resolveServerConfig, type ResolvedServerConfig } from './resolve-server-config';
-export { resolveTopicConfig, topicKey, topicKeyAccepts, validateTopicConfig } from './topic-config';
+export { resolveTopicConfig, topicKey, topicKeyValidValues, validateTopicConfig } from './topic-config';
 export type { TopicSynonym } from './topic-synonyms';
 export { parseValue, type ParsedText } from './parse-value';
-export { DISK_REFILLED, diskReserveBytes } from './disk-reserve-bytes';
+export { DISK_RESERVE_RESUME_FACTOR, diskReserveBytes } from './disk-reserve-bytes';
 export { jaasLoginModule, jaasUsers } from './security/jaas-config';
 export { nearestKey } from './nearest-key';
 /** @public tools/generate loads this at run time. */
@@ -16,14 +16,14 @@ export { mayBeSecret, validateBrokerConfig } from './broker-config-rules';
 export { validateClientMetricsConfig } from './client-metrics-config';
 export { validateGroupConfig } from './group-config';
 export { layeredServerConfig, serverKey, type ServerConfigLayers } from './server-config-layers';
-export { CONFIG_SOURCES, type ConfigLine, type ConfigSource, type ConfigSynonym } from './config-line';
+export { CONFIG_SOURCES, type DescribedConfig, type ConfigSource, type ConfigSynonym } from './described-config';
 export {
-  brokerConfigLines,
-  clientMetricsConfigLines,
-  clusterConfigLines,
-  groupConfigLines,
-  topicConfigLines,
-} from './config-lines';
+  describeBrokerConfigEntries,
+  describeClientMetricsConfigEntries,
+  describeClusterConfigEntries,
+  describeGroupConfigEntries,
+  describeTopicConfigEntries,
+} from './describe-config-entries';
 export { DEVELOPMENT_DEFAULTS } from './development-defaults';
 export { replicationConfig } from './replication-config';
 export { unsupportedSecurity } from './security/unsupported-security';

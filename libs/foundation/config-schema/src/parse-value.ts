@@ -26,7 +26,7 @@ export function parseValue(definition: KeyDefinition, text: string): ParsedText 
     case 'enum':
       return definition.values?.includes(trimmed) === true
         ? { ok: true, value: trimmed }
-        : refused(definition, trimmed);
+        : invalidValue(definition, trimmed);
     case 'list':
       return parseList(definition, trimmed);
     case 'string':
@@ -44,7 +44,7 @@ export function exactInteger(text: string): bigint {
 }
 
 /** Describes the valid values of a config, such as `an integer of 1048576 or more, in bytes`. */
-export function acceptedText(definition: KeyDefinition): string {
+export function validValuesText(definition: KeyDefinition): string {
   const unit = definition.unit === undefined ? '' : `, in ${definition.unit}`;
   switch (definition.type) {
     case 'boolean':
@@ -79,29 +79,29 @@ function boundsText({ min, max }: Pick<KeyDefinition, 'min' | 'max'>): string {
   return max === undefined ? '' : ` of ${max} or less`;
 }
 
-function refused(definition: KeyDefinition, text: string): ParsedText {
+function invalidValue(definition: KeyDefinition, text: string): ParsedText {
   const shown = definition.sensitive === true ? '' : ` (got ${JSON.stringify(text)})`;
-  return { ok: false, message: `must be ${acceptedText(definition)}${shown}` };
+  return { ok: false, message: `must be ${validValuesText(definition)}${shown}` };
 }
 
 function parseBoolean(definition: KeyDefinition, text: string): ParsedText {
   const lower = text.toLowerCase();
-  if (!(definition.values ?? ['true', 'false']).includes(lower)) return refused(definition, text);
+  if (!(definition.values ?? ['true', 'false']).includes(lower)) return invalidValue(definition, text);
   return { ok: true, value: lower === 'true' };
 }
 
 function parseInteger(definition: KeyDefinition, text: string, bits: number): ParsedText {
-  if (!/^[+-]?\d{1,30}$/.test(text)) return refused(definition, text);
+  if (!/^[+-]?\d{1,30}$/.test(text)) return invalidValue(definition, text);
   const exact = exactInteger(text);
-  if (BigInt.asIntN(bits, exact) !== exact) return refused(definition, text);
+  if (BigInt.asIntN(bits, exact) !== exact) return invalidValue(definition, text);
   const saturated = Math.min(Math.max(Number(exact), Number.MIN_SAFE_INTEGER), Number.MAX_SAFE_INTEGER);
-  return withinRange(definition, saturated) ? { ok: true, value: saturated } : refused(definition, text);
+  return withinRange(definition, saturated) ? { ok: true, value: saturated } : invalidValue(definition, text);
 }
 
 function parseDouble(definition: KeyDefinition, text: string): ParsedText {
   const value = Number(text);
   const valid = text !== '' && Number.isFinite(value) && withinRange(definition, value);
-  return valid ? { ok: true, value } : refused(definition, text);
+  return valid ? { ok: true, value } : invalidValue(definition, text);
 }
 
 function parseList(definition: KeyDefinition, text: string): ParsedText {
@@ -113,13 +113,13 @@ function parseList(definition: KeyDefinition, text: string): ParsedText {
       : form === undefined
         ? !items.includes('')
         : hasForm(definition, items.join(','));
-  return valid ? { ok: true, value: [...new Set(items)] } : refused(definition, text);
+  return valid ? { ok: true, value: [...new Set(items)] } : invalidValue(definition, text);
 }
 
 function parseText(definition: KeyDefinition, text: string): ParsedText {
   const parsed = text === '' ? undefined : definition.syntax?.(text);
   if (parsed?.ok === false) return { ok: false, message: parsed.error.message };
-  return hasForm(definition, text) ? { ok: true, value: text } : refused(definition, text);
+  return hasForm(definition, text) ? { ok: true, value: text } : invalidValue(definition, text);
 }
 
 function hasForm({ form }: KeyDefinition, text: string): boolean {

@@ -1,6 +1,6 @@
 import { CLIENT_METRICS_KEYS, GROUP_CONFIG_KEYS, SERVER_KEYS, TOPIC_KEYS } from './config-tables';
 import type { KeyDefinition, KeyTable } from './key-definition';
-import { acceptedText } from './parse-value';
+import { validValuesText } from './parse-value';
 import { TOPIC_SYNONYMS } from './topic-synonyms';
 import { UNSUPPORTED_KEYS } from './unsupported-keys';
 
@@ -27,7 +27,7 @@ export function renderConfiguration(): string {
     ...rows(withEffect(SERVER_KEYS), ([key, definition]) => [
       `\`${key}\``,
       defaultText(definition),
-      acceptedText(definition),
+      validValuesText(definition),
       readersText(definition),
       definition.update,
       definition.doc,
@@ -42,7 +42,7 @@ export function renderConfiguration(): string {
     ...rows(TOPIC_KEYS, ([key, definition]) => [
       `\`${key}\``,
       defaultText(definition),
-      acceptedText(definition),
+      validValuesText(definition),
       synonymText(key),
       definition.doc,
     ]),
@@ -82,7 +82,7 @@ function plainTable(table: KeyTable): readonly string[] {
     ...rows(table, ([key, definition]) => [
       `\`${key}\``,
       defaultText(definition),
-      acceptedText(definition),
+      validValuesText(definition),
       definition.doc,
     ]),
   ];

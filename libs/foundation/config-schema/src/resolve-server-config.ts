@@ -4,7 +4,7 @@ import { crossKeyProblems } from './resolve/cross-key-problems';
 import type { KeyDefinition } from './key-definition';
 import { nearestKey } from './nearest-key';
 import { parseValue } from './parse-value';
-import { settleMode } from './resolve/settle-mode';
+import { applyMetadataMode } from './resolve/apply-metadata-mode';
 import { TypedConfig, type ServerConfig } from './typed-config';
 import { isUnsupportedKey, UNSUPPORTED_KEYS } from './unsupported-keys';
 import { unsupportedSecurity } from './security/unsupported-security';
@@ -42,7 +42,7 @@ export function resolveServerConfig(entries: readonly ConfigEntry[]): ResolvedSe
       problems.push(unknown(entry));
     }
   }
-  warnings.push(...settleMode(written));
+  warnings.push(...applyMetadataMode(written));
   const values = new Map<string, ConfigValue>();
   for (const [key, definition] of definitions) {
     const entry = written.get(key);

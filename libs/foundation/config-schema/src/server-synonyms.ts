@@ -1,4 +1,4 @@
-import type { ConfigSynonym } from './config-line';
+import type { ConfigSynonym } from './described-config';
 import { SERVER_KEYS } from './config-tables';
 import type { KeyDefinition } from './key-definition';
 import { parseValue } from './parse-value';
@@ -11,7 +11,7 @@ type ServerKey = keyof typeof SERVER_KEYS;
  * Groups of configs that set the same value in different units, in order of precedence: `log.retention.ms`, `.minutes`,
  * `.hours`.
  */
-const FAMILIES: readonly (readonly ServerKey[])[] = Object.values(TOPIC_SYNONYMS)
+const UNIT_VARIANTS: readonly (readonly ServerKey[])[] = Object.values(TOPIC_SYNONYMS)
   .filter((synonyms) => synonyms.length > 1)
   .map((synonyms) => synonyms.map(({ key }) => key));
 
@@ -21,7 +21,7 @@ const FAMILIES: readonly (readonly ServerKey[])[] = Object.values(TOPIC_SYNONYMS
  * synonyms even if one of its unit variants is set.
  */
 export function serverSynonyms(name: ServerKey, layers: ServerConfigLayers): readonly ConfigSynonym[] {
-  const family = FAMILIES.find((keys) => keys.includes(name)) ?? [name];
+  const family = UNIT_VARIANTS.find((keys) => keys.includes(name)) ?? [name];
   const given = [
     ...family.flatMap((key) => dynamicSynonym(key, layers.broker, 'broker')),
     ...family.flatMap((key) => dynamicSynonym(key, layers.cluster, 'cluster')),

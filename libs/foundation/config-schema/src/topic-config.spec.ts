@@ -1,5 +1,5 @@
 import { resolveServerConfig } from './resolve-server-config';
-import { resolveTopicConfig, topicKeyAccepts, validateTopicConfig } from './topic-config';
+import { resolveTopicConfig, topicKeyValidValues, validateTopicConfig } from './topic-config';
 
 function server(texts: Record<string, string> = {}) {
   const all = { 'process.roles': 'broker', 'node.id': '1', 'controller.listener.names': 'CONTROLLER', ...texts };
@@ -63,10 +63,10 @@ describe('topic config values that Kafka accepts', () => {
   });
 });
 
-describe('topicKeyAccepts', () => {
+describe('topicKeyValidValues', () => {
   it('knows the topic configs, and no properties of Object.prototype', () => {
-    expect(topicKeyAccepts('retention.ms')).toBe('an integer of -1 or more, in milliseconds');
-    expect(topicKeyAccepts('toString')).toBeUndefined();
+    expect(topicKeyValidValues('retention.ms')).toBe('an integer of -1 or more, in milliseconds');
+    expect(topicKeyValidValues('toString')).toBeUndefined();
   });
 });
 

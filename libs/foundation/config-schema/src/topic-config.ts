@@ -3,7 +3,7 @@ import { TOPIC_KEYS } from './config-tables';
 import type { ConfigValue } from './config-value';
 import type { KeyDefinition } from './key-definition';
 import { nearestKey } from './nearest-key';
-import { acceptedText, parseValue } from './parse-value';
+import { validValuesText, parseValue } from './parse-value';
 import { TOPIC_SYNONYMS } from './topic-synonyms';
 import { TypedConfig, type ServerConfig, type TopicConfig } from './typed-config';
 
@@ -42,9 +42,9 @@ export function validateTopicConfig(entries: Iterable<readonly [key: string, tex
 }
 
 /** Describes the valid values of a topic config; undefined for an unknown name. */
-export function topicKeyAccepts(key: string): string | undefined {
+export function topicKeyValidValues(key: string): string | undefined {
   const definition = topicKey(key);
-  return definition === undefined ? undefined : acceptedText(definition);
+  return definition === undefined ? undefined : validValuesText(definition);
 }
 
 /**

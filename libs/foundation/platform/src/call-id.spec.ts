@@ -1,12 +1,12 @@
-import { callIdInSeries, isCallId, placeOfCall } from './call-id';
+import { callIdInSeries, isCallId, parseCallId } from './call-id';
 
 const SERIES = 'OzNYGJBrTPWiBNZpsvGO3w';
 
 it('round-trips the series and number of a call', () => {
-  expect(placeOfCall(SERIES)).toEqual({ series: SERIES, number: 0 });
+  expect(parseCallId(SERIES)).toEqual({ series: SERIES, number: 0 });
   for (const number of [1, 27, 1e14]) {
     const callId = callIdInSeries({ series: SERIES, number });
-    expect(placeOfCall(callId)).toEqual({ series: SERIES, number });
+    expect(parseCallId(callId)).toEqual({ series: SERIES, number });
     expect(isCallId(callId)).toBe(true);
   }
   expect(isCallId(SERIES)).toBe(true);

@@ -4,7 +4,7 @@ import { isUuid } from '@milena/model';
  * The position of an RPC in its caller's series of calls. `series` is a UUID, and `number` is 0 for a call that is not
  * part of a series.
  */
-export interface CallPlace {
+export interface CallSequence {
   readonly series: string;
   readonly number: number;
 }
@@ -14,12 +14,12 @@ export interface CallPlace {
  * starts after the previous one completed or was abandoned. A new call therefore implies that the caller no longer
  * waits for earlier ones.
  */
-export function callIdInSeries({ series, number }: CallPlace): string {
+export function callIdInSeries({ series, number }: CallSequence): string {
   return `${series}.${number}`;
 }
 
 /** Parses a call ID into its series and number. */
-export function placeOfCall(callId: string): CallPlace {
+export function parseCallId(callId: string): CallSequence {
   const dot = callId.indexOf('.');
   return dot < 0
     ? { series: callId, number: 0 }
@@ -28,6 +28,6 @@ export function placeOfCall(callId: string): CallPlace {
 
 /** Whether an untrusted string is a well-formed call ID. */
 export function isCallId(text: string): boolean {
-  const { series, number } = placeOfCall(text);
+  const { series, number } = parseCallId(text);
   return isUuid(series) && (number === 0 ? text === series : /^[1-9]\d{0,14}$/.test(text.slice(series.length + 1)));
 }

@@ -4,7 +4,7 @@ import type { Timer, Timers } from './timers';
 /**
  * A timer that fires this late indicates that the process was paused: stopped, starved of CPU or in garbage collection.
  */
-const AWAY_MS = 500;
+const PAUSE_THRESHOLD_MS = 500;
 /** Grace period after a pause, in which queued requests are processed before deadlines are enforced again. */
 const CATCH_UP_MS = 1_000;
 
@@ -51,7 +51,7 @@ export class DeadlineTimer {
   #fired(atMs: number): void {
     this.#timer = undefined;
     const nowMs = this.options.clock.monotonicMs();
-    if (nowMs - atMs > AWAY_MS) this.#notBeforeMs = nowMs + CATCH_UP_MS;
+    if (nowMs - atMs > PAUSE_THRESHOLD_MS) this.#notBeforeMs = nowMs + CATCH_UP_MS;
     else this.options.onDue();
     this.schedule();
   }

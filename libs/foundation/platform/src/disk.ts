@@ -10,11 +10,11 @@ export interface Disk {
   exists(path: string): boolean;
   /** The sorted entry names of a directory; empty if the directory does not exist. */
   list(folder: string): readonly string[];
-  isFolder(path: string): boolean;
+  isDirectory(path: string): boolean;
   /** The total and free space of the disk that holds `path`, which must exist. */
   space(path: string): DiskSpace;
   /** Creates a directory and any missing parents. */
-  makeFolder(path: string): void;
+  makeDirectory(path: string): void;
   /** Renames a file or directory, replacing any file at `to`. */
   rename(from: string, to: string): void;
   /** Modification time of a file, in milliseconds since 1970: when it was created, written to or truncated last. */
@@ -26,7 +26,7 @@ export interface Disk {
   /** Removes a file. A missing file is not an error. */
   removeFile(path: string): void;
   /** Removes a directory recursively. A missing directory is not an error. */
-  removeFolder(path: string): void;
+  removeDirectory(path: string): void;
   /**
    * Acquires an exclusive lock that is released at the latest when the process exits. Returns undefined if this or
    * another process holds it. May leave a file at `path`, whose directory must exist.
@@ -93,7 +93,7 @@ export interface DiskFile {
   close(): void;
 }
 
-const NO_ROOM: readonly string[] = ['ENOSPC', 'EDQUOT'];
+const NO_SPACE_CODES: readonly string[] = ['ENOSPC', 'EDQUOT'];
 const SYNCS: readonly string[] = ['fdatasync', 'fsyncDirectory'];
 
 /** An I/O error with its errno code (ENOENT, ENOSPC, EIO ...), path and operation. */
@@ -113,7 +113,7 @@ export class DiskError extends Error {
    * Whether the call failed only because the disk was full, so that a retry may succeed. False for a sync, because the
    * data that a failed sync could not write is lost.
    */
-  get isForWantOfRoom(): boolean {
-    return NO_ROOM.includes(this.code) && !SYNCS.includes(this.operation);
+  get isOutOfSpace(): boolean {
+    return NO_SPACE_CODES.includes(this.code) && !SYNCS.includes(this.operation);
   }
 }

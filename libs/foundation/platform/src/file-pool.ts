@@ -1,7 +1,7 @@
 import type { DiskFile } from './disk';
 
 /** Maximum concurrent background syncs of evicted files. It is low so that syncs with a waiting caller get priority. */
-const SETTLING_MAX = 2;
+const EVICTION_SYNCS_MAX = 2;
 
 /** A file whose descriptor is managed by a `FilePool`. */
 export interface PoolMember {
@@ -68,7 +68,7 @@ export class FilePool {
 
   #settle(): void {
     for (const file of this.#unsettled) {
-      if (this.#settling >= SETTLING_MAX) return;
+      if (this.#settling >= EVICTION_SYNCS_MAX) return;
       this.#unsettled.delete(file);
       this.#settling += 1;
       void file.settle().then(() => {

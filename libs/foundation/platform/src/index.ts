@@ -1,4 +1,4 @@
-export { callIdInSeries, isCallId, placeOfCall, type CallPlace } from './call-id';
+export { callIdInSeries, isCallId, parseCallId, type CallSequence } from './call-id';
 export type { Clock } from './clock';
 export { DeadlineTimer, type DeadlineTimerOptions } from './deadline-timer';
 export type { Timer, Timers } from './timers';

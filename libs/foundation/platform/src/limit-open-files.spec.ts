@@ -9,7 +9,7 @@ function onDemand(disk: Disk): Disk {
 
 describeDiskContract('a disk with one descriptor', () => {
   const disk = createMemoryDisk();
-  disk.makeFolder('/work');
+  disk.makeDirectory('/work');
   return {
     disk: onDemand(limitOpenFiles(disk, 1)),
     folder: '/work',

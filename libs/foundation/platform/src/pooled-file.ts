@@ -53,13 +53,13 @@ export class PooledFile implements DiskFile, PoolMember {
 
   async fdatasync(options?: SyncOptions): Promise<void> {
     if (this.#failure !== undefined) throw this.#failure;
-    const synced = this.#noted(this.#opened().fdatasync(options));
+    const synced = this.#recordFailure(this.#opened().fdatasync(options));
     this.#isDirty = false;
     await (this.#settling === undefined ? synced : Promise.all([this.#settling, synced]));
   }
 
   /** Records a sync failure, so that later syncs fail too instead of falsely succeeding. */
-  #noted(synced: Promise<void>): Promise<void> {
+  #recordFailure(synced: Promise<void>): Promise<void> {
     return synced.catch((error: unknown) => {
       this.#failure ??= error;
       throw error;
@@ -83,7 +83,7 @@ export class PooledFile implements DiskFile, PoolMember {
   settle(): Promise<void> {
     if (!this.#isDirty || this.#failure !== undefined) return Promise.resolve();
     this.#isDirty = false;
-    const settling = Promise.all([this.#settling, this.#syncApart()]).then(() => {
+    const settling = Promise.all([this.#settling, this.#syncWithOwnDescriptor()]).then(() => {
       if (this.#settling === settling) this.#settling = undefined;
     });
     this.#settling = settling;
@@ -91,10 +91,10 @@ export class PooledFile implements DiskFile, PoolMember {
   }
 
   /** Syncs through a separate descriptor, because the file may have been reopened in the meantime. */
-  async #syncApart(): Promise<void> {
+  async #syncWithOwnDescriptor(): Promise<void> {
     const file = this.reopen();
     try {
-      await this.#noted(file.fdatasync());
+      await this.#recordFailure(file.fdatasync());
     } finally {
       file.close();
     }

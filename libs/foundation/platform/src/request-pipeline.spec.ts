@@ -18,7 +18,7 @@ const requests = fc.array(
   { minLength: 1, maxLength: 30 },
 );
 
-class Scene {
+class PipelineFixture {
   readonly written: number[] = [];
   readonly answers: string[] = [];
   readonly released: number[] = [];
@@ -31,7 +31,7 @@ class Scene {
       capacity,
       handle: (request, turn) => this.#handle(request, turn),
       onReleased: ({ id }) => void this.released.push(id),
-      onAnswer: (answer) => void this.answers.push(answer),
+      onResponse: (answer) => void this.answers.push(answer),
       onRejected: (error) => (this.rejected = error),
     });
   }
@@ -60,7 +60,7 @@ class Scene {
 }
 
 /** The reference result: the outcome if each request starts only after the previous response. */
-function oneByOne(kinds: readonly Kind[]): Pick<Scene, 'written' | 'answers'> {
+function oneByOne(kinds: readonly Kind[]): Pick<PipelineFixture, 'written' | 'answers'> {
   const written: number[] = [];
   const answers: string[] = [];
   for (const [id, kind] of kinds.entries()) {
@@ -74,7 +74,7 @@ function oneByOne(kinds: readonly Kind[]): Pick<Scene, 'written' | 'answers'> {
 }
 
 /** Offers requests as capacity allows, and completes appends in the given order until nothing is left to do. */
-async function play(scene: Scene, kinds: readonly Kind[], order: readonly number[]): Promise<void> {
+async function play(scene: PipelineFixture, kinds: readonly Kind[], order: readonly number[]): Promise<void> {
   let next = 0;
   for (let round = 0, idle = 0; idle < 3; round++) {
     for (; next < kinds.length && !scene.pipeline.isFull; next++) {
@@ -93,7 +93,7 @@ describe('a request pipeline', () => {
   it('gives the same results as sequential execution, however requests overlap and settle', async () => {
     await fc.assert(
       fc.asyncProperty(requests, order, capacity, async (kinds, settling, room) => {
-        const scene = new Scene(room);
+        const scene = new PipelineFixture(room);
         await play(scene, kinds, settling);
         expect({ written: scene.written, answers: scene.answers }).toEqual(oneByOne(kinds));
         const failing = kinds.indexOf('fail');
@@ -106,7 +106,7 @@ describe('a request pipeline', () => {
   });
 
   it('overlaps appends, and starts any other request only after all earlier responses', async () => {
-    const scene = new Scene(10);
+    const scene = new PipelineFixture(10);
     for (const [id, kind] of (['append', 'append', 'look', 'append'] as const).entries()) {
       scene.pipeline.offer({ kind, id });
     }
@@ -122,7 +122,7 @@ describe('a request pipeline', () => {
   });
 
   it('starts no request after the client disconnects, and releases each request when its handler settles', async () => {
-    const scene = new Scene(10);
+    const scene = new PipelineFixture(10);
     for (const [id, kind] of (['append', 'append', 'look', 'append'] as const).entries()) {
       scene.pipeline.offer({ kind, id });
     }

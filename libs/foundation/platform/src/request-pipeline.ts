@@ -24,7 +24,7 @@ export interface RequestPipelineOptions<Request, Answer> {
   /** Called once per request when the pipeline no longer needs it: its handler has settled, or it will never start. */
   onReleased(request: Request): void;
   /** Called with each response, in request order. */
-  onAnswer(answer: Answer): void;
+  onResponse(answer: Answer): void;
   /**
    * Called when a handler has rejected and all earlier responses have been delivered. No further request starts or gets
    * a response.
@@ -96,11 +96,11 @@ export class RequestPipeline<Request, Answer> {
 
   /** Closes the pipeline: no further request starts, and the responses of in-flight requests are discarded. */
   close(): void {
-    this.#endBehind();
+    this.#stopAccepting();
     for (const { waiter } of this.#inFlight.splice(0)) waiter?.reject(new Error('the connection is closed'));
   }
 
-  #endBehind(): void {
+  #stopAccepting(): void {
     this.#isOver = true;
     this.dropWaiting();
   }
@@ -150,19 +150,19 @@ export class RequestPipeline<Request, Answer> {
   #settled(entry: InFlightRequest<Answer>, request: Request, outcome: Outcome<Answer>): void {
     entry.outcome = outcome;
     this.#options.onReleased(request);
-    if (!outcome.ok) this.#endBehind();
-    this.#answerSettled();
+    if (!outcome.ok) this.#stopAccepting();
+    this.#deliverResponses();
     this.#passOn(entry);
   }
 
-  #answerSettled(): void {
+  #deliverResponses(): void {
     for (let first = this.#inFlight[0]; first?.outcome !== undefined; first = this.#inFlight[0]) {
       if (!first.outcome.ok) {
         this.close();
         return this.#options.onRejected(first.outcome.error);
       }
       this.#inFlight.shift();
-      this.#options.onAnswer(first.outcome.answer);
+      this.#options.onResponse(first.outcome.answer);
     }
     this.#inFlight[0]?.waiter?.resolve();
   }

@@ -6,7 +6,7 @@ const SLICE_MS = 2;
 /** Steps after which a pause is due even if little time has passed. This also makes work pause under virtual time. */
 const SLICE_STEPS_MAX = 2048;
 /** Steps between two reads of the clock. */
-const STEPS_PER_LOOK = 16;
+const STEPS_PER_CLOCK_READ = 16;
 
 /**
  * Splits long-running work into time slices so that it does not block the event loop. Call `isDue` at each step, and
@@ -24,7 +24,7 @@ export class TimeSlicer {
   isDue(): boolean {
     this.#steps += 1;
     if (this.#steps >= SLICE_STEPS_MAX) return true;
-    if (this.#steps % STEPS_PER_LOOK !== 0) return false;
+    if (this.#steps % STEPS_PER_CLOCK_READ !== 0) return false;
     return this.platform.clock.monotonicMs() - this.#sinceMs >= SLICE_MS;
   }
 

@@ -1,20 +1,20 @@
 import { NO_NODE, topicPartitionName, type TopicPartition } from '@milena/model';
 import type { MetadataImage } from '@milena/metadata';
 import type { CrashMode, SeededRandom } from '@milena/platform/testing';
-import type { DurabilityPromise } from './durability-promise';
+import type { DurabilityGuarantee } from './durability-guarantee';
 import type { BrokerNode } from './nodes/broker-node';
 import type { World } from './world';
 
 /** Time limit, from the restart of the other brokers, for every partition to have a leader among them. */
-const LED_WITHIN_MS = 6_000;
-const LOOK_EVERY_MS = 50;
+const LEADER_TIMEOUT_MS = 6_000;
+const POLL_INTERVAL_MS = 50;
 const DOWN_MS_MAX = 1_500;
 
 /** Options of `playBrokerOutage`. */
 export interface BrokerOutageOptions {
   readonly world: World;
   readonly brokers: readonly BrokerNode[];
-  readonly promise: DurabilityPromise;
+  readonly promise: DurabilityGuarantee;
   readonly partitions: readonly TopicPartition[];
   readonly random: SeededRandom;
   /** Returns the latest committed metadata image. */
@@ -58,8 +58,8 @@ export async function playBrokerOutage(
     // The leader may be the broker that was to stay down: an earlier fault may have restarted it.
     return brokers.some(({ nodeId, machine }) => nodeId === leader && machine.isRunning);
   };
-  const untilMs = world.time.nowMs() + LED_WITHIN_MS;
-  while (!partitions.every(isLed) && world.time.nowMs() < untilMs) await run(LOOK_EVERY_MS);
+  const untilMs = world.time.nowMs() + LEADER_TIMEOUT_MS;
+  while (!partitions.every(isLed) && world.time.nowMs() < untilMs) await run(POLL_INTERVAL_MS);
   const unled = partitions.find((partition) => !isLed(partition));
   if (promise.minInsyncReplicas > 1 && unled !== undefined) {
     const state = JSON.stringify(image().topicByName(unled.topic)?.partition(unled.partition));

@@ -21,7 +21,7 @@ export {
   type Shrunk,
   type ShrinkOptions,
 } from './shrink/shrink-scenario';
-export { storyOf } from './shrink/story';
+export { formatActions } from './shrink/format-actions';
 export { runSeed, runSeeds, type SeedRange } from './run-seeds';
 export type { SeedReport } from './seed-report';
 export type { Violation } from './violation';

@@ -12,8 +12,8 @@ import {
   type ProcessTime,
   memoryCompressor,
 } from '@milena/platform/testing';
-import { DiskDecay } from './faults/disk-decay';
-import { DiskTrouble } from './faults/disk-trouble';
+import { DiskCorruption } from './faults/disk-corruption';
+import { DiskErrorInjector } from './faults/disk-error-injector';
 import type { SyncedFile } from './faults/fault-action';
 import { TRUE_CLOCK, type ClockError } from './faults/fault-mix';
 import { ViolationFound } from './violation';
@@ -24,7 +24,7 @@ import type { World } from './world';
 const OPEN_FILES_MAX = 3;
 
 /** The platform and network of one incarnation of a process. Only the disk outlives the incarnation. */
-export interface ProcessLife {
+export interface ProcessIncarnation {
   readonly platform: Platform;
   readonly network: NetworkProcess;
   /** False once the process has exited. */
@@ -41,7 +41,7 @@ export interface MachineOptions {
   /** Offset and drift of the machine's clocks. Default: none. */
   readonly clockError?: ClockError;
   /** Starts a new incarnation of the machine's service. */
-  start(life: ProcessLife): void;
+  start(life: ProcessIncarnation): void;
   /** Called just before the file at `path` is renamed. */
   onRename?(path: string): void;
   /** Called just before the disk is corrupted. */
@@ -53,12 +53,12 @@ export class Machine {
   readonly disk: MemoryDisk;
   readonly stateStores: MemoryStateStores;
   /** Injects and tracks corruption of the disk. */
-  readonly decay: DiskDecay;
+  readonly decay: DiskCorruption;
   readonly host: string;
   readonly #pausable: PausableTimers;
-  readonly #trouble: DiskTrouble;
-  #life: { readonly time: ProcessTime; readonly network: NetworkProcess; alive: boolean } | undefined;
-  #lives = 0;
+  readonly #diskErrors: DiskErrorInjector;
+  #incarnation: { readonly time: ProcessTime; readonly network: NetworkProcess; alive: boolean } | undefined;
+  #incarnations = 0;
   #pausedUntil = 0;
   #jumpedMs = 0;
   #onEffect: ((effect: string) => void) | undefined;
@@ -70,15 +70,15 @@ export class Machine {
     this.#pausable = createPausableTimers(world.time.timers);
     const { timers } = this.#pausable;
     this.disk = createMemoryDisk({
-      clock: { wallMs: () => (this.#life?.time ?? world.time).clock.wallMs() },
+      clock: { wallMs: () => (this.#incarnation?.time ?? world.time).clock.wallMs() },
       timers,
       random: world.random.fork(`disk ${host}`),
       syncLatencyMs,
       onChange: (operation, path) => {
         this.#onEffect?.(operation);
-        if (operation === 'fdatasync') this.#trouble.syncBegins(path);
+        if (operation === 'fdatasync') this.#diskErrors.syncBegins(path);
         if (operation === 'rename') options.onRename?.(path);
-        if (operation === 'rename' || operation === 'removeFile') this.decay.fileGoes(path);
+        if (operation === 'rename' || operation === 'removeFile') this.decay.fileRemoved(path);
       },
     });
     this.stateStores = createMemoryStateStores({
@@ -86,20 +86,20 @@ export class Machine {
       random: world.random.fork(`state stores ${host}`),
       latencyMs: { min: 0, max: syncLatencyMs.min },
     });
-    this.decay = new DiskDecay(this, world, () => options.onDecay?.());
-    this.#trouble = new DiskTrouble(this, world, this.decay);
+    this.decay = new DiskCorruption(this, world, () => options.onDecay?.());
+    this.#diskErrors = new DiskErrorInjector(this, world, this.decay);
     world.onSend((from) => {
       if (from === host) this.#onEffect?.('send');
     });
   }
 
   get isRunning(): boolean {
-    return this.#life !== undefined;
+    return this.#incarnation !== undefined;
   }
 
   /** Whether the process is running and not paused. */
   get isAwake(): boolean {
-    return this.#life !== undefined && !this.#pausable.isPaused;
+    return this.#incarnation !== undefined && !this.#pausable.isPaused;
   }
 
   /** When the process was last resumed, in virtual milliseconds; 0 if it was never paused. */
@@ -109,17 +109,17 @@ export class Machine {
 
   /** Virtual time in milliseconds at which the last pause or disk stall ended; the current time during a stall. */
   get worksSinceMs(): number {
-    return Math.max(this.#pausedUntil, this.#trouble.syncsSinceMs);
+    return Math.max(this.#pausedUntil, this.#diskErrors.syncsSinceMs);
   }
 
   /** Whether a sync has failed in the current process. */
   get hasFailedSync(): boolean {
-    return this.#trouble.hasFailedSync;
+    return this.#diskErrors.hasFailedSync;
   }
 
   /** Whether a process has ever started while the disk was full. */
   get hasStartedFull(): boolean {
-    return this.#trouble.hasStartedFull;
+    return this.#diskErrors.hasStartedFull;
   }
 
   /**
@@ -131,16 +131,16 @@ export class Machine {
 
   /** Starts the service. Does nothing if it is running, or if the disk is being repaired or needs replacement. */
   start(): void {
-    if (this.#life !== undefined || this.#isInRepair || this.decay.isRefused) return;
+    if (this.#incarnation !== undefined || this.#isInRepair || this.decay.needsReplacement) return;
     const { world, host, logger } = this.options;
     const { rate, ...clockError } = this.options.clockError ?? TRUE_CLOCK;
     const wallOffsetMs = clockError.wallOffsetMs + this.#jumpedMs;
-    this.#lives += 1;
+    this.#incarnations += 1;
     world.note(`start ${host}`);
     const time = createProcessTime({ clock: world.time.clock, timers: this.#pausable.timers, wallOffsetMs, rate });
     const life = { time, network: world.network.join(host), alive: true };
-    this.#life = life;
-    const random = world.random.fork(`${host} life ${this.#lives}`);
+    this.#incarnation = life;
+    const random = world.random.fork(`${host} life ${this.#incarnations}`);
     const { clock, timers } = time;
     const { stateStores } = this;
     const disk = this.#diskOf(life);
@@ -154,7 +154,7 @@ export class Machine {
    * opens no file after the process has exited.
    */
   #diskOf(life: { readonly alive: boolean }): Disk {
-    const seen = this.#trouble.seenByProcess(this.disk);
+    const seen = this.#diskErrors.seenByProcess(this.disk);
     const open: Disk['open'] = (path, options) => {
       if (!life.alive) throw new DiskError('EBADF', path, 'open');
       return seen.open(path, options);
@@ -164,17 +164,17 @@ export class Machine {
 
   /** Simulates kill -9 (`keep`) or a power loss (the other modes). Does nothing if the machine is down. */
   crash(mode: CrashMode): void {
-    const life = this.#life;
+    const life = this.#incarnation;
     if (life === undefined) return;
     this.options.world.note(`crash ${this.host} ${mode}`);
     this.resume();
-    this.#life = undefined;
+    this.#incarnation = undefined;
     life.alive = false;
     life.time.end();
     life.network.crash();
     this.disk.crash(mode);
     this.stateStores.crash(mode);
-    this.#trouble.ended();
+    this.#diskErrors.ended();
     this.decay.ended();
   }
 
@@ -190,7 +190,7 @@ export class Machine {
 
   /** Pauses the process (SIGSTOP): its connections stay open, and none of its code runs. */
   pause(): void {
-    if (this.#life === undefined || this.#pausable.isPaused) return;
+    if (this.#incarnation === undefined || this.#pausable.isPaused) return;
     this.options.world.note(`pause ${this.host}`);
     this.#pausable.pause();
     this.options.world.network.pause(this.host);
@@ -209,35 +209,35 @@ export class Machine {
   jumpClock(byMs: number): void {
     this.options.world.note(`jump the clock of ${this.host}`);
     this.#jumpedMs += byMs;
-    this.#life?.time.jump(byMs);
+    this.#incarnation?.time.jump(byMs);
   }
 
   /** Fails the next sync of a matching file. The process must exit unless it can do without the file. */
   failNextSync(file: SyncedFile): void {
-    if (this.#life !== undefined) this.#trouble.failNextSync(file);
+    if (this.#incarnation !== undefined) this.#diskErrors.failNextSync(file);
   }
 
   /** Fails the next read of a matching file. The process must exit unless it can do without the data. */
   failNextRead(file: SyncedFile): void {
-    if (this.#life !== undefined) this.#trouble.failNextRead(file);
+    if (this.#incarnation !== undefined) this.#diskErrors.failNextRead(file);
   }
 
   /** Stalls the disk: no sync completes for `forMs`. */
   stallDisk(forMs: number): void {
-    if (this.#life !== undefined) this.#trouble.stall(forMs);
+    if (this.#incarnation !== undefined) this.#diskErrors.stall(forMs);
   }
 
   /** Leaves only `freeBytes` of free space. The process may exit only if its metadata log needs more than that. */
   fillDisk(freeBytes: number): void {
-    if (this.#life !== undefined) this.#trouble.fill(freeBytes);
+    if (this.#incarnation !== undefined) this.#diskErrors.fill(freeBytes);
   }
 
   /**
    * Handles a fatal error of the process. If an injected disk fault explains it, the machine restarts later. Any other
    * fatal error violates S4.
    */
-  ends({ isAlive }: Pick<ProcessLife, 'isAlive'>, error: unknown): void {
-    if (!isAlive() || error instanceof ViolationFound || this.#trouble.explains(error)) return;
+  onFatalError({ isAlive }: Pick<ProcessIncarnation, 'isAlive'>, error: unknown): void {
+    if (!isAlive() || error instanceof ViolationFound || this.#diskErrors.explains(error)) return;
     const what = error instanceof Error ? error.stack : String(error);
     this.options.world.report('S4 no fatal error', `${this.host}: ${what}`);
   }
@@ -245,6 +245,6 @@ export class Machine {
   /** Ends pauses and disk errors. Corruption remains. */
   heal(): void {
     this.resume();
-    this.#trouble.heal();
+    this.#diskErrors.heal();
   }
 }

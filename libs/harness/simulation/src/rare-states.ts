@@ -87,9 +87,9 @@ const OF_REPLICAS = [
 const OF_SHARE_GROUPS = ['a share consumer died holding records', 'a record reached the delivery count limit'] as const;
 
 /** The mark that records that a kind of fault was injected. */
-type Storm = `storm: ${FaultAction['do']}`;
+type FaultMark = `storm: ${FaultAction['do']}`;
 
-const STORMS: readonly Storm[] = [
+const FAULT_MARKS: readonly FaultMark[] = [
   'storm: crash',
   'storm: pause',
   'storm: cut',
@@ -97,7 +97,7 @@ const STORMS: readonly Storm[] = [
   'storm: flap',
   'storm: reset',
 ];
-const STORMS_OF_MACHINES: readonly Storm[] = [
+const MACHINE_FAULT_MARKS: readonly FaultMark[] = [
   'storm: fail sync',
   'storm: fail read',
   'storm: fill disk',
@@ -110,11 +110,11 @@ const STORMS_OF_MACHINES: readonly Storm[] = [
  * reached, and `npm run sim` lists those that too few seeds reach, because they go unchecked ("sometimes" assertions).
  */
 export const RARE_STATES = {
-  quorum: [...STORMS, ...STORMS_OF_MACHINES, ...OF_DISKS, ...OF_QUORUM],
-  controller: [...STORMS, ...STORMS_OF_MACHINES, ...OF_ELECTIONS, ...OF_CONTROLLER],
-  zookeeper: STORMS,
-  cluster: [...STORMS, ...STORMS_OF_MACHINES, ...OF_DISKS, ...OF_ELECTIONS, ...OF_REPLICAS, ...OF_SHARE_GROUPS],
-  'zookeeper-mode': [...STORMS, ...OF_ZOOKEEPER_MODE],
+  quorum: [...FAULT_MARKS, ...MACHINE_FAULT_MARKS, ...OF_DISKS, ...OF_QUORUM],
+  controller: [...FAULT_MARKS, ...MACHINE_FAULT_MARKS, ...OF_ELECTIONS, ...OF_CONTROLLER],
+  zookeeper: FAULT_MARKS,
+  cluster: [...FAULT_MARKS, ...MACHINE_FAULT_MARKS, ...OF_DISKS, ...OF_ELECTIONS, ...OF_REPLICAS, ...OF_SHARE_GROUPS],
+  'zookeeper-mode': [...FAULT_MARKS, ...OF_ZOOKEEPER_MODE],
 } as const satisfies Record<ProfileName, readonly string[]>;
 
 /** The name of a state in `RARE_STATES`. */

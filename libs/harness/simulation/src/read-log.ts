@@ -25,12 +25,12 @@ export function readLog(disk: Disk, folder: string): readonly BatchMark[] {
  * Returns the batches in a partition directory that may not have been recovered, reading each segment up to its first
  * corrupt batch. `durable`: only what would survive a power loss now.
  */
-export function readSoundLog(disk: MemoryDisk, folder: string, what: 'written' | 'durable'): readonly BatchMark[] {
+export function readIntactLog(disk: MemoryDisk, folder: string, what: 'written' | 'durable'): readonly BatchMark[] {
   const isDurable = what === 'durable';
   const names = (isDurable ? disk.listDurable(folder) : disk.list(folder)).filter((name) => name.endsWith('.log'));
   return names.flatMap((name) => {
     const path = `${folder}/${name}`;
-    return soundBatches((isDurable ? disk.readDurable(path) : contentOf(disk, path)) ?? Buffer.alloc(0)).map(markOf);
+    return intactBatches((isDurable ? disk.readDurable(path) : contentOf(disk, path)) ?? Buffer.alloc(0)).map(markOf);
   });
 }
 
@@ -44,7 +44,7 @@ export function contentOf(disk: Disk, path: string): Buffer {
 }
 
 /** Returns the headers of the batches before the first corrupt one. */
-export function soundBatches(bytes: Buffer): readonly BatchHeader[] {
+export function intactBatches(bytes: Buffer): readonly BatchHeader[] {
   const headers: BatchHeader[] = [];
   try {
     for (const { header, bytes: batch } of batchesOf(bytes)) {

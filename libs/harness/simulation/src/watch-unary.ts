@@ -3,9 +3,9 @@ import type { ServiceHost } from '@milena/platform';
 /** Callbacks that observe the calls of one RPC method. */
 export interface UnaryWatch {
   /** Called for every request, before it is handled. */
-  asked?(request: Uint8Array): void;
+  onRequest?(request: Uint8Array): void;
   /** Called for every successful response, with its request. */
-  answered(request: Uint8Array, response: Uint8Array): void;
+  onResponse(request: Uint8Array, response: Uint8Array): void;
 }
 
 /** Wraps a service host so that `watch` observes the calls of `method`. */
@@ -15,9 +15,9 @@ export function watchUnary(host: ServiceHost, method: string, watch: UnaryWatch)
     unary: (each, handler) => {
       if (each !== method) return host.unary(each, handler);
       host.unary(each, async (bytes, context) => {
-        watch.asked?.(bytes);
+        watch.onRequest?.(bytes);
         const outcome = await handler(bytes, context);
-        if (outcome.ok) watch.answered(bytes, outcome.value);
+        if (outcome.ok) watch.onResponse(bytes, outcome.value);
         return outcome;
       });
     },

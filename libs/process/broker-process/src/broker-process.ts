@@ -9,7 +9,7 @@ import { createRequestGate, type RequestGate } from './request-gate';
 import { ZookeeperMetadata } from './zookeeper-metadata';
 
 /** The service name under which the gRPC health service reports the overall status of the server. */
-const WHOLE_SERVER = '';
+const OVERALL_HEALTH = '';
 /**
  * The gRPC health service name that reports whether the broker is ready and has free disk space for produce requests.
  */
@@ -100,8 +100,8 @@ class RunningBroker implements BrokerProcess {
     if (this.#isStopping) return;
     await servers.broker.start();
     this.#gate.open();
-    servers.health.setServing(WHOLE_SERVER, () => this.isReady());
-    servers.health.setServing(PRODUCERS, () => this.isReady() && servers.broker.takesRecords);
+    servers.health.setServing(OVERALL_HEALTH, () => this.isReady());
+    servers.health.setServing(PRODUCERS, () => this.isReady() && servers.broker.acceptsProduce);
     metadata.platform.logger.info('broker started', { clusterId: storage.clusterId });
   }
 
@@ -130,7 +130,7 @@ class RunningBroker implements BrokerProcess {
       if (logs !== undefined) await closeLogs(logs);
       return;
     }
-    for (const service of [WHOLE_SERVER, PRODUCERS]) servers.health.setServing(service, false);
+    for (const service of [OVERALL_HEALTH, PRODUCERS]) servers.health.setServing(service, false);
     if (this.#config.server.boolean('controlled.shutdown.enable')) await servers.broker.beginControlledShutdown();
     await Promise.all(servers.listeners.map((listener) => listener.stop(DRAIN_MS)));
     await servers.broker.stop();

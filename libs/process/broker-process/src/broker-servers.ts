@@ -38,7 +38,7 @@ import type { RequestGate } from './request-gate';
 
 /** Maximum size of an inter-broker gRPC message. A single record batch may exceed every fetch limit. */
 const PEER_MESSAGE_BYTES_MAX = 128 * 1024 * 1024;
-const LOGIN_WITHIN_MS = 10_000;
+const AUTHENTICATION_TIMEOUT_MS = 10_000;
 
 /** The servers of a broker, for clients and for other brokers. Created after the logs are open. */
 export interface BrokerServers {
@@ -73,7 +73,7 @@ export function createBrokerServers(options: BrokerServersOptions): BrokerServer
   const grpc = createGrpcServer({
     ...peer.bind,
     ...platform,
-    ...security.serving(peer.name),
+    ...security.serverOptions(peer.name),
     health,
     maxReceiveBytes: PEER_MESSAGE_BYTES_MAX,
   });
@@ -107,7 +107,7 @@ export function createBrokerServers(options: BrokerServersOptions): BrokerServer
         deriveScramKeys,
         audit: security.audit,
         admitChange: security.auditLog.admitChange,
-        logins: (name) => security.logins(name),
+        logins: (name) => security.saslAuthenticator(name),
       }),
     onConfigured: (server) => {
       for (const [name, admission] of admissions) admission.limits = listenerLimits(config, server, name);
@@ -154,7 +154,7 @@ function clientListener(
   const { hasSasl, keys } = config.security(name);
   const saslBytesMax = keys().number('sasl.server.max.receive.size');
   const requestBytesMax = saslBytesMax < 0 ? config.server.number('socket.request.max.bytes') : saslBytesMax;
-  const beforeLogin = { requestBytesMax, timeoutMs: LOGIN_WITHIN_MS };
+  const beforeLogin = { requestBytesMax, timeoutMs: AUTHENTICATION_TIMEOUT_MS };
   return createKafkaListener({
     ...{ ...listener, logger, meter },
     handshake: name === config.listeners.peer?.name ? undefined : security.handshake(name),

@@ -4,7 +4,7 @@ import { noMeter, noTracer, type Logger } from '@milena/platform';
 import { createNodePlatform } from '@milena/platform-node';
 import { readMetaProperties } from '@milena/raft-driver';
 import { zookeeperAccess } from './zookeeper-access';
-import { ZookeeperIntroduction } from './zookeeper-introduction';
+import { ZookeeperBootstrap } from './zookeeper-bootstrap';
 
 /**
  * Assigns an id to a broker in ZooKeeper mode that has none configured: the id in its meta.properties, or else a new
@@ -17,7 +17,7 @@ export async function identifyBroker(config: NodeConfig, logger: Logger): Promis
   const platform = createNodePlatform({ logger, tracer: noTracer, meter: noMeter });
   const known = readMetaProperties(platform.disk, metadataFolder);
   if (known !== undefined) return withNodeId(config, known.nodeId);
-  const introduction = new ZookeeperIntroduction(zookeeperAccess(zookeeper), platform);
+  const introduction = new ZookeeperBootstrap(zookeeperAccess(zookeeper), platform);
   await introduction.clusterId();
   const id = await introduction.newBrokerId(server.number('reserved.broker.max.id'));
   logger.info('generated a broker id in ZooKeeper', { id });

@@ -25,14 +25,14 @@ export async function openLogs(platform: Platform, config: NodeConfig): Promise<
   try {
     for (const folder of dataFolders) {
       try {
-        logDirectories.push(await openFolder(platform, config, { folder, own }));
+        logDirectories.push(await formatAndOpenDirectory(platform, config, { folder, own }));
       } catch (error) {
         if (!(error instanceof DiskError) || folder === metadataFolder) throw error;
         platform.logger.error('failed to open log directory: it stays offline until restart', { path: folder, error });
         unopenedDirectories.push(folder);
       }
     }
-    refuseCopies(logDirectories);
+    checkUniqueDirectoryIds(logDirectories);
     if (logDirectories.length === 0) throw new Error(`all log directories are offline: ${dataFolders.join()}`);
   } catch (error) {
     await closeLogs({ logDirectories });
@@ -43,10 +43,10 @@ export async function openLogs(platform: Platform, config: NodeConfig): Promise<
 
 /** Closes log directories that the broker never used, so that the next start finds them in the same state. */
 export async function closeLogs({ logDirectories }: Pick<OpenedLogs, 'logDirectories'>): Promise<void> {
-  for (const { logs } of logDirectories) await logs.close(logs.formerLives.brokerEpoch);
+  for (const { logs } of logDirectories) await logs.close(logs.intactIncarnations.brokerEpoch);
 }
 
-async function openFolder(
+async function formatAndOpenDirectory(
   platform: Platform,
   { server, nodeId, metadataFolder }: NodeConfig,
   { folder, own: { clusterId } }: { readonly folder: string; readonly own: MetaProperties },
@@ -85,7 +85,7 @@ async function openLocked(
  * Throws if two log directories have the same directory id, as after a copy: replicas could not be assigned to one of
  * them.
  */
-function refuseCopies(directories: readonly OpenedDirectory[]): void {
+function checkUniqueDirectoryIds(directories: readonly OpenedDirectory[]): void {
   const paths = new Map<string, string>();
   for (const { id, logs } of directories) {
     const other = paths.get(id);

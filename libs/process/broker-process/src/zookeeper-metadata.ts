@@ -8,7 +8,7 @@ import { createZookeeperNode, type ZookeeperAccess, type ZookeeperNode } from '@
 import { brokerListeners } from './broker-listeners';
 import type { FollowedMetadata, MetadataSource, MetadataSourceOptions } from './metadata-source';
 import { zookeeperAccess } from './zookeeper-access';
-import { ZookeeperIntroduction } from './zookeeper-introduction';
+import { ZookeeperBootstrap } from './zookeeper-bootstrap';
 
 /**
  * The metadata source for ZooKeeper mode: metadata comes from the broker that is the controller. A new log directory is
@@ -19,7 +19,7 @@ export class ZookeeperMetadata implements MetadataSource {
   readonly connector: ReturnType<typeof createGrpcConnector>;
   readonly #config: NodeConfig;
   readonly #zookeeper: ZookeeperAccess;
-  readonly #introduction: ZookeeperIntroduction;
+  readonly #bootstrap: ZookeeperBootstrap;
   #node: ZookeeperNode | undefined;
 
   /** Throws if `zookeeper.connect` is invalid. */
@@ -29,16 +29,16 @@ export class ZookeeperMetadata implements MetadataSource {
       nodeId: config.nodeId,
     });
     this.platform = createNodePlatform(outputs);
-    this.connector = createGrpcConnector({ ...this.platform, ...options.security.calling() });
+    this.connector = createGrpcConnector({ ...this.platform, ...options.security.connectorOptions() });
     this.#config = config;
     this.#zookeeper = zookeeperAccess(config.zookeeper);
-    this.#introduction = new ZookeeperIntroduction(this.#zookeeper, this.platform);
+    this.#bootstrap = new ZookeeperBootstrap(this.#zookeeper, this.platform);
   }
 
   async storage(): Promise<MetaProperties | undefined> {
     const { platform } = this;
     const { nodeId, metadataFolder, file: configFile } = this.#config;
-    const clusterId = await this.#introduction.clusterId();
+    const clusterId = await this.#bootstrap.clusterId();
     if (clusterId === undefined) return undefined;
     await formatStorage({
       platform,
@@ -75,7 +75,7 @@ export class ZookeeperMetadata implements MetadataSource {
   }
 
   async stop(): Promise<void> {
-    await this.#introduction.close();
+    await this.#bootstrap.close();
     await this.#node?.stop();
   }
 }

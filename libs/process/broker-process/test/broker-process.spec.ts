@@ -6,7 +6,7 @@ import { loadConfig, type NodeConfig } from '@milena/config';
 import { noMeter, noTracer, silentLogger } from '@milena/platform';
 import { createNodePlatform, reservePort } from '@milena/platform-node';
 import { formatStorage } from '@milena/raft-driver';
-import { askHealth } from '@milena/rpc/testing';
+import { checkGrpcHealth } from '@milena/rpc/testing';
 import { createBrokerProcess, type BrokerProcess } from '../src/index';
 
 const CLUSTER_ID = '5L6g3nShT-eMCtK--X86sw';
@@ -70,7 +70,7 @@ describe('a broker process that cannot reach any controller', () => {
 
   async function untilListening(): Promise<void> {
     const deadline = performance.now() + 30_000;
-    while ((await askHealth(ports.peer)) === 'refused')
+    while ((await checkGrpcHealth(ports.peer)) === 'refused')
       if (performance.now() > deadline) throw new Error('it does not listen');
   }
 
@@ -79,7 +79,7 @@ describe('a broker process that cannot reach any controller', () => {
     const started = broker.start();
     started.catch(() => undefined);
     await untilListening();
-    expect(await askHealth(ports.peer)).toBe('NOT_SERVING');
+    expect(await checkGrpcHealth(ports.peer)).toBe('NOT_SERVING');
     const closed = await new Promise<boolean>((resolve) => {
       const socket = connect(ports.client, HOST, () =>
         socket.write(Buffer.from('0000000a00120000000000010000', 'hex')),
@@ -92,7 +92,7 @@ describe('a broker process that cannot reach any controller', () => {
     await broker.stop();
     expect(performance.now() - began).toBeLessThan(4_000);
     expect(existsSync(join(folder, 'data', '.kafka_cleanshutdown'))).toBe(true);
-    expect(await askHealth(ports.peer)).toBe('refused');
+    expect(await checkGrpcHealth(ports.peer)).toBe('refused');
   });
 
   it('rejects a log directory that is not formatted or is in use', async () => {

@@ -17,7 +17,7 @@ import type { ServiceNode } from '@milena/service-process';
 import { serveAdminClients, type AdminClients } from './serve-admin-clients';
 
 /** The service name under which the gRPC health service reports the overall status of the server. */
-const WHOLE_SERVER = '';
+const OVERALL_HEALTH = '';
 /** How long in-flight calls may take to complete when the server stops. */
 const DRAIN_MS = 200;
 
@@ -71,13 +71,13 @@ export function createControllerProcess(options: ControllerProcessOptions): Cont
     nodeId: config.nodeId,
     configFile: config.file,
   });
-  const connector = createGrpcConnector({ ...outputs, ...security.calling() });
+  const connector = createGrpcConnector({ ...outputs, ...security.connectorOptions() });
   const health = createHealthService();
   const { requestBytesMax, batchBytesMax } = znodeWriteLimits(config.server);
   const server = createGrpcServer({
     ...listener.bind,
     ...outputs,
-    ...security.serving(listener.name),
+    ...security.serverOptions(listener.name),
     health,
     maxReceiveBytes: requestBytesMax,
   });
@@ -141,7 +141,7 @@ class RunningController implements ControllerProcess {
     controller.start();
     if (this.#isStopping) return;
     await this.node.metadataLog.start();
-    this.parts.health.setServing(WHOLE_SERVER, () => this.isReady());
+    this.parts.health.setServing(OVERALL_HEALTH, () => this.isReady());
   }
 
   isReady(): boolean {
@@ -157,7 +157,7 @@ class RunningController implements ControllerProcess {
 
   async stop(): Promise<void> {
     this.#isStopping = true;
-    this.parts.health.setServing(WHOLE_SERVER, false);
+    this.parts.health.setServing(OVERALL_HEALTH, false);
     this.parts.controller.stop();
     await this.node.metadataLog.stop();
     await this.parts.adminClients.stop(DRAIN_MS);

@@ -7,7 +7,7 @@ import type { NodeConfig } from '@milena/config';
 import { noMeter, noTracer, silentLogger } from '@milena/platform';
 import { createNodePlatform, reservePort } from '@milena/platform-node';
 import { formatStorage } from '@milena/raft-driver';
-import { askHealth } from '@milena/rpc/testing';
+import { checkGrpcHealth } from '@milena/rpc/testing';
 import { createControllerProcess, type ControllerProcess } from '../src/index';
 import { writtenConfig } from './written-config';
 
@@ -53,7 +53,7 @@ describe('a controller process', () => {
 
   async function until(wanted: string): Promise<void> {
     const deadline = performance.now() + 30_000;
-    while ((await askHealth(port)) !== wanted) {
+    while ((await checkGrpcHealth(port)) !== wanted) {
       if (performance.now() > deadline) throw new Error(`health did not become ${wanted}`);
       await delay(10);
     }
@@ -71,11 +71,11 @@ describe('a controller process', () => {
     await format(config);
     const controller = create(config);
     await controller.start();
-    expect(await askHealth(port)).toBe('NOT_SERVING');
+    expect(await checkGrpcHealth(port)).toBe('NOT_SERVING');
     const began = performance.now();
     await controller.stop();
     expect(performance.now() - began).toBeLessThan(4_000);
-    expect(await askHealth(port)).toBe('refused');
+    expect(await checkGrpcHealth(port)).toBe('refused');
   });
 
   it('names the port that is already in use', async () => {

@@ -20,7 +20,7 @@ import {
   incomingTrace,
   methodPath,
   rethrowOutside,
-  type Identify,
+  type AuthenticateCaller,
   type ObserveCall,
 } from '@milena/rpc';
 import { withErrorDetails } from './connect-error-details';
@@ -53,7 +53,7 @@ export type ConnectHandler = (
  */
 export function createAdminConnect(
   methods: readonly Method[],
-  identify: Identify,
+  identify: AuthenticateCaller,
   { tracer, meter, logger }: Pick<Platform, 'tracer' | 'meter' | 'logger'>,
 ): ConnectHandler {
   const observe = createCallInstruments({ side: 'server', system: 'connectrpc', tracer, meter, startsTraces: true });
@@ -69,25 +69,25 @@ export function createAdminConnect(
     jsonOptions: { ignoreUnknownFields: false, alwaysEmitImplicit: true },
   });
   for (const each of methods) {
-    router.rpc(each.method, (request, context: HandlerContext) => answered(each, request, context, observe));
+    router.rpc(each.method, (request, context: HandlerContext) => handleCall(each, request, context, observe));
   }
   const routes = new Map(router.handlers.map((handler) => [handler.requestPath, handler]));
   let callsInFlight = 0;
   return async (request, response, caller, onAuthenticated) => {
     const [path = ''] = (request.url ?? '').split('?', 1);
     const route = routes.get(path);
-    if (route === undefined) return explain(response, 404, pathsText(methods));
+    if (route === undefined) return sendTextError(response, 404, pathsText(methods));
     // Authenticate before reading the body, so that unauthenticated clients do not count against `CALLS_MAX`.
     const principal = await identify(caller);
     if (!principal.ok) {
       observe({ method: path, parent: undefined, traced: true, attributes: {} }).end(statusOf(principal.error));
-      return refuse(response, principal.error);
+      return sendFailure(response, principal.error);
     }
     onAuthenticated();
     if (request.socket.destroyed) return;
     if (callsInFlight === CALLS_MAX) {
       response.setHeader('retry-after', '1');
-      return explain(response, 503, 'too many concurrent calls\n');
+      return sendTextError(response, 503, 'too many concurrent calls\n');
     }
     callsInFlight += 1;
     response.once('close', () => (callsInFlight -= 1));
@@ -95,9 +95,9 @@ export function createAdminConnect(
   };
 }
 
-async function answered(
-  { method, answer }: Method,
-  request: Parameters<Method['answer']>[0],
+async function handleCall(
+  { method, handle: answer }: Method,
+  request: Parameters<Method['handle']>[0],
   context: HandlerContext,
   observe: ObserveCall,
 ) {
@@ -122,7 +122,7 @@ async function answered(
   throw connectError(outcome.error);
 }
 
-function refuse(response: ServerResponse, failed: Failure): void {
+function sendFailure(response: ServerResponse, failed: Failure): void {
   const error = connectError(failed);
   response.statusCode = codeToHttpStatus(error.code);
   response.setHeader('content-type', 'application/json').end(errorToJsonBytes(error, undefined));
@@ -152,18 +152,18 @@ async function serve(
 ): Promise<void> {
   if (!route.allowedMethods.includes(request.method ?? '')) {
     response.setHeader('allow', route.allowedMethods.join(', '));
-    return explain(response, 405, `method not allowed: use ${route.allowedMethods.join(' or ')}\n`);
+    return sendTextError(response, 405, `method not allowed: use ${route.allowedMethods.join(' or ')}\n`);
   }
   try {
     const outcome = await route(
       universalRequestFromNodeRequest(request, response, undefined, createContextValues().set(CALLER, caller)),
     );
-    if (outcome.status === 415) return explain(response, 415, 'the content-type must be application/json\n');
+    if (outcome.status === 415) return sendTextError(response, 415, 'the content-type must be application/json\n');
     await universalResponseToNodeResponse(await withDetails(outcome), response);
   } catch (error) {
     // The client disconnected or sent an invalid Host header. Neither affects other clients.
     logger.debug('failed to serve HTTP request', { error: error instanceof Error ? error.message : String(error) });
-    explain(response, 400, 'failed to read the request\n');
+    sendTextError(response, 400, 'failed to read the request\n');
   }
 }
 
@@ -182,7 +182,7 @@ async function* only(chunk: Uint8Array): AsyncGenerator<Uint8Array> {
 }
 
 /** Sends a plain-text error response and closes the connection without reading the rest of the request. */
-function explain(response: ServerResponse, status: number, text: string): void {
+function sendTextError(response: ServerResponse, status: number, text: string): void {
   if (response.headersSent || response.destroyed) return;
   const headers = {
     'content-type': 'text/plain; charset=utf-8',

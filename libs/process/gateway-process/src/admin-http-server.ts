@@ -7,7 +7,7 @@ import type { Handshake } from '@milena/tls';
 import type { ConnectHandler } from './admin-connect';
 
 /** Maximum number of pipelined requests per connection that await a response. Normal clients send one at a time. */
-const UNANSWERED_MAX = 16;
+const PIPELINED_REQUESTS_MAX = 16;
 const HEADER_BYTES_MAX = 16 * 1024;
 const HEADERS_MAX = 100;
 const HEADERS_WITHIN_MS = 10_000;
@@ -47,7 +47,7 @@ export function createAdminHttpServer(options: AdminHttpServerOptions): AdminHtt
     connectionsCheckingInterval: CHECK_INTERVAL_MS,
   });
   server.maxHeadersCount = HEADERS_MAX;
-  limitPipelining(server, UNANSWERED_MAX);
+  limitPipelining(server, PIPELINED_REQUESTS_MAX);
   const connectionOf = admitHttp(server, options.admission, options.handshake);
   server.on('request', (request, response) => {
     if (options.reject(request, response) || options.monitor(request, response)) return;

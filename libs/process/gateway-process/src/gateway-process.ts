@@ -22,7 +22,7 @@ import { createAdminHttpServer, type AdminHttpServer } from './admin-http-server
 import { identifyCallers } from './identify-callers';
 
 /** The service name under which the gRPC health service reports the overall status of the server. */
-const WHOLE_SERVER = '';
+const OVERALL_HEALTH = '';
 /** How often the gateway checks whether it follows a live quorum. */
 const HEALTH_INTERVAL_MS = 50;
 /** How long in-flight calls may take to complete when the gateway stops. */
@@ -137,7 +137,7 @@ class RunningGateway implements GatewayProcess {
       admission: admission('HTTP'),
       logger: outputs.logger,
     });
-    this.#tellHealth(false);
+    this.#reportHealth(false);
   }
 
   async start(): Promise<void> {
@@ -171,7 +171,7 @@ class RunningGateway implements GatewayProcess {
     this.#isStopping = true;
     this.#isReady = false;
     this.#timer?.cancel();
-    this.#tellHealth(false);
+    this.#reportHealth(false);
     await Promise.all([this.#grpc.stop(DRAIN_MS), this.#http.stop(DRAIN_MS)]);
     this.#gateway.stop();
     this.#channel.close();
@@ -184,15 +184,15 @@ class RunningGateway implements GatewayProcess {
     if (isReady !== this.#isReady) {
       this.#isReady = isReady;
       this.#wasReady = true;
-      this.#tellHealth(isReady);
+      this.#reportHealth(isReady);
       this.#node.platform.logger.info(isReady ? 'gateway ready' : 'gateway lost contact with the controller quorum');
     }
     this.#timer = this.#node.platform.timers.after(HEALTH_INTERVAL_MS, () => this.#watchReadiness());
   }
 
-  #tellHealth(isServing: boolean): void {
+  #reportHealth(isServing: boolean): void {
     const services = new Set(this.#gateway.methods.map(({ method }) => method.parent.typeName));
-    for (const service of [WHOLE_SERVER, ...services]) this.#health.setServing(service, isServing);
+    for (const service of [OVERALL_HEALTH, ...services]) this.#health.setServing(service, isServing);
   }
 }
 

@@ -2,7 +2,7 @@ import type { AdminCaller, GatewayServer } from '@milena/gateway-server';
 import { failure, invariant, success } from '@milena/model';
 import type { NodeSecurity } from '@milena/node-security';
 import type { CallContext } from '@milena/platform';
-import type { Identify } from '@milena/rpc';
+import type { AuthenticateCaller } from '@milena/rpc';
 import { ANONYMOUS } from '@milena/security';
 
 /**
@@ -13,8 +13,8 @@ export function identifyCallers(
   gateway: Pick<GatewayServer, 'image' | 'hasCaughtUp'>,
   security: NodeSecurity,
   listener: string,
-): Identify {
-  const logins = security.logins(listener);
+): AuthenticateCaller {
+  const logins = security.saslAuthenticator(listener);
   const { clientAuth } = security.config.security(listener);
   return async ({ peer: remoteAddress, tls, authorization }) => {
     const certified = tls?.principal;
@@ -26,7 +26,7 @@ export function identifyCallers(
     // While the gateway replays the metadata log, its image may contain outdated passwords.
     if (authorization !== undefined && !gateway.hasCaughtUp())
       return failure('BROKER_NOT_AVAILABLE', 'this gateway has not caught up with the metadata log yet');
-    const login = await logins.byHeader(authorization, { remoteAddress, image: () => gateway.image() });
+    const login = await logins.authenticateHeader(authorization, { remoteAddress, image: () => gateway.image() });
     if (!('refusal' in login)) return success(`User:${login.user}`);
     return failure(login.isBusy ? 'BROKER_NOT_AVAILABLE' : 'SASL_AUTHENTICATION_FAILED', login.refusal);
   };

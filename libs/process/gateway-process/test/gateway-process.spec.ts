@@ -474,7 +474,7 @@ describe('the callers of a gateway', () => {
   });
 
   it('are rejected over HTTP before the request body is read', async () => {
-    const methods = [{ method: TopicService.method.listTopics, answer: () => Promise.resolve(success({})) }];
+    const methods = [{ method: TopicService.method.listTopics, handle: () => Promise.resolve(success({})) }];
     const nobody = () => Promise.resolve(failure('SASL_AUTHENTICATION_FAILED', 'who?'));
     const handle = createAdminConnect(methods, nobody, outputs);
     const admission = new ConnectionAdmission({ listener: 'HTTP', limits: DEFAULT_ADMISSION_LIMITS, ...outputs });

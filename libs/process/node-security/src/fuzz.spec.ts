@@ -58,7 +58,7 @@ describe('an authorization header with a token', () => {
     ];
     const loaded = loadConfig({ environment: {}, hostname: 'h', overrides });
     if (!loaded.ok) throw new Error(loaded.problems.join('\n'));
-    return new NodeSecurity(loaded.config, silentLogger).logins('HTTP')!;
+    return new NodeSecurity(loaded.config, silentLogger).saslAuthenticator('HTTP')!;
   }
 
   it('authenticates only the user that the issuer named, however it is corrupted', () => {
@@ -69,7 +69,7 @@ describe('an authorization header with a token', () => {
     const signature = sign(null, Buffer.from(signed), privateKey).toString('base64url');
     return fuzz(`Bearer ${signed}.${signature}`, async (bytes) => {
       const header = bytes.toString('latin1');
-      const outcome = await logins.byHeader(header, { remoteAddress: '10.0.0.1:1', image: () => emptyImage });
+      const outcome = await logins.authenticateHeader(header, { remoteAddress: '10.0.0.1:1', image: () => emptyImage });
       if ('user' in outcome && !header.includes(`${signed}.`)) throw new Error('what nobody has signed was let in');
       return 'user' in outcome;
     });

@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { AuditLog } from '@milena/audit-log';
-import { Logins, Passwords } from '@milena/authentication';
+import { SaslAuthenticator, PasswordVerifier } from '@milena/authentication';
 import { servicesUseTls, type NodeConfig } from '@milena/config';
 import type { SharedPort } from '@milena/connection-admission';
 import type { CallContext, Logger } from '@milena/platform';
@@ -19,7 +19,7 @@ const SERVICE_TLS_VERSION = 'TLSv1.3';
 export class NodeSecurity {
   readonly auditLog: AuditLog;
   readonly audit: Audit;
-  readonly #passwords = new Passwords();
+  readonly #passwords = new PasswordVerifier();
 
   constructor(
     readonly config: NodeConfig,
@@ -37,7 +37,7 @@ export class NodeSecurity {
   handshake(listener: string, protocols?: readonly string[]): Handshake | undefined {
     const { hasTls, clientAuth, keys } = this.config.security(listener);
     if (!hasTls) return undefined;
-    return naming(listener, () => {
+    return withListenerInErrors(listener, () => {
       const principalOf = this.#principalMapper(listener);
       const stores = new KeyStores((key) => keys().text(key), this.logger.child({ listener }));
       return createHandshake({
@@ -45,16 +45,16 @@ export class NodeSecurity {
         clientAuth,
         ...(protocols && { protocols }),
         principalOf,
-        onRefused: this.#onRefused(listener),
+        onRefused: this.#onHandshakeFailure(listener),
       });
     });
   }
 
   /** The SASL authenticator of a listener; undefined if the listener has no SASL. */
-  logins(listener: string): Logins | undefined {
+  saslAuthenticator(listener: string): SaslAuthenticator | undefined {
     const security = this.config.security(listener);
     return security.hasSasl
-      ? new Logins(security, { passwords: this.#passwords, audit: this.audit, logger: this.logger })
+      ? new SaslAuthenticator(security, { passwords: this.#passwords, audit: this.audit, logger: this.logger })
       : undefined;
   }
 
@@ -62,7 +62,9 @@ export class NodeSecurity {
    * The gRPC server options of a controller or inter-broker listener. With TLS, callers must present a certificate, and
    * each RPC requires a role in that certificate.
    */
-  serving(listener: string): Pick<GrpcServerOptions, 'handshake' | 'takesPlaintext' | 'admitsConnection' | 'admits'> {
+  serverOptions(
+    listener: string,
+  ): Pick<GrpcServerOptions, 'handshake' | 'takesPlaintext' | 'admitsConnection' | 'admits'> {
     if (!servicesUseTls(this.config, listener)) {
       if (this.config.security(listener).hasSasl)
         this.logger.warn('inter-broker requests are not authenticated: SASL applies to Kafka clients only', {
@@ -72,7 +74,7 @@ export class NodeSecurity {
     }
     const takesPlaintext = this.config.server.string('inter.service.plaintext') !== 'refused';
     return {
-      handshake: naming(listener, () => this.#sharedHandshake(listener)),
+      handshake: withListenerInErrors(listener, () => this.#sharedHandshake(listener)),
       admitsConnection: ({ socket, principal }) => {
         if (principal === undefined) return this.#reject(listener, socket, 'the caller has no trusted certificate');
         if ((socket as TLSSocket).getProtocol() !== SERVICE_TLS_VERSION)
@@ -102,7 +104,8 @@ export class NodeSecurity {
    */
   kafkaClients(listener: string, port: Omit<SharedPort, 'hasTls'>): SharedPort {
     const { hasTls, clientAuth } = this.config.security(listener);
-    const principalOf = clientAuth === 'none' ? undefined : naming(listener, () => this.#principalMapper(listener));
+    const principalOf =
+      clientAuth === 'none' ? undefined : withListenerInErrors(listener, () => this.#principalMapper(listener));
     const { listeners, server } = this.config;
     // Otherwise every application with a certificate could administer a cluster that has ACLs on its brokers only.
     const needsOperator = listener === listeners.controller?.name && !server.string('authorizer.class.name');
@@ -129,12 +132,12 @@ export class NodeSecurity {
    * The TLS options for calls to other services. Every process calls this at start-up; throws if its certificate lacks
    * one of its roles.
    */
-  calling(): Pick<GrpcConnectorOptions, 'tls'> {
+  connectorOptions(): Pick<GrpcConnectorOptions, 'tls'> {
     const listener = callingListener(this.config);
     if (listener === undefined) return {};
-    const stores = naming(listener, () => this.#serviceStores(listener, SERVICE_TLS_VERSION));
+    const stores = withListenerInErrors(listener, () => this.#serviceStores(listener, SERVICE_TLS_VERSION));
     if (this.config.server.string('inter.service.plaintext') === 'spoken') return {};
-    const onFailed = this.#onRefused(listener);
+    const onFailed = this.#onHandshakeFailure(listener);
     const mode = this.config.zookeeper === undefined ? 'kraft' : 'zookeeper';
     const serverUri = (method: string): string => roleUri(serverRole(method, mode));
     return { tls: { options: (host) => clientOptions(stores, host), serverUri, onFailed } };
@@ -153,7 +156,7 @@ export class NodeSecurity {
       clientAuth: hasTls ? ofClients : 'required',
       protocols: ['h2'],
       principalOf: String,
-      onRefused: this.#onRefused(listener),
+      onRefused: this.#onHandshakeFailure(listener),
     });
   }
 
@@ -164,7 +167,7 @@ export class NodeSecurity {
   }
 
   #reject(listener: string, { remoteAddress: host = '', remotePort: port = 0 }: Socket, reason: string): false {
-    this.#onRefused(listener)({ remoteAddress: `${host.includes(':') ? `[${host}]` : host}:${port}`, reason });
+    this.#onHandshakeFailure(listener)({ remoteAddress: `${host.includes(':') ? `[${host}]` : host}:${port}`, reason });
     return false;
   }
 
@@ -180,12 +183,12 @@ export class NodeSecurity {
     return new KeyStores(text, this.logger.child({ listener }), { checkUris });
   }
 
-  #onRefused(listener: string): (facts: object) => void {
+  #onHandshakeFailure(listener: string): (facts: object) => void {
     return (facts) => this.audit({ event: 'login failed', listener, mechanism: 'TLS', ...facts });
   }
 }
 
-function naming<Made>(listener: string, make: () => Made): Made {
+function withListenerInErrors<Made>(listener: string, make: () => Made): Made {
   try {
     return make();
   } catch (error) {

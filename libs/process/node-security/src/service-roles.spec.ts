@@ -73,7 +73,7 @@ const WRITE_MARKERS = '/milena.transaction.v1.TransactionService/WriteMarkers';
 
 /** A channel from `caller` to a listener of `callee` that echoes every request, and the requests that it received. */
 async function connect(caller: NodeSecurity, callee: NodeSecurity, listener: string) {
-  const server = createGrpcServer({ host: HOST, port: 0, ...callee.serving(listener) });
+  const server = createGrpcServer({ host: HOST, port: 0, ...callee.serverOptions(listener) });
   const received: Uint8Array[] = [];
   for (const method of [VOTE, READ_INDEX, ALTER_PARTITION, WRITE_MARKERS])
     server.unary(method, (request) => {
@@ -87,7 +87,7 @@ async function connect(caller: NodeSecurity, callee: NodeSecurity, listener: str
     },
     onClosed() {},
   }));
-  const channel = createGrpcConnector(caller.calling()).connect(await server.start(), 'spec');
+  const channel = createGrpcConnector(caller.connectorOptions()).connect(await server.start(), 'spec');
   opened.push(
     () => server.stop(),
     () => channel.close(),
@@ -122,7 +122,7 @@ describe('the certificate of a node', () => {
     ['gateway', 'broker', 'gateway', '--role gateway'],
     ['zookeeper', 'broker', 'zookeeper', '--role zookeeper'],
   ])('with process.roles=%s is rejected if it has only the %s role', (roles, certificate, missing, options) => {
-    expect(() => node(roles, certificate).calling()).toThrow(
+    expect(() => node(roles, certificate).connectorOptions()).toThrow(
       new RegExp(
         `${certificate}.pem lacks the ${missing} role .* milena certificate <folder> <name> ${options} --host`,
       ),
@@ -130,16 +130,18 @@ describe('the certificate of a node', () => {
   });
 
   it('is required, in ZooKeeper mode too, and from the first step of enabling TLS', () => {
-    expect(() => node('gateway', undefined).calling()).toThrow('lacks the gateway role');
-    expect(() => zookeeperModeBroker('controller').calling()).toThrow('lacks the broker role');
-    expect(() => node('gateway', 'broker', 'inter.service.plaintext=spoken').calling()).toThrow('the gateway role');
-    expect(node('broker', 'broker', 'inter.service.plaintext=spoken').calling()).toEqual({});
+    expect(() => node('gateway', undefined).connectorOptions()).toThrow('lacks the gateway role');
+    expect(() => zookeeperModeBroker('controller').connectorOptions()).toThrow('lacks the broker role');
+    expect(() => node('gateway', 'broker', 'inter.service.plaintext=spoken').connectorOptions()).toThrow(
+      'the gateway role',
+    );
+    expect(node('broker', 'broker', 'inter.service.plaintext=spoken').connectorOptions()).toEqual({});
   });
 
   it('needs the broker role in a separate keystore of the inter-broker listener', () => {
     const broker = node('broker', 'broker', `listener.name.internal.ssl.keystore.location=${pem('controller')}`);
-    broker.calling();
-    expect(() => broker.serving('INTERNAL')).toThrow(/^listener INTERNAL: .* lacks the broker role/);
+    broker.connectorOptions();
+    expect(() => broker.serverOptions('INTERNAL')).toThrow(/^listener INTERNAL: .* lacks the broker role/);
   });
 
   it('stays in use, for calls in both directions, when its file is replaced by one without the role', async () => {

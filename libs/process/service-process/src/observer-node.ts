@@ -12,8 +12,8 @@ import {
   type RaftDriver,
 } from '@milena/raft-driver';
 import { createGrpcConnector } from '@milena/rpc';
-import { askClusterId, type ClusterIdQuestion } from './ask-cluster-id';
-import { LateMetadataLog } from './late-metadata-log';
+import { requestClusterId, type ClusterIdRequest } from './request-cluster-id';
+import { DeferredMetadataLog } from './deferred-metadata-log';
 import type { ServiceNode } from './service-node';
 
 /** Options of `createObserverNode`. */
@@ -33,36 +33,36 @@ export interface ObserverNodeOptions {
  */
 export function createObserverNode(options: ObserverNodeOptions): ServiceNode {
   const { config, platform, security = new NodeSecurity(config, platform.logger) } = options;
-  const connector = createGrpcConnector({ ...platform, ...security.calling() });
-  const found = ownFolder(options);
+  const connector = createGrpcConnector({ ...platform, ...security.connectorOptions() });
+  const found = readOwnMetaProperties(options);
   if (found !== undefined) {
     const metadataLog = createObserver(options, connector, found);
     return { platform, connector, metadataLog, clusterId: () => Promise.resolve(found.clusterId) };
   }
-  let question: ClusterIdQuestion | undefined;
+  let question: ClusterIdRequest | undefined;
   let isStopping = false;
   let tellClusterId: (clusterId: string) => void = () => undefined;
   const clusterId = new Promise<string>((resolve) => (tellClusterId = resolve));
-  const metadataLog = new LateMetadataLog({
+  const metadataLog = new DeferredMetadataLog({
     nodeId: config.nodeId,
     async open() {
       if (isStopping) return undefined;
-      question = askClusterId({ platform, connector, bootstrap: config.quorum.bootstrap });
+      question = requestClusterId({ platform, connector, bootstrap: config.quorum.bootstrap });
       const answer = await question.answer;
       if (answer === undefined) return undefined;
-      const properties = await prepareFolder(options, answer);
+      const properties = await formatMetadataDirectory(options, answer);
       tellClusterId(answer);
       return createObserver(options, connector, properties);
     },
     cancel() {
       isStopping = true;
-      question?.withdraw();
+      question?.cancelRequest();
     },
   });
   return { platform, connector, metadataLog, clusterId: () => clusterId };
 }
 
-function ownFolder({ config, platform }: ObserverNodeOptions): MetaProperties | undefined {
+function readOwnMetaProperties({ config, platform }: ObserverNodeOptions): MetaProperties | undefined {
   const { nodeId, metadataFolder, file: configFile } = config;
   if (config.roles.broker) return ownMetaProperties(platform.disk, metadataFolder, { nodeId, configFile });
   const found = readMetaProperties(platform.disk, metadataFolder);
@@ -70,7 +70,10 @@ function ownFolder({ config, platform }: ObserverNodeOptions): MetaProperties | 
   return found;
 }
 
-async function prepareFolder({ config, platform }: ObserverNodeOptions, clusterId: string): Promise<MetaProperties> {
+async function formatMetadataDirectory(
+  { config, platform }: ObserverNodeOptions,
+  clusterId: string,
+): Promise<MetaProperties> {
   const { nodeId, metadataFolder, file: configFile } = config;
   await formatStorage({
     platform,

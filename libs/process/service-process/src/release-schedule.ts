@@ -8,7 +8,7 @@ const EXCESS_BYTES = 16 * 1024 * 1024;
  */
 const OLD_BYTES_MAX = 96 * 1024 * 1024;
 /** Minimum time between two forced GCs, as a multiple of the last pause: pauses take at most 1% of the time. */
-const REST_PER_PAUSE = 100;
+const INTERVAL_PER_PAUSE = 100;
 /**
  * Minimum time between two releases with no burst in between. Doubles each time, because memory that grows back
  * immediately is in use.
@@ -17,7 +17,7 @@ const QUIET_WAIT_MS = 30_000;
 const QUIET_WAIT_MS_MAX = 600_000;
 
 /** A sample of the load and heap size of the process. */
-export interface HeapLook {
+export interface HeapSample {
   /** Time of the sample, on a monotonic clock. */
   readonly nowMs: number;
   /** Event loop utilization since the previous sample, 0 to 1. */
@@ -40,7 +40,7 @@ export class ReleaseSchedule {
   ) {}
 
   /** Whether to force a GC now. */
-  isDue({ nowMs, utilization, heapBytes, oldBytes }: HeapLook): boolean {
+  isDue({ nowMs, utilization, heapBytes, oldBytes }: HeapSample): boolean {
     if (utilization >= IDLE_UTILIZATION) {
       this.#quietWaitMs = QUIET_WAIT_MS;
       this.#quietUntilMs = -Infinity;
@@ -53,7 +53,7 @@ export class ReleaseSchedule {
   /** Records a forced GC that has just finished. */
   released({ nowMs, pauseMs, heapBytes }: { nowMs: number; pauseMs: number; heapBytes: number }): void {
     this.restBytes = heapBytes;
-    this.#notBeforeMs = nowMs + REST_PER_PAUSE * pauseMs;
+    this.#notBeforeMs = nowMs + INTERVAL_PER_PAUSE * pauseMs;
     this.#quietUntilMs = nowMs + this.#quietWaitMs;
     this.#quietWaitMs = Math.min(QUIET_WAIT_MS_MAX, 2 * this.#quietWaitMs);
   }

@@ -4,7 +4,7 @@ import { MILENA_VERSION, NO_NODE } from '@milena/model';
 import type { Logger } from '@milena/platform';
 import { createLogger, createServiceTelemetry, logLevel, runService, type Service } from '@milena/telemetry';
 import { createMonitoredService, type ServiceParts } from './monitored-service';
-import { tendHeap } from './tend-heap';
+import { startHeapTuning } from './start-heap-tuning';
 
 /** Shutdown timeout: one second less than the documented ten seconds. */
 const STOP_WITHIN_MS = 9_000;
@@ -57,7 +57,7 @@ function runIdentified(options: ConfiguredService): void {
   const telemetry = createServiceTelemetry({ service, nodeId: config.nodeId, pretty, environment });
   const { logger } = telemetry.outputs;
   for (const warning of warnings) logger.warn('configuration', { warning });
-  tendHeap(logger);
+  startHeapTuning(logger);
   runService((onFatal) => createMonitoredService({ config, telemetry, create, onFatal }), {
     name: service,
     logger,

@@ -26,7 +26,7 @@ import { serverRole } from './server-role';
 import { clientLimits, shimSettings } from './shim-settings';
 
 /** The service name that stands for the entire server in the gRPC health protocol. */
-const WHOLE_SERVER = '';
+const OVERALL_HEALTH = '';
 /** Time allowed at shutdown for in-flight health checks to complete. */
 const DRAIN_MS = 200;
 
@@ -107,7 +107,7 @@ class RunningShim implements ZookeeperProcess {
           isController: config.roles.controller,
           syncedSinceMs: platform.clock.wallMs() - settings.staleReadsMs,
         }),
-      onFollowing: (isFollowing) => this.#health.setServing(WHOLE_SERVER, isFollowing),
+      onFollowing: (isFollowing) => this.#health.setServing(OVERALL_HEALTH, isFollowing),
     });
     const admission = new ConnectionAdmission({ listener: 'ZOOKEEPER', limits: clientLimits(config), ...platform });
     platform.meter.gauge('zookeeper_server_connections', 'Open ZooKeeper connections.', () => admission.openCount);
@@ -148,7 +148,7 @@ class RunningShim implements ZookeeperProcess {
 
   async stop(): Promise<void> {
     this.#isStopping = true;
-    this.#health.setServing(WHOLE_SERVER, false);
+    this.#health.setServing(OVERALL_HEALTH, false);
     this.#server.stop();
     await Promise.all(this.#ports.map(({ listener }) => listener.stop()));
     if (this.#options.node === undefined) await this.#node.metadataLog.stop();
@@ -163,7 +163,7 @@ class RunningShim implements ZookeeperProcess {
   ): ZookeeperListener {
     const { config } = this.#options;
     const { logger, meter } = this.#node.platform;
-    const sasl = security.logins(name);
+    const sasl = security.saslAuthenticator(name);
     const logins = sasl && {
       isRequired: config.server.boolean('zookeeper.session.require.client.sasl.auth'),
       begin: (remoteAddress: string) => sasl.beginDigest(remoteAddress),
@@ -185,8 +185,8 @@ class RunningShim implements ZookeeperProcess {
       handshake: security.handshake(name),
       handler: {
         accept: (socket) => this.#server.accept(socket, loginsOf(socket)),
-        answerWord: (word) => this.#server.answerWord(word, logins),
-        wordOf: fourLetterWord,
+        runFourLetterWord: (word) => this.#server.runFourLetterWord(word, logins),
+        parseFourLetterWord: fourLetterWord,
       },
       limits: { packetBytesMax: config.server.number('zookeeper.jute.maxbuffer') },
       admission,

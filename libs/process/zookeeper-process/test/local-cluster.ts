@@ -14,7 +14,7 @@ const outputs = { logger: silentLogger, tracer: noTracer, meter: noMeter };
 
 /** A controller and shims with real sockets and disks, all in this process. */
 export class LocalCluster {
-  readonly #folder = mkdtempSync(join(tmpdir(), 'milena-zookeeper-'));
+  readonly #directory = mkdtempSync(join(tmpdir(), 'milena-zookeeper-'));
   readonly #running: { stop(): Promise<void> }[] = [];
   /** Errors that would have terminated a process. */
   readonly fatal: unknown[] = [];
@@ -62,14 +62,14 @@ export class LocalCluster {
 
   async stop(): Promise<void> {
     for (const each of this.#running.splice(0)) await each.stop();
-    rmSync(this.#folder, { recursive: true });
+    rmSync(this.#directory, { recursive: true });
   }
 
   #config(nodeId: number, more: Readonly<Record<string, string>>): NodeConfig {
-    const folder = join(this.#folder, `${nodeId}`);
+    const folder = join(this.#directory, `${nodeId}`);
     mkdirSync(folder);
     const texts = { 'node.id': nodeId, 'controller.listener.names': 'CONTROLLER', 'log.dirs': folder, ...more };
-    const file = join(this.#folder, `${nodeId}.properties`);
+    const file = join(this.#directory, `${nodeId}.properties`);
     const lines = Object.entries(texts).map(([key, text]) => `${key}=${text}`);
     writeFileSync(file, lines.join('\n'));
     const loaded = loadConfig({ file, environment: {}, hostname: 'h' });

@@ -2,7 +2,7 @@ import { noMeter, noTracer, silentLogger } from '@milena/platform';
 import { createNodePlatform } from '@milena/platform-node';
 import { callTo, CREATOR_ACL, parseConnectString, READ_ONLY_ACL, type ClientCredentials } from '@milena/zookeeper';
 import { createPacketConnector } from '@milena/zookeeper-client';
-import { answersTo, openZookeeperSession, type ZookeeperSession } from '@milena/zookeeper-driver';
+import { pipelineCalls, openZookeeperSession, type ZookeeperSession } from '@milena/zookeeper-driver';
 import { LocalCluster } from './local-cluster';
 
 const { random, ...platform } = createNodePlatform({ logger: silentLogger, tracer: noTracer, meter: noMeter });
@@ -38,17 +38,17 @@ describe("Milena's ZooKeeper client against Milena's shims", () => {
     const [first, second] = [await cluster.startShim(301), await cluster.startShim(302)];
     const told: string[] = [];
     const root = open(second.address);
-    expect(await root.ask(callTo.create('/kafka'))).toMatchObject({ ok: true });
+    expect(await root.request(callTo.create('/kafka'))).toMatchObject({ ok: true });
     const session = open(`127.0.0.1:1,${first.address},${second.address}/kafka`, told);
-    await session.ask(callTo.create('/controller', Buffer.from('1'), { isEphemeral: true }));
-    await session.ask(callTo.getChildren('/', { watch: true }));
-    await Promise.all([first.shim.stop(), root.ask(callTo.create('/kafka/topic'))]);
-    expect(await session.ask(callTo.getData('/controller'))).toMatchObject({
+    await session.request(callTo.create('/controller', Buffer.from('1'), { isEphemeral: true }));
+    await session.request(callTo.getChildren('/', { watch: true }));
+    await Promise.all([first.shim.stop(), root.request(callTo.create('/kafka/topic'))]);
+    expect(await session.request(callTo.getData('/controller'))).toMatchObject({
       value: { data: Buffer.from('1'), stat: { ephemeralOwner: session.id } },
     });
     expect(told).toEqual(['NodeChildrenChanged /']);
     await session.close();
-    expect(await root.ask(callTo.exists('/kafka/controller'))).toEqual({ ok: true, value: undefined });
+    expect(await root.request(callTo.exists('/kafka/controller'))).toEqual({ ok: true, value: undefined });
   });
 
   it('sets ACLs on the znodes that it creates, and applies a multi atomically', async () => {
@@ -56,14 +56,14 @@ describe("Milena's ZooKeeper client against Milena's shims", () => {
     const ann = open(address, [], [{ scheme: 'digest', credentials: Buffer.from('ann:secret') }]);
     const eve = open(address);
     const acl = [...CREATOR_ACL, ...READ_ONLY_ACL];
-    await ann.ask(callTo.create('/epoch', Buffer.from('1'), { acl }));
-    expect(await eve.ask(callTo.setData('/epoch', Buffer.from('2')))).toEqual({ ok: false, error: 'NoAuth' });
+    await ann.request(callTo.create('/epoch', Buffer.from('1'), { acl }));
+    expect(await eve.request(callTo.setData('/epoch', Buffer.from('2')))).toEqual({ ok: false, error: 'NoAuth' });
     const claim = (version: number) =>
-      ann.ask(callTo.multi([callTo.create('/claim'), callTo.setData('/epoch', Buffer.from('2'), version)]));
+      ann.request(callTo.multi([callTo.create('/claim'), callTo.setData('/epoch', Buffer.from('2'), version)]));
     expect(await claim(7)).toEqual({ ok: false, error: 'BadVersion', step: 1 });
     expect(await claim(0)).toMatchObject({ ok: true, value: [{ path: '/claim' }, { version: 1 }] });
-    expect(await ann.ask(callTo.setAcl('/epoch', CREATOR_ACL))).toMatchObject({ value: { aversion: 1 } });
-    expect(await eve.ask(callTo.getData('/epoch'))).toEqual({ ok: false, error: 'NoAuth' });
+    expect(await ann.request(callTo.setAcl('/epoch', CREATOR_ACL))).toMatchObject({ value: { aversion: 1 } });
+    expect(await eve.request(callTo.getData('/epoch'))).toEqual({ ok: false, error: 'NoAuth' });
   });
 
   it('reads thousands of znodes in one pipeline', async () => {
@@ -72,11 +72,12 @@ describe("Milena's ZooKeeper client against Milena's shims", () => {
     const paths = Array.from({ length: 3_000 }, (_, index) => `/partition-${index}`);
     for (let from = 0; from < paths.length; from += 500) {
       const steps = paths.slice(from, from + 500).map((path) => callTo.create(path, Buffer.from(path)));
-      expect(await session.ask(callTo.multi(steps))).toMatchObject({ ok: true });
+      expect(await session.request(callTo.multi(steps))).toMatchObject({ ok: true });
     }
     const texts: string[] = [];
     const calls = paths.map((path) => callTo.getData(path));
-    for await (const answer of answersTo(session, calls)) texts.push(answer.ok ? `${answer.value.data}` : answer.error);
+    for await (const answer of pipelineCalls(session, calls))
+      texts.push(answer.ok ? `${answer.value.data}` : answer.error);
     expect(texts).toEqual(paths);
   });
 });

@@ -10,8 +10,8 @@ import { noMeter, noTracer, silentLogger } from '@milena/platform';
 import { createNodePlatform, reservePort } from '@milena/platform-node';
 import { createRaftDriver, formatStorage, ownMetaProperties, type RaftDriver } from '@milena/raft-driver';
 import { createGrpcConnector, createGrpcServer, type GrpcServer } from '@milena/rpc';
-import { askHealth } from '@milena/rpc/testing';
-import { bodyOf, readChildren, readConnectAnswer, readServerPacket } from '@milena/zookeeper/testing';
+import { checkGrpcHealth } from '@milena/rpc/testing';
+import { bodyOf, readChildren, parseConnectResponse, readServerPacket } from '@milena/zookeeper/testing';
 import { createZookeeperProcess, type ZookeeperProcess } from '../src/index';
 import { SocketClient } from './socket-client';
 
@@ -136,7 +136,7 @@ describe('a shim process', () => {
 
   it('stays up as NOT_SERVING without a quorum, and still stops cleanly', async () => {
     const { shim, port, grpc } = await startShim(301);
-    expect([shim.isReady(), await askHealth(grpc)]).toEqual([false, 'NOT_SERVING']);
+    expect([shim.isReady(), await checkGrpcHealth(grpc)]).toEqual([false, 'NOT_SERVING']);
     expect(shim.whyNotReady()).toBe('no controller has responded yet');
     expect(await (await dial(port)).word('ruok')).toBe('imok');
     expect(await (await dial(port)).word('srvr')).toBe('This ZooKeeper instance is not currently serving requests\n');
@@ -149,11 +149,11 @@ describe('a shim process', () => {
     const { append } = await startQuorum();
     const [first, second] = [await startShim(301), await startShim(302)];
     await until(() => first.shim.isReady() && second.shim.isReady());
-    expect(await askHealth(first.grpc)).toBe('SERVING');
+    expect(await checkGrpcHealth(first.grpc)).toBe('SERVING');
     await append([registration(1)]);
     const client = await dial(first.port);
     client.connect({});
-    expect(readConnectAnswer((await client.packet())!)).toMatchObject({ timeoutMs: 6_000 });
+    expect(parseConnectResponse((await client.packet())!)).toMatchObject({ timeoutMs: 6_000 });
     client.request(1, 'sync', bodyOf.path('/'));
     client.request(2, 'getChildren', bodyOf.watchable('/brokers/ids', true));
     expect(readServerPacket((await client.packet())!)).toMatchObject({ kind: 'reply', xid: 1, error: 0 });
@@ -164,7 +164,7 @@ describe('a shim process', () => {
     await append([registration(2)]);
     const moved = await dial(second.port);
     moved.connect({ lastZxidSeen: BigInt(reply.zxid) });
-    expect(readConnectAnswer((await moved.packet())!)).toMatchObject({ timeoutMs: 6_000 });
+    expect(parseConnectResponse((await moved.packet())!)).toMatchObject({ timeoutMs: 6_000 });
     moved.request(3, 'sync', bodyOf.path('/'));
     moved.request(-8, 'setWatches', bodyOf.setWatches(reply.zxid, { child: ['/brokers/ids'] }));
     expect(readServerPacket((await moved.packet())!)).toMatchObject({ xid: 3, error: 0 });
@@ -188,7 +188,7 @@ describe('a shim process', () => {
     strict.connect({});
     expect([await strict.packet(), shim.isReady()]).toEqual([undefined, false]);
     client.connect({ readOnly: true });
-    expect(readConnectAnswer((await client.packet())!)).toMatchObject({ readOnly: true });
+    expect(parseConnectResponse((await client.packet())!)).toMatchObject({ readOnly: true });
     client.request(1, 'exists', bodyOf.watchable('/brokers/ids/1'));
     expect(readServerPacket((await client.packet())!)).toMatchObject({ xid: 1, error: 0 });
   });

@@ -45,14 +45,14 @@ export class BrokerLifecycle {
   #state: LifecycleState = 'idle';
   #brokerEpoch = NOT_REGISTERED;
   /** Send time of the last request that the active controller responded to successfully. */
-  #heardAtMs = -Infinity;
-  #beat: Timer | undefined;
-  #isBeating = false;
-  #mustBeatAgain = false;
-  #saidCaughtUp = false;
+  #lastContactMs = -Infinity;
+  #heartbeatTimer: Timer | undefined;
+  #isHeartbeatInFlight = false;
+  #isHeartbeatDue = false;
+  #hasReportedCaughtUp = false;
   #failedDirectories: readonly Uuid[] = [];
   #hasNoDirectory = false;
-  #leaving: { readonly promise: Promise<void>; readonly end: () => void } | undefined;
+  #controlledShutdown: { readonly promise: Promise<void>; readonly end: () => void } | undefined;
 
   constructor(private readonly options: BrokerLifecycleOptions) {}
 
@@ -69,8 +69,8 @@ export class BrokerLifecycle {
    * Whether a heartbeat succeeded within the session timeout. If not, the broker may be fenced or the quorum may be
    * down, and its local metadata would show neither.
    */
-  get isInTouch(): boolean {
-    return this.options.clock.monotonicMs() - this.#heardAtMs <= this.options.sessionTimeoutMs;
+  get hasLiveSession(): boolean {
+    return this.options.clock.monotonicMs() - this.#lastContactMs <= this.options.sessionTimeoutMs;
   }
 
   start(): void {
@@ -79,10 +79,10 @@ export class BrokerLifecycle {
 
   /** Call after applying metadata. Sends a heartbeat at once if the broker is caught up but fenced, to get unfenced. */
   metadataApplied({ isFenced }: { readonly isFenced: boolean }): void {
-    if (!isFenced) this.#saidCaughtUp = false;
-    if (this.#state !== 'registered' || !isFenced || this.#saidCaughtUp || !this.#isCaughtUp()) return;
-    this.#saidCaughtUp = true;
-    this.#beatNow();
+    if (!isFenced) this.#hasReportedCaughtUp = false;
+    if (this.#state !== 'registered' || !isFenced || this.#hasReportedCaughtUp || !this.#isCaughtUp()) return;
+    this.#hasReportedCaughtUp = true;
+    this.#heartbeatNow();
   }
 
   /**
@@ -91,12 +91,12 @@ export class BrokerLifecycle {
   directoriesFailed(directoryIds: readonly Uuid[], { isLast }: { readonly isLast: boolean }): void {
     this.#failedDirectories = directoryIds;
     this.#hasNoDirectory = isLast;
-    if (this.#state === 'registered') this.#beatNow();
+    if (this.#state === 'registered') this.#heartbeatNow();
   }
 
   /** Requests that the controller move this broker's leaderships away. Resolves when that is done or times out. */
   beginControlledShutdown(): Promise<void> {
-    if (this.#leaving !== undefined) return this.#leaving.promise;
+    if (this.#controlledShutdown !== undefined) return this.#controlledShutdown.promise;
     if (this.#state !== 'registered') return Promise.resolve();
     let resolve = (): void => undefined;
     const promise = new Promise<void>((done) => (resolve = done));
@@ -109,16 +109,16 @@ export class BrokerLifecycle {
       resolve();
     };
     this.#state = 'leaving';
-    this.#leaving = { promise, end };
-    this.#beatNow();
+    this.#controlledShutdown = { promise, end };
+    this.#heartbeatNow();
     return promise;
   }
 
   /** Stops sending heartbeats. Resolves when the registrar is closed. */
   close(): Promise<void> {
     this.#state = 'closed';
-    this.#beat?.cancel();
-    this.#leaving?.end();
+    this.#heartbeatTimer?.cancel();
+    this.#controlledShutdown?.end();
     return this.options.registrar.close();
   }
 
@@ -133,27 +133,27 @@ export class BrokerLifecycle {
       return;
     }
     this.#brokerEpoch = outcome.value;
-    this.#heardAtMs = this.options.clock.monotonicMs();
+    this.#lastContactMs = this.options.clock.monotonicMs();
     this.#state = 'registered';
-    this.#saidCaughtUp = this.#isCaughtUp();
+    this.#hasReportedCaughtUp = this.#isCaughtUp();
     this.options.logger.info('broker registered', { brokerEpoch: outcome.value });
     this.options.onRegistered();
-    this.#beatNow();
+    this.#heartbeatNow();
   }
 
   #isCaughtUp(): boolean {
     return this.options.knowsRegistration(this.#brokerEpoch);
   }
 
-  #beatNow(): void {
-    if (this.#isBeating) this.#mustBeatAgain = true;
+  #heartbeatNow(): void {
+    if (this.#isHeartbeatInFlight) this.#isHeartbeatDue = true;
     else void this.#sendHeartbeat();
   }
 
   async #sendHeartbeat(): Promise<void> {
-    this.#beat?.cancel();
-    this.#isBeating = true;
-    this.#mustBeatAgain = false;
+    this.#heartbeatTimer?.cancel();
+    this.#isHeartbeatInFlight = true;
+    this.#isHeartbeatDue = false;
     const { channel, clock, nodeId, principal, metadataOffset, heartbeatIntervalMs } = this.options;
     const sentAtMs = clock.monotonicMs();
     const request = {
@@ -166,20 +166,20 @@ export class BrokerLifecycle {
       offlineLogDirectories: this.#failedDirectories,
     };
     const outcome = await callController(channel, brokerHeartbeatRpc, request, heartbeatIntervalMs);
-    this.#isBeating = false;
-    if (outcome.ok) this.#heardAtMs = sentAtMs;
-    this.#answered(outcome);
+    this.#isHeartbeatInFlight = false;
+    if (outcome.ok) this.#lastContactMs = sentAtMs;
+    this.#handleHeartbeatResponse(outcome);
   }
 
-  #answered(outcome: Result<BrokerHeartbeatResponse>): void {
+  #handleHeartbeatResponse(outcome: Result<BrokerHeartbeatResponse>): void {
     switch (this.#state) {
       case 'registered':
-        if (!outcome.ok && isRegistrationOver(outcome)) void this.#register();
-        else this.#beatAfter(outcome.ok ? this.options.heartbeatIntervalMs : QUICK_HEARTBEAT_MS);
+        if (!outcome.ok && isRegistrationStale(outcome)) void this.#register();
+        else this.#scheduleHeartbeat(outcome.ok ? this.options.heartbeatIntervalMs : QUICK_HEARTBEAT_MS);
         return;
       case 'leaving':
-        if (outcome.ok ? outcome.value.shouldShutDown : isRegistrationOver(outcome)) this.#leaving?.end();
-        else this.#beatAfter(QUICK_HEARTBEAT_MS);
+        if (outcome.ok ? outcome.value.shouldShutDown : isRegistrationStale(outcome)) this.#controlledShutdown?.end();
+        else this.#scheduleHeartbeat(QUICK_HEARTBEAT_MS);
         return;
       case 'idle':
       case 'registering':
@@ -190,14 +190,14 @@ export class BrokerLifecycle {
     }
   }
 
-  #beatAfter(delayMs: number): void {
-    const delay = this.#mustBeatAgain ? 0 : Math.min(delayMs, this.options.heartbeatIntervalMs);
-    this.#beat?.cancel();
-    this.#beat = this.options.timers.after(delay, () => void this.#sendHeartbeat());
+  #scheduleHeartbeat(delayMs: number): void {
+    const delay = this.#isHeartbeatDue ? 0 : Math.min(delayMs, this.options.heartbeatIntervalMs);
+    this.#heartbeatTimer?.cancel();
+    this.#heartbeatTimer = this.options.timers.after(delay, () => void this.#sendHeartbeat());
   }
 }
 
 /** Whether the error means that the controller has a different registration for this broker id, or none. */
-function isRegistrationOver({ error }: { readonly error: { readonly code: string } }): boolean {
+function isRegistrationStale({ error }: { readonly error: { readonly code: string } }): boolean {
   return error.code === 'STALE_BROKER_EPOCH' || error.code === 'BROKER_ID_NOT_REGISTERED';
 }

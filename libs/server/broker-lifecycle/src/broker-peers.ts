@@ -33,7 +33,7 @@ export class BrokerPeers {
   /**
    * Calls a broker. Returns NETWORK_EXCEPTION if there is no valid response; the request may still have been executed.
    */
-  async ask<Request, Response>(
+  async call<Request, Response>(
     nodeId: number,
     rpc: Rpc<Request, Response>,
     request: Request,

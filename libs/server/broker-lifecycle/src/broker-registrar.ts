@@ -10,7 +10,7 @@ const CALL_TIMEOUT_MS = 5_000;
 const BACKOFF = { initialMs: 20, maxMs: 500 };
 
 /** Registration errors that are not retriable. */
-const FINAL: ReadonlySet<ErrorName> = new Set<ErrorName>([
+const NON_RETRIABLE_ERRORS: ReadonlySet<ErrorName> = new Set<ErrorName>([
   'INCONSISTENT_CLUSTER_ID',
   'INVALID_REGISTRATION',
   'UNSUPPORTED_VERSION',
@@ -37,7 +37,7 @@ export interface BrokerRegistrarOptions {
 export class BrokerRegistrar implements Registrar {
   #pause: { readonly timer: Timer; readonly end: () => void } | undefined;
   /** Since when the controller of this epoch has returned only DUPLICATE_BROKER_REGISTRATION. */
-  #taken: { readonly epoch: number; readonly sinceMs: number } | undefined;
+  #duplicateSince: { readonly epoch: number; readonly sinceMs: number } | undefined;
   #isClosed = false;
 
   constructor(private readonly options: BrokerRegistrarOptions) {}
@@ -50,7 +50,7 @@ export class BrokerRegistrar implements Registrar {
   async register(formerEpoch?: number): Promise<Result<number> | undefined> {
     const { channel, clock, logger } = this.options;
     const request = { ...this.options.request, ...(formerEpoch === undefined ? {} : { brokerEpoch: formerEpoch }) };
-    this.#taken = undefined;
+    this.#duplicateSince = undefined;
     let lastError: ErrorName | undefined;
     for (let attempt = 0; !this.#isClosed; attempt++) {
       const sentAtMs = clock.monotonicMs();
@@ -81,13 +81,13 @@ export class BrokerRegistrar implements Registrar {
    */
   #isFinal({ code }: Failure, sentAtMs: number): boolean {
     if (code !== 'DUPLICATE_BROKER_REGISTRATION') {
-      this.#taken = undefined;
-      return FINAL.has(code);
+      this.#duplicateSince = undefined;
+      return NON_RETRIABLE_ERRORS.has(code);
     }
     const { clock, duplicateIdTimeoutMs, controllerEpoch } = this.options;
     const epoch = controllerEpoch();
-    if (this.#taken?.epoch !== epoch) this.#taken = { epoch, sinceMs: clock.monotonicMs() };
-    return sentAtMs - this.#taken.sinceMs > duplicateIdTimeoutMs;
+    if (this.#duplicateSince?.epoch !== epoch) this.#duplicateSince = { epoch, sinceMs: clock.monotonicMs() };
+    return sentAtMs - this.#duplicateSince.sinceMs > duplicateIdTimeoutMs;
   }
 
   #pauseBefore(attempt: number): Promise<void> {

@@ -1,10 +1,10 @@
 import { testUuid } from '@milena/kafka-apis/testing';
 import { success } from '@milena/model';
-import { BrokerScene } from './testing/broker-scene';
+import { BrokerFixture } from './testing/broker-fixture';
 
 describe('start', () => {
   test('a broker is ready once it is registered and unfenced, without waiting for the heartbeat interval', async () => {
-    const scene = new BrokerScene();
+    const scene = new BrokerFixture();
     await scene.start(1);
     expect(scene.broker(1).server.ready).toBe(true);
     expect(scene.time.nowMs()).toBeLessThan(100);
@@ -12,7 +12,7 @@ describe('start', () => {
   });
 
   test('retries until a controller responds', async () => {
-    const scene = new BrokerScene();
+    const scene = new BrokerFixture();
     scene.controller.isDown = true;
     const { server } = await scene.launch(1);
     await scene.time.advance(60_000);
@@ -23,7 +23,7 @@ describe('start', () => {
   });
 
   test('the id of a live broker is rejected with an error that names the id and its holder', async () => {
-    const scene = new BrokerScene();
+    const scene = new BrokerFixture();
     await scene.start(1);
     scene.controller.alive.add(1);
     scene.replaceDisk(1);
@@ -37,7 +37,7 @@ describe('start', () => {
   });
 
   test('the id of a dead broker can be taken over once its session has expired', async () => {
-    const scene = new BrokerScene();
+    const scene = new BrokerFixture();
     await scene.start(1);
     scene.kill(1);
     scene.controller.alive.add(1);
@@ -51,7 +51,7 @@ describe('start', () => {
   });
 
   test('a delayed registration from a dead incarnation holds the id only until its session expires', async () => {
-    const scene = new BrokerScene();
+    const scene = new BrokerFixture();
     await scene.start(1);
     const { server } = scene.broker(1);
     const registered = scene.log.image.broker(1);
@@ -69,7 +69,7 @@ describe('start', () => {
   });
 
   test('a restarted broker does not act on metadata from before its registration', async () => {
-    const scene = new BrokerScene();
+    const scene = new BrokerFixture();
     await scene.start(1, 2);
     scene.createTopic([1, 2]);
     await scene.time.advance(100);
@@ -91,7 +91,7 @@ describe('start', () => {
 
 describe('heartbeats', () => {
   test('are sent at the configured interval', async () => {
-    const scene = new BrokerScene();
+    const scene = new BrokerFixture();
     await scene.start(1);
     const before = scene.controller.heartbeats;
     await scene.time.advance(20_100);
@@ -99,7 +99,7 @@ describe('heartbeats', () => {
   });
 
   test('a live broker that was fenced requests to be unfenced at once', async () => {
-    const scene = new BrokerScene();
+    const scene = new BrokerFixture();
     await scene.start(1);
     scene.controller.fence(1);
     expect(scene.log.image.broker(1)?.fenced).toBe(true);
@@ -109,7 +109,7 @@ describe('heartbeats', () => {
   });
 
   test('a broker that was unregistered registers again', async () => {
-    const scene = new BrokerScene();
+    const scene = new BrokerFixture();
     await scene.start(1);
     const { epoch } = scene.log.image.broker(1)!;
     scene.log.append([{ type: 'UnregisterBrokerRecord', brokerId: 1, brokerEpoch: epoch }]);
@@ -121,7 +121,7 @@ describe('heartbeats', () => {
 
 describe('without any controller', () => {
   test('clients are served as before', async () => {
-    const scene = new BrokerScene();
+    const scene = new BrokerFixture();
     await scene.start(1, 2);
     scene.createTopic([1, 2]);
     await scene.time.advance(100);
@@ -132,7 +132,7 @@ describe('without any controller', () => {
   });
 
   test('a broker is not ready once its session may have expired, and is ready again after a successful heartbeat', async () => {
-    const scene = new BrokerScene();
+    const scene = new BrokerFixture();
     await scene.start(1);
     const { server } = scene.broker(1);
     scene.controller.isDown = true;
@@ -146,7 +146,7 @@ describe('without any controller', () => {
   });
 
   test('a controlled shutdown ends within its timeout', async () => {
-    const scene = new BrokerScene();
+    const scene = new BrokerFixture();
     await scene.start(1);
     scene.controller.isDown = true;
     const startedMs = scene.time.nowMs();
@@ -159,7 +159,7 @@ describe('without any controller', () => {
 
 describe('controlled shutdown', () => {
   test('moves leaderships away first, and the next start sees a clean shutdown', async () => {
-    const scene = new BrokerScene();
+    const scene = new BrokerFixture();
     await scene.start(1, 2);
     scene.createTopic([1, 2]);
     await scene.time.advance(100);
@@ -180,7 +180,7 @@ describe('controlled shutdown', () => {
 describe('a broker that crashes', () => {
   /** Returns the state of a partition whose only replica is broker 1, after that broker crashed and restarted. */
   async function afterDeath(mode: 'process' | 'power') {
-    const scene = new BrokerScene();
+    const scene = new BrokerFixture();
     scene.log.append([{ type: 'FeatureLevelRecord', name: 'eligible.leader.replicas.version', featureLevel: 1 }]);
     await scene.start(1);
     scene.createTopic([1]);
@@ -203,7 +203,7 @@ describe('a broker that crashes', () => {
 
 describe('a broker that restarts with an empty disk', () => {
   test('does not join the ISR before it has caught up', async () => {
-    const scene = new BrokerScene();
+    const scene = new BrokerFixture();
     await scene.start(1, 2);
     scene.createTopic([1, 2]);
     await scene.time.advance(100);
@@ -224,7 +224,7 @@ describe('a broker that restarts with an empty disk', () => {
 
 describe('a follower with a stale broker epoch', () => {
   test('is rejected by a leader that knows the newer registration', async () => {
-    const scene = new BrokerScene();
+    const scene = new BrokerFixture();
     await scene.start(1, 2);
     scene.createTopic([1, 2]);
     await scene.time.advance(100);
@@ -245,7 +245,7 @@ describe('a follower with a stale broker epoch', () => {
 
 describe('a failing disk', () => {
   test('stops the broker, because data cannot be trusted after a failed fsync', async () => {
-    const scene = new BrokerScene({ syncLatencyMs: { min: 1, max: 1 } });
+    const scene = new BrokerFixture({ syncLatencyMs: { min: 1, max: 1 } });
     await scene.start(1);
     scene.createTopic([1], {}, { 'flush.messages': '1' });
     await scene.time.advance(100);
@@ -258,7 +258,7 @@ describe('a failing disk', () => {
   test.each(['EROFS', 'EIO'])(
     'stops a leader that can no longer append (%s), so that another broker can lead',
     async (code) => {
-      const scene = new BrokerScene();
+      const scene = new BrokerFixture();
       await scene.start(1);
       scene.createTopic([1]);
       await scene.time.advance(100);
@@ -270,7 +270,7 @@ describe('a failing disk', () => {
   );
 
   test('stops a follower that can no longer append', async () => {
-    const scene = new BrokerScene();
+    const scene = new BrokerFixture();
     await scene.start(1, 2);
     scene.createTopic([1, 2]);
     await scene.time.advance(100);
@@ -285,7 +285,7 @@ describe('a failing disk', () => {
 });
 
 test('producer ids are unique and allocated in blocks, and an unavailable controller is a retriable error', async () => {
-  const scene = new BrokerScene();
+  const scene = new BrokerFixture();
   await scene.start(1, 2);
   const [one, two] = [1, 2].map((id) => scene.broker(id).server.context.producerIds);
   const ids = await scene.time.resolve(Promise.all([one!.next(), one!.next(), two!.next()]));
@@ -295,7 +295,7 @@ test('producer ids are unique and allocated in blocks, and an unavailable contro
 });
 
 test('a caller can wait until its change is in the image', async () => {
-  const scene = new BrokerScene();
+  const scene = new BrokerFixture();
   await scene.start(1);
   const { context } = scene.broker(1).server;
   const offset = scene.log.image.provenance.offset;

@@ -2,8 +2,8 @@ import {
   BrokerLifecycle,
   BrokerRegistrar,
   isServerConfigChanged,
-  LostBrokers,
-  ProducerIdBlocks,
+  RecentlyFencedBrokers,
+  ProducerIdManager,
   serverConfigLayers,
   type BrokerConfig,
   type BrokerStartFailure,
@@ -24,7 +24,7 @@ import {
 } from '@milena/raft-driver';
 import {
   createReplicaManager,
-  formerLivesOf,
+  intactIncarnationsOf,
   observers,
   type BrokerDirectory,
   type BrokerReplicas,
@@ -32,7 +32,7 @@ import {
 } from '@milena/replica-manager';
 import { createBrokerShares, serveDeadLetters, serveShareStates, type HostedShares } from '@milena/share-coordinator';
 import {
-  askCoordinator,
+  addOrVerifyPartitions,
   createTransactionCoordinators,
   serveTransactions,
   type HostedTransactions,
@@ -92,7 +92,7 @@ export interface BrokerServer {
   /** Whether the broker is registered, unfenced and caught up, and a heartbeat succeeded within the session timeout. */
   readonly ready: boolean;
   /** Whether the broker is ready and no log directory is full. */
-  readonly takesRecords: boolean;
+  readonly acceptsProduce: boolean;
   /** The error that took all log directories offline, or undefined while at least one is online. */
   readonly directoryFailure: Error | undefined;
   readonly context: BrokerContext;
@@ -103,7 +103,7 @@ export interface BrokerServer {
    */
   beginControlledShutdown(): Promise<void>;
   /** Applies retention and checks free disk space now, without waiting for the next periodic check. */
-  lookAtDisks(): void;
+  checkFreeSpace(): void;
   /** Compacts the logs that are due now; resolves when the log cleaner is idle. */
   compactLogs(): Promise<void>;
   /** Stops all work and closes the logs cleanly. */
@@ -121,7 +121,7 @@ class Broker implements BrokerServer {
   readonly #incarnationId: Uuid;
   readonly #follower: MetadataFollower;
   readonly #lifecycle: BrokerLifecycle;
-  readonly #lostBrokers: LostBrokers;
+  readonly #lostBrokers: RecentlyFencedBrokers;
   readonly #replicas: BrokerReplicas;
   readonly #groups: HostedCoordinators;
   readonly #transactions: HostedTransactions;
@@ -147,11 +147,11 @@ class Broker implements BrokerServer {
       publish: (delta, newest) => this.#published(delta, newest),
       snapshots: { metadataLog, triggers: snapshotTriggers(config.server), logger: platform.logger },
     });
-    this.#lostBrokers = new LostBrokers(platform.clock);
+    this.#lostBrokers = new RecentlyFencedBrokers(platform.clock);
     this.#lifecycle = this.#createLifecycle(principal);
     const waitForMetadata: BrokerContext['waitForMetadata'] = (offset, timeoutMs) =>
       this.#follower.waitFor(offset, timeoutMs);
-    const producerIds = new ProducerIdBlocks({ nodeId, principal, brokerEpoch, controllerChannel });
+    const producerIds = new ProducerIdManager({ nodeId, principal, brokerEpoch, controllerChannel });
     const coordinated = {
       ...options,
       image,
@@ -169,7 +169,7 @@ class Broker implements BrokerServer {
       brokerEpoch,
       reportsDirectories: options.registrar === undefined,
       observer: observers([this.#groups.observer, this.#transactions.observer, this.#shares.observer]),
-      askCoordinator: (beginning) => askCoordinator(this.#transactions, beginning),
+      askCoordinator: (beginning) => addOrVerifyPartitions(this.#transactions, beginning),
       onDirectoryFailed: (directory, error) => this.#directoryFailed(directory, toError(error)),
     });
     this.context = {
@@ -202,7 +202,7 @@ class Broker implements BrokerServer {
   }
 
   start(): Promise<void> {
-    for (const { logs } of this.options.logDirectories) logs.beginLife(this.#incarnationId);
+    for (const { logs } of this.options.logDirectories) logs.beginIncarnation(this.#incarnationId);
     this.#groups.start();
     this.#transactions.start();
     this.#shares.start();
@@ -211,18 +211,18 @@ class Broker implements BrokerServer {
     this.#lifecycle.start();
     return new Promise((resolve, reject) => {
       this.#started = { resolve, reject };
-      this.#tellReadiness();
+      this.#resolveStartIfReady();
     });
   }
 
   get ready(): boolean {
-    const { state, brokerEpoch, isInTouch } = this.#lifecycle;
+    const { state, brokerEpoch, hasLiveSession: isInTouch } = this.#lifecycle;
     const self = this.#follower.image.broker(this.options.config.nodeId);
     return state === 'registered' && isInTouch && self?.epoch === brokerEpoch && !self.fenced && !this.#hasFailed;
   }
 
-  get takesRecords(): boolean {
-    return this.ready && !this.#replicas.directories.isOneFull;
+  get acceptsProduce(): boolean {
+    return this.ready && !this.#replicas.directories.isAnyFull;
   }
 
   get directoryFailure(): Error | undefined {
@@ -238,8 +238,8 @@ class Broker implements BrokerServer {
     return this.#replicas.compactLogs();
   }
 
-  lookAtDisks(): void {
-    this.#replicas.lookAtDisks();
+  checkFreeSpace(): void {
+    this.#replicas.checkFreeSpace();
   }
 
   async stop(): Promise<void> {
@@ -281,14 +281,14 @@ class Broker implements BrokerServer {
       controlledShutdownTimeoutMs: limits.controlledShutdownTimeoutMs,
       metadataOffset: () => this.#follower.image.provenance.offset,
       knowsRegistration: (brokerEpoch) => this.#follower.image.broker(nodeId)?.epoch === brokerEpoch,
-      onRegistered: () => this.#tellReadiness(),
-      onRefused: (failure) => this.#refused(failure),
+      onRegistered: () => this.#resolveStartIfReady(),
+      onRefused: (failure) => this.#registrationRejected(failure),
     });
   }
 
   #createRegistrar(principal: string): Registrar {
     const { platform, config, metadataLog, lifecycleChannel, logDirectories, unopenedDirectories = [] } = this.options;
-    const formerLives = formerLivesOf(logDirectories, unopenedDirectories.length > 0);
+    const formerLives = intactIncarnationsOf(logDirectories, unopenedDirectories.length > 0);
     const { nodeId, clusterId, listeners, rack, server } = config;
     return new BrokerRegistrar({
       ...platform,
@@ -322,17 +322,17 @@ class Broker implements BrokerServer {
     }
     const self = image.broker(this.options.config.nodeId);
     this.#lifecycle.metadataApplied({ isFenced: self?.fenced ?? true });
-    this.#tellReadiness();
+    this.#resolveStartIfReady();
   }
 
-  #tellReadiness(): void {
+  #resolveStartIfReady(): void {
     if (this.#started === undefined || !this.ready) return;
     this.options.platform.logger.info('broker is ready', { brokerEpoch: this.#lifecycle.brokerEpoch });
     this.#started.resolve();
     this.#started = undefined;
   }
 
-  #refused(failure: BrokerStartFailure): void {
+  #registrationRejected(failure: BrokerStartFailure): void {
     const started = this.#started;
     this.#started = undefined;
     if (started === undefined) this.#failed(failure);

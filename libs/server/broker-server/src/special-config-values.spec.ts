@@ -1,5 +1,5 @@
 import { parseValue, SERVER_KEYS, TOPIC_KEYS, type KeyDefinition } from '@milena/config-schema';
-import { BrokerScene } from './testing/broker-scene';
+import { BrokerFixture } from './testing/broker-fixture';
 
 const SPECIAL_VALUES = ['-1', '0', '2147483647', '9223372036854775807'];
 /** Two idle brokers need a few hundred timer events in this time. A busy loop exceeds any limit. */
@@ -36,9 +36,9 @@ function settingsOf(table: Readonly<Record<string, KeyDefinition>>): (readonly [
 
 /** Replicates a record between two brokers and lets them idle. Returns `works`, or what went wrong. */
 async function outcomeOf(config: Record<string, string>, topicConfig: Record<string, string>): Promise<string> {
-  let scene: BrokerScene;
+  let scene: BrokerFixture;
   try {
-    scene = new BrokerScene({ config });
+    scene = new BrokerFixture({ config });
   } catch {
     return 'rejected at start';
   }

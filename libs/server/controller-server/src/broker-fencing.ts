@@ -2,7 +2,7 @@ import { fenceBroker } from '@milena/controller';
 import type { BrokerRegistration } from '@milena/metadata';
 import { DeadlineTimer, type ChannelFailure } from '@milena/platform';
 import { CONTROLLER_LIMITS } from './controller-server-options';
-import { isPortGone } from './probe-broker';
+import { isConnectionRefused } from './probe-broker';
 import type { ActingController } from './acting-controller';
 
 /** Fences brokers whose session has expired or whose port refuses connections. Runs on the active controller only. */
@@ -39,7 +39,7 @@ export class BrokerFencing {
 
   /** Probes the ports of all unfenced brokers, which may have died together with the previous active controller. */
   probeAll(): void {
-    for (const broker of this.#controller.latestImage.brokers()) if (!broker.fenced) this.#fenceIfGone(broker, 1);
+    for (const broker of this.#controller.latestImage.brokers()) if (!broker.fenced) this.#fenceIfDead(broker, 1);
   }
 
   /**
@@ -48,10 +48,10 @@ export class BrokerFencing {
   streamLost(brokerId: number, { reason }: ChannelFailure): void {
     const broker = this.#controller.latestImage.broker(brokerId);
     if (!this.#controller.isActive || broker === undefined || reason !== 'reset') return;
-    this.#fenceIfGone(broker, CONTROLLER_LIMITS.lostBrokerProbes);
+    this.#fenceIfDead(broker, CONTROLLER_LIMITS.lostBrokerProbes);
   }
 
-  #fenceIfGone(broker: BrokerRegistration, probes: number): void {
+  #fenceIfDead(broker: BrokerRegistration, probes: number): void {
     const { platform, connector, config, onFatal } = this.#controller.options;
     const listenerName = config.server.string('inter.broker.listener.name');
     const fenceIf = (gone: boolean): void => {
@@ -59,7 +59,9 @@ export class BrokerFencing {
       const isCurrent = isActive && latestImage.broker(broker.id)?.epoch === broker.epoch;
       if (gone && isCurrent) this.#fence(broker, 'its port refuses connections');
     };
-    isPortGone({ broker, listenerName, probes, connector, timers: platform.timers }).then(fenceIf).catch(onFatal);
+    isConnectionRefused({ broker, listenerName, probes, connector, timers: platform.timers })
+      .then(fenceIf)
+      .catch(onFatal);
   }
 
   /** Fences a broker. If the append is rejected, the next check for expired sessions retries. */

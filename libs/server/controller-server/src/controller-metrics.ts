@@ -24,7 +24,7 @@ export function registerControllerMetrics(meter: Meter, controller: QuorumContro
     awaitingByBroker(controller.committedImage),
   );
   gauge('preferredreplicaimbalancecount', 'Partitions not led by their preferred leader.', (image) =>
-    image.ledByOthersCount(),
+    image.preferredReplicaImbalanceCount(),
   );
   gauge('lastappliedrecordoffset', 'Offset of the last metadata record that was applied.', lastOffset);
   gauge('lastcommittedrecordoffset', 'Offset of the last committed metadata record.', lastOffset);

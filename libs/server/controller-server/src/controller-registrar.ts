@@ -35,7 +35,7 @@ export class ControllerRegistrar {
   }
 
   /** Starts the registration if it is needed and possible. Called after every commit and leader change. */
-  look(): void {
+  maybeRegister(): void {
     if (this.#state !== 'unknown') return;
     const { committedImage: image, isActive, options } = this.#controller;
     const { controllerId, incarnationId } = this.#request;
@@ -65,7 +65,7 @@ export class ControllerRegistrar {
     this.#state = 'pausing';
     this.#pause = platform.timers.after(CONTROLLER_LIMITS.registrationPauseMs, () => {
       this.#state = 'unknown';
-      this.look();
+      this.maybeRegister();
     });
   }
 

@@ -3,13 +3,13 @@ import { CONTROLLER_LIMITS } from './controller-server-options';
 import { TestCluster, topicRequest } from './testing/test-cluster';
 
 /** A request to controller 102, which sees an election. */
-async function askedDuringElection() {
+async function requestDuringElection() {
   const cluster = new TestCluster();
   cluster.quorum.elect(101);
   await cluster.time.advance(10);
   await cluster.startBroker(101, 1);
   cluster.quorum.depose();
-  cluster.quorum.tellElection(102, true);
+  cluster.quorum.notifyElection(102, true);
   const asked: { answer?: unknown } = {};
   void cluster.send(102, createTopicsRpc, topicRequest('orders')).then((answer) => (asked.answer = answer));
   await cluster.time.advance(100);
@@ -19,32 +19,32 @@ async function askedDuringElection() {
 
 describe('a request that arrives during an election', () => {
   it('is handled by the controller that holds it, if that controller wins', async () => {
-    const { cluster, asked } = await askedDuringElection();
+    const { cluster, asked } = await requestDuringElection();
     cluster.quorum.elect(102);
-    cluster.quorum.tellElection(102, false);
+    cluster.quorum.notifyElection(102, false);
     await cluster.time.advance(10);
     expect(asked.answer).toMatchObject({ response: { topics: [{ name: 'orders', result: { ok: true } }] } });
   });
 
   it('is rejected as soon as another controller wins', async () => {
-    const { cluster, asked } = await askedDuringElection();
+    const { cluster, asked } = await requestDuringElection();
     cluster.quorum.elect(101);
-    cluster.quorum.tellElection(102, false);
+    cluster.quorum.notifyElection(102, false);
     await cluster.time.advance(10);
     expect(asked.answer).toEqual({ failed: 'NOT_CONTROLLER' });
   });
 
   it('is rejected when no controller wins in time', async () => {
-    const { cluster, asked } = await askedDuringElection();
+    const { cluster, asked } = await requestDuringElection();
     await cluster.time.advance(CONTROLLER_LIMITS.electionWaitMs);
     expect(asked.answer).toEqual({ failed: 'NOT_CONTROLLER' });
   });
 
   it('is rejected by a stopped controller, even if it wins', async () => {
-    const { cluster, asked } = await askedDuringElection();
+    const { cluster, asked } = await requestDuringElection();
     cluster.controller(102).stop();
     cluster.quorum.elect(102);
-    cluster.quorum.tellElection(102, false);
+    cluster.quorum.notifyElection(102, false);
     await cluster.time.advance(10);
     expect(asked.answer).toEqual({ failed: 'NOT_CONTROLLER' });
   });

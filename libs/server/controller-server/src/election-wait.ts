@@ -27,7 +27,7 @@ export class ElectionWait {
   }
 
   /** Resolves when the election ends or the maximum wait expires; undefined if the request need not wait. */
-  over(): Promise<void> | undefined {
+  waitForOutcome(): Promise<void> | undefined {
     const { timers, maxMs, maxWaiting } = this.options;
     if (!this.#isOpen || this.#waiting.size >= maxWaiting) return undefined;
     return new Promise((resolve) => {

@@ -26,7 +26,7 @@ export class LeaderBalancer {
   start(): void {
     if (!this.settings.isEnabled) return;
     this.#timer = this.#after(this.settings.intervalMs, () => {
-      this.#look().catch(this.controller.options.onFatal);
+      this.#rebalance().catch(this.controller.options.onFatal);
     });
   }
 
@@ -36,7 +36,7 @@ export class LeaderBalancer {
     this.#timer = undefined;
   }
 
-  async #look(): Promise<void> {
+  async #rebalance(): Promise<void> {
     const generation = this.#generation;
     const { controller } = this;
     const leaders = new PreferredLeaders(controller.latestImage, this.settings.percentage);

@@ -1,4 +1,4 @@
-import { levelsRefusal } from '@milena/controller';
+import { finalizedFeaturesError } from '@milena/controller';
 import {
   createDelta,
   createSnapshotDelta,
@@ -39,7 +39,7 @@ export function metadataStateMachine(
 }
 
 function supported(image: MetadataImage, features: readonly SupportedFeature[]): MetadataImage {
-  const why = levelsRefusal(image, { node: 'this controller', features });
+  const why = finalizedFeaturesError(image, { node: 'this controller', features });
   if (why !== undefined) throw new UnsupportedFeatureLevel(why);
   return image;
 }

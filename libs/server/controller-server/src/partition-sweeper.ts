@@ -53,7 +53,7 @@ export class PartitionSweeper {
   }
 
   /** Continues a sweep that a decision left unfinished. */
-  carryOn({ sweep, brokerId }: UnfinishedSweep): void {
+  resume({ sweep, brokerId }: UnfinishedSweep): void {
     this.#start(sweep, brokerId, { delayMs: 0, trace: undefined });
   }
 
@@ -81,7 +81,7 @@ export class PartitionSweeper {
       if (outcome?.ok === false) {
         // Restart the sweep, which finds the failed changes again.
         await this.#pause(CONTROLLER_LIMITS.sweepRetryMs);
-        sweep = this.#again(brokerId);
+        sweep = this.#restartSweep(brokerId);
         before = undefined;
       } else if (isLast) {
         this.#finished(brokerId);
@@ -99,7 +99,7 @@ export class PartitionSweeper {
     return this.#controller.submit(() => decide(records, undefined), { operation: 'settle partitions', ...origin });
   }
 
-  #again(brokerId: number | undefined): PartitionSweep {
+  #restartSweep(brokerId: number | undefined): PartitionSweep {
     const { latestImage } = this.#controller;
     return brokerId === undefined ? sweepAll(latestImage) : sweepBroker(latestImage, brokerId);
   }

@@ -14,7 +14,13 @@ export interface ProbeOptions {
 }
 
 /** Whether the broker's inter-broker port refuses connections. A timeout or an unknown listener does not count. */
-export async function isPortGone({ broker, listenerName, probes, connector, timers }: ProbeOptions): Promise<boolean> {
+export async function isConnectionRefused({
+  broker,
+  listenerName,
+  probes,
+  connector,
+  timers,
+}: ProbeOptions): Promise<boolean> {
   const listener = interBrokerListener(broker, listenerName);
   if (listener === undefined) return false;
   const { host, port } = listener;

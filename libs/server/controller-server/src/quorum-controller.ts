@@ -24,14 +24,14 @@ import { BrokerFencing } from './broker-fencing';
 import { CONTROLLER_LIMITS, type ControllerServerOptions } from './controller-server-options';
 import { ControllerRegistrar } from './controller-registrar';
 import { ElectionWait } from './election-wait';
-import { firstLevels } from './first-levels';
+import { readBootstrapMetadata } from './read-bootstrap-metadata';
 import { imageOfSnapshot, metadataStateMachine } from './metadata-state-machine';
-import { IdleRecords } from './idle-records';
+import { NoOpRecordWriter } from './no-op-record-writer';
 import { LeaderBalancer } from './leader-balancer';
 import { LeaderRecovery } from './leader-recovery';
 import { logUncleanElections } from './log-unclean-elections';
 import { PartitionSweeper } from './partition-sweeper';
-import { ZookeeperDuties } from './znodes/zookeeper-duties';
+import { ZookeeperControlManager } from './znodes/zookeeper-control-manager';
 
 /**
  * One controller of the quorum. As a standby it replays committed records. While its node leads the metadata log it is
@@ -43,11 +43,11 @@ export class QuorumController implements ActingController, MetadataLogListener {
   readonly sweeper: PartitionSweeper;
   readonly electionWait: ElectionWait;
   readonly recovery: LeaderRecovery;
-  readonly zookeeper: ZookeeperDuties;
+  readonly zookeeper: ZookeeperControlManager;
   readonly #options: ControllerServerOptions;
   readonly #replicated: ReplicatedState<MetadataImage, MetadataRecord>;
   readonly #fencing = new BrokerFencing(this);
-  readonly #idleRecords: IdleRecords;
+  readonly #idleRecords: NoOpRecordWriter;
   readonly #registrar: ControllerRegistrar;
   readonly #balancer: LeaderBalancer;
   /** The number of registration requests in progress, by broker id. */
@@ -67,7 +67,7 @@ export class QuorumController implements ActingController, MetadataLogListener {
     this.sessions = new BrokerSessions(server.number('broker.session.timeout.ms'));
     this.sweeper = new PartitionSweeper(this);
     this.recovery = new LeaderRecovery(this);
-    this.zookeeper = new ZookeeperDuties(this);
+    this.zookeeper = new ZookeeperControlManager(this);
     this.electionWait = new ElectionWait({
       timers: options.platform.timers,
       maxMs: CONTROLLER_LIMITS.electionWaitMs,
@@ -79,7 +79,7 @@ export class QuorumController implements ActingController, MetadataLogListener {
       intervalMs: server.number('leader.imbalance.check.interval.seconds') * 1000,
       percentage: server.number('leader.imbalance.per.broker.percentage'),
     });
-    this.#idleRecords = new IdleRecords(this, server.number('metadata.max.idle.interval.ms'));
+    this.#idleRecords = new NoOpRecordWriter(this, server.number('metadata.max.idle.interval.ms'));
     this.#replicated = createReplicatedState({
       name: 'controller',
       machine: metadataStateMachine(this.defaults.supportedFeatures),
@@ -196,7 +196,7 @@ export class QuorumController implements ActingController, MetadataLogListener {
       this.recovery.noteAppended(records);
       this.#uncleanElections += logUncleanElections(this.#options.platform.logger, before, records);
     }
-    if (unfinished !== undefined && this.isActive) this.sweeper.carryOn(unfinished);
+    if (unfinished !== undefined && this.isActive) this.sweeper.resume(unfinished);
   }
 
   /** Whether a new incarnation of the broker is registering. The previous one must not be unfenced meanwhile. */
@@ -226,7 +226,7 @@ export class QuorumController implements ActingController, MetadataLogListener {
     const span = this.isActive ? undefined : applySpan(this.#options.platform, batch);
     this.#replicated.onCommitted(batch);
     span?.end();
-    this.#registrar.look();
+    this.#registrar.maybeRegister();
   }
 
   onDelivered(end: Offset): void {
@@ -248,12 +248,12 @@ export class QuorumController implements ActingController, MetadataLogListener {
     this.recovery.start();
     this.zookeeper.start(startOffset);
     this.#fencing.probeAll();
-    this.#registrar.look();
+    this.#registrar.maybeRegister();
   }
 
   onLeaderChange(leader: LeaderInfo): void {
     this.#options.platform.logger.debug('metadata log leader changed', { ...leader });
-    this.#registrar.look();
+    this.#registrar.maybeRegister();
   }
 
   onElection(isOpen: boolean): void {
@@ -284,7 +284,7 @@ export class QuorumController implements ActingController, MetadataLogListener {
       this.submitInBackground('abort transaction', (image) => decide(abortRecords(image), undefined));
     }
     const kraftVersion = this.#options.metadataLog.kraftVersion();
-    const first = { ...firstLevels(this.#options.bootstrapRecords ?? []), kraftVersion };
+    const first = { ...readBootstrapMetadata(this.#options.bootstrapRecords ?? []), kraftVersion };
     if (bootstrapRecords(this.latestImage, this.defaults, first).length > 0) {
       logger.info('writing the bootstrap records of a new cluster', { epoch });
       this.submitInBackground('bootstrap', (image) => decide(bootstrapRecords(image, this.defaults, first), undefined));

@@ -42,7 +42,7 @@ function electUncleanly(cluster: TestCluster, validateOnly: boolean) {
 }
 
 /** The unclean election counts of both controllers, and the logged warnings. */
-function told(cluster: TestCluster) {
+function reported(cluster: TestCluster) {
   const lines = cluster.logger.lines.filter(({ message }) => message.startsWith('unclean leader election'));
   return { totals: [101, 102].map((id) => cluster.total(id, UNCLEAN)), lines };
 }
@@ -56,10 +56,10 @@ describe('an unclean election', () => {
   it('is counted and logged once, by the controller that decided it', async () => {
     const cluster = await orders('true');
     await losesSync(cluster);
-    expect(told(cluster)).toEqual({ totals: [0, 0], lines: [] });
+    expect(reported(cluster)).toEqual({ totals: [0, 0], lines: [] });
     await dies(cluster, 1);
     expect(leaderOf(cluster)).toBe(2);
-    expect(told(cluster)).toMatchObject(ONCE);
+    expect(reported(cluster)).toMatchObject(ONCE);
   });
 
   it('is counted when the log accepts it, regardless of earlier rejected appends', async () => {
@@ -68,12 +68,12 @@ describe('an unclean election', () => {
     cluster.quorum.isFull = true;
     await dies(cluster, 1);
     await cluster.time.advance(SESSION_TIMEOUT_MS);
-    expect(told(cluster)).toEqual({ totals: [0, 0], lines: [] });
+    expect(reported(cluster)).toEqual({ totals: [0, 0], lines: [] });
     cluster.quorum.isFull = false;
     await cluster.heartbeat(101, 2);
     await cluster.time.advance(1000);
     expect(leaderOf(cluster)).toBe(2);
-    expect(told(cluster)).toMatchObject(ONCE);
+    expect(reported(cluster)).toMatchObject(ONCE);
   });
 
   it('is not counted again by a clean election of the recovering partition, nor by the next controller', async () => {
@@ -86,7 +86,7 @@ describe('an unclean election', () => {
     cluster.quorum.elect(102);
     await cluster.time.advance(100);
     expect(leaderOf(cluster)).toBe(2);
-    expect(told(cluster)).toMatchObject(ONCE);
+    expect(reported(cluster)).toMatchObject(ONCE);
   });
 
   it('is counted when an operator requests it, but not for a validate-only request', async () => {
@@ -95,10 +95,10 @@ describe('an unclean election', () => {
     await dies(cluster, 1);
     expect(leaderOf(cluster)).toBe(-1);
     await electUncleanly(cluster, true);
-    expect(told(cluster)).toEqual({ totals: [0, 0], lines: [] });
+    expect(reported(cluster)).toEqual({ totals: [0, 0], lines: [] });
     await electUncleanly(cluster, false);
     expect(leaderOf(cluster)).toBe(2);
-    expect(told(cluster)).toMatchObject(ONCE);
+    expect(reported(cluster)).toMatchObject(ONCE);
   });
 });
 
@@ -106,5 +106,5 @@ test('a clean election is neither counted nor logged, also where unclean ones ar
   const cluster = await orders('true');
   await dies(cluster, 1);
   expect(leaderOf(cluster)).toBe(2);
-  expect(told(cluster)).toEqual({ totals: [0, 0], lines: [] });
+  expect(reported(cluster)).toEqual({ totals: [0, 0], lines: [] });
 });

@@ -1,7 +1,7 @@
 import type { ErrorName, Offset } from '@milena/model';
 import type { Partition } from '@milena/replica-manager';
 import type { Coordination, Coordinator } from './coordination';
-import { KeptImage, type ReadImage } from './kept-image';
+import { StandbyImage, type ReadImage } from './standby-image';
 import type { LogPosition } from './log-position';
 import { StoreApplier, type StoreApplierOptions } from './store-applier';
 
@@ -23,7 +23,7 @@ interface Loading<Image, Active> {
 }
 
 /** An active coordinator and the log position up to which it was loaded. */
-interface AtWork<Active> {
+interface LoadedCoordinator<Active> {
   readonly coordinator: Active;
   readonly begunAt: LogPosition;
 }
@@ -36,11 +36,11 @@ interface AtWork<Active> {
 export class CoordinatorPartition<Image extends { readonly size: number }, Active extends Coordinator<Image>> {
   readonly #applier: StoreApplier<Image>;
   /** The standby image, maintained while no coordinator is active on this replica. */
-  readonly #kept: KeptImage<Image>;
+  readonly #standby: StandbyImage<Image>;
   /** The leader epoch, while this broker leads the partition. */
   #leaderEpoch: number | undefined;
   #loading: Loading<Image, Active> | undefined;
-  #active: AtWork<Active> | undefined;
+  #active: LoadedCoordinator<Active> | undefined;
 
   constructor(
     private readonly coordination: Coordination<Image, Active>,
@@ -50,7 +50,7 @@ export class CoordinatorPartition<Image extends { readonly size: number }, Activ
     const { timers, logger } = coordination.platform;
     this.#applier = new StoreApplier({ ...coordination, ...options, partition, timers, logger });
     const { replay } = coordination;
-    this.#kept = new KeptImage({ partition, replay, load: () => this.#applier.load(), timers, logger });
+    this.#standby = new StandbyImage({ partition, replay, load: () => this.#applier.load(), timers, logger });
   }
 
   /** The active coordinator, or NOT_COORDINATOR or COORDINATOR_LOAD_IN_PROGRESS. */
@@ -77,7 +77,7 @@ export class CoordinatorPartition<Image extends { readonly size: number }, Activ
     const before = this.#leaderEpoch;
     if (leaderState === undefined) {
       this.#unload();
-      return this.#kept.follow();
+      return this.#standby.follow();
     }
     this.#leaderEpoch = leader.leaderEpoch;
     // A re-elected leader has the same log, so its active or loading coordinator stays valid.
@@ -94,7 +94,7 @@ export class CoordinatorPartition<Image extends { readonly size: number }, Activ
   /** Handles an advance of the high watermark. */
   committed(): void {
     this.#applier.committed();
-    if (this.#leaderEpoch === undefined) this.#kept.follow();
+    if (this.#leaderEpoch === undefined) this.#standby.follow();
     this.#active?.coordinator.highWatermarkMoved();
     this.#activateIfReady();
   }
@@ -102,13 +102,13 @@ export class CoordinatorPartition<Image extends { readonly size: number }, Activ
   /** Handles the removal of the replica from this broker, and deletes its stored state. */
   async removed(): Promise<void> {
     this.#unload();
-    this.#kept.release();
-    await this.#applier.forget();
+    this.#standby.release();
+    await this.#applier.deleteStoredState();
   }
 
   async close(): Promise<void> {
     this.#unload();
-    this.#kept.release();
+    this.#standby.release();
     await this.#applier.close();
   }
 
@@ -120,12 +120,12 @@ export class CoordinatorPartition<Image extends { readonly size: number }, Activ
     if (active === undefined) return;
     const { coordinator, begunAt } = active;
     coordinator.close();
-    this.#kept.resume({ ...(coordinator.committedUpTo ?? begunAt), image: coordinator.committed });
+    this.#standby.resume({ ...(coordinator.committedUpTo ?? begunAt), image: coordinator.committed });
     this.#log('stopped', { leaderEpoch, count: coordinator.committed.size });
   }
 
   async #load(loading: Loading<Image, Active>): Promise<void> {
-    const read = await this.#kept.readUpTo(loading.upTo);
+    const read = await this.#standby.readUpTo(loading.upTo);
     if (read === undefined || this.#loading !== loading) return;
     loading.read = read;
     this.#activateIfReady();
@@ -142,7 +142,7 @@ export class CoordinatorPartition<Image extends { readonly size: number }, Activ
     if (this.partition.highWatermark < loading.upTo) return;
     const { image, readFrom, ...begunAt } = loading.read;
     this.#loading = undefined;
-    this.#kept.release();
+    this.#standby.release();
     const coordinator = this.coordination.createCoordinator(this.partition, image);
     this.#active = { coordinator, begunAt };
     coordinator.start(leaderEpoch);

@@ -93,13 +93,13 @@ export class CoordinatorPartitions<
    * Deletes the stored state of partitions that were moved away while the broker was down. Call after all replicas have
    * been added.
    */
-  forgetStrays(): void {
+  deleteStrayState(): void {
     if (this.#hasLookedForStrays) return;
     this.#hasLookedForStrays = true;
     void this.#store?.partitions().then((kept = []) => {
       for (const index of kept) {
         const isHere = this.#byIndex.has(index) || this.#leaving.has(index);
-        const leaving = isHere ? undefined : this.#store?.forget(index);
+        const leaving = isHere ? undefined : this.#store?.deletePartition(index);
         if (leaving !== undefined) this.#leave(index, leaving);
       }
     });

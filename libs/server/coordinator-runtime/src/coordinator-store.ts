@@ -83,7 +83,7 @@ export class CoordinatorStore {
   }
 
   /** Deletes a partition's stored state. Returns false on failure; the next call finishes an interrupted deletion. */
-  async forget(partition: number): Promise<boolean> {
+  async deletePartition(partition: number): Promise<boolean> {
     // Without its applied position the partition's records are ignored, so they can be deleted page by page.
     const unmarked = await this.#attempt('write', async (store) => {
       await store.write([{ key: appliedKey(partition), value: undefined }]);

@@ -14,12 +14,12 @@ export const LOG_BEGINNING: LogPosition = { nextOffset: ZERO_OFFSET, epoch: NO_E
 
 /** Returns the position just before `nextOffset` in the current log. */
 export function positionBefore(log: PartitionLog, nextOffset: Offset): LogPosition {
-  // Use the log's epoch history, not the batch header: `isBeginningOf` compares against it and must find them equal.
+  // Use the log's epoch history, not the batch header: `isPrefixOfLog` compares against it and must find them equal.
   return nextOffset === ZERO_OFFSET ? LOG_BEGINNING : { nextOffset, epoch: log.epochAt((nextOffset - 1) as Offset) };
 }
 
 /** Whether the replayed records are still a prefix of the log, which may have been truncated or re-created since. */
-export function isBeginningOf(log: PartitionLog, { nextOffset, epoch }: LogPosition): boolean {
+export function isPrefixOfLog(log: PartitionLog, { nextOffset, epoch }: LogPosition): boolean {
   if (nextOffset === ZERO_OFFSET) return true;
   return nextOffset <= log.logEndOffset && log.epochAt((nextOffset - 1) as Offset) === epoch;
 }

@@ -2,12 +2,12 @@ import type { KeyedBytes } from '@milena/coordinator';
 import type { Logger, Timer, Timers } from '@milena/platform';
 import type { Partition } from '@milena/replica-manager';
 import type { AppliedUpTo, CoordinatorStore } from './coordinator-store';
-import type { ImageAt } from './kept-image';
-import { isBeginningOf, LOG_BEGINNING, positionBefore, type LogPosition } from './log-position';
+import type { ImageAt } from './standby-image';
+import { isPrefixOfLog, LOG_BEGINNING, positionBefore, type LogPosition } from './log-position';
 import { readRecordChunk } from './record-chunk';
 
 /** Delay for batching committed records before they are stored. A restart replays that much of the log very quickly. */
-const GATHER_MS = 1000;
+const APPLY_DELAY_MS = 1000;
 
 /** The dependencies of a `StoreApplier`. */
 export interface StoreApplierOptions<Image> {
@@ -39,26 +39,26 @@ export class StoreApplier<Image> {
   /** Schedules storing the records committed since the last call. */
   committed(): void {
     if (this.#timer !== undefined || this.#isClosed) return;
-    this.#timer = this.options.timers.after(GATHER_MS, () => {
+    this.#timer = this.options.timers.after(APPLY_DELAY_MS, () => {
       this.#timer = undefined;
-      void this.#inTurn(() => this.#apply());
+      void this.#enqueue(() => this.#apply());
     });
   }
 
   /** Loads the stored image. It is empty if the store has none or it does not match the log. */
   async load(): Promise<ImageAt<Image>> {
     let loaded: ImageAt<Image> = { image: this.options.emptyImage, ...LOG_BEGINNING };
-    await this.#inTurn(async () => {
+    await this.#enqueue(async () => {
       loaded = (await this.#read()) ?? loaded;
     });
     return loaded;
   }
 
   /** Stops and deletes the partition's stored state, after its replica was removed from this broker. */
-  async forget(): Promise<void> {
+  async deleteStoredState(): Promise<void> {
     this.#stop();
-    await this.#inTurn(async () => {
-      await this.options.store.forget(this.#index);
+    await this.#enqueue(async () => {
+      await this.options.store.deletePartition(this.#index);
     });
   }
 
@@ -78,7 +78,7 @@ export class StoreApplier<Image> {
     return this.options.partition.topicPartition.partition;
   }
 
-  #inTurn(work: () => Promise<void>): Promise<void> {
+  #enqueue(work: () => Promise<void>): Promise<void> {
     this.#work = this.#work.then(work);
     return this.#work;
   }
@@ -114,7 +114,7 @@ export class StoreApplier<Image> {
     const applied = this.#applied ?? (await store.applied(this.#index));
     if (applied === undefined) return undefined;
     const isOfThisTopic = applied !== 'none' && applied.topicId === partition.topicId;
-    if (isOfThisTopic && isBeginningOf(partition.log, applied)) return applied;
+    if (isOfThisTopic && isPrefixOfLog(partition.log, applied)) return applied;
     if (applied !== 'none') {
       logger.info('discarding stored coordinator state that does not match the log', {
         ...partition.topicPartition,
@@ -123,7 +123,7 @@ export class StoreApplier<Image> {
     }
     this.#applied = undefined;
     // Delete even without an applied position: leftovers of a previous replica would be mistaken for this one's.
-    return (await store.forget(this.#index)) ? LOG_BEGINNING : undefined;
+    return (await store.deletePartition(this.#index)) ? LOG_BEGINNING : undefined;
   }
 
   async #read(): Promise<ImageAt<Image> | undefined> {

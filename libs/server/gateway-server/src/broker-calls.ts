@@ -4,7 +4,7 @@ import { failure, type Result } from '@milena/model';
 import type { Connector } from '@milena/platform';
 import { createChannelCache, type ChannelCache } from '@milena/raft-driver';
 import type { AdminCall } from './admin-method';
-import { callFailure, decodedAnswer } from './call-failure';
+import { callFailure, decodePeerResponse } from './call-failure';
 import { brokerName } from './resource-name';
 
 /** Timeout of a request to a broker. */
@@ -34,7 +34,7 @@ export class BrokerCalls {
    * Sends a request to a broker at its registered address. Fails with BROKER_ID_NOT_REGISTERED if the broker is not
    * registered, with BROKER_NOT_AVAILABLE or REQUEST_TIMED_OUT if it does not respond, or with the broker's own error.
    */
-  async ask<Request, Response>(
+  async send<Request, Response>(
     { image, brokerId }: { readonly image: MetadataImage; readonly brokerId: number },
     rpc: Rpc<Request, Response>,
     request: Request,
@@ -54,7 +54,7 @@ export class BrokerCalls {
     const bytes = rpc.encodeRequest(request);
     const outcome = await this.#channels.unary({ host, port }, rpc.method, bytes, callOptions);
     const peer = `broker ${brokerId}`;
-    if (outcome.ok) return decodedAnswer(rpc, outcome.value, peer);
+    if (outcome.ok) return decodePeerResponse(rpc, outcome.value, peer);
     const failed = callFailure(outcome.error, 'BROKER_NOT_AVAILABLE', peer);
     return { ok: false, error: { ...failed, about: { ...about, ...failed.about } } };
   }

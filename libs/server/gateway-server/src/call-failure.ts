@@ -23,7 +23,7 @@ export function callFailure(
 }
 
 /** Decodes the response in `bytes`. Fails with UNKNOWN_SERVER_ERROR if it is malformed. */
-export function decodedAnswer<Request, Response>(
+export function decodePeerResponse<Request, Response>(
   rpc: Rpc<Request, Response>,
   bytes: Uint8Array,
   peer: string,

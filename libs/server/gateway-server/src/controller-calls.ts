@@ -3,7 +3,7 @@ import { success, type Result } from '@milena/model';
 import type { Clock } from '@milena/platform';
 import type { ActiveControllerChannel } from '@milena/raft-driver';
 import type { AdminCall } from './admin-method';
-import { callFailure, decodedAnswer } from './call-failure';
+import { callFailure, decodePeerResponse } from './call-failure';
 import type { ChangeRequest, MetadataChange } from './gateway-context';
 
 /** Total timeout of a write: the controller's processing plus the wait until the gateway's image has the change. */
@@ -34,7 +34,7 @@ export async function callController<Request extends ChangeRequest, Response ext
   const outcome = await channel.unary(rpc.method, rpc.encodeRequest(whole), TIMEOUT_MS, trace);
   const peer = 'the active controller';
   if (!outcome.ok) return { ok: false, error: callFailure(outcome.error, 'NOT_CONTROLLER', peer) };
-  const response = decodedAnswer(rpc, outcome.value, peer);
+  const response = decodePeerResponse(rpc, outcome.value, peer);
   if (!response.ok || response.value.metadataOffset < 0) return response;
   await waitFor(response.value.metadataOffset, Math.max(0, deadline - clock.monotonicMs()));
   return success(response.value);

@@ -44,7 +44,7 @@ export interface GatewayContext {
   /** The controller mutation quota. Every write that creates or deletes partitions must be checked against it. */
   readonly mutationQuota: MutationQuota;
   /** Sends a request to a broker, with a timeout. */
-  askBroker<Request, Response>(
+  callBroker<Request, Response>(
     brokerId: number,
     rpc: Rpc<Request, Response>,
     request: Request,

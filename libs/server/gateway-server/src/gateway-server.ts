@@ -116,7 +116,7 @@ class Gateway implements GatewayServer {
   }
 
   isReady(): boolean {
-    return this.#readiness.look() && this.#clusterId !== undefined;
+    return this.#readiness.poll() && this.#clusterId !== undefined;
   }
 
   stop(): void {
@@ -140,8 +140,8 @@ class Gateway implements GatewayServer {
       hasLiveLeader: () => metadataLog.health() && metadataLog.leader().leaderId !== undefined,
       change: (rpc, request, call) => callController({ clock, channel, waitFor }, rpc, request, call),
       mutationQuota: createMutationQuota(server, clock, () => this.#follower.image),
-      askBroker: (brokerId, rpc, request, call) =>
-        this.#brokers.ask({ image: this.#follower.image, brokerId }, rpc, request, call),
+      callBroker: (brokerId, rpc, request, call) =>
+        this.#brokers.send({ image: this.#follower.image, brokerId }, rpc, request, call),
       quorum: this.#quorum,
     };
   }

@@ -1,14 +1,14 @@
 import { listTopicConfigsRpc } from '@milena/cluster-protocol';
 import { success } from '@milena/model';
 import { ReadConsistency } from '@milena/proto';
-import { broker, GatewayScene, served, topic } from './testing/gateway-scene';
+import { broker, GatewayFixture, served, topic } from './testing/gateway-fixture';
 
 const { STALE, LINEARIZABLE } = ReadConsistency;
 const ORDERS = { name: 'topics/orders' };
 
 /** Creates a gateway that has not yet applied a topic that the quorum has committed. */
-async function lagging(): Promise<GatewayScene> {
-  const scene = await GatewayScene.with([broker(1)]);
+async function lagging(): Promise<GatewayFixture> {
+  const scene = await GatewayFixture.with([broker(1)]);
   scene.log.commit(topic('orders', 1, [1]), { isTold: false });
   return scene;
 }
@@ -23,7 +23,7 @@ describe('a read', () => {
   });
 
   it('does not time out if the last committed record is a control record', async () => {
-    const scene = await GatewayScene.with([broker(1), ...topic('orders', 1, [1])]);
+    const scene = await GatewayFixture.with([broker(1), ...topic('orders', 1, [1])]);
     scene.log.beginEpoch(102, 4);
     expect(await scene.call('TopicService/GetTopic', { ...ORDERS, readConsistency: LINEARIZABLE })).toMatchObject({
       topic: ORDERS,
@@ -45,7 +45,7 @@ describe('a read', () => {
   });
 
   it('waits for a leader until its timeout', async () => {
-    const scene = await GatewayScene.with([broker(1), ...topic('orders', 1, [1])]);
+    const scene = await GatewayFixture.with([broker(1), ...topic('orders', 1, [1])]);
     scene.log.isLive = false;
     scene.time.timers.after(2_000, () => (scene.log.isLive = true));
     expect((await scene.call('TopicService/GetTopic', ORDERS)).failure).toBeUndefined();
@@ -55,13 +55,13 @@ describe('a read', () => {
   });
 
   it('is rejected if its consistency level is unknown', async () => {
-    const scene = await GatewayScene.with([broker(1)]);
+    const scene = await GatewayFixture.with([broker(1)]);
     const { failure } = await scene.call('ClusterService/GetCluster', { readConsistency: 7 });
     expect(failure).toMatchObject({ code: 'INVALID_REQUEST', violations: [{ field: 'read_consistency' }] });
   });
 
   it('of configs also makes the broker catch up, unless it may be stale', async () => {
-    const scene = await GatewayScene.with([broker(1), ...topic('orders', 1, [1])]);
+    const scene = await GatewayFixture.with([broker(1), ...topic('orders', 1, [1])]);
     const asked: number[] = [];
     const handler = served(listTopicConfigsRpc, ({ metadataEnd }) => {
       asked.push(metadataEnd);
@@ -85,7 +85,7 @@ describe('a read', () => {
     ['TopicService/ListPartitions', { parent: 'topics/orders' }],
     ['TopicService/ListReassignments', { parent: 'topics/-' }],
   ])('by %s is linearizable unless it may be stale', async (method, request) => {
-    const scene = await GatewayScene.with([broker(1), ...topic('orders', 1, [1])]);
+    const scene = await GatewayFixture.with([broker(1), ...topic('orders', 1, [1])]);
     scene.log.isLive = false;
     expect((await scene.call(method, request)).failure?.code).toBe('LEADER_NOT_AVAILABLE');
     expect((await scene.call(method, { ...request, readConsistency: STALE })).failure).toBeUndefined();

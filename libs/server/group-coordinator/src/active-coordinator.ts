@@ -25,14 +25,14 @@ import { DeadlineTimer, type Platform } from '@milena/platform';
 import { TransactionGuard, type Partition } from '@milena/replica-manager';
 import type { ReplicatedState } from '@milena/replicated-state';
 import { refuseMarker, type OfferedMarker } from '@milena/replication';
-import type { ConsumerSurroundings } from './consumer-surroundings';
+import type { GroupEnvironment } from './group-environment';
 import { newMemberId } from './member-id';
 
 /** The dependencies that all group coordinators of a broker share. */
 export interface CoordinatorParts {
   readonly platform: Platform;
   readonly settings: GroupSettings;
-  readonly surroundings: ConsumerSurroundings;
+  readonly surroundings: GroupEnvironment;
   /** `offsets.commit.timeout.ms` */
   readonly commitTimeoutMs: number;
   /** Appends to a partition if this broker leads it in the given epoch. */
@@ -44,7 +44,7 @@ export interface CoordinatorParts {
 }
 
 /** An operation on a group coordinator, which may call `respond` later. */
-export type Ask<Response> = (groups: GroupCoordinator, now: Moment, respond: Respond<Response>) => void;
+export type GroupOperation<Response> = (groups: GroupCoordinator, now: Moment, respond: Respond<Response>) => void;
 
 /**
  * The active group coordinator of one partition. Connects a `GroupCoordinator` to its replicated state and its timer.
@@ -52,7 +52,7 @@ export type Ask<Response> = (groups: GroupCoordinator, now: Moment, respond: Res
 export class ActiveCoordinator implements Coordinator<GroupsImage> {
   readonly groups: GroupCoordinator;
   readonly #log: CoordinatorLog;
-  readonly #kept: ReplicatedState<GroupsImage, CoordinatorRecord, LogEntry, LogEntry>;
+  readonly #state: ReplicatedState<GroupsImage, CoordinatorRecord, LogEntry, LogEntry>;
   readonly #timer: DeadlineTimer;
 
   constructor(
@@ -64,7 +64,7 @@ export class ActiveCoordinator implements Coordinator<GroupsImage> {
     const { platform, settings, append, count } = parts;
     const { clock, logger, random, timers } = platform;
     this.#log = new CoordinatorLog({ clock, append: (epoch, batches) => append(partition, epoch, batches) });
-    this.#kept = createCoordinatorState({
+    this.#state = createCoordinatorState({
       ...{ name: 'group-coordinator', empty: GroupsImage.empty, image, log: this.#log, timers },
       replay: (before, records) => before.replay(records),
       encode: encodeCoordinatorRecord,
@@ -77,7 +77,7 @@ export class ActiveCoordinator implements Coordinator<GroupsImage> {
       streamsTimes: (groupId) => parts.surroundings.streamsTimes(groupId),
       topics: () => parts.surroundings.topics(),
       logger,
-      image: () => this.#kept.latest,
+      image: () => this.#state.latest,
       newMemberId: (prefix) => newMemberId(prefix, random),
       outputs: { write: (write) => this.#write(write), count },
     });
@@ -91,7 +91,7 @@ export class ActiveCoordinator implements Coordinator<GroupsImage> {
 
   /** The state built from committed records only. */
   get committed(): GroupsImage {
-    return this.#kept.committed;
+    return this.#state.committed;
   }
 
   get committedUpTo(): LogPosition | undefined {
@@ -100,18 +100,18 @@ export class ActiveCoordinator implements Coordinator<GroupsImage> {
 
   /** Starts coordinating in the given leader epoch. */
   start(leaderEpoch: number): void {
-    this.#kept.onLeader(leaderEpoch);
+    this.#state.onLeader(leaderEpoch);
     this.groups.load(this.#now());
     this.#timer.schedule();
   }
 
   /** Continues in a higher leader epoch without affecting members or pending requests. */
   continueIn(leaderEpoch: number): void {
-    this.#kept.onNextEpoch(leaderEpoch);
+    this.#state.onNextEpoch(leaderEpoch);
   }
 
   /** Runs an operation on the coordinator. The response may take until a group's next generation is formed. */
-  ask<Response>(question: Ask<Response>): Promise<Response> {
+  execute<Response>(question: GroupOperation<Response>): Promise<Response> {
     return new Promise((resolve) => {
       question(this.groups, this.#now(), resolve);
       this.#timer.schedule();
@@ -120,7 +120,7 @@ export class ActiveCoordinator implements Coordinator<GroupsImage> {
 
   /** Completes the writes below the new high watermark. */
   highWatermarkMoved(): void {
-    for (const batch of this.#log.takeCommitted(this.partition.highWatermark)) this.#kept.onCommitted(batch);
+    for (const batch of this.#log.takeCommitted(this.partition.highWatermark)) this.#state.onCommitted(batch);
   }
 
   /** Returns the guard that keeps a producer from committing offsets in a transaction that would never be ended. */
@@ -135,7 +135,7 @@ export class ActiveCoordinator implements Coordinator<GroupsImage> {
     const { producerId, producerEpoch, outcome, coordinatorEpoch } = end;
     const record = { type: 'TransactionEnd', producerId, producerEpoch, outcome, coordinatorEpoch } as const;
     const decision = { records: [record], respond: () => undefined };
-    const written = this.#kept.submit(() => decision, { operation: 'transaction end', timeoutMs });
+    const written = this.#state.submit(() => decision, { operation: 'transaction end', timeoutMs });
     this.highWatermarkMoved();
     const ended = await written;
     return ended.ok ? 'NONE' : ended.error.code;
@@ -150,12 +150,12 @@ export class ActiveCoordinator implements Coordinator<GroupsImage> {
   close(): void {
     this.#timer.close();
     this.groups.close(this.#now());
-    this.#kept.onResigned();
+    this.#state.onResigned();
   }
 
   #write({ operation, records, settled }: RequestedWrite): void {
     const timeoutMs = this.parts.commitTimeoutMs;
-    const written = this.#kept.submit(() => ({ records, respond: () => undefined }), { operation, timeoutMs });
+    const written = this.#state.submit(() => ({ records, respond: () => undefined }), { operation, timeoutMs });
     void written.then((outcome) => {
       settled(outcome.ok ? undefined : outcome.error.code, this.#now());
       this.#timer.schedule();

@@ -19,8 +19,8 @@ import {
   missingConsumerGroup,
   missingShareGroup,
   missingStreamsGroup,
-  refusedHeartbeat,
-  refusedStreamsHeartbeat,
+  failedHeartbeat,
+  failedStreamsHeartbeat,
   unknownGroup,
   type CommitOffsetsRequest,
   type CommitOffsetsResponse,
@@ -52,10 +52,10 @@ import {
 } from '@milena/groups';
 import { OFFSETS_TOPIC, type MetadataDelta } from '@milena/metadata';
 import type { ErrorName, Result, TopicPartition, Uuid } from '@milena/model';
-import { agreed, type BrokerReplicas, type PartitionObserver } from '@milena/replica-manager';
+import { verifyWithCoordinator, type BrokerReplicas, type PartitionObserver } from '@milena/replica-manager';
 import type { OfferedMarker } from '@milena/replication';
-import { ActiveCoordinator, type Ask, type CoordinatorParts } from './active-coordinator';
-import { ConsumerSurroundings } from './consumer-surroundings';
+import { ActiveCoordinator, type GroupOperation, type CoordinatorParts } from './active-coordinator';
+import { GroupEnvironment } from './group-environment';
 import { registerCoordinatorMetrics } from './coordinator-metrics';
 import type { GroupCoordinators, TransactionOffsetsRequest } from './group-coordinators';
 import { groupSettingsOf } from './group-settings-of';
@@ -85,7 +85,7 @@ export function createGroupCoordinators(options: GroupCoordinatorsOptions): Host
 
 class Coordinators implements HostedCoordinators {
   readonly #topic: CoordinatorTopic;
-  readonly #surroundings: ConsumerSurroundings;
+  readonly #environment: GroupEnvironment;
   readonly #settings: GroupSettings;
   readonly #partitions: CoordinatorPartitions<GroupsImage, ActiveCoordinator>;
 
@@ -103,11 +103,11 @@ class Coordinators implements HostedCoordinators {
       highWatermark: (topicPartition) => replicas().logs.find(topicPartition)?.highWatermark,
     });
     this.#settings = groupSettingsOf(config.server);
-    this.#surroundings = new ConsumerSurroundings(config, options.image);
+    this.#environment = new GroupEnvironment(config, options.image);
     const parts: CoordinatorParts = {
       platform,
       settings: this.#settings,
-      surroundings: this.#surroundings,
+      surroundings: this.#environment,
       commitTimeoutMs: config.server.number('offsets.commit.timeout.ms'),
       append: (partition, leaderEpoch, batches) => replicas().appendForBroker(partition, { leaderEpoch, batches }),
       count,
@@ -132,8 +132,8 @@ class Coordinators implements HostedCoordinators {
   }
 
   apply(delta: MetadataDelta): void {
-    this.#partitions.forgetStrays();
-    this.#surroundings.apply(delta);
+    this.#partitions.deleteStrayState();
+    this.#environment.apply(delta);
     const topics = [...delta.deletedTopics.values()];
     if (topics.length > 0) this.#partitions.whenLoaded((coordinator) => coordinator.topicsDeleted(topics));
   }
@@ -151,50 +151,50 @@ class Coordinators implements HostedCoordinators {
   }
 
   consumerHeartbeat(request: ConsumerHeartbeatRequest): Promise<ConsumerHeartbeatResponse> {
-    return this.#ask<ConsumerHeartbeatResponse>(request.groupId, {
+    return this.#route<ConsumerHeartbeatResponse>(request.groupId, {
       ask: (groups, now, respond) => groups.consumerHeartbeat(request, now, respond),
-      refuse: (error) => refusedHeartbeat({ error }),
+      refuse: (error) => failedHeartbeat({ error }),
     });
   }
 
   shareHeartbeat(request: ShareHeartbeatRequest): Promise<ConsumerHeartbeatResponse> {
-    return this.#ask<ConsumerHeartbeatResponse>(request.groupId, {
+    return this.#route<ConsumerHeartbeatResponse>(request.groupId, {
       ask: (groups, now, respond) => groups.shareHeartbeat(request, now, respond),
-      refuse: (error) => refusedHeartbeat({ error }),
+      refuse: (error) => failedHeartbeat({ error }),
     });
   }
 
-  shareStatesKept(groupId: string, partitions: Partitions): Promise<ErrorName> {
-    return this.#ask<ErrorName>(groupId, {
-      ask: (groups, now, respond) => groups.shareStatesKept(groupId, partitions, now, respond),
+  shareStatesInitialized(groupId: string, partitions: Partitions): Promise<ErrorName> {
+    return this.#route<ErrorName>(groupId, {
+      ask: (groups, now, respond) => groups.shareStatesInitialized(groupId, partitions, now, respond),
       refuse: (error) => error,
     });
   }
 
-  shareTopicsForgotten(groupId: string, topicIds: ReadonlySet<Uuid>): Promise<ErrorName> {
-    return this.#ask<ErrorName>(groupId, {
-      ask: (groups, now, respond) => groups.shareTopicsForgotten(groupId, topicIds, now, respond),
+  shareStatesDeleted(groupId: string, topicIds: ReadonlySet<Uuid>): Promise<ErrorName> {
+    return this.#route<ErrorName>(groupId, {
+      ask: (groups, now, respond) => groups.shareStatesDeleted(groupId, topicIds, now, respond),
       refuse: (error) => error,
     });
   }
 
   streamsHeartbeat(request: StreamsHeartbeatRequest): Promise<StreamsHeartbeatResponse> {
-    return this.#ask<StreamsHeartbeatResponse>(request.groupId, {
+    return this.#route<StreamsHeartbeatResponse>(request.groupId, {
       ask: (groups, now, respond) => groups.streamsHeartbeat(request, now, respond),
-      refuse: (error) => refusedStreamsHeartbeat({ error }),
+      refuse: (error) => failedStreamsHeartbeat({ error }),
     });
   }
 
   joinGroup(request: JoinGroupRequest): Promise<JoinGroupResponse> {
     const { groupId, memberId } = request;
-    return this.#ask<JoinGroupResponse>(groupId, {
+    return this.#route<JoinGroupResponse>(groupId, {
       ask: (groups, now, respond) => groups.joinGroup(request, now, respond),
       refuse: (error) => failedJoin(memberId, error),
     });
   }
 
   syncGroup(request: SyncGroupRequest): Promise<SyncGroupResponse> {
-    return this.#ask<SyncGroupResponse>(request.groupId, {
+    return this.#route<SyncGroupResponse>(request.groupId, {
       ask: (groups, now, respond) => groups.syncGroup(request, now, respond),
       // The rebalance in progress is lost. This error makes members rejoin without rediscovering the coordinator.
       refuse: (error) => failedSync(unlessLoading(error, 'REBALANCE_IN_PROGRESS')),
@@ -202,7 +202,7 @@ class Coordinators implements HostedCoordinators {
   }
 
   heartbeat(request: HeartbeatRequest): Promise<HeartbeatResponse> {
-    return this.#ask<HeartbeatResponse>(request.groupId, {
+    return this.#route<HeartbeatResponse>(request.groupId, {
       ask: (groups, now, respond) => groups.heartbeat(request, now, respond),
       // Safe, because every member gets a full session timeout once loading ends.
       refuse: (error) => ({ error: unlessLoading(error, 'NONE') }),
@@ -210,14 +210,14 @@ class Coordinators implements HostedCoordinators {
   }
 
   leaveGroup(request: LeaveGroupRequest): Promise<LeaveGroupResponse> {
-    return this.#ask<LeaveGroupResponse>(request.groupId, {
+    return this.#route<LeaveGroupResponse>(request.groupId, {
       ask: (groups, now, respond) => groups.leaveGroup(request, now, respond),
       refuse: (error) => ({ error, members: [] }),
     });
   }
 
   commitOffsets(request: CommitOffsetsRequest): Promise<CommitOffsetsResponse> {
-    return this.#ask<CommitOffsetsResponse>(request.groupId, {
+    return this.#route<CommitOffsetsResponse>(request.groupId, {
       ask: (groups, now, respond) => groups.commitOffsets(request, now, respond),
       refuse: (error) => commitOutcome(request, error),
     });
@@ -232,7 +232,7 @@ class Coordinators implements HostedCoordinators {
     if (typeof found === 'string') return commitOutcome(request, found);
     const guard = found.guard(transaction);
     const place = { topic: OFFSETS_TOPIC, partition: this.partitionFor(groupId) };
-    const error = guard.isOpen ? 'NONE' : await agreed([guard], () => admit(place));
+    const error = guard.isOpen ? 'NONE' : await verifyWithCoordinator([guard], () => admit(place));
     if (error !== 'NONE') return commitOutcome(request, error);
     return guard.admits ? this.commitOffsets(request) : commitOutcome(request, 'INVALID_TXN_STATE');
   }
@@ -277,7 +277,7 @@ class Coordinators implements HostedCoordinators {
   deleteGroups(groupIds: readonly string[]): Promise<readonly DeletedGroup[]> {
     return Promise.all(
       groupIds.map((groupId) =>
-        this.#ask<DeletedGroup>(groupId, {
+        this.#route<DeletedGroup>(groupId, {
           ask: (groups, now, respond) => groups.deleteGroup(groupId, now, respond),
           refuse: (error) => ({ groupId, error }),
         }),
@@ -286,7 +286,7 @@ class Coordinators implements HostedCoordinators {
   }
 
   deleteOffsets(request: DeleteOffsetsRequest): Promise<DeleteOffsetsResponse> {
-    return this.#ask<DeleteOffsetsResponse>(request.groupId, {
+    return this.#route<DeleteOffsetsResponse>(request.groupId, {
       ask: (groups, now, respond) => groups.deleteOffsets(request, now, respond),
       refuse: (error) => ({ error, topics: [] }),
     });
@@ -301,12 +301,12 @@ class Coordinators implements HostedCoordinators {
     return typeof found === 'string' ? Promise.resolve(found) : found.endTransaction(end, timeoutMs);
   }
 
-  #ask<Response>(
+  #route<Response>(
     groupId: string,
-    { ask, refuse }: { readonly ask: Ask<Response>; readonly refuse: (error: ErrorName) => Response },
+    { ask, refuse }: { readonly ask: GroupOperation<Response>; readonly refuse: (error: ErrorName) => Response },
   ): Promise<Response> {
     const found = this.#coordinator(groupId);
-    return typeof found === 'string' ? Promise.resolve(refuse(found)) : found.ask(ask);
+    return typeof found === 'string' ? Promise.resolve(refuse(found)) : found.execute(ask);
   }
 
   #coordinator(groupId: string): ActiveCoordinator | ErrorName {

@@ -57,9 +57,9 @@ export interface GroupCoordinators {
   shareHeartbeat(request: ShareHeartbeatRequest): Promise<ConsumerHeartbeatResponse>;
   describeShareGroup(groupId: string): Promise<ShareGroupDescription>;
   /** Records that the share state of these partitions is initialized, so that they can be assigned. */
-  shareStatesKept(groupId: string, partitions: Partitions): Promise<ErrorName>;
+  shareStatesInitialized(groupId: string, partitions: Partitions): Promise<ErrorName>;
   /** Records that the share state of these topics is deleted. */
-  shareTopicsForgotten(groupId: string, topicIds: ReadonlySet<Uuid>): Promise<ErrorName>;
+  shareStatesDeleted(groupId: string, topicIds: ReadonlySet<Uuid>): Promise<ErrorName>;
   /** Handles StreamsGroupHeartbeat (KIP-1071). Resolves once the state in the response is committed. */
   streamsHeartbeat(request: StreamsHeartbeatRequest): Promise<StreamsHeartbeatResponse>;
   /** Handles JoinGroup. Resolves once the next generation has formed, which can take the longest rebalance timeout. */

@@ -74,7 +74,7 @@ export interface ApiHandler<A extends Api = Api, Context extends NodeRequestCont
   /**
    * The error response to a version that is advertised but not supported. Needed only by APIs that have such versions.
    */
-  refuseVersion?(request: RequestOf<A>): ResponseInputOf<A>;
+  rejectVersion?(request: RequestOf<A>): ResponseInputOf<A>;
 }
 
 /** A handler that works on a controller as well as on a broker. */

@@ -11,7 +11,7 @@ export type DeriveScramKeys = (
 ) => Pick<ScramCredential, 'storedKey' | 'serverKey'>;
 
 /** Authenticates the clients of one SASL listener. */
-export interface SaslLogins {
+export interface ListenerAuthenticator {
   readonly mechanisms: readonly string[];
   /** Longest lifetime of a SASL session; 0 or less for no limit. */
   sessionMs(mechanism: string): number;
@@ -26,7 +26,7 @@ export interface SaslLogins {
 export interface ApiPorts {
   readonly deriveScramKeys: DeriveScramKeys;
   /** Returns the authenticator of a listener, or undefined if it has no SASL. Called once per listener. */
-  readonly logins?: (listener: string) => SaslLogins | undefined;
+  readonly logins?: (listener: string) => ListenerAuthenticator | undefined;
   readonly audit?: Audit;
   readonly admitChange?: AdmitChange;
 }

@@ -1,4 +1,4 @@
-import type { BrokerConfig, LostBrokers, ProducerIds } from '@milena/broker-lifecycle';
+import type { BrokerConfig, RecentlyFencedBrokers, ProducerIds } from '@milena/broker-lifecycle';
 import type { GroupCoordinators } from '@milena/group-coordinator';
 import type { MetadataImage } from '@milena/metadata';
 import type { Uuid } from '@milena/model';
@@ -17,7 +17,7 @@ export interface BrokerContext {
   readonly replicaManager: ReplicaManager;
   readonly producerIds: ProducerIds;
   /** Recently fenced brokers that Metadata responses still list. */
-  readonly lostBrokers: Pick<LostBrokers, 'has'>;
+  readonly lostBrokers: Pick<RecentlyFencedBrokers, 'has'>;
   /** The logs of the replicas on this broker. */
   readonly replicaLogs: ReplicaLogs;
   readonly logDirectories: LogDirectories;

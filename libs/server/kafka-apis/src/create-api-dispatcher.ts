@@ -69,14 +69,14 @@ export function createApiDispatcher<Parts extends Omit<Shared, 'advertisedApis'>
     const startedMs = clock.monotonicMs();
     const access = authorizer.access(broker.image(), connection, handler.api.name);
     try {
-      return await carryOut<Parts>(handler, { header, reader }, shared, { connection, turn, access, sasl });
+      return await invokeHandler<Parts>(handler, { header, reader }, shared, { connection, turn, access, sasl });
     } finally {
       measure(handler.api, header.apiVersion, clock.monotonicMs() - startedMs);
     }
   };
 }
 
-async function carryOut<Parts>(
+async function invokeHandler<Parts>(
   handler: ApiHandler<Api, Parts & NodeRequestContext>,
   { header, reader }: { readonly header: RequestHeader; readonly reader: ByteReader },
   shared: NoInfer<Parts> & Shared,
@@ -108,7 +108,7 @@ async function carryOut<Parts>(
   let problem: string | undefined;
   try {
     const isServed = apiVersion >= api.servedSince;
-    const answering = isServed ? handler.handle(request, context) : handler.refuseVersion?.(request);
+    const answering = isServed ? handler.handle(request, context) : handler.rejectVersion?.(request);
     const workMs = decodeMs + clock.monotonicMs() - decodedMs;
     const response = await answering;
     const requestBytes = reader.buffer.length;

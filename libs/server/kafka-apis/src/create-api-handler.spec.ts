@@ -21,12 +21,12 @@ describe('the dispatcher', () => {
     ['a version above those advertised', metadata.key, metadata.versions.max + 1],
     ['a version below those advertised', 1, 3],
   ])('closes the connection for %s, because the response format is unknown', async (_name, key, version) => {
-    await expect(new FakeBroker().askBytes(header(key, version))).rejects.toThrow(CloseConnection);
+    await expect(new FakeBroker().sendBytes(header(key, version))).rejects.toThrow(CloseConnection);
   });
 
   it('closes the connection for malformed bytes', async () => {
-    await expect(new FakeBroker().askBytes(header(metadata.key, 1))).rejects.toThrow(MalformedInput);
-    await expect(new FakeBroker().askBytes(Buffer.alloc(3))).rejects.toThrow(MalformedInput);
+    await expect(new FakeBroker().sendBytes(header(metadata.key, 1))).rejects.toThrow(MalformedInput);
+    await expect(new FakeBroker().sendBytes(Buffer.alloc(3))).rejects.toThrow(MalformedInput);
   });
 });
 
@@ -46,7 +46,7 @@ describe('a request behind other in-flight requests', () => {
       asked.push(name);
       return Promise.resolve();
     };
-    await new FakeBroker().askBytes(frames[name](), { comes, passOn() {} });
+    await new FakeBroker().sendBytes(frames[name](), { comes, passOn() {} });
     expect(asked).toEqual(waits ? [name] : []);
   });
 });
@@ -55,7 +55,7 @@ describe('ApiVersions', () => {
   it.each([6, 99, -1])(
     'responds to version %i in the version 0 format, with the supported versions',
     async (version) => {
-      const answer = await new FakeBroker().askBytes(Buffer.concat([header(18, version), Buffer.from('odd bytes')]));
+      const answer = await new FakeBroker().sendBytes(Buffer.concat([header(18, version), Buffer.from('odd bytes')]));
       expect(apiVersions.decodeResponse(0, answer ?? Buffer.alloc(0))).toMatchObject({
         correlationId: 7,
         body: { errorCode: errorCode('UNSUPPORTED_VERSION'), apiKeys: [{ apiKey: 18, minVersion: 0, maxVersion: 5 }] },
@@ -75,19 +75,19 @@ describe('ApiVersions', () => {
     'responds to a client that expects node %2$i of cluster %1$s with %3$s',
     async (clusterId, nodeId, error) => {
       const request = { clientSoftwareName: 'java', clientSoftwareVersion: '4.4.0', clusterId, nodeId };
-      expect((await new FakeBroker().answer(apiVersions, 5, request)).errorCode).toBe(errorCode(error));
+      expect((await new FakeBroker().call(apiVersions, 5, request)).errorCode).toBe(errorCode(error));
     },
   );
 
   it.each([0, 1, 2, 3, 4, 5])('lists every supported API, version %i', async (version) => {
     const request = { clientSoftwareName: 'librdkafka', clientSoftwareVersion: '2.0.2' };
-    const { errorCode: error, apiKeys } = await new FakeBroker().answer(apiVersions, version, request);
+    const { errorCode: error, apiKeys } = await new FakeBroker().call(apiVersions, version, request);
     expect(error).toBe(0);
     expect(apiKeys.map(({ apiKey }) => apiKey).sort()).toEqual(KAFKA_APIS.map(({ key }) => key).sort());
   });
 
   it('advertises Produce from version 0, because librdkafka otherwise disables compression', async () => {
-    const { apiKeys } = await new FakeBroker().answer(apiVersions, 0, {});
+    const { apiKeys } = await new FakeBroker().call(apiVersions, 0, {});
     expect(apiKeys.find(({ apiKey }) => apiKey === 0)).toEqual({ apiKey: 0, minVersion: 0, maxVersion: 13 });
   });
 
@@ -96,21 +96,21 @@ describe('ApiVersions', () => {
   it('returns the finalized features and their epoch', async () => {
     const broker = new FakeBroker();
     broker.commit([{ type: 'FeatureLevelRecord', name: 'metadata.version', featureLevel: 27 }]);
-    const answer = await broker.answer(apiVersions, 3, client);
+    const answer = await broker.call(apiVersions, 3, client);
     expect(answer.finalizedFeatures).toEqual([{ name: 'metadata.version', maxVersionLevel: 27, minVersionLevel: 27 }]);
     expect(answer.finalizedFeaturesEpoch).toBe(broker.image.provenance.offset);
   });
 
   it('reports a supported range that starts at 0 only from version 4 on', async () => {
     const supported = async (version: number) =>
-      (await new FakeBroker().answer(apiVersions, version, client)).supportedFeatures[0];
+      (await new FakeBroker().call(apiVersions, version, client)).supportedFeatures[0];
     expect(await supported(3)).toEqual({ name: 'kraft.version', minVersion: 1, maxVersion: 1 });
     expect(await supported(4)).toEqual({ name: 'kraft.version', minVersion: 0, maxVersion: 1 });
   });
 
   it('rejects an invalid client software name', async () => {
     const request = { clientSoftwareName: 'no good\n', clientSoftwareVersion: '1' };
-    expect(await new FakeBroker().answer(apiVersions, 3, request)).toMatchObject({
+    expect(await new FakeBroker().call(apiVersions, 3, request)).toMatchObject({
       errorCode: errorCode('INVALID_REQUEST'),
     });
   });

@@ -5,7 +5,7 @@ it('serves other requests while it processes a large one', async () => {
   const broker = new FakeBroker();
   const names = Array.from({ length: 5000 }, (_, index) => `topic-${index}`);
   const describe = (topics: readonly string[]) =>
-    broker.answer(describeConfigs, 4, {
+    broker.call(describeConfigs, 4, {
       resources: topics.map((resourceName) => ({ resourceType: 2, resourceName, configurationKeys: null })),
     });
   let isDone = false;

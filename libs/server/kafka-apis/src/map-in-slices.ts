@@ -20,7 +20,7 @@ export async function mapInSlices<Item, Mapped>(
     slice.push(map(item));
     if (!slicer.isDue()) continue;
     if (resumedMs !== undefined)
-      context.throttle.workedElsewhere(context, platform.clock.monotonicMs() - resumedMs, false);
+      context.throttle.chargeWorkTime(context, platform.clock.monotonicMs() - resumedMs, false);
     mapped.push(...(await Promise.all(slice)));
     slice = [];
     await slicer.pause();

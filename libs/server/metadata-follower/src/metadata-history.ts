@@ -83,7 +83,7 @@ export function metadataAt(disk: Disk, path: string, point: HistoryPoint): Metad
   let delta: MetadataDelta | undefined;
   let timestamp: TimestampMs | undefined;
   for (const stored of storedRecords(disk, path)) {
-    if (stored.snapshot === undefined ? isBeyond(stored, point) : isCleaned(stored, point)) {
+    if (stored.snapshot === undefined ? isBeyond(stored, point) : isSnapshotBeyond(stored, point)) {
       if (stored.snapshot === undefined) break;
       throw new RangeError(
         `the metadata log no longer reaches back to that point: it starts with a snapshot at offset ${stored.snapshot.offset}`,
@@ -111,7 +111,7 @@ function isBeyond({ batchOffset, timestamp }: StoredRecord, point: HistoryPoint)
 }
 
 /** Whether the snapshot contains records from after the point. */
-function isCleaned({ snapshot, content: stored }: StoredRecord, point: HistoryPoint): boolean {
+function isSnapshotBeyond({ snapshot, content: stored }: StoredRecord, point: HistoryPoint): boolean {
   if ('offset' in point) return snapshot !== undefined && snapshot.offset - 1 > point.offset;
   const isHeader = !Buffer.isBuffer(stored) && stored.type === 'snapshot-header';
   return isHeader && stored.lastContainedLogTimestamp > point.timestamp;

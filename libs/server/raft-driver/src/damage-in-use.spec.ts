@@ -123,7 +123,7 @@ describe('a start that cannot', () => {
     { operation: 'pread', code: 'EIO', pathIncludes: 'quorum-state' },
     { operation: 'list', code: 'EIO', pathIncludes: FOLDER },
     { operation: 'fsyncDirectory', code: 'EIO', pathIncludes: FOLDER },
-    { operation: 'makeFolder', code: 'EROFS', pathIncludes: FOLDER },
+    { operation: 'makeDirectory', code: 'EROFS', pathIncludes: FOLDER },
   ] as const)('$operation $pathIncludes ($code) says so, and the next one is as if nothing had been', async (fault) => {
     const { cluster, failing } = await started();
     cluster.kill(failing);

@@ -169,7 +169,7 @@ class Driver implements RaftDriver {
     const { platform, logFolder } = this.#options;
     const folder = metadataFolder(logFolder);
     if (this.#options.locksLogFolder === true) this.#lock = this.#lockFolder();
-    platform.disk.makeFolder(folder);
+    platform.disk.makeDirectory(folder);
     await platform.disk.fsyncDirectory(logFolder);
     this.#ballast?.fill();
     // A former process may have died between the rename of its quorum-state and the sync of the folder. What is acted on
@@ -295,7 +295,7 @@ class Driver implements RaftDriver {
   #lockFolder(): DiskLock {
     const { platform, logFolder } = this.#options;
     const path = `${logFolder}/.lock`;
-    platform.disk.makeFolder(logFolder);
+    platform.disk.makeDirectory(logFolder);
     const lock = platform.disk.lock(path);
     if (lock !== undefined) return lock;
     const holder = platform.disk.lockHolder(path) ?? 'another process';

@@ -123,7 +123,7 @@ describe('KAFKA-19489: two quorums from two truths about who votes', () => {
   it('a folder formatted with voters is not started with static ones', async () => {
     const cluster = new DriverCluster({ voters: [1, 2, 3], areStatic: true });
     await cluster.replaceDisk(1);
-    cluster.disk(1).makeFolder(FOLDER);
+    cluster.disk(1).makeDirectory(FOLDER);
     const checkpoint = { kraftVersion: 1, voters: [] };
     const now = timestampMs(0);
     await cluster.time.resolve(writeBootstrapCheckpoint(cluster.disk(1), FOLDER, checkpoint, now));

@@ -7,7 +7,7 @@ import type { Connector, Platform, ServiceHost } from '@milena/platform';
 import type { ActiveControllerChannel } from '@milena/raft-driver';
 import { createReplicaLogs, type ReplicaLogs } from './replica-logs';
 import { AlterPartitionSender } from './replication/alter-partition-sender';
-import { admitTransaction, type Admission, type AskCoordinator } from './produce/admit-transaction';
+import { admitTransaction, type Admission, type VerifyTransaction } from './produce/admit-transaction';
 import type { AppendOutcome, AppendRequest } from './produce/append-request';
 import { appendForBroker, type BrokerAppend } from './produce/append-for-broker';
 import { AppendOrder } from './produce/append-order';
@@ -21,25 +21,25 @@ import { BrokerDirectories } from './log-dirs/broker-directories';
 import { BrokerDirectory, type OpenedDirectory } from './log-dirs/broker-directory';
 import { createLogDirectories, type LogDirectories } from './log-dirs/log-directories';
 import { ReplicaMoves } from './log-dirs/replica-moves';
-import { PlaceSender } from './log-dirs/place-sender';
+import { AssignmentsManager } from './log-dirs/assignments-manager';
 import type { FetchOutcome, FetchRequest } from './fetch/fetch-request';
 import { HostedPartitions } from './partition/hosted-partitions';
 import type { Isolation } from './partition/isolation';
 import { LogMaintenance } from './log-maintenance';
-import { ParkedFetches } from './fetch/parked-fetches';
+import { FetchPurgatory } from './fetch/fetch-purgatory';
 import type { Partition } from './partition/partition';
 import { PartitionAssignment } from './partition-assignment';
 import type { PartitionEvents } from './partition/partition-events';
 import { PartitionQueries } from './partition/partition-queries';
 import type { PartitionObserver } from './partition/partition-observer';
 import { registerPartitionMetrics } from './partition/partition-metrics';
-import { PendingAcks } from './produce/pending-acks';
+import { ProducePurgatory } from './produce/produce-purgatory';
 import { prepareEntries } from './produce/prepare-entries';
 import { writeMarkers } from './produce/write-markers';
 import { createReplicaFetchers } from './replication/create-replica-fetchers';
 import type { ReplicaFetchers } from './replication/replica-fetchers';
 import type { ReplicaManager } from './replica-manager';
-import { registerReplicaMetrics, type InSyncSetChanges } from './replication/replica-metrics';
+import { registerReplicaMetrics, type IsrChangeCounters } from './replication/replica-metrics';
 import { FollowerSessions } from './replication/follower-sessions';
 import { serveReplicas } from './replication/replica-service';
 import { topicSettings } from './partition/topic-settings';
@@ -60,7 +60,7 @@ export interface ReplicaManagerOptions {
   readonly image: () => MetadataImage;
   readonly brokerEpoch: () => number;
   /** Verifies a partition with the transaction coordinator before a transaction's first records are appended to it. */
-  readonly askCoordinator: AskCoordinator;
+  readonly askCoordinator: VerifyTransaction;
   /** Notified of role changes, high watermark changes and removals of the replicas. */
   readonly observer: PartitionObserver;
   readonly onDirectoryFailed: (directory: BrokerDirectory, error: unknown) => void;
@@ -69,7 +69,7 @@ export interface ReplicaManagerOptions {
 /** The `ReplicaManager` that API handlers use, plus the operations that only the broker itself calls. */
 export interface BrokerReplicas extends ReplicaManager {
   /** Applies retention and checks free disk space now, without waiting for the next periodic check. */
-  lookAtDisks(): void;
+  checkFreeSpace(): void;
   /** Compacts the logs that are due now; resolves when the log cleaner is idle. */
   compactLogs(): Promise<void>;
   /** State of the replica logs, for the admin API. */
@@ -100,13 +100,13 @@ class Replicas implements BrokerReplicas {
   readonly directories: BrokerDirectories;
   readonly logDirectories: LogDirectories;
   readonly #hosted: HostedPartitions;
-  readonly #pendingAcks: PendingAcks;
+  readonly #pendingAcks: ProducePurgatory;
   readonly #appendOrder = new AppendOrder();
   /** Delayed consumer fetches, by isolation level. */
-  readonly #clients: Readonly<Record<Isolation, ParkedFetches>>;
+  readonly #consumerFetches: Readonly<Record<Isolation, FetchPurgatory>>;
   readonly #followers: FollowerSessions;
   readonly #sender: AlterPartitionSender;
-  readonly #places: PlaceSender | undefined;
+  readonly #assignmentsManager: AssignmentsManager | undefined;
   readonly #fetchers: ReplicaFetchers;
   readonly #assignment: PartitionAssignment;
   readonly #maintenance: LogMaintenance;
@@ -115,7 +115,7 @@ class Replicas implements BrokerReplicas {
   #hasResumedMoves = false;
   readonly #queries: PartitionQueries;
   readonly #traffic = new BrokerTraffic();
-  readonly #inSyncSetChanges: InSyncSetChanges;
+  readonly #isrChangeCounters: IsrChangeCounters;
 
   constructor(private readonly options: ReplicaManagerOptions) {
     const { platform, config, image } = options;
@@ -124,12 +124,12 @@ class Replicas implements BrokerReplicas {
     this.#hosted = new HostedPartitions(image);
     this.logs = createReplicaLogs(this.#hosted);
     this.#queries = new PartitionQueries(this.#hosted, platform.compressor);
-    this.#pendingAcks = new PendingAcks(platform, limits.pendingProduceMax);
-    this.#clients = {
-      uncommitted: new ParkedFetches(platform, limits.parkedFetchMax),
-      committed: new ParkedFetches(platform, limits.parkedFetchMax),
+    this.#pendingAcks = new ProducePurgatory(platform, limits.pendingProduceMax);
+    this.#consumerFetches = {
+      uncommitted: new FetchPurgatory(platform, limits.parkedFetchMax),
+      committed: new FetchPurgatory(platform, limits.parkedFetchMax),
     };
-    this.#followers = new FollowerSessions(new ParkedFetches(platform, limits.parkedFetchMax));
+    this.#followers = new FollowerSessions(new FetchPurgatory(platform, limits.parkedFetchMax));
     const room = {
       ...platform,
       reserveBytes: server.number('log.dir.reserve.bytes'),
@@ -137,10 +137,10 @@ class Replicas implements BrokerReplicas {
     };
     const directories = options.logDirectories.map((opened) => new BrokerDirectory(opened, room));
     this.directories = new BrokerDirectories(directories, options.unopenedDirectories);
-    const together = <T>(work: () => T): T => this.#together(work);
+    const together = <T>(work: () => T): T => this.#deferFetchCompletion(work);
     const sender = { ...options, ...platform, nodeId: config.nodeId };
     this.#sender = new AlterPartitionSender({ ...sender, together });
-    this.#places = options.reportsDirectories ? new PlaceSender(sender) : undefined;
+    this.#assignmentsManager = options.reportsDirectories ? new AssignmentsManager(sender) : undefined;
     this.#fetchers = createReplicaFetchers({ ...options, together });
     this.#assignment = this.#createAssignment();
     this.#maintenance = new LogMaintenance({
@@ -163,7 +163,7 @@ class Replicas implements BrokerReplicas {
       hosted: this.#hosted,
       bytesPerSecondMax: () => inForce().number('replica.alter.log.dirs.io.max.bytes.per.second') ?? Infinity,
       isCompacting: (partition) => this.#cleaner.isCompacting(partition),
-      onMoved: (partition) => this.#places?.tell(partition),
+      onMoved: (partition) => this.#assignmentsManager?.enqueue(partition),
       onDirectoryFailed: options.onDirectoryFailed,
     });
     this.logDirectories = createLogDirectories(this.directories, { hosted: this.#hosted, moves: this.#moves, image });
@@ -173,16 +173,16 @@ class Replicas implements BrokerReplicas {
       clock: platform.clock,
       lagTimeMaxMs: server.number('replica.lag.time.max.ms'),
     });
-    this.#inSyncSetChanges = this.#registerMetrics();
+    this.#isrChangeCounters = this.#registerMetrics();
   }
 
   compactLogs(): Promise<void> {
     return this.#cleaner.compactNow();
   }
 
-  lookAtDisks(): void {
+  checkFreeSpace(): void {
     this.#maintenance.expire();
-    for (const { room } of this.directories.online()) room.look();
+    for (const { room } of this.directories.online()) room.check();
   }
 
   start(): void {
@@ -192,11 +192,11 @@ class Replicas implements BrokerReplicas {
   }
 
   goOffline(directory: BrokerDirectory): void {
-    this.#together(() => this.#assignment.goOffline(directory));
+    this.#deferFetchCompletion(() => this.#assignment.goOffline(directory));
   }
 
   apply(delta: MetadataDelta, image: MetadataImage): void {
-    this.#together(() => this.#assignment.apply(delta, image));
+    this.#deferFetchCompletion(() => this.#assignment.apply(delta, image));
     if (!this.#hasResumedMoves) this.#moves.resume(this.directories);
     this.#hasResumedMoves = true;
   }
@@ -224,22 +224,22 @@ class Replicas implements BrokerReplicas {
     const { batches, ready } = prepareEntries(context, request);
     const partitions = request.entries.map(({ topicPartition }) => topicPartition);
     this.#appendOrder.run(partitions, ready, () =>
-      this.#together(() => appendToPartitions(context, request, { batches, admissions }, respond)),
+      this.#deferFetchCompletion(() => appendToPartitions(context, request, { batches, admissions }, respond)),
     );
   }
 
   appendForBroker(partition: Partition, append: BrokerAppend): Result<LogAppend> {
-    return this.#together(() => appendForBroker(partition, append));
+    return this.#deferFetchCompletion(() => appendForBroker(partition, append));
   }
 
   writeMarkers(...[request, respond]: Parameters<ReplicaManager['writeMarkers']>): void {
     const context = { hosted: this.#hosted, pendingAcks: this.#pendingAcks, clock: this.options.platform.clock };
-    this.#together(() => writeMarkers(context, request, respond));
+    this.#deferFetchCompletion(() => writeMarkers(context, request, respond));
   }
 
   fetch(request: FetchRequest, respond: (outcomes: readonly FetchOutcome[]) => void): void {
     const maxBytes = Math.min(request.maxBytes, this.options.config.server.number('fetch.max.bytes'));
-    const context = { hosted: this.#hosted, parked: this.#clients, traffic: this.#traffic };
+    const context = { hosted: this.#hosted, parked: this.#consumerFetches, traffic: this.#traffic };
     clientFetch(context, { ...request, maxBytes }, respond);
   }
 
@@ -256,10 +256,10 @@ class Replicas implements BrokerReplicas {
     const cleaned = this.#cleaner.close();
     this.#fetchers.close();
     this.#sender.close();
-    this.#places?.close();
+    this.#assignmentsManager?.close();
     for (const partition of this.#hosted.all()) partition.close('NOT_LEADER_OR_FOLLOWER');
     this.#pendingAcks.close('NOT_LEADER_OR_FOLLOWER');
-    for (const parked of [...Object.values(this.#clients), this.#followers.parked]) parked.close();
+    for (const parked of [...Object.values(this.#consumerFetches), this.#followers.parked]) parked.close();
     await cleaned;
     await this.#moves.close();
     await this.#maintenance.checkpointHighWatermarks();
@@ -268,12 +268,14 @@ class Replicas implements BrokerReplicas {
   /**
    * Runs `work` and completes delayed fetches only afterwards, so that one response carries all that `work` appended.
    */
-  #together<T>(work: () => T): T {
-    const { uncommitted, committed } = this.#clients;
-    return this.#followers.parked.together(() => uncommitted.together(() => committed.together(work)));
+  #deferFetchCompletion<T>(work: () => T): T {
+    const { uncommitted, committed } = this.#consumerFetches;
+    return this.#followers.parked.deferCompletion(() =>
+      uncommitted.deferCompletion(() => committed.deferCompletion(work)),
+    );
   }
 
-  #registerMetrics(): InSyncSetChanges {
+  #registerMetrics(): IsrChangeCounters {
     const { platform, image } = this.options;
     const { meter } = platform;
     registerTrafficMetrics(meter, this.#traffic, this.#hosted);
@@ -296,7 +298,7 @@ class Replicas implements BrokerReplicas {
       nodeId,
       hosted: this.#hosted,
       directories: this.directories,
-      places: this.#places,
+      places: this.#assignmentsManager,
       fetchers: this.#fetchers,
       settingsOf: (newest, topic) => topicSettings(newest, topic, serverConfigLayers(newest, config)),
       partitionOptions: {
@@ -316,9 +318,9 @@ class Replicas implements BrokerReplicas {
     const { logger } = platform;
     return {
       onAppended: (partition, bytes) => this.#followers.grew(partition, bytes),
-      onReadable: (partition, isolation, bytes) => this.#clients[isolation].grew(partition, bytes),
+      onReadable: (partition, isolation, bytes) => this.#consumerFetches[isolation].grew(partition, bytes),
       onRoleChanged: (partition) => {
-        for (const waiting of [...Object.values(this.#clients), this.#followers]) waiting.changed(partition);
+        for (const waiting of [...Object.values(this.#consumerFetches), this.#followers]) waiting.changed(partition);
         observer.roleChanged(partition);
       },
       onCommitted: (partition) => observer.committed(partition),
@@ -326,7 +328,7 @@ class Replicas implements BrokerReplicas {
       onRemoved: (partition) => observer.removed(partition),
       onProposal: (partition, proposal) => {
         const isr = proposal.newIsr.map(({ brokerId }) => brokerId);
-        this.#inSyncSetChanges[proposal.kind].add(1);
+        this.#isrChangeCounters[proposal.kind].add(1);
         logger.info('proposing ISR change', { ...partition.topicPartition, kind: proposal.kind, isr });
         this.#sender.enqueue(partition, proposal);
       },

@@ -1,7 +1,7 @@
 import { createVirtualTime } from '@milena/platform/testing';
 import { DeadlineWheel, NOT_WAITING } from './deadline-wheel';
 
-function scene() {
+function setUp() {
   const time = createVirtualTime();
   const due: (readonly [string, number])[] = [];
   const wheel = new DeadlineWheel<{ name: string; slot: number }>(time, ({ name }) => due.push([name, time.nowMs()]));
@@ -15,7 +15,7 @@ function scene() {
 
 describe('deadline wheel', () => {
   test('fires deadlines in order, at most one slot late and never early', async () => {
-    const { time, due, add } = scene();
+    const { time, due, add } = setUp();
     add('late', 503);
     add('early', 27);
     await time.advance(1000);
@@ -26,7 +26,7 @@ describe('deadline wheel', () => {
   });
 
   test('does not fire for a removed item', async () => {
-    const { time, due, wheel, add } = scene();
+    const { time, due, wheel, add } = setUp();
     const item = add('gone', 50);
     add('kept', 50);
     wheel.remove(item);
@@ -47,7 +47,7 @@ describe('deadline wheel', () => {
   });
 
   test('has no timer while it is empty', async () => {
-    const { time, add } = scene();
+    const { time, add } = setUp();
     add('one', 10);
     await time.advance(100);
     expect(time.pending()).toBe(0);

@@ -1,19 +1,25 @@
 export { createReplicaManager, type BrokerReplicas } from './create-replica-manager';
 export type { FetchEntry, FetchOutcome, FetchRequest } from './fetch/fetch-request';
 export { BrokerDirectory, type OpenedDirectory } from './log-dirs/broker-directory';
-export { formerLivesOf } from './log-dirs/former-lives';
+export { intactIncarnationsOf } from './log-dirs/intact-incarnations';
 export type { DescribedReplica, DirectoryState, LogDirectories } from './log-dirs/log-directories';
 export type { CurrentLeader } from './partition/current-leader';
 export type { Isolation } from './partition/isolation';
-export type { EpochEndAnswer, EpochEndQuery, OffsetAnswer, OffsetQuery, OffsetSpec } from './partition/offset-query';
+export type {
+  EpochEndResult,
+  EpochEndQuery,
+  OffsetQueryResult,
+  OffsetQuery,
+  OffsetSpec,
+} from './partition/offset-query';
 export { onDisk } from './partition/on-disk';
 export { openRecords } from './partition/open-records';
 export { Partition } from './partition/partition';
 export { observers, type PartitionObserver } from './partition/partition-observer';
 export { readRecords } from './partition/read-records';
 export type { RecordDeletion } from './partition/record-deletion';
-export { agreed, TransactionGuard } from './partition/transaction-guard';
-export type { TransactionBeginning } from './produce/admit-transaction';
+export { verifyWithCoordinator, TransactionGuard } from './partition/transaction-guard';
+export type { TransactionVerificationRequest } from './produce/admit-transaction';
 export type { AppendEntry, AppendOutcome, AppendRequest, RequiredAcks } from './produce/append-request';
 export type { MarkerEntry } from './produce/write-markers';
 export { compare, type ReplicaLogs } from './replica-logs';

@@ -35,7 +35,7 @@ export class LogMaintenance {
     if (highWatermarkCheckpointMs > 0)
       this.#every('high watermarks', highWatermarkCheckpointMs, () => void this.checkpointHighWatermarks());
     this.#every('retention', retentionCheckMs, () => this.expire());
-    this.#every('isr', inSyncCheckMs, () => this.#checkInSyncSets());
+    this.#every('isr', inSyncCheckMs, () => this.#maybeShrinkIsrs());
     this.#flushByAgeAfter(FLUSH_SWEEP_MS.needed);
   }
 
@@ -93,8 +93,8 @@ export class LogMaintenance {
     }
   }
 
-  #checkInSyncSets(): void {
-    for (const partition of this.options.hosted.all()) partition.shrinkInSyncSet();
+  #maybeShrinkIsrs(): void {
+    for (const partition of this.options.hosted.all()) partition.maybeShrinkIsr();
   }
 
   #flushByAgeAfter(delayMs: number): void {

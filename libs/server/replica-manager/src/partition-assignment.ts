@@ -5,7 +5,7 @@ import type { PartitionLog } from '@milena/log-store';
 import type { DiskError, Logger } from '@milena/platform';
 import type { BrokerDirectories } from './log-dirs/broker-directories';
 import type { BrokerDirectory } from './log-dirs/broker-directory';
-import type { PlaceSender } from './log-dirs/place-sender';
+import type { AssignmentsManager } from './log-dirs/assignments-manager';
 import type { HostedPartitions } from './partition/hosted-partitions';
 import { onDisk } from './partition/on-disk';
 import { Partition } from './partition/partition';
@@ -25,7 +25,7 @@ export interface PartitionAssignmentOptions {
   readonly hosted: HostedPartitions;
   readonly directories: BrokerDirectories;
   /** Reports the replicas' log directories to the controller. Undefined in ZooKeeper mode. */
-  readonly places: PlaceSender | undefined;
+  readonly places: AssignmentsManager | undefined;
   readonly fetchers: ReplicaFetchers;
   readonly settingsOf: (image: MetadataImage, topic: string) => TopicSettings;
   /** Options that are the same for all partitions of this broker. */
@@ -43,7 +43,7 @@ export interface PartitionAssignmentOptions {
 export class PartitionAssignment {
   #isFirst = true;
   /** Partitions whose leader epoch changed in the delta that is being applied. */
-  #newlyLed: Partition[] = [];
+  #leaderChanges: Partition[] = [];
   /** Replicas that were not found at startup and may be in an offline log directory. */
   readonly #missing = new Set<string>();
 
@@ -56,7 +56,7 @@ export class PartitionAssignment {
       for (const partition of [...hosted.ofTopic(topicId)]) this.#remove(partition, 'delete');
     }
     const changed: Partition[] = [];
-    this.#newlyLed = [];
+    this.#leaderChanges = [];
     for (const [topicId, indexes] of delta.changedTopics) {
       const topic = image.topicById(topicId);
       if (topic === undefined) continue;
@@ -102,15 +102,15 @@ export class PartitionAssignment {
     const partition = known ?? this.#open(topicId, topicPartition, state, settings());
     if (partition === undefined) return undefined;
     const before = partition.leader;
-    partition.follow(state);
-    if (notedDirectory(state, nodeId) !== partition.directory.id) this.options.places?.tell(partition);
-    if (before.leaderEpoch !== state.leaderEpoch) this.#newlyLed.push(partition);
+    partition.applyState(state);
+    if (assignedDirectory(state, nodeId) !== partition.directory.id) this.options.places?.enqueue(partition);
+    if (before.leaderEpoch !== state.leaderEpoch) this.#leaderChanges.push(partition);
     return partition;
   }
 
   #logLeaders(): void {
     const { logger } = this.options;
-    const changed = this.#newlyLed;
+    const changed = this.#leaderChanges;
     if (changed.length > LOGGED_ONE_BY_ONE_MAX) {
       const led = changed.filter(({ role }) => role.kind === 'leader').length;
       const topics = new Set(changed.map(({ topicPartition }) => topicPartition.topic)).size;
@@ -135,12 +135,12 @@ export class PartitionAssignment {
     settings: TopicSettings,
   ): Partition | undefined {
     const { hosted, partitionOptions, onDirectoryFailed } = this.options;
-    const directory = this.#placeOf(topicId, topicPartition, state);
+    const directory = this.#chooseDirectory(topicId, topicPartition, state);
     if (directory === undefined) return undefined;
     const { logs } = directory;
     const found = logs.get(topicPartition);
-    if (found !== undefined && found.topicId === undefined && this.#isDoubtful(found, state)) {
-      this.#retire(directory, topicPartition, 'stray');
+    if (found !== undefined && found.topicId === undefined && this.#mayBeOfDeletedTopic(found, state)) {
+      this.#removeLog(directory, topicPartition, 'stray');
     }
     const failed: { by?: DiskError } = {};
     const log = this.#openLog(directory, { topicPartition, topicId, settings }, (error) => (failed.by = error));
@@ -165,14 +165,14 @@ export class PartitionAssignment {
   }
 
   /** Chooses the replica's log directory. Returns undefined if the replica may be in an offline directory. */
-  #placeOf(topicId: Uuid, topicPartition: TopicPartition, state: PartitionState): BrokerDirectory | undefined {
+  #chooseDirectory(topicId: Uuid, topicPartition: TopicPartition, state: PartitionState): BrokerDirectory | undefined {
     const { nodeId, directories, logger } = this.options;
     const name = nameOf(topicId, topicPartition);
     const mayBeElsewhere = (this.#isFirst || this.#missing.has(name)) && isNeeded(state, nodeId);
-    const directory = directories.placeOf({
+    const directory = directories.chooseDirectory({
       topicPartition,
       topicId,
-      directoryId: notedDirectory(state, nodeId),
+      directoryId: assignedDirectory(state, nodeId),
       mayBeElsewhere,
     });
     if (directory !== undefined) this.#missing.delete(name);
@@ -188,7 +188,7 @@ export class PartitionAssignment {
    * that it belongs to a deleted topic with the same name, or if it might and the records can be fetched from the
    * leader.
    */
-  #isDoubtful(found: PartitionLog, state: PartitionState): boolean {
+  #mayBeOfDeletedTopic(found: PartitionLog, state: PartitionState): boolean {
     if (found.latestEpoch > state.leaderEpoch) return true;
     return found.logEndOffset > 0 && !isNeeded(state, this.options.nodeId);
   }
@@ -203,7 +203,7 @@ export class PartitionAssignment {
       onDisk(() => directory.logs.getOrCreate(topicPartition, topicId, settings.log), onFailed);
     const opened = open();
     if (opened.ok || opened.error.code !== 'INCONSISTENT_TOPIC_ID') return opened;
-    this.#retire(directory, topicPartition, 'stray');
+    this.#removeLog(directory, topicPartition, 'stray');
     return open();
   }
 
@@ -212,14 +212,14 @@ export class PartitionAssignment {
     this.options.fetchers.remove(partition);
     partition.close('UNKNOWN_TOPIC_OR_PARTITION');
     this.options.partitionOptions.events.onRemoved(partition);
-    this.#retire(partition.directory, partition.topicPartition, how, partition.settings.fileDeleteDelayMs);
+    this.#removeLog(partition.directory, partition.topicPartition, how, partition.settings.fileDeleteDelayMs);
   }
 
   /**
    * Deletes a partition's directory or renames it as stray. In an offline log directory it is left alone, and becomes a
    * stray when that log directory returns.
    */
-  #retire(
+  #removeLog(
     { logs, failure }: BrokerDirectory,
     topicPartition: TopicPartition,
     how: 'delete' | 'stray',
@@ -244,7 +244,7 @@ export class PartitionAssignment {
         const topic = image.topicByName(topicPartition.topic);
         const partition = topic && hosted.byId(topic.id, topicPartition.partition);
         if (partition?.directory === directory) continue;
-        this.#retire(directory, topicPartition, hasAllOf(partition, log) ? 'delete' : 'stray');
+        this.#removeLog(directory, topicPartition, hasAllOf(partition, log) ? 'delete' : 'stray');
       }
     }
   }
@@ -271,7 +271,7 @@ function nameOf(topicId: Uuid, { partition }: TopicPartition): string {
 }
 
 /** Returns the log directory that the metadata assigns to a broker's replica, or ZERO_UUID if there is none yet. */
-function notedDirectory({ replicas, directories }: PartitionState, nodeId: number): Uuid {
+function assignedDirectory({ replicas, directories }: PartitionState, nodeId: number): Uuid {
   return directories[replicas.indexOf(nodeId)] ?? ZERO_UUID;
 }
 

@@ -3,7 +3,7 @@ import type { ProducerEntry } from '@milena/replication';
 import type { AppendOutcome, AppendRequest } from './produce/append-request';
 import type { MarkerEntry } from './produce/write-markers';
 import type { FetchOutcome, FetchRequest } from './fetch/fetch-request';
-import type { EpochEndAnswer, EpochEndQuery, OffsetAnswer, OffsetQuery } from './partition/offset-query';
+import type { EpochEndResult, EpochEndQuery, OffsetQueryResult, OffsetQuery } from './partition/offset-query';
 import type { DeletedRecords, RecordDeletion } from './partition/record-deletion';
 
 /**
@@ -34,8 +34,8 @@ export interface ReplicaManager {
   /** Deletes committed records from the partitions this broker leads. */
   deleteRecords(deletions: readonly RecordDeletion[]): readonly DeletedRecords[];
   /** Looks up offsets. Responds synchronously unless a compressed batch must be searched. */
-  listOffsets(queries: readonly OffsetQuery[], respond: (answers: readonly OffsetAnswer[]) => void): void;
+  listOffsets(queries: readonly OffsetQuery[], respond: (answers: readonly OffsetQueryResult[]) => void): void;
   /** Returns the producer states of the local replica, leader or follower, or an error if there is no local replica. */
   producers(topicPartition: TopicPartition): Result<readonly ProducerEntry[]>;
-  endOffsetForEpoch(queries: readonly EpochEndQuery[]): readonly EpochEndAnswer[];
+  endOffsetForEpoch(queries: readonly EpochEndQuery[]): readonly EpochEndResult[];
 }

@@ -18,7 +18,7 @@ import {
   shareStateTombstones,
   snapshotsOf,
   type ShareStateDecision,
-  type ShareStateMoment,
+  type ShareStateContext,
   type ShareStateRecord,
 } from '@milena/share-partitions';
 
@@ -43,7 +43,7 @@ export interface ShareStateParts {
 /** The active share coordinator of one `__share_group_state` partition. */
 export class ActiveShareStates implements Coordinator<ShareStatesImage> {
   readonly #log: CoordinatorLog;
-  readonly #kept: ReplicatedState<ShareStatesImage, ShareStateRecord, LogEntry, LogEntry>;
+  readonly #state: ReplicatedState<ShareStatesImage, ShareStateRecord, LogEntry, LogEntry>;
   #isPruning = false;
 
   constructor(
@@ -53,7 +53,7 @@ export class ActiveShareStates implements Coordinator<ShareStatesImage> {
   ) {
     const { clock, timers } = parts.platform;
     this.#log = new CoordinatorLog({ clock, append: (epoch, batches) => parts.append(partition, epoch, batches) });
-    this.#kept = createCoordinatorState({
+    this.#state = createCoordinatorState({
       ...{ name: 'share-coordinator', empty: ShareStatesImage.empty, image, log: this.#log, timers },
       replay: (before, records) => before.replay(records),
       encode: encodeShareStateRecord,
@@ -62,7 +62,7 @@ export class ActiveShareStates implements Coordinator<ShareStatesImage> {
   }
 
   get committed(): ShareStatesImage {
-    return this.#kept.committed;
+    return this.#state.committed;
   }
 
   get committedUpTo(): LogPosition | undefined {
@@ -70,29 +70,29 @@ export class ActiveShareStates implements Coordinator<ShareStatesImage> {
   }
 
   start(leaderEpoch: number): void {
-    this.#kept.onLeader(leaderEpoch);
+    this.#state.onLeader(leaderEpoch);
   }
 
   continueIn(leaderEpoch: number): void {
-    this.#kept.onNextEpoch(leaderEpoch);
+    this.#state.onNextEpoch(leaderEpoch);
   }
 
   highWatermarkMoved(): void {
-    for (const batch of this.#log.takeCommitted(this.partition.highWatermark)) this.#kept.onCommitted(batch);
+    for (const batch of this.#log.takeCommitted(this.partition.highWatermark)) this.#state.onCommitted(batch);
   }
 
   close(): void {
-    this.#kept.onResigned();
+    this.#state.onResigned();
   }
 
   /** Runs a decision on the latest image, and resolves with its response once its records are committed. */
   decide<Response>(
     operation: string,
-    decide: (image: ShareStatesImage, moment: ShareStateMoment) => ShareStateDecision<Response>,
+    decide: (image: ShareStatesImage, moment: ShareStateContext) => ShareStateDecision<Response>,
   ): Promise<Result<Response>> {
     const { platform, updatesPerSnapshot, writeTimeoutMs } = this.parts;
     const moment = { wallMs: platform.clock.wallMs(), updatesPerSnapshot };
-    const outcome = this.#kept.submit(
+    const outcome = this.#state.submit(
       (image) => {
         const { records, response } = decide(image, moment);
         return { records, respond: () => response };
@@ -120,7 +120,7 @@ export class ActiveShareStates implements Coordinator<ShareStatesImage> {
     if (this.#isPruning || log.logEndOffset - log.logStartOffset <= recordsMax) return;
     this.#isPruning = true;
     const end = log.logEndOffset;
-    const isWritten = await this.#writeAll('snapshots of all states', snapshotsOf(this.#kept.latest, this.#wallMs()));
+    const isWritten = await this.#writeAll('snapshots of all states', snapshotsOf(this.#state.latest, this.#wallMs()));
     this.#isPruning = false;
     if (!isWritten || this.partition.leaderState === undefined) return;
     const pruned = this.partition.deleteRecordsBefore(end);

@@ -7,7 +7,7 @@ import type { ShareStates } from './share-states';
 export interface BrokerShares {
   /** Handles requests for the share groups that this broker coordinates. */
   readonly groups: Pick<ShareGroupService, 'heartbeat' | 'deleteGroups'>;
-  readonly offsets: Pick<ShareGroupOffsets, 'describe' | 'alter' | 'forget'>;
+  readonly offsets: Pick<ShareGroupOffsets, 'describe' | 'alter' | 'deleteOffsets'>;
   /** Handles ShareFetch and ShareAcknowledge for the partitions that this broker leads. */
   readonly members: Pick<ShareMembers, 'fetch' | 'acknowledge'>;
   readonly states: ShareStates;

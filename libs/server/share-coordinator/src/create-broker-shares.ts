@@ -6,13 +6,13 @@ import type { ShareGroupCoordinator } from './share-group-coordinator';
 import type { BrokerShares } from './broker-shares';
 import { createShareStates, type ShareStatesOptions } from './create-share-states';
 import { DeadLetters } from './dead-letters/dead-letters';
-import { writeLettersHere } from './dead-letters/write-letters-here';
+import { appendDeadLetters } from './dead-letters/append-dead-letters';
 import { ShareFetches } from './share-fetches';
 import { ShareGroupOffsets } from './share-group-offsets';
 import { ShareGroupService } from './share-group-service';
 import { ShareMembers } from './share-members';
 import { ShareSessions, type ShareSession } from './share-sessions';
-import { SharedPartitions } from './shared-partitions';
+import { SharePartitionManager } from './share-partition-manager';
 
 /** The dependencies of a broker's share group services. */
 export interface BrokerSharesOptions extends Omit<ShareStatesOptions, 'replicas'> {
@@ -42,9 +42,9 @@ export function createBrokerShares(options: BrokerSharesOptions): HostedShares {
     ...options,
     configs,
     peers,
-    writeHere: (batch, timeoutMs) => writeLettersHere(options.replicas(), batch, timeoutMs),
+    writeHere: (batch, timeoutMs) => appendDeadLetters(options.replicas(), batch, timeoutMs),
   });
-  const partitions = new SharedPartitions({
+  const partitions = new SharePartitionManager({
     ...options,
     configs,
     states: states.anywhere,

@@ -12,9 +12,9 @@ import type { Connector, Timer } from '@milena/platform';
 import type { BrokerReplicas, PartitionObserver } from '@milena/replica-manager';
 import { decodeShareStateRecord, shareKey, ShareStatesImage } from '@milena/share-partitions';
 import { ActiveShareStates, type ShareStateParts } from './active-share-states';
-import { KeptAnywhere } from './kept-anywhere';
-import { KeptHere } from './kept-here';
-import type { ShareStateKeeper, ShareStates } from './share-states';
+import { RoutingPersister } from './routing-persister';
+import { LocalPersister } from './local-persister';
+import type { Persister, ShareStates } from './share-states';
 
 /** Interval between checks whether share state logs need pruning. */
 const PRUNE_EVERY_MS = 300_000;
@@ -44,8 +44,8 @@ export function createShareStates(options: ShareStatesOptions): HostedShareState
 }
 
 class Coordinators implements HostedShareStates {
-  readonly here: ShareStateKeeper;
-  readonly anywhere: ShareStateKeeper;
+  readonly here: Persister;
+  readonly anywhere: Persister;
   readonly #topic: CoordinatorTopic;
   readonly #partitions: CoordinatorPartitions<ShareStatesImage, ActiveShareStates>;
   readonly #peers: BrokerPeers;
@@ -87,12 +87,19 @@ class Coordinators implements HostedShareStates {
       `${logDirectoryPath}/.share-state`,
     );
     this.#peers = new BrokerPeers(options, 'share groups');
-    this.here = new KeptHere((key) => {
+    this.here = new LocalPersister((key) => {
       if (!this.#topic.exists) return 'COORDINATOR_NOT_AVAILABLE';
       return this.#partitions.coordinator(this.#topic.partitionFor(shareKey(key)));
     });
     const locate = (key: string): Promise<Result<CoordinatorLocation>> => this.locate(key);
-    this.anywhere = new KeptAnywhere({ ...platform, nodeId, locate, here: this.here, peers: this.#peers, timeoutMs });
+    this.anywhere = new RoutingPersister({
+      ...platform,
+      nodeId,
+      locate,
+      here: this.here,
+      peers: this.#peers,
+      timeoutMs,
+    });
   }
 
   get observer(): PartitionObserver {
@@ -112,7 +119,7 @@ class Coordinators implements HostedShareStates {
   }
 
   apply(delta: MetadataDelta): void {
-    this.#partitions.forgetStrays();
+    this.#partitions.deleteStrayState();
     const topicIds = new Set(delta.deletedTopics.keys());
     if (topicIds.size === 0) return;
     this.#partitions.whenLoaded((coordinator) => void coordinator.topicsDeleted(topicIds));

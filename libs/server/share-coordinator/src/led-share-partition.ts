@@ -1,4 +1,4 @@
-import type { SharedPartition } from '@milena/cluster-protocol';
+import type { SharePartitionId } from '@milena/cluster-protocol';
 import { success, type ErrorName, type Result } from '@milena/model';
 import { DeadlineTimer, type Platform } from '@milena/platform';
 import type { Partition } from '@milena/replica-manager';
@@ -8,20 +8,20 @@ import {
   stateBatchesToWire,
   type Acknowledgement,
   type AcquiredRange,
-  type GivenUpRecords,
+  type UndeliverableRecords,
 } from '@milena/share-partitions';
-import { readToShare, recordsBetween, type ReadToShare } from './read-to-share';
+import { readForShareFetch, recordsBetween, type ShareRead } from './read-for-share-fetch';
 import type { ShareRecordSettings } from './share-record-settings';
-import type { ShareStateKeeper } from './share-states';
+import type { Persister } from './share-states';
 
 /** The dependencies of a `LedSharePartition`. */
 export interface LedSharePartitionOptions {
   readonly platform: Pick<Platform, 'clock' | 'timers' | 'logger'>;
-  readonly key: SharedPartition;
+  readonly key: SharePartitionId;
   readonly partition: Partition;
-  readonly states: ShareStateKeeper;
+  readonly states: Persister;
   /** Called with rejected and exhausted records. They are persisted as archived after it resolves. */
-  readonly onGivenUp: (givenUp: readonly GivenUpRecords[]) => Promise<void>;
+  readonly onGivenUp: (givenUp: readonly UndeliverableRecords[]) => Promise<void>;
   readonly settings: () => ShareRecordSettings;
   /** Resolves `share.auto.offset.reset` to the start offset for a group that is new to the partition. */
   readonly firstOffset: (partition: Partition, beginsAt: ShareRecordSettings['beginsAt']) => Promise<Result<number>>;
@@ -34,7 +34,7 @@ export interface LedSharePartitionOptions {
 }
 
 /** A member's limits for acquiring records. */
-export interface SharedRecordsWanted {
+export interface AcquireLimits {
   readonly memberId: string;
   readonly recordsMax: number;
   readonly batchSize: number;
@@ -42,7 +42,7 @@ export interface SharedRecordsWanted {
 }
 
 /** Record batches for a member, and the ranges in them that it acquired. The batches may contain other records too. */
-export interface GivenRecords {
+export interface AcquiredBatches {
   readonly records: Buffer;
   readonly acquired: readonly AcquiredRange[];
 }
@@ -66,7 +66,7 @@ export class LedSharePartition {
       clock,
       timers,
       nextMs: () => this.#shared?.nextDeadlineMs,
-      onDue: () => this.#endLocks(),
+      onDue: () => this.#expireLocks(),
     });
   }
 
@@ -104,22 +104,22 @@ export class LedSharePartition {
   }
 
   /** Reads the next batches that can be acquired; undefined if there are none. */
-  read(bytes: number): ReadToShare | ErrorName | undefined {
+  read(bytes: number): ShareRead | ErrorName | undefined {
     const { partition, settings } = this.options;
     const shared = this.#shared;
     if (shared === undefined) return undefined;
     const { logStartOffset } = partition.log;
-    if (logStartOffset > shared.startOffset) shared.logBeginsAt(logStartOffset);
+    if (logStartOffset > shared.startOffset) shared.updateLogStartOffset(logStartOffset);
     const from = shared.nextOffset;
     const { isolation, ...limits } = settings();
     if (from >= partition.readableEnd(isolation) || !shared.canAcquire(limits)) return undefined;
-    const read = readToShare(partition, { from, isolation, bytes });
+    const read = readForShareFetch(partition, { from, isolation, bytes });
     if (!read.ok) return read.error.code;
     return read.value.batches.length === 0 ? undefined : read.value;
   }
 
   /** Acquires the available records of a preceding `read` for a member. */
-  acquire(read: ReadToShare, wanted: SharedRecordsWanted): GivenRecords | undefined {
+  acquire(read: ShareRead, wanted: AcquireLimits): AcquiredBatches | undefined {
     const shared = this.#shared;
     if (shared === undefined) return undefined;
     const { settings } = this.options;
@@ -143,13 +143,13 @@ export class LedSharePartition {
     const taken = shared.acknowledge(member, acknowledgements, limits);
     if (!taken.ok) return taken.error.code;
     this.#timer.schedule();
-    return taken.value ? this.#keep() : 'NONE';
+    return taken.value ? this.#persist() : 'NONE';
   }
 
   /** Releases the records that a member has acquired. */
   release(memberId: string): void {
     if (this.#shared?.release(memberId, this.options.settings()) !== true) return;
-    void this.#keep();
+    void this.#persist();
     this.options.onFree();
   }
 
@@ -171,16 +171,16 @@ export class LedSharePartition {
     return 'NONE';
   }
 
-  #endLocks(): void {
+  #expireLocks(): void {
     const { settings, onFree, key, platform } = this.options;
     if (this.#shared?.expire(this.#nowMs(), settings()) !== true) return;
     platform.logger.debug('acquisition locks expired', { ...key });
-    void this.#keep();
+    void this.#persist();
     onFree();
   }
 
   /** Persists the current state. One write is in flight at a time; the next one covers all changes made meanwhile. */
-  #keep(): Promise<ErrorName> {
+  #persist(): Promise<ErrorName> {
     const before = this.#writing;
     if (before === undefined) {
       const writing = this.#write(this.#shared).finally(() => (this.#writing = undefined));
@@ -189,7 +189,7 @@ export class LedSharePartition {
     }
     this.#nextWrite ??= before.then(() => {
       this.#nextWrite = undefined;
-      return this.#keep();
+      return this.#persist();
     });
     return this.#nextWrite;
   }

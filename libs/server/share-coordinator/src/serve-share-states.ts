@@ -6,10 +6,10 @@ import {
 } from '@milena/cluster-protocol';
 import { success } from '@milena/model';
 import type { ServiceHost } from '@milena/platform';
-import type { ShareStateKeeper } from './share-states';
+import type { Persister } from './share-states';
 
 /** Serves other brokers: `ShareStateService` on the peer listener. Call before the host starts to listen. */
-export function serveShareStates(host: ServiceHost, states: ShareStateKeeper): void {
+export function serveShareStates(host: ServiceHost, states: Persister): void {
   host.unary(initializeShareStateRpc.method, async (bytes) => {
     const error = await states.initialize(initializeShareStateRpc.decodeRequest(bytes));
     return success(initializeShareStateRpc.encodeResponse(error));

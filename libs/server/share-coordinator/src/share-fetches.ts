@@ -1,9 +1,9 @@
 import type { ErrorName } from '@milena/model';
 import type { Platform } from '@milena/platform';
 import type { AcquiredRange } from '@milena/share-partitions';
-import type { SharedHere, SharedPartitions } from './shared-partitions';
+import type { SharePartitionEntry, SharePartitionManager } from './share-partition-manager';
 import type { SessionPartition } from './share-sessions';
-import type { ReadToShare } from './read-to-share';
+import type { ShareRead } from './read-for-share-fetch';
 
 /** The parameters of a share fetch. */
 export interface ShareFetch {
@@ -29,8 +29,8 @@ export interface SharedRecordsFetched extends SessionPartition {
 }
 
 interface Found extends SessionPartition {
-  readonly shared: SharedHere;
-  readonly read: ReadToShare | undefined;
+  readonly shared: SharePartitionEntry;
+  readonly read: ShareRead | undefined;
 }
 
 const NOTHING = { records: Buffer.alloc(0), acquired: [] };
@@ -41,7 +41,7 @@ export class ShareFetches {
 
   constructor(
     private readonly platform: Pick<Platform, 'clock' | 'timers'>,
-    private readonly partitions: SharedPartitions,
+    private readonly partitions: SharePartitionManager,
   ) {}
 
   /** Resolves when `minBytes` are available, a partition has an error, or `maxWaitMs` has passed. */
@@ -57,7 +57,7 @@ export class ShareFetches {
       const leftMs = untilMs - clock.monotonicMs();
       const { found, failed, bytes } = this.#read({ ...fetch, partitions });
       if (failed.length > 0 || leftMs <= 0 || bytes >= Math.max(1, fetch.minBytes)) {
-        const given = giveOut(fetch, found);
+        const given = acquireFromPartitions(fetch, found);
         if (failed.length + given.length > 0 || leftMs <= 0) return [...failed, ...given];
       }
       // If enough was read but none of it could be acquired, retry at once: more may follow it.
@@ -95,7 +95,7 @@ export class ShareFetches {
   }
 }
 
-function giveOut(fetch: ShareFetch, found: readonly Found[]): SharedRecordsFetched[] {
+function acquireFromPartitions(fetch: ShareFetch, found: readonly Found[]): SharedRecordsFetched[] {
   const given: SharedRecordsFetched[] = [];
   let left = fetch.recordsMax;
   for (const { topicId, partition, shared, read } of found) {

@@ -12,8 +12,8 @@ export interface ShareGroupCoordinator {
   shareHeartbeat(request: ShareHeartbeatRequest): Promise<ConsumerHeartbeatResponse>;
   describeShareGroup(groupId: string): Promise<ShareGroupDescription>;
   /** Records that the share state of these partitions is initialized, so that they can be assigned. */
-  shareStatesKept(groupId: string, partitions: Partitions): Promise<ErrorName>;
+  shareStatesInitialized(groupId: string, partitions: Partitions): Promise<ErrorName>;
   /** Records that the share state of these topics is deleted. */
-  shareTopicsForgotten(groupId: string, topicIds: ReadonlySet<Uuid>): Promise<ErrorName>;
+  shareStatesDeleted(groupId: string, topicIds: ReadonlySet<Uuid>): Promise<ErrorName>;
   deleteGroups(groupIds: readonly string[]): Promise<readonly DeletedGroup[]>;
 }

@@ -1,9 +1,9 @@
 import type { BrokerPeers } from '@milena/broker-lifecycle';
-import { offsetForLeaderEpochRpc, type SharedPartition, type SharedState } from '@milena/cluster-protocol';
+import { offsetForLeaderEpochRpc, type SharePartitionId, type PersistedShareState } from '@milena/cluster-protocol';
 import type { MetadataImage } from '@milena/metadata';
 import { failure, type ErrorName, type Offset, type Result, type Uuid } from '@milena/model';
 import type { ShareGroupCoordinator } from './share-group-coordinator';
-import type { ShareStateKeeper } from './share-states';
+import type { Persister } from './share-states';
 
 /** Timeout for fetching a partition's end offset from its leader. */
 const END_TIMEOUT_MS = 2_000;
@@ -25,8 +25,8 @@ export interface ShareGroupOffsetsOptions {
   readonly clusterId: Uuid;
   readonly image: () => MetadataImage;
   readonly groups: ShareGroupCoordinator;
-  readonly states: ShareStateKeeper;
-  readonly peers: Pick<BrokerPeers, 'ask'>;
+  readonly states: Persister;
+  readonly peers: Pick<BrokerPeers, 'call'>;
 }
 
 /** Handles the admin requests that describe, alter and delete share group offsets (KIP-932). */
@@ -34,7 +34,7 @@ export class ShareGroupOffsets {
   constructor(private readonly options: ShareGroupOffsetsOptions) {}
 
   /** Returns a share group's start offset and lag in an initialized partition. */
-  async describe(key: SharedPartition): Promise<Result<ShareGroupOffset>> {
+  async describe(key: SharePartitionId): Promise<Result<ShareGroupOffset>> {
     const state = await this.options.states.read({ key, leaderEpoch: UNKNOWN });
     if (!state.ok) return state;
     const { startOffset, leaderEpoch } = state.value;
@@ -42,7 +42,7 @@ export class ShareGroupOffsets {
   }
 
   /** Sets a share group's start offsets, creating the group if needed. Returns NON_EMPTY_GROUP if it has members. */
-  async alter(groupId: string, offsets: readonly (SharedPartition & { startOffset: number })[]): Promise<ErrorName> {
+  async alter(groupId: string, offsets: readonly (SharePartitionId & { startOffset: number })[]): Promise<ErrorName> {
     const { groups, states } = this.options;
     const { error, members, epoch } = await groups.describeShareGroup(groupId);
     if (error !== 'NONE' && error !== 'GROUP_ID_NOT_FOUND') return error;
@@ -55,11 +55,11 @@ export class ShareGroupOffsets {
       if (failed !== 'NONE') return failed;
       partitions.set(key.topicId, (partitions.get(key.topicId) ?? new Set()).add(key.partition));
     }
-    return partitions.size === 0 ? 'NONE' : groups.shareStatesKept(groupId, partitions);
+    return partitions.size === 0 ? 'NONE' : groups.shareStatesInitialized(groupId, partitions);
   }
 
   /** Deletes a share group's offsets for the topics. Errors: NON_EMPTY_GROUP, GROUP_ID_NOT_FOUND. */
-  async forget(groupId: string, topicIds: ReadonlySet<Uuid>): Promise<ErrorName> {
+  async deleteOffsets(groupId: string, topicIds: ReadonlySet<Uuid>): Promise<ErrorName> {
     const { groups, states } = this.options;
     const group = await groups.describeShareGroup(groupId);
     if (group.error !== 'NONE') return group.error;
@@ -70,17 +70,17 @@ export class ShareGroupOffsets {
         if (failed !== 'NONE') return failed;
       }
     }
-    return groups.shareTopicsForgotten(groupId, topicIds);
+    return groups.shareStatesDeleted(groupId, topicIds);
   }
 
-  async #lag(key: SharedPartition, { startOffset, deliveryCompleteCount }: SharedState): Promise<number> {
+  async #lag(key: SharePartitionId, { startOffset, deliveryCompleteCount }: PersistedShareState): Promise<number> {
     if (startOffset < 0 || deliveryCompleteCount < 0) return UNKNOWN;
     const end = await this.#endOffset(key);
     return end.ok ? Math.max(0, end.value - startOffset - deliveryCompleteCount) : UNKNOWN;
   }
 
   /** Fetches a partition's end offset from its leader. */
-  async #endOffset({ topicId, partition }: SharedPartition): Promise<Result<number>> {
+  async #endOffset({ topicId, partition }: SharePartitionId): Promise<Result<number>> {
     const { image, nodeId, clusterId, peers } = this.options;
     const known = image().topicById(topicId)?.partition(partition);
     if (known === undefined) return failure('UNKNOWN_TOPIC_OR_PARTITION', 'The partition does not exist.');
@@ -88,7 +88,7 @@ export class ShareGroupOffsets {
     const queries = [{ topicId, partition, currentLeaderEpoch: UNKNOWN, leaderEpoch }];
     const brokerEpoch = (image().broker(nodeId)?.epoch ?? 0) as Offset;
     const request = { clusterId, replicaId: nodeId, brokerEpoch, queries };
-    const answered = await peers.ask(leader, offsetForLeaderEpochRpc, request, END_TIMEOUT_MS);
+    const answered = await peers.call(leader, offsetForLeaderEpochRpc, request, END_TIMEOUT_MS);
     if (!answered.ok) return answered;
     const [answer] = answered.value.answers;
     if (answer?.error !== 'NONE')

@@ -1,4 +1,4 @@
-import type { SharedPartition } from '@milena/cluster-protocol';
+import type { SharePartitionId } from '@milena/cluster-protocol';
 import type { NamedPartitions } from '@milena/group-metadata';
 import type {
   ConsumerHeartbeatResponse,
@@ -8,7 +8,7 @@ import type {
 } from '@milena/groups';
 import type { ErrorName, Uuid } from '@milena/model';
 import type { ShareGroupCoordinator } from './share-group-coordinator';
-import type { ShareStateKeeper } from './share-states';
+import type { Persister } from './share-states';
 
 /** Maximum number of share states initialized or deleted concurrently. */
 const STATES_AT_A_TIME = 50;
@@ -16,15 +16,15 @@ const STATES_AT_A_TIME = 50;
 const BY_LEADER = -1;
 
 /** An operation on the persisted state of one share partition. */
-export type ChangeState = (key: SharedPartition) => Promise<ErrorName>;
+export type ChangeState = (key: SharePartitionId) => Promise<ErrorName>;
 
 /** Handles the share group requests that involve both the group coordinator and the share coordinator. */
 export class ShareGroupService {
-  readonly #beginning = new Map<string, Promise<boolean>>();
+  readonly #initializing = new Map<string, Promise<boolean>>();
 
   constructor(
     private readonly groups: ShareGroupCoordinator,
-    private readonly states: ShareStateKeeper,
+    private readonly states: Persister,
   ) {}
 
   /**
@@ -33,7 +33,8 @@ export class ShareGroupService {
    */
   async heartbeat(request: ShareHeartbeatRequest): Promise<ConsumerHeartbeatResponse> {
     const first = await this.groups.shareHeartbeat(request);
-    if (first.error !== 'NONE' || first.memberEpoch < 0 || !(await this.#beginStates(request.groupId))) return first;
+    if (first.error !== 'NONE' || first.memberEpoch < 0 || !(await this.#initializeStates(request.groupId)))
+      return first;
     const second = await this.groups.shareHeartbeat({ ...request, memberEpoch: first.memberEpoch });
     if (second.error !== 'NONE') return first;
     return { ...(first.assigned === undefined ? {} : { assigned: first.assigned }), ...second };
@@ -54,21 +55,21 @@ export class ShareGroupService {
   }
 
   /** Initializes a group's pending share states. Resolves to whether any were initialized. */
-  #beginStates(groupId: string): Promise<boolean> {
-    const before = this.#beginning.get(groupId);
+  #initializeStates(groupId: string): Promise<boolean> {
+    const before = this.#initializing.get(groupId);
     if (before !== undefined) return before;
-    const beginning = this.#begin(groupId).finally(() => this.#beginning.delete(groupId));
-    this.#beginning.set(groupId, beginning);
+    const beginning = this.#initialize(groupId).finally(() => this.#initializing.delete(groupId));
+    this.#initializing.set(groupId, beginning);
     return beginning;
   }
 
-  async #begin(groupId: string): Promise<boolean> {
+  async #initialize(groupId: string): Promise<boolean> {
     const { epoch, states }: ShareGroupDescription = await this.groups.describeShareGroup(groupId);
     if (states.initializing.size === 0) return false;
     const begun = await changeStates(groupId, states.initializing, (key) =>
       this.states.initialize({ key, stateEpoch: epoch, startOffset: BY_LEADER }),
     );
-    return begun.size > 0 && (await this.groups.shareStatesKept(groupId, begun)) === 'NONE';
+    return begun.size > 0 && (await this.groups.shareStatesInitialized(groupId, begun)) === 'NONE';
   }
 }
 

@@ -3,29 +3,35 @@ import { failure, success, type ErrorName, type Result } from '@milena/model';
 import { acknowledgementsOf, type AcknowledgementBatch } from '@milena/share-partitions';
 import type { ShareFetch, ShareFetches, SharedRecordsFetched } from './share-fetches';
 import { shareRecordSettings } from './share-record-settings';
-import { BEGINS, ENDS, type SessionPartition, type ShareSession, type ShareSessions } from './share-sessions';
-import type { SharedPartitions } from './shared-partitions';
+import {
+  INITIAL_SESSION_EPOCH,
+  FINAL_SESSION_EPOCH,
+  type SessionPartition,
+  type ShareSession,
+  type ShareSessions,
+} from './share-sessions';
+import type { SharePartitionManager } from './share-partition-manager';
 
 /** A member's acknowledgement batches for one partition. */
-export interface SaidOfPartition extends SessionPartition {
+export interface PartitionAcknowledgements extends SessionPartition {
   readonly batches: readonly AcknowledgementBatch[];
 }
 
 /** The fields that ShareFetch and ShareAcknowledge requests have in common. */
-export interface SharerRequest {
+export interface ShareMemberRequest {
   readonly groupId: string;
   readonly memberId: string;
   /** The share session epoch. */
   readonly epoch: number;
   /** Aborted when the member's connection closes, which releases its acquired records. */
   readonly closed: AbortSignal;
-  readonly said: readonly SaidOfPartition[];
+  readonly said: readonly PartitionAcknowledgements[];
   /** Whether the request renews acquisition locks. */
   readonly isRenewal: boolean;
 }
 
 /** A ShareFetch request. */
-export interface SharerFetch extends SharerRequest, Omit<ShareFetch, 'partitions'> {
+export interface ShareMemberFetch extends ShareMemberRequest, Omit<ShareFetch, 'partitions'> {
   readonly added: readonly SessionPartition[];
   readonly removed: readonly SessionPartition[];
   /**
@@ -36,15 +42,15 @@ export interface SharerFetch extends SharerRequest, Omit<ShareFetch, 'partitions
 }
 
 /** The result of the acknowledgements for one partition. */
-export interface SaidOutcome extends SessionPartition {
+export interface AcknowledgeResult extends SessionPartition {
   readonly error: ErrorName;
 }
 
 /** A ShareFetch or ShareAcknowledge response. */
-export interface SharerAnswer {
+export interface ShareMemberResponse {
   /** The acquisition lock timeout. */
   readonly lockMs: number;
-  readonly outcomes: readonly SaidOutcome[];
+  readonly outcomes: readonly AcknowledgeResult[];
   readonly fetched: readonly SharedRecordsFetched[];
 }
 
@@ -52,7 +58,7 @@ export interface SharerAnswer {
 export interface ShareMembersParts {
   readonly configs: GroupConfigs;
   readonly sessions: ShareSessions;
-  readonly partitions: SharedPartitions;
+  readonly partitions: SharePartitionManager;
   readonly fetches: ShareFetches;
 }
 
@@ -64,15 +70,15 @@ export class ShareMembers {
    * Handles ShareFetch: applies the acknowledgements, then acquires records. Fails with a share session error or
    * INVALID_REQUEST.
    */
-  async fetch(request: SharerFetch): Promise<Result<SharerAnswer>> {
+  async fetch(request: ShareMemberFetch): Promise<Result<ShareMemberResponse>> {
     const { sessions, fetches } = this.parts;
-    if (request.epoch === BEGINS && request.said.length > 0) {
+    if (request.epoch === INITIAL_SESSION_EPOCH && request.said.length > 0) {
       return failure('INVALID_REQUEST', 'A request that opens a share session must not contain acknowledgements.');
     }
-    if (request.epoch === ENDS) return this.#end(request);
+    if (request.epoch === FINAL_SESSION_EPOCH) return this.#end(request);
     const session = sessions.next(request, request);
     if (!session.ok) return session;
-    const outcomes = await this.#takeIn(request);
+    const outcomes = await this.#applyAcknowledgements(request);
     const partitions: SessionPartition[] = [];
     const denied: SharedRecordsFetched[] = [];
     for (const place of session.value.partitions.values())
@@ -83,16 +89,20 @@ export class ShareMembers {
   }
 
   /** Handles ShareAcknowledge. Fails with a share session error. */
-  async acknowledge(request: SharerRequest): Promise<Result<SharerAnswer>> {
-    if (request.epoch === ENDS) return this.#end(request);
-    if (request.epoch === BEGINS)
+  async acknowledge(request: ShareMemberRequest): Promise<Result<ShareMemberResponse>> {
+    if (request.epoch === FINAL_SESSION_EPOCH) return this.#end(request);
+    if (request.epoch === INITIAL_SESSION_EPOCH)
       return failure(
         'INVALID_SHARE_SESSION_EPOCH',
         'ShareAcknowledge cannot open a share session. Send ShareFetch first.',
       );
     const session = this.parts.sessions.next(request, { added: [], removed: [] });
     if (!session.ok) return session;
-    return success({ lockMs: this.#lockMs(request), outcomes: await this.#takeIn(request), fetched: [] });
+    return success({
+      lockMs: this.#lockMs(request),
+      outcomes: await this.#applyAcknowledgements(request),
+      fetched: [],
+    });
   }
 
   /** Releases the records of a closed session. After the group's last session, unloads its share partitions. */
@@ -102,18 +112,23 @@ export class ShareMembers {
       if (shared.ok) shared.value.led.release(memberId);
     }
     const isUnused = (): boolean => !this.parts.sessions.hasGroup(groupId);
-    if (isUnused()) this.parts.partitions.forgetGroup(groupId, isUnused);
+    if (isUnused()) this.parts.partitions.unloadGroup(groupId, isUnused);
   }
 
-  async #end(request: SharerRequest): Promise<Result<SharerAnswer>> {
+  async #end(request: ShareMemberRequest): Promise<Result<ShareMemberResponse>> {
     const ended = this.parts.sessions.end(request);
     if (!ended.ok) return ended;
-    const outcomes = await this.#takeIn(request);
+    const outcomes = await this.#applyAcknowledgements(request);
     this.release(ended.value);
     return success({ lockMs: this.#lockMs(request), outcomes, fetched: [] });
   }
 
-  #takeIn({ groupId, memberId, said, isRenewal }: SharerRequest): Promise<readonly SaidOutcome[]> {
+  #applyAcknowledgements({
+    groupId,
+    memberId,
+    said,
+    isRenewal,
+  }: ShareMemberRequest): Promise<readonly AcknowledgeResult[]> {
     const { canRenew } = shareRecordSettings(this.parts.configs, groupId);
     return Promise.all(
       said.map(async ({ batches, ...place }) => {
@@ -126,7 +141,7 @@ export class ShareMembers {
     );
   }
 
-  #lockMs({ groupId }: SharerRequest): number {
+  #lockMs({ groupId }: ShareMemberRequest): number {
     return shareRecordSettings(this.parts.configs, groupId).lockMs;
   }
 }

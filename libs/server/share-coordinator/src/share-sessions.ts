@@ -2,9 +2,9 @@ import { failure, KeyCounts, success, type Result, type Uuid } from '@milena/mod
 import type { Clock } from '@milena/platform';
 
 /** The share session epoch that opens a session. */
-export const BEGINS = 0;
+export const INITIAL_SESSION_EPOCH = 0;
 /** The share session epoch that closes a session. */
-export const ENDS = -1;
+export const FINAL_SESSION_EPOCH = -1;
 /** The largest session epoch. The next one is 1. */
 const EPOCH_MAX = 2 ** 31 - 1;
 /** A session that is idle for this long can be evicted when the session limit is reached. */
@@ -17,7 +17,7 @@ export interface SessionPartition {
 }
 
 /** The share session fields of a request. */
-export interface SessionStep {
+export interface SessionRequest {
   readonly groupId: string;
   readonly memberId: string;
   readonly epoch: number;
@@ -26,11 +26,11 @@ export interface SessionStep {
 }
 
 /** A share session: the partitions that a member fetches from this broker, so that requests need not list them. */
-export interface ShareSession extends SessionStep {
+export interface ShareSession extends SessionRequest {
   readonly partitions: ReadonlyMap<string, SessionPartition>;
 }
 
-interface Known extends SessionStep {
+interface CachedSession extends SessionRequest {
   readonly partitions: Map<string, SessionPartition>;
   epoch: number;
   usedMs: number;
@@ -40,7 +40,7 @@ interface Known extends SessionStep {
 /** The cache of this broker's share sessions (KIP-932). */
 export class ShareSessions {
   /** Sessions in order of use, least recent first. */
-  readonly #sessions = new Map<string, Known>();
+  readonly #sessions = new Map<string, CachedSession>();
   readonly #members = new KeyCounts<string>();
 
   constructor(
@@ -60,10 +60,10 @@ export class ShareSessions {
    * INVALID_SHARE_SESSION_EPOCH, SHARE_SESSION_LIMIT_REACHED.
    */
   next(
-    step: SessionStep,
+    step: SessionRequest,
     { added, removed }: { added: readonly SessionPartition[]; removed: readonly SessionPartition[] },
   ): Result<ShareSession> {
-    const session = step.epoch === BEGINS ? this.#begin(step) : this.#goOn(step);
+    const session = step.epoch === INITIAL_SESSION_EPOCH ? this.#begin(step) : this.#advance(step);
     if (!session.ok) return session;
     const { partitions } = session.value;
     for (const partition of added) partitions.set(nameOf(partition), partition);
@@ -72,7 +72,7 @@ export class ShareSessions {
   }
 
   /** Closes a session. */
-  end(step: SessionStep): Result<ShareSession> {
+  end(step: SessionRequest): Result<ShareSession> {
     const name = sessionName(step);
     const session = this.#sessions.get(name);
     if (session === undefined) return notFound();
@@ -80,7 +80,7 @@ export class ShareSessions {
     return success(session);
   }
 
-  #begin(step: SessionStep): Result<Known> {
+  #begin(step: SessionRequest): Result<CachedSession> {
     const name = sessionName(step);
     const before = this.#sessions.get(name);
     if (before !== undefined) this.#drop(name, before);
@@ -95,14 +95,14 @@ export class ShareSessions {
     const { groupId, memberId, closed } = step;
     const onClosed = (): void => this.#lose(name, session);
     const member = { groupId, memberId, closed, partitions: new Map() };
-    const session: Known = { ...member, epoch: 1, usedMs: this.clock.monotonicMs(), onClosed };
+    const session: CachedSession = { ...member, epoch: 1, usedMs: this.clock.monotonicMs(), onClosed };
     closed.addEventListener('abort', onClosed);
     this.#sessions.set(name, session);
     this.#members.add(groupId);
     return success(session);
   }
 
-  #goOn(step: SessionStep): Result<Known> {
+  #advance(step: SessionRequest): Result<CachedSession> {
     const name = sessionName(step);
     const session = this.#sessions.get(name);
     if (session === undefined) return notFound();
@@ -128,19 +128,19 @@ export class ShareSessions {
     this.#lose(...oldest);
   }
 
-  #lose(name: string, session: Known): void {
+  #lose(name: string, session: CachedSession): void {
     this.#drop(name, session);
     this.onLost(session);
   }
 
-  #drop(name: string, { groupId, closed, onClosed }: Known): void {
+  #drop(name: string, { groupId, closed, onClosed }: CachedSession): void {
     closed.removeEventListener('abort', onClosed);
     this.#sessions.delete(name);
     this.#members.remove(groupId);
   }
 }
 
-function sessionName({ groupId, memberId }: SessionStep): string {
+function sessionName({ groupId, memberId }: SessionRequest): string {
   return `${groupId.length}:${groupId}${memberId}`;
 }
 

@@ -1,8 +1,8 @@
 import type {
   InitializeShareState,
   ReadShareState,
-  SharedPartition,
-  SharedState,
+  SharePartitionId,
+  PersistedShareState,
   WriteShareState,
 } from '@milena/cluster-protocol';
 import type { CoordinatorLocation } from '@milena/coordinator-runtime';
@@ -12,17 +12,17 @@ import type { ErrorName, Result } from '@milena/model';
  * Persists the delivery state of share partitions (KIP-932). Each call resolves once the state that it reflects is
  * committed.
  */
-export interface ShareStateKeeper {
+export interface Persister {
   /** Creates or resets the state of a share partition. Returns FENCED_STATE_EPOCH for an older state epoch. */
   initialize(request: InitializeShareState): Promise<ErrorName>;
   /**
    * Reads the state of a share partition. Errors: INVALID_REQUEST if it is not initialized, FENCED_LEADER_EPOCH for a
    * former leader.
    */
-  read(request: ReadShareState): Promise<Result<SharedState>>;
+  read(request: ReadShareState): Promise<Result<PersistedShareState>>;
   /** Writes the state of a share partition for its leader. Errors: those of `read`, and FENCED_STATE_EPOCH. */
   write(request: WriteShareState): Promise<ErrorName>;
-  delete(key: SharedPartition): Promise<ErrorName>;
+  delete(key: SharePartitionId): Promise<ErrorName>;
 }
 
 /** A broker's access to the share coordinators. */
@@ -30,7 +30,7 @@ export interface ShareStates {
   /** Finds the share coordinator of a key, `GROUP:TOPIC-ID:PARTITION`. Creates `__share_group_state` if needed. */
   locate(key: string): Promise<Result<CoordinatorLocation>>;
   /** Serves only keys that this broker coordinates; NOT_COORDINATOR for others. */
-  readonly here: ShareStateKeeper;
+  readonly here: Persister;
   /** Routes to the key's coordinator on any broker, retrying for a while during a failover. */
-  readonly anywhere: ShareStateKeeper;
+  readonly anywhere: Persister;
 }

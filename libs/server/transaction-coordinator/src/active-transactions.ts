@@ -16,12 +16,12 @@ import {
   completeTransaction,
   decodeTransactionRecord,
   encodeTransactionRecord,
-  forgetUnused,
+  expireTransactionalIds,
   NEEDS_PRODUCER_ID,
   TransactionsImage,
   type Transaction,
   type TransactionDecision,
-  type TransactionMoment,
+  type TransactionDecisionContext,
   type TransactionRecord,
 } from '@milena/transactions';
 
@@ -61,7 +61,7 @@ export interface TransactionParts {
 /** A function that decides a transaction request on the given image. */
 export type Decide<Response> = (
   image: TransactionsImage,
-  moment: TransactionMoment,
+  moment: TransactionDecisionContext,
 ) => TransactionDecision<Response | typeof NEEDS_PRODUCER_ID>;
 
 /**
@@ -70,7 +70,7 @@ export type Decide<Response> = (
  */
 export class ActiveTransactions implements Coordinator<TransactionsImage> {
   readonly #log: CoordinatorLog;
-  readonly #kept: ReplicatedState<TransactionsImage, TransactionRecord, LogEntry, LogEntry>;
+  readonly #state: ReplicatedState<TransactionsImage, TransactionRecord, LogEntry, LogEntry>;
   /** Transactional ids that were written recently and may need markers once the write is committed. */
   readonly #decided = new Set<string>();
   /**
@@ -88,7 +88,7 @@ export class ActiveTransactions implements Coordinator<TransactionsImage> {
   ) {
     const { clock, timers } = parts.platform;
     this.#log = new CoordinatorLog({ clock, append: (epoch, batches) => parts.append(partition, epoch, batches) });
-    this.#kept = createCoordinatorState({
+    this.#state = createCoordinatorState({
       ...{ name: 'transaction-coordinator', empty: TransactionsImage.empty, image, log: this.#log, timers },
       replay: (before, records) => before.replay(records),
       encode: encodeTransactionRecord,
@@ -97,7 +97,7 @@ export class ActiveTransactions implements Coordinator<TransactionsImage> {
   }
 
   get committed(): TransactionsImage {
-    return this.#kept.committed;
+    return this.#state.committed;
   }
 
   get committedUpTo(): LogPosition | undefined {
@@ -105,23 +105,23 @@ export class ActiveTransactions implements Coordinator<TransactionsImage> {
   }
 
   start(leaderEpoch: number): void {
-    this.#kept.onLeader(leaderEpoch);
+    this.#state.onLeader(leaderEpoch);
     for (const [transactionalId] of this.committed.entries()) this.#decided.add(transactionalId);
     this.#finishDecided();
   }
 
   continueIn(leaderEpoch: number): void {
-    this.#kept.onNextEpoch(leaderEpoch);
+    this.#state.onNextEpoch(leaderEpoch);
   }
 
   highWatermarkMoved(): void {
-    for (const batch of this.#log.takeCommitted(this.partition.highWatermark)) this.#kept.onCommitted(batch);
+    for (const batch of this.#log.takeCommitted(this.partition.highWatermark)) this.#state.onCommitted(batch);
     this.#finishDecided();
   }
 
   close(): void {
     this.#isClosed = true;
-    this.#kept.onResigned();
+    this.#state.onResigned();
   }
 
   /**
@@ -147,10 +147,10 @@ export class ActiveTransactions implements Coordinator<TransactionsImage> {
   }
 
   /** Expires unused transactional ids. */
-  forgetUnused(): void {
+  expireTransactionalIds(): void {
     const { expirationMs } = this.parts;
     void this.#cleanUp('transactional id expiration', (image, { wallMs }) =>
-      forgetUnused(image, { wallMs, expirationMs }),
+      expireTransactionalIds(image, { wallMs, expirationMs }),
     );
   }
 
@@ -169,7 +169,7 @@ export class ActiveTransactions implements Coordinator<TransactionsImage> {
     const wallMs = this.parts.platform.clock.wallMs();
     const moment = freshProducerId === undefined ? { wallMs } : { wallMs, freshProducerId };
     let written: readonly TransactionRecord[] = [];
-    const outcome = this.#kept.submit(
+    const outcome = this.#state.submit(
       (image) => {
         const { records, response } = decide(image, moment);
         written = records;
@@ -189,7 +189,7 @@ export class ActiveTransactions implements Coordinator<TransactionsImage> {
   #finishDecided(): void {
     for (const transactionalId of this.#decided) {
       const transaction = this.committed.find(transactionalId);
-      if (transaction !== this.#kept.latest.find(transactionalId)) continue;
+      if (transaction !== this.#state.latest.find(transactionalId)) continue;
       this.#decided.delete(transactionalId);
       const isDecided = transaction?.status === 'PrepareCommit' || transaction?.status === 'PrepareAbort';
       if (!isDecided || this.#finishing.has(transaction)) continue;
@@ -199,7 +199,7 @@ export class ActiveTransactions implements Coordinator<TransactionsImage> {
   }
 
   async #finish(transactionalId: string, transaction: Transaction): Promise<void> {
-    const coordinatorEpoch = this.#kept.epoch;
+    const coordinatorEpoch = this.#state.epoch;
     if (coordinatorEpoch === undefined) return;
     const decided = { transactionalId, transaction, coordinatorEpoch, decision: (this.#decisions += 1) };
     const isDone = await this.parts.finish(decided, () => this.#isClosed);

@@ -1,5 +1,5 @@
 import { BrokerPeers, type ProducerIds } from '@milena/broker-lifecycle';
-import { addPartitionsRpc, type AddTransactionPartitions, type TransactionEnd } from '@milena/cluster-protocol';
+import { addPartitionsRpc, type AddTransactionPartitions, type TxnMarkerEntry } from '@milena/cluster-protocol';
 import { groupWriteError } from '@milena/coordinator';
 import {
   CoordinatorPartitions,
@@ -32,7 +32,7 @@ import { writeTransactionEnds, type OffsetsMarkerWriter } from './write-transact
 import { WrittenDecisions } from './written-decisions';
 
 /** Timeout for a request to a transaction coordinator on another broker. */
-const ASK_TIMEOUT_MS = 3_000;
+const REQUEST_TIMEOUT_MS = 3_000;
 
 /** The dependencies of a broker's transaction coordinators. */
 export interface TransactionCoordinatorsOptions extends CoordinatorTopicOptions {
@@ -131,7 +131,7 @@ class Transactions implements HostedTransactions {
     const timeouts = server.number('transaction.abort.timed.out.transaction.cleanup.interval.ms');
     const expiry = server.number('transaction.remove.expired.transaction.cleanup.interval.ms');
     this.#repeat(0, timeouts, (coordinator) => coordinator.abortTimedOut());
-    this.#repeat(1, expiry, (coordinator) => coordinator.forgetUnused());
+    this.#repeat(1, expiry, (coordinator) => coordinator.expireTransactionalIds());
   }
 
   #repeat(index: number, everyMs: number, run: (coordinator: ActiveTransactions) => void): void {
@@ -142,7 +142,7 @@ class Transactions implements HostedTransactions {
   }
 
   replicasKnown(): void {
-    this.#partitions.forgetStrays();
+    this.#partitions.deleteStrayState();
   }
 
   async stop(): Promise<void> {
@@ -160,7 +160,7 @@ class Transactions implements HostedTransactions {
     const decided = await this.#decide(request.transactionalId, 'producer initialization', (image, moment) =>
       initProducerId(image, request, moment),
     );
-    return decided.ok ? decided.value : nobody(decided.error.code);
+    return decided.ok ? decided.value : errorResponse(decided.error.code);
   }
 
   async addPartitions(request: AddTransactionPartitions): Promise<ErrorName> {
@@ -189,7 +189,7 @@ class Transactions implements HostedTransactions {
     const decided = await this.#decide(request.transactionalId, `transaction ${request.outcome}`, (image, moment) =>
       endTransaction(image, request, moment),
     );
-    return decided.ok ? decided.value : nobody(decided.error.code);
+    return decided.ok ? decided.value : errorResponse(decided.error.code);
   }
 
   describe(transactionalId: string): Result<Transaction> {
@@ -215,23 +215,23 @@ class Transactions implements HostedTransactions {
     const backoffMs = Math.max(1, config.server.number('add.partitions.to.txn.retry.backoff.ms'));
     const untilMs = clock.monotonicMs() + config.server.number('add.partitions.to.txn.retry.backoff.max.ms');
     for (;;) {
-      const error = await this.#askCoordinator(request);
+      const error = await this.#sendToCoordinator(request);
       const mayAskAgain = !request.verifyOnly && clock.monotonicMs() + backoffMs <= untilMs;
       if (error !== 'CONCURRENT_TRANSACTIONS' || !mayAskAgain) return error;
       await new Promise<void>((resolve) => timers.after(backoffMs, resolve));
     }
   }
 
-  async #askCoordinator(request: AddTransactionPartitions): Promise<ErrorName> {
+  async #sendToCoordinator(request: AddTransactionPartitions): Promise<ErrorName> {
     const located = await this.#topic.locate(request.transactionalId);
     if (!located.ok) return located.error.code;
     const { nodeId } = located.value;
     if (nodeId === this.options.config.nodeId) return this.addPartitions(request);
-    const answered = await this.#peers.ask(nodeId, addPartitionsRpc, request, ASK_TIMEOUT_MS);
+    const answered = await this.#peers.call(nodeId, addPartitionsRpc, request, REQUEST_TIMEOUT_MS);
     return answered.ok ? answered.value : answered.error.code;
   }
 
-  writeEnds(ends: readonly TransactionEnd[], timeoutMs: number): Promise<readonly ErrorName[]> {
+  writeEnds(ends: readonly TxnMarkerEntry[], timeoutMs: number): Promise<readonly ErrorName[]> {
     const { replicas, groups } = this.options;
     return writeTransactionEnds({ replicas: replicas(), groups, written: this.#written }, ends, timeoutMs);
   }
@@ -254,6 +254,6 @@ class Transactions implements HostedTransactions {
   }
 }
 
-function nobody(error: ErrorName) {
+function errorResponse(error: ErrorName) {
   return { error, producerId: NO_PRODUCER_ID, producerEpoch: NO_EPOCH };
 }

@@ -1,5 +1,5 @@
 import type { BrokerPeers } from '@milena/broker-lifecycle';
-import { writeMarkersRpc, type TransactionEnd } from '@milena/cluster-protocol';
+import { writeMarkersRpc, type TxnMarkerEntry } from '@milena/cluster-protocol';
 import type { MetadataImage } from '@milena/metadata';
 import { NO_NODE, type ErrorName, type TopicPartition } from '@milena/model';
 import type { Logger, Timers } from '@milena/platform';
@@ -15,16 +15,16 @@ const MARKERS_PER_REQUEST_MAX = 1_000;
 export interface MarkerWriterOptions {
   readonly nodeId: number;
   readonly image: () => MetadataImage;
-  readonly peers: Pick<BrokerPeers, 'ask'>;
+  readonly peers: Pick<BrokerPeers, 'call'>;
   /** Writes markers to partitions led by this broker; one error per partition. */
-  readonly writeHere: (ends: readonly TransactionEnd[], timeoutMs: number) => Promise<readonly ErrorName[]>;
+  readonly writeHere: (ends: readonly TxnMarkerEntry[], timeoutMs: number) => Promise<readonly ErrorName[]>;
   readonly timers: Timers;
   readonly logger: Logger;
 }
 
 /** A marker for one partition that waits to be sent. */
 interface Waiting {
-  readonly end: TransactionEnd;
+  readonly end: TxnMarkerEntry;
   readonly settle: (error: ErrorName) => void;
 }
 
@@ -35,9 +35,9 @@ class Outgoing {
   #waiting: Waiting[] = [];
   #isSending = false;
 
-  constructor(private readonly send: (ends: readonly TransactionEnd[]) => Promise<readonly ErrorName[]>) {}
+  constructor(private readonly send: (ends: readonly TxnMarkerEntry[]) => Promise<readonly ErrorName[]>) {}
 
-  write(end: TransactionEnd): Promise<ErrorName> {
+  write(end: TxnMarkerEntry): Promise<ErrorName> {
     return new Promise((settle) => {
       this.#waiting.push({ end, settle });
       if (!this.#isSending) void this.#sendAll();
@@ -105,7 +105,7 @@ export class MarkerWriter {
     const { nodeId, peers, writeHere } = this.options;
     const outgoing = new Outgoing(async (ends) => {
       if (brokerId === nodeId) return writeHere(ends, TIMEOUT_MS);
-      const answered = await peers.ask(brokerId, writeMarkersRpc, ends, TIMEOUT_MS);
+      const answered = await peers.call(brokerId, writeMarkersRpc, ends, TIMEOUT_MS);
       return answered.ok ? answered.value : [];
     });
     this.#outgoing.set(brokerId, outgoing);
@@ -121,7 +121,7 @@ function isFenced(error: ErrorName): boolean {
 function endOf(
   { transaction, coordinatorEpoch, decision }: DecidedTransaction,
   { topic, partition }: TopicPartition,
-): TransactionEnd {
+): TxnMarkerEntry {
   const { producerId, producerEpoch, status, version } = transaction;
   return {
     producerId,

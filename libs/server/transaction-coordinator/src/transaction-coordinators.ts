@@ -1,4 +1,4 @@
-import type { AddTransactionPartitions, TransactionEnd } from '@milena/cluster-protocol';
+import type { AddTransactionPartitions, TxnMarkerEntry } from '@milena/cluster-protocol';
 import type { CoordinatorLocation } from '@milena/coordinator-runtime';
 import type { ErrorName, Result } from '@milena/model';
 import type {
@@ -46,5 +46,5 @@ export interface TransactionCoordinators {
    */
   admit(request: AddTransactionPartitions): Promise<ErrorName>;
   /** Writes markers to partitions that this broker leads. Returns one error code per partition, in request order. */
-  writeEnds(ends: readonly TransactionEnd[], timeoutMs: number): Promise<readonly ErrorName[]>;
+  writeEnds(ends: readonly TxnMarkerEntry[], timeoutMs: number): Promise<readonly ErrorName[]>;
 }

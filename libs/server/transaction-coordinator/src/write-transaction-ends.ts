@@ -1,4 +1,4 @@
-import type { TransactionEnd } from '@milena/cluster-protocol';
+import type { TxnMarkerEntry } from '@milena/cluster-protocol';
 import { OFFSETS_TOPIC } from '@milena/metadata';
 import type { ErrorName } from '@milena/model';
 import type { MarkerEntry, ReplicaManager } from '@milena/replica-manager';
@@ -28,7 +28,7 @@ interface PartitionEnd extends MarkerEntry {
  */
 export async function writeTransactionEnds(
   target: TransactionEndsTarget,
-  ends: readonly TransactionEnd[],
+  ends: readonly TxnMarkerEntry[],
   timeoutMs: number,
 ): Promise<readonly ErrorName[]> {
   const all = ends.flatMap(({ partitions, decision, ...marker }) =>

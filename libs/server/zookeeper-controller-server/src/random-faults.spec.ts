@@ -5,7 +5,7 @@ import { createSeededRandom } from '@milena/platform/testing';
 import { callTo } from '@milena/zookeeper';
 import { loadCluster } from '@milena/zookeeper-controller';
 import { readCluster } from './session/read-cluster';
-import { ZookeeperScene } from './testing/zookeeper-scene';
+import { ZookeeperModeFixture } from './testing/zookeeper-mode-fixture';
 
 const ALL = [1, 2, 3] as const;
 const TOPIC = 'ledger';
@@ -24,13 +24,13 @@ function topicsIn(records: Iterable<MetadataRecord>): readonly string[] {
 }
 
 /** A random fault scenario generated from a seed. */
-class Story {
+class FaultScenario {
   readonly #random;
   readonly acknowledged: string[] = [];
   #sent = 0;
 
   constructor(
-    private readonly scene: ZookeeperScene,
+    private readonly scene: ZookeeperModeFixture,
     seed: number,
   ) {
     this.#random = createSeededRandom(seed);
@@ -62,7 +62,7 @@ class Story {
         scene.network.healAll();
         break;
       case 7:
-        await scene.time.resolve(scene.operator().ask(callTo.delete('/controller')));
+        await scene.time.resolve(scene.operator().request(callTo.delete('/controller')));
         break;
       default:
         await this.#changeTopics(one);
@@ -93,8 +93,8 @@ class Story {
     const name = `t${this.#random.below(3)}`;
     const asked = { principal: 'User:alice', timeoutMs: 1_000 };
     const topic = { name, partitions: 2, replicationFactor: 2, assignments: [], configs: [] };
-    if (this.#random.chance(0.5)) await this.scene.ask(id, deleteTopicsRpc, { ...asked, topics: [{ name }] });
-    else await this.scene.ask(id, createTopicsRpc, { ...asked, topics: [topic], validateOnly: false });
+    if (this.#random.chance(0.5)) await this.scene.call(id, deleteTopicsRpc, { ...asked, topics: [{ name }] });
+    else await this.scene.call(id, createTopicsRpc, { ...asked, topics: [topic], validateOnly: false });
   }
 
   /** Produces to every broker, so that any broker that considers itself the leader may accept the record. */
@@ -111,11 +111,11 @@ class Story {
 describe('brokers in ZooKeeper mode', () => {
   // The last two seeds found partitions led by a previous broker incarnation, which had no followers.
   it.each([1, 2, 3, 4, 164, 263])('converge and lose no records after random faults, seed %i', async (seed) => {
-    const scene = await ZookeeperScene.started(...ALL);
+    const scene = await ZookeeperModeFixture.started(...ALL);
     const topic = { name: TOPIC, partitions: 1, replicationFactor: 3, assignments: [], configs: [] };
     const created = { principal: 'User:alice', topics: [topic], validateOnly: false, timeoutMs: 5_000 };
-    await scene.ask(scene.controller()?.id ?? 0, createTopicsRpc, created);
-    const story = new Story(scene, seed);
+    await scene.call(scene.controller()?.id ?? 0, createTopicsRpc, created);
+    const story = new FaultScenario(scene, seed);
     for (let step = 0; step < STEPS; step++) await story.step();
     await story.heal();
     const imageOf = (id: number) => scene.broker(id).server.context.image();

@@ -8,7 +8,7 @@ import {
 import { imageRecords } from '@milena/metadata';
 import type { CallOrigin } from '@milena/platform';
 import { callTo } from '@milena/zookeeper';
-import { SESSION_MS, ZookeeperScene } from './testing/zookeeper-scene';
+import { SESSION_MS, ZookeeperModeFixture } from './testing/zookeeper-mode-fixture';
 
 const ALL: readonly number[] = [1, 2, 3];
 
@@ -19,17 +19,17 @@ interface CreateOptions extends CallOrigin {
 
 /** A cluster of three brokers, with client and operator actions. */
 class Cluster {
-  private constructor(readonly scene: ZookeeperScene) {}
+  private constructor(readonly scene: ZookeeperModeFixture) {}
 
   static async started(): Promise<Cluster> {
-    return new Cluster(await ZookeeperScene.started(...ALL));
+    return new Cluster(await ZookeeperModeFixture.started(...ALL));
   }
 
   /** Creates a topic through a broker, by default the controller. Resolves when that broker has the topic. */
   async create(name: string, { to = this.scene.controller()?.id ?? 0, replicas = 3, ...origin }: CreateOptions = {}) {
     const topic = { name, partitions: 3, replicationFactor: replicas, assignments: [], configs: [] };
     const request = { principal: 'User:alice', topics: [topic], validateOnly: false, timeoutMs: 5_000 };
-    const answer = await this.scene.ask(to, createTopicsRpc, request, origin);
+    const answer = await this.scene.call(to, createTopicsRpc, request, origin);
     if (typeof answer === 'string') return answer;
     await this.scene.until(`${name} is known`, () => this.leaders(to, name).length > 0);
     return answer.topics[0]?.result.ok;
@@ -43,7 +43,7 @@ class Cluster {
 
   async topicsInZookeeper(): Promise<readonly string[]> {
     const { scene } = this;
-    const topics = await scene.time.resolve(scene.operator().ask(callTo.getChildren('/brokers/topics')));
+    const topics = await scene.time.resolve(scene.operator().request(callTo.getChildren('/brokers/topics')));
     return topics.ok ? topics.value.names : [topics.error];
   }
 
@@ -78,9 +78,9 @@ describe('brokers in ZooKeeper mode', () => {
     expect(await cluster.produce('events', 'a')).toBe('NONE');
     const [{ id }, asked] = [scene.controller()!, { principal: 'User:alice', timeoutMs: 5_000 }];
     const more = { ...asked, topics: [{ name: 'events', count: 5, assignments: undefined }], validateOnly: false };
-    await scene.ask(id, createPartitionsRpc, more);
+    await scene.call(id, createPartitionsRpc, more);
     await scene.until('five partitions', () => ALL.every((each) => cluster.leaders(each, 'events').length === 5));
-    await scene.ask(id, deleteTopicsRpc, { ...asked, topics: [{ name: 'events' }] });
+    await scene.call(id, deleteTopicsRpc, { ...asked, topics: [{ name: 'events' }] });
     await scene.until('no topic', () => ALL.every((each) => cluster.leaders(each, 'events').length === 0));
     expect(await cluster.topicsInZookeeper()).toEqual([]);
   });
@@ -88,7 +88,7 @@ describe('brokers in ZooKeeper mode', () => {
   it('reject quorum requests', async () => {
     const { scene } = await Cluster.started();
     const asked = { type: 'describeQuorum' } as const;
-    expect(await scene.ask(1, describeQuorumRpc, asked)).toBe('UNSUPPORTED_VERSION');
+    expect(await scene.call(1, describeQuorumRpc, asked)).toBe('UNSUPPORTED_VERSION');
   });
 
   it('apply a change within the trace of the request that caused it', async () => {
@@ -142,7 +142,7 @@ describe('brokers in ZooKeeper mode', () => {
     const others = ALL.filter((id) => id !== deposed.id);
     // The deposed controller can send requests but receives no responses.
     deposed.zookeeper.trouble(0, 'is silent');
-    await scene.time.resolve(scene.operator().ask(callTo.delete('/controller')));
+    await scene.time.resolve(scene.operator().request(callTo.delete('/controller')));
     await scene.until('another controller', () => scene.controller(others.map((id) => scene.broker(id))) !== undefined);
     expect(deposed.node.isController()).toBe(true);
     expect(await cluster.create('stale', { to: deposed.id })).toBe('REQUEST_TIMED_OUT');
@@ -262,7 +262,7 @@ describe('brokers in ZooKeeper mode', () => {
     const { scene } = cluster;
     const epoch = (id: number) => scene.broker(id).server.context.image().broker(id)?.epoch ?? 0;
     const before = ALL.map(epoch);
-    for (const id of ALL) await scene.time.resolve(scene.operator().ask(callTo.delete(`/brokers/ids/${id}`)));
+    for (const id of ALL) await scene.time.resolve(scene.operator().request(callTo.delete(`/brokers/ids/${id}`)));
     const isBack = (id: number, index: number) => epoch(id) > before[index]! && scene.broker(id).server.ready;
     await scene.until('new lives', () => ALL.every(isBack));
   });

@@ -11,7 +11,7 @@ import type { ZookeeperSessionOptions } from '@milena/zookeeper-driver';
 import { ControllerElection } from './controller/controller-election';
 import { ControllerLog } from './controller/controller-log';
 import { followLiveBrokers } from './controller/live-brokers';
-import type { Reign, WonEpoch, WrittenChange } from './controller/reign';
+import type { ControllerLeadership, WonEpoch, WrittenChange } from './controller/controller-leadership';
 import { NO_QUORUM } from './log-without-quorum';
 import { AllPushes } from './push/all-pushes';
 import { PushedMetadataLog } from './push/pushed-metadata-log';
@@ -22,7 +22,7 @@ import { NodeSession } from './session/node-session';
  * Multiple of this broker's session timeout after which a dead holder of its id must have expired. It assumes equal
  * timeouts and allows for ZooKeeper's rounding.
  */
-const HOLDER_PATIENCE = 1.5;
+const HOLDER_TIMEOUT_FACTOR = 1.5;
 
 /** ZooKeeper connection settings of a broker: address, session timeout, credentials and ACL policy. */
 export interface ZookeeperAccess extends Omit<ZookeeperSessionOptions, 'platform' | 'onWatchEvent' | 'onEnded'> {
@@ -103,7 +103,7 @@ class RunningNode implements ZookeeperNode {
       nodeId,
       body: { listeners, features: [], ...(rack === undefined ? {} : { rack }) },
       acl,
-      holderTimeoutMs: HOLDER_PATIENCE * zookeeper.timeoutMs,
+      holderTimeoutMs: HOLDER_TIMEOUT_FACTOR * zookeeper.timeoutMs,
     });
     this.#election = new ControllerElection({
       platform,
@@ -163,7 +163,7 @@ class RunningNode implements ZookeeperNode {
     while (this.#stopped === undefined) {
       const session = new NodeSession({ ...zookeeper, platform });
       this.#session = session;
-      if (await this.#znode.make(session)) await this.#serve(session);
+      if (await this.#znode.create(session)) await this.#serve(session);
       await session.close();
     }
   }
@@ -178,7 +178,7 @@ class RunningNode implements ZookeeperNode {
     await isGone;
   }
 
-  async #begin(session: NodeSession, won: WonEpoch): Promise<Reign | undefined> {
+  async #begin(session: NodeSession, won: WonEpoch): Promise<ControllerLeadership | undefined> {
     const { platform, connector, nodeId, server } = this.options;
     const failover = platform.tracer.startSpan('controller failover', {
       attributes: { 'milena.controller.epoch': won.epoch },

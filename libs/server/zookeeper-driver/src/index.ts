@@ -1,2 +1,2 @@
-export { answersTo } from './answers-to';
+export { pipelineCalls } from './pipeline-calls';
 export { openZookeeperSession, type ZookeeperSession, type ZookeeperSessionOptions } from './zookeeper-session';

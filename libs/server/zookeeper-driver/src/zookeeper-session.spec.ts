@@ -1,28 +1,28 @@
 import { createSeededRandom } from '@milena/platform/testing';
 import { callTo, type ZookeeperCall, type ZookeeperResult } from '@milena/zookeeper';
-import { ShimScene } from '@milena/zookeeper-server/testing';
-import { answersTo } from './answers-to';
-import { SceneConnector } from './testing/scene-connector';
+import { ShimFixture } from '@milena/zookeeper-server/testing';
+import { pipelineCalls } from './pipeline-calls';
+import { ShimConnector } from './testing/shim-connector';
 import { openZookeeperSession, type ZookeeperSession } from './zookeeper-session';
 
 const TIMEOUT_MS = 6_000;
 
 /** Test fixture: two shims of one cluster, and the sessions that a spec opens on them. */
-class Scene {
-  readonly connector: SceneConnector;
+class SessionFixture {
+  readonly connector: ShimConnector;
   /** Events that the sessions received, in order. */
   readonly told: string[] = [];
 
-  private constructor(private readonly shims: readonly [ShimScene, ShimScene]) {
-    this.connector = new SceneConnector(shims);
+  private constructor(private readonly shims: readonly [ShimFixture, ShimFixture]) {
+    this.connector = new ShimConnector(shims);
   }
 
-  static async started(): Promise<Scene> {
-    const first = await ShimScene.started();
-    return new Scene([first, await first.beside()]);
+  static async started(): Promise<SessionFixture> {
+    const first = await ShimFixture.started();
+    return new SessionFixture([first, await first.beside()]);
   }
 
-  get time(): ShimScene['time'] {
+  get time(): ShimFixture['time'] {
     return this.shims[0].time;
   }
 
@@ -43,18 +43,18 @@ class Scene {
   }
 
   ask<Answer>(session: ZookeeperSession, call: ZookeeperCall<Answer>): Promise<ZookeeperResult<Answer>> {
-    return this.time.resolve(session.ask(call), 60_000);
+    return this.time.resolve(session.request(call), 60_000);
   }
 }
 
 describe('a session', () => {
-  let scene: Scene;
+  let scene: SessionFixture;
   let session: ZookeeperSession;
   /** Index of the server that the session is connected to. `there` is the other one. */
   let here: number;
   let there: number;
   beforeEach(async () => {
-    scene = await Scene.started();
+    scene = await SessionFixture.started();
     session = scene.session();
     await scene.ask(session, callTo.create('/mine', undefined, { isEphemeral: true }));
     [here = 0] = scene.connector.tried;
@@ -73,8 +73,8 @@ describe('a session', () => {
 
   it('reports an unknown outcome for a write whose response was lost, and does not retry it', async () => {
     scene.connector.trouble(here, 'is silent');
-    const written = session.ask(callTo.create('/n-', undefined, { isSequential: true }));
-    const read = session.ask(callTo.getChildren('/'));
+    const written = session.request(callTo.create('/n-', undefined, { isSequential: true }));
+    const read = session.request(callTo.getChildren('/'));
     expect(await scene.time.resolve(written)).toEqual({ ok: false, error: 'ConnectionLoss' });
     const children = await scene.time.resolve(read);
     const names = children.ok ? children.value.names : [];
@@ -120,11 +120,11 @@ describe('a session', () => {
 
   it('reads any number of znodes in order, across connection failures', async () => {
     const paths = Array.from({ length: 2_000 }, (_, index) => `/${index}`);
-    for (const path of paths) void session.ask(callTo.create(path, Buffer.from(path)));
+    for (const path of paths) void session.request(callTo.create(path, Buffer.from(path)));
     await scene.ask(session, callTo.exists('/'));
     const read = async (): Promise<readonly string[]> => {
       const texts: string[] = [];
-      for await (const answer of answersTo(
+      for await (const answer of pipelineCalls(
         session,
         paths.map((path) => callTo.getData(path)),
       )) {

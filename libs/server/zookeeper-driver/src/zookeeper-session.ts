@@ -61,7 +61,7 @@ export interface ZookeeperSession {
    * Submits a call; the promise never rejects. Requests are pipelined and run in submission order. On a lost
    * connection, reads are retried and writes fail with ConnectionLoss.
    */
-  ask<Answer>(call: ZookeeperCall<Answer>): Promise<ZookeeperResult<Answer>>;
+  request<Answer>(call: ZookeeperCall<Answer>): Promise<ZookeeperResult<Answer>>;
   /** Closes the session after all earlier calls. Resolves when its connection and timers are released. */
   close(): Promise<void>;
 }
@@ -111,13 +111,13 @@ class DrivenSession implements ZookeeperSession {
     return this.#session.id;
   }
 
-  ask<Answer>(call: ZookeeperCall<Answer>): Promise<ZookeeperResult<Answer>> {
-    return new Promise((resolve) => this.#session.ask(call, resolve));
+  request<Answer>(call: ZookeeperCall<Answer>): Promise<ZookeeperResult<Answer>> {
+    return new Promise((resolve) => this.#session.submit(call, resolve));
   }
 
   async close(): Promise<void> {
     if (this.#session.phase === 'connected') {
-      const ended = await this.ask(callTo.closeSession());
+      const ended = await this.request(callTo.closeSession());
       if (!ended.ok)
         this.#options.platform.logger.debug('failed to close zookeeper session; it will expire', {
           error: ended.error,

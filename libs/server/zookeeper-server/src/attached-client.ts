@@ -1,6 +1,6 @@
 import type { ConnectionStatistics, Session, WatchEvent } from '@milena/zookeeper';
 import type { ClientChannel } from './client-channel';
-import type { SaslLogins } from './sasl-login';
+import type { SaslAuthentication } from './sasl-authentication';
 
 /** A client connection, as seen by the components that manage all clients. */
 export interface AttachedClient {
@@ -20,7 +20,7 @@ export interface AttachedClient {
   readonly statistics: ConnectionStatistics;
   readonly channel: ClientChannel;
   /** SASL settings of the client's port; undefined if it has no SASL. */
-  readonly logins: SaslLogins | undefined;
+  readonly logins: SaslAuthentication | undefined;
   /** Whether the connection is closing, so that nothing more is sent. */
   readonly isClosing: boolean;
   /** Sends a reply. */
@@ -32,5 +32,5 @@ export interface AttachedClient {
   /** Closes the connection without ending the session. */
   close(reason: string): void;
   /** Sends a watch event, ahead of any later reply. */
-  tell(event: WatchEvent): void;
+  sendEvent(event: WatchEvent): void;
 }

@@ -1,9 +1,9 @@
 import { bodyOf } from '@milena/zookeeper/testing';
-import { ShimScene } from './testing/shim-scene';
+import { ShimFixture } from './testing/shim-fixture';
 
 describe('a shim without a quorum', () => {
   it('accepts no client before it has caught up with the log', async () => {
-    const scene = new ShimScene();
+    const scene = new ShimFixture();
     const early = scene.client();
     expect([await early.connect({ readOnly: true }), early.isClosed]).toEqual([undefined, true]);
     scene.hold();
@@ -18,7 +18,7 @@ describe('a shim without a quorum', () => {
   });
 
   it('accepts no client while it has applied only part of the committed log', async () => {
-    const scene = new ShimScene();
+    const scene = new ShimFixture();
     scene.hold();
     scene.cluster.leader(101);
     scene.cluster.register(1);
@@ -29,23 +29,23 @@ describe('a shim without a quorum', () => {
   });
 
   it('keeps serving for a while, then disconnects all clients and accepts only read-only ones', async () => {
-    const scene = await ShimScene.started();
+    const scene = await ShimFixture.started();
     const [strict, lenient] = [scene.client(), scene.client()];
     await strict.connect({ timeoutMs: 10_000 });
     await lenient.connect({ timeoutMs: 10_000, readOnly: true });
     scene.isHealthy = false;
     await scene.time.advance(2_000);
     expect(scene.server.isFollowing()).toBe(false);
-    expect(strict.ask('getChildren', bodyOf.watchable('/brokers/ids')).error).toBe(0);
+    expect(strict.request('getChildren', bodyOf.watchable('/brokers/ids')).error).toBe(0);
     await scene.time.advance(2_000);
     // A client must reconnect to learn that the server is now read-only.
     expect([strict.isClosed, lenient.isClosed]).toEqual([true, true]);
     expect(await scene.client().connect()).toBeUndefined();
     const again = scene.client();
     expect(await again.connect({ timeoutMs: 10_000, readOnly: true })).toMatchObject({ readOnly: true });
-    expect(scene.server.answerWord('isro')).toBe('ro');
+    expect(scene.server.runFourLetterWord('isro')).toBe('ro');
     await scene.time.advance(5_000);
-    expect(again.ask('getChildren', bodyOf.watchable('/brokers/ids')).error).toBe(0);
+    expect(again.request('getChildren', bodyOf.watchable('/brokers/ids')).error).toBe(0);
     scene.isHealthy = true;
     await scene.time.advance(200);
     // The client can now get a read-write session, which requires a new handshake.
@@ -53,7 +53,7 @@ describe('a shim without a quorum', () => {
   });
 
   it('serves again when it has caught up', async () => {
-    const scene = await ShimScene.started();
+    const scene = await ShimFixture.started();
     scene.isHealthy = false;
     await scene.time.advance(4_000);
     scene.hold();
@@ -68,7 +68,7 @@ describe('a shim without a quorum', () => {
   });
 
   it('closes its clients when it stops', async () => {
-    const scene = await ShimScene.started();
+    const scene = await ShimFixture.started();
     const client = scene.client();
     await client.connect();
     scene.server.stop();

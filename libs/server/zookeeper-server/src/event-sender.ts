@@ -18,6 +18,6 @@ export function createEventSender({ tree, before }: EventTrees): (client: Attach
     const isAllowed = checks.get(client) ?? createAccessCheck(client.session?.identities ?? []);
     checks.set(client, isAllowed);
     const acl = tree.find(event.path)?.acl ?? before.znode(event.path)?.acl;
-    if (acl === undefined || isAllowed(acl, 'read')) client.tell(event);
+    if (acl === undefined || isAllowed(acl, 'read')) client.sendEvent(event);
   };
 }

@@ -1,13 +1,13 @@
 import { fuzz } from '@milena/platform/testing';
 import { bodyOf, connectPacket, requestPacket } from '@milena/zookeeper/testing';
-import type { SaslLogins } from './sasl-login';
-import { ShimScene } from './testing/shim-scene';
+import type { SaslAuthentication } from './sasl-authentication';
+import { ShimFixture } from './testing/shim-fixture';
 
-const logins: SaslLogins = { isRequired: true, begin: () => () => Promise.resolve({ reply: 'again' }) };
+const logins: SaslAuthentication = { isRequired: true, begin: () => () => Promise.resolve({ reply: 'again' }) };
 
 /** With znodes disabled, sessions are not written to the log, so a million of them fit. */
-async function shim(): Promise<ShimScene> {
-  const scene = new ShimScene(undefined, {}, logins);
+async function shim(): Promise<ShimFixture> {
+  const scene = new ShimFixture(undefined, {}, logins);
   scene.cluster.leader(101);
   return scene.start();
 }

@@ -1,11 +1,11 @@
 import { bodyOf } from '@milena/zookeeper/testing';
-import { ShimScene } from './testing/shim-scene';
+import { ShimFixture } from './testing/shim-fixture';
 
 const EXPIRED = { timeoutMs: 0, sessionId: 0n, password: Buffer.alloc(16) };
 
 describe('the handshake', () => {
   it('creates a session with a clamped timeout, and sends the read-only flag only if the client did', async () => {
-    const scene = await ShimScene.started();
+    const scene = await ShimFixture.started();
     const first = await scene.client().connect({ timeoutMs: 1 });
     expect(first).toMatchObject({ timeoutMs: 1_000 });
     expect(first).not.toHaveProperty('readOnly');
@@ -17,7 +17,7 @@ describe('the handshake', () => {
   });
 
   it('resumes a session on another shim, after which writes from the old connection have no effect', async () => {
-    const here = await ShimScene.started();
+    const here = await ShimFixture.started();
     const there = await here.beside();
     const former = here.client();
     const { sessionId, password } = (await former.connect())!;
@@ -30,7 +30,7 @@ describe('the handshake', () => {
   });
 
   it('resumes a session on the same shim, and soon closes the old connection', async () => {
-    const scene = await ShimScene.started();
+    const scene = await ShimFixture.started();
     const [former, elsewhere] = [scene.client(), await scene.beside()];
     const { sessionId, password } = (await former.connect())!;
     const next = scene.client();
@@ -42,7 +42,7 @@ describe('the handshake', () => {
   });
 
   it('reports an expired session for a wrong password, without disturbing the owner', async () => {
-    const scene = await ShimScene.started();
+    const scene = await ShimFixture.started();
     const owner = scene.client();
     const { sessionId, password } = (await owner.connect())!;
     for (const guess of [Buffer.alloc(16), Buffer.alloc(0), Buffer.concat([password, password])]) {
@@ -53,7 +53,7 @@ describe('the handshake', () => {
   });
 
   it('does not resume a session that its client closed', async () => {
-    const scene = await ShimScene.started();
+    const scene = await ShimFixture.started();
     const client = scene.client();
     const { sessionId, password } = (await client.connect())!;
     expect(await client.write('closeSession')).toMatchObject({ error: 0 });
@@ -62,7 +62,7 @@ describe('the handshake', () => {
   });
 
   it("waits briefly to reach the client's last zxid", async () => {
-    const scene = await ShimScene.started();
+    const scene = await ShimFixture.started();
     const client = scene.client();
     scene.hold();
     scene.cluster.fence(1);
@@ -74,7 +74,7 @@ describe('the handshake', () => {
   });
 
   it('disconnects a waiting client if the quorum is lost', async () => {
-    const scene = await ShimScene.started({ staleReadsMs: 500 });
+    const scene = await ShimFixture.started({ staleReadsMs: 500 });
     const client = scene.client();
     scene.hold();
     scene.cluster.fence(1);
@@ -87,7 +87,7 @@ describe('the handshake', () => {
   });
 
   it('does not resume a session that was closed during the wait', async () => {
-    const scene = await ShimScene.started();
+    const scene = await ShimFixture.started();
     const elsewhere = await scene.beside();
     const owner = elsewhere.client();
     const { sessionId, password } = (await owner.connect())!;
@@ -104,7 +104,7 @@ describe('the handshake', () => {
   it.each([1_000n, 1n << 60n])(
     'disconnects, without a response, a client that has seen zxid %s',
     async (lastZxidSeen) => {
-      const scene = await ShimScene.started();
+      const scene = await ShimFixture.started();
       const client = scene.client();
       expect(await client.connect({ lastZxidSeen })).toBeUndefined();
       await scene.time.advance(2_100);
@@ -114,7 +114,7 @@ describe('the handshake', () => {
   );
 
   it('during an election waits for the next controller', async () => {
-    const scene = await ShimScene.started();
+    const scene = await ShimFixture.started();
     scene.cluster.isReachable = false;
     const client = scene.client();
     expect(await client.connect()).toBeUndefined();
@@ -128,7 +128,7 @@ describe('the handshake', () => {
   });
 
   it('during a long election disconnects the client after a bounded wait', async () => {
-    const scene = await ShimScene.started();
+    const scene = await ShimFixture.started();
     scene.cluster.isReachable = false;
     const client = scene.client();
     await client.connect();
@@ -137,14 +137,14 @@ describe('the handshake', () => {
   });
 
   it('closes a connection whose first packet is not a ConnectRequest', async () => {
-    const scene = await ShimScene.started();
+    const scene = await ShimFixture.started();
     const client = scene.client();
     client.sendPacket(Buffer.from('nonsense'));
     expect(client.isClosed).toBe(true);
   });
 
   it('times out if the client sends nothing', async () => {
-    const scene = await ShimScene.started();
+    const scene = await ShimFixture.started();
     const mute = scene.client();
     await scene.time.advance(9_900);
     expect(mute.isClosed).toBe(false);

@@ -17,14 +17,14 @@ import type { ServerParts } from './server-parts';
 const CATCH_UP_WAIT_MAX_MS = 2_000;
 
 /** The connection on which a handshake runs. */
-export interface HandshakePartner {
+export interface HandshakeConnection {
   readonly parts: ServerParts;
   readonly remoteAddress: string;
   readonly principal?: string | undefined;
   readonly isGone: () => boolean;
   send(response: Buffer): void;
   /** Flushes pending output and closes the connection. */
-  refuse(reason: string): void;
+  reject(reason: string): void;
   attach(session: Session): void;
 }
 
@@ -33,20 +33,20 @@ export interface HandshakePartner {
  * client now, it closes the connection without a response, so that the client tries another server. Throws
  * MalformedInput.
  */
-export function handshake(packet: Buffer, partner: HandshakePartner): Promise<void> {
-  return answer(readConnectRequest(packet), partner);
+export function handshake(packet: Buffer, partner: HandshakeConnection): Promise<void> {
+  return handleConnect(readConnectRequest(packet), partner);
 }
 
-async function answer(request: ConnectRequest, partner: HandshakePartner): Promise<void> {
+async function handleConnect(request: ConnectRequest, partner: HandshakeConnection): Promise<void> {
   const { parts } = partner;
   const acceptsReadOnly = request.readOnly === true;
-  if (parts.service(acceptsReadOnly) === 'none') return partner.refuse('not serving');
+  if (parts.service(acceptsReadOnly) === 'none') return partner.reject('not serving');
   const timeoutMs = negotiatedTimeoutMs(request.timeoutMs, parts.settings.sessionTimeouts);
   if (!(await hasCaughtUp(request, timeoutMs, parts)))
-    return partner.refuse('client has seen a newer zxid than this server');
+    return partner.reject('client has seen a newer zxid than this server');
   // The quorum may have been lost during the wait.
   const service = parts.service(acceptsReadOnly);
-  if (service === 'none') return partner.refuse('not serving');
+  if (service === 'none') return partner.reject('not serving');
   // Check the password first: a wrong one must not disturb the session's real client.
   const known = request.sessionId === 0n ? undefined : claimed(request, parts);
   const flag = request.readOnly === undefined ? {} : { readOnly: service === 'read-only' };
@@ -55,7 +55,7 @@ async function answer(request: ConnectRequest, partner: HandshakePartner): Promi
   const begun = isOver ? 'expired' : await beginSession(known, timeoutMs, { parts, isLogged });
   if (partner.isGone()) return;
   if (begun === 'expired') partner.send(encodeConnectResponse({ ...EXPIRED, ...flag }));
-  if (typeof begun === 'string') return partner.refuse(begun);
+  if (typeof begun === 'string') return partner.reject(begun);
   const { password, ...session } = begun;
   const identities = firstIdentities(partner, parts.settings.superUsers);
   partner.attach({ ...session, timeoutMs, isReadOnly: service === 'read-only', identities });

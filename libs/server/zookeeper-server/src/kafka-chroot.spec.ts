@@ -1,24 +1,25 @@
 import { bodyOf, readChildren, readData } from '@milena/zookeeper/testing';
-import type { SceneClient } from './testing/scene-client';
-import { ShimScene } from './testing/shim-scene';
+import type { ShimTestClient } from './testing/shim-test-client';
+import { ShimFixture } from './testing/shim-fixture';
 
 const [NO_NODE, NO_AUTH, NO_CHILDREN_FOR_EPHEMERALS, NODE_EXISTS, NOT_EMPTY] = [-101, -102, -108, -110, -111];
 const EPHEMERAL = 1;
 const READ = 1;
 
-const ls = (client: SceneClient, path: string) => readChildren(client.ask('getChildren', bodyOf.watchable(path)).body);
-const create = async (client: SceneClient, path: string, flags = 0) =>
+const ls = (client: ShimTestClient, path: string) =>
+  readChildren(client.request('getChildren', bodyOf.watchable(path)).body);
+const create = async (client: ShimTestClient, path: string, flags = 0) =>
   (await client.write('create', bodyOf.create(path, flags))).error;
-const remove = async (client: SceneClient, path: string) =>
+const remove = async (client: ShimTestClient, path: string) =>
   (await client.write('delete', bodyOf.version(path, -1))).error;
 
-async function shimOf({ cluster }: ShimScene, kafkaChroot: string): Promise<ShimScene> {
-  return new ShimScene(cluster, { kafkaChroot }).start();
+async function shimOf({ cluster }: ShimFixture, kafkaChroot: string): Promise<ShimFixture> {
+  return new ShimFixture(cluster, { kafkaChroot }).start();
 }
 
 describe("the parents of Kafka's znodes", () => {
   it.each(['/admin', '/brokers', '/cluster', '/config'])('%s holds znodes of applications too', async (parent) => {
-    const scene = await ShimScene.started();
+    const scene = await ShimFixture.started();
     const client = await scene.connected();
     const ofKafka = ls(client, parent);
     expect(await create(client, parent)).toBe(NODE_EXISTS);
@@ -42,21 +43,21 @@ describe("the parents of Kafka's znodes", () => {
     '/config/client-metrics',
     '/controller',
   ])('%s stays reserved, and the rejected write stores nothing', async (path) => {
-    const scene = await ShimScene.started();
+    const scene = await ShimFixture.started();
     const client = await scene.connected();
     const { zxid } = scene.cluster;
     expect([await create(client, path), scene.cluster.zxid]).toEqual([NO_AUTH, zxid]);
   });
 
   it('do not appear to be created by their first child', async () => {
-    const scene = await ShimScene.started();
+    const scene = await ShimFixture.started();
     const [watcher, writer] = [await scene.connected(), await scene.connected()];
-    const { stat } = readData(watcher.ask('getData', bodyOf.watchable('/config', true)).body);
+    const { stat } = readData(watcher.request('getData', bodyOf.watchable('/config', true)).body);
     watcher.watch('getChildren', '/config');
     watcher.watch('getChildren', '/');
     await create(writer, '/config/my-app');
-    expect(watcher.story()).toEqual(['NodeChildrenChanged /config']);
-    expect(readData(watcher.ask('getData', bodyOf.watchable('/config')).body).stat).toEqual({
+    expect(watcher.takeReceived()).toEqual(['NodeChildrenChanged /config']);
+    expect(readData(watcher.request('getData', bodyOf.watchable('/config')).body).stat).toEqual({
       ...stat,
       cversion: stat.cversion + 1,
       numChildren: stat.numChildren + 1,
@@ -65,7 +66,7 @@ describe("the parents of Kafka's znodes", () => {
   });
 
   it('are not writable when the root is not', async () => {
-    const scene = await ShimScene.started();
+    const scene = await ShimFixture.started();
     const client = await scene.connected();
     await client.write('setAcl', bodyOf.acl('/', READ, 'world', 'anyone'));
     expect(await create(client, '/config/my-app')).toBe(NO_AUTH);
@@ -74,22 +75,22 @@ describe("the parents of Kafka's znodes", () => {
 
 describe('zookeeper.kafka.chroot', () => {
   it("moves Kafka's znodes, their events and their protection", async () => {
-    const scene = await ShimScene.started({ kafkaChroot: '/infra/kafka' });
+    const scene = await ShimFixture.started({ kafkaChroot: '/infra/kafka' });
     const client = await scene.connected();
     expect([ls(client, '/'), ls(client, '/infra')]).toEqual([['consumers', 'infra', 'zookeeper'], ['kafka']]);
     expect(ls(client, '/infra/kafka')).not.toContain('zookeeper');
     expect(ls(client, '/infra/kafka/brokers/ids')).toEqual(['1', '2']);
     expect(await create(client, '/infra/kafka/brokers/ids/9')).toBe(NO_AUTH);
     expect([await create(client, '/controller'), await create(client, '/infra/kafka/config/app')]).toEqual([0, 0]);
-    expect(scene.server.answerWord('dump')).toContain('\t/infra/kafka/brokers/ids/1\n');
+    expect(scene.server.runFourLetterWord('dump')).toContain('\t/infra/kafka/brokers/ids/1\n');
     client.watch('getData', '/controller');
     client.watch('getData', '/infra/kafka/controller');
     scene.cluster.leader(102);
-    expect(client.story()).toEqual(['NodeDeleted /infra/kafka/controller']);
+    expect(client.takeReceived()).toEqual(['NodeDeleted /infra/kafka/controller']);
   });
 
   it('leaves the entire tree to clients if set to none', async () => {
-    const scene = await ShimScene.started({ kafkaChroot: 'none' });
+    const scene = await ShimFixture.started({ kafkaChroot: 'none' });
     const client = await scene.connected();
     expect(ls(client, '/')).toEqual(['consumers', 'zookeeper']);
     expect(ls(client, '/zookeeper')).toEqual(['config', 'quota']);
@@ -97,14 +98,14 @@ describe('zookeeper.kafka.chroot', () => {
     expect([await create(client, '/brokers'), await create(client, '/brokers/ids')]).toEqual([0, 0]);
     client.watch('getChildren', '/brokers/ids');
     scene.cluster.register(3);
-    expect(client.story()).toEqual([]);
-    expect(scene.server.answerWord('mntr')).toContain(
+    expect(client.takeReceived()).toEqual([]);
+    expect(scene.server.runFourLetterWord('mntr')).toContain(
       '\nzk_znode_count\t7\nzk_watch_count\t1\nzk_ephemerals_count\t0\n',
     );
   });
 
   it("never hides a client's znode, whatever other shims are configured with", async () => {
-    const mounted = await ShimScene.started();
+    const mounted = await ShimFixture.started();
     const [reader, owner] = [await mounted.connected(), await (await shimOf(mounted, 'none')).connected()];
     await create(owner, '/feature');
     expect(reader.isClosed).toBe(true);
@@ -119,7 +120,7 @@ describe('zookeeper.kafka.chroot', () => {
   });
 
   it('stores no parent below an ephemeral znode', async () => {
-    const scene = await ShimScene.started({ kafkaChroot: '/kafka' });
+    const scene = await ShimFixture.started({ kafkaChroot: '/kafka' });
     await create(await (await shimOf(scene, 'none')).connected(), '/kafka', EPHEMERAL);
     expect(await create(await scene.connected(), '/kafka/config/app')).toBe(NO_CHILDREN_FOR_EPHEMERALS);
   });

@@ -8,9 +8,9 @@ import {
   type RequestHeader,
   type Session,
 } from '@milena/zookeeper';
-import { answerRequest, type Answer } from './answer-request';
+import { handleRequest, type RequestOutcome } from './handle-request';
 import type { AttachedClient } from './attached-client';
-import { isStranger, type SaslExchange } from './sasl-login';
+import { needsAuthentication, type SaslExchange } from './sasl-authentication';
 import type { ServerParts } from './server-parts';
 
 /** Limits of one client's request queue. Once either is reached, the server stops reading from the client. */
@@ -53,15 +53,15 @@ interface WaitingRequest {
 export class RequestQueue {
   readonly #waiting: WaitingRequest[] = [];
   #waitingBytes = 0;
-  readonly #login: SaslExchange | undefined;
-  #onRoom: (() => void) | undefined;
+  readonly #saslExchange: SaslExchange | undefined;
+  #onSpace: (() => void) | undefined;
 
   constructor(
     private readonly client: AttachedClient,
     public session: Session,
     private readonly parts: ServerParts,
   ) {
-    this.#login = parts.logins?.begin(client.channel.remoteAddress);
+    this.#saslExchange = parts.logins?.begin(client.channel.remoteAddress);
   }
 
   /** Number of requests that have no response yet. */
@@ -78,22 +78,22 @@ export class RequestQueue {
     const request = { header, operation, packet, receivedMs: this.parts.platform.clock.monotonicMs() };
     // A ping concerns only the connection, so its response bypasses the queue.
     if (operation === 'ping' || (this.size === 0 && !SLOW_READS.has(operation) && !this.#isWrite(request))) {
-      void this.#answer(request);
+      void this.#handleLocally(request);
       return undefined;
     }
     this.#waiting.push({ ...request, packet: Buffer.from(packet) });
     this.#waitingBytes += packet.length;
     if (this.size === 1) void this.#work();
-    return this.#isFull() ? new Promise((resolve) => (this.#onRoom = resolve)) : undefined;
+    return this.#isFull() ? new Promise((resolve) => (this.#onSpace = resolve)) : undefined;
   }
 
   async #work(): Promise<void> {
     for (let next = this.#waiting[0]; next !== undefined && !this.client.isClosing; next = this.#waiting[0]) {
       let answered = 1;
       if (this.#isWrite(next)) answered = await this.#write();
-      else await this.#answer(next);
+      else await this.#handleLocally(next);
       for (const { packet } of this.#waiting.splice(0, answered)) this.#waitingBytes -= packet.length;
-      if (!this.#isFull()) this.#onRoom?.();
+      if (!this.#isFull()) this.#onSpace?.();
     }
   }
 
@@ -108,7 +108,7 @@ export class RequestQueue {
 
   #isWrite({ operation }: WaitingRequest): boolean {
     const { session, parts } = this;
-    return session.attached !== undefined && WRITES.has(operation) && !isStranger(parts.logins, session);
+    return session.attached !== undefined && WRITES.has(operation) && !needsAuthentication(parts.logins, session);
   }
 
   /** Returns the consecutive writes at the head of the queue, up to and including a closeSession. */
@@ -138,31 +138,36 @@ export class RequestQueue {
 
   #finishWrites(writes: readonly WaitingRequest[], replies: readonly Buffer[]): void {
     for (const reply of replies) this.client.send(reply);
-    for (const request of writes) this.#answered(request);
+    for (const request of writes) this.#recordCompleted(request);
     if (writes.at(-1)?.operation === 'closeSession') this.client.sessionClosed();
   }
 
   /** Handles a request from local state. Returns a promise only if it completes asynchronously. */
-  #answer(request: WaitingRequest): Promise<void> | undefined {
+  #handleLocally(request: WaitingRequest): Promise<void> | undefined {
     const { client, session, parts } = this;
-    const answer = answerRequest(request.operation, request.packet, { client, session, parts, login: this.#login });
+    const answer = handleRequest(request.operation, request.packet, {
+      client,
+      session,
+      parts,
+      login: this.#saslExchange,
+    });
     if (answer instanceof Promise) return answer.then((late) => this.#finish(request, late));
     this.#finish(request, answer);
     return undefined;
   }
 
-  #finish(request: WaitingRequest, { reply, identities, closing, ...answer }: Answer): void {
+  #finish(request: WaitingRequest, { reply, identities, closing, ...answer }: RequestOutcome): void {
     if (identities !== undefined) this.session = { ...this.session, identities };
     const zxid = answer.zxid ?? this.parts.tree().lastZxid;
     if (reply !== undefined) this.client.send(encodeReply({ xid: request.header.xid, zxid }, reply));
-    this.#answered(request);
+    this.#recordCompleted(request);
     if (closing !== undefined) this.client.close(closing);
   }
 
-  #answered({ header, operation, receivedMs }: WaitingRequest): void {
+  #recordCompleted({ header, operation, receivedMs }: WaitingRequest): void {
     if (operation === undefined) return;
     const sentMs = this.parts.platform.clock.monotonicMs();
-    this.parts.statistics.answered(operation, sentMs - receivedMs);
+    this.parts.statistics.requestCompleted(operation, sentMs - receivedMs);
     this.client.statistics.record({ operation, xid: header.xid, zxid: this.parts.tree().lastZxid, receivedMs, sentMs });
   }
 }

@@ -12,7 +12,7 @@ export class RequestStatistics {
   readonly #events: Counter;
   #received = 0;
   #sent = 0;
-  #answered = 0;
+  #completed = 0;
   #minMs = Infinity;
   #maxMs = 0;
   #totalMs = 0;
@@ -44,8 +44,8 @@ export class RequestStatistics {
   }
 
   get latencyMs(): { readonly min: number; readonly avg: number; readonly max: number } {
-    if (this.#answered === 0) return { min: 0, avg: 0, max: 0 };
-    return { min: this.#minMs, avg: this.#totalMs / this.#answered, max: this.#maxMs };
+    if (this.#completed === 0) return { min: 0, avg: 0, max: 0 };
+    return { min: this.#minMs, avg: this.#totalMs / this.#completed, max: this.#maxMs };
   }
 
   packetReceived(): void {
@@ -61,8 +61,8 @@ export class RequestStatistics {
     this.#events.add(1);
   }
 
-  answered(operation: Operation, elapsedMs: number): void {
-    this.#answered += 1;
+  requestCompleted(operation: Operation, elapsedMs: number): void {
+    this.#completed += 1;
     this.#totalMs += elapsedMs;
     this.#minMs = Math.min(this.#minMs, elapsedMs);
     this.#maxMs = Math.max(this.#maxMs, elapsedMs);

@@ -1,39 +1,39 @@
 import { bodyOf, readChildren, readData, readStat } from '@milena/zookeeper/testing';
-import { ShimScene } from './testing/shim-scene';
+import { ShimFixture } from './testing/shim-fixture';
 
 const NO_NODE = -101;
 const NO_AUTH = -102;
 
 describe('requests', () => {
   it('are served from the tree, with the latest zxid', async () => {
-    const scene = await ShimScene.started();
+    const scene = await ShimFixture.started();
     const client = await scene.connected();
-    const children = client.ask('getChildren', bodyOf.watchable('/brokers/ids'));
+    const children = client.request('getChildren', bodyOf.watchable('/brokers/ids'));
     expect([children.zxid, readChildren(children.body)]).toEqual([scene.cluster.zxid, ['1', '2']]);
-    const { data, stat } = readData(client.ask('getData', bodyOf.watchable('/controller')).body);
+    const { data, stat } = readData(client.request('getData', bodyOf.watchable('/controller')).body);
     expect(JSON.parse(String(data))).toMatchObject({ version: 2, brokerid: 101, kraftControllerEpoch: 1 });
     expect(stat).toMatchObject({ czxid: 1, dataLength: data?.length, ephemeralOwner: 0n });
-    const exists = client.ask('exists', bodyOf.watchable('/brokers/ids/1'));
+    const exists = client.request('exists', bodyOf.watchable('/brokers/ids/1'));
     expect(readStat(exists.body).ephemeralOwner).not.toBe(0n);
-    expect(client.ask('getData', bodyOf.watchable('/nowhere')).error).toBe(NO_NODE);
-    expect(client.ask('getChildren2', bodyOf.watchable('/a/')).error).toBe(NO_NODE);
+    expect(client.request('getData', bodyOf.watchable('/nowhere')).error).toBe(NO_NODE);
+    expect(client.request('getChildren2', bodyOf.watchable('/a/')).error).toBe(NO_NODE);
   });
 
   it("that would change Kafka's metadata are rejected, and so is reconfig", async () => {
-    const scene = await ShimScene.started();
+    const scene = await ShimFixture.started();
     const client = await scene.connected();
     expect((await client.write('create', bodyOf.create('/brokers/ids/9'))).error).toBe(NO_AUTH);
     expect((await client.write('delete', bodyOf.version('/controller', -1))).error).toBe(NO_AUTH);
-    expect(client.ask('reconfig').error).toBe(-123);
+    expect(client.request('reconfig').error).toBe(-123);
   });
 
   it('of type multiRead are served only up to a response size limit', async () => {
-    const scene = await ShimScene.started();
+    const scene = await ShimFixture.started();
     const client = await scene.connected();
     scene.cluster.topic('wide', 2_000);
     const read = { operation: 'getData', path: '/brokers/topics/wide', watch: false } as const;
-    const one = client.ask('getData', bodyOf.watchable(read.path)).body.remaining;
-    const { body } = client.ask('multiRead', bodyOf.reads(Array.from({ length: 10_000 }, () => read)));
+    const one = client.request('getData', bodyOf.watchable(read.path)).body.remaining;
+    const { body } = client.request('multiRead', bodyOf.reads(Array.from({ length: 10_000 }, () => read)));
     expect(body.remaining).toBeGreaterThan(10 * one);
     expect(body.remaining).toBeLessThan(8 * 1024 * 1024);
     const last = body.bytes(body.remaining).subarray(-9 - 13);
@@ -41,52 +41,56 @@ describe('requests', () => {
   });
 
   it('that are unknown or malformed get an error and leave the connection open', async () => {
-    const scene = await ShimScene.started();
+    const scene = await ShimFixture.started();
     const client = await scene.connected();
-    for (const id of [20, -10, 0, 77]) expect(client.ask(id).error).toBe(-6);
-    expect(client.ask('getData').error).toBe(-5);
-    expect(client.ask('addWatch', bodyOf.version('/', 9)).error).toBe(-5);
-    expect(client.ask('addWatch', bodyOf.version('nowhere', 0)).error).toBe(-8);
-    expect(client.ask('ping', undefined, -2)).toMatchObject({ xid: -2, error: 0 });
+    for (const id of [20, -10, 0, 77]) expect(client.request(id).error).toBe(-6);
+    expect(client.request('getData').error).toBe(-5);
+    expect(client.request('addWatch', bodyOf.version('/', 9)).error).toBe(-5);
+    expect(client.request('addWatch', bodyOf.version('nowhere', 0)).error).toBe(-8);
+    expect(client.request('ping', undefined, -2)).toMatchObject({ xid: -2, error: 0 });
     expect(client.isClosed).toBe(false);
   });
 
   it('of type auth add an identity or close the connection', async () => {
-    const scene = await ShimScene.started();
+    const scene = await ShimFixture.started();
     const client = await scene.connected();
-    expect(client.ask('auth', bodyOf.auth('digest', 'ann:secret'), -4)).toMatchObject({ xid: -4, zxid: 0, error: 0 });
-    const { body } = client.ask('whoAmI');
+    expect(client.request('auth', bodyOf.auth('digest', 'ann:secret'), -4)).toMatchObject({
+      xid: -4,
+      zxid: 0,
+      error: 0,
+    });
+    const { body } = client.request('whoAmI');
     expect(body.int32()).toBe(2);
     expect(body.bytes(body.remaining).toString('latin1')).toMatch(/ip.*10\.0\.0\.1.*digest.*ann$/s);
-    expect(client.ask('auth', bodyOf.auth('x509', 'CN=me'), -4)).toMatchObject({ error: -115 });
+    expect(client.request('auth', bodyOf.auth('x509', 'CN=me'), -4)).toMatchObject({ error: -115 });
     expect(client.isClosed).toBe(true);
   });
 
   it('of type auth accept a long password but not a long user name', async () => {
-    const scene = await ShimScene.started();
+    const scene = await ShimFixture.started();
     const client = await scene.connected();
-    expect(client.ask('auth', bodyOf.auth('digest', `ann:${'s'.repeat(100_000)}`), -4).error).toBe(0);
-    expect(client.ask('auth', bodyOf.auth('digest', `${'n'.repeat(100_000)}:s`), -4).error).toBe(-115);
+    expect(client.request('auth', bodyOf.auth('digest', `ann:${'s'.repeat(100_000)}`), -4).error).toBe(0);
+    expect(client.request('auth', bodyOf.auth('digest', `${'n'.repeat(100_000)}:s`), -4).error).toBe(-115);
     expect(client.isClosed).toBe(true);
   });
 
   it("of type sync wait for the controller's committed offset, and block later requests", async () => {
-    const scene = await ShimScene.started();
+    const scene = await ShimFixture.started();
     const client = await scene.connected();
     scene.hold();
     scene.cluster.fence(1);
     client.send('sync', bodyOf.path('/'));
     client.send('exists', bodyOf.watchable('/brokers/ids/1'));
     await scene.time.advance(100);
-    expect(client.story()).toEqual([]);
+    expect(client.takeReceived()).toEqual([]);
     scene.release();
     await scene.time.settle();
     const { zxid } = scene.cluster;
-    expect(client.story()).toEqual([`reply 1 zxid ${zxid} error 0`, `reply 2 zxid ${zxid} error ${NO_NODE}`]);
+    expect(client.takeReceived()).toEqual([`reply 1 zxid ${zxid} error 0`, `reply 2 zxid ${zxid} error ${NO_NODE}`]);
   });
 
   it('of type sync wait a third of the session timeout in total, then close the connection', async () => {
-    const scene = await ShimScene.started();
+    const scene = await ShimFixture.started();
     const client = await scene.connected({ timeoutMs: 6_000 });
     scene.hold();
     scene.cluster.fence(1);
@@ -99,7 +103,7 @@ describe('requests', () => {
   });
 
   it('of type sync are retried during a controller failover', async () => {
-    const scene = await ShimScene.started();
+    const scene = await ShimFixture.started();
     const client = await scene.connected();
     scene.cluster.isReachable = false;
     client.send('sync', bodyOf.path('/'));
@@ -113,46 +117,48 @@ describe('requests', () => {
 
 describe('four-letter words', () => {
   it('return the formats that tools parse', async () => {
-    const scene = await ShimScene.started();
+    const scene = await ShimFixture.started();
     await scene.connected();
-    expect(scene.server.answerWord('ruok')).toBe('imok');
-    expect(scene.server.answerWord('isro')).toBe('rw');
-    expect(scene.server.answerWord('srvr')).toMatch(
+    expect(scene.server.runFourLetterWord('ruok')).toBe('imok');
+    expect(scene.server.runFourLetterWord('isro')).toBe('rw');
+    expect(scene.server.runFourLetterWord('srvr')).toMatch(
       /^Zookeeper version: 3\.8\.4-scene, built on .*\nLatency min\/avg\/max: \d+\/[\d.]+\/\d+\nReceived: 1\nSent: 1\nConnections: 1\nOutstanding: 0\nZxid: 0x5\nMode: observer\nNode count: \d+\n$/,
     );
-    expect(scene.server.answerWord('stat')).toContain(
+    expect(scene.server.runFourLetterWord('stat')).toContain(
       '\nClients:\n /10.0.0.1:1[1](queued=0,recved=1,sent=1)\n\nLatency',
     );
-    expect(scene.server.answerWord('mntr')).toContain('zk_version\t3.8.4-scene, built on');
-    expect(scene.server.answerWord('mntr')).toContain('\nzk_ephemerals_count\t2\n');
-    expect(scene.server.answerWord('conf')).toBe('clientPort=2181\ntickTime=500\n');
-    expect(scene.server.answerWord('envi')).toMatch(/^Environment:\nzookeeper\.version=3\.8\.4-scene/);
-    expect(scene.server.answerWord('hash')).toBe('hash is not executed because it is not in the whitelist.\n');
+    expect(scene.server.runFourLetterWord('mntr')).toContain('zk_version\t3.8.4-scene, built on');
+    expect(scene.server.runFourLetterWord('mntr')).toContain('\nzk_ephemerals_count\t2\n');
+    expect(scene.server.runFourLetterWord('conf')).toBe('clientPort=2181\ntickTime=500\n');
+    expect(scene.server.runFourLetterWord('envi')).toMatch(/^Environment:\nzookeeper\.version=3\.8\.4-scene/);
+    expect(scene.server.runFourLetterWord('hash')).toBe('hash is not executed because it is not in the whitelist.\n');
   });
 
   it('list sessions, their ephemeral znodes and their watches', async () => {
-    const scene = await ShimScene.started();
+    const scene = await ShimFixture.started();
     const client = scene.client();
     const id = `0x${(await client.connect())?.sessionId.toString(16)}`;
     await client.write('create', bodyOf.create('/mine', 1));
     client.watch('getData', '/mine');
     client.watch('getChildren', '/mine');
     client.watch('getChildren', '/');
-    expect(scene.server.answerWord('cons')).toContain(` /10.0.0.1:1[1](queued=0,recved=5,sent=5,sid=${id},lop=GETC,`);
-    expect(scene.server.answerWord('dump')).toMatch(
+    expect(scene.server.runFourLetterWord('cons')).toContain(
+      ` /10.0.0.1:1[1](queued=0,recved=5,sent=5,sid=${id},lop=GETC,`,
+    );
+    expect(scene.server.runFourLetterWord('dump')).toMatch(
       new RegExp(
         `^SessionTracker dump:\nGlobal Sessions\\(1\\):\n${id}\t6000ms\n` +
           `ephemeral nodes dump:\nSessions with Ephemerals \\(3\\):\n[^]*\n${id}:\n\t/mine\n$`,
       ),
     );
-    expect(scene.server.answerWord('wchs')).toBe('1 connections watching 2 paths\nTotal watches:3\n');
-    expect(scene.server.answerWord('wchp')).toBe(`/mine\n\t${id}\n/\n\t${id}\n`);
-    expect(scene.server.answerWord('wchc')).toBe(`${id}\n\t/mine\n\t/\n`);
+    expect(scene.server.runFourLetterWord('wchs')).toBe('1 connections watching 2 paths\nTotal watches:3\n');
+    expect(scene.server.runFourLetterWord('wchp')).toBe(`/mine\n\t${id}\n/\n\t${id}\n`);
+    expect(scene.server.runFourLetterWord('wchc')).toBe(`${id}\n\t/mine\n\t/\n`);
   });
 
   it('report that the shim is not serving', () => {
-    const scene = new ShimScene();
-    expect(scene.server.answerWord('srvr')).toBe('This ZooKeeper instance is not currently serving requests\n');
-    expect([scene.server.answerWord('ruok'), scene.server.answerWord('isro')]).toEqual(['imok', 'null']);
+    const scene = new ShimFixture();
+    expect(scene.server.runFourLetterWord('srvr')).toBe('This ZooKeeper instance is not currently serving requests\n');
+    expect([scene.server.runFourLetterWord('ruok'), scene.server.runFourLetterWord('isro')]).toEqual(['imok', 'null']);
   });
 });

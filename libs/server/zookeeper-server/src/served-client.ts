@@ -10,7 +10,7 @@ import type { AttachedClient } from './attached-client';
 import type { ClientChannel, ClientConnection } from './client-channel';
 import { handshake } from './handshake';
 import { RequestQueue } from './request-queue';
-import type { SaslLogins } from './sasl-login';
+import type { SaslAuthentication } from './sasl-authentication';
 import type { ServerParts } from './server-parts';
 
 /** Bytes of deferred packets at which the connection is closed. The client recovers its watch events with setWatches. */
@@ -60,7 +60,7 @@ export class ServedClient implements AttachedClient, ClientConnection {
     return this.#deferred.length > 0;
   }
 
-  get logins(): SaslLogins | undefined {
+  get logins(): SaslAuthentication | undefined {
     return this.parts.logins;
   }
 
@@ -116,7 +116,7 @@ export class ServedClient implements AttachedClient, ClientConnection {
     this.close('session closed by client');
   }
 
-  tell(event: WatchEvent): void {
+  sendEvent(event: WatchEvent): void {
     if (!this.#isServed()) return;
     this.parts.statistics.eventSent();
     this.#sendOrDefer(encodeWatchEvent(event));
@@ -195,7 +195,7 @@ export class ServedClient implements AttachedClient, ClientConnection {
       principal: this.channel.principal,
       isGone: () => this.#isClosing,
       send: (response) => this.send(response),
-      refuse: (reason) => this.close(reason),
+      reject: (reason) => this.close(reason),
       attach: (session) => {
         this.#requests = new RequestQueue(this, session, this.parts);
         this.parts.clients.attach(this, session.id);

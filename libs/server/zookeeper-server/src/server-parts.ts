@@ -2,9 +2,9 @@ import type { Platform } from '@milena/platform';
 import type { ClientTree, WatchRegistry } from '@milena/zookeeper';
 import type { AttachedClient } from './attached-client';
 import type { CallController } from './call-controller';
-import type { AskLeaderPosition } from './leader-position';
+import type { FetchReadIndex } from './fetch-read-index';
 import type { RequestStatistics } from './request-statistics';
-import type { SaslLogins } from './sasl-login';
+import type { SaslAuthentication } from './sasl-authentication';
 import type { ServedClients } from './served-clients';
 import type { SessionRenewal } from './session-renewal';
 import type { ZnodeWriter } from './znode-writer';
@@ -16,14 +16,14 @@ export interface ServerParts {
   readonly settings: ZookeeperSettings;
   readonly sha1: Sha1;
   /** SASL settings of the port; undefined if it has no SASL. */
-  readonly logins: SaslLogins | undefined;
+  readonly logins: SaslAuthentication | undefined;
   readonly watches: WatchRegistry<AttachedClient>;
   readonly clients: ServedClients;
   readonly renewal: SessionRenewal;
   readonly statistics: RequestStatistics;
   readonly callController: CallController;
   readonly writer: ZnodeWriter;
-  readonly askLeaderPosition: AskLeaderPosition;
+  readonly askLeaderPosition: FetchReadIndex;
   /** Returns the level of service available now to a client that does or does not accept a read-only server. */
   service(acceptsReadOnly: boolean): 'none' | 'full' | 'read-only';
   /** Returns the tree. It exists from the first time that `service` is not 'none'. */

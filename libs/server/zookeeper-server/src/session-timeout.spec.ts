@@ -1,22 +1,22 @@
 import { bodyOf } from '@milena/zookeeper/testing';
-import type { SceneClient } from './testing/scene-client';
-import { SCENE_SETTINGS, ShimScene } from './testing/shim-scene';
+import type { ShimTestClient } from './testing/shim-test-client';
+import { SHIM_FIXTURE_SETTINGS, ShimFixture } from './testing/shim-fixture';
 
 const EPHEMERAL = 1;
 const PING_XID = -2;
 const TIMEOUT_MS = 9_000;
-const { tickMs } = SCENE_SETTINGS;
+const { tickMs } = SHIM_FIXTURE_SETTINGS;
 
 /** A client that owns the ephemeral znode /lock. */
-async function lockOwner(): Promise<{ scene: ShimScene; client: SceneClient }> {
-  const scene = await ShimScene.started({ staleReadsMs: 60_000 });
+async function lockOwner(): Promise<{ scene: ShimFixture; client: ShimTestClient }> {
+  const scene = await ShimFixture.started({ staleReadsMs: 60_000 });
   const client = await scene.connected({ timeoutMs: TIMEOUT_MS });
   await client.write('create', bodyOf.create('/lock', EPHEMERAL));
   return { scene, client };
 }
 
 /** Sends a ping after `intervalMs` of silence, and expects the response before any time passes. */
-async function pingAfter(scene: ShimScene, client: SceneClient, intervalMs: number): Promise<void> {
+async function pingAfter(scene: ShimFixture, client: ShimTestClient, intervalMs: number): Promise<void> {
   await scene.time.advance(intervalMs);
   client.send('ping', undefined, PING_XID);
   await scene.time.settle();
@@ -24,13 +24,13 @@ async function pingAfter(scene: ShimScene, client: SceneClient, intervalMs: numb
 }
 
 /** Virtual milliseconds until /lock is deleted. */
-async function msUntilExpiry({ time, cluster }: ShimScene): Promise<number> {
+async function msUntilExpiry({ time, cluster }: ShimFixture): Promise<number> {
   const startMs = time.nowMs();
   expect(await time.runUntil(() => cluster.znodes.znode('/lock') === undefined, 3 * TIMEOUT_MS)).toBe(true);
   return time.nowMs() - startMs;
 }
 
-async function expectExpiryAfterTimeout(scene: ShimScene, silentMs = 0): Promise<void> {
+async function expectExpiryAfterTimeout(scene: ShimFixture, silentMs = 0): Promise<void> {
   const lifetimeMs = silentMs + (await msUntilExpiry(scene));
   expect(lifetimeMs).toBeGreaterThanOrEqual(TIMEOUT_MS);
   expect(lifetimeMs).toBeLessThanOrEqual(TIMEOUT_MS + tickMs);
@@ -59,7 +59,7 @@ describe('the session timeout', () => {
     await scene.time.advance(5_000);
     scene.cluster.fence(1);
     await expectExpiryAfterTimeout(scene, 5_000);
-    expect(client.story()).toEqual([]);
+    expect(client.takeReceived()).toEqual([]);
   });
 });
 
@@ -71,7 +71,7 @@ describe('a client that was idle for more than a third of its session timeout', 
     scene.cluster.fence(1);
     client.send('exists', bodyOf.watchable('/brokers/ids/1'));
     await client.settled();
-    expect(client.story()).toEqual(['NodeDeleted /brokers/ids/1', expect.stringContaining('error -101')]);
+    expect(client.takeReceived()).toEqual(['NodeDeleted /brokers/ids/1', expect.stringContaining('error -101')]);
   });
 
   it('receives watch events at once if it has been idle that long before, and its session outlasts its read timeout', async () => {
@@ -81,7 +81,7 @@ describe('a client that was idle for more than a third of its session timeout', 
     await scene.time.advance(5_900);
     scene.cluster.fence(1);
     await scene.time.settle();
-    expect(client.story()).toEqual(['NodeDeleted /brokers/ids/1']);
+    expect(client.takeReceived()).toEqual(['NodeDeleted /brokers/ids/1']);
     scene.cluster.isReachable = false;
     expect(await msUntilExpiry(scene)).toBeGreaterThanOrEqual((2 * TIMEOUT_MS) / 3);
   });
@@ -93,7 +93,7 @@ describe('a client that was idle for more than a third of its session timeout', 
     client.send('ping', undefined, PING_XID);
     await msUntilExpiry(scene);
     await client.settled();
-    expect([client.story(), client.isClosed]).toEqual([[], true]);
+    expect([client.takeReceived(), client.isClosed]).toEqual([[], true]);
   });
 
   it('receives the response to closeSession, however close to that third it is sent', async () => {

@@ -1,12 +1,12 @@
 import { bodyOf, readChildren, readStat } from '@milena/zookeeper/testing';
-import type { SceneClient } from './testing/scene-client';
-import { ShimScene } from './testing/shim-scene';
+import type { ShimTestClient } from './testing/shim-test-client';
+import { ShimFixture } from './testing/shim-fixture';
 
 const EPHEMERAL = 1;
 const PING_XID = -2;
 
 /** Advances time while the clients ping like real ones: every third of their 3 s timeout. */
-async function pinging(scene: ShimScene, clients: readonly SceneClient[], seconds: number): Promise<void> {
+async function pinging(scene: ShimFixture, clients: readonly ShimTestClient[], seconds: number): Promise<void> {
   for (let second = 0; second < seconds; second += 1) {
     for (const client of clients) client.send('ping', undefined, PING_XID);
     await scene.time.advance(1_000);
@@ -15,22 +15,22 @@ async function pinging(scene: ShimScene, clients: readonly SceneClient[], second
 
 describe('a session', () => {
   it('lives while its client pings, then expires after the timeout with its ephemeral znodes', async () => {
-    const scene = await ShimScene.started();
+    const scene = await ShimFixture.started();
     const [lively, silent] = [await scene.connected({ timeoutMs: 3_000 }), await scene.connected({ timeoutMs: 3_000 })];
     await lively.write('create', bodyOf.create('/lively', EPHEMERAL));
     await silent.write('create', bodyOf.create('/silent', EPHEMERAL));
     lively.watch('exists', '/silent');
     await pinging(scene, [lively], 3);
     lively.replies();
-    expect(lively.ask('exists', bodyOf.watchable('/silent')).error).toBe(0);
+    expect(lively.request('exists', bodyOf.watchable('/silent')).error).toBe(0);
     await pinging(scene, [lively], 2);
-    expect(lively.story()).toContain('NodeDeleted /silent');
-    expect(lively.ask('exists', bodyOf.watchable('/lively')).error).toBe(0);
+    expect(lively.takeReceived()).toContain('NodeDeleted /silent');
+    expect(lively.request('exists', bodyOf.watchable('/lively')).error).toBe(0);
     expect([lively.isClosed, silent.isClosed]).toEqual([false, true]);
   });
 
   it('moves to another shim with its ephemeral znodes when its shim dies', async () => {
-    const scene = await ShimScene.started();
+    const scene = await ShimFixture.started();
     const elsewhere = await scene.beside();
     const client = scene.client();
     const { sessionId, password } = (await client.connect({ timeoutMs: 3_000 }))!;
@@ -40,12 +40,12 @@ describe('a session', () => {
     const moved = await elsewhere.connected({ sessionId, password, timeoutMs: 3_000 });
     await pinging(elsewhere, [moved], 5);
     moved.replies();
-    expect(readChildren(moved.ask('getEphemerals', bodyOf.path('/')).body)).toEqual(['/mine']);
-    expect(readStat(moved.ask('exists', bodyOf.watchable('/mine')).body).ephemeralOwner).toBe(sessionId);
+    expect(readChildren(moved.request('getEphemerals', bodyOf.path('/')).body)).toEqual(['/mine']);
+    expect(readStat(moved.request('exists', bodyOf.watchable('/mine')).body).ephemeralOwner).toBe(sessionId);
   });
 
   it('appears disconnected to its client before it expires, if its shim loses the controller', async () => {
-    const scene = await ShimScene.started({ staleReadsMs: 60_000 });
+    const scene = await ShimFixture.started({ staleReadsMs: 60_000 });
     const client = await scene.connected({ timeoutMs: 3_000 });
     await client.write('create', bodyOf.create('/lock', EPHEMERAL));
     await pinging(scene, [client], 5);
@@ -67,7 +67,7 @@ describe('a session', () => {
   });
 
   it('that is not renewed receives no watch events either', async () => {
-    const scene = await ShimScene.started({ staleReadsMs: 60_000 });
+    const scene = await ShimFixture.started({ staleReadsMs: 60_000 });
     const client = await scene.connected({ timeoutMs: 3_000 });
     client.watch('exists', '/brokers/ids/1');
     // The shim renews 250 ms after its start and checks its clients every 100 ms. It is now between 1250 and 1300 ms.
@@ -75,14 +75,14 @@ describe('a session', () => {
     scene.cluster.isReachable = false;
     await scene.time.advance(1_010);
     expect(client.isClosed).toBe(false);
-    client.story();
+    client.takeReceived();
     scene.cluster.fence(1);
-    expect(client.story()).toEqual([]);
+    expect(client.takeReceived()).toEqual([]);
     expect(client.isClosed).toBe(true);
   });
 
   it('survives a controller failover without its client noticing', async () => {
-    const scene = await ShimScene.started();
+    const scene = await ShimFixture.started();
     const client = await scene.connected({ timeoutMs: 6_000 });
     scene.cluster.isReachable = false;
     client.send('create', bodyOf.create('/a'));
@@ -94,11 +94,11 @@ describe('a session', () => {
   });
 
   it('is read-only while znodes are disabled, and is replaced once they are enabled', async () => {
-    const scene = await ShimScene.started();
+    const scene = await ShimFixture.started();
     scene.cluster.takeZnodes(0);
     const client = await scene.connected();
-    expect(client.ask('getChildren', bodyOf.watchable('/brokers/ids')).error).toBe(0);
-    expect(client.ask('create', bodyOf.create('/a')).error).toBe(-119);
+    expect(client.request('getChildren', bodyOf.watchable('/brokers/ids')).error).toBe(0);
+    expect(client.request('create', bodyOf.create('/a')).error).toBe(-119);
     expect(scene.cluster.writes).toEqual([]);
     scene.cluster.takeZnodes();
     await scene.time.advance(200);

@@ -1,5 +1,5 @@
 import { bodyOf } from '@milena/zookeeper/testing';
-import { ShimScene } from './testing/shim-scene';
+import { ShimFixture } from './testing/shim-fixture';
 
 const [NO_AUTH, INVALID_ACL, AUTH_FAILED] = [-102, -114, -115];
 const ALL = 31;
@@ -8,7 +8,7 @@ const reopenRoot = bodyOf.acl('/', ALL, 'world', 'anyone');
 /** A shim whose root only mallory can use. SASL accepts any user name. */
 async function lockedShim() {
   const begin = () => (user: string) => Promise.resolve({ reply: '', proven: { user } });
-  const scene = await ShimScene.started({ superUsers: 'User:admin; User:ANONYMOUS' }, { isRequired: false, begin });
+  const scene = await ShimFixture.started({ superUsers: 'User:admin; User:ANONYMOUS' }, { isRequired: false, begin });
   const connect = async ({ certificate, sasl }: { certificate?: string; sasl?: string }) => {
     const client = scene.client(certificate && `User:${certificate}`);
     await client.connect();
@@ -32,12 +32,12 @@ describe('super.users', () => {
   it('cannot be claimed with addAuth, and does not apply to unauthenticated clients', async () => {
     const connect = await lockedShim();
     const client = await connect({ certificate: 'ann' });
-    client.ask('auth', bodyOf.auth('digest', 'admin:secret'));
-    client.ask('auth', bodyOf.auth('x509', 'admin'));
+    client.request('auth', bodyOf.auth('digest', 'admin:secret'));
+    client.request('auth', bodyOf.auth('x509', 'admin'));
     for (const each of [client, await connect({})])
       expect((await each.write('setAcl', reopenRoot)).error).toBe(NO_AUTH);
     for (const scheme of ['super', 'sasl', 'x509'])
-      expect((await connect({})).ask('auth', bodyOf.auth(scheme, 'admin')).error).toBe(AUTH_FAILED);
+      expect((await connect({})).request('auth', bodyOf.auth(scheme, 'admin')).error).toBe(AUTH_FAILED);
   });
 
   it("never appears in an ACL, and does not allow changes to Kafka's metadata", async () => {

@@ -1,5 +1,5 @@
 import { bodyOf, readChildren, readData } from '@milena/zookeeper/testing';
-import { ShimScene } from './testing/shim-scene';
+import { ShimFixture } from './testing/shim-fixture';
 
 const EPHEMERAL = 1;
 const NO_NODE = -101;
@@ -7,7 +7,7 @@ const NO_AUTH = -102;
 
 describe('a write', () => {
   it('is acknowledged once the tree has it, and later reads see it', async () => {
-    const scene = await ShimScene.started();
+    const scene = await ShimFixture.started();
     const client = await scene.connected();
     scene.hold();
     client.send('create', bodyOf.create('/a'));
@@ -16,7 +16,7 @@ describe('a write', () => {
     expect(client.replies()).toMatchObject([{ xid: -2, error: 0 }]);
     client.send('getChildren', bodyOf.watchable('/'));
     await scene.time.advance(50);
-    expect(client.story()).toEqual([]);
+    expect(client.takeReceived()).toEqual([]);
     scene.release();
     await scene.time.settle();
     const [created, read] = client.replies();
@@ -28,7 +28,7 @@ describe('a write', () => {
   });
 
   it('lets only one read queue behind it, because a read response may be large', async () => {
-    const scene = await ShimScene.started();
+    const scene = await ShimFixture.started();
     const client = await scene.connected();
     scene.hold();
     client.send('create', bodyOf.create('/a'));
@@ -41,32 +41,32 @@ describe('a write', () => {
   });
 
   it('notifies watchers before the writer gets its reply', async () => {
-    const scene = await ShimScene.started();
+    const scene = await ShimFixture.started();
     const client = await scene.connected();
     expect(client.watch('exists', '/a')).toBe(NO_NODE);
     client.send('create', bodyOf.create('/a'));
     await scene.time.settle();
-    expect(client.story()).toEqual(['NodeCreated /a', `reply 2 zxid ${scene.cluster.zxid} error 0`]);
+    expect(client.takeReceived()).toEqual(['NodeCreated /a', `reply 2 zxid ${scene.cluster.zxid} error 0`]);
   });
 
   it('between a read and the watch that it sets is reported, whichever client made it', async () => {
-    const scene = await ShimScene.started();
+    const scene = await ShimFixture.started();
     const [reader, writer] = [await scene.connected(), await (await scene.beside()).connected()];
     await writer.write('create', bodyOf.create('/a'));
     scene.hold();
     await writer.write('delete', bodyOf.version('/a', -1));
     expect(reader.watch('getData', '/a')).toBe(0);
     scene.release();
-    expect(reader.story()).toEqual(['NodeDeleted /a']);
+    expect(reader.takeReceived()).toEqual(['NodeDeleted /a']);
   });
 
   it('is batched with queued writes: 10,000 take fewer than a hundred calls, in order and within limits', async () => {
-    const scene = await ShimScene.started();
+    const scene = await ShimFixture.started();
     const client = await scene.connected();
     scene.cluster.answersAfterMs = 1;
     for (let index = 0; index < 10_000; index += 1) {
       client.send('create', bodyOf.create(`/n${index}`));
-      if (index === 255) expect(scene.server.answerWord('mntr')).toContain('zk_outstanding_requests\t256\n');
+      if (index === 255) expect(scene.server.runFourLetterWord('mntr')).toContain('zk_outstanding_requests\t256\n');
       await scene.time.resolve(client.settled());
     }
     await scene.time.advance(10);
@@ -77,7 +77,7 @@ describe('a write', () => {
   });
 
   it('is batched across clients: 500 clients need only a few calls, and each gets its own replies', async () => {
-    const scene = await ShimScene.started();
+    const scene = await ShimFixture.started();
     const clients = await Promise.all(Array.from({ length: 500 }, () => scene.connected()));
     scene.cluster.answersAfterMs = 1;
     for (const [index, client] of clients.entries()) {
@@ -95,7 +95,7 @@ describe('a write', () => {
   });
 
   it('is still applied, in a later call, if other clients fill the current one', async () => {
-    const scene = await ShimScene.started();
+    const scene = await ShimFixture.started();
     const clients = [await scene.connected(), await scene.connected(), await scene.connected()];
     scene.cluster.answersAfterMs = 1;
     const data = 'x'.repeat(2 * 1024 * 1024);
@@ -105,7 +105,7 @@ describe('a write', () => {
   });
 
   it('does not fail with the write of a client whose session ended', async () => {
-    const scene = await ShimScene.started();
+    const scene = await ShimFixture.started();
     const [client, gone] = [await scene.connected(), await scene.connected()];
     // The id of the newer session.
     const sessionId = Math.max(...[...scene.cluster.znodes.sessions()].map(({ id }) => id));
@@ -117,7 +117,7 @@ describe('a write', () => {
   });
 
   it('is retried while the controller throttles calls', async () => {
-    const scene = await ShimScene.started();
+    const scene = await ShimFixture.started();
     const client = await scene.connected();
     scene.cluster.busyCalls = 3;
     client.send('create', bodyOf.create('/a'));
@@ -128,7 +128,7 @@ describe('a write', () => {
   });
 
   it('that is in flight when the session is closed leaves nothing behind', async () => {
-    const scene = await ShimScene.started();
+    const scene = await ShimFixture.started();
     const [client, witness] = [await scene.connected(), await scene.connected()];
     scene.cluster.answersAfterMs = 20;
     client.send('create', bodyOf.create('/first', EPHEMERAL));
@@ -143,23 +143,23 @@ describe('a write', () => {
     ]);
     expect(client.isClosed).toBe(true);
     for (const path of ['/first', '/second', '/third']) {
-      expect(witness.ask('exists', bodyOf.watchable(path)).error).toBe(NO_NODE);
+      expect(witness.request('exists', bodyOf.watchable(path)).error).toBe(NO_NODE);
     }
   });
 
   it('whose client disconnects in the meantime does not affect other clients', async () => {
-    const scene = await ShimScene.started();
+    const scene = await ShimFixture.started();
     const [client, witness] = [await scene.connected(), await scene.connected()];
     scene.cluster.answersAfterMs = 20;
     client.send('create', bodyOf.create('/a'));
     client.hangUp();
     await scene.time.advance(100);
     expect(client.replies()).toEqual([]);
-    expect(witness.ask('exists', bodyOf.watchable('/a')).error).toBe(0);
+    expect(witness.request('exists', bodyOf.watchable('/a')).error).toBe(0);
   });
 
   it('without a response from the controller closes the connection, because its outcome is unknown', async () => {
-    const scene = await ShimScene.started();
+    const scene = await ShimFixture.started();
     const client = await scene.connected({ timeoutMs: 3_000 });
     scene.cluster.isReachable = false;
     client.send('create', bodyOf.create('/a'));
@@ -172,9 +172,9 @@ describe('an access control list', () => {
   const ann = bodyOf.auth('digest', 'ann:secret');
 
   it('admits clients that know the password, for reads, watches and writes', async () => {
-    const scene = await ShimScene.started();
+    const scene = await ShimFixture.started();
     const [owner, anonymous] = [await scene.connected(), await scene.connected()];
-    owner.ask('auth', ann, -4);
+    owner.request('auth', ann, -4);
     await owner.write('create', bodyOf.create('/hers'));
     expect(anonymous.watch('getData', '/hers')).toBe(0);
     expect((await owner.write('setAcl', bodyOf.acl('/hers', 31, 'auth', ''))).error).toBe(0);
@@ -182,21 +182,21 @@ describe('an access control list', () => {
       expect(anonymous.watch(read, '/hers')).toBe(NO_AUTH);
     }
     for (const read of ['getAcl', 'getAllChildrenNumber'] as const) {
-      expect(anonymous.ask(read, bodyOf.path('/hers')).error).toBe(NO_AUTH);
+      expect(anonymous.request(read, bodyOf.path('/hers')).error).toBe(NO_AUTH);
     }
-    expect(readData(owner.ask('getData', bodyOf.watchable('/hers')).body).data).toEqual(Buffer.from('x'));
+    expect(readData(owner.request('getData', bodyOf.watchable('/hers')).body).data).toEqual(Buffer.from('x'));
     await owner.write('delete', bodyOf.version('/hers', -1));
-    expect(anonymous.story()).toEqual([]);
+    expect(anonymous.takeReceived()).toEqual([]);
   });
 
   it('is returned without the password hash to a client without the admin permission', async () => {
-    const scene = await ShimScene.started();
+    const scene = await ShimFixture.started();
     const [owner, reader] = [await scene.connected(), await scene.connected()];
-    owner.ask('auth', ann, -4);
-    reader.ask('auth', bodyOf.auth('digest', 'ann:secret'), -4);
+    owner.request('auth', ann, -4);
+    reader.request('auth', bodyOf.auth('digest', 'ann:secret'), -4);
     await owner.write('create', bodyOf.create('/hers'));
     await owner.write('setAcl', bodyOf.acl('/hers', 1, 'auth', ''));
-    const { body } = reader.ask('getAcl', bodyOf.path('/hers'));
+    const { body } = reader.request('getAcl', bodyOf.path('/hers'));
     expect(body.bytes(body.remaining).toString('latin1')).toContain('ann:x');
   });
 });

@@ -14,11 +14,11 @@ import { Availability, type FollowedLog } from './availability';
 import { createCallController } from './call-controller';
 import type { ClientChannel, ClientConnection } from './client-channel';
 import { FollowedTree } from './followed-tree';
-import { fourLetterAnswer } from './four-letter-answer';
-import { createAskLeaderPosition } from './leader-position';
+import { fourLetterResponse } from './four-letter-response';
+import { createFetchReadIndex } from './fetch-read-index';
 import { RequestStatistics } from './request-statistics';
 import type { AttachedClient } from './attached-client';
-import { isStranger, WORDS_BEFORE_LOGIN, type SaslLogins } from './sasl-login';
+import { needsAuthentication, UNAUTHENTICATED_WORDS, type SaslAuthentication } from './sasl-authentication';
 import { ServedClient } from './served-client';
 import { ServedClients } from './served-clients';
 import type { ServerParts } from './server-parts';
@@ -28,11 +28,11 @@ import { ZnodeWriter } from './znode-writer';
 import type { Sha1, ZookeeperSettings } from './zookeeper-settings';
 
 /** Interval of the periodic check of quorum health and client timeouts. */
-const LOOK_INTERVAL_MS = 100;
+const CHECK_INTERVAL_MS = 100;
 /** Time within which a connection must complete the handshake. */
 const HANDSHAKE_MS = 10_000;
 /** Time after the handshake within which a client must authenticate, if SASL is required. */
-const LOGIN_MS = 10_000;
+const AUTHENTICATION_MS = 10_000;
 
 /** Options of `createZookeeperServer`. */
 export interface ZookeeperServerOptions {
@@ -56,9 +56,9 @@ export interface ZookeeperServer {
   /** Closes all client connections and stops following the log. */
   stop(): void;
   /** Serves a connection. `logins` is set if its port has SASL. */
-  accept(channel: ClientChannel, logins?: SaslLogins): ClientConnection;
+  accept(channel: ClientChannel, logins?: SaslAuthentication): ClientConnection;
   /** Returns the response to a four-letter word. `logins` is set if its port has SASL. */
-  answerWord(word: string, logins?: SaslLogins): string;
+  runFourLetterWord(word: string, logins?: SaslAuthentication): string;
   /** Whether the shim follows a live quorum and has caught up with it. */
   isFollowing(): boolean;
   /** Returns a human-readable reason why `isFollowing` is false; otherwise undefined. */
@@ -104,7 +104,7 @@ class Server implements ZookeeperServer {
         platform.timers,
         settings.kafkaChroot,
       ),
-      askLeaderPosition: createAskLeaderPosition(controllerChannel, platform),
+      askLeaderPosition: createFetchReadIndex(controllerChannel, platform),
       service: (acceptsReadOnly) => this.#service(acceptsReadOnly),
       tree: () => this.#tree(),
       takesZnodes: () => this.#followed?.takesZnodes === true,
@@ -129,7 +129,7 @@ class Server implements ZookeeperServer {
       onEvents: (events, before) => this.#fire(events, before),
     });
     this.#renewal.start();
-    this.#look();
+    this.#check();
   }
 
   stop(): void {
@@ -139,18 +139,18 @@ class Server implements ZookeeperServer {
     for (const client of this.#clients.all()) client.close('server is stopping');
   }
 
-  accept(channel: ClientChannel, logins?: SaslLogins): ClientConnection {
+  accept(channel: ClientChannel, logins?: SaslAuthentication): ClientConnection {
     const client = new ServedClient(channel, { ...this.#parts, logins });
     this.#clients.add(client);
     return client;
   }
 
-  answerWord(word: string, logins?: SaslLogins): string {
+  runFourLetterWord(word: string, logins?: SaslAuthentication): string {
     const { settings } = this.#options;
-    if (logins?.isRequired === true && !WORDS_BEFORE_LOGIN.includes(word)) return notWhitelisted(word);
+    if (logins?.isRequired === true && !UNAUTHENTICATED_WORDS.includes(word)) return notWhitelisted(word);
     const [status, tree] = [this.#status(), this.#followed?.tree];
     const isServing = status !== undefined && tree !== undefined;
-    return fourLetterAnswer(word, {
+    return fourLetterResponse(word, {
       settings,
       serving: isServing ? { status, tree, watches: this.#watches } : undefined,
     });
@@ -201,7 +201,7 @@ class Server implements ZookeeperServer {
     for (const event of events) this.#watches.fire(event, send);
   }
 
-  #look(): void {
+  #check(): void {
     const { clock, timers, logger } = this.#options.platform;
     const nowMs = clock.monotonicMs();
     const { state: before, isReadOnly: wasReadOnly } = this.#availability;
@@ -216,11 +216,11 @@ class Server implements ZookeeperServer {
       logger.info('zookeeper shim availability changed', { state, before });
       if ((state === 'following') !== (before === 'following')) this.#options.onFollowing(state === 'following');
     }
-    for (const client of this.#clients.all()) this.#lookAt(client, nowMs);
-    this.#timer = timers.after(LOOK_INTERVAL_MS, () => this.#look());
+    for (const client of this.#clients.all()) this.#checkClient(client, nowMs);
+    this.#timer = timers.after(CHECK_INTERVAL_MS, () => this.#check());
   }
 
-  #lookAt(client: AttachedClient, nowMs: number): void {
+  #checkClient(client: AttachedClient, nowMs: number): void {
     const { session } = client;
     // Even a client that accepts a read-only server must reconnect, because only a handshake reports read-only mode.
     if (session !== undefined && this.#service(session.isReadOnly) === 'none') {
@@ -229,7 +229,11 @@ class Server implements ZookeeperServer {
       client.close('a read-write session is now available');
     } else if (session !== undefined && !this.#renewal.isRenewed(session)) {
       client.close('failed to renew the session with the active controller');
-    } else if (session !== undefined && nowMs - session.askedMs > LOGIN_MS && isStranger(client.logins, session)) {
+    } else if (
+      session !== undefined &&
+      nowMs - session.askedMs > AUTHENTICATION_MS &&
+      needsAuthentication(client.logins, session)
+    ) {
       client.close('timed out waiting for SASL authentication');
     } else if (nowMs - client.lastHeardMs > (session?.timeoutMs ?? HANDSHAKE_MS)) {
       client.close('client idle timeout');

@@ -1,4 +1,4 @@
-import type { AnsweredWord, SessionTimeouts, WatchLimits } from '@milena/zookeeper';
+import type { SupportedWord, SessionTimeouts, WatchLimits } from '@milena/zookeeper';
 
 /** Settings of a ZooKeeper shim. Times are in milliseconds. */
 export interface ZookeeperSettings {
@@ -17,7 +17,7 @@ export interface ZookeeperSettings {
   /** The value of `super.users`: principals that pass every ACL check, separated by semicolons. */
   readonly superUsers: string;
   /** The four-letter words that the shim executes. */
-  readonly enabledWords: readonly AnsweredWord[];
+  readonly enabledWords: readonly SupportedWord[];
   /** The values that `conf` reports, under ZooKeeper's names. */
   readonly configuration: Readonly<Record<string, string | number>>;
   /** The values that `envi` reports, under ZooKeeper's names. */

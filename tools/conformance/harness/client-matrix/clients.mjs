@@ -18,7 +18,7 @@ const ofPython = (name, folder = name, shown = name) => ({
   version: pythonClients.find((each) => each.startsWith(`${name}==`))?.split('==')[1],
   command: () => [python(), [here(folder, 'client.py')]],
 });
-const ofNode = (name, shown) => ({
+const nodeFindings = (name, shown) => ({
   name,
   shown,
   version: versionIn(join(root, 'package.json'), new RegExp(`"${shown}": "([^"]+)"`)),
@@ -48,6 +48,6 @@ export const clients = [
   ofGo('sarama', 'github.com/IBM/sarama'),
   ofPython('kafka-python'),
   ofPython('aiokafka'),
-  ofNode('kafkajs', 'kafkajs'),
-  ofNode('platformatic', '@platformatic/kafka'),
+  nodeFindings('kafkajs', 'kafkajs'),
+  nodeFindings('platformatic', '@platformatic/kafka'),
 ];

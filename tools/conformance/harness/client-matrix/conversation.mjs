@@ -28,7 +28,7 @@ export function startClient({ name, command, args }, bootstrap) {
   });
   const hasEnded = () => child.exitCode !== null || child.signalCode !== null;
 
-  const answerTo = (request) =>
+  const responseTo = (request) =>
     new Promise((resolve) => {
       const timer = setTimeout(() => {
         child.kill('SIGKILL'); // a late response would be mistaken for that of the next call
@@ -43,7 +43,7 @@ export function startClient({ name, command, args }, bootstrap) {
     said: () => said,
     async call(action, options = {}) {
       if (hasEnded()) throw new Error(`${action}: its program has ended`);
-      const { result, error, missing } = await answerTo({ action, ...options });
+      const { result, error, missing } = await responseTo({ action, ...options });
       if (missing !== undefined) throw new Missing(missing);
       if (error !== undefined) throw new Error(`${action}: ${error}`);
       return result;

@@ -6,7 +6,7 @@ import { root } from '../cluster.mjs';
 const exported = {
   'core/zookeeper/src/index': ['callTo', 'CREATOR_ACL', 'parseConnectString'],
   'adapter/zookeeper-client/src/index': ['createPacketConnector'],
-  'server/zookeeper-driver/src/index': ['answersTo', 'openZookeeperSession'],
+  'server/zookeeper-driver/src/index': ['pipelineCalls', 'openZookeeperSession'],
   'adapter/platform-node/src/node-clock': ['nodeClock'],
   'adapter/platform-node/src/node-timers': ['nodeTimers'],
   'adapter/platform-node/src/node-random': ['createNodeRandom'],
@@ -37,9 +37,9 @@ async function bundle() {
   return import(outfile);
 }
 
-/** Loads `callTo`, `CREATOR_ACL`, `answersTo` and `open`, whose sessions record their events in `told`. */
+/** Loads `callTo`, `CREATOR_ACL`, `pipelineCalls` and `open`, whose sessions record their events in `told`. */
 export async function loadMilenaClient() {
-  const { callTo, CREATOR_ACL, answersTo, ...libs } = await loadLibs();
+  const { callTo, CREATOR_ACL, pipelineCalls, ...libs } = await loadLibs();
   const platform = {
     clock: libs.nodeClock,
     timers: libs.nodeTimers,
@@ -62,5 +62,5 @@ export async function loadMilenaClient() {
     });
     return { session, told, ask: (call) => session.ask(call) };
   }
-  return { callTo, CREATOR_ACL, answersTo, open };
+  return { callTo, CREATOR_ACL, pipelineCalls, open };
 }

@@ -88,7 +88,7 @@ export const behaviours = {
       'replicas are missing': ({ faults, topic }) =>
         faults.error('Produce', 'NOT_ENOUGH_REPLICAS', { topic, times: 2 }),
       'the answer is late': ({ faults, topic }) => faults.delay('Produce', 300, { topic, times: 1 }),
-      'the answer is lost': ({ faults, topic }) => faults.dropAnswer('Produce', { topic, times: 1 }),
+      'the answer is lost': ({ faults, topic }) => faults.dropResponse('Produce', { topic, times: 1 }),
       'its connections were closed': ({ faults, topic }) => faults.closeConnections({ topic }),
       'the leader has moved': ({ faults, topic }) => faults.moveLeader(topic),
       'the leader is dead': async ({ faults, leader }) => faults.killBroker(await leader()),

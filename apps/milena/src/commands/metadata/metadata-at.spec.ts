@@ -6,7 +6,7 @@ import { metadataAt } from '@milena/metadata-follower';
 import { offset, timestampMs } from '@milena/model';
 import { encodeBatch, encodeControlBatch } from '@milena/record-batch';
 import { commandOutcome } from '../../../test/command-outcome';
-import { batch, MetadataLogFolder, snapshot, topic } from '../../../test/metadata-log';
+import { batch, TemporaryMetadataLog, snapshot, topic } from '../../../test/metadata-log';
 import type { OutputFormat } from '../../output/printer';
 import { metadataAtCommand } from './metadata-at';
 import { storagePlatform } from '../storage/storage-platform';
@@ -62,8 +62,8 @@ describe('the metadata at command', () => {
   const FIRST = Date.parse('2026-11-22T07:00:00Z');
   const SECOND = Date.parse('2026-11-22T07:00:10Z');
 
-  let log: MetadataLogFolder;
-  beforeEach(() => (log = new MetadataLogFolder()));
+  let log: TemporaryMetadataLog;
+  beforeEach(() => (log = new TemporaryMetadataLog()));
   afterEach(() => log.remove());
 
   const at = (point: string, output: OutputFormat = 'table', path = log.path) =>

@@ -1,12 +1,12 @@
 import { commandOutcome } from '../../../test/command-outcome';
-import { batch, MetadataLogFolder, snapshot, topic, WRITTEN } from '../../../test/metadata-log';
+import { batch, TemporaryMetadataLog, snapshot, topic, WRITTEN } from '../../../test/metadata-log';
 import { tailMetadata, type TailOptions } from './metadata-tail';
 
 const TIME = '2026-11-22T07:00:00.000Z';
 
 describe('metadata tail', () => {
-  let log: MetadataLogFolder;
-  beforeEach(() => (log = new MetadataLogFolder()));
+  let log: TemporaryMetadataLog;
+  beforeEach(() => (log = new TemporaryMetadataLog()));
   afterEach(() => log.remove());
 
   const tail = (lines: number, output: TailOptions['output'] = 'table', path = log.path) =>

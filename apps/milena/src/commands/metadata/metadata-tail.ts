@@ -6,7 +6,7 @@ import { logFailure, printRecord } from './metadata-records';
 import { storagePlatform } from '../storage/storage-platform';
 
 /** Poll interval of `--follow`. */
-const LOOK_MS = 200;
+const POLL_INTERVAL_MS = 200;
 
 /** Options of `metadata tail`. */
 export interface TailOptions {
@@ -56,6 +56,6 @@ async function followLog(
         }
       }
     }
-    await new Promise<void>((resolve) => timers.after(LOOK_MS, resolve));
+    await new Promise<void>((resolve) => timers.after(POLL_INTERVAL_MS, resolve));
   }
 }

@@ -1,7 +1,7 @@
 import type { MetadataRecord } from '@milena/metadata';
 import { offset } from '@milena/model';
 import { commandOutcome } from '../../../test/command-outcome';
-import { batch, MetadataLogFolder, topic, topicId } from '../../../test/metadata-log';
+import { batch, TemporaryMetadataLog, topic, topicId } from '../../../test/metadata-log';
 import type { OutputFormat } from '../../output/printer';
 import { whyCommand } from './why';
 
@@ -23,9 +23,9 @@ const config = (resourceType: 'TOPIC' | 'BROKER', resourceName: string, name: st
 const fence: MetadataRecord = { type: 'FenceBrokerRecord', brokerId: 1, brokerEpoch: offset(1) };
 
 describe('why', () => {
-  let log: MetadataLogFolder;
+  let log: TemporaryMetadataLog;
   beforeAll(() => {
-    log = new MetadataLogFolder();
+    log = new TemporaryMetadataLog();
     log.append(
       0,
       batch({ at: 0 }, topic('orders'), change('orders', 3)),

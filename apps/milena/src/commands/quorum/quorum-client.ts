@@ -16,7 +16,7 @@ export interface QuorumOptions extends CommandConfig {
 }
 
 /** Sends a request to the quorum leader. Throws a CommandFailure if the request fails or the response has an error. */
-export async function askQuorum<Response extends ResponseFacts & { readonly message?: string }>(
+export async function callQuorumLeader<Response extends ResponseFacts & { readonly message?: string }>(
   { bootstrapController, commandConfig }: Omit<QuorumOptions, 'output'>,
   ask: (quorum: QuorumLeaderChannel) => Promise<Result<Response>>,
 ): Promise<Response> {
@@ -29,7 +29,10 @@ export async function askQuorum<Response extends ResponseFacts & { readonly mess
   try {
     const answer = await ask(quorum);
     if (!answer.ok)
-      throw new CommandFailure(isLate(answer.error.code) ? 124 : 1, `${answer.error.code}: ${answer.error.message}`);
+      throw new CommandFailure(
+        isTimeoutError(answer.error.code) ? 124 : 1,
+        `${answer.error.code}: ${answer.error.message}`,
+      );
     const { error, message } = answer.value;
     if (error === 'NONE') return answer.value;
     throw new CommandFailure(exitCodeOf(error), `${error}: ${message ?? errorInfo(error).text}`);
@@ -40,10 +43,10 @@ export async function askQuorum<Response extends ResponseFacts & { readonly mess
 
 function exitCodeOf(error: ResponseFacts['error']): 1 | 3 | 124 {
   if (error === 'VOTER_NOT_FOUND') return 3;
-  return isLate(error) ? 124 : 1;
+  return isTimeoutError(error) ? 124 : 1;
 }
 
-function isLate(error: string): boolean {
+function isTimeoutError(error: string): boolean {
   return error === 'REQUEST_TIMED_OUT';
 }
 

@@ -2,7 +2,7 @@ import { describeQuorumRpc } from '@milena/cluster-protocol';
 import { endpointText } from '@milena/model';
 import type { ReplicaProgress } from '@milena/raft';
 import { printObject, printRows, type Column } from '../../output/printer';
-import { askQuorum, type QuorumOptions } from './quorum-client';
+import { callQuorumLeader, type QuorumOptions } from './quorum-client';
 
 const TIMEOUT_MS = 3_000;
 
@@ -41,7 +41,7 @@ const COLUMNS: readonly Column<ReplicaRow>[] = [
 /** `milena quorum describe`: prints the state of the metadata quorum as reported by its leader. */
 export async function describeQuorum(options: DescribeOptions): Promise<void> {
   const question = { kind: 'question', timeoutMs: TIMEOUT_MS } as const;
-  const response = await askQuorum(options, (quorum) =>
+  const response = await callQuorumLeader(options, (quorum) =>
     quorum.ask(describeQuorumRpc, { type: 'describeQuorum' }, question),
   );
   const { leaderId, epoch: leaderEpoch, highWatermark = -1, clusterId } = response;

@@ -35,7 +35,7 @@ export async function recoverQuorumCommand(options: RecoverOptions, environment:
   const subject = subjectOf(config);
   const platform = storagePlatform();
   const consent = options.yesIAcceptDataLoss;
-  const plan = await refusing(() => planRecovery(platform.disk, subject));
+  const plan = await withStorageErrorsAsFailures(() => planRecovery(platform.disk, subject));
   if (consent === undefined) {
     await printObject(options.output, { done: false, ...shown(plan) });
     process.stderr.write(
@@ -46,7 +46,9 @@ export async function recoverQuorumCommand(options: RecoverOptions, environment:
   if (consent !== plan.clusterId) {
     throw new CommandFailure(2, `--yes-i-accept-data-loss ${consent}: this node belongs to cluster ${plan.clusterId}`);
   }
-  const { auditFolder, recoveryOffset, traceId } = await refusing(() => recoverQuorum(platform, subject));
+  const { auditFolder, recoveryOffset, traceId } = await withStorageErrorsAsFailures(() =>
+    recoverQuorum(platform, subject),
+  );
   await printObject(options.output, { done: true, ...shown(plan), recoveryOffset, traceId, auditFolder });
 }
 
@@ -88,7 +90,7 @@ function shown({ clusterId, nodeId, directoryId, folder, ...plan }: RecoveryPlan
   };
 }
 
-async function refusing<T>(work: () => T | Promise<T>): Promise<T> {
+async function withStorageErrorsAsFailures<T>(work: () => T | Promise<T>): Promise<T> {
   try {
     return await work();
   } catch (cause) {

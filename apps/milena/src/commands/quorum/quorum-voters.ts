@@ -4,7 +4,7 @@ import { ownMetaProperties, UnusableLogFolder } from '@milena/raft-driver';
 import { CommandFailure } from '../../command-failure';
 import { printObject } from '../../output/printer';
 import { loadNodeConfig } from '../load-node-config';
-import { askQuorum, type QuorumOptions } from './quorum-client';
+import { callQuorumLeader, type QuorumOptions } from './quorum-client';
 import { storagePlatform } from '../storage/storage-platform';
 
 /** Added to the request's timeout to allow for the network round trip. */
@@ -38,7 +38,7 @@ export async function addController(options: AddControllerOptions, environment: 
     ackWhenCommitted: true,
   } as const;
   const call = { kind: 'change', timeoutMs: options.timeout + GRACE_MS, alreadyMade: 'DUPLICATE_VOTER' } as const;
-  await askQuorum(options, (quorum) => quorum.ask(addVoterRpc, request, call));
+  await callQuorumLeader(options, (quorum) => quorum.ask(addVoterRpc, request, call));
   await printObject(options.output, { added: config.nodeId, directoryId, endpoint: endpointText(endpoint) });
 }
 
@@ -60,7 +60,7 @@ export async function removeController(options: RemoveControllerOptions): Promis
   }
   const request = { type: 'removeVoter', voter: { id, directoryId } } as const;
   const call = { kind: 'change', timeoutMs: timeout + GRACE_MS, alreadyMade: 'VOTER_NOT_FOUND' } as const;
-  await askQuorum(options, (quorum) => quorum.ask(removeVoterRpc, request, call));
+  await callQuorumLeader(options, (quorum) => quorum.ask(removeVoterRpc, request, call));
   await printObject(options.output, { removed: id, directoryId });
 }
 

@@ -10,13 +10,13 @@ import type { ClusterOptions } from '../cluster-options';
 const BROKER_RESOURCE = 4;
 
 /** The arguments of an ACL command, such as `alice READ,WRITE topic orders`. */
-interface Sentence extends Readonly<Record<'user' | 'operations' | 'type', string>> {
+interface AclArguments extends Readonly<Record<'user' | 'operations' | 'type', string>> {
   readonly name: string | undefined;
 }
 
 type Options = ClusterOptions & { readonly host: string };
 
-function aclsOf({ user, operations, type, name }: Sentence, { host }: Options, permissionType = 'ALLOW'): Acl[] {
+function aclsOf({ user, operations, type, name }: AclArguments, { host }: Options, permissionType = 'ALLOW'): Acl[] {
   const prefix = /^(.+)\*$/.exec(name ?? '')?.[1];
   const resourceName = prefix ?? name ?? (type.toUpperCase() === 'CLUSTER' ? CLUSTER_RESOURCE : '');
   const principal = user.startsWith('User:') ? user : `User:${user}`;
@@ -54,16 +54,16 @@ async function create(acls: readonly Acl[], options: Options): Promise<void> {
 }
 
 /** `milena acl allow`. */
-export const allow = (sentence: Sentence, options: Options) => create(aclsOf(sentence, options), options);
+export const allow = (sentence: AclArguments, options: Options) => create(aclsOf(sentence, options), options);
 
 /** `milena acl deny`. */
-export const deny = (sentence: Sentence, options: Options) => create(aclsOf(sentence, options, 'DENY'), options);
+export const deny = (sentence: AclArguments, options: Options) => create(aclsOf(sentence, options, 'DENY'), options);
 
 /** `milena acl list`. */
 export const list = async (options: ClusterOptions) => print(options, 'ACL', await withCluster(options, allAcls));
 
 /** `milena acl remove`. */
-export async function remove(sentence: Sentence, options: Options): Promise<void> {
+export async function remove(sentence: AclArguments, options: Options): Promise<void> {
   const filters = aclsOf(sentence, options).map((acl) => ({
     ...numberedAcl(acl),
     permissionType: ALL_ACLS.permissionType,
@@ -95,7 +95,7 @@ async function rulesOf(cluster: ClusterClient) {
  * `milena acl why`: evaluates authorization as a broker does, using the cluster's ACLs and the config of the first
  * unfenced broker.
  */
-export async function why(sentence: Sentence, options: Options): Promise<void> {
+export async function why(sentence: AclArguments, options: Options): Promise<void> {
   if (options.host.includes('/')) throw new CommandFailure(2, '--host must be the address of one client, not a range');
   const questions = aclsOf(sentence, options);
   const rules = await withCluster(options, rulesOf);

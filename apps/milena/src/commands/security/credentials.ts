@@ -27,7 +27,7 @@ export function salted(
 }
 
 /** Encodes the bootstrap metadata record that creates a SCRAM user in a new cluster. */
-export function firstUserRecord(
+export function bootstrapScramRecord(
   user: string,
   mechanism: ScramMechanism,
   { saltedPassword, ...rest }: ReturnType<typeof salted>,
@@ -60,7 +60,7 @@ export function addScramRecord(text: string): Buffer {
   if (!mechanism || !name || !isWhole || !(password || (salt && saltedpassword)))
     throw new CommandFailure(2, `--add-scram must be ${ADD_SCRAM}`);
   const made = salted(mechanism, password ?? '', { iterations, ...(salt && { salt: Buffer.from(salt, 'base64') }) });
-  return firstUserRecord(name, mechanism, {
+  return bootstrapScramRecord(name, mechanism, {
     ...made,
     ...(saltedpassword && { saltedPassword: Buffer.from(saltedpassword, 'base64') }),
   });

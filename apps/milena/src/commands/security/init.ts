@@ -5,7 +5,7 @@ import { formatStorage } from '@milena/raft-driver';
 import { SERVICE_ROLES } from '@milena/security';
 import { CommandFailure } from '../../command-failure';
 import { storagePlatform } from '../storage/storage-platform';
-import { OWN_MACHINE, SecurityFolder } from './security-folder';
+import { LOOPBACK_HOSTS, SecurityDirectory } from './security-directory';
 
 const ROLES = ['broker', 'controller', 'gateway', 'zookeeper'] as const;
 
@@ -49,11 +49,11 @@ export async function initCommand(
     throw new CommandFailure(2, '--host and --replication-factor configure a server; omit them with --no-server');
   if (existsSync(path) && readdirSync(path).length > 0)
     throw new CommandFailure(1, `${path} is not empty; specify a new or empty directory`);
-  const folder = new SecurityFolder(path);
+  const folder = new SecurityDirectory(path);
   const password = await folder.make();
   if (!server)
     return void output.write(`The password of admin is in ${folder.path('admin.properties')}.\n${CA_ADVICE}`);
-  await folder.issue('node-1', { roles: ROLES, hosts: [...hosts, ...OWN_MACHINE] });
+  await folder.issue('node-1', { roles: ROLES, hosts: [...hosts, ...LOOPBACK_HOSTS] });
   const [host = '127.0.0.1'] = hosts;
   const listeners = (ports: Readonly<Record<string, number>>, at = hosts.length > 0 ? '' : host): string =>
     Object.entries(ports)
@@ -100,7 +100,7 @@ export async function certificateCommand(
   { host, role, days, force = false }: CertificateOptions,
   output: Output = process.stdout,
 ): Promise<void> {
-  const folder = new SecurityFolder(path);
+  const folder = new SecurityDirectory(path);
   if (!existsSync(folder.path('ca.key')))
     throw new CommandFailure(3, `${path} has no ca.key; create a certificate authority with milena init`);
   if (!/^\w[\w.@-]{0,63}$/.test(name))
@@ -112,6 +112,6 @@ export async function certificateCommand(
   if (!force && existsSync(file))
     throw new CommandFailure(1, `${file} already exists; add --force to replace its key and certificate`);
   const isNode = ROLES.some((each) => role.includes(each));
-  await folder.issue(name, { roles, days, hosts: [...host, ...(isNode ? OWN_MACHINE : [])] });
+  await folder.issue(name, { roles, days, hosts: [...host, ...(isNode ? LOOPBACK_HOSTS : [])] });
   output.write(`${file}\n`);
 }

@@ -12,7 +12,7 @@ import { formatStorage, UnusableLogFolder, type FirstVoter, type FirstVoters } f
 import { CommandFailure } from '../../command-failure';
 import { printRows, type OutputFormat } from '../../output/printer';
 import { addScramRecord } from '../security/credentials';
-import { firstFeatureRecords } from './first-features';
+import { bootstrapFeatureRecords } from './bootstrap-feature-records';
 import { loadNodeConfig } from '../load-node-config';
 import { storagePlatform } from './storage-platform';
 
@@ -44,7 +44,7 @@ export async function formatStorageCommand(options: FormatOptions, environment: 
   }
   const voters = firstVoters(config, options);
   const bootstrapRecords = [
-    ...firstFeatureRecords(options.feature, options.releaseVersion),
+    ...bootstrapFeatureRecords(options.feature, options.releaseVersion),
     ...(options.addScram ?? []).map(addScramRecord),
   ];
   if (voters.kind === 'none' && bootstrapRecords.length > 0) {

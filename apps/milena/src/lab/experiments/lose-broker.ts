@@ -1,17 +1,17 @@
 import type { LabCluster } from '../lab-cluster';
 import type { LabNode } from '../lab-node';
 import { agreement, type Observed } from '../measurement';
-import { isLed, type Ballast } from '../topics';
+import { isLed, type BackgroundTopics } from '../topics';
 import { trafficOf } from '../traffic-counts';
-import { toldByAll, type ToldTopic } from '../watch-brokers';
+import { awaitMetadataOnAllBrokers, type ReportedTopic } from '../watch-brokers';
 
 /** Kills the active controller, which is also a broker, and measures the failover with `loseBroker`. */
-export async function controllerDies(cluster: LabCluster, ballast: Ballast): Promise<Observed> {
+export async function controllerDies(cluster: LabCluster, ballast: BackgroundTopics): Promise<Observed> {
   return loseBroker(cluster, ballast, { broker: await cluster.controller(), signal: 'SIGKILL' });
 }
 
 /** Runs a controlled shutdown of a broker that is not the active controller, and measures it with `loseBroker`. */
-export async function controlledShutdown(cluster: LabCluster, ballast: Ballast): Promise<Observed> {
+export async function controlledShutdown(cluster: LabCluster, ballast: BackgroundTopics): Promise<Observed> {
   const controller = await cluster.controller();
   const broker = cluster.brokers.find((each) => each !== controller) ?? controller;
   return loseBroker(cluster, ballast, { broker, signal: 'SIGTERM' });
@@ -20,7 +20,7 @@ export async function controlledShutdown(cluster: LabCluster, ballast: Ballast):
 /** Stops a broker and measures the time until each other broker reports a live leader for every partition. */
 async function loseBroker(
   cluster: LabCluster,
-  ballast: Ballast,
+  ballast: BackgroundTopics,
   { broker, signal }: { readonly broker: LabNode; readonly signal: 'SIGTERM' | 'SIGKILL' },
 ): Promise<Observed> {
   const others = cluster.brokers.filter((each) => each !== broker);
@@ -31,11 +31,11 @@ async function loseBroker(
   const expectation = {
     topics: ballast.topics,
     what: `a leader other than broker ${broker.id} for every partition`,
-    holds: (topic: ToldTopic) => isLed(topic, topic.partitions.length, leaders),
+    holds: (topic: ReportedTopic) => isLed(topic, topic.partitions.length, leaders),
   };
   const [controllerMs, told] = await Promise.all([
     signal === 'SIGKILL' ? cluster.controller().then(() => performance.now() - began) : undefined,
-    toldByAll(others, expectation, cluster.waitLimits),
+    awaitMetadataOnAllBrokers(others, expectation, cluster.waitLimits),
   ]);
   const after = await trafficOf(others);
   await stopped;

@@ -2,7 +2,7 @@ import type { LabCluster } from '../lab-cluster';
 import { agreement, type Observed } from '../measurement';
 import { createTopic, deleteTopic, isLed } from '../topics';
 import { trafficOf } from '../traffic-counts';
-import { toldByAll } from '../watch-brokers';
+import { awaitMetadataOnAllBrokers } from '../watch-brokers';
 
 const TOPIC = 'thousand';
 const PARTITIONS = 1_000;
@@ -18,7 +18,7 @@ export async function topicCreated(cluster: LabCluster): Promise<Observed> {
   const before = await trafficOf(brokers);
   const began = performance.now();
   const [told] = await Promise.all([
-    toldByAll(
+    awaitMetadataOnAllBrokers(
       brokers,
       { topics, what: 'a new topic', holds: (topic) => isLed(topic, PARTITIONS, leaders) },
       waitLimits,
@@ -27,7 +27,7 @@ export async function topicCreated(cluster: LabCluster): Promise<Observed> {
   ]);
   const after = await trafficOf(brokers);
   await deleteTopic(asked, TOPIC);
-  await toldByAll(
+  await awaitMetadataOnAllBrokers(
     brokers,
     { topics, what: 'the deletion of a topic', holds: ({ errorCode }) => errorCode !== 0 },
     waitLimits,

@@ -2,7 +2,7 @@ const MAGIC = 0x184d2204;
 const VERSION_MASK = 0xc0;
 const VERSION = 0x40;
 const FLAG = { blockChecksum: 0x10, contentSize: 0x08, contentChecksum: 0x04, dictionary: 0x01 } as const;
-const STORED_AS_IS = 0x80000000;
+const UNCOMPRESSED_BLOCK_FLAG = 0x80000000;
 /** The highest compression ratio of LZ4: one byte of a long match encodes 255 bytes. */
 const RATIO_MAX = 255;
 
@@ -31,9 +31,9 @@ export function lz4FrameBound(frame: Buffer): number | undefined {
       const end = position + ((flags & FLAG.contentChecksum) === 0 ? 0 : 4);
       return end === frame.length ? bound : undefined;
     }
-    const length = word % STORED_AS_IS;
+    const length = word % UNCOMPRESSED_BLOCK_FLAG;
     bound += last;
-    last = word >= STORED_AS_IS ? length : Math.min(blockBytesMax, length * RATIO_MAX);
+    last = word >= UNCOMPRESSED_BLOCK_FLAG ? length : Math.min(blockBytesMax, length * RATIO_MAX);
     position += length + ((flags & FLAG.blockChecksum) === 0 ? 0 : 4);
   }
   return undefined;

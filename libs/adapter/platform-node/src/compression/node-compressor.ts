@@ -13,7 +13,7 @@ const SMALL_BYTES = { compressed: 16 * 1024, content: 128 * 1024 } as const;
  * A frame that expands beyond both limits, as a decompression bomb does, goes to a separate queue that runs one frame
  * at a time.
  */
-const ORDINARY = { bytes: 4 * 1024 * 1024, ratio: 8 } as const;
+const THREAD_POOL_LIMITS = { bytes: 4 * 1024 * 1024, ratio: 8 } as const;
 
 /** The state that a compressor shares with the views returned by `timed`. */
 interface Shared {
@@ -40,12 +40,12 @@ class NodeCompressor implements Compressor {
       const outcome = codec.decompressSync(bytes, limit);
       if (outcome !== 'too large' || limit === bytesMax) return outcome;
     }
-    return this.#decompressElsewhere(name, bytes, bytesMax);
+    return this.#decompressOffThread(name, bytes, bytesMax);
   }
 
-  async #decompressElsewhere(name: CompressionCodec, bytes: Buffer, bytesMax: number): Promise<Decompressed> {
+  async #decompressOffThread(name: CompressionCodec, bytes: Buffer, bytesMax: number): Promise<Decompressed> {
     const { decompress, decompressApart } = await this.#codec(name);
-    const ordinaryBytes = Math.max(ORDINARY.bytes, ORDINARY.ratio * bytes.length);
+    const ordinaryBytes = Math.max(THREAD_POOL_LIMITS.bytes, THREAD_POOL_LIMITS.ratio * bytes.length);
     const limit = decompressApart === undefined ? bytesMax : Math.min(bytesMax, ordinaryBytes);
     const outcome = await this.shared.slots.run(() => decompress(bytes, limit), this.onWork);
     if (outcome !== 'too large' || limit === bytesMax || decompressApart === undefined) return outcome;

@@ -15,7 +15,7 @@ const SOCKET_NAMES: Partial<Record<NodeJS.Platform, string>> = { linux: '\0', wi
  * Creates a directory and locks it until the lock is released or this thread ends for any reason. Returns undefined if
  * the directory is already locked.
  */
-export async function claimFolder(folder: string): Promise<DiskLock | undefined> {
+export async function claimDirectory(folder: string): Promise<DiskLock | undefined> {
   mkdirSync(folder, { recursive: true });
   const prefix = SOCKET_NAMES[process.platform];
   try {
@@ -35,7 +35,7 @@ export async function claimFolder(folder: string): Promise<DiskLock | undefined>
 }
 
 /**
- * A `Disk` for use inside a directory locked with `claimFolder`, so its own locks do nothing. On Windows, which cannot
+ * A `Disk` for use inside a directory locked with `claimDirectory`, so its own locks do nothing. On Windows, which cannot
  * sync a directory, `fsyncDirectory` does nothing either.
  */
 export const claimedDisk: Disk = {

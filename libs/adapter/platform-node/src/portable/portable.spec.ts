@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describeCompressorContract } from '@milena/platform/testing';
 import { NATIVE_CODECS } from '../compression/native-codecs';
 import { createNodeCompressor } from '../compression/node-compressor';
-import { claimFolder } from './claimed-disk';
+import { claimDirectory } from './claimed-disk';
 import { crc32c } from './crc32c';
 import { PORTABLE_CODECS } from './portable-codecs';
 import { scriptZstd } from './script-zstd';
@@ -44,9 +44,9 @@ it('the portable CRC is Castagnoli', () => {
 
 it('a directory can be claimed only once at a time, even through another path', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'milena-claim-'));
-  const claim = await claimFolder(folder);
-  expect(await claimFolder(`${folder}/.`)).toBeUndefined();
+  const claim = await claimDirectory(folder);
+  expect(await claimDirectory(`${folder}/.`)).toBeUndefined();
   claim!.release();
-  (await claimFolder(folder))!.release();
+  (await claimDirectory(folder))!.release();
   rmSync(folder, { recursive: true });
 });

@@ -37,12 +37,12 @@ export function decodeCall(message: Uint8Array): { readonly request: Buffer; rea
 }
 
 /** Encodes a unary response or error as a message of a framed stream. */
-export function encodeAnswer(answer: Result<Uint8Array>): Buffer {
+export function encodeCallResponse(answer: Result<Uint8Array>): Buffer {
   return answer.ok ? withHead('', answer.value) : withHead(answer.error.code, Buffer.from(answer.error.message));
 }
 
 /** Decodes a unary response to the outcome that gRPC would have produced. Copies `bytes`. Throws MalformedInput. */
-export function decodeAnswer(bytes: Uint8Array): UnaryOutcome {
+export function decodeCallResponse(bytes: Uint8Array): UnaryOutcome {
   const [code, body] = headAndBody(bytes);
   if (code === '') return { ok: true, value: Buffer.from(body) };
   if (!isErrorName(code)) throw new MalformedInput('the response has an unknown error name');

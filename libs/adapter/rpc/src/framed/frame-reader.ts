@@ -27,7 +27,7 @@ export class FrameReader {
   ) {}
 
   /** Returns the buffer into which the next bytes must be read; never empty. */
-  room(): Buffer {
+  writableBuffer(): Buffer {
     this.#buffer.grow(this.#filled + 1, this.#filled);
     return this.#buffer.bytes.subarray(this.#filled);
   }
@@ -46,7 +46,7 @@ export class FrameReader {
   /** Processes bytes that were read into another buffer. */
   push(chunk: Buffer): void {
     for (let at = 0; at < chunk.length;) {
-      const count = chunk.copy(this.room(), 0, at);
+      const count = chunk.copy(this.writableBuffer(), 0, at);
       at += count;
       this.filled(count);
     }

@@ -1,7 +1,7 @@
 import { MalformedInput } from '@milena/bytes';
 import { failure } from '@milena/model';
 import { fuzz, fuzzFraming } from '@milena/platform/testing';
-import { decodeAnswer, decodeCall, encodeAnswer, encodeCall } from './call-messages';
+import { decodeCallResponse, decodeCall, encodeCallResponse, encodeCall } from './call-messages';
 import { FrameReader } from './frame-reader';
 import { PREFACE } from './framing';
 
@@ -26,7 +26,7 @@ it('corrupt frames are either parsed or rejected', () =>
 
 it.each([
   ['calls', encodeCall(Buffer.from('request'), { callId: 'AAAAAAAAAAAAAAAAAAAAAQ' }), decodeCall],
-  ['answers', encodeAnswer(failure('NOT_CONTROLLER', 'ask another')), decodeAnswer],
+  ['answers', encodeCallResponse(failure('NOT_CONTROLLER', 'ask another')), decodeCallResponse],
 ])('corrupt %s are either decoded or rejected', (_, sound, decode) =>
   fuzz(sound, (bytes) => {
     try {

@@ -51,7 +51,7 @@ export function openFramedStream(call: FramedCall, handlers: StreamHandlers): Ch
   };
   const reader = new FrameReader(events, call.maxReceiveBytes);
   const onread = {
-    buffer: () => reader.room(),
+    buffer: () => reader.writableBuffer(),
     callback(count: number) {
       reader.filled(count);
       return true;

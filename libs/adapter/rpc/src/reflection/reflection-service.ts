@@ -11,7 +11,7 @@ import {
 import { readServiceDescriptors, type ServiceDescriptors } from './service-descriptors';
 import { decodeOpenRequest, methodPath } from '../typed-service';
 
-type Answer = MessageInitShape<typeof ServerReflectionResponseSchema>['messageResponse'];
+type ReflectionResponse = MessageInitShape<typeof ServerReflectionResponseSchema>['messageResponse'];
 
 const SERVICES = [ServerReflection, ServerReflectionAlpha];
 
@@ -31,22 +31,22 @@ export function createReflection(services: readonly string[]): StreamAcceptor {
     onMessage(bytes) {
       const request = decodeOpenRequest(ServerReflectionRequestSchema, bytes);
       descriptors ??= readServiceDescriptors();
-      stream.send(encode(request, answerTo(request, descriptors, listed)));
+      stream.send(encode(request, responseTo(request, descriptors, listed)));
     },
     onClosed: () => stream.end(),
   });
 }
 
-function encode(request: ServerReflectionRequest, messageResponse: Answer): Uint8Array {
+function encode(request: ServerReflectionRequest, messageResponse: ReflectionResponse): Uint8Array {
   const response = { validHost: request.host, originalRequest: request, ...(messageResponse && { messageResponse }) };
   return toBinary(ServerReflectionResponseSchema, create(ServerReflectionResponseSchema, response));
 }
 
-function answerTo(
+function responseTo(
   { messageRequest: { case: kind, value } }: ServerReflectionRequest,
   descriptors: ServiceDescriptors,
   services: readonly string[],
-): Answer {
+): ReflectionResponse {
   switch (kind) {
     case 'listServices':
       return { case: 'listServicesResponse', value: { service: services.map((name) => ({ name })) } };
@@ -60,18 +60,18 @@ function answerTo(
         `extension ${value.extensionNumber} of ${value.containingType}`,
       );
     case 'allExtensionNumbersOfType':
-      if (!descriptors.hasMessage(value)) return refusal(status.NOT_FOUND, `${value} was not found`);
+      if (!descriptors.hasMessage(value)) return errorResponse(status.NOT_FOUND, `${value} was not found`);
       return { case: 'allExtensionNumbersResponse', value: { baseTypeName: value } };
     case undefined:
-      return refusal(status.INVALID_ARGUMENT, 'unknown type of reflection request');
+      return errorResponse(status.INVALID_ARGUMENT, 'unknown type of reflection request');
   }
 }
 
-function files(fileDescriptorProto: readonly Uint8Array[] | undefined, what: string): Answer {
-  if (fileDescriptorProto === undefined) return refusal(status.NOT_FOUND, `${what} was not found`);
+function files(fileDescriptorProto: readonly Uint8Array[] | undefined, what: string): ReflectionResponse {
+  if (fileDescriptorProto === undefined) return errorResponse(status.NOT_FOUND, `${what} was not found`);
   return { case: 'fileDescriptorResponse', value: { fileDescriptorProto: [...fileDescriptorProto] } };
 }
 
-function refusal(errorCode: status, errorMessage: string): Answer {
+function errorResponse(errorCode: status, errorMessage: string): ReflectionResponse {
   return { case: 'errorResponse', value: { errorCode, errorMessage } };
 }

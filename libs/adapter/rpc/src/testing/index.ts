@@ -1,1 +1,1 @@
-export { askHealth } from './ask-health';
+export { checkGrpcHealth } from './check-grpc-health';

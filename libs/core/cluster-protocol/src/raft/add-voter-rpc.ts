@@ -4,7 +4,7 @@ import { defineRpc } from '../rpc';
 import {
   checkMetadataLog,
   clusterIdFromWire,
-  endpointThatMustBeThere,
+  requiredEndpointFromWire,
   endpointToWire,
   METADATA_LOG,
   outcomeFromWire,
@@ -33,7 +33,7 @@ export const addVoterRpc = defineRpc(
         type: 'addVoter',
         ...clusterIdFromWire(message.clusterId),
         voter: replicaKeyFromWire(message.voter),
-        endpoint: endpointThatMustBeThere(message.endpoint),
+        endpoint: requiredEndpointFromWire(message.endpoint),
         timeoutMs: naturalFromWire(message.timeoutMs, 'timeout'),
         ackWhenCommitted: message.ackWhenCommitted,
       };

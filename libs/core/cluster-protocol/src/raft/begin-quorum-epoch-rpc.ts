@@ -6,8 +6,8 @@ import {
   checkMetadataLog,
   endpointFromWire,
   endpointToWire,
-  factsFromWire,
-  factsToWire,
+  responseHeaderFromWire,
+  responseHeaderToWire,
   METADATA_LOG,
   replicaKeyFromWire,
   replicaKeyToWire,
@@ -42,7 +42,7 @@ export const beginQuorumEpochRpc = defineRpc(
   },
   {
     schema: BeginQuorumEpochResponseSchema,
-    toWire: (response: BeginQuorumEpochResponse) => factsToWire(response),
-    fromWire: (message): BeginQuorumEpochResponse => ({ type: 'beginQuorumEpoch', ...factsFromWire(message) }),
+    toWire: (response: BeginQuorumEpochResponse) => responseHeaderToWire(response),
+    fromWire: (message): BeginQuorumEpochResponse => ({ type: 'beginQuorumEpoch', ...responseHeaderFromWire(message) }),
   },
 );

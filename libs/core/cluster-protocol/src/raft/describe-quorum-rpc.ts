@@ -6,8 +6,8 @@ import {
   checkMetadataLog,
   endpointFromWire,
   endpointToWire,
-  factsFromWire,
-  factsToWire,
+  responseHeaderFromWire,
+  responseHeaderToWire,
   highWatermarkFromWire,
   METADATA_LOG,
   optionalOffsetToWire,
@@ -54,7 +54,7 @@ export const describeQuorumRpc = defineRpc(
   {
     schema: DescribeQuorumResponseSchema,
     toWire(response: DescribeQuorumResponse) {
-      const { epoch, ...facts } = factsToWire(response);
+      const { epoch, ...facts } = responseHeaderToWire(response);
       return {
         ...facts,
         clusterId: response.clusterId,
@@ -67,7 +67,7 @@ export const describeQuorumRpc = defineRpc(
     fromWire: (message): DescribeQuorumResponse => ({
       type: 'describeQuorum',
       clusterId: message.clusterId,
-      ...factsFromWire({ ...message, epoch: message.leaderEpoch }),
+      ...responseHeaderFromWire({ ...message, epoch: message.leaderEpoch }),
       ...highWatermarkFromWire(message.highWatermark),
       voters: message.currentVoters.map(progressFromWire),
       observers: message.observers.map(progressFromWire),

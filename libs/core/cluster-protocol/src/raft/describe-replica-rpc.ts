@@ -3,8 +3,8 @@ import type { DescribeReplicaRequest, DescribeReplicaResponse } from '@milena/ra
 import { defineRpc } from '../rpc';
 import {
   checkMetadataLog,
-  factsFromWire,
-  factsToWire,
+  responseHeaderFromWire,
+  responseHeaderToWire,
   kraftVersionsFromWire,
   METADATA_LOG,
   replicaKeyFromWire,
@@ -33,13 +33,13 @@ export const describeReplicaRpc = defineRpc(
   {
     schema: DescribeReplicaResponseSchema,
     toWire: (response: DescribeReplicaResponse) => ({
-      ...factsToWire(response),
+      ...responseHeaderToWire(response),
       replica: replicaKeyToWire(response.replica),
       kraftVersions: response.kraftVersions,
     }),
     fromWire: (message): DescribeReplicaResponse => ({
       type: 'describeReplica',
-      ...factsFromWire(message),
+      ...responseHeaderFromWire(message),
       replica: replicaKeyFromWire(message.replica),
       kraftVersions: kraftVersionsFromWire(message.kraftVersions),
     }),

@@ -3,8 +3,8 @@ import type { EndQuorumEpochRequest, EndQuorumEpochResponse } from '@milena/raft
 import { defineRpc } from '../rpc';
 import {
   checkMetadataLog,
-  factsFromWire,
-  factsToWire,
+  responseHeaderFromWire,
+  responseHeaderToWire,
   METADATA_LOG,
   replicaKeyFromWire,
   replicaKeyToWire,
@@ -38,7 +38,7 @@ export const endQuorumEpochRpc = defineRpc(
   },
   {
     schema: EndQuorumEpochResponseSchema,
-    toWire: (response: EndQuorumEpochResponse) => factsToWire(response),
-    fromWire: (message): EndQuorumEpochResponse => ({ type: 'endQuorumEpoch', ...factsFromWire(message) }),
+    toWire: (response: EndQuorumEpochResponse) => responseHeaderToWire(response),
+    fromWire: (message): EndQuorumEpochResponse => ({ type: 'endQuorumEpoch', ...responseHeaderFromWire(message) }),
   },
 );

@@ -5,8 +5,8 @@ import type { DivergingEpoch, FetchRequest, FetchResponse } from '@milena/raft';
 import { defineRpc } from '../rpc';
 import {
   checkMetadataLog,
-  factsFromWire,
-  factsToWire,
+  responseHeaderFromWire,
+  responseHeaderToWire,
   highWatermarkFromWire,
   METADATA_LOG,
   optionalOffsetToWire,
@@ -66,7 +66,7 @@ export const raftFetchRpc = defineRpc(
   {
     schema: RaftFetchResponseSchema,
     toWire: (response: FetchResponse) => ({
-      ...factsToWire(response),
+      ...responseHeaderToWire(response),
       highWatermark: optionalOffsetToWire(response.highWatermark),
       logStartOffset: BigInt(response.logStartOffset),
       ...(response.divergingEpoch === undefined
@@ -83,7 +83,7 @@ export const raftFetchRpc = defineRpc(
     }),
     fromWire: (message): FetchResponse => ({
       type: 'fetch',
-      ...factsFromWire(message),
+      ...responseHeaderFromWire(message),
       ...highWatermarkFromWire(message.highWatermark),
       logStartOffset: offsetFromWire(message.logStartOffset),
       ...divergingEpochFromWire(message.divergingEpoch),

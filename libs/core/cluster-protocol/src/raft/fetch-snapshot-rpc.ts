@@ -5,8 +5,8 @@ import type { FetchSnapshotRequest, FetchSnapshotResponse } from '@milena/raft';
 import { defineRpc } from '../rpc';
 import {
   checkMetadataLog,
-  factsFromWire,
-  factsToWire,
+  responseHeaderFromWire,
+  responseHeaderToWire,
   METADATA_LOG,
   replicaKeyFromWire,
   replicaKeyToWire,
@@ -49,7 +49,7 @@ export const fetchSnapshotRpc = defineRpc(
   {
     schema: FetchSnapshotResponseSchema,
     toWire: (response: FetchSnapshotResponse) => ({
-      ...factsToWire(response),
+      ...responseHeaderToWire(response),
       snapshotId: snapshotIdToWire(response.snapshotId),
       size: BigInt(response.size),
       position: BigInt(response.position),
@@ -57,7 +57,7 @@ export const fetchSnapshotRpc = defineRpc(
     }),
     fromWire: (message): FetchSnapshotResponse => ({
       type: 'fetchSnapshot',
-      ...factsFromWire(message),
+      ...responseHeaderFromWire(message),
       snapshotId: snapshotIdFromWire(message.snapshotId),
       size: bytesFromWire(message.size, 'size'),
       position: bytesFromWire(message.position, 'position'),

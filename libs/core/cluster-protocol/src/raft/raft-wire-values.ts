@@ -79,7 +79,7 @@ export function endpointFromWire({ host, port }: NodeEndpoint): Endpoint {
 }
 
 /** Reads a required endpoint. Throws MalformedInput if it is missing or invalid. */
-export function endpointThatMustBeThere(endpoint: NodeEndpoint | undefined): Endpoint {
+export function requiredEndpointFromWire(endpoint: NodeEndpoint | undefined): Endpoint {
   if (endpoint === undefined) throw new MalformedInput('an endpoint is missing');
   return endpointFromWire(endpoint);
 }
@@ -97,7 +97,7 @@ export function kraftVersionsFromWire(range: KraftVersionRange | undefined): Kra
 }
 
 /** Converts the fields that all Raft responses share (error, epoch, leader) to message fields. */
-export function factsToWire(facts: ResponseFacts): {
+export function responseHeaderToWire(facts: ResponseFacts): {
   errorCode: number;
   epoch: number;
   leaderId: number;
@@ -113,7 +113,7 @@ export function factsToWire(facts: ResponseFacts): {
 }
 
 /** Reads the fields that all Raft responses share (error, epoch, leader). */
-export function factsFromWire(message: {
+export function responseHeaderFromWire(message: {
   readonly errorCode: number;
   readonly epoch: number;
   readonly leaderId: number;
@@ -129,15 +129,17 @@ export function factsFromWire(message: {
 }
 
 /** Converts the response to a voter change to message fields. */
-export function outcomeToWire(outcome: VoterChangeOutcome): ReturnType<typeof factsToWire> & { errorMessage: string } {
-  return { ...factsToWire(outcome), errorMessage: outcome.message ?? '' };
+export function outcomeToWire(
+  outcome: VoterChangeOutcome,
+): ReturnType<typeof responseHeaderToWire> & { errorMessage: string } {
+  return { ...responseHeaderToWire(outcome), errorMessage: outcome.message ?? '' };
 }
 
 /** Reads the fields of the response to a voter change. */
 export function outcomeFromWire(
-  message: Parameters<typeof factsFromWire>[0] & { readonly errorMessage: string },
+  message: Parameters<typeof responseHeaderFromWire>[0] & { readonly errorMessage: string },
 ): VoterChangeOutcome {
-  const facts = factsFromWire(message);
+  const facts = responseHeaderFromWire(message);
   return message.errorMessage === '' ? facts : { ...facts, message: message.errorMessage };
 }
 

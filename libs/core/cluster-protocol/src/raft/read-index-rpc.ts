@@ -6,8 +6,8 @@ import { offsetFromWire } from '../wire-values';
 import {
   checkMetadataLog,
   clusterIdFromWire,
-  factsFromWire,
-  factsToWire,
+  responseHeaderFromWire,
+  responseHeaderToWire,
   METADATA_LOG,
   optionalOffsetToWire,
 } from './raft-wire-values';
@@ -33,12 +33,12 @@ export const readIndexRpc = defineRpc(
   {
     schema: ReadIndexResponseSchema,
     toWire: (response: ReadIndexResponse) => ({
-      ...factsToWire(response),
+      ...responseHeaderToWire(response),
       readIndex: optionalOffsetToWire(response.readIndex),
     }),
     fromWire: (message): ReadIndexResponse => ({
       type: 'readIndex',
-      ...factsFromWire(message),
+      ...responseHeaderFromWire(message),
       ...(message.readIndex === -1n ? {} : { readIndex: offsetFromWire(message.readIndex) }),
     }),
   },

@@ -4,7 +4,7 @@ import { defineRpc } from '../rpc';
 import {
   checkMetadataLog,
   clusterIdFromWire,
-  endpointThatMustBeThere,
+  requiredEndpointFromWire,
   endpointToWire,
   kraftVersionsFromWire,
   METADATA_LOG,
@@ -35,7 +35,7 @@ export const updateVoterRpc = defineRpc(
         ...clusterIdFromWire(message.clusterId),
         epoch: naturalFromWire(message.epoch, 'epoch'),
         voter: replicaKeyFromWire(message.voter),
-        endpoint: endpointThatMustBeThere(message.endpoint),
+        endpoint: requiredEndpointFromWire(message.endpoint),
         kraftVersions: kraftVersionsFromWire(message.kraftVersions),
       };
     },

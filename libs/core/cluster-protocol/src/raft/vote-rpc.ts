@@ -3,8 +3,8 @@ import type { VoteRequest, VoteResponse } from '@milena/raft';
 import { defineRpc } from '../rpc';
 import {
   checkMetadataLog,
-  factsFromWire,
-  factsToWire,
+  responseHeaderFromWire,
+  responseHeaderToWire,
   METADATA_LOG,
   replicaKeyFromWire,
   replicaKeyToWire,
@@ -42,10 +42,10 @@ export const voteRpc = defineRpc(
   },
   {
     schema: VoteResponseSchema,
-    toWire: (response: VoteResponse) => ({ ...factsToWire(response), voteGranted: response.voteGranted }),
+    toWire: (response: VoteResponse) => ({ ...responseHeaderToWire(response), voteGranted: response.voteGranted }),
     fromWire: (message): VoteResponse => ({
       type: 'vote',
-      ...factsFromWire(message),
+      ...responseHeaderFromWire(message),
       voteGranted: message.voteGranted,
     }),
   },

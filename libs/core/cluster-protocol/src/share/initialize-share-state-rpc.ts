@@ -2,11 +2,11 @@ import { errorCode, errorName, type ErrorName } from '@milena/model';
 import { InitializeShareStateRequestSchema, InitializeShareStateResponseSchema } from '@milena/proto';
 import { defineRpc } from '../rpc';
 import { naturalFromWire, offsetOrNoneFromWire } from '../wire-values';
-import { sharedPartitionFromWire, type SharedPartition } from './share-wire';
+import { sharePartitionFromWire, type SharePartitionId } from './share-wire';
 
 /** Request to initialize or re-initialize the state of a share partition. */
 export interface InitializeShareState {
-  readonly key: SharedPartition;
+  readonly key: SharePartitionId;
   readonly stateEpoch: number;
   /** Share-partition start offset; -1 lets the partition leader choose it. */
   readonly startOffset: number;
@@ -19,7 +19,7 @@ export const initializeShareStateRpc = defineRpc(
     schema: InitializeShareStateRequestSchema,
     toWire: ({ startOffset, ...request }: InitializeShareState) => ({ ...request, startOffset: BigInt(startOffset) }),
     fromWire: ({ key, stateEpoch, startOffset }): InitializeShareState => ({
-      key: sharedPartitionFromWire(key),
+      key: sharePartitionFromWire(key),
       stateEpoch: naturalFromWire(stateEpoch, 'state epoch'),
       startOffset: offsetOrNoneFromWire(startOffset),
     }),

@@ -3,29 +3,29 @@ import { ReadShareStateRequestSchema, ReadShareStateResponseSchema } from '@mile
 import { defineRpc } from '../rpc';
 import { naturalFromWire, naturalOrNoneFromWire, offsetOrNoneFromWire } from '../wire-values';
 import {
-  sharedPartitionFromWire,
-  sharedRecordsFromWire,
-  sharedRecordsToWire,
-  type SharedPartition,
-  type SharedRecords,
+  sharePartitionFromWire,
+  stateBatchesFromWire,
+  stateBatchesToWire,
+  type SharePartitionId,
+  type ShareStateBatchData,
 } from './share-wire';
 
 /** Request for the persisted state of a share partition. */
 export interface ReadShareState {
-  readonly key: SharedPartition;
+  readonly key: SharePartitionId;
   /** Leader epoch of the partition leader; -1 if the caller is not the leader and only inspects the state. */
   readonly leaderEpoch: number;
 }
 
 /** The persisted state of a share partition. */
-export interface SharedState {
+export interface PersistedShareState {
   readonly stateEpoch: number;
   readonly leaderEpoch: number;
   /** Share-partition start offset; -1 if the group has not started consuming. */
   readonly startOffset: number;
   /** Number of records from `startOffset` on whose delivery is complete; -1 if unknown. */
   readonly deliveryCompleteCount: number;
-  readonly batches: readonly SharedRecords[];
+  readonly batches: readonly ShareStateBatchData[];
 }
 
 /** Returns the persisted state of a share partition, and fences leaders with an older epoch than the caller's. */
@@ -35,18 +35,18 @@ export const readShareStateRpc = defineRpc(
     schema: ReadShareStateRequestSchema,
     toWire: (request: ReadShareState) => ({ ...request }),
     fromWire: ({ key, leaderEpoch }): ReadShareState => ({
-      key: sharedPartitionFromWire(key),
+      key: sharePartitionFromWire(key),
       leaderEpoch: naturalOrNoneFromWire(leaderEpoch, 'leader epoch'),
     }),
   },
   {
     schema: ReadShareStateResponseSchema,
-    toWire(outcome: Result<SharedState>) {
+    toWire(outcome: Result<PersistedShareState>) {
       if (!outcome.ok) return { errorCode: errorCode(outcome.error.code) };
       const { startOffset, batches, ...state } = outcome.value;
-      return { ...state, startOffset: BigInt(startOffset), batches: sharedRecordsToWire(batches) };
+      return { ...state, startOffset: BigInt(startOffset), batches: stateBatchesToWire(batches) };
     },
-    fromWire(message): Result<SharedState> {
+    fromWire(message): Result<PersistedShareState> {
       const error = errorName(message.errorCode);
       if (error !== 'NONE') return failure(error, 'the share coordinator rejected the request');
       return success({
@@ -54,7 +54,7 @@ export const readShareStateRpc = defineRpc(
         leaderEpoch: naturalOrNoneFromWire(message.leaderEpoch, 'leader epoch'),
         startOffset: offsetOrNoneFromWire(message.startOffset),
         deliveryCompleteCount: naturalOrNoneFromWire(message.deliveryCompleteCount, 'count'),
-        batches: sharedRecordsFromWire(message.batches),
+        batches: stateBatchesFromWire(message.batches),
       });
     },
   },

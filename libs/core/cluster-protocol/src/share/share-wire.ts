@@ -5,14 +5,14 @@ import type { ShareStateBatchSchema, WireShareStateBatch, WireSharePartition } f
 import { naturalFromWire, offsetFromWire, uuidFromWire } from '../wire-values';
 
 /** A share partition: a topic partition as consumed by one share group. */
-export interface SharedPartition {
+export interface SharePartitionId {
   readonly groupId: string;
   readonly topicId: Uuid;
   readonly partition: number;
 }
 
 /** A range of consecutive records with the same delivery state. `deliveryState` is Kafka's id. */
-export interface SharedRecords {
+export interface ShareStateBatchData {
   readonly firstOffset: number;
   readonly lastOffset: number;
   readonly deliveryState: number;
@@ -20,15 +20,15 @@ export interface SharedRecords {
 }
 
 /** Reads a required share partition. Throws MalformedInput if it is missing or invalid. */
-export function sharedPartitionFromWire(key: WireSharePartition | undefined): SharedPartition {
+export function sharePartitionFromWire(key: WireSharePartition | undefined): SharePartitionId {
   if (key === undefined) throw new MalformedInput('the partition is missing');
   const { groupId, topicId, partition } = key;
   return { groupId, topicId: uuidFromWire(topicId), partition: naturalFromWire(partition, 'partition') };
 }
 
 /** Converts state batches to messages. */
-export function sharedRecordsToWire(
-  batches: readonly SharedRecords[],
+export function stateBatchesToWire(
+  batches: readonly ShareStateBatchData[],
 ): MessageInitShape<typeof ShareStateBatchSchema>[] {
   return batches.map(({ firstOffset, lastOffset, ...batch }) => ({
     ...batch,
@@ -38,7 +38,7 @@ export function sharedRecordsToWire(
 }
 
 /** Reads state batches from messages. */
-export function sharedRecordsFromWire(batches: readonly WireShareStateBatch[]): readonly SharedRecords[] {
+export function stateBatchesFromWire(batches: readonly WireShareStateBatch[]): readonly ShareStateBatchData[] {
   return batches.map(({ firstOffset, lastOffset, deliveryState, deliveryCount }) => ({
     firstOffset: offsetFromWire(firstOffset),
     lastOffset: offsetFromWire(lastOffset),

@@ -5,7 +5,7 @@ import { defineRpc } from '../rpc';
 import { naturalFromWire } from '../wire-values';
 
 /** Dead-letter records for one partition: one record batch, in the format of a Produce request. */
-export interface LetterBatch extends TopicPartition {
+export interface DeadLetterBatch extends TopicPartition {
   readonly topicId: Uuid;
   readonly batch: Buffer;
 }
@@ -18,8 +18,8 @@ export const writeLettersRpc = defineRpc(
   'share.v1.DeadLetterService/WriteLetters',
   {
     schema: WriteLettersRequestSchema,
-    toWire: (letters: LetterBatch) => letters,
-    fromWire: ({ topic, topicId, partition, batch }): LetterBatch => {
+    toWire: (letters: DeadLetterBatch) => letters,
+    fromWire: ({ topic, topicId, partition, batch }): DeadLetterBatch => {
       if (!isUuid(topicId)) throw new MalformedInput('the topic id is missing or invalid');
       return { topic, topicId, partition: naturalFromWire(partition, 'partition'), batch: Buffer.from(batch) };
     },

@@ -2,16 +2,11 @@ import { errorCode, errorName, type ErrorName } from '@milena/model';
 import { WriteShareStateRequestSchema, WriteShareStateResponseSchema } from '@milena/proto';
 import { defineRpc } from '../rpc';
 import { naturalFromWire, naturalOrNoneFromWire, offsetFromWire } from '../wire-values';
-import type { SharedState } from './read-share-state-rpc';
-import {
-  sharedPartitionFromWire,
-  sharedRecordsFromWire,
-  sharedRecordsToWire,
-  type SharedPartition,
-} from './share-wire';
+import type { PersistedShareState } from './read-share-state-rpc';
+import { sharePartitionFromWire, stateBatchesFromWire, stateBatchesToWire, type SharePartitionId } from './share-wire';
 
 /** Request from the partition leader to persist the state of a share partition. */
-export type WriteShareState = SharedState & { readonly key: SharedPartition };
+export type WriteShareState = PersistedShareState & { readonly key: SharePartitionId };
 
 /** Persists the state of a share partition. The response is a Kafka error name. */
 export const writeShareStateRpc = defineRpc(
@@ -21,15 +16,15 @@ export const writeShareStateRpc = defineRpc(
     toWire: ({ startOffset, batches, ...request }: WriteShareState) => ({
       ...request,
       startOffset: BigInt(startOffset),
-      batches: sharedRecordsToWire(batches),
+      batches: stateBatchesToWire(batches),
     }),
     fromWire: (message): WriteShareState => ({
-      key: sharedPartitionFromWire(message.key),
+      key: sharePartitionFromWire(message.key),
       stateEpoch: naturalFromWire(message.stateEpoch, 'state epoch'),
       leaderEpoch: naturalFromWire(message.leaderEpoch, 'leader epoch'),
       startOffset: offsetFromWire(message.startOffset),
       deliveryCompleteCount: naturalOrNoneFromWire(message.deliveryCompleteCount, 'count'),
-      batches: sharedRecordsFromWire(message.batches),
+      batches: stateBatchesFromWire(message.batches),
     }),
   },
   {

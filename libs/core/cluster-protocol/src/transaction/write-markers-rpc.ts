@@ -6,7 +6,7 @@ import { naturalFromWire, offsetFromWire } from '../wire-values';
 import { producerIdFromWire, topicsFromWire, topicsToWire, type TransactionTopicPartitions } from './transaction-wire';
 
 /** The commit or abort marker of one transaction, with the partitions to which it must be written. */
-export interface TransactionEnd extends OfferedMarker {
+export interface TxnMarkerEntry extends OfferedMarker {
   readonly producerId: ProducerId;
   readonly outcome: 'commit' | 'abort';
   /** Sequence number of the commit or abort decision within the coordinator epoch; 0 if there is none. */
@@ -19,7 +19,7 @@ export const writeMarkersRpc = defineRpc(
   'transaction.v1.TransactionService/WriteMarkers',
   {
     schema: WriteMarkersRequestSchema,
-    toWire: (ends: readonly TransactionEnd[]) => ({
+    toWire: (ends: readonly TxnMarkerEntry[]) => ({
       markers: ends.map(({ outcome, partitions, producerId, decision, ...end }) => ({
         ...end,
         producerId: BigInt(producerId),
@@ -28,7 +28,7 @@ export const writeMarkersRpc = defineRpc(
         topics: topicsToWire(partitions),
       })),
     }),
-    fromWire: ({ markers }): readonly TransactionEnd[] =>
+    fromWire: ({ markers }): readonly TxnMarkerEntry[] =>
       markers.map((marker) => ({
         producerId: producerIdFromWire(marker.producerId),
         producerEpoch: naturalFromWire(marker.producerEpoch, 'producer epoch'),

@@ -79,7 +79,7 @@ function changesOf(
   for (const { key, value } of alterations) {
     if (seen.has(key)) return failure('INVALID_REQUEST', `duplicate quota key ${key}`);
     seen.add(key);
-    const why = value === undefined ? undefined : refusalOf(keys.get(key), value);
+    const why = value === undefined ? undefined : quotaValueError(keys.get(key), value);
     if (why !== undefined) return failure('INVALID_REQUEST', `${key}: ${why}`);
     if (image.clientQuota(entity, key) === value) continue;
     records.push({ type: 'ClientQuotaRecord', entity, key, ...(value === undefined ? {} : { value }) });
@@ -87,7 +87,7 @@ function changesOf(
   return success(records);
 }
 
-function refusalOf(range: QuotaRange | undefined, value: number): string | undefined {
+function quotaValueError(range: QuotaRange | undefined, value: number): string | undefined {
   if (range === undefined) return 'unknown quota key for this entity type';
   if (!(value > 0 && value < Infinity)) return `${value} is not a positive finite number`;
   if (range.wholeMax === undefined) return undefined;

@@ -5,7 +5,7 @@ import { CONTROLLER_RECORDS_LEVEL } from './feature-levels';
 import { ELR_FEATURE, KRAFT_VERSION_FEATURE } from './feature-names';
 
 /** The feature levels and other metadata that a new cluster is bootstrapped with. */
-export interface FirstLevels {
+export interface BootstrapMetadata {
   /** The feature levels chosen by `storage format`; undefined means the highest supported levels. */
   readonly chosen: ReadonlyMap<string, number> | undefined;
   /** The kraft.version of the metadata quorum. It overrides any chosen level. */
@@ -22,7 +22,7 @@ export interface FirstLevels {
 export function bootstrapRecords(
   image: MetadataImage,
   defaults: Pick<ControllerDefaults, 'minInsyncReplicas' | 'supportedFeatures'>,
-  { chosen, kraftVersion, others = [] }: FirstLevels,
+  { chosen, kraftVersion, others = [] }: BootstrapMetadata,
 ): readonly MetadataRecord[] {
   if (image.featureLevel(METADATA_VERSION_FEATURE) > 0) return [];
   const highest = defaults.supportedFeatures.map(({ name, maxLevel }) => [name, maxLevel] as const);

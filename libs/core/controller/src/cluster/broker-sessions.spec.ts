@@ -56,7 +56,7 @@ describe('broker sessions', () => {
     const { sessions, broker } = setUp();
     const unheard = 'EBESExQVFhcYGRobHB0eHw';
     sessions.contact(broker(1), 0);
-    sessions.noteFormer(broker(1), [unheard]);
+    sessions.recordFormerIncarnations(broker(1), [unheard]);
     expect(sessions.wasReplaced(1, unheard)).toBe(true);
     expect(sessions.wasReplaced(1, broker(1).incarnationId)).toBe(false);
   });

@@ -56,7 +56,10 @@ export class BrokerSessions {
   }
 
   /** Records the incarnations of a broker that ended before the given one. Their requests may still be in flight. */
-  noteFormer({ id, incarnationId }: Pick<BrokerRegistration, 'id' | 'incarnationId'>, former: readonly Uuid[]): void {
+  recordFormerIncarnations(
+    { id, incarnationId }: Pick<BrokerRegistration, 'id' | 'incarnationId'>,
+    former: readonly Uuid[],
+  ): void {
     const ended = former.filter((each) => each !== incarnationId);
     for (const each of [...ended, incarnationId]) this.#remember(id, each);
   }

@@ -38,16 +38,20 @@ export function supportInCluster(
 }
 
 /** The reason why a node does not support the finalized feature levels; undefined if it does (KIP-778). */
-export function levelsRefusal(image: MetadataImage, support: FeatureSupport): string | undefined {
+export function finalizedFeaturesError(image: MetadataImage, support: FeatureSupport): string | undefined {
   for (const [name, level] of image.features()) {
-    const why = supportRefusal(support, name, level);
+    const why = featureSupportError(support, name, level);
     if (why !== undefined) return `the cluster is at level ${level} of ${name}, and ${why}`;
   }
   return undefined;
 }
 
 /** The reason why a node does not support a feature level; undefined if it does. Level 0 means disabled. */
-export function supportRefusal({ node, features }: FeatureSupport, name: string, level: number): string | undefined {
+export function featureSupportError(
+  { node, features }: FeatureSupport,
+  name: string,
+  level: number,
+): string | undefined {
   const range = features.find((feature) => feature.name === name);
   if (range === undefined) return level === 0 ? undefined : `${node} does not support the feature`;
   if (range.minLevel <= level && level <= range.maxLevel) return undefined;

@@ -82,7 +82,7 @@ export function registerBroker(
   context: RegisterBrokerContext,
 ): Decision<Result<RegistrationStep>> {
   const { brokerId, logDirectories } = request;
-  const refusal = refusalOf(image, request, context);
+  const refusal = registrationError(image, request, context);
   if (refusal !== undefined) return decide([], { ok: false, error: refusal });
   const existing = image.broker(brokerId);
   if (existing?.incarnationId === request.incarnationId) {
@@ -90,7 +90,7 @@ export function registerBroker(
   }
   const after = { id: brokerId, fenced: true, inControlledShutdown: false, directoryIds: logDirectories };
   const { defaults, vacating, limits } = context;
-  const isLossy = existing === undefined || !hasAllOf(request, existing);
+  const isLossy = existing === undefined || !hasAllWritesOf(request, existing);
   const options = { defaults, isLossy, ...(limits === undefined ? {} : { limits }) };
   const { records, unfinished } =
     vacating === undefined
@@ -110,7 +110,7 @@ export function registerBroker(
 }
 
 /** Whether the broker's log directories still contain all writes of its previous incarnation. */
-function hasAllOf(
+function hasAllWritesOf(
   { previousBrokerEpoch, formerIncarnationIds }: RegisterBrokerRequest,
   { epoch, incarnationId }: BrokerRegistration,
 ): boolean {
@@ -135,27 +135,31 @@ function registrationOf(request: RegisterBrokerRequest): RegisterBrokerRecord {
   };
 }
 
-function refusalOf(
+function registrationError(
   image: MetadataImage,
   request: RegisterBrokerRequest,
   context: RegisterBrokerContext,
 ): Failure | undefined {
   if (request.clusterId !== context.clusterId) {
-    return refuse(
+    return errorOf(
       'INCONSISTENT_CLUSTER_ID',
       `broker ${request.brokerId} belongs to cluster ${request.clusterId}, this is cluster ${context.clusterId}`,
     );
   }
-  return malformedIn(request) ?? unsupportedIn(image, request) ?? heldBy(image, request, context);
+  return (
+    malformedRegistrationError(request) ??
+    unsupportedFeatureError(image, request) ??
+    duplicateRegistrationError(image, request, context)
+  );
 }
 
-function malformedIn({
+function malformedRegistrationError({
   brokerId,
   incarnationId,
   listeners,
   logDirectories,
 }: RegisterBrokerRequest): Failure | undefined {
-  const invalid = (what: string) => refuse('INVALID_REGISTRATION', `broker ${brokerId}: ${what}`);
+  const invalid = (what: string) => errorOf('INVALID_REGISTRATION', `broker ${brokerId}: ${what}`);
   if (brokerId < 0) return invalid('the id must not be negative');
   if (incarnationId === ZERO_UUID) return invalid('the incarnation id must be set');
   if (listeners.length === 0) return invalid('at least one listener must be given');
@@ -167,12 +171,15 @@ function malformedIn({
   return undefined;
 }
 
-function unsupportedIn(image: MetadataImage, { brokerId, features }: RegisterBrokerRequest): Failure | undefined {
+function unsupportedFeatureError(
+  image: MetadataImage,
+  { brokerId, features }: RegisterBrokerRequest,
+): Failure | undefined {
   for (const [name, level] of image.features()) {
     const range = features.find((feature) => feature.name === name);
     if (range !== undefined && range.minLevel <= level && level <= range.maxLevel) continue;
     const supported = range === undefined ? 'not at all' : `from ${range.minLevel} to ${range.maxLevel}`;
-    return refuse(
+    return errorOf(
       'UNSUPPORTED_VERSION',
       `broker ${brokerId} supports ${name} ${supported}, the cluster is at level ${level}`,
     );
@@ -180,7 +187,7 @@ function unsupportedIn(image: MetadataImage, { brokerId, features }: RegisterBro
   return undefined;
 }
 
-function heldBy(
+function duplicateRegistrationError(
   image: MetadataImage,
   request: RegisterBrokerRequest,
   context: RegisterBrokerContext,
@@ -188,7 +195,7 @@ function heldBy(
   const shares = (broker: BrokerRegistration) => request.logDirectories.some((id) => broker.directoryIds.includes(id));
   const cloned = image.brokers().find((broker) => broker.id !== request.brokerId && shares(broker));
   if (cloned !== undefined) {
-    return refuse(
+    return errorOf(
       'INVALID_REGISTRATION',
       `broker ${request.brokerId} has a log directory that is registered by broker ${cloned.id} at ${addressOf(cloned)}`,
     );
@@ -201,7 +208,7 @@ function heldBy(
     context.wasReplaced(request.brokerId, request.incarnationId);
   // A newer process in controlled shutdown still holds the directory, and its data is more recent.
   if (!wasTakenOver && (holder.inControlledShutdown || shares(holder))) return undefined;
-  return refuse(
+  return errorOf(
     'DUPLICATE_BROKER_REGISTRATION',
     shares(holder)
       ? `broker ${request.brokerId} was taken over by a newer process with the same log directory at ${addressOf(holder)}`
@@ -213,6 +220,6 @@ function addressOf({ listeners }: BrokerRegistration): string {
   return listeners.map(endpointText).join(', ') || 'an unknown address';
 }
 
-function refuse(code: Failure['code'], message: string): Failure {
+function errorOf(code: Failure['code'], message: string): Failure {
   return failure(code, message).error;
 }

@@ -4,7 +4,7 @@ import { CLUSTER_ID, idNamed, Scenario } from '../testing/scenario';
 import { unregisterBroker } from './unregister-broker';
 
 /** A broker 1, and the controllers 101 and 1: node 1 has both roles. */
-function scene(): Scenario {
+function setUp(): Scenario {
   const scenario = new Scenario();
   scenario.register(1);
   for (const controllerId of [1, 101]) {
@@ -23,7 +23,7 @@ function unregister(scenario: Scenario, brokerId: number, voterIds: readonly num
 
 describe('unregisterBroker', () => {
   it('does not unregister a voter, in either role (KAFKA-20865)', () => {
-    const scenario = scene();
+    const scenario = setUp();
     for (const id of [1, 101]) {
       expect(unregister(scenario, id, [1, 101])).toMatchObject({
         error: { code: 'INVALID_REQUEST', message: expect.stringContaining(`node ${id} is a voter`) },
@@ -33,14 +33,14 @@ describe('unregisterBroker', () => {
   });
 
   it('unregisters a controller that is no longer a voter, so that its features are no longer checked', () => {
-    const scenario = scene();
+    const scenario = setUp();
     expect(unregister(scenario, 101, [1])).toMatchObject({ ok: true });
     expect(scenario.image.controllers().map(({ id }) => id)).toEqual([1]);
     expect(unregister(scenario, 101, [1])).toMatchObject({ error: { code: 'BROKER_ID_NOT_REGISTERED' } });
   });
 
   it('unregisters both roles of a node', () => {
-    const scenario = scene();
+    const scenario = setUp();
     expect(unregister(scenario, 1, [101])).toMatchObject({ ok: true });
     expect(scenario.image.broker(1)).toBeUndefined();
     expect(scenario.image.controllers().map(({ id }) => id)).toEqual([101]);

@@ -3,7 +3,12 @@ import { failure, NO_OFFSET, success, type Failure, type Offset, type Result } f
 import type { ControllerDefaults } from '../controller-defaults';
 import { decide, type Decision } from '../decision';
 import { minIsrRecords } from './elr-safety';
-import { CONTROLLER_RECORDS_LEVEL, hasControllerRecords, supportInCluster, supportRefusal } from './feature-levels';
+import {
+  CONTROLLER_RECORDS_LEVEL,
+  hasControllerRecords,
+  supportInCluster,
+  featureSupportError,
+} from './feature-levels';
 import { ACL_FEATURE, ELR_FEATURE, KRAFT_VERSION_FEATURE, ZNODES_FEATURE } from './feature-names';
 
 /**
@@ -55,7 +60,9 @@ export function updateFeatures(
   { updates, validateOnly }: UpdateFeaturesRequest,
   context: UpdateFeaturesContext,
 ): Decision<UpdateFeaturesResponse> {
-  const refusal = repeatedIn(updates) ?? updates.map((update) => refusalOf(image, update, context)).find(isFailure);
+  const refusal =
+    duplicateFeatureError(updates) ??
+    updates.map((update) => featureUpdateError(image, update, context)).find(isFailure);
   if (refusal !== undefined) return decide([], { result: { ok: false, error: refusal }, metadataOffset: NO_OFFSET });
   const records = validateOnly ? [] : updates.flatMap((update) => recordsOf(image, update, context.defaults));
   return {
@@ -75,12 +82,12 @@ function recordsOf(
   return level > 0 ? [change, ...minIsrRecords(image, defaults)] : [{ type: 'ClearElrRecord' }, change];
 }
 
-function repeatedIn(updates: readonly FeatureUpdate[]): Failure | undefined {
+function duplicateFeatureError(updates: readonly FeatureUpdate[]): Failure | undefined {
   const names = new Set(updates.map(({ name }) => name));
   return names.size < updates.length ? failure('INVALID_REQUEST', 'duplicate feature in the request').error : undefined;
 }
 
-function refusalOf(
+function featureUpdateError(
   image: MetadataImage,
   update: FeatureUpdate,
   { defaults, voterIds }: UpdateFeaturesContext,
@@ -93,13 +100,13 @@ function refusalOf(
   if (level < 0) return refuse('the level must not be negative');
   if (level === image.featureLevel(name)) return undefined;
   const unsupported = supportInCluster(image, supportedFeatures)
-    .map((support) => supportRefusal(support, name, level))
+    .map((support) => featureSupportError(support, name, level))
     .find((why) => why !== undefined);
-  const why = unsupported ?? silentVoter(image, update, voterIds) ?? directionRefusal(image, update);
+  const why = unsupported ?? unregisteredVoterError(image, update, voterIds) ?? directionError(image, update);
   return why === undefined ? undefined : refuse(why);
 }
 
-function silentVoter(
+function unregisteredVoterError(
   image: MetadataImage,
   { name, level }: FeatureUpdate,
   voterIds: readonly number[],
@@ -116,7 +123,7 @@ function silentVoter(
   return silent === undefined ? undefined : `controller ${silent} has not registered its supported features yet`;
 }
 
-function directionRefusal(image: MetadataImage, { name, level, upgradeType }: FeatureUpdate): string | undefined {
+function directionError(image: MetadataImage, { name, level, upgradeType }: FeatureUpdate): string | undefined {
   const current = image.featureLevel(name);
   if (level > current)
     return upgradeType === 'UPGRADE' ? undefined : `a downgrade was requested, but the current level is ${current}`;
@@ -124,14 +131,14 @@ function directionRefusal(image: MetadataImage, { name, level, upgradeType }: Fe
   if (name === KRAFT_VERSION_FEATURE) return 'a dynamic quorum cannot be downgraded to a static quorum';
   if ([METADATA_VERSION_FEATURE, ZNODES_FEATURE, ACL_FEATURE].includes(name))
     return 'metadata may have been written that older versions cannot read';
-  if (name === ELR_FEATURE && upgradeType === 'SAFE_DOWNGRADE') return withoutIsr(image);
+  if (name === ELR_FEATURE && upgradeType === 'SAFE_DOWNGRADE') return emptyIsrError(image);
   return undefined;
 }
 
 /**
  * The reason why ELR cannot be disabled safely: without ELR, a partition with an empty ISR can never elect a leader.
  */
-function withoutIsr(image: MetadataImage): string | undefined {
+function emptyIsrError(image: MetadataImage): string | undefined {
   for (const topic of image.topics()) {
     let index = 0;
     for (const { isr } of topic.partitions()) {

@@ -12,7 +12,7 @@ import {
 import type { ConfigResource, MetadataImage } from '@milena/metadata';
 import { failure, success, unreachable, type Result } from '@milena/model';
 import { isElrEnabled, MIN_ISR_KEY } from '../partitions/partition-rules';
-import { topicNameRefusal } from '../topics/topic-name';
+import { topicNameError } from '../topics/topic-name';
 
 /** Validation and defaults for the config keys of one resource. */
 export interface ConfigRules {
@@ -33,7 +33,8 @@ export function configRules(
   { type, name }: ConfigResource,
   server: ServerConfig,
 ): Result<ConfigRules> {
-  if (name === '' && type !== 'BROKER') return failure('INVALID_REQUEST', `there is no default ${WORDS[type]}`);
+  if (name === '' && type !== 'BROKER')
+    return failure('INVALID_REQUEST', `there is no default ${RESOURCE_LABELS[type]}`);
   switch (type) {
     case 'TOPIC':
       return topicRules(image, name, server);
@@ -48,14 +49,14 @@ export function configRules(
   }
 }
 
-const WORDS = { TOPIC: 'topic', GROUP: 'group', CLIENT_METRICS: 'client metrics subscription' } as const;
+const RESOURCE_LABELS = { TOPIC: 'topic', GROUP: 'group', CLIENT_METRICS: 'client metrics subscription' } as const;
 
 /** For groups and client metrics, Kafka does not support APPEND and SUBTRACT: lists can only be replaced. */
 const WITHOUT_LISTS = { isList: () => false, inherited: () => undefined } as const;
 
 /** The config rules for a topic. As in Kafka, the entries are validated before the topic's existence. */
 function topicRules(image: MetadataImage, name: string, server: ServerConfig): Result<ConfigRules> {
-  const misnamed = topicNameRefusal(name);
+  const misnamed = topicNameError(name);
   if (misnamed !== undefined) return { ok: false, error: misnamed };
   return success({
     check: (entries) => {
@@ -80,7 +81,7 @@ function brokerRules(image: MetadataImage, name: string, server: ServerConfig): 
   }
   return success({
     check: (entries) => {
-      const refusal = isElrEnabled(image) ? minIsrRefusal(image, name, entries) : undefined;
+      const refusal = isElrEnabled(image) ? minIsrError(image, name, entries) : undefined;
       return refusal ?? validateBrokerConfig(entries, name === '' ? 'all' : 'one');
     },
     isList: (key) => serverKey(key)?.type === 'list',
@@ -93,7 +94,7 @@ function brokerRules(image: MetadataImage, name: string, server: ServerConfig): 
  * smaller one would commit records that the controller assumes to be uncommitted. So per-broker values are rejected,
  * and so is removing the cluster-wide default, which would expose each broker's static value.
  */
-function minIsrRefusal(
+function minIsrError(
   image: MetadataImage,
   name: string,
   entries: ReadonlyMap<string, string>,

@@ -1,7 +1,7 @@
 import type { PartitionState } from '@milena/metadata';
 import { NO_NODE } from '@milena/model';
 import { clusterWith } from '../testing/partition-fixture';
-import { ASKED } from '../testing/scenario';
+import { REQUEST_DEFAULTS } from '../testing/scenario';
 import {
   alterPartitionReassignments,
   MAX_CHANGED_PARTITIONS,
@@ -10,7 +10,12 @@ import {
 
 function reassign(state: Partial<PartitionState>, partitions: readonly PartitionReassignment[], validateOnly = false) {
   const { scenario, stateNow } = clusterWith([state]);
-  const request = { ...ASKED, validateOnly, allowReplicationFactorChange: true, topics: [{ name: 't', partitions }] };
+  const request = {
+    ...REQUEST_DEFAULTS,
+    validateOnly,
+    allowReplicationFactorChange: true,
+    topics: [{ name: 't', partitions }],
+  };
   const { topics } = scenario.commit(alterPartitionReassignments(scenario.image, request, scenario));
   return { errors: topics[0]!.partitions.map(({ result }) => (result.ok ? 'NONE' : result.error.code)), ...stateNow() };
 }

@@ -2,7 +2,7 @@ import type { MetadataImage, MetadataRecord, PartitionChangeRecord, PartitionSta
 import { failure, NO_OFFSET, success, type Failure, type Offset, type Result, type Uuid } from '@milena/model';
 import type { ControllerDefaults } from '../controller-defaults';
 import type { Decision } from '../decision';
-import { namedBrokersRefusal } from '../topics/manual-assignment';
+import { replicaListError } from '../topics/manual-assignment';
 import { partitionChange, type PartitionTarget } from './partition-change';
 import { partitionRules, type PartitionRules } from './partition-rules';
 import { cancelledReassignment, isReassigning, reassignmentTo, targetReplicas } from './reassignment';
@@ -72,7 +72,7 @@ export function alterPartitionReassignments(
   return { records, respond: (appended) => ({ topics, metadataOffset: appended?.lastOffset ?? NO_OFFSET }) };
 }
 
-interface Circumstances {
+interface ReassignmentOptions {
   readonly allowReplicationFactorChange: boolean;
   readonly rules: PartitionRules;
 }
@@ -81,7 +81,7 @@ function changeOf(
   image: MetadataImage,
   name: string,
   { partition, target }: PartitionReassignment,
-  { allowReplicationFactorChange, rules }: Circumstances,
+  { allowReplicationFactorChange, rules }: ReassignmentOptions,
 ): Result<PartitionChangeRecord | undefined> {
   const topic = image.topicByName(name);
   const before = topic?.partition(partition);
@@ -91,15 +91,15 @@ function changeOf(
   const change = { topicId: topic.id, partition, before, rules };
   if (target === undefined) return cancellation(change);
   const refusal =
-    namedBrokersRefusal(image, { partition, brokerIds: target }) ??
-    (allowReplicationFactorChange ? undefined : factorRefusal(before, target));
+    replicaListError(image, { partition, brokerIds: target }) ??
+    (allowReplicationFactorChange ? undefined : replicationFactorError(before, target));
   if (refusal !== undefined) return { ok: false, error: refusal };
   const assignment = reassignmentTo(before, target);
   const isr = before.isr.filter((id) => assignment.replicas.includes(id));
   return changed(change, { ...assignment, isr });
 }
 
-function factorRefusal(before: PartitionState, target: readonly number[]): Failure | undefined {
+function replicationFactorError(before: PartitionState, target: readonly number[]): Failure | undefined {
   const { length } = targetReplicas(before);
   if (target.length === length) return undefined;
   const why = `the reassignment would change the replication factor from ${length} to ${target.length}`;

@@ -1,7 +1,7 @@
 import type { PartitionState } from '@milena/metadata';
 import { success, ZERO_UUID } from '@milena/model';
 import { clusterWith } from '../testing/partition-fixture';
-import { ASKED, idNamed, nameOf, Scenario } from '../testing/scenario';
+import { REQUEST_DEFAULTS, idNamed, nameOf, Scenario } from '../testing/scenario';
 import { alterPartition, type AlterPartitionProposal } from './alter-partition';
 
 function led(): Scenario {
@@ -61,7 +61,7 @@ describe('an ISR proposal', () => {
     const { scenario, topicId, stateNow } = clusterWith([{ leaderEpoch: 0, partitionEpoch: 0, ...state }]);
     before?.(scenario);
     const request = {
-      ...ASKED,
+      ...REQUEST_DEFAULTS,
       brokerId: 1,
       brokerEpoch: scenario.epochOf(1),
       topics: [{ topicId, partitions: [wanted] }],

@@ -83,8 +83,8 @@ export function alterPartition(
       const { partition } = proposal;
       const name = `${topicId}-${partition}`;
       const refusal = decided.has(name)
-        ? refuse('INVALID_REQUEST', `duplicate partition ${name} in the request`)
-        : refusalOf(image, request.brokerId, topicId, proposal);
+        ? errorOf('INVALID_REQUEST', `duplicate partition ${name} in the request`)
+        : proposalError(image, request.brokerId, topicId, proposal);
       decided.add(name);
       if (refusal?.code === 'INELIGIBLE_REPLICA' && mayBecomeEligible(image, proposal)) {
         records.push({ type: 'PartitionChangeRecord', topicId, partitionId: partition });
@@ -99,65 +99,62 @@ export function alterPartition(
   };
 }
 
-function refusalOf(
+function proposalError(
   image: MetadataImage,
   sender: number,
   topicId: Uuid,
   proposal: AlterPartitionProposal,
 ): Failure | undefined {
-  if (image.topicById(topicId) === undefined) return refuse('UNKNOWN_TOPIC_ID', `there is no topic ${topicId}`);
+  if (image.topicById(topicId) === undefined) return errorOf('UNKNOWN_TOPIC_ID', `there is no topic ${topicId}`);
   const state = image.partition(topicId, proposal.partition);
   if (state === undefined) {
-    return refuse('UNKNOWN_TOPIC_OR_PARTITION', `topic ${topicId} has no partition ${proposal.partition}`);
+    return errorOf('UNKNOWN_TOPIC_OR_PARTITION', `topic ${topicId} has no partition ${proposal.partition}`);
   }
-  return epochRefusal(state, sender, proposal) ?? isrRefusal(state, proposal) ?? memberRefusal(image, proposal);
+  return epochError(state, sender, proposal) ?? isrError(state, proposal) ?? ineligibleReplicaError(image, proposal);
 }
 
-function epochRefusal(state: PartitionState, sender: number, proposal: AlterPartitionProposal): Failure | undefined {
+function epochError(state: PartitionState, sender: number, proposal: AlterPartitionProposal): Failure | undefined {
   const { leaderEpoch, partitionEpoch } = proposal;
   if (leaderEpoch > state.leaderEpoch || partitionEpoch > state.partitionEpoch) {
-    return refuse('NOT_CONTROLLER', 'the request has a newer leader or partition epoch than this controller');
+    return errorOf('NOT_CONTROLLER', 'the request has a newer leader or partition epoch than this controller');
   }
   if (leaderEpoch < state.leaderEpoch) {
-    return refuse(
+    return errorOf(
       'FENCED_LEADER_EPOCH',
       `leader epoch ${leaderEpoch} is stale; the current epoch is ${state.leaderEpoch}`,
     );
   }
-  if (sender !== state.leader) return refuse('INVALID_REQUEST', `broker ${sender} is not the leader`);
+  if (sender !== state.leader) return errorOf('INVALID_REQUEST', `broker ${sender} is not the leader`);
   if (partitionEpoch < state.partitionEpoch) {
-    return refuse('INVALID_UPDATE_VERSION', `partition epoch is ${state.partitionEpoch}, not ${partitionEpoch}`);
+    return errorOf('INVALID_UPDATE_VERSION', `partition epoch is ${state.partitionEpoch}, not ${partitionEpoch}`);
   }
   return undefined;
 }
 
-function isrRefusal(
-  state: PartitionState,
-  { newIsr, leaderRecoveryState }: AlterPartitionProposal,
-): Failure | undefined {
+function isrError(state: PartitionState, { newIsr, leaderRecoveryState }: AlterPartitionProposal): Failure | undefined {
   const ids = newIsr.map(({ brokerId }) => brokerId);
   if (new Set(ids).size < ids.length || !ids.every((id) => state.replicas.includes(id))) {
-    return refuse(
+    return errorOf(
       'INVALID_REQUEST',
       `ISR [${ids.join()}] has duplicates or is not a subset of the replicas [${state.replicas.join()}]`,
     );
   }
   if (!ids.includes(state.leader)) {
-    return refuse('INVALID_REQUEST', `ISR [${ids.join()}] does not contain the leader ${state.leader}`);
+    return errorOf('INVALID_REQUEST', `ISR [${ids.join()}] does not contain the leader ${state.leader}`);
   }
   if (leaderRecoveryState === 'RECOVERING') {
-    if (ids.length > 1) return refuse('INVALID_REQUEST', 'a recovering leader must be the only member of the ISR');
+    if (ids.length > 1) return errorOf('INVALID_REQUEST', 'a recovering leader must be the only member of the ISR');
     if (state.leaderRecoveryState === 'RECOVERED') {
-      return refuse('INVALID_REQUEST', 'the leader recovery state cannot change from RECOVERED to RECOVERING');
+      return errorOf('INVALID_REQUEST', 'the leader recovery state cannot change from RECOVERED to RECOVERING');
     }
   }
   return undefined;
 }
 
-function memberRefusal(image: MetadataImage, { newIsr }: AlterPartitionProposal): Failure | undefined {
+function ineligibleReplicaError(image: MetadataImage, { newIsr }: AlterPartitionProposal): Failure | undefined {
   for (const { brokerId, brokerEpoch } of newIsr) {
     const broker = image.broker(brokerId);
-    const ineligible = (why: string) => refuse('INELIGIBLE_REPLICA', `broker ${brokerId} ${why}`);
+    const ineligible = (why: string) => errorOf('INELIGIBLE_REPLICA', `broker ${brokerId} ${why}`);
     if (broker === undefined) return ineligible('is not registered');
     if (!isActiveBroker(broker)) return ineligible(broker.fenced ? 'is fenced' : 'is shutting down');
     if (brokerEpoch !== -1 && brokerEpoch !== broker.epoch) {
@@ -239,6 +236,6 @@ function sameMembers(isr: readonly number[], members: ReadonlySet<number>): bool
   return isr.length === members.size && isr.every((id) => members.has(id));
 }
 
-function refuse(code: Failure['code'], message: string): Failure {
+function errorOf(code: Failure['code'], message: string): Failure {
   return failure(code, message).error;
 }

@@ -1,7 +1,7 @@
 import { NO_NODE } from '@milena/model';
 import { fenceBroker } from '../cluster/fence-broker';
 import { clusterWith } from '../testing/partition-fixture';
-import { ASKED, Scenario } from '../testing/scenario';
+import { REQUEST_DEFAULTS, Scenario } from '../testing/scenario';
 import { MAX_CHANGED_PARTITIONS } from './alter-partition-reassignments';
 import { electLeaders, type ElectLeadersRequest } from './elect-leaders';
 
@@ -43,7 +43,7 @@ describe('a requested election', () => {
     for (const id of [1, 2, 3, 4]) scenario.fence(id);
     for (const id of [1, 2]) scenario.heartbeat(id);
     const logsOf = () => [1, 2, 3].map((id) => ({ brokerId: id, lastEpoch: 0, endOffset: 10 * id, epochStarts: [] }));
-    const request = { ...ASKED, electionType: 'UNCLEAN', topics: undefined } as const;
+    const request = { ...REQUEST_DEFAULTS, electionType: 'UNCLEAN', topics: undefined } as const;
     scenario.commit(electLeaders(scenario.image, request, { defaults: scenario.defaults, logsOf }));
     expect(leaderOf(scenario, 't')).toBe(2);
   });
@@ -59,7 +59,7 @@ describe('a requested election', () => {
 describe('elections for partitions led by their second replica', () => {
   function elected(length: number, asked: Partial<ElectLeadersRequest>) {
     const { scenario } = clusterWith(Array.from({ length }, () => ({ leader: 2 })));
-    const request = { ...ASKED, electionType: 'PREFERRED', topics: undefined, ...asked } as const;
+    const request = { ...REQUEST_DEFAULTS, electionType: 'PREFERRED', topics: undefined, ...asked } as const;
     const { records, respond } = electLeaders(scenario.image, request, scenario);
     const errors = respond(undefined).topics.map(({ partitions }) =>
       partitions.map(({ result }) => (result.ok ? 'NONE' : result.error.code)),
@@ -78,7 +78,7 @@ describe('elections for partitions led by their second replica', () => {
 
   it('fail if no replica can lead, including the current leader', () => {
     const { scenario } = clusterWith([{ replicas: [4, 5], isr: [5], leader: 5 }]);
-    const request = { ...ASKED, electionType: 'PREFERRED', topics: undefined } as const;
+    const request = { ...REQUEST_DEFAULTS, electionType: 'PREFERRED', topics: undefined } as const;
     const { topics } = scenario.commit(electLeaders(scenario.image, request, scenario));
     expect(topics[0]?.partitions).toMatchObject([{ result: { error: { code: 'PREFERRED_LEADER_NOT_AVAILABLE' } } }]);
   });

@@ -74,7 +74,7 @@ export function electLeaders(
   };
   const topics =
     asked === undefined
-      ? everywhere(image, elect)
+      ? electAll(image, elect)
       : asked.map(({ name, partitions }) => {
           const topic = image.topicByName(name);
           return {
@@ -95,7 +95,7 @@ function unavailable(type: ElectionType, { replicas }: PartitionState): Result<n
     : failure('ELIGIBLE_LEADERS_NOT_AVAILABLE', `none of brokers ${replicas.join()} is active`);
 }
 
-function everywhere(
+function electAll(
   image: MetadataImage,
   elect: (name: string, topic: TopicImage, partition: number) => Result<null>,
 ): PartitionOutcomes['topics'] {

@@ -111,7 +111,7 @@ function targetLeadership(input: PartitionChangeInput, assignment: Assignment): 
   const isr = fromElr ? [leader] : assignment.isr.length === 0 && !rules.elrEnabled ? before.isr : assignment.isr;
   const isLarge = isr.length >= effectiveMinIsr(rules, replicas);
   const lastLeader = leader === NO_NODE ? lastKnownLeader(before, isr, replicas) : [];
-  const crashed = crashedHolders(input, replicas, isr);
+  const crashed = uncleanlyStoppedReplicas(input, replicas, isr);
   return {
     leader,
     isr,
@@ -136,7 +136,7 @@ function eligibleReplicas({ before, rules, lossyReplicas = [] }: PartitionChange
  * enough to commit records without them. A lost directory may come back, so it is not replaced meanwhile
  * (`assignDirectories`).
  */
-function crashedHolders(
+function uncleanlyStoppedReplicas(
   { before, rules, lossyReplicas = [] }: PartitionChangeInput,
   replicas: readonly number[],
   isr: readonly number[],

@@ -39,7 +39,7 @@ export function partitionRules(
   defaults: ControllerDefaults,
   brokerOf: (id: number) => BrokerAfter | undefined = (id) => image.broker(id),
 ): (topic: string) => PartitionRules {
-  const known = remembering(brokerOf);
+  const known = memoized(brokerOf);
   const shared = {
     elrEnabled: isElrEnabled(image),
     isRegistered: (id: number) => known(id) !== undefined,
@@ -59,7 +59,7 @@ export function partitionRules(
 }
 
 /** Memoizes broker lookups: a sweep looks up the same few brokers once per replica. */
-function remembering(brokerOf: (id: number) => BrokerAfter | undefined): (id: number) => BrokerAfter | undefined {
+function memoized(brokerOf: (id: number) => BrokerAfter | undefined): (id: number) => BrokerAfter | undefined {
   const brokers = new Map<number, BrokerAfter | undefined>();
   return (id) => {
     const known = brokers.get(id);

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { isActiveBroker, type PartitionState } from '@milena/metadata';
 import { NO_NODE } from '@milena/model';
-import { elect, reassign, unregister } from '../testing/placement-words';
+import { elect, reassign, unregister } from '../testing/placement-commands';
 import { Scenario } from '../testing/scenario';
 import { alterPartition } from './alter-partition';
 import { isReassigning, targetReplicas } from './reassignment';
@@ -49,7 +49,7 @@ function propose(scenario: Scenario, pick: number): void {
 }
 
 /** The invariants that a partition violates during reassignments. Must always be empty. */
-function wrongIn(state: PartitionState): string[] {
+function violationsIn(state: PartitionState): string[] {
   const { replicas, isr, elr, leader, addingReplicas, removingReplicas, directories } = state;
   // An unclean leader is the only ISR member. If that completes a reassignment, the next partition change applies it.
   const isRecovering = state.leaderRecoveryState === 'RECOVERING';
@@ -78,7 +78,7 @@ test('partition invariants hold under any reassignments, cancellations, election
       scenario.onAppend = (before, after) => {
         const [was, is] = [before, after].map((image) => image.topicByName('t')?.partition(0));
         if (was === undefined || is === undefined || was.partitionEpoch === is.partitionEpoch) return;
-        wrong.push(...wrongIn(is));
+        wrong.push(...violationsIn(is));
         const mustGrow = was.leader !== is.leader || was.replicas.some((id) => !is.replicas.includes(id));
         if (is.leaderEpoch !== was.leaderEpoch + (mustGrow ? 1 : 0))
           wrong.push(`leader epoch ${JSON.stringify([was, is])}`);

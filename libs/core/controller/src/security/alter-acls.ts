@@ -33,7 +33,7 @@ const ACLS_MAX = 100_000;
 /** Maximum of filters times existing ACLs per request, because the controller compares them without yielding. */
 const COMPARISONS_MAX = 5_000_000;
 
-function refused(code: Exclude<ErrorName, 'NONE'>, message: string): Decision<AlterAclsResponse> {
+function rejected(code: Exclude<ErrorName, 'NONE'>, message: string): Decision<AlterAclsResponse> {
   return decide([], { deleted: failure(code, message), metadataOffset: NO_OFFSET });
 }
 
@@ -47,20 +47,20 @@ export function alterAcls(
 ): Decision<AlterAclsResponse> {
   const { acls } = image;
   if (image.featureLevel(ACL_FEATURE) < 1)
-    return refused('UNSUPPORTED_VERSION', `ACLs require the feature ${ACL_FEATURE} at level 1 or higher`);
+    return rejected('UNSUPPORTED_VERSION', `ACLs require the feature ${ACL_FEATURE} at level 1 or higher`);
   if (image.featureLevel(ACL_FEATURE) < 2 && creations.some(({ host }) => host.includes('/')))
-    return refused('UNSUPPORTED_VERSION', `an ACL with a CIDR host requires the feature ${ACL_FEATURE} at level 2`);
+    return rejected('UNSUPPORTED_VERSION', `an ACL with a CIDR host requires the feature ${ACL_FEATURE} at level 2`);
   if (deletions.length * acls.size > COMPARISONS_MAX)
-    return refused('POLICY_VIOLATION', 'too many filters in one request');
+    return rejected('POLICY_VIOLATION', 'too many filters in one request');
   const isMeant = (acl: Acl): boolean => deletions.some((filter) => matchesAcl(filter, acl));
   const deleted = deletions.length === 0 ? [] : [...acls.values()].filter(isMeant);
   const added = [...new Map(creations.map((acl) => [aclKey(acl), acl]))].filter(
     ([key, acl]) => !acls.has(key) || isMeant(acl),
   );
   if (deleted.length + added.length > CHANGES_MAX)
-    return refused('POLICY_VIOLATION', `more than ${CHANGES_MAX} ACLs in one request`);
+    return rejected('POLICY_VIOLATION', `more than ${CHANGES_MAX} ACLs in one request`);
   if (acls.size - deleted.length + added.length > ACLS_MAX)
-    return refused('POLICY_VIOLATION', `a cluster can have at most ${ACLS_MAX} ACLs`);
+    return rejected('POLICY_VIOLATION', `a cluster can have at most ${ACLS_MAX} ACLs`);
   const records: readonly MetadataRecord[] = [
     ...deleted.map((acl) => ({ type: 'RemoveAccessControlEntryRecord' as const, ...acl })),
     ...added.map(([, acl]) => ({ type: 'AccessControlEntryRecord' as const, ...acl })),

@@ -37,7 +37,7 @@ export function alterUserScramCredentials(
   const outcomes = new Map<string, Result<null>>();
   const records: MetadataRecord[] = [];
   const decideOn = (user: string, check: () => Result<null>, record: MetadataRecord) => {
-    const general = refusalOf(image, { user, isExcessive, isRepeated: (counts.get(user) ?? 0) > 1 });
+    const general = validateUser(image, { user, isExcessive, isRepeated: (counts.get(user) ?? 0) > 1 });
     const result = general.ok ? check() : general;
     if (result.ok) records.push(record);
     outcomes.set(user, result);
@@ -60,7 +60,7 @@ export function alterUserScramCredentials(
   };
 }
 
-function refusalOf(
+function validateUser(
   image: MetadataImage,
   { user, isExcessive, isRepeated }: { user: string; isExcessive: boolean; isRepeated: boolean },
 ): Result<null> {

@@ -26,7 +26,7 @@ import { createPartitions, type PartitionsToCreate } from '../topics/create-part
 import { createTopics, type CreatableTopic, type CreateTopicsContext } from '../topics/create-topics';
 
 /** Default request fields for specs. */
-export const ASKED = { principal: 'User:alice', validateOnly: false, timeoutMs: 1000 };
+export const REQUEST_DEFAULTS = { principal: 'User:alice', validateOnly: false, timeoutMs: 1000 };
 
 /** Cluster id of every scenario. */
 export const CLUSTER_ID: Uuid = idNamed('cluster');
@@ -245,19 +245,19 @@ export class Scenario {
 
   /** The outcome of adding partitions to one topic. */
   createPartitions(topic: PartitionsToCreate, validateOnly = false): Result<null> {
-    const request = { ...ASKED, topics: [topic], validateOnly };
+    const request = { ...REQUEST_DEFAULTS, topics: [topic], validateOnly };
     return only(this.commit(createPartitions(this.image, request, { draw: () => 0 })).topics);
   }
 
   /** The outcome of changing some keys of one resource. */
   alterConfigs(resource: ConfigResource, changes: readonly ConfigChange[], validateOnly = false): Result<null> {
-    const request = { ...ASKED, resources: [{ resource, changes }], validateOnly };
+    const request = { ...REQUEST_DEFAULTS, resources: [{ resource, changes }], validateOnly };
     return only(this.commit(incrementalAlterConfigs(this.image, request, this)).resources);
   }
 
   /** The outcome of replacing all keys of one resource. */
   replaceConfigs(resource: ConfigResource, entries: ConfigReplacement['entries'], validateOnly = false): Result<null> {
-    const request = { ...ASKED, resources: [{ resource, entries }], validateOnly };
+    const request = { ...REQUEST_DEFAULTS, resources: [{ resource, entries }], validateOnly };
     return only(this.commit(alterConfigs(this.image, request, this)).resources);
   }
 }

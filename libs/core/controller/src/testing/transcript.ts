@@ -2,8 +2,8 @@ import type { MetadataRecord, PartitionState } from '@milena/metadata';
 import { failure, type Result } from '@milena/model';
 import { alterPartition } from '../partitions/alter-partition';
 import { minInsyncReplicasOf } from '../partitions/partition-rules';
-import { configChange, resourceOf } from './config-words';
-import { elect, movingText, PLACEMENTS } from './placement-words';
+import { configChange, resourceOf } from './config-commands';
+import { elect, movingText, PLACEMENTS } from './placement-commands';
 import { nameOf, Scenario } from './scenario';
 
 /**
@@ -61,7 +61,7 @@ function run(scenario: Scenario, [command, target = '', ...words]: readonly stri
       return [];
     case 'broker':
       scenario.start(id, { ...text('dir'), ...text('rack'), clean: options.has('clean') });
-      return shown(scenario);
+      return formatRecords(scenario);
     case 'register':
       return [
         ...outcome(
@@ -73,18 +73,18 @@ function run(scenario: Scenario, [command, target = '', ...words]: readonly stri
             ...(options.has('former') ? { formerEpoch: Number(options.get('former')) } : {}),
           }),
         ),
-        ...shown(scenario),
+        ...formatRecords(scenario),
       ];
     case 'heartbeat': {
       const wishes = { wantFence: options.has('fence'), wantShutDown: options.has('shutdown') };
       return [
         ...outcome(scenario.heartbeat(id, { ...wishes, ...number('at'), ...number('epoch'), ...text('offline') })),
-        ...shown(scenario),
+        ...formatRecords(scenario),
       ];
     }
     case 'kill':
       scenario.fence(id);
-      return shown(scenario);
+      return formatRecords(scenario);
     case 'wait':
       return wait(scenario, id);
     case 'failover':
@@ -93,7 +93,9 @@ function run(scenario: Scenario, [command, target = '', ...words]: readonly stri
     case 'topic': {
       const assignments = words.map((word, partition) => ({ partition, brokerIds: word.split(',').map(Number) }));
       const [created] = scenario.createTopics([{ name: target, assignments }]).topics;
-      return created?.result.ok === true ? shown(scenario) : outcome(created?.result ?? failure('INVALID_REQUEST', ''));
+      return created?.result.ok === true
+        ? formatRecords(scenario)
+        : outcome(created?.result ?? failure('INVALID_REQUEST', ''));
     }
     case 'partitions': {
       const [count, ...replicas] = words;
@@ -111,7 +113,7 @@ function run(scenario: Scenario, [command, target = '', ...words]: readonly stri
         .flatMap(({ name, result }) =>
           result.ok ? [`${name} elected`] : outcome(result).map((line) => `${name} ${line}`),
         )
-        .concat(shown(scenario));
+        .concat(formatRecords(scenario));
     default: {
       const place = PLACEMENTS[command ?? ''];
       if (place === undefined) throw new Error(`unknown command ${command}`);
@@ -121,14 +123,14 @@ function run(scenario: Scenario, [command, target = '', ...words]: readonly stri
 }
 
 function changed(scenario: Scenario, result: Result<null>): string[] {
-  return result.ok ? shown(scenario) : outcome(result);
+  return result.ok ? formatRecords(scenario) : outcome(result);
 }
 
 function wait(scenario: Scenario, ms: number): string[] {
   scenario.nowMs += ms;
   return scenario.sessions.expired(scenario.image, scenario.nowMs).flatMap((broker) => {
     scenario.fence(broker.id);
-    return shown(scenario);
+    return formatRecords(scenario);
   });
 }
 
@@ -171,7 +173,7 @@ function alter(scenario: Scenario, name: string, options: ReadonlyMap<string, st
     ),
   );
   if (!response.ok) return outcome(response);
-  return [...outcome(response.value.topics[0]?.partitions[0]?.result ?? response), ...shown(scenario)];
+  return [...outcome(response.value.topics[0]?.partitions[0]?.result ?? response), ...formatRecords(scenario)];
 }
 
 function outcome(result: Result<unknown>): string[] {
@@ -179,7 +181,7 @@ function outcome(result: Result<unknown>): string[] {
 }
 
 /** Formats the records of the last decision, with the resulting state of their partitions. */
-function shown(scenario: Scenario): string[] {
+function formatRecords(scenario: Scenario): string[] {
   return scenario.lastRecords.map((record) => `+ ${recordText(scenario, record)}`);
 }
 

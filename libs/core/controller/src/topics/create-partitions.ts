@@ -3,7 +3,7 @@ import { failure, NO_OFFSET, success, type Offset, type Result } from '@milena/m
 import type { Decision } from '../decision';
 import { isReassigning } from '../partitions/reassignment';
 import { MAX_NEW_PARTITIONS } from './create-topics';
-import { assignmentRefusal } from './manual-assignment';
+import { manualAssignmentError } from './manual-assignment';
 import { newPartitionRecords } from './new-topic-records';
 import { placementBrokers } from './placement-brokers';
 import { placeReplicas } from './replica-placement';
@@ -100,7 +100,9 @@ function addedReplicas(
       return invalid(`${added} partition(s) would be added, but ${assignments.length} assignment(s) were given`);
     }
     const refusal = assignments
-      .map((brokerIds, index) => assignmentRefusal(image, { partition: current + index, brokerIds }, replicationFactor))
+      .map((brokerIds, index) =>
+        manualAssignmentError(image, { partition: current + index, brokerIds }, replicationFactor),
+      )
       .find((each) => each !== undefined);
     return refusal === undefined ? success({ topic, assignment: assignments }) : { ok: false, error: refusal };
   }

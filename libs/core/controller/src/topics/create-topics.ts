@@ -7,7 +7,7 @@ import { newTopicRecords } from './new-topic-records';
 import { placementBrokers } from './placement-brokers';
 import { placeReplicas } from './replica-placement';
 import { TakenNames } from './taken-names';
-import { topicNameRefusal } from './topic-name';
+import { topicNameError } from './topic-name';
 
 /** A topic to create. */
 export interface CreatableTopic {
@@ -93,7 +93,7 @@ export function createTopics(
   const seen = new Set<string>();
   const repeated = new Set<string>();
   for (const { name } of request.topics) (seen.has(name) ? repeated : seen).add(name);
-  const excess = excessRefusal(request, context.defaults);
+  const excess = partitionLimitError(request, context.defaults);
   const taken = new TakenNames(image);
   const records: MetadataRecord[] = [];
   const topics = [...new Map(request.topics.map((topic) => [topic.name, topic])).values()].map((topic) => {
@@ -123,7 +123,7 @@ function created(
 }
 
 /** The error for too many new partitions. As in Kafka, it fails the entire request: one batch must hold them all. */
-function excessRefusal({ topics }: CreateTopicsRequest, defaults: ControllerDefaults): Failure | undefined {
+function partitionLimitError({ topics }: CreateTopicsRequest, defaults: ControllerDefaults): Failure | undefined {
   const count = (topic: CreatableTopic) =>
     topic.assignments.length > 0
       ? topic.assignments.length
@@ -132,7 +132,10 @@ function excessRefusal({ topics }: CreateTopicsRequest, defaults: ControllerDefa
         : Math.max(0, topic.partitions);
   const total = topics.reduce((sum, topic) => sum + count(topic), 0);
   if (total <= MAX_NEW_PARTITIONS) return undefined;
-  return refuse('POLICY_VIOLATION', `${total} new partitions in one request exceed the limit of ${MAX_NEW_PARTITIONS}`);
+  return errorOf(
+    'POLICY_VIOLATION',
+    `${total} new partitions in one request exceed the limit of ${MAX_NEW_PARTITIONS}`,
+  );
 }
 
 function planTopic(
@@ -142,7 +145,7 @@ function planTopic(
   taken: TakenNames,
   context: CreateTopicsContext,
 ): Result<TopicPlan> {
-  const refusal = topicNameRefusal(topic.name) ?? takenRefusal(topic.name, taken) ?? excess;
+  const refusal = topicNameError(topic.name) ?? nameCollisionError(topic.name, taken) ?? excess;
   if (refusal !== undefined) return { ok: false, error: refusal };
   const assignment = topic.assignments.length > 0 ? assigned(image, topic) : placed(image, topic, context);
   if (!assignment.ok) return assignment;
@@ -156,12 +159,12 @@ function planTopic(
   return success({ assignment: assignment.value, configs });
 }
 
-function takenRefusal(name: string, taken: TakenNames): Failure | undefined {
+function nameCollisionError(name: string, taken: TakenNames): Failure | undefined {
   const other = taken.collidingWith(name);
   if (other === undefined) return undefined;
   return other === name
-    ? refuse('TOPIC_ALREADY_EXISTS', `topic '${name}' already exists`)
-    : refuse('INVALID_TOPIC_EXCEPTION', `topic '${name}' collides with existing topic '${other}'`);
+    ? errorOf('TOPIC_ALREADY_EXISTS', `topic '${name}' already exists`)
+    : errorOf('INVALID_TOPIC_EXCEPTION', `topic '${name}' collides with existing topic '${other}'`);
 }
 
 function assigned(image: MetadataImage, topic: CreatableTopic): Result<readonly (readonly number[])[]> {
@@ -191,6 +194,6 @@ function placed(
   return success(placeReplicas({ partitions, replicationFactor, brokers: brokers.value, draw }));
 }
 
-function refuse(code: Failure['code'], message: string): Failure {
+function errorOf(code: Failure['code'], message: string): Failure {
   return failure(code, message).error;
 }

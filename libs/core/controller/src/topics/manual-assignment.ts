@@ -17,14 +17,14 @@ export function checkManualAssignment(
   for (const [index, assignment] of byPartition.entries()) {
     if (assignment.partition !== index)
       return invalid('partitions must be numbered from 0 without a gap or repetition');
-    const refusal = assignmentRefusal(image, assignment, factor);
+    const refusal = manualAssignmentError(image, assignment, factor);
     if (refusal !== undefined) return { ok: false, error: refusal };
   }
   return success(byPartition.map(({ brokerIds }) => brokerIds));
 }
 
 /** The error in the manual assignment of one new partition, given the replication factor; undefined if it is valid. */
-export function assignmentRefusal(
+export function manualAssignmentError(
   image: MetadataImage,
   { partition, brokerIds }: ReplicaAssignment,
   factor: number,
@@ -32,7 +32,7 @@ export function assignmentRefusal(
   if (brokerIds.length !== factor && brokerIds.length > 0) {
     return invalid(`partition ${partition} has ${brokerIds.length} replicas, partition 0 has ${factor}`).error;
   }
-  const refusal = namedBrokersRefusal(image, { partition, brokerIds });
+  const refusal = replicaListError(image, { partition, brokerIds });
   if (refusal !== undefined) return refusal;
   if (!brokerIds.some((id) => isActiveBroker(image.broker(id)))) {
     return invalid(`all brokers of partition ${partition} are fenced or shutting down`).error;
@@ -41,7 +41,7 @@ export function assignmentRefusal(
 }
 
 /** The error if a replica list is empty, has duplicates or has an unregistered broker. Fenced brokers are allowed. */
-export function namedBrokersRefusal(
+export function replicaListError(
   image: MetadataImage,
   { partition, brokerIds }: ReplicaAssignment,
 ): Failure | undefined {

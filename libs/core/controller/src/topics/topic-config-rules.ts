@@ -1,4 +1,9 @@
-import { CONFIG_SOURCES, topicConfigLines, validateTopicConfig, type ServerConfig } from '@milena/config-schema';
+import {
+  CONFIG_SOURCES,
+  describeTopicConfigEntries,
+  validateTopicConfig,
+  type ServerConfig,
+} from '@milena/config-schema';
 import type { MetadataImage } from '@milena/metadata';
 import type { TopicConfigRules } from './create-topics';
 
@@ -12,7 +17,7 @@ export function topicConfigRules(image: MetadataImage, server: ServerConfig): To
       return checked.ok ? undefined : checked.error;
     },
     effective: (entries) =>
-      topicConfigLines(entries, { server, cluster, broker }).map(({ source, ...line }) => ({
+      describeTopicConfigEntries(entries, { server, cluster, broker }).map(({ source, ...line }) => ({
         name: line.name,
         value: line.value,
         readOnly: line.readOnly,

@@ -4,7 +4,7 @@ import { failure, METADATA_PARTITION, type Failure } from '@milena/model';
 export const TOPIC_NAME_MAX_LENGTH = 249;
 
 /** The validation error for a topic name; undefined if the name is valid. */
-export function topicNameRefusal(name: string): Failure | undefined {
+export function topicNameError(name: string): Failure | undefined {
   const refuse = (why: string) => failure('INVALID_TOPIC_EXCEPTION', why).error;
   if (name === '') return refuse('the empty string is not allowed as a topic name');
   if (name === '.' || name === '..') return refuse(`'.' and '..' are not allowed as topic names`);

@@ -1,6 +1,6 @@
 import { Map } from 'immutable';
 import type { Uuid } from '@milena/model';
-import { NO_PARTITIONS, type HeldPartitions, type Partitions } from './partitions';
+import { NO_PARTITIONS, type OwnedPartitions, type Partitions } from './partitions';
 
 /**
  * State of a consumer group (KIP-848). Assigning: a new target assignment has to be computed. Reconciling: some members
@@ -16,7 +16,7 @@ export interface GroupProtocol {
 }
 
 /** Metadata of a consumer group member that uses the classic protocol. */
-export interface ClassicTraits {
+export interface ClassicMemberMetadata {
   readonly sessionTimeoutMs: number;
   /** Supported protocols in order of preference; never empty. */
   readonly protocols: readonly GroupProtocol[];
@@ -34,7 +34,7 @@ export interface ConsumerMember {
   readonly topicPattern: string;
   readonly serverAssignor?: string;
   /** Set for members that use the classic protocol. */
-  readonly classic?: ClassicTraits;
+  readonly classic?: ClassicMemberMetadata;
 }
 
 /**
@@ -47,15 +47,15 @@ export interface ConsumerMember {
 export type MemberState = 'stable' | 'unrevoked' | 'unreleased' | 'unknown';
 
 /** The current assignment of a consumer group member, with its epoch and reconciliation state. */
-export interface MemberPosition {
+export interface CurrentAssignment {
   /** The member epoch; -2 for a static member that has left temporarily. */
   readonly epoch: number;
   /** The previous member epoch, which a member still sends if it missed a heartbeat response. */
   readonly previousEpoch: number;
   readonly state: MemberState;
-  readonly assigned: HeldPartitions;
+  readonly assigned: OwnedPartitions;
   /** Partitions pending revocation. No other member is assigned them until they are revoked. */
-  readonly revoking: HeldPartitions;
+  readonly revoking: OwnedPartitions;
 }
 
 /** The topics that a subscribed regular expression matched. */
@@ -77,7 +77,7 @@ export interface ConsumerGroup {
   /** Wall-clock time of the last target assignment, in ms; 0 if the next one may be computed at once. */
   readonly assignedAtMs: number;
   readonly members: Map<string, ConsumerMember>;
-  readonly positions: Map<string, MemberPosition>;
+  readonly positions: Map<string, CurrentAssignment>;
   /** Target assignment by member id. */
   readonly targets: Map<string, Partitions>;
   readonly patterns: Map<string, ResolvedPattern>;
@@ -102,7 +102,7 @@ export const NEW_GROUP: ConsumerGroup = {
 };
 
 /** The initial, empty assignment of a new member. */
-export const NEW_POSITION: MemberPosition = {
+export const INITIAL_ASSIGNMENT: CurrentAssignment = {
   epoch: 0,
   previousEpoch: 0,
   state: 'stable',

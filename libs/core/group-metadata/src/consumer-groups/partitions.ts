@@ -10,11 +10,11 @@ interface PartitionKeys {
 /** Partitions by topic id. Topics without partitions are omitted. */
 export type Partitions = ReadonlyMap<Uuid, ReadonlySet<number>>;
 /** Partitions that a member owns, each with the epoch in which it was assigned (KIP-1251). */
-export type HeldPartitions = ReadonlyMap<Uuid, ReadonlyMap<number, number>>;
+export type OwnedPartitions = ReadonlyMap<Uuid, ReadonlyMap<number, number>>;
 type AnyPartitions = ReadonlyMap<Uuid, PartitionKeys>;
 
 /** No partitions. */
-export const NO_PARTITIONS: Partitions & HeldPartitions = new Map<Uuid, never>();
+export const NO_PARTITIONS: Partitions & OwnedPartitions = new Map<Uuid, never>();
 
 /** Iterates over all pairs of topic id and partition. */
 export function* eachPartition(partitions: AnyPartitions): Iterable<readonly [topicId: Uuid, partition: number]> {
@@ -27,7 +27,7 @@ export function includesPartition(partitions: AnyPartitions, topicId: Uuid, part
 }
 
 /** Whether `part` is a subset of `whole`. */
-export function isWithin(part: AnyPartitions, whole: AnyPartitions): boolean {
+export function isPartitionSubset(part: AnyPartitions, whole: AnyPartitions): boolean {
   for (const [topicId, partition] of eachPartition(part))
     if (!includesPartition(whole, topicId, partition)) return false;
   return true;
@@ -35,11 +35,11 @@ export function isWithin(part: AnyPartitions, whole: AnyPartitions): boolean {
 
 /** Whether two assignments contain the same partitions. */
 export function hasSamePartitions(left: AnyPartitions, right: AnyPartitions): boolean {
-  return isWithin(left, right) && isWithin(right, left);
+  return isPartitionSubset(left, right) && isPartitionSubset(right, left);
 }
 
 /** Builds a map of partitions by topic id, with a value for each partition. */
-export class PartitionsEdit<T> {
+export class PartitionsBuilder<T> {
   readonly #topics = new Map<Uuid, Map<number, T>>();
 
   set(topicId: Uuid, partition: number, value: T): void {

@@ -1,7 +1,7 @@
 import type { Map } from 'immutable';
 import { unreachable } from '@milena/model';
 import type { ConsumerGroupChange } from '../records/consumer-group-record';
-import { NEW_GROUP, ownerKey, type ConsumerGroup, type ConsumerMember, type MemberPosition } from './consumer-group';
+import { NEW_GROUP, ownerKey, type ConsumerGroup, type ConsumerMember, type CurrentAssignment } from './consumer-group';
 import { eachPartition } from './partitions';
 
 /**
@@ -23,7 +23,7 @@ export function replayConsumerGroup(group: ConsumerGroup, change: ConsumerGroupC
     case 'ConsumerGroupTargetMember':
       return { ...group, targets: changed(group.targets, change.memberId, change.value) };
     case 'ConsumerGroupCurrentMember':
-      return withPosition(group, change.memberId, change.value);
+      return withCurrentAssignment(group, change.memberId, change.value);
     case 'ConsumerGroupPattern':
       return { ...group, patterns: changed(group.patterns, change.pattern, change.value) };
     default:
@@ -32,7 +32,7 @@ export function replayConsumerGroup(group: ConsumerGroup, change: ConsumerGroupC
 }
 
 /** Whether all records of a consumer group have been tombstoned. */
-export function isForgotten(group: ConsumerGroup): boolean {
+export function isConsumerGroupDeleted(group: ConsumerGroup): boolean {
   const { epoch, assignmentEpoch, members, positions, targets, patterns } = group;
   const hasBegun = epoch !== NEW_GROUP.epoch || assignmentEpoch !== NEW_GROUP.assignmentEpoch;
   return !hasBegun && members.isEmpty() && positions.isEmpty() && targets.isEmpty() && patterns.isEmpty();
@@ -47,7 +47,11 @@ function withMember(group: ConsumerGroup, memberId: string, member: ConsumerMemb
   return { ...group, members: changed(group.members, memberId, member), staticMembers };
 }
 
-function withPosition(group: ConsumerGroup, memberId: string, position: MemberPosition | undefined): ConsumerGroup {
+function withCurrentAssignment(
+  group: ConsumerGroup,
+  memberId: string,
+  position: CurrentAssignment | undefined,
+): ConsumerGroup {
   const before = group.positions.get(memberId);
   const owners = group.owners.withMutations((edited) => {
     for (const held of before === undefined ? [] : [before.assigned, before.revoking]) {

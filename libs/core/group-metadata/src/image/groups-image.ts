@@ -2,13 +2,13 @@ import { Map, Set } from 'immutable';
 import type { TransactionEnd } from '@milena/coordinator';
 import type { ProducerId } from '@milena/model';
 import { NEW_GROUP, type ConsumerGroup } from '../consumer-groups/consumer-group';
-import { isForgotten, replayConsumerGroup } from '../consumer-groups/replay-consumer-group';
+import { isConsumerGroupDeleted, replayConsumerGroup } from '../consumer-groups/replay-consumer-group';
 import type { ConsumerGroupRecord } from '../records/consumer-group-record';
 import type { CommittedOffset, CoordinatorRecord, PersistedGroup } from '../records/coordinator-record';
 import { NEW_SHARE_GROUP, type ShareGroup } from '../share-groups/share-group';
-import { isShareGroupForgotten, replayShareGroup } from '../share-groups/replay-share-group';
+import { isShareGroupDeleted, replayShareGroup } from '../share-groups/replay-share-group';
 import { isStreamsGroupRecord, type StreamsGroupRecord } from '../records/streams-group-record';
-import { isStreamsForgotten, replayStreamsGroup } from '../streams-groups/replay-streams-group';
+import { isStreamsGroupDeleted, replayStreamsGroup } from '../streams-groups/replay-streams-group';
 import { NEW_STREAMS_GROUP, type StreamsGroup } from '../streams-groups/streams-group';
 import {
   abortPending,
@@ -41,7 +41,7 @@ export interface GroupImage {
 
 type Offsets = GroupImage['offsets'];
 
-const NOTHING: GroupImage = {
+const EMPTY_GROUP_IMAGE: GroupImage = {
   metadata: undefined,
   consumer: undefined,
   share: undefined,
@@ -112,14 +112,17 @@ function replayRecord(changed: Replayed, record: CoordinatorRecord): void {
     case 'OffsetCommit':
       return replayOffset(changed, record);
     case 'GroupMetadata':
-      keep(groups, record.groupId, { ...(groups.get(record.groupId) ?? NOTHING), metadata: record.value });
+      putOrDeleteGroup(groups, record.groupId, {
+        ...(groups.get(record.groupId) ?? EMPTY_GROUP_IMAGE),
+        metadata: record.value,
+      });
       return;
     case 'TransactionEnd':
       return replayEnd(changed, record);
     case 'ShareGroup': {
-      const group = groups.get(record.groupId) ?? NOTHING;
+      const group = groups.get(record.groupId) ?? EMPTY_GROUP_IMAGE;
       const share = replayShareGroup(group.share ?? NEW_SHARE_GROUP, record.change);
-      keep(groups, record.groupId, { ...group, share: isShareGroupForgotten(share) ? undefined : share });
+      putOrDeleteGroup(groups, record.groupId, { ...group, share: isShareGroupDeleted(share) ? undefined : share });
       return;
     }
     case 'Unknown':
@@ -130,30 +133,36 @@ function replayRecord(changed: Replayed, record: CoordinatorRecord): void {
 }
 
 function replayConsumer(groups: Replayed['groups'], record: ConsumerGroupRecord): void {
-  const group = groups.get(record.groupId) ?? NOTHING;
+  const group = groups.get(record.groupId) ?? EMPTY_GROUP_IMAGE;
   const consumer = replayConsumerGroup(group.consumer ?? NEW_GROUP, record);
-  keep(groups, record.groupId, { ...group, consumer: isForgotten(consumer) ? undefined : consumer });
+  putOrDeleteGroup(groups, record.groupId, {
+    ...group,
+    consumer: isConsumerGroupDeleted(consumer) ? undefined : consumer,
+  });
 }
 
 function replayStreams(groups: Replayed['groups'], record: StreamsGroupRecord): void {
-  const group = groups.get(record.groupId) ?? NOTHING;
+  const group = groups.get(record.groupId) ?? EMPTY_GROUP_IMAGE;
   const streams = replayStreamsGroup(group.streams ?? NEW_STREAMS_GROUP, record);
-  keep(groups, record.groupId, { ...group, streams: isStreamsForgotten(streams) ? undefined : streams });
+  putOrDeleteGroup(groups, record.groupId, { ...group, streams: isStreamsGroupDeleted(streams) ? undefined : streams });
 }
 
 function replayOffset(
   { groups, open }: Replayed,
   { groupId, topic, partition, value, transaction }: Extract<CoordinatorRecord, { readonly type: 'OffsetCommit' }>,
 ): void {
-  const group = groups.get(groupId) ?? NOTHING;
+  const group = groups.get(groupId) ?? EMPTY_GROUP_IMAGE;
   if (transaction !== undefined && value !== undefined) {
     const { producerId } = transaction;
-    keep(groups, groupId, { ...group, pending: withPending(group.pending, { producerId, topic, partition, value }) });
+    putOrDeleteGroup(groups, groupId, {
+      ...group,
+      pending: withPending(group.pending, { producerId, topic, partition, value }),
+    });
     open.set(producerId, (open.get(producerId) ?? Set<string>()).add(groupId));
     return;
   }
   const offsets = withOffset(group.offsets, topic, partition, value);
-  keep(groups, groupId, { ...group, offsets, pending: withoutOlder(group.pending, topic, partition) });
+  putOrDeleteGroup(groups, groupId, { ...group, offsets, pending: withoutOlder(group.pending, topic, partition) });
 }
 
 function replayEnd({ groups, open }: Replayed, { producerId, outcome }: TransactionEnd): void {
@@ -162,12 +171,12 @@ function replayEnd({ groups, open }: Replayed, { producerId, outcome }: Transact
     if (group === undefined) continue;
     const { committed, pending } = commitPending(group.pending, producerId);
     if (outcome === 'abort') {
-      keep(groups, groupId, { ...group, pending: abortPending(group.pending, producerId) });
+      putOrDeleteGroup(groups, groupId, { ...group, pending: abortPending(group.pending, producerId) });
       continue;
     }
     let { offsets } = group;
     for (const { topic, partition, value } of committed) offsets = withOffset(offsets, topic, partition, value);
-    keep(groups, groupId, { ...group, offsets, pending });
+    putOrDeleteGroup(groups, groupId, { ...group, offsets, pending });
   }
   open.delete(producerId);
 }
@@ -178,7 +187,7 @@ function withOffset(offsets: Offsets, topic: string, partition: number, value: C
   return after.isEmpty() ? offsets.delete(topic) : offsets.set(topic, after);
 }
 
-function keep(groups: Map<string, GroupImage>, groupId: string, group: GroupImage): void {
+function putOrDeleteGroup(groups: Map<string, GroupImage>, groupId: string, group: GroupImage): void {
   const { metadata, consumer, share, streams, offsets, pending } = group;
   const isGone = [metadata, consumer, share, streams].every((part) => part === undefined);
   if (isGone && offsets.isEmpty() && pending.isEmpty()) groups.delete(groupId);

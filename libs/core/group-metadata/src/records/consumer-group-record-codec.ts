@@ -16,10 +16,10 @@ import type { ConsumerGroupRecord } from './consumer-group-record';
 import {
   decodeMember,
   decodePartitions,
-  decodePosition,
+  decodeCurrentAssignment,
   encodeMember,
   encodePartitions,
-  encodePosition,
+  encodeCurrentAssignment,
 } from './member-values';
 
 /** The only version of the record values. */
@@ -55,7 +55,7 @@ export function encodeConsumerGroupRecord(record: ConsumerGroupRecord): KeyedByt
     }
     case 'ConsumerGroupCurrentMember': {
       const key = consumerGroupCurrentMemberKey.encode(8, { groupId, memberId: record.memberId });
-      return { key, value: valueOf(record.value, encodePosition) };
+      return { key, value: valueOf(record.value, encodeCurrentAssignment) };
     }
     case 'ConsumerGroupPattern': {
       const key = consumerGroupRegularExpressionKey.encode(16, { groupId, regularExpression: record.pattern });
@@ -98,7 +98,7 @@ export function decodeConsumerGroupRecord(
     }
     case 8: {
       const names = consumerGroupCurrentMemberKey.decode(key);
-      return { type: 'ConsumerGroupCurrentMember', ...names, value: valueOf(decodePosition) };
+      return { type: 'ConsumerGroupCurrentMember', ...names, value: valueOf(decodeCurrentAssignment) };
     }
     case 16: {
       const { groupId, regularExpression: pattern } = consumerGroupRegularExpressionKey.decode(key);

@@ -1,4 +1,4 @@
-import type { ConsumerMember, MemberPosition, ResolvedPattern } from '../consumer-groups/consumer-group';
+import type { ConsumerMember, CurrentAssignment, ResolvedPattern } from '../consumer-groups/consumer-group';
 import type { Partitions } from '../consumer-groups/partitions';
 
 /** A consumer group record (KIP-848) in `__consumer_offsets`. An undefined value is a tombstone. */
@@ -19,7 +19,7 @@ export type ConsumerGroupChange =
   | {
       readonly type: 'ConsumerGroupCurrentMember';
       readonly memberId: string;
-      readonly value: MemberPosition | undefined;
+      readonly value: CurrentAssignment | undefined;
     }
   | {
       readonly type: 'ConsumerGroupPattern';

@@ -1,7 +1,7 @@
 import { consumerGroupCurrentMemberValue, consumerGroupMemberValue } from '@milena/kafka-protocol';
 import type { Uuid } from '@milena/model';
-import type { ConsumerMember, MemberPosition, MemberState } from '../consumer-groups/consumer-group';
-import type { HeldPartitions, Partitions } from '../consumer-groups/partitions';
+import type { ConsumerMember, CurrentAssignment, MemberState } from '../consumer-groups/consumer-group';
+import type { OwnedPartitions, Partitions } from '../consumer-groups/partitions';
 
 /** Member states, indexed by Kafka's numeric codes. */
 const STATES: readonly MemberState[] = ['stable', 'unrevoked', 'unreleased'];
@@ -54,7 +54,13 @@ export function decodeMember(bytes: Buffer): ConsumerMember {
 }
 
 /** Serializes a member's current assignment as Kafka's ConsumerGroupCurrentMemberAssignmentValue. */
-export function encodePosition({ epoch, previousEpoch, state, assigned, revoking }: MemberPosition): Buffer {
+export function encodeCurrentAssignment({
+  epoch,
+  previousEpoch,
+  state,
+  assigned,
+  revoking,
+}: CurrentAssignment): Buffer {
   return consumerGroupCurrentMemberValue.encode(0, {
     memberEpoch: epoch,
     previousMemberEpoch: previousEpoch,
@@ -68,9 +74,9 @@ export function encodePosition({ epoch, previousEpoch, state, assigned, revoking
  * Deserializes a member's current assignment. Kafka before 4.3 did not store assignment epochs; the member epoch, their
  * upper bound, is used instead.
  */
-export function decodePosition(bytes: Buffer): MemberPosition {
+export function decodeCurrentAssignment(bytes: Buffer): CurrentAssignment {
   const value = consumerGroupCurrentMemberValue.decode(bytes);
-  const decoded = (topics: readonly WireHeld[]): HeldPartitions =>
+  const decoded = (topics: readonly WireHeld[]): OwnedPartitions =>
     new Map(
       topics.map(({ topicId, partitions, assignmentEpochs }) => [
         topicId,
@@ -104,7 +110,7 @@ export function decodePartitions(topics: readonly WireTopic[]): Partitions {
   return new Map(topics.map(({ topicId, partitions }) => [topicId, new Set(partitions)]));
 }
 
-function encodeHeld(held: HeldPartitions): readonly WireHeld[] {
+function encodeHeld(held: OwnedPartitions): readonly WireHeld[] {
   return [...held].map(([topicId, ofTopic]) => {
     const entries = [...ofTopic].sort(([left], [right]) => left - right);
     return {

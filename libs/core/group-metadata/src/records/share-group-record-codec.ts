@@ -14,7 +14,12 @@ import {
   shareGroupTargetMetadataValue,
 } from '@milena/kafka-protocol';
 import { unreachable, type Uuid } from '@milena/model';
-import type { NamedPartitions, ShareMember, SharePosition, StatePartitions } from '../share-groups/share-group';
+import type {
+  NamedPartitions,
+  ShareMember,
+  ShareCurrentAssignment,
+  StatePartitions,
+} from '../share-groups/share-group';
 import { decodePartitions, encodePartitions } from './member-values';
 import type { ShareGroupChange, ShareGroupRecord } from './share-group-record';
 
@@ -51,7 +56,7 @@ export function encodeShareGroupRecord({ groupId, change }: ShareGroupRecord): K
     }
     case 'position': {
       const key = shareGroupCurrentMemberKey.encode(14, { groupId, memberId: change.memberId });
-      return { key, value: valueOf(change.value, encodePosition) };
+      return { key, value: valueOf(change.value, encodeShareAssignment) };
     }
     case 'state':
       return { key: shareGroupStatePartitionsKey.encode(15, { groupId }), value: valueOf(change.value, encodeState) };
@@ -103,7 +108,7 @@ export function decodeShareGroupRecord(
     }
     case 14: {
       const { groupId, memberId } = shareGroupCurrentMemberKey.decode(key);
-      return ofGroup(groupId, { kind: 'position', memberId, value: valueOf(decodePosition) });
+      return ofGroup(groupId, { kind: 'position', memberId, value: valueOf(decodeShareAssignment) });
     }
     case 15:
       return ofGroup(shareGroupStatePartitionsKey.decode(key).groupId, { kind: 'state', value: valueOf(decodeState) });
@@ -121,7 +126,7 @@ function decodeMember(bytes: Buffer): ShareMember {
   return { ...client, topicNames, ...(rackId === null ? {} : { rackId }) };
 }
 
-function encodePosition({ epoch, previousEpoch, assigned }: SharePosition): Buffer {
+function encodeShareAssignment({ epoch, previousEpoch, assigned }: ShareCurrentAssignment): Buffer {
   return shareGroupCurrentMemberValue.encode(VALUE, {
     memberEpoch: epoch,
     previousMemberEpoch: previousEpoch,
@@ -131,7 +136,7 @@ function encodePosition({ epoch, previousEpoch, assigned }: SharePosition): Buff
   });
 }
 
-function decodePosition(bytes: Buffer): SharePosition {
+function decodeShareAssignment(bytes: Buffer): ShareCurrentAssignment {
   const { memberEpoch, previousMemberEpoch, assignedPartitions } = shareGroupCurrentMemberValue.decode(bytes);
   return { epoch: memberEpoch, previousEpoch: previousMemberEpoch, assigned: decodePartitions(assignedPartitions) };
 }

@@ -1,5 +1,5 @@
 import type { Partitions } from '../consumer-groups/partitions';
-import type { ShareMember, SharePosition, StatePartitions } from '../share-groups/share-group';
+import type { ShareMember, ShareCurrentAssignment, StatePartitions } from '../share-groups/share-group';
 
 /** A share group record (KIP-932) in `__consumer_offsets`. */
 export interface ShareGroupRecord {
@@ -20,5 +20,5 @@ export type ShareGroupChange =
     }
   | { readonly kind: 'member'; readonly memberId: string; readonly value: ShareMember | undefined }
   | { readonly kind: 'target'; readonly memberId: string; readonly value: Partitions | undefined }
-  | { readonly kind: 'position'; readonly memberId: string; readonly value: SharePosition | undefined }
+  | { readonly kind: 'position'; readonly memberId: string; readonly value: ShareCurrentAssignment | undefined }
   | { readonly kind: 'state'; readonly value: StatePartitions | undefined };

@@ -14,7 +14,7 @@ import {
 import { unreachable } from '@milena/model';
 import type { StreamsEpoch, StreamsMember } from '../streams-groups/streams-group';
 import type { StreamsGroupRecord } from './streams-group-record';
-import { decodeStreamsPosition, decodeTarget, encodeStreamsPosition, encodeTarget } from './task-values';
+import { decodeStreamsAssignment, decodeTarget, encodeStreamsAssignment, encodeTarget } from './task-values';
 
 /** The only version of the record values. */
 const VALUE = 0;
@@ -43,7 +43,7 @@ export function encodeStreamsGroupRecord(record: StreamsGroupRecord): KeyedBytes
     }
     case 'StreamsGroupCurrentMember': {
       const key = streamsGroupCurrentMemberKey.encode(22, { groupId, memberId: record.memberId });
-      return { key, value: valueOf(record.value, encodeStreamsPosition) };
+      return { key, value: valueOf(record.value, encodeStreamsAssignment) };
     }
     case 'StreamsGroupTopology': {
       const value = valueOf(record.value, (topology) => streamsGroupTopologyValue.encode(VALUE, topology));
@@ -83,7 +83,7 @@ export function decodeStreamsGroupRecord(
     }
     case 22: {
       const names = streamsGroupCurrentMemberKey.decode(key);
-      return { type: 'StreamsGroupCurrentMember', ...names, value: valueOf(decodeStreamsPosition) };
+      return { type: 'StreamsGroupCurrentMember', ...names, value: valueOf(decodeStreamsAssignment) };
     }
     case 23: {
       const names = streamsGroupTopologyKey.decode(key);

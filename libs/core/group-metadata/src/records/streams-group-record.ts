@@ -1,4 +1,4 @@
-import type { StreamsEpoch, StreamsMember, StreamsPosition } from '../streams-groups/streams-group';
+import type { StreamsEpoch, StreamsMember, StreamsCurrentAssignment } from '../streams-groups/streams-group';
 import type { Tasks } from '../streams-groups/tasks';
 import type { Topology } from '../streams-groups/topology';
 
@@ -17,7 +17,7 @@ export type StreamsGroupChange =
   | {
       readonly type: 'StreamsGroupCurrentMember';
       readonly memberId: string;
-      readonly value: StreamsPosition | undefined;
+      readonly value: StreamsCurrentAssignment | undefined;
     }
   | { readonly type: 'StreamsGroupTopology'; readonly value: Topology | undefined };
 

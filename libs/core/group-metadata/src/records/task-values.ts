@@ -1,8 +1,8 @@
 import { addToSet } from '@milena/coordinator';
 import { streamsGroupCurrentMemberValue, streamsGroupTargetMemberValue } from '@milena/kafka-protocol';
 import type { MemberState } from '../consumer-groups/consumer-group';
-import type { HeldPartitions, Partitions } from '../consumer-groups/partitions';
-import type { StreamsPosition } from '../streams-groups/streams-group';
+import type { OwnedPartitions, Partitions } from '../consumer-groups/partitions';
+import type { StreamsCurrentAssignment } from '../streams-groups/streams-group';
 import type { Tasks } from '../streams-groups/tasks';
 
 /** Member states, indexed by Kafka's numeric codes. */
@@ -50,7 +50,13 @@ export function decodeTarget(bytes: Buffer): Tasks {
 }
 
 /** Serializes a streams member's current assignment in Kafka's format. */
-export function encodeStreamsPosition({ epoch, previousEpoch, state, assigned, revoking }: StreamsPosition): Buffer {
+export function encodeStreamsAssignment({
+  epoch,
+  previousEpoch,
+  state,
+  assigned,
+  revoking,
+}: StreamsCurrentAssignment): Buffer {
   return streamsGroupCurrentMemberValue.encode(0, {
     memberEpoch: epoch,
     previousMemberEpoch: previousEpoch,
@@ -68,7 +74,7 @@ export function encodeStreamsPosition({ epoch, previousEpoch, state, assigned, r
  * Deserializes a streams member's current assignment. Kafka before 4.3 did not store assignment epochs; the member
  * epoch, their upper bound, is used instead.
  */
-export function decodeStreamsPosition(bytes: Buffer): StreamsPosition {
+export function decodeStreamsAssignment(bytes: Buffer): StreamsCurrentAssignment {
   const value = streamsGroupCurrentMemberValue.decode(bytes);
   const since = Math.max(value.memberEpoch, 0);
   return {
@@ -88,7 +94,7 @@ export function decodeStreamsPosition(bytes: Buffer): StreamsPosition {
   };
 }
 
-function encodeHeld(held: HeldPartitions, hasEpochs: boolean): readonly WireHeld[] {
+function encodeHeld(held: OwnedPartitions, hasEpochs: boolean): readonly WireHeld[] {
   return [...held]
     .map(([subtopologyId, partitions]) => {
       const entries = [...partitions].sort(([left], [right]) => left - right);
@@ -98,7 +104,7 @@ function encodeHeld(held: HeldPartitions, hasEpochs: boolean): readonly WireHeld
     .sort(bySubtopology);
 }
 
-function decodeHeld(listed: readonly WireHeld[], since: number): HeldPartitions {
+function decodeHeld(listed: readonly WireHeld[], since: number): OwnedPartitions {
   return new Map(
     listed.map(({ subtopologyId, partitions, assignmentEpochs }) => [
       subtopologyId,

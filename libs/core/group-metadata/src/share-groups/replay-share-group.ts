@@ -34,7 +34,7 @@ export function replayShareGroup(group: ShareGroup, change: ShareGroupChange): S
  * Returns the tombstones that delete a share group. The epoch comes last, so that an interrupted deletion can be
  * retried.
  */
-export function forgettingOfShareGroup({ members, positions, targets }: ShareGroup): readonly ShareGroupChange[] {
+export function shareGroupTombstones({ members, positions, targets }: ShareGroup): readonly ShareGroupChange[] {
   const value = undefined;
   return [
     ...[...positions.keys()].map((memberId) => ({ kind: 'position', memberId, value }) as const),
@@ -47,7 +47,7 @@ export function forgettingOfShareGroup({ members, positions, targets }: ShareGro
 }
 
 /** Whether all records of a share group have been tombstoned. */
-export function isShareGroupForgotten(group: ShareGroup): boolean {
+export function isShareGroupDeleted(group: ShareGroup): boolean {
   const { epoch, assignmentEpoch, members, positions, targets, state } = group;
   const hasBegun = epoch !== NEW_SHARE_GROUP.epoch || assignmentEpoch !== NEW_SHARE_GROUP.assignmentEpoch;
   const hasState = state.initialized.size + state.initializing.size > 0;

@@ -11,7 +11,7 @@ export interface ShareMember {
 }
 
 /** The current assignment and epoch of a share group member. */
-export interface SharePosition {
+export interface ShareCurrentAssignment {
   readonly epoch: number;
   /** The previous member epoch, which a member still sends if it missed a heartbeat response. */
   readonly previousEpoch: number;
@@ -39,7 +39,7 @@ export interface ShareGroup {
   /** Wall-clock time of the last target assignment, in ms; 0 if the next one may be computed at once. */
   readonly assignedAtMs: number;
   readonly members: PersistentMap<string, ShareMember>;
-  readonly positions: PersistentMap<string, SharePosition>;
+  readonly positions: PersistentMap<string, ShareCurrentAssignment>;
   readonly targets: PersistentMap<string, Partitions>;
   readonly state: StatePartitions;
 }
@@ -60,4 +60,4 @@ export const NEW_SHARE_GROUP: ShareGroup = {
 };
 
 /** The initial, empty assignment of a new share group member. */
-export const NEW_SHARE_POSITION: SharePosition = { epoch: 0, previousEpoch: 0, assigned: NO_PARTITIONS };
+export const INITIAL_SHARE_ASSIGNMENT: ShareCurrentAssignment = { epoch: 0, previousEpoch: 0, assigned: NO_PARTITIONS };

@@ -6,7 +6,7 @@ import {
   taskKey,
   type StreamsGroup,
   type StreamsMember,
-  type StreamsPosition,
+  type StreamsCurrentAssignment,
 } from './streams-group';
 import { eachTask, type TaskRole } from './tasks';
 
@@ -28,14 +28,14 @@ export function replayStreamsGroup(group: StreamsGroup, change: StreamsGroupChan
     case 'StreamsGroupTargetMember':
       return { ...group, targets: changed(group.targets, change.memberId, change.value) };
     case 'StreamsGroupCurrentMember':
-      return withPosition(group, change.memberId, change.value);
+      return withCurrentAssignment(group, change.memberId, change.value);
     default:
       return unreachable(change);
   }
 }
 
 /** Whether all records of a streams group have been tombstoned. */
-export function isStreamsForgotten(group: StreamsGroup): boolean {
+export function isStreamsGroupDeleted(group: StreamsGroup): boolean {
   const { epoch, assignmentEpoch, topology, members, positions, targets } = group;
   const hasBegun = epoch !== NEW_STREAMS_GROUP.epoch || assignmentEpoch !== NEW_STREAMS_GROUP.assignmentEpoch;
   return !hasBegun && topology === undefined && members.isEmpty() && positions.isEmpty() && targets.isEmpty();
@@ -50,7 +50,11 @@ function withMember(group: StreamsGroup, memberId: string, member: StreamsMember
   return { ...group, members: changed(group.members, memberId, member), staticMembers };
 }
 
-function withPosition(group: StreamsGroup, memberId: string, position: StreamsPosition | undefined): StreamsGroup {
+function withCurrentAssignment(
+  group: StreamsGroup,
+  memberId: string,
+  position: StreamsCurrentAssignment | undefined,
+): StreamsGroup {
   const before = group.positions.get(memberId);
   const holders = group.holders.withMutations((edited) => {
     for (const [, ...task] of before === undefined ? [] : heldOf(before)) {
@@ -68,7 +72,7 @@ function withPosition(group: StreamsGroup, memberId: string, position: StreamsPo
   return { ...group, positions: changed(group.positions, memberId, position), holders };
 }
 
-function* heldOf({ assigned, revoking }: StreamsPosition): ReturnType<typeof eachTask> {
+function* heldOf({ assigned, revoking }: StreamsCurrentAssignment): ReturnType<typeof eachTask> {
   yield* eachTask(assigned);
   yield* eachTask(revoking);
 }

@@ -1,6 +1,6 @@
 import { Map } from 'immutable';
 import type { ConsumerGroupState, MemberState } from '../consumer-groups/consumer-group';
-import { NO_TASKS, type HeldTasks, type TaskRole, type Tasks } from './tasks';
+import { NO_TASKS, type OwnedTasks, type TaskRole, type Tasks } from './tasks';
 import type { KeyValue, Topology } from './topology';
 
 /** State of a streams group. NotReady: required topics are missing or have the wrong partition count. */
@@ -27,15 +27,15 @@ export interface StreamsMember {
 }
 
 /** The current assignment of a streams group member, with its epoch and reconciliation state. */
-export interface StreamsPosition {
+export interface StreamsCurrentAssignment {
   /** The member epoch; -2 for a static member that has left temporarily. */
   readonly epoch: number;
   /** The previous member epoch, which a member still sends if it missed a heartbeat response. */
   readonly previousEpoch: number;
   readonly state: MemberState;
-  readonly assigned: HeldTasks;
+  readonly assigned: OwnedTasks;
   /** Tasks pending revocation. No other member is assigned them until they are revoked. */
-  readonly revoking: HeldTasks;
+  readonly revoking: OwnedTasks;
 }
 
 /** The epoch of a streams group and the inputs with which that epoch started. */
@@ -58,7 +58,7 @@ export interface StreamsGroup extends StreamsEpoch {
   readonly assignedAtMs: number;
   readonly topology: Topology | undefined;
   readonly members: Map<string, StreamsMember>;
-  readonly positions: Map<string, StreamsPosition>;
+  readonly positions: Map<string, StreamsCurrentAssignment>;
   /** Target assignment by member id. */
   readonly targets: Map<string, Tasks>;
   /** The members that own each task or have yet to revoke it, with their roles, by `taskKey`. */
@@ -84,7 +84,7 @@ export const NEW_STREAMS_GROUP: StreamsGroup = {
 };
 
 /** The initial, empty assignment of a new streams group member. */
-export const NEW_STREAMS_POSITION: StreamsPosition = {
+export const INITIAL_STREAMS_ASSIGNMENT: StreamsCurrentAssignment = {
   epoch: 0,
   previousEpoch: 0,
   state: 'stable',

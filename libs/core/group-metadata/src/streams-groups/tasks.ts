@@ -3,8 +3,8 @@ import {
   hasSamePartitions,
   includesPartition,
   NO_PARTITIONS,
-  PartitionsEdit,
-  type HeldPartitions,
+  PartitionsBuilder,
+  type OwnedPartitions,
   type Partitions,
 } from '../consumer-groups/partitions';
 
@@ -22,11 +22,11 @@ export const TASK_ROLES: readonly TaskRole[] = ['active', 'standby', 'warmup'];
 /** Tasks by role. A task is one partition of one subtopology. */
 export type Tasks = Readonly<Record<TaskRole, Partitions>>;
 /** Tasks that a member owns. Active tasks carry the epoch in which they were assigned, the others 0. */
-export type HeldTasks = Readonly<Record<TaskRole, HeldPartitions>>;
-type AnyTasks = Tasks | HeldTasks;
+export type OwnedTasks = Readonly<Record<TaskRole, OwnedPartitions>>;
+type AnyTasks = Tasks | OwnedTasks;
 
 /** No tasks. */
-export const NO_TASKS: Tasks & HeldTasks = { active: NO_PARTITIONS, standby: NO_PARTITIONS, warmup: NO_PARTITIONS };
+export const NO_TASKS: Tasks & OwnedTasks = { active: NO_PARTITIONS, standby: NO_PARTITIONS, warmup: NO_PARTITIONS };
 
 /** Iterates over all tasks with their roles. */
 export function* eachTask(
@@ -41,7 +41,7 @@ export function includesTask(tasks: AnyTasks, role: TaskRole, subtopologyId: str
 }
 
 /** Whether there are no tasks in any role. */
-export function isNoTask(tasks: AnyTasks): boolean {
+export function hasNoTasks(tasks: AnyTasks): boolean {
   return TASK_ROLES.every((role) => tasks[role].size === 0);
 }
 
@@ -63,18 +63,18 @@ export function haveTaskInCommon(some: AnyTasks, others: AnyTasks): boolean {
 }
 
 /** Returns the tasks without their assignment epochs. */
-export function tasksOf(held: HeldTasks): Tasks {
-  const plain = (partitions: HeldPartitions): Partitions =>
+export function tasksOf(held: OwnedTasks): Tasks {
+  const plain = (partitions: OwnedPartitions): Partitions =>
     new Map([...partitions].map(([subtopologyId, ofTopology]) => [subtopologyId, new Set(ofTopology.keys())]));
   return { active: plain(held.active), standby: plain(held.standby), warmup: plain(held.warmup) };
 }
 
-/** Builds a `HeldTasks` value. */
-export class TasksEdit {
+/** Builds a `OwnedTasks` value. */
+export class TasksBuilder {
   readonly #parts = {
-    active: new PartitionsEdit<number>(),
-    standby: new PartitionsEdit<number>(),
-    warmup: new PartitionsEdit<number>(),
+    active: new PartitionsBuilder<number>(),
+    standby: new PartitionsBuilder<number>(),
+    warmup: new PartitionsBuilder<number>(),
   };
 
   /** Adds a task. `since` is its assignment epoch, which is stored for active tasks only. */
@@ -82,7 +82,7 @@ export class TasksEdit {
     this.#parts[role].set(subtopologyId, partition, role === 'active' ? since : 0);
   }
 
-  finish(): HeldTasks {
+  finish(): OwnedTasks {
     const { active, standby, warmup } = this.#parts;
     return { active: active.finish(), standby: standby.finish(), warmup: warmup.finish() };
   }

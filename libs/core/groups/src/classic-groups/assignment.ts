@@ -3,7 +3,7 @@ import type { GroupContext } from '../group-context';
 import type { SyncGroupResponse } from '../membership-requests';
 import type { ClassicGroup } from './classic-group';
 import type { GroupMember } from './group-member';
-import { answerSync, failedSync } from './membership';
+import { completeSyncRequest, failedSync } from './membership';
 
 const NO_ASSIGNMENT = Buffer.alloc(0);
 
@@ -18,21 +18,21 @@ export function assignmentOf({ protocolType, protocolName }: ClassicGroup, membe
 }
 
 /** Stores the leader's assignments and completes the pending SyncGroup requests. */
-export function giveAssignments(
+export function propagateAssignments(
   context: GroupContext,
   group: ClassicGroup,
   assignments: ReadonlyMap<string, Buffer>,
 ): void {
   for (const member of group.members.values()) {
     member.assignment = assignments.get(member.memberId) ?? NO_ASSIGNMENT;
-    answerSync(context, member, assignmentOf(group, member));
+    completeSyncRequest(context, member, assignmentOf(group, member));
   }
 }
 
 /** Clears the assignments of this generation and fails the pending SyncGroup requests. */
-export function withholdAssignments(context: GroupContext, group: ClassicGroup, error: ErrorName): void {
+export function resetAssignmentsWithError(context: GroupContext, group: ClassicGroup, error: ErrorName): void {
   for (const member of group.members.values()) {
     member.assignment = NO_ASSIGNMENT;
-    answerSync(context, member, failedSync(error));
+    completeSyncRequest(context, member, failedSync(error));
   }
 }

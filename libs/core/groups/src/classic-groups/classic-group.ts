@@ -13,7 +13,7 @@ export interface GroupDeadlines {
 }
 
 /** State of the initial rebalance delay, during which a previously empty group waits for more members. */
-export interface Gathering {
+export interface InitialRebalanceDelay {
   /** The current delay. */
   readonly delayMs: number;
   /** How much longer the delay may be extended. */
@@ -42,7 +42,7 @@ export class ClassicGroup {
   /** Wall-clock time of the last state change, in ms; -1 if unknown. */
   stateTimestamp = -1;
   /** Set during the initial rebalance delay (`group.initial.rebalance.delay.ms`). */
-  gathering: Gathering | undefined;
+  gathering: InitialRebalanceDelay | undefined;
   /** The generation whose assignment is being written to the log. */
   assigningGeneration: number | undefined;
   /** Members by id, in join order. */
@@ -98,7 +98,7 @@ export class ClassicGroup {
   }
 
   /** Whether a member of the current generation is known to subscribe to the topic. */
-  isRead(topic: string): boolean {
+  isSubscribedTo(topic: string): boolean {
     return this.members.size > 0 && this.#subscribedTopics?.has(topic) === true;
   }
 
@@ -143,7 +143,7 @@ export class ClassicGroup {
     if (this.leaderId === former.memberId) this.leaderId = member.memberId;
   }
 
-  changeTraits(member: GroupMember, traits: GroupMember['traits']): void {
+  updateAttributes(member: GroupMember, traits: GroupMember['traits']): void {
     this.#countProtocols(member, -1);
     member.traits = traits;
     this.#countProtocols(member, 1);
@@ -169,7 +169,7 @@ export class ClassicGroup {
   }
 
   /** Recomputes the subscribed topics from the members of the current generation. */
-  noteSubscriptions(): void {
+  updateSubscribedTopics(): void {
     this.#subscribedTopics = subscribedTopics(this);
   }
 

@@ -6,7 +6,7 @@ import type { Respond } from '../outbox';
 const NOTHING = Buffer.alloc(0);
 
 /** The attributes that a member sends in JoinGroup. */
-export interface MemberTraits {
+export interface MemberAttributes {
   readonly clientId: string;
   readonly clientHost: string;
   readonly rebalanceTimeoutMs: number;
@@ -17,7 +17,7 @@ export interface MemberTraits {
 
 /** A member of a classic group. */
 export class GroupMember {
-  traits: MemberTraits;
+  traits: MemberAttributes;
   assignment: Buffer = NOTHING;
   /** Set while the member's JoinGroup request waits for the next generation. */
   awaitingJoin: Respond<JoinGroupResponse> | undefined;
@@ -29,7 +29,7 @@ export class GroupMember {
   constructor(
     readonly memberId: string,
     readonly groupInstanceId: string | undefined,
-    traits: MemberTraits,
+    traits: MemberAttributes,
     /** The session timeout. The member is removed when it expires. */
     readonly session: Deadline,
   ) {

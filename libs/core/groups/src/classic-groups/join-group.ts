@@ -4,13 +4,13 @@ import type { GroupContext } from '../group-context';
 import type { JoinGroupRequest, JoinGroupResponse } from '../membership-requests';
 import type { Respond } from '../outbox';
 import type { ClassicGroup } from './classic-group';
-import type { GroupMember, MemberTraits } from './group-member';
+import type { GroupMember, MemberAttributes } from './group-member';
 import { memberError } from './member-checks';
-import { answerJoin, failedJoin, keepAlive, removeMember } from './membership';
+import { completeJoinRequest, failedJoin, keepAlive, removeMember } from './membership';
 import { newMember } from './new-member';
 import { joinedResponse, rebalance } from './rebalance';
 import { replaceStaticMember } from './replace-static-member';
-import { membersGone, pendingMemberEnded } from './session-expiry';
+import { onMembersRemoved, expirePendingMember } from './session-expiry';
 
 /** A new member is removed if the join phase takes longer than this. It cannot heartbeat until it has joined. */
 const NEW_MEMBER_WAIT_MS = 5 * 60_000;
@@ -27,14 +27,14 @@ export function joinGroup(
   respond: Respond<JoinGroupResponse>,
 ): void {
   const refuse = (error: ErrorName, memberId = request.memberId): void =>
-    context.outbox.answer(respond, failedJoin(memberId, error));
+    context.outbox.addResponse(respond, failedJoin(memberId, error));
   if (group.state === 'Dead') return refuse('COORDINATOR_NOT_AVAILABLE');
-  if (!hasRoom(context, group, request.memberId)) {
-    pendingMemberEnded(context, group, request.memberId);
+  if (!acceptsJoiningMember(context, group, request.memberId)) {
+    expirePendingMember(context, group, request.memberId);
     const member = group.members.get(request.memberId);
     if (member !== undefined) {
       removeMember(context, group, member);
-      membersGone(context, group, 'group exceeds group.max.size');
+      onMembersRemoved(context, group, 'group exceeds group.max.size');
     }
     return refuse('GROUP_MAX_SIZE_REACHED', '');
   }
@@ -50,7 +50,7 @@ export function joinGroup(
   return rejoin(context, group, { member, request, respond });
 }
 
-function hasRoom({ settings }: GroupContext, group: ClassicGroup, memberId: string): boolean {
+function acceptsJoiningMember({ settings }: GroupContext, group: ClassicGroup, memberId: string): boolean {
   const { membersMax } = settings;
   switch (group.state) {
     case 'Empty':
@@ -76,17 +76,17 @@ function joinWithoutId(
     const formerId = group.staticMembers.get(groupInstanceId);
     const former = formerId === undefined ? undefined : group.members.get(formerId);
     if (former === undefined) return addMember(context, group, { ...request, memberId }, respond);
-    const member = newMember(context, group, { memberId, groupInstanceId }, traitsOf(request));
+    const member = newMember(context, group, { memberId, groupInstanceId }, attributesOf(request));
     return replaceStaticMember(context, group, { former, member, respond, ...request });
   }
   if (!requiresKnownMemberId) return addMember(context, group, { ...request, memberId }, respond);
   if (group.pendingMembers.size >= PENDING_MEMBERS_MAX) {
-    return context.outbox.answer(respond, failedJoin('', 'GROUP_MAX_SIZE_REACHED'));
+    return context.outbox.addResponse(respond, failedJoin('', 'GROUP_MAX_SIZE_REACHED'));
   }
-  const deadline = new Deadline(() => pendingMemberEnded(context, group, memberId));
+  const deadline = new Deadline(() => expirePendingMember(context, group, memberId));
   group.pendingMembers.set(memberId, deadline);
   context.deadlines.set(deadline, context.now().monotonicMs + request.sessionTimeoutMs);
-  return context.outbox.answer(respond, failedJoin(memberId, 'MEMBER_ID_REQUIRED'));
+  return context.outbox.addResponse(respond, failedJoin(memberId, 'MEMBER_ID_REQUIRED'));
 }
 
 function addMember(
@@ -97,13 +97,13 @@ function addMember(
 ): void {
   const pending = group.pendingMembers.get(request.memberId);
   if (pending !== undefined) context.deadlines.clear(pending);
-  const member = newMember(context, group, request, traitsOf(request));
+  const member = newMember(context, group, request, attributesOf(request));
   member.isNew = true;
   member.awaitingJoin = respond;
   if (group.gathering !== undefined) group.gathering = { ...group.gathering, hasGrown: true };
   group.add(member, request.protocolType);
   keepAlive(context, member, NEW_MEMBER_WAIT_MS);
-  rebalance(context, group, because(`member ${member.memberId} joined`, request));
+  rebalance(context, group, rebalanceReason(`member ${member.memberId} joined`, request));
 }
 
 /** A JoinGroup request from an existing member. */
@@ -115,11 +115,11 @@ interface Rejoin {
 
 function rejoin(context: GroupContext, group: ClassicGroup, { member, request, respond }: Rejoin): void {
   const rejoins = (what: string): void => {
-    group.changeTraits(member, traitsOf(request));
+    group.updateAttributes(member, attributesOf(request));
     // A client that sends another JoinGroup has abandoned its previous one, which still needs a response.
-    answerJoin(context, member, failedJoin(member.memberId, 'REBALANCE_IN_PROGRESS'));
+    completeJoinRequest(context, member, failedJoin(member.memberId, 'REBALANCE_IN_PROGRESS'));
     member.awaitingJoin = respond;
-    rebalance(context, group, because(`${what} ${member.memberId} rejoined`, request));
+    rebalance(context, group, rebalanceReason(`${what} ${member.memberId} rejoined`, request));
   };
   const isLeader = group.leaderId === member.memberId;
   const isUnchanged = member.offers(request.protocols);
@@ -129,22 +129,22 @@ function rejoin(context: GroupContext, group: ClassicGroup, { member, request, r
     case 'CompletingRebalance':
       // The member may have missed the response. If its metadata changed, however, it needs a new generation.
       if (!isUnchanged) return rejoins('updated member');
-      return context.outbox.answer(respond, joinedResponse(group, member));
+      return context.outbox.addResponse(respond, joinedResponse(group, member));
     case 'Stable':
       // A leader rejoins to trigger a new assignment, for reasons that the coordinator cannot see.
       if (isLeader) return rejoins('leader');
       if (!isUnchanged) return rejoins('updated member');
-      return context.outbox.answer(respond, joinedResponse(group, member));
+      return context.outbox.addResponse(respond, joinedResponse(group, member));
     default:
-      return context.outbox.answer(respond, failedJoin(member.memberId, 'UNKNOWN_MEMBER_ID'));
+      return context.outbox.addResponse(respond, failedJoin(member.memberId, 'UNKNOWN_MEMBER_ID'));
   }
 }
 
-function traitsOf(request: JoinGroupRequest): MemberTraits {
+function attributesOf(request: JoinGroupRequest): MemberAttributes {
   const { clientId, clientHost, rebalanceTimeoutMs, sessionTimeoutMs, protocols } = request;
   return { clientId, clientHost, rebalanceTimeoutMs, sessionTimeoutMs, protocols };
 }
 
-function because(what: string, { reason = '' }: JoinGroupRequest): string {
+function rebalanceReason(what: string, { reason = '' }: JoinGroupRequest): string {
   return reason === '' ? what : `${what}: ${reason}`;
 }

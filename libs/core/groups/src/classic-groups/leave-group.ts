@@ -5,7 +5,7 @@ import type { ClassicGroup } from './classic-group';
 import { memberError } from './member-checks';
 import { removeMember, removePendingMember } from './membership';
 import { completeJoinIfAllJoined } from './rebalance';
-import { membersGone } from './session-expiry';
+import { onMembersRemoved } from './session-expiry';
 
 /** Handles LeaveGroup from a member or an admin client. Triggers one rebalance for all removed members. */
 export function leaveGroup(
@@ -18,7 +18,7 @@ export function leaveGroup(
   const left = members.map((leaving) => leftMember(leaving, leave(context, group, leaving)));
   if (group.members.size < sizeBefore) {
     const reasons = [...new Set(members.map(({ reason = '' }) => reason))].filter((reason) => reason !== '');
-    membersGone(context, group, ['members left', ...reasons].join(': '));
+    onMembersRemoved(context, group, ['members left', ...reasons].join(': '));
   } else {
     // At most pending members left. No rebalance is needed, but the join phase may have been waiting for them.
     completeJoinIfAllJoined(context, group);

@@ -26,19 +26,19 @@ export function keepAlive(
 }
 
 /** Completes the member's pending JoinGroup request, if any. */
-export function answerJoin(context: GroupContext, member: GroupMember, response: JoinGroupResponse): void {
+export function completeJoinRequest(context: GroupContext, member: GroupMember, response: JoinGroupResponse): void {
   const respond = member.awaitingJoin;
   if (respond === undefined) return;
   member.awaitingJoin = undefined;
-  context.outbox.answer(respond, response);
+  context.outbox.addResponse(respond, response);
 }
 
 /** Completes the member's pending SyncGroup request, if any, and restarts its session timeout. */
-export function answerSync(context: GroupContext, member: GroupMember, response: SyncGroupResponse): void {
+export function completeSyncRequest(context: GroupContext, member: GroupMember, response: SyncGroupResponse): void {
   const respond = member.awaitingSync;
   if (respond === undefined) return;
   member.awaitingSync = undefined;
-  context.outbox.answer(respond, response);
+  context.outbox.addResponse(respond, response);
   keepAlive(context, member);
 }
 
@@ -49,8 +49,8 @@ export function removeMember(
   member: GroupMember,
   error: ErrorName = 'UNKNOWN_MEMBER_ID',
 ): void {
-  answerJoin(context, member, failedJoin('', error));
-  answerSync(context, member, failedSync(error));
+  completeJoinRequest(context, member, failedJoin('', error));
+  completeSyncRequest(context, member, failedSync(error));
   context.deadlines.clear(member.session);
   group.remove(member);
 }

@@ -4,13 +4,13 @@ import type { GroupContext } from '../group-context';
 import { ClassicGroup } from './classic-group';
 import { keepAlive } from './membership';
 import { newMember } from './new-member';
-import { joinTimeIsOver, prepareRebalance, syncTimeIsOver } from './rebalance';
+import { onJoinTimeout, prepareRebalance, onSyncTimeout } from './rebalance';
 
 /** Creates an empty classic group. */
 export function newGroup(context: GroupContext, groupId: string): ClassicGroup {
   const group: ClassicGroup = new ClassicGroup(groupId, {
-    join: new Deadline(() => joinTimeIsOver(context, group)),
-    sync: new Deadline(() => syncTimeIsOver(context, group)),
+    join: new Deadline(() => onJoinTimeout(context, group)),
+    sync: new Deadline(() => onSyncTimeout(context, group)),
   });
   return group;
 }
@@ -38,7 +38,7 @@ export function loadedGroup(context: GroupContext, groupId: string, persisted: P
   group.protocolType = protocolType === '' ? undefined : protocolType;
   group.protocolName = protocol;
   group.leaderId = leader;
-  group.noteSubscriptions();
+  group.updateSubscribedTopics();
   if (group.members.size > context.settings.membersMax) {
     prepareRebalance(context, group, 'group exceeds group.max.size');
   }

@@ -1,9 +1,9 @@
 import type { GroupContext } from '../group-context';
 import type { JoinGroupResponse } from '../membership-requests';
-import { withholdAssignments } from './assignment';
+import { resetAssignmentsWithError } from './assignment';
 import type { ClassicGroup } from './classic-group';
 import type { GroupMember } from './group-member';
-import { answerJoin, keepAlive, removeMember } from './membership';
+import { completeJoinRequest, keepAlive, removeMember } from './membership';
 import { persistGroup } from './persist-group';
 
 /** Handles a membership change: starts a rebalance, or completes the current join phase if all members have joined. */
@@ -18,7 +18,7 @@ export function prepareRebalance(context: GroupContext, group: ClassicGroup, rea
   const { monotonicMs, wallMs } = context.now();
   const { groupId, generationId, members } = group;
   logger.info('preparing to rebalance group', { groupId, generationId, members: members.size, reason });
-  if (group.state === 'CompletingRebalance') withholdAssignments(context, group, 'REBALANCE_IN_PROGRESS');
+  if (group.state === 'CompletingRebalance') resetAssignmentsWithError(context, group, 'REBALANCE_IN_PROGRESS');
   deadlines.clear(group.deadlines.sync);
   const isFirst = group.state === 'Empty';
   group.transitionTo('PreparingRebalance', wallMs);
@@ -41,7 +41,7 @@ export function completeJoinIfAllJoined(context: GroupContext, group: ClassicGro
 }
 
 /** Handles the join timeout: extends the initial delay if the group is still growing, or else forms the generation. */
-export function joinTimeIsOver(context: GroupContext, group: ClassicGroup): void {
+export function onJoinTimeout(context: GroupContext, group: ClassicGroup): void {
   const { gathering } = group;
   if (gathering === undefined || !gathering.hasGrown || gathering.remainingMs === 0) {
     completeJoin(context, group);
@@ -93,7 +93,7 @@ function becomeEmpty(context: GroupContext, group: ClassicGroup): void {
   group.protocolName = undefined;
   group.leaderId = undefined;
   group.transitionTo('Empty', context.now().wallMs);
-  group.noteSubscriptions();
+  group.updateSubscribedTopics();
   context.logger.info('group is empty', { groupId, generationId });
   persistGroup(context, group, {
     operation: 'empty group',
@@ -107,7 +107,7 @@ function beginGeneration(context: GroupContext, group: ClassicGroup): void {
   const { monotonicMs, wallMs } = context.now();
   group.protocolName = group.selectProtocol();
   group.transitionTo('CompletingRebalance', wallMs);
-  group.noteSubscriptions();
+  group.updateSubscribedTopics();
   const { groupId, generationId, protocolName, leaderId, members } = group;
   context.logger.info('started new group generation', {
     groupId,
@@ -117,7 +117,7 @@ function beginGeneration(context: GroupContext, group: ClassicGroup): void {
     members: members.size,
   });
   for (const member of members.values()) {
-    answerJoin(context, member, joinedResponse(group, member));
+    completeJoinRequest(context, member, joinedResponse(group, member));
     keepAlive(context, member);
     member.isNew = false;
     group.pendingSync.add(member.memberId);
@@ -126,7 +126,7 @@ function beginGeneration(context: GroupContext, group: ClassicGroup): void {
 }
 
 /** Handles the sync timeout: removes the members that have not sent SyncGroup and starts a rebalance. */
-export function syncTimeIsOver(context: GroupContext, group: ClassicGroup): void {
+export function onSyncTimeout(context: GroupContext, group: ClassicGroup): void {
   if (group.pendingSync.size === 0) return;
   for (const memberId of [...group.pendingSync]) {
     const member = group.members.get(memberId);

@@ -5,12 +5,12 @@ import type { JoinGroupResponse } from '../membership-requests';
 import type { Respond } from '../outbox';
 import type { ClassicGroup } from './classic-group';
 import type { GroupMember } from './group-member';
-import { answerJoin, answerSync, failedJoin, failedSync, keepAlive } from './membership';
+import { completeJoinRequest, completeSyncRequest, failedJoin, failedSync, keepAlive } from './membership';
 import { persistGroup } from './persist-group';
 import { completeJoinIfAllJoined, joinedResponse, rebalance } from './rebalance';
 
 /** A static member that rejoins without a member id, typically after a restart. */
-export interface StaticReturn {
+export interface StaticRejoin {
   readonly former: GroupMember;
   /** The member's new incarnation. */
   readonly member: GroupMember;
@@ -22,14 +22,15 @@ export interface StaticReturn {
  * Replaces a static member with its new incarnation (KIP-345), which inherits the assignment; the old one is fenced. A
  * stable group does not rebalance unless its selected protocol changes.
  */
-export function replaceStaticMember(context: GroupContext, group: ClassicGroup, back: StaticReturn): void {
+export function replaceStaticMember(context: GroupContext, group: ClassicGroup, back: StaticRejoin): void {
   const { former, member, respond } = back;
   const formerLeader = group.leaderId ?? '';
   exchange(context, group, former, member);
   member.awaitingJoin = respond;
   switch (group.state) {
     case 'Stable':
-      if (group.selectProtocol() === group.protocolName) keepPlace(context, group, { ...back, formerLeader });
+      if (group.selectProtocol() === group.protocolName)
+        rejoinWithoutRebalance(context, group, { ...back, formerLeader });
       else rebalance(context, group, `static member ${member.memberId} rejoined with different protocols`);
       return;
     case 'CompletingRebalance':
@@ -41,18 +42,18 @@ export function replaceStaticMember(context: GroupContext, group: ClassicGroup, 
 }
 
 function exchange(context: GroupContext, group: ClassicGroup, former: GroupMember, member: GroupMember): void {
-  answerJoin(context, former, failedJoin(former.memberId, 'FENCED_INSTANCE_ID'));
-  answerSync(context, former, failedSync('FENCED_INSTANCE_ID'));
+  completeJoinRequest(context, former, failedJoin(former.memberId, 'FENCED_INSTANCE_ID'));
+  completeSyncRequest(context, former, failedSync('FENCED_INSTANCE_ID'));
   context.deadlines.clear(former.session);
   member.assignment = former.assignment;
   group.replace(former, member);
   keepAlive(context, member);
 }
 
-function keepPlace(
+function rejoinWithoutRebalance(
   context: GroupContext,
   group: ClassicGroup,
-  { former, member, formerLeader, supportsSkippingAssignment }: StaticReturn & { readonly formerLeader: string },
+  { former, member, formerLeader, supportsSkippingAssignment }: StaticRejoin & { readonly formerLeader: string },
 ): void {
   const answer = (): JoinGroupResponse => {
     const joined = joinedResponse(group, member);
@@ -64,11 +65,11 @@ function keepPlace(
     if (group.members.get(member.memberId) !== member) return;
     if (error === undefined) {
       if (group.state !== 'Stable') return;
-      answerJoin(context, member, answer());
+      completeJoinRequest(context, member, answer());
       keepAlive(context, member);
       return;
     }
-    answerJoin(context, member, failedJoin('', groupWriteError(error)));
+    completeJoinRequest(context, member, failedJoin('', groupWriteError(error)));
     if (group.state === 'Stable') exchange(context, group, member, former);
   };
   persistGroup(context, group, { operation: 'static member', settled });

@@ -3,11 +3,11 @@ import type { ErrorName } from '@milena/model';
 import type { GroupContext } from '../group-context';
 import type { SyncGroupRequest, SyncGroupResponse } from '../membership-requests';
 import type { Respond } from '../outbox';
-import { assignmentOf, giveAssignments, withholdAssignments } from './assignment';
+import { assignmentOf, propagateAssignments, resetAssignmentsWithError } from './assignment';
 import type { ClassicGroup } from './classic-group';
 import type { GroupMember } from './group-member';
 import { memberError } from './member-checks';
-import { answerSync, failedSync } from './membership';
+import { completeSyncRequest, failedSync } from './membership';
 import { persistGroup } from './persist-group';
 import { rebalance } from './rebalance';
 
@@ -20,7 +20,7 @@ export function syncGroup(
   request: SyncGroupRequest,
   respond: Respond<SyncGroupResponse>,
 ): void {
-  const refuse = (error: ErrorName): void => context.outbox.answer(respond, failedSync(error));
+  const refuse = (error: ErrorName): void => context.outbox.addResponse(respond, failedSync(error));
   const error = syncError(group, request);
   const member = group.members.get(request.memberId);
   if (error !== undefined || member === undefined) return refuse(error ?? 'UNKNOWN_MEMBER_ID');
@@ -29,10 +29,10 @@ export function syncGroup(
       return refuse('REBALANCE_IN_PROGRESS');
     case 'Stable':
       noteSync(context, group, member);
-      return context.outbox.answer(respond, assignmentOf(group, member));
+      return context.outbox.addResponse(respond, assignmentOf(group, member));
     case 'CompletingRebalance':
       noteSync(context, group, member);
-      answerSync(context, member, failedSync('REBALANCE_IN_PROGRESS'));
+      completeSyncRequest(context, member, failedSync('REBALANCE_IN_PROGRESS'));
       member.awaitingSync = respond;
       if (group.leaderId === member.memberId) assign(context, group, request);
       return;
@@ -70,12 +70,12 @@ function assign(context: GroupContext, group: ClassicGroup, request: SyncGroupRe
       if (group.state !== 'CompletingRebalance' || group.generationId !== generationId) return;
       group.assigningGeneration = undefined;
       if (error === undefined) {
-        giveAssignments(context, group, assignments);
+        propagateAssignments(context, group, assignments);
         group.transitionTo('Stable', context.now().wallMs);
         context.outbox.count('completed rebalance');
         context.logger.info('group is stable', { groupId: group.groupId, generationId });
       } else {
-        withholdAssignments(context, group, groupWriteError(error));
+        resetAssignmentsWithError(context, group, groupWriteError(error));
         rebalance(context, group, `failed to persist assignment: ${error}`);
       }
     },

@@ -1,12 +1,16 @@
 import {
-  isWithin,
-  NEW_POSITION,
+  isPartitionSubset,
+  INITIAL_ASSIGNMENT,
   NO_PARTITIONS,
-  type HeldPartitions,
-  type MemberPosition,
+  type OwnedPartitions,
+  type CurrentAssignment,
 } from '@milena/group-metadata';
 import { failure, success, type Result } from '@milena/model';
-import { JOINS, STEPS_OUT, type ConsumerHeartbeatRequest } from './consumer-heartbeat';
+import {
+  JOIN_GROUP_MEMBER_EPOCH,
+  LEAVE_GROUP_STATIC_MEMBER_EPOCH,
+  type ConsumerHeartbeatRequest,
+} from './consumer-heartbeat';
 import type { GroupEdit } from './group-edit';
 
 /**
@@ -18,12 +22,16 @@ export function admitMember(edit: GroupEdit, request: ConsumerHeartbeatRequest):
   const { memberId, memberEpoch, instanceId } = request;
   const { staticMembers, members } = edit.group;
   const holder = instanceId === undefined ? undefined : staticMembers.get(instanceId);
-  if (memberEpoch !== JOINS) return staysMember(edit, request, holder);
-  if (holder !== undefined && holder !== memberId) return takesPlace(edit, holder, memberId);
+  if (memberEpoch !== JOIN_GROUP_MEMBER_EPOCH) return validateExistingMember(edit, request, holder);
+  if (holder !== undefined && holder !== memberId) return takeOverInstanceId(edit, holder, memberId);
   if (members.has(memberId)) {
     const position = edit.group.positions.get(memberId);
-    if (position?.epoch === STEPS_OUT)
-      edit.writePosition(memberId, { ...position, epoch: JOINS, previousEpoch: JOINS });
+    if (position?.epoch === LEAVE_GROUP_STATIC_MEMBER_EPOCH)
+      edit.writeCurrentAssignment(memberId, {
+        ...position,
+        epoch: JOIN_GROUP_MEMBER_EPOCH,
+        previousEpoch: JOIN_GROUP_MEMBER_EPOCH,
+      });
     return success(undefined);
   }
   const { membersMax } = edit.around.settings;
@@ -31,19 +39,23 @@ export function admitMember(edit: GroupEdit, request: ConsumerHeartbeatRequest):
   return failure('GROUP_MAX_SIZE_REACHED', `The consumer group has reached its maximum size of ${membersMax} members.`);
 }
 
-function staysMember(edit: GroupEdit, request: ConsumerHeartbeatRequest, holder: string | undefined): Result<void> {
+function validateExistingMember(
+  edit: GroupEdit,
+  request: ConsumerHeartbeatRequest,
+  holder: string | undefined,
+): Result<void> {
   const { memberId, memberEpoch, instanceId, owned } = request;
   if (instanceId !== undefined) {
-    const problem = instanceProblem(instanceId, holder, memberId);
+    const problem = validateInstanceId(instanceId, holder, memberId);
     if (!problem.ok) return problem;
   }
   if (!edit.group.members.has(memberId))
     return failure('UNKNOWN_MEMBER_ID', `Member ${memberId} is not a member of the group.`);
-  const position = edit.group.positions.get(memberId) ?? NEW_POSITION;
+  const position = edit.group.positions.get(memberId) ?? INITIAL_ASSIGNMENT;
   if (memberEpoch === position.epoch) return success(undefined);
   // The response with the new epoch may have been lost. That is safe if the member owns only partitions assigned to it.
   const missedAnswer =
-    memberEpoch === position.previousEpoch && owned !== undefined && isWithin(owned, position.assigned);
+    memberEpoch === position.previousEpoch && owned !== undefined && isPartitionSubset(owned, position.assigned);
   if (memberEpoch < position.epoch && missedAnswer) return success(undefined);
   return failure(
     'FENCED_MEMBER_EPOCH',
@@ -55,15 +67,15 @@ function staysMember(edit: GroupEdit, request: ConsumerHeartbeatRequest, holder:
  * Validates a static member's identity: UNKNOWN_MEMBER_ID if no member has the instance id, FENCED_INSTANCE_ID if
  * another member has it.
  */
-export function instanceProblem(instanceId: string, holder: string | undefined, memberId: string): Result<void> {
+export function validateInstanceId(instanceId: string, holder: string | undefined, memberId: string): Result<void> {
   if (holder === undefined) return failure('UNKNOWN_MEMBER_ID', `Instance id ${instanceId} is unknown.`);
   return holder === memberId
     ? success(undefined)
     : failure('FENCED_INSTANCE_ID', `Static member with instance id ${instanceId} was fenced by member ${holder}.`);
 }
 
-function takesPlace(edit: GroupEdit, holder: string, memberId: string): Result<void> {
-  const isAway = edit.group.positions.get(holder)?.epoch === STEPS_OUT;
+function takeOverInstanceId(edit: GroupEdit, holder: string, memberId: string): Result<void> {
+  const isAway = edit.group.positions.get(holder)?.epoch === LEAVE_GROUP_STATIC_MEMBER_EPOCH;
   const speaksClassic = edit.group.members.get(holder)?.classic !== undefined;
   // A classic client does not announce that it leaves temporarily.
   if (!isAway && !speaksClassic)
@@ -79,17 +91,21 @@ function takesPlace(edit: GroupEdit, holder: string, memberId: string): Result<v
 export function replaceMember(edit: GroupEdit, formerId: string, memberId: string): void {
   const { members, positions, targets } = edit.group;
   const member = members.get(formerId);
-  const position = positions.get(formerId) ?? NEW_POSITION;
+  const position = positions.get(formerId) ?? INITIAL_ASSIGNMENT;
   const target = targets.get(formerId) ?? NO_PARTITIONS;
-  forgetMember(edit, formerId);
+  writeMemberTombstones(edit, formerId);
   edit.writeMember(memberId, member);
   edit.write({ type: 'ConsumerGroupTargetMember', memberId, value: target });
-  edit.writePosition(memberId, { ...position, epoch: JOINS, previousEpoch: JOINS });
+  edit.writeCurrentAssignment(memberId, {
+    ...position,
+    epoch: JOIN_GROUP_MEMBER_EPOCH,
+    previousEpoch: JOIN_GROUP_MEMBER_EPOCH,
+  });
 }
 
 /** Writes the tombstones of a member. The caller decides whether to bump the group epoch. */
-export function forgetMember(edit: GroupEdit, memberId: string): void {
-  edit.writePosition(memberId, undefined);
+export function writeMemberTombstones(edit: GroupEdit, memberId: string): void {
+  edit.writeCurrentAssignment(memberId, undefined);
   edit.write({ type: 'ConsumerGroupTargetMember', memberId, value: undefined });
   edit.writeMember(memberId, undefined);
 }
@@ -98,12 +114,18 @@ export function forgetMember(edit: GroupEdit, memberId: string): void {
  * Returns the assignment of a static member that left temporarily: it keeps its partitions, and pending revocations
  * count as done.
  */
-export function awayPosition(position: MemberPosition): MemberPosition {
-  const assigned: HeldPartitions = new Map(
+export function temporaryLeaveAssignment(position: CurrentAssignment): CurrentAssignment {
+  const assigned: OwnedPartitions = new Map(
     [...position.assigned].map(([topicId, partitions]) => [
       topicId,
       new Map([...partitions.keys()].map((partition) => [partition, 0])),
     ]),
   );
-  return { epoch: STEPS_OUT, previousEpoch: position.epoch, state: 'stable', assigned, revoking: NO_PARTITIONS };
+  return {
+    epoch: LEAVE_GROUP_STATIC_MEMBER_EPOCH,
+    previousEpoch: position.epoch,
+    state: 'stable',
+    assigned,
+    revoking: NO_PARTITIONS,
+  };
 }

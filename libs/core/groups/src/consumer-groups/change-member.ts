@@ -1,6 +1,6 @@
 import type { ConsumerMember } from '@milena/group-metadata';
 import type { GroupEdit } from './group-edit';
-import { assignorOf } from './share-partitions';
+import { assignorOf } from './target-assignment';
 
 /**
  * Updates a member's metadata. Bumps the group epoch if the subscription, the assignor or the subscribed topics'
@@ -11,7 +11,7 @@ export function changeMember(edit: GroupEdit, memberId: string, member: Consumer
   const before = group.members.get(memberId);
   if (before === undefined || !isSameMember(before, member)) edit.writeMember(memberId, member);
   const formerPattern = before?.topicPattern ?? '';
-  if (formerPattern !== member.topicPattern) forgetUnusedPatterns(edit);
+  if (formerPattern !== member.topicPattern) deleteUnusedPatterns(edit);
   const { assignors } = around.settings;
   // An unresolved pattern matches nothing yet. The epoch is bumped when it is resolved.
   const knowsPattern = member.topicPattern === '' || edit.group.patterns.has(member.topicPattern);
@@ -24,7 +24,7 @@ export function changeMember(edit: GroupEdit, memberId: string, member: Consumer
 }
 
 /** Writes tombstones for resolved patterns that no member subscribes to any more. */
-export function forgetUnusedPatterns(edit: GroupEdit): void {
+export function deleteUnusedPatterns(edit: GroupEdit): void {
   const { members, patterns } = edit.group;
   if (patterns.isEmpty()) return;
   const used = new Set([...members.values()].map(({ topicPattern }) => topicPattern));

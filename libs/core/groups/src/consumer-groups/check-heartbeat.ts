@@ -1,6 +1,12 @@
 import { patternProblem } from '@milena/patterns';
 import type { AssignorName } from '../group-settings';
-import { JOINS, LEAVES, STEPS_OUT, type ConsumerHeartbeatRequest, type Refusal } from './consumer-heartbeat';
+import {
+  JOIN_GROUP_MEMBER_EPOCH,
+  LEAVE_GROUP_MEMBER_EPOCH,
+  LEAVE_GROUP_STATIC_MEMBER_EPOCH,
+  type ConsumerHeartbeatRequest,
+  type HeartbeatError,
+} from './consumer-heartbeat';
 
 /**
  * Validates a ConsumerGroupHeartbeat request independently of group state. Errors: INVALID_REQUEST,
@@ -9,9 +15,9 @@ import { JOINS, LEAVES, STEPS_OUT, type ConsumerHeartbeatRequest, type Refusal }
 export function heartbeatProblem(
   request: ConsumerHeartbeatRequest,
   assignors: readonly AssignorName[],
-): Refusal | undefined {
+): HeartbeatError | undefined {
   const { memberEpoch, serverAssignor, topicPattern = '' } = request;
-  const message = memberEpoch === JOINS ? joinProblem(request) : stayProblem(request);
+  const message = memberEpoch === JOIN_GROUP_MEMBER_EPOCH ? joinProblem(request) : stayProblem(request);
   if (message !== undefined) return { error: 'INVALID_REQUEST', message };
   if (serverAssignor !== undefined && !assignors.some((name) => name === serverAssignor)) {
     const offered = `Supported assignors: ${assignors.join(', ')}.`;
@@ -42,13 +48,13 @@ function stayProblem(request: ConsumerHeartbeatRequest): string | undefined {
   const { memberEpoch, memberId, instanceId } = request;
   const empty = emptyName(request);
   if (empty !== undefined) return empty;
-  if (memberEpoch < STEPS_OUT) return `MemberEpoch ${memberEpoch} is invalid.`;
+  if (memberEpoch < LEAVE_GROUP_STATIC_MEMBER_EPOCH) return `MemberEpoch ${memberEpoch} is invalid.`;
   if (memberId === '') return 'MemberId must not be empty.';
-  const isDynamic = instanceId === undefined && memberEpoch === STEPS_OUT;
+  const isDynamic = instanceId === undefined && memberEpoch === LEAVE_GROUP_STATIC_MEMBER_EPOCH;
   return isDynamic ? 'InstanceId must be provided to leave temporarily (member epoch -2).' : undefined;
 }
 
 /** Whether a heartbeat leaves the group, permanently or temporarily. */
 export function isLeaving({ memberEpoch }: ConsumerHeartbeatRequest): boolean {
-  return memberEpoch === LEAVES || memberEpoch === STEPS_OUT;
+  return memberEpoch === LEAVE_GROUP_MEMBER_EPOCH || memberEpoch === LEAVE_GROUP_STATIC_MEMBER_EPOCH;
 }

@@ -1,5 +1,5 @@
 import { groupWriteError } from '@milena/coordinator';
-import { NEW_GROUP, NEW_POSITION, type ConsumerGroup, type CoordinatorRecord } from '@milena/group-metadata';
+import { NEW_GROUP, INITIAL_ASSIGNMENT, type ConsumerGroup, type CoordinatorRecord } from '@milena/group-metadata';
 import { failure, success, type ErrorName, type Result } from '@milena/model';
 import type { ClassicGroup } from '../classic-groups/classic-group';
 import { GROUPS_MAX, type Groups } from '../classic-groups/groups';
@@ -9,25 +9,25 @@ import type { Respond } from '../outbox';
 import { heartbeatProblem, isLeaving } from './check-heartbeat';
 import { upgradeGroup } from './classic/upgrade';
 import {
-  JOINS,
-  refusedHeartbeat,
-  STEPS_OUT,
+  JOIN_GROUP_MEMBER_EPOCH,
+  failedHeartbeat,
+  LEAVE_GROUP_STATIC_MEMBER_EPOCH,
   type ConsumerHeartbeatRequest,
   type ConsumerHeartbeatResponse,
 } from './consumer-heartbeat';
-import { followGroup } from './follow-group';
-import { GroupEdit, type GroupSurroundings } from './group-edit';
+import { handleHeartbeat } from './handle-heartbeat';
+import { GroupEdit, type ConsumerGroupEnvironment } from './group-edit';
 import { MemberDeadlines } from './member-deadlines';
 import { PatternLookups } from './patterns/pattern-lookups';
-import { forgettingOf } from './forget-group';
-import { leavingMember, removeMembers, stepOut } from './remove-members';
+import { consumerGroupTombstones } from './consumer-group-tombstones';
+import { leavingMember, removeMembers, leaveTemporarily } from './remove-members';
 import { TopicsHashes } from './subscriptions';
 
 /** A response that is held until its records are committed, and the error response to use if the write fails. */
-export interface Outcome<Response> {
+export interface DeferredResponse<Response> {
   readonly operation: string;
   readonly response: Response;
-  refuse(error: ErrorName): Response;
+  errorResponse(error: ErrorName): Response;
 }
 
 /**
@@ -44,7 +44,9 @@ export class ConsumerGroups {
     private readonly context: GroupContext,
     private readonly classicGroups: Groups,
   ) {
-    this.deadlines = new MemberDeadlines(context, (groupId, memberId, why) => this.#giveUp(groupId, memberId, why));
+    this.deadlines = new MemberDeadlines(context, (groupId, memberId, why) =>
+      this.#fenceMember(groupId, memberId, why),
+    );
     this.#lookups = new PatternLookups(context, (groupId) => this.edit(groupId));
   }
 
@@ -52,11 +54,15 @@ export class ConsumerGroups {
   load(): void {
     for (const [groupId, { consumer }] of this.context.image().entries()) {
       for (const [memberId, { classic, rebalanceTimeoutMs }] of consumer?.members ?? []) {
-        const { state, epoch } = consumer?.positions.get(memberId) ?? NEW_POSITION;
+        const { state, epoch } = consumer?.positions.get(memberId) ?? INITIAL_ASSIGNMENT;
         const { sessionTimeoutMs } = classic ?? this.context.consumerTimes(groupId);
-        this.deadlines.isAlive(groupId, memberId, sessionTimeoutMs);
-        const hasToMove = state === 'unrevoked' && epoch !== STEPS_OUT && classic === undefined;
-        if (hasToMove) this.deadlines.hasToMove(groupId, memberId, { timeoutMs: rebalanceTimeoutMs, isNewStep: true });
+        this.deadlines.resetSessionTimeout(groupId, memberId, sessionTimeoutMs);
+        const hasToMove = state === 'unrevoked' && epoch !== LEAVE_GROUP_STATIC_MEMBER_EPOCH && classic === undefined;
+        if (hasToMove)
+          this.deadlines.scheduleRebalanceTimeout(groupId, memberId, {
+            timeoutMs: rebalanceTimeoutMs,
+            isNewStep: true,
+          });
       }
     }
   }
@@ -68,31 +74,34 @@ export class ConsumerGroups {
   /** Starts a change to a consumer group. Returns undefined if there is no such consumer group. */
   edit(groupId: string): GroupEdit | undefined {
     const group = this.find(groupId);
-    return group === undefined ? undefined : new GroupEdit(groupId, group, this.#around(groupId));
+    return group === undefined ? undefined : new GroupEdit(groupId, group, this.#environment(groupId));
   }
 
   heartbeat(request: ConsumerHeartbeatRequest, respond: Respond<ConsumerHeartbeatResponse>): void {
     const problem = heartbeatProblem(request, this.context.settings.consumerGroups.assignors);
-    if (problem !== undefined) return this.context.outbox.answer(respond, refusedHeartbeat(problem));
+    if (problem !== undefined) return this.context.outbox.addResponse(respond, failedHeartbeat(problem));
     const isNameless = request.memberId === '';
-    this.#takeIn(isNameless ? { ...request, memberId: this.context.newMemberId(request.clientId) } : request, respond);
+    this.#handleHeartbeat(
+      isNameless ? { ...request, memberId: this.context.newMemberId(request.clientId) } : request,
+      respond,
+    );
   }
 
-  #takeIn(request: ConsumerHeartbeatRequest, respond: Respond<ConsumerHeartbeatResponse>): void {
+  #handleHeartbeat(request: ConsumerHeartbeatRequest, respond: Respond<ConsumerHeartbeatResponse>): void {
     const { groupId, memberId, memberEpoch } = request;
-    const found = memberEpoch === JOINS ? this.#findOrMake(groupId) : this.#existing(groupId);
-    if (!found.ok) return this.#refuse(found, respond);
+    const found = memberEpoch === JOIN_GROUP_MEMBER_EPOCH ? this.#findOrCreate(groupId) : this.#existing(groupId);
+    if (!found.ok) return this.#reject(found, respond);
     const { edit, classic } = found.value;
     if (isLeaving(request)) return this.#leave(edit, request, respond);
-    const followed = followGroup(edit, request, this.deadlines);
-    if (!followed.ok) return this.#refuse(followed, respond);
+    const followed = handleHeartbeat(edit, request, this.deadlines);
+    if (!followed.ok) return this.#reject(followed, respond);
     if (classic !== undefined) this.classicGroups.dissolve(classic);
-    this.#expect(edit, memberId);
+    this.#scheduleTimeouts(edit, memberId);
     this.#lookups.beginIfNeeded(edit, request);
-    this.answerWhenKept(edit, respond, {
+    this.respondWhenCommitted(edit, respond, {
       operation: 'consumer heartbeat',
       response: followed.value,
-      refuse: (error) => refusedHeartbeat({ error }),
+      errorResponse: (error) => failedHeartbeat({ error }),
     });
   }
 
@@ -103,8 +112,8 @@ export class ConsumerGroups {
   }
 
   /** Deletes an empty consumer group so that a classic group can take its id. The committed offsets remain. */
-  forgetEmpty(edit: GroupEdit): void {
-    for (const change of forgettingOf(edit.group)) edit.write(change);
+  deleteEmptyGroup(edit: GroupEdit): void {
+    for (const change of consumerGroupTombstones(edit.group)) edit.write(change);
     this.#hashes.forget(edit.groupId);
     this.write(edit, 'consumer group becomes a classic one', () => undefined);
     // The rest of this step must see the group as deleted.
@@ -114,10 +123,14 @@ export class ConsumerGroups {
   /**
    * Responds once all records so far are committed. Even a response without records may reveal other requests' writes.
    */
-  answerWhenKept<Response>(edit: GroupEdit, respond: Respond<Response>, outcome: Outcome<Response>): void {
-    const { operation, response, refuse } = outcome;
+  respondWhenCommitted<Response>(
+    edit: GroupEdit,
+    respond: Respond<Response>,
+    outcome: DeferredResponse<Response>,
+  ): void {
+    const { operation, response, errorResponse: refuse } = outcome;
     this.write(edit, operation, (error) =>
-      this.context.outbox.answer(respond, error === undefined ? response : refuse(groupWriteError(error))),
+      this.context.outbox.addResponse(respond, error === undefined ? response : refuse(groupWriteError(error))),
     );
   }
 
@@ -137,7 +150,7 @@ export class ConsumerGroups {
     });
   }
 
-  #around(groupId: string): GroupSurroundings {
+  #environment(groupId: string): ConsumerGroupEnvironment {
     const { settings, consumerTimes, topics, now } = this.context;
     const times = consumerTimes(groupId);
     return { settings: settings.consumerGroups, times, topics: topics(), hashes: this.#hashes, nowMs: now().wallMs };
@@ -151,7 +164,7 @@ export class ConsumerGroups {
   }
 
   /** Returns the group for a joining member: an existing consumer group, a new one, or an upgraded classic group. */
-  #findOrMake(groupId: string): Result<{ readonly edit: GroupEdit; readonly classic?: ClassicGroup }> {
+  #findOrCreate(groupId: string): Result<{ readonly edit: GroupEdit; readonly classic?: ClassicGroup }> {
     const existing = this.edit(groupId);
     if (existing !== undefined) return success({ edit: existing });
     if (this.classicGroups.size + this.deadlines.groupCount >= GROUPS_MAX)
@@ -161,7 +174,7 @@ export class ConsumerGroups {
     if (isOther) return failure('GROUP_ID_NOT_FOUND', `Group ${groupId} is not a consumer group.`);
     const isKept = kept?.metadata !== undefined;
     const gone: readonly CoordinatorRecord[] = isKept ? [{ type: 'GroupMetadata', groupId, value: undefined }] : [];
-    const edit = new GroupEdit(groupId, NEW_GROUP, this.#around(groupId), gone);
+    const edit = new GroupEdit(groupId, NEW_GROUP, this.#environment(groupId), gone);
     const classic = this.classicGroups.find(groupId);
     if (classic === undefined) return success({ edit });
     if (classic.state === 'Dead') return failure('COORDINATOR_NOT_AVAILABLE', 'The group is being deleted.');
@@ -169,7 +182,7 @@ export class ConsumerGroups {
     const upgraded = upgradeGroup(edit, classic);
     if (!upgraded.ok) return upgraded;
     for (const { memberId, traits } of classic.members.values()) {
-      this.deadlines.isAlive(groupId, memberId, traits.sessionTimeoutMs);
+      this.deadlines.resetSessionTimeout(groupId, memberId, traits.sessionTimeoutMs);
     }
     return success({ edit, classic });
   }
@@ -177,39 +190,40 @@ export class ConsumerGroups {
   #leave(edit: GroupEdit, request: ConsumerHeartbeatRequest, respond: Respond<ConsumerHeartbeatResponse>): void {
     const { groupId, memberEpoch } = request;
     const leaving = leavingMember(edit.group, request);
-    if (!leaving.ok) return this.#refuse(leaving, respond);
+    if (!leaving.ok) return this.#reject(leaving, respond);
     const memberId = leaving.value;
-    if (memberEpoch === STEPS_OUT) stepOut(edit, memberId);
+    if (memberEpoch === LEAVE_GROUP_STATIC_MEMBER_EPOCH) leaveTemporarily(edit, memberId);
     else this.remove(edit, [memberId]);
     this.context.logger.info('member left group', { groupId, memberId, memberEpoch });
-    this.deadlines.hasMoved(groupId, memberId);
-    this.answerWhenKept(edit, respond, {
+    this.deadlines.cancelRebalanceTimeout(groupId, memberId);
+    this.respondWhenCommitted(edit, respond, {
       operation: 'consumer leaves',
       response: { error: 'NONE', memberId, memberEpoch, heartbeatIntervalMs: 0 },
-      refuse: (error) => refusedHeartbeat({ error }),
+      errorResponse: (error) => failedHeartbeat({ error }),
     });
   }
 
   /** Resets the member's session timeout, and starts or cancels its rebalance timeout for pending revocations. */
-  #expect({ groupId, group, around, records }: GroupEdit, memberId: string): void {
-    this.deadlines.isAlive(groupId, memberId, around.times.sessionTimeoutMs);
-    if (group.positions.get(memberId)?.state !== 'unrevoked') return this.deadlines.hasMoved(groupId, memberId);
+  #scheduleTimeouts({ groupId, group, around, records }: GroupEdit, memberId: string): void {
+    this.deadlines.resetSessionTimeout(groupId, memberId, around.times.sessionTimeoutMs);
+    if (group.positions.get(memberId)?.state !== 'unrevoked')
+      return this.deadlines.cancelRebalanceTimeout(groupId, memberId);
     const timeoutMs = group.members.get(memberId)?.rebalanceTimeoutMs ?? around.times.sessionTimeoutMs;
     const isNewStep = records.some((record) => record.type === 'ConsumerGroupCurrentMember');
-    this.deadlines.hasToMove(groupId, memberId, { timeoutMs, isNewStep });
+    this.deadlines.scheduleRebalanceTimeout(groupId, memberId, { timeoutMs, isNewStep });
   }
 
-  #giveUp(groupId: string, memberId: string, why: string): void {
+  #fenceMember(groupId: string, memberId: string, why: string): void {
     // Other members may have been fenced in this step. Flush, so that the image includes those records.
     this.context.outbox.flush();
     const edit = this.edit(groupId);
     const member = edit?.group.members.get(memberId);
-    if (edit === undefined || member === undefined) return this.deadlines.forget(groupId, memberId);
+    if (edit === undefined || member === undefined) return this.deadlines.cancelAll(groupId, memberId);
     this.context.logger.info('fencing group member', { groupId, memberId, why });
     this.remove(edit, [memberId]);
     this.write(edit, 'consumer given up', () => {
       const present = this.find(groupId)?.members.get(memberId);
-      this.deadlines.wasGivenUp(groupId, memberId, { member, present });
+      this.deadlines.onFenceSettled(groupId, memberId, { member, present });
     });
   }
 
@@ -219,7 +233,7 @@ export class ConsumerGroups {
     rebalance(this.context, classic, 'group was downgraded to the classic protocol');
   }
 
-  #refuse({ error }: Extract<Result<unknown>, { ok: false }>, respond: Respond<ConsumerHeartbeatResponse>): void {
-    this.context.outbox.answer(respond, refusedHeartbeat({ error: error.code, message: error.message }));
+  #reject({ error }: Extract<Result<unknown>, { ok: false }>, respond: Respond<ConsumerHeartbeatResponse>): void {
+    this.context.outbox.addResponse(respond, failedHeartbeat({ error: error.code, message: error.message }));
   }
 }

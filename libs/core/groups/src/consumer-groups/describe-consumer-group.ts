@@ -1,7 +1,7 @@
 import {
-  NEW_POSITION,
+  INITIAL_ASSIGNMENT,
   NO_PARTITIONS,
-  PartitionsEdit,
+  PartitionsBuilder,
   stateOf,
   type ConsumerGroupState,
   type ConsumerMember,
@@ -10,7 +10,7 @@ import {
 } from '@milena/group-metadata';
 import type { ErrorName } from '@milena/model';
 import type { AssignorName } from '../group-settings';
-import { assignorOf } from './share-partitions';
+import { assignorOf } from './target-assignment';
 
 /** A consumer group member as ConsumerGroupDescribe reports it. */
 export interface DescribedConsumer extends ConsumerMember {
@@ -54,8 +54,8 @@ export function describeConsumerGroup(
     assignmentEpoch: group.assignmentEpoch,
     assignor: assignorOf(group, assignors),
     members: [...group.members].map(([memberId, member]) => {
-      const { epoch, assigned, revoking } = group.positions.get(memberId) ?? NEW_POSITION;
-      const held = new PartitionsEdit<number>();
+      const { epoch, assigned, revoking } = group.positions.get(memberId) ?? INITIAL_ASSIGNMENT;
+      const held = new PartitionsBuilder<number>();
       for (const part of [assigned, revoking]) {
         for (const [topicId, partitions] of part) {
           for (const [partition, since] of partitions) held.set(topicId, partition, since);

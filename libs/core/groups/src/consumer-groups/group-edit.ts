@@ -4,7 +4,7 @@ import {
   type ConsumerGroupChange,
   type ConsumerMember,
   type CoordinatorRecord,
-  type MemberPosition,
+  type CurrentAssignment,
 } from '@milena/group-metadata';
 import type { Uuid } from '@milena/model';
 import type { ConsumerGroupTimes, ConsumerGroupSettings } from '../group-settings';
@@ -12,7 +12,7 @@ import type { TopicsView } from '../topics-view';
 import { topicIdsOf, type TopicsHashes } from './subscriptions';
 
 /** The configuration, topic metadata and time that consumer group decisions depend on. */
-export interface GroupSurroundings {
+export interface ConsumerGroupEnvironment {
   readonly settings: ConsumerGroupSettings;
   readonly times: ConsumerGroupTimes;
   readonly topics: TopicsView;
@@ -28,7 +28,7 @@ export class GroupEdit {
   constructor(
     readonly groupId: string,
     public group: ConsumerGroup,
-    readonly around: GroupSurroundings,
+    readonly around: ConsumerGroupEnvironment,
     /** Records to write ahead of the change. */
     before: readonly CoordinatorRecord[] = [],
   ) {
@@ -44,7 +44,7 @@ export class GroupEdit {
     this.write({ type: 'ConsumerGroupMember', memberId, value });
   }
 
-  writePosition(memberId: string, value: MemberPosition | undefined): void {
+  writeCurrentAssignment(memberId: string, value: CurrentAssignment | undefined): void {
     this.write({ type: 'ConsumerGroupCurrentMember', memberId, value });
   }
 

@@ -29,12 +29,12 @@ export class MemberDeadlines {
   }
 
   /** Resets the member's session timeout. */
-  isAlive(groupId: string, memberId: string, timeoutMs: number): void {
+  resetSessionTimeout(groupId: string, memberId: string, timeoutMs: number): void {
     this.#set(this.#of(groupId, memberId).session, timeoutMs);
   }
 
   /** Starts the member's rebalance timeout. A running timeout is restarted only if `isNewStep` is set. */
-  hasToMove(
+  scheduleRebalanceTimeout(
     groupId: string,
     memberId: string,
     { timeoutMs, isNewStep }: { timeoutMs: number; isNewStep: boolean },
@@ -44,7 +44,7 @@ export class MemberDeadlines {
   }
 
   /** Cancels the member's rebalance timeout. */
-  hasMoved(groupId: string, memberId: string): void {
+  cancelRebalanceTimeout(groupId: string, memberId: string): void {
     const step = this.#groups.get(groupId)?.get(memberId)?.step;
     if (step !== undefined) this.context.deadlines.clear(step);
   }
@@ -53,7 +53,7 @@ export class MemberDeadlines {
    * Records whether a heartbeat response carried the assignment (`isTold`) and whether the member has acknowledged it
    * (`hasIt`).
    */
-  wasAnswered(groupId: string, memberId: string, { isTold, hasIt }: { isTold: boolean; hasIt: boolean }): void {
+  recordResponse(groupId: string, memberId: string, { isTold, hasIt }: { isTold: boolean; hasIt: boolean }): void {
     const member = this.#of(groupId, memberId);
     if (hasIt) delete member.toldAtMs;
     else if (isTold) member.toldAtMs = this.context.now().monotonicMs;
@@ -63,7 +63,7 @@ export class MemberDeadlines {
    * Whether an assignment has gone unacknowledged for a full session timeout. KIP-848 sends it only once; if the member
    * had abandoned that request, its partitions would never be consumed.
    */
-  needsReminder(groupId: string, memberId: string, sessionTimeoutMs: number): boolean {
+  shouldResendAssignment(groupId: string, memberId: string, sessionTimeoutMs: number): boolean {
     const toldAtMs = this.#groups.get(groupId)?.get(memberId)?.toldAtMs;
     return toldAtMs !== undefined && this.context.now().monotonicMs - toldAtMs >= sessionTimeoutMs;
   }
@@ -71,12 +71,12 @@ export class MemberDeadlines {
   /**
    * Called when the write that removes `member` has completed or failed. `present` is the member that now has its id.
    */
-  wasGivenUp(
+  onFenceSettled(
     groupId: string,
     memberId: string,
     { member, present }: { member: object; present: object | undefined },
   ): void {
-    if (present === undefined) this.forget(groupId, memberId);
+    if (present === undefined) this.cancelAll(groupId, memberId);
     // Another member may have joined with the same id in the meantime, and must not be fenced.
     if (present !== member) return;
     // Every member needs a running session timeout: only a heartbeat postpones it, while the other can be cancelled.
@@ -85,7 +85,7 @@ export class MemberDeadlines {
   }
 
   /** Cancels the timeouts of a removed member. */
-  forget(groupId: string, memberId: string): void {
+  cancelAll(groupId: string, memberId: string): void {
     const members = this.#groups.get(groupId);
     const known = members?.get(memberId);
     if (members === undefined || known === undefined) return;

@@ -1,4 +1,4 @@
-import { NEW_POSITION, type ConsumerGroup } from '@milena/group-metadata';
+import { INITIAL_ASSIGNMENT, type ConsumerGroup } from '@milena/group-metadata';
 import type { GroupMembership } from '../offsets/validate-offset-commit';
 import type { TopicsView } from '../topics-view';
 
@@ -9,7 +9,7 @@ export function consumerMembership(group: ConsumerGroup, topics?: TopicsView): G
     member(memberId) {
       const member = group.members.get(memberId);
       if (member === undefined) return undefined;
-      const { epoch, assigned, revoking } = group.positions.get(memberId) ?? NEW_POSITION;
+      const { epoch, assigned, revoking } = group.positions.get(memberId) ?? INITIAL_ASSIGNMENT;
       return {
         memberEpoch: epoch,
         usesClassicProtocol: member.classic !== undefined,

@@ -1,13 +1,13 @@
 import {
   eachPartition,
   includesPartition,
-  NEW_POSITION,
+  INITIAL_ASSIGNMENT,
   NO_PARTITIONS,
   ownerKey,
-  PartitionsEdit,
+  PartitionsBuilder,
   type ConsumerGroup,
-  type HeldPartitions,
-  type MemberPosition,
+  type OwnedPartitions,
+  type CurrentAssignment,
   type Partitions,
 } from '@milena/group-metadata';
 import type { Uuid } from '@milena/model';
@@ -28,27 +28,27 @@ export interface Reconciliation {
  * epoch. Once it confirms that, it moves to the assignment epoch and receives the partitions that no other member owns.
  * Returns the current assignment unchanged if there is nothing to do.
  */
-export function reconcile(group: ConsumerGroup, reconciliation: Reconciliation): MemberPosition {
+export function reconcile(group: ConsumerGroup, reconciliation: Reconciliation): CurrentAssignment {
   const { memberId, topicIds, owned } = reconciliation;
-  const position = group.positions.get(memberId) ?? NEW_POSITION;
+  const position = group.positions.get(memberId) ?? INITIAL_ASSIGNMENT;
   const { state, epoch } = position;
   const isBehind = state !== 'stable' || epoch !== group.assignmentEpoch;
   const readsOthers = [...position.assigned.keys()].some((topicId) => !topicIds.has(topicId));
   if (!isBehind && !readsOthers) return position;
-  if (state === 'unrevoked' && !readsOthers && stillHas(owned, position.revoking)) return position;
-  return nextPosition(group, position, reconciliation);
+  if (state === 'unrevoked' && !readsOthers && ownsAny(owned, position.revoking)) return position;
+  return nextAssignment(group, position, reconciliation);
 }
 
-function nextPosition(
+function nextAssignment(
   group: ConsumerGroup,
-  position: MemberPosition,
+  position: CurrentAssignment,
   { memberId, topicIds, owned }: Reconciliation,
-): MemberPosition {
+): CurrentAssignment {
   const target = group.targets.get(memberId) ?? NO_PARTITIONS;
   const isWanted = (topicId: Uuid, partition: number): boolean =>
     topicIds.has(topicId) && includesPartition(target, topicId, partition);
-  const kept = new PartitionsEdit<number>();
-  const revoking = new PartitionsEdit<number>();
+  const kept = new PartitionsBuilder<number>();
+  const revoking = new PartitionsBuilder<number>();
   for (const [topicId, ofTopic] of position.assigned) {
     for (const [partition, since] of ofTopic) {
       (isWanted(topicId, partition) ? kept : revoking).set(topicId, partition, since);
@@ -61,7 +61,7 @@ function nextPosition(
       if (isHeld) revoking.set(topicId, partition, since);
     }
   }
-  if (!revoking.isEmpty && stillHas(owned, revoking.finish())) {
+  if (!revoking.isEmpty && ownsAny(owned, revoking.finish())) {
     return {
       ...inEpoch(position, position.epoch),
       state: 'unrevoked',
@@ -86,7 +86,7 @@ function nextPosition(
 }
 
 /** Whether a member still owns any of the partitions. True if it did not report what it owns. */
-function stillHas(owned: Partitions | undefined, partitions: HeldPartitions): boolean {
+function ownsAny(owned: Partitions | undefined, partitions: OwnedPartitions): boolean {
   if (owned === undefined) return true;
   for (const [topicId, partition] of eachPartition(partitions)) {
     if (includesPartition(owned, topicId, partition)) return true;
@@ -95,7 +95,7 @@ function stillHas(owned: Partitions | undefined, partitions: HeldPartitions): bo
 }
 
 /** A member's current and previous epochs. */
-type Epochs = Pick<MemberPosition, 'epoch' | 'previousEpoch'>;
+type Epochs = Pick<CurrentAssignment, 'epoch' | 'previousEpoch'>;
 
 /**
  * Moves a member to `epoch`. The previous epoch, which a member sends after a lost response, changes only if the epoch

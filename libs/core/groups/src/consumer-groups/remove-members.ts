@@ -1,9 +1,9 @@
-import { NEW_POSITION, type ConsumerGroup } from '@milena/group-metadata';
+import { INITIAL_ASSIGNMENT, type ConsumerGroup } from '@milena/group-metadata';
 import { failure, success, type Result } from '@milena/model';
-import { awayPosition, forgetMember, instanceProblem } from './admit-member';
-import { downgradeGroup, isClassicAgain } from './classic/downgrade';
-import { forgetUnusedPatterns } from './change-member';
-import { STEPS_OUT, type ConsumerHeartbeatRequest } from './consumer-heartbeat';
+import { temporaryLeaveAssignment, writeMemberTombstones, validateInstanceId } from './admit-member';
+import { downgradeGroup, shouldDowngrade } from './classic/downgrade';
+import { deleteUnusedPatterns } from './change-member';
+import { LEAVE_GROUP_STATIC_MEMBER_EPOCH, type ConsumerHeartbeatRequest } from './consumer-heartbeat';
 import type { GroupEdit } from './group-edit';
 
 /** The settings that decide whether a consumer group is downgraded after members leave. */
@@ -15,9 +15,9 @@ export interface Downgrade {
 
 /** Removes members and bumps the group epoch, or downgrades the group if only classic members remain. */
 export function removeMembers(edit: GroupEdit, memberIds: Iterable<string>, downgrade: Downgrade): void {
-  for (const memberId of memberIds) forgetMember(edit, memberId);
-  forgetUnusedPatterns(edit);
-  if (isClassicAgain(edit.group, downgrade)) return downgradeGroup(edit);
+  for (const memberId of memberIds) writeMemberTombstones(edit, memberId);
+  deleteUnusedPatterns(edit);
+  if (shouldDowngrade(edit.group, downgrade)) return downgradeGroup(edit);
   edit.bumpEpoch();
   if (!edit.group.members.isEmpty()) return;
   edit.around.hashes.forget(edit.groupId);
@@ -33,7 +33,7 @@ export function leavingMember(
 ): Result<string> {
   const { memberId, instanceId } = request;
   if (instanceId !== undefined) {
-    const problem = instanceProblem(instanceId, staticMembers.get(instanceId), memberId);
+    const problem = validateInstanceId(instanceId, staticMembers.get(instanceId), memberId);
     if (!problem.ok) return problem;
   }
   return members.has(memberId)
@@ -42,7 +42,8 @@ export function leavingMember(
 }
 
 /** Marks a static member as temporarily gone. Its partitions are not reassigned until its session expires. */
-export function stepOut(edit: GroupEdit, memberId: string): void {
-  const position = edit.group.positions.get(memberId) ?? NEW_POSITION;
-  if (position.epoch !== STEPS_OUT) edit.writePosition(memberId, awayPosition(position));
+export function leaveTemporarily(edit: GroupEdit, memberId: string): void {
+  const position = edit.group.positions.get(memberId) ?? INITIAL_ASSIGNMENT;
+  if (position.epoch !== LEAVE_GROUP_STATIC_MEMBER_EPOCH)
+    edit.writeCurrentAssignment(memberId, temporaryLeaveAssignment(position));
 }

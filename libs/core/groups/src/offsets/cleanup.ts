@@ -3,8 +3,8 @@ import type { ClassicGroup } from '../classic-groups/classic-group';
 import type { Groups } from '../classic-groups/groups';
 import { subscribedNames } from '../consumer-groups/subscriptions';
 import type { GroupContext } from '../group-context';
-import { readByStreams } from '../streams-groups/offset-checks';
-import { deleteGroup, deleteKeptGroup } from './delete-group';
+import { streamsInputTopics } from '../streams-groups/offset-checks';
+import { deleteGroup, deleteModernGroup } from './delete-group';
 import { offsetTombstone, offsetTombstones } from './delete-offsets';
 import { isConsumerOffsetExpired, isOffsetExpired } from './offset-expiry';
 
@@ -33,7 +33,7 @@ export function expireOffsets(context: GroupContext, groups: Groups): boolean {
     const isOver = remaining === 0 && isUnused;
     if (isOver) {
       budget -= 1;
-      forgetGroup(context, groups, group);
+      deleteExpiredGroup(context, groups, group);
     } else {
       writeTombstones(context, 'offset expiration', expired);
     }
@@ -50,7 +50,7 @@ export function expireOffsets(context: GroupContext, groups: Groups): boolean {
 function expireConsumerOffsets(context: GroupContext, groupId: string, kept: GroupImage): number {
   const { consumer, streams } = kept;
   const retention = { wallMs: context.now().wallMs, retentionMs: context.settings.offsetsRetentionMs };
-  const ofStreams = streams === undefined ? new Set<string>() : readByStreams(streams);
+  const ofStreams = streams === undefined ? new Set<string>() : streamsInputTopics(streams);
   const subscribed = consumer === undefined ? ofStreams : subscribedNames(consumer);
   const { expired, remaining } = findExpired(context, groupId, (topic, committed) =>
     isConsumerOffsetExpired(subscribed, { topic, committed }, retention),
@@ -61,14 +61,14 @@ function expireConsumerOffsets(context: GroupContext, groupId: string, kept: Gro
     writeTombstones(context, 'offset expiration', expired);
     return expired.length;
   }
-  deleteKeptGroup(context, groupId, kept, (error) => {
+  deleteModernGroup(context, groupId, kept, (error) => {
     if (error !== 'NONE') context.logger.warn('failed to delete expired group', { groupId, error });
   });
   return expired.length + 1;
 }
 
 /** Deletes the committed and pending offsets of deleted topics. True when more remains. */
-export function forgetTopics(context: GroupContext, topics: ReadonlySet<string>): boolean {
+export function deleteOffsetsOfTopics(context: GroupContext, topics: ReadonlySet<string>): boolean {
   let budget = PASS_RECORDS_MAX;
   for (const [groupId, kept] of context.image().entries()) {
     if (budget <= 0) return true;
@@ -100,7 +100,7 @@ function findExpired(
   return { expired, remaining };
 }
 
-function forgetGroup(context: GroupContext, groups: Groups, group: ClassicGroup): void {
+function deleteExpiredGroup(context: GroupContext, groups: Groups, group: ClassicGroup): void {
   const { groupId } = group;
   deleteGroup(context, group, (error) => {
     if (error === 'NONE') groups.drop(group);

@@ -10,7 +10,7 @@ import type { Respond } from '../outbox';
 import { skipsMemberValidation, type CommitPartitionValidator } from './validate-offset-commit';
 
 /** Builds an OffsetCommit response with the same error code for all partitions. */
-export function committed(request: CommitOffsetsRequest, error: ErrorName): CommitOffsetsResponse {
+export function uniformCommitResponse(request: CommitOffsetsRequest, error: ErrorName): CommitOffsetsResponse {
   return {
     topics: request.topics.map(({ topic, partitions }) => ({
       topic,
@@ -27,14 +27,14 @@ export function commitOffsets(
   respond: Respond<CommitOffsetsResponse>,
 ): void {
   const error = commitError(group, request);
-  if (error !== undefined) return context.outbox.answer(respond, committed(request, error));
+  if (error !== undefined) return context.outbox.addResponse(respond, uniformCommitResponse(request, error));
   const member = group.members.get(request.memberId);
   if (member !== undefined) keepAlive(context, member);
-  return keepOffsets(context, request, respond, () => undefined);
+  return writeOffsets(context, request, respond, () => undefined);
 }
 
 /** Writes the offsets that pass validation, and responds once the records are committed. */
-export function keepOffsets(
+export function writeOffsets(
   context: GroupContext,
   request: CommitOffsetsRequest,
   respond: Respond<CommitOffsetsResponse>,
@@ -64,13 +64,13 @@ export function keepOffsets(
       })),
     })),
   });
-  if (records.length === 0) return context.outbox.answer(respond, answer('NONE'));
+  if (records.length === 0) return context.outbox.addResponse(respond, answer('NONE'));
   return context.outbox.write({
     operation: 'offset commit',
     records,
     settled: (failed) => {
       if (failed === undefined) context.outbox.count('offset commit', records.length);
-      context.outbox.answer(respond, answer(failed === undefined ? 'NONE' : offsetWriteError(failed)));
+      context.outbox.addResponse(respond, answer(failed === undefined ? 'NONE' : offsetWriteError(failed)));
     },
   });
 }

@@ -1,10 +1,10 @@
 import { groupWriteError } from '@milena/coordinator';
-import { forgettingOfShareGroup, type CoordinatorRecord, type GroupImage } from '@milena/group-metadata';
+import { shareGroupTombstones, type CoordinatorRecord, type GroupImage } from '@milena/group-metadata';
 import type { ErrorName } from '@milena/model';
 import type { ClassicGroup } from '../classic-groups/classic-group';
 import type { GroupContext } from '../group-context';
-import { forgettingOf } from '../consumer-groups/forget-group';
-import { forgettingStreams } from '../streams-groups/leave-streams-group';
+import { consumerGroupTombstones } from '../consumer-groups/consumer-group-tombstones';
+import { streamsGroupTombstones } from '../streams-groups/leave-streams-group';
 import { offsetTombstones } from './delete-offsets';
 
 /** Maximum records per batch, to stay below the broker's batch size limit. */
@@ -26,7 +26,7 @@ export function deleteGroup(context: GroupContext, group: ClassicGroup, done: (e
 }
 
 /** Deletes a consumer, share or streams group and its offsets. Fails with NON_EMPTY_GROUP if it has members. */
-export function deleteKeptGroup(
+export function deleteModernGroup(
   context: GroupContext,
   groupId: string,
   kept: GroupImage,
@@ -66,14 +66,14 @@ function groupTombstones(groupId: string, kept: GroupImage | undefined): Coordin
   const records = kept === undefined ? [] : offsetTombstones(groupId, kept, () => true);
   if (kept?.metadata !== undefined) records.push({ type: 'GroupMetadata', groupId, value: undefined });
   if (kept?.consumer !== undefined) {
-    records.push(...forgettingOf(kept.consumer).map((change) => ({ ...change, groupId })));
+    records.push(...consumerGroupTombstones(kept.consumer).map((change) => ({ ...change, groupId })));
   }
   if (kept?.share !== undefined) {
-    const changes = forgettingOfShareGroup(kept.share);
+    const changes = shareGroupTombstones(kept.share);
     records.push(...changes.map((change) => ({ type: 'ShareGroup', groupId, change }) as const));
   }
   if (kept?.streams !== undefined) {
-    records.push(...forgettingStreams(kept.streams).map((change) => ({ ...change, groupId })));
+    records.push(...streamsGroupTombstones(kept.streams).map((change) => ({ ...change, groupId })));
   }
   return records;
 }

@@ -50,7 +50,7 @@ export function deleteOffsets(
     .filter(({ topic }) => !isRead(topic))
     .flatMap(({ topic, partitions }) =>
       partitions
-        .filter((partition) => isKept(image, { groupId, topic, partition }))
+        .filter((partition) => hasOffset(image, { groupId, topic, partition }))
         .map((partition) => offsetTombstone(groupId, topic, partition)),
     );
   const answer = (outcome: ErrorName): DeleteOffsetsResponse => ({
@@ -63,7 +63,7 @@ export function deleteOffsets(
       })),
     })),
   });
-  if (records.length === 0) return context.outbox.answer(respond, answer('NONE'));
+  if (records.length === 0) return context.outbox.addResponse(respond, answer('NONE'));
   const refused = answer('NONE');
   return context.outbox.write({
     operation: 'offset deletion',
@@ -71,12 +71,12 @@ export function deleteOffsets(
     settled: (failed) => {
       if (failed === undefined) context.outbox.count('offset deletion', records.length);
       const failure = failed === undefined ? undefined : { error: offsetWriteError(failed), topics: [] };
-      context.outbox.answer(respond, failure ?? refused);
+      context.outbox.addResponse(respond, failure ?? refused);
     },
   });
 }
 
-function isKept(image: GroupsImage, place: { groupId: string; topic: string; partition: number }): boolean {
+function hasOffset(image: GroupsImage, place: { groupId: string; topic: string; partition: number }): boolean {
   const { groupId, topic, partition } = place;
   return image.offset(groupId, topic, partition) !== undefined || image.isPending(groupId, topic, partition);
 }

@@ -21,7 +21,7 @@ export function isOffsetExpired(
   { topic, committed }: { readonly topic: string; readonly committed: CommittedOffset },
   { wallMs, retentionMs }: Retention,
 ): boolean {
-  return isOver(committed, expiryBegins(group, topic, committed), { wallMs, retentionMs });
+  return isRetentionExpired(committed, expiryBegins(group, topic, committed), { wallMs, retentionMs });
 }
 
 /**
@@ -33,10 +33,14 @@ export function isConsumerOffsetExpired(
   { topic, committed }: { readonly topic: string; readonly committed: CommittedOffset },
   retention: Retention,
 ): boolean {
-  return isOver(committed, subscribed.has(topic) ? undefined : committed.commitTimestamp, retention);
+  return isRetentionExpired(committed, subscribed.has(topic) ? undefined : committed.commitTimestamp, retention);
 }
 
-function isOver(committed: CommittedOffset, since: number | undefined, { wallMs, retentionMs }: Retention): boolean {
+function isRetentionExpired(
+  committed: CommittedOffset,
+  since: number | undefined,
+  { wallMs, retentionMs }: Retention,
+): boolean {
   if (since === undefined) return false;
   if (committed.expireTimestamp !== undefined) return wallMs >= committed.expireTimestamp;
   return wallMs - since >= retentionMs;

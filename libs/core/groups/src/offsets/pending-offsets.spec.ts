@@ -14,7 +14,7 @@ function end(id: number, outcome: 'commit' | 'abort'): CoordinatorRecord {
 }
 
 /** Replays the records and returns the committed offset, and the error of an OffsetFetch with `requireStable`. */
-function told(...records: readonly CoordinatorRecord[]): string {
+function fetchedAfter(...records: readonly CoordinatorRecord[]): string {
   const image = GroupsImage.empty.replay(records);
   const of = (requireStable: boolean) => {
     const topics = [{ topic: 't', partitions: [0] }];
@@ -25,18 +25,18 @@ function told(...records: readonly CoordinatorRecord[]): string {
 
 describe('offsets committed in a transaction', () => {
   it('take effect when the transaction commits, and never if it aborts', () => {
-    expect(told(commit(1), commit(5, 7))).toBe('1 UNSTABLE_OFFSET_COMMIT');
-    expect(told(commit(1), commit(5, 7), end(7, 'commit'))).toBe('5 NONE');
-    expect(told(commit(1), commit(5, 7), end(7, 'abort'))).toBe('1 NONE');
-    expect(told(commit(5, 7), end(8, 'commit'))).toBe('-1 UNSTABLE_OFFSET_COMMIT');
-    expect(told(commit(5, 7), commit(6, 7), end(7, 'commit'))).toBe('6 NONE');
+    expect(fetchedAfter(commit(1), commit(5, 7))).toBe('1 UNSTABLE_OFFSET_COMMIT');
+    expect(fetchedAfter(commit(1), commit(5, 7), end(7, 'commit'))).toBe('5 NONE');
+    expect(fetchedAfter(commit(1), commit(5, 7), end(7, 'abort'))).toBe('1 NONE');
+    expect(fetchedAfter(commit(5, 7), end(8, 'commit'))).toBe('-1 UNSTABLE_OFFSET_COMMIT');
+    expect(fetchedAfter(commit(5, 7), commit(6, 7), end(7, 'commit'))).toBe('6 NONE');
   });
 
   it('replace only offsets that precede them in the log', () => {
-    expect(told(commit(5, 7), commit(2), end(7, 'commit'))).toBe('2 NONE');
-    expect(told(commit(5, 7), commit(6, 8), end(8, 'commit'), end(7, 'commit'))).toBe('6 NONE');
-    expect(told(commit(5, 7), commit(6, 8), end(7, 'commit'))).toBe('5 UNSTABLE_OFFSET_COMMIT');
-    expect(told(commit(5, 7), commit(6, 8), end(7, 'commit'), end(8, 'abort'))).toBe('5 NONE');
+    expect(fetchedAfter(commit(5, 7), commit(2), end(7, 'commit'))).toBe('2 NONE');
+    expect(fetchedAfter(commit(5, 7), commit(6, 8), end(8, 'commit'), end(7, 'commit'))).toBe('6 NONE');
+    expect(fetchedAfter(commit(5, 7), commit(6, 8), end(7, 'commit'))).toBe('5 UNSTABLE_OFFSET_COMMIT');
+    expect(fetchedAfter(commit(5, 7), commit(6, 8), end(7, 'commit'), end(8, 'abort'))).toBe('5 NONE');
   });
 
   it('leave no group behind after an abort if the group had no other state', () => {

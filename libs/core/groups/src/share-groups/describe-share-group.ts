@@ -1,5 +1,5 @@
 import {
-  NEW_SHARE_POSITION,
+  INITIAL_SHARE_ASSIGNMENT,
   NO_STATE,
   type GroupsImage,
   type Partitions,
@@ -10,7 +10,7 @@ import {
 import type { ErrorName } from '@milena/model';
 
 /** A share group member as ShareGroupDescribe reports it. */
-export interface DescribedSharer extends ShareMember {
+export interface DescribedShareMember extends ShareMember {
   readonly memberId: string;
   readonly epoch: number;
   readonly assigned: Partitions;
@@ -24,7 +24,7 @@ export interface ShareGroupDescription {
   readonly state: 'Empty' | 'Stable';
   readonly epoch: number;
   readonly assignmentEpoch: number;
-  readonly members: readonly DescribedSharer[];
+  readonly members: readonly DescribedShareMember[];
   /** The partitions whose share state is initialized or initializing. */
   readonly states: StatePartitions;
 }
@@ -52,7 +52,7 @@ export function describeShareGroup(image: GroupsImage, groupId: string): ShareGr
     assignmentEpoch,
     states,
     members: [...members].map(([memberId, member]) => {
-      const position = positions.get(memberId) ?? NEW_SHARE_POSITION;
+      const position = positions.get(memberId) ?? INITIAL_SHARE_ASSIGNMENT;
       return { ...member, memberId, epoch: position.epoch, assigned: position.assigned };
     }),
   };

@@ -11,7 +11,7 @@ import type { ShareGroupSettings } from '../group-settings';
 import type { TopicsView } from '../topics-view';
 
 /** The configuration, topic metadata and time that share group decisions depend on. */
-export interface ShareSurroundings {
+export interface ShareGroupEnvironment {
   readonly settings: ShareGroupSettings;
   readonly topics: TopicsView;
   /** Wall-clock time in ms. */
@@ -25,7 +25,7 @@ export class ShareGroupEdit {
   constructor(
     readonly groupId: string,
     public group: ShareGroup,
-    readonly around: ShareSurroundings,
+    readonly around: ShareGroupEnvironment,
   ) {}
 
   write(change: ShareGroupChange): void {
@@ -44,7 +44,7 @@ export class ShareGroupEdit {
   }
 
   /** Marks subscribed partitions that have no share state yet as initializing. */
-  wantStates(): void {
+  markInitializing(): void {
     const { initializing, initialized } = this.group.state;
     const wanted = new Map(initializing);
     for (const name of this.#topicNames()) {
@@ -62,7 +62,7 @@ export class ShareGroupEdit {
   }
 
   /** Marks the partitions' share state as initialized and bumps the group epoch, so that they can be assigned. */
-  hasStates(partitions: Partitions): void {
+  markInitialized(partitions: Partitions): void {
     const initializing = new Map(this.group.state.initializing);
     const initialized = new Map(this.#existing(this.group.state.initialized));
     for (const [topicId, done] of partitions) {

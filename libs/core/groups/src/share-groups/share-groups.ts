@@ -2,11 +2,16 @@ import { groupWriteError } from '@milena/coordinator';
 import { NEW_SHARE_GROUP, type Partitions, type ShareGroup } from '@milena/group-metadata';
 import { failure, success, type ErrorName, type Result } from '@milena/model';
 import { GROUPS_MAX } from '../classic-groups/groups';
-import { JOINS, LEAVES, refusedHeartbeat, type ConsumerHeartbeatResponse } from '../consumer-groups/consumer-heartbeat';
+import {
+  JOIN_GROUP_MEMBER_EPOCH,
+  LEAVE_GROUP_MEMBER_EPOCH,
+  failedHeartbeat,
+  type ConsumerHeartbeatResponse,
+} from '../consumer-groups/consumer-heartbeat';
 import { MemberDeadlines } from '../consumer-groups/member-deadlines';
 import type { GroupContext } from '../group-context';
 import type { Respond } from '../outbox';
-import { followShareGroup } from './follow-share-group';
+import { handleShareHeartbeat } from './handle-share-heartbeat';
 import { ShareGroupEdit } from './share-group-edit';
 import { shareHeartbeatProblem, type ShareHeartbeatRequest } from './share-heartbeat';
 
@@ -15,13 +20,13 @@ export class ShareGroups {
   readonly #deadlines: MemberDeadlines;
 
   constructor(private readonly context: GroupContext) {
-    this.#deadlines = new MemberDeadlines(context, (groupId, memberId) => this.#giveUp(groupId, memberId));
+    this.#deadlines = new MemberDeadlines(context, (groupId, memberId) => this.#fenceMember(groupId, memberId));
   }
 
   /** Starts the timeouts of the persisted members, giving each a full session timeout to find this coordinator. */
   load(): void {
     for (const [groupId, { share }] of this.context.image().entries()) {
-      for (const memberId of share?.members.keys() ?? []) this.#isAlive(groupId, memberId);
+      for (const memberId of share?.members.keys() ?? []) this.#resetSessionTimeout(groupId, memberId);
     }
   }
 
@@ -31,42 +36,47 @@ export class ShareGroups {
 
   heartbeat(request: ShareHeartbeatRequest, respond: Respond<ConsumerHeartbeatResponse>): void {
     const refuse = (error: ErrorName, message: string): void =>
-      this.context.outbox.answer(respond, refusedHeartbeat({ error, message }));
+      this.context.outbox.addResponse(respond, failedHeartbeat({ error, message }));
     const problem = shareHeartbeatProblem(request);
     if (problem !== undefined) return refuse(problem.error, problem.message);
     const { groupId, memberId, memberEpoch } = request;
-    const found = this.#findOrMake(groupId, memberEpoch);
+    const found = this.#findOrCreate(groupId, memberEpoch);
     if (!found.ok) return refuse(found.error.code, found.error.message);
     const edit = found.value;
-    if (memberEpoch === LEAVES) {
+    if (memberEpoch === LEAVE_GROUP_MEMBER_EPOCH) {
       if (!edit.group.members.has(memberId))
         return refuse('UNKNOWN_MEMBER_ID', `Member ${memberId} is not a member of the group.`);
       remove(edit, memberId);
-      return this.#answerWhenKept(edit, respond, { error: 'NONE', memberId, memberEpoch, heartbeatIntervalMs: 0 });
+      return this.#respondWhenCommitted(edit, respond, {
+        error: 'NONE',
+        memberId,
+        memberEpoch,
+        heartbeatIntervalMs: 0,
+      });
     }
-    const followed = followShareGroup(edit, request);
+    const followed = handleShareHeartbeat(edit, request);
     if (!followed.ok) return refuse(followed.error.code, followed.error.message);
-    this.#isAlive(groupId, memberId);
-    this.#answerWhenKept(edit, respond, followed.value);
+    this.#resetSessionTimeout(groupId, memberId);
+    this.#respondWhenCommitted(edit, respond, followed.value);
   }
 
   /**
    * Records that the partitions' share state is initialized. Creates the group if needed, as when an admin client sets
    * its offsets.
    */
-  hasStates(groupId: string, partitions: Partitions, respond: Respond<ErrorName>): void {
-    const edit = new ShareGroupEdit(groupId, this.find(groupId) ?? NEW_SHARE_GROUP, this.#around(groupId));
-    edit.hasStates(partitions);
+  onStatesInitialized(groupId: string, partitions: Partitions, respond: Respond<ErrorName>): void {
+    const edit = new ShareGroupEdit(groupId, this.find(groupId) ?? NEW_SHARE_GROUP, this.#environment(groupId));
+    edit.markInitialized(partitions);
     this.#write(edit, 'states of a share group', respond);
   }
 
   /**
    * Records that the topics' share state was deleted. It is initialized again if the group subscribes to them later.
    */
-  forgetTopics(groupId: string, topicIds: ReadonlySet<string>, respond: Respond<ErrorName>): void {
+  onStatesDeleted(groupId: string, topicIds: ReadonlySet<string>, respond: Respond<ErrorName>): void {
     const group = this.find(groupId);
-    if (group === undefined) return this.context.outbox.answer(respond, 'GROUP_ID_NOT_FOUND');
-    const edit = new ShareGroupEdit(groupId, group, this.#around(groupId));
+    if (group === undefined) return this.context.outbox.addResponse(respond, 'GROUP_ID_NOT_FOUND');
+    const edit = new ShareGroupEdit(groupId, group, this.#environment(groupId));
     const [initializing, initialized] = [group.state.initializing, group.state.initialized].map(
       (partitions) => new Map([...partitions].filter(([topicId]) => !topicIds.has(topicId))),
     );
@@ -76,49 +86,50 @@ export class ShareGroups {
     this.#write(edit, 'topics of a share group', respond);
   }
 
-  #findOrMake(groupId: string, memberEpoch: number): Result<ShareGroupEdit> {
+  #findOrCreate(groupId: string, memberEpoch: number): Result<ShareGroupEdit> {
     const kept = this.context.image().group(groupId);
-    const isNew = kept === undefined && memberEpoch === JOINS;
+    const isNew = kept === undefined && memberEpoch === JOIN_GROUP_MEMBER_EPOCH;
     const group = isNew ? NEW_SHARE_GROUP : kept?.share;
     if (group === undefined) return failure('GROUP_ID_NOT_FOUND', `Share group ${groupId} not found.`);
     if (isNew && this.#deadlines.groupCount >= GROUPS_MAX) {
       return failure('COORDINATOR_NOT_AVAILABLE', 'The coordinator has reached its maximum number of groups.');
     }
-    return success(new ShareGroupEdit(groupId, group, this.#around(groupId)));
+    return success(new ShareGroupEdit(groupId, group, this.#environment(groupId)));
   }
 
-  #around(groupId: string) {
+  #environment(groupId: string) {
     const { shareSettings, topics, now } = this.context;
     return { settings: shareSettings(groupId), topics: topics(), nowMs: now().wallMs };
   }
 
-  #isAlive(groupId: string, memberId: string): void {
-    this.#deadlines.isAlive(groupId, memberId, this.context.shareSettings(groupId).sessionTimeoutMs);
+  #resetSessionTimeout(groupId: string, memberId: string): void {
+    this.#deadlines.resetSessionTimeout(groupId, memberId, this.context.shareSettings(groupId).sessionTimeoutMs);
   }
 
-  #giveUp(groupId: string, memberId: string): void {
+  #fenceMember(groupId: string, memberId: string): void {
     // Other members may have been fenced in this step. Flush, so that the image includes those records.
     this.context.outbox.flush();
     const group = this.find(groupId);
     const member = group?.members.get(memberId);
-    if (group === undefined || member === undefined) return this.#deadlines.forget(groupId, memberId);
+    if (group === undefined || member === undefined) return this.#deadlines.cancelAll(groupId, memberId);
     this.context.logger.info('fencing group member', { groupId, memberId, why: 'session timeout expired' });
-    const edit = new ShareGroupEdit(groupId, group, this.#around(groupId));
+    const edit = new ShareGroupEdit(groupId, group, this.#environment(groupId));
     remove(edit, memberId);
     this.#write(edit, 'member of a share group given up', () => {
       const present = this.find(groupId)?.members.get(memberId);
-      this.#deadlines.wasGivenUp(groupId, memberId, { member, present });
+      this.#deadlines.onFenceSettled(groupId, memberId, { member, present });
     });
   }
 
-  #answerWhenKept(
+  #respondWhenCommitted(
     edit: ShareGroupEdit,
     respond: Respond<ConsumerHeartbeatResponse>,
     response: ConsumerHeartbeatResponse,
   ): void {
     this.#write(edit, 'share heartbeat', (error) => {
-      if (response.memberEpoch === LEAVES && error === 'NONE') this.#deadlines.forget(edit.groupId, response.memberId);
-      respond(error === 'NONE' ? response : refusedHeartbeat({ error }));
+      if (response.memberEpoch === LEAVE_GROUP_MEMBER_EPOCH && error === 'NONE')
+        this.#deadlines.cancelAll(edit.groupId, response.memberId);
+      respond(error === 'NONE' ? response : failedHeartbeat({ error }));
     });
   }
 
@@ -131,7 +142,7 @@ export class ShareGroups {
     outbox.write({
       operation,
       records,
-      settled: (error) => outbox.answer(settled, error === undefined ? 'NONE' : groupWriteError(error)),
+      settled: (error) => outbox.addResponse(settled, error === undefined ? 'NONE' : groupWriteError(error)),
     });
   }
 }

@@ -1,5 +1,5 @@
-import type { ConsumerHeartbeatRequest, Refusal } from '../consumer-groups/consumer-heartbeat';
-import { LEAVES } from '../consumer-groups/consumer-heartbeat';
+import type { ConsumerHeartbeatRequest, HeartbeatError } from '../consumer-groups/consumer-heartbeat';
+import { LEAVE_GROUP_MEMBER_EPOCH } from '../consumer-groups/consumer-heartbeat';
 
 /**
  * A ShareGroupHeartbeat request, with which a member joins, stays in or leaves a group. Undefined fields are unchanged.
@@ -10,13 +10,13 @@ export type ShareHeartbeatRequest = Pick<
 >;
 
 /** Validates a ShareGroupHeartbeat request independently of group state. The only error is INVALID_REQUEST. */
-export function shareHeartbeatProblem(request: ShareHeartbeatRequest): Refusal | undefined {
+export function shareHeartbeatProblem(request: ShareHeartbeatRequest): HeartbeatError | undefined {
   const { groupId, memberId, memberEpoch, rackId, topicNames } = request;
-  const invalid = (message: string): Refusal => ({ error: 'INVALID_REQUEST', message });
+  const invalid = (message: string): HeartbeatError => ({ error: 'INVALID_REQUEST', message });
   if (groupId === '') return invalid('GroupId must not be empty.');
   if (memberId === '') return invalid('MemberId must not be empty.');
   if (rackId === '') return invalid('RackId must not be empty.');
-  if (memberEpoch < LEAVES) return invalid(`MemberEpoch ${memberEpoch} is invalid.`);
+  if (memberEpoch < LEAVE_GROUP_MEMBER_EPOCH) return invalid(`MemberEpoch ${memberEpoch} is invalid.`);
   const saysNothing = memberEpoch === 0 && (topicNames === undefined || topicNames.length === 0);
   return saysNothing ? invalid('SubscribedTopicNames must be provided when joining.') : undefined;
 }

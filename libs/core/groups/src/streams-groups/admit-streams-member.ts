@@ -1,14 +1,14 @@
 import {
   areTasksWithin,
   eachTask,
-  NEW_STREAMS_POSITION,
+  INITIAL_STREAMS_ASSIGNMENT,
   NO_TASKS,
-  TasksEdit,
-  type StreamsPosition,
+  TasksBuilder,
+  type StreamsCurrentAssignment,
 } from '@milena/group-metadata';
 import { failure, success, type Result } from '@milena/model';
-import { instanceProblem } from '../consumer-groups/admit-member';
-import { JOINS, STEPS_OUT } from '../consumer-groups/consumer-heartbeat';
+import { validateInstanceId } from '../consumer-groups/admit-member';
+import { JOIN_GROUP_MEMBER_EPOCH, LEAVE_GROUP_STATIC_MEMBER_EPOCH } from '../consumer-groups/consumer-heartbeat';
 import type { StreamsHeartbeatRequest } from './streams-heartbeat';
 import type { StreamsEdit } from './streams-edit';
 
@@ -21,15 +21,15 @@ export function admitStreamsMember(edit: StreamsEdit, request: StreamsHeartbeatR
   const { memberId, memberEpoch, instanceId } = request;
   const { members, staticMembers, positions } = edit.group;
   const holder = instanceId === undefined ? undefined : staticMembers.get(instanceId);
-  if (memberEpoch !== JOINS) return staysMember(edit, request, holder);
+  if (memberEpoch !== JOIN_GROUP_MEMBER_EPOCH) return validateExistingMember(edit, request, holder);
   if (holder !== undefined) {
     const position = positions.get(holder);
-    if (position?.epoch !== STEPS_OUT)
+    if (position?.epoch !== LEAVE_GROUP_STATIC_MEMBER_EPOCH)
       return failure(
         'UNRELEASED_INSTANCE_ID',
         `The instance id is still in use by member ${holder}, which must leave first.`,
       );
-    takePlace(edit, holder, memberId, position);
+    replaceStreamsMember(edit, holder, memberId, position);
     return success(undefined);
   }
   const { membersMax } = edit.around.settings;
@@ -37,15 +37,19 @@ export function admitStreamsMember(edit: StreamsEdit, request: StreamsHeartbeatR
   return failure('GROUP_MAX_SIZE_REACHED', `The streams group has reached its maximum size of ${membersMax} members.`);
 }
 
-function staysMember(edit: StreamsEdit, request: StreamsHeartbeatRequest, holder: string | undefined): Result<void> {
+function validateExistingMember(
+  edit: StreamsEdit,
+  request: StreamsHeartbeatRequest,
+  holder: string | undefined,
+): Result<void> {
   const { memberId, memberEpoch, instanceId, owned } = request;
   if (instanceId !== undefined) {
-    const problem = instanceProblem(instanceId, holder, memberId);
+    const problem = validateInstanceId(instanceId, holder, memberId);
     if (!problem.ok) return problem;
   }
   if (!edit.group.members.has(memberId))
     return failure('UNKNOWN_MEMBER_ID', `Member ${memberId} is not a member of the group.`);
-  const { epoch, previousEpoch, assigned } = edit.group.positions.get(memberId) ?? NEW_STREAMS_POSITION;
+  const { epoch, previousEpoch, assigned } = edit.group.positions.get(memberId) ?? INITIAL_STREAMS_ASSIGNMENT;
   if (memberEpoch === epoch) return success(undefined);
   // The response with the new epoch may have been lost. That is safe if the member owns only tasks assigned to it.
   const missedAnswer = memberEpoch === previousEpoch && owned !== undefined && areTasksWithin(owned, assigned);
@@ -57,30 +61,39 @@ function staysMember(edit: StreamsEdit, request: StreamsHeartbeatRequest, holder
 }
 
 /** Replaces a static member that left temporarily. The new member inherits its current and target assignments. */
-function takePlace(edit: StreamsEdit, formerId: string, memberId: string, position: StreamsPosition): void {
+function replaceStreamsMember(
+  edit: StreamsEdit,
+  formerId: string,
+  memberId: string,
+  position: StreamsCurrentAssignment,
+): void {
   const member = edit.group.members.get(formerId);
   const target = edit.group.targets.get(formerId) ?? NO_TASKS;
-  if (formerId !== memberId) forgetStreamsMember(edit, formerId);
+  if (formerId !== memberId) writeStreamsMemberTombstones(edit, formerId);
   edit.writeMember(memberId, member);
   edit.writeTarget(memberId, target);
-  edit.writePosition(memberId, { ...position, epoch: JOINS, previousEpoch: JOINS });
+  edit.writeCurrentAssignment(memberId, {
+    ...position,
+    epoch: JOIN_GROUP_MEMBER_EPOCH,
+    previousEpoch: JOIN_GROUP_MEMBER_EPOCH,
+  });
 }
 
 /** Writes the tombstones of a streams group member. The caller decides whether to bump the group epoch. */
-export function forgetStreamsMember(edit: StreamsEdit, memberId: string): void {
-  edit.writePosition(memberId, undefined);
+export function writeStreamsMemberTombstones(edit: StreamsEdit, memberId: string): void {
+  edit.writeCurrentAssignment(memberId, undefined);
   edit.writeTarget(memberId, undefined);
   edit.writeMember(memberId, undefined);
 }
 
 /** Marks a static member as temporarily gone. Its tasks are not reassigned until its session expires. */
-export function stepOutOfStreams(edit: StreamsEdit, memberId: string): void {
-  const position = edit.group.positions.get(memberId) ?? NEW_STREAMS_POSITION;
-  if (position.epoch === STEPS_OUT) return;
-  const kept = new TasksEdit();
+export function leaveStreamsTemporarily(edit: StreamsEdit, memberId: string): void {
+  const position = edit.group.positions.get(memberId) ?? INITIAL_STREAMS_ASSIGNMENT;
+  if (position.epoch === LEAVE_GROUP_STATIC_MEMBER_EPOCH) return;
+  const kept = new TasksBuilder();
   for (const task of eachTask(position.assigned)) kept.add(...task);
-  edit.writePosition(memberId, {
-    epoch: STEPS_OUT,
+  edit.writeCurrentAssignment(memberId, {
+    epoch: LEAVE_GROUP_STATIC_MEMBER_EPOCH,
     previousEpoch: position.epoch,
     state: 'stable',
     assigned: kept.finish(),

@@ -1,5 +1,9 @@
-import { internalTopicsOf, isNoTask, type Topology } from '@milena/group-metadata';
-import { JOINS, STEPS_OUT, type Refusal } from '../consumer-groups/consumer-heartbeat';
+import { internalTopicsOf, hasNoTasks, type Topology } from '@milena/group-metadata';
+import {
+  JOIN_GROUP_MEMBER_EPOCH,
+  LEAVE_GROUP_STATIC_MEMBER_EPOCH,
+  type HeartbeatError,
+} from '../consumer-groups/consumer-heartbeat';
 import type { StreamsHeartbeatRequest } from './streams-heartbeat';
 
 /** Bounds the work that one heartbeat can cause. Kafka has no such limits. */
@@ -10,9 +14,10 @@ const INTERNAL_TOPICS_MAX = 10_000;
  * Validates a StreamsGroupHeartbeat request independently of group state. Errors: INVALID_REQUEST,
  * STREAMS_INVALID_TOPOLOGY.
  */
-export function streamsHeartbeatProblem(request: StreamsHeartbeatRequest): Refusal | undefined {
+export function streamsHeartbeatProblem(request: StreamsHeartbeatRequest): HeartbeatError | undefined {
   const { memberEpoch, topology } = request;
-  const message = emptyName(request) ?? (memberEpoch === JOINS ? joinProblem(request) : stayProblem(request));
+  const message =
+    emptyName(request) ?? (memberEpoch === JOIN_GROUP_MEMBER_EPOCH ? joinProblem(request) : stayProblem(request));
   if (message !== undefined) return { error: 'INVALID_REQUEST', message };
   const problem = topology === undefined ? undefined : topologyProblem(topology);
   return problem === undefined ? undefined : { error: 'STREAMS_INVALID_TOPOLOGY', message: problem };
@@ -29,14 +34,14 @@ function emptyName({ groupId, memberId, instanceId, rackId, topology }: StreamsH
 
 function joinProblem({ rebalanceTimeoutMs, topology, owned }: StreamsHeartbeatRequest): string | undefined {
   if (rebalanceTimeoutMs === undefined) return 'RebalanceTimeoutMs must be provided when joining.';
-  if (owned !== undefined && !isNoTask(owned))
+  if (owned !== undefined && !hasNoTasks(owned))
     return 'ActiveTasks, StandbyTasks and WarmupTasks must be empty when joining.';
   return topology === undefined ? 'Topology must be provided when joining.' : undefined;
 }
 
 function stayProblem({ memberEpoch, instanceId, topology }: StreamsHeartbeatRequest): string | undefined {
-  if (memberEpoch < STEPS_OUT) return `MemberEpoch ${memberEpoch} is invalid.`;
-  const isDynamic = instanceId === undefined && memberEpoch === STEPS_OUT;
+  if (memberEpoch < LEAVE_GROUP_STATIC_MEMBER_EPOCH) return `MemberEpoch ${memberEpoch} is invalid.`;
+  const isDynamic = instanceId === undefined && memberEpoch === LEAVE_GROUP_STATIC_MEMBER_EPOCH;
   if (isDynamic) return 'InstanceId must be provided to leave temporarily (member epoch -2).';
   return topology === undefined ? undefined : 'Topology can only be provided when joining.';
 }

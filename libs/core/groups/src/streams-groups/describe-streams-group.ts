@@ -1,5 +1,5 @@
 import {
-  NEW_STREAMS_POSITION,
+  INITIAL_STREAMS_ASSIGNMENT,
   NO_TASKS,
   streamsStateOf,
   tasksOf,
@@ -13,9 +13,9 @@ import {
 import type { ErrorName } from '@milena/model';
 import type { TopicsView } from '../topics-view';
 import { configureTopology } from './configured-topology';
-import { readBy } from './endpoints';
-import type { GroupNotes } from './group-notes';
-import type { ReadPartitions, TaskOffsets } from './streams-heartbeat';
+import { inputPartitionsOf } from './endpoints';
+import type { StreamsTransientState } from './streams-transient-state';
+import type { InputPartitions, TaskOffsets } from './streams-heartbeat';
 
 /** A streams group member as StreamsGroupDescribe reports it. */
 export interface DescribedStreamsMember extends StreamsMember {
@@ -24,7 +24,7 @@ export interface DescribedStreamsMember extends StreamsMember {
   readonly assigned: Tasks;
   readonly target: Tasks;
   /** The input partitions of the member's active tasks. */
-  readonly reads: readonly ReadPartitions[];
+  readonly reads: readonly InputPartitions[];
   readonly offsets: TaskOffsets;
   readonly endOffsets: TaskOffsets;
 }
@@ -54,7 +54,10 @@ export function missingStreamsGroup(groupId: string, error: ErrorName): StreamsG
 export function describeStreamsGroup(
   image: GroupsImage,
   groupId: string,
-  { topics, notes }: { readonly topics: TopicsView; readonly notes: Pick<GroupNotes, 'restored'> | undefined },
+  {
+    topics,
+    notes,
+  }: { readonly topics: TopicsView; readonly notes: Pick<StreamsTransientState, 'restored'> | undefined },
 ): StreamsGroupDescription {
   const group = image.group(groupId)?.streams;
   const topology = group?.topology;
@@ -68,11 +71,11 @@ export function describeStreamsGroup(
     assignmentEpoch,
     topology: countedTopology(topology, topics),
     members: [...members].map(([memberId, member]) => {
-      const position = positions.get(memberId) ?? NEW_STREAMS_POSITION;
+      const position = positions.get(memberId) ?? INITIAL_STREAMS_ASSIGNMENT;
       const { offsets = NO_OFFSETS, endOffsets = NO_OFFSETS } = notes?.restored.get(memberId) ?? {};
       const assigned = tasksOf(position.assigned);
       const target = targets.get(memberId) ?? NO_TASKS;
-      const reads = readBy(assigned.active, topology, topics);
+      const reads = inputPartitionsOf(assigned.active, topology, topics);
       return { ...member, memberId, epoch: position.epoch, assigned, target, reads, offsets, endOffsets };
     }),
   };

@@ -1,6 +1,6 @@
 import { sourcesOf, tasksOf, type Partitions, type StreamsGroup, type Topology } from '@milena/group-metadata';
 import type { TopicsView } from '../topics-view';
-import type { EndpointPartitions, ReadPartitions } from './streams-heartbeat';
+import type { EndpointPartitions, InputPartitions } from './streams-heartbeat';
 
 /** Returns the input partitions of each member that has an interactive query endpoint. */
 export function endpointsOf(
@@ -11,13 +11,17 @@ export function endpointsOf(
     const position = positions.get(memberId);
     if (userEndpoint === undefined || position === undefined || topology === undefined) return [];
     const { active, standby, warmup } = tasksOf(position.assigned);
-    const copies = [standby, warmup].flatMap((tasks) => readBy(tasks, topology, topics));
-    return [{ endpoint: userEndpoint, active: readBy(active, topology, topics), standby: copies }];
+    const copies = [standby, warmup].flatMap((tasks) => inputPartitionsOf(tasks, topology, topics));
+    return [{ endpoint: userEndpoint, active: inputPartitionsOf(active, topology, topics), standby: copies }];
   });
 }
 
 /** Returns the input partitions of the given tasks. */
-export function readBy(tasks: Partitions, { subtopologies }: Topology, topics: TopicsView): readonly ReadPartitions[] {
+export function inputPartitionsOf(
+  tasks: Partitions,
+  { subtopologies }: Topology,
+  topics: TopicsView,
+): readonly InputPartitions[] {
   return subtopologies.flatMap((subtopology) => {
     const partitions = [...(tasks.get(subtopology.subtopologyId) ?? [])].sort((left, right) => left - right);
     return [...sourcesOf(subtopology)].flatMap((topic) => {

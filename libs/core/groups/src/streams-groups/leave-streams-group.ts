@@ -1,7 +1,7 @@
 import type { StreamsGroup, StreamsGroupChange } from '@milena/group-metadata';
 import { failure, success, type Result } from '@milena/model';
-import { instanceProblem } from '../consumer-groups/admit-member';
-import { forgetStreamsMember } from './admit-streams-member';
+import { validateInstanceId } from '../consumer-groups/admit-member';
+import { writeStreamsMemberTombstones } from './admit-streams-member';
 import type { StreamsHeartbeatRequest } from './streams-heartbeat';
 import type { StreamsEdit } from './streams-edit';
 
@@ -11,7 +11,7 @@ export function leavingStreamsMember(
   { memberId, instanceId }: StreamsHeartbeatRequest,
 ): Result<string> {
   if (instanceId !== undefined) {
-    const problem = instanceProblem(instanceId, staticMembers.get(instanceId), memberId);
+    const problem = validateInstanceId(instanceId, staticMembers.get(instanceId), memberId);
     if (!problem.ok) return problem;
   }
   return members.has(memberId)
@@ -21,7 +21,7 @@ export function leavingStreamsMember(
 
 /** Removes a streams member and bumps the group epoch, so that its tasks are reassigned. */
 export function removeStreamsMember(edit: StreamsEdit, memberId: string): void {
-  forgetStreamsMember(edit, memberId);
+  writeStreamsMemberTombstones(edit, memberId);
   const { epoch, topicsHash, validatedTopologyEpoch, assignmentConfigs, members } = edit.group;
   const next = { epoch: epoch + 1, topicsHash, validatedTopologyEpoch, assignmentConfigs };
   edit.write({ type: 'StreamsGroupMetadata', value: next });
@@ -35,7 +35,7 @@ export function removeStreamsMember(edit: StreamsEdit, memberId: string): void {
  * Returns the tombstones that delete a streams group. The epoch comes last, so that an interrupted deletion can be
  * retried.
  */
-export function forgettingStreams({ members, positions, targets }: StreamsGroup): readonly StreamsGroupChange[] {
+export function streamsGroupTombstones({ members, positions, targets }: StreamsGroup): readonly StreamsGroupChange[] {
   const value = undefined;
   return [
     ...[...positions.keys()].map((memberId) => ({ type: 'StreamsGroupCurrentMember', memberId, value }) as const),

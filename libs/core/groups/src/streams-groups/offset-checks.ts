@@ -1,4 +1,4 @@
-import { NEW_STREAMS_POSITION, sourcesOf, type StreamsGroup } from '@milena/group-metadata';
+import { INITIAL_STREAMS_ASSIGNMENT, sourcesOf, type StreamsGroup } from '@milena/group-metadata';
 import type { GroupMembership } from '../offsets/validate-offset-commit';
 
 /** The members of a streams group, for the validation of OffsetCommit and OffsetFetch. A member owns the partitions of its active tasks. */
@@ -7,7 +7,7 @@ export function streamsMembership(group: StreamsGroup): GroupMembership {
     isEmpty: group.members.isEmpty(),
     member(memberId) {
       if (!group.members.has(memberId)) return undefined;
-      const { epoch, assigned, revoking } = group.positions.get(memberId) ?? NEW_STREAMS_POSITION;
+      const { epoch, assigned, revoking } = group.positions.get(memberId) ?? INITIAL_STREAMS_ASSIGNMENT;
       // Only a commit with an older epoch needs the topology.
       let subtopologyIds: ReadonlyMap<string, string> | undefined;
       return {
@@ -31,6 +31,6 @@ function subtopologyIdsByTopic({ topology }: StreamsGroup): ReadonlyMap<string, 
 }
 
 /** Returns the input topics of a streams group, whose offsets are retained. Empty if the group has no members. */
-export function readByStreams({ members, topology }: StreamsGroup): ReadonlySet<string> {
+export function streamsInputTopics({ members, topology }: StreamsGroup): ReadonlySet<string> {
   return new Set(members.isEmpty() ? [] : topology?.subtopologies.flatMap((each) => [...sourcesOf(each)]));
 }

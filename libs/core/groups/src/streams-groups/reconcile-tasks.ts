@@ -2,20 +2,20 @@ import {
   eachTask,
   hasSameTasks,
   haveTaskInCommon,
-  isNoTask,
-  NEW_STREAMS_POSITION,
+  hasNoTasks,
+  INITIAL_STREAMS_ASSIGNMENT,
   NO_TASKS,
   taskKey,
-  TasksEdit,
+  TasksBuilder,
   type StreamsGroup,
-  type StreamsPosition,
+  type StreamsCurrentAssignment,
   type TaskRole,
   type Tasks,
 } from '@milena/group-metadata';
 import { inEpoch } from '../consumer-groups/reconcile';
 
 /** A member's task, with the epoch in which it was assigned. */
-type HeldTask = readonly [role: TaskRole, subtopologyId: string, partition: number, since: number];
+type OwnedTask = readonly [role: TaskRole, subtopologyId: string, partition: number, since: number];
 
 /**
  * Computes a streams member's next step towards its target assignment. The member first revokes tasks in its old epoch.
@@ -23,17 +23,21 @@ type HeldTask = readonly [role: TaskRole, subtopologyId: string, partition: numb
  * promoted stays a standby until then; a demoted active task becomes a standby at once. Returns the current assignment
  * unchanged if there is nothing to do.
  */
-export function reconcileTasks(group: StreamsGroup, memberId: string, owned: Tasks | undefined): StreamsPosition {
-  const position = group.positions.get(memberId) ?? NEW_STREAMS_POSITION;
+export function reconcileTasks(
+  group: StreamsGroup,
+  memberId: string,
+  owned: Tasks | undefined,
+): StreamsCurrentAssignment {
+  const position = group.positions.get(memberId) ?? INITIAL_STREAMS_ASSIGNMENT;
   const { state, epoch, revoking } = position;
-  const stillHas = (tasks: StreamsPosition['revoking']): boolean =>
-    !isNoTask(tasks) && (owned === undefined || haveTaskInCommon(owned, tasks));
+  const stillHas = (tasks: StreamsCurrentAssignment['revoking']): boolean =>
+    !hasNoTasks(tasks) && (owned === undefined || haveTaskInCommon(owned, tasks));
   const hasFollowed = state === 'stable' && epoch === group.assignmentEpoch;
   if (hasFollowed || (state === 'unrevoked' && stillHas(revoking))) return position;
   const target = group.targets.get(memberId) ?? NO_TASKS;
-  const { kept, unwanted } = sort(position, target);
+  const { kept, unwanted } = splitByTarget(position, target);
   if (stillHas(unwanted)) {
-    return { ...inEpoch(position, epoch), state: 'unrevoked', assigned: gathered(kept.values()), revoking: unwanted };
+    return { ...inEpoch(position, epoch), state: 'unrevoked', assigned: buildTasks(kept.values()), revoking: unwanted };
   }
   let awaitsOthers = false;
   for (const [role, ...task] of eachTask(target)) {
@@ -43,16 +47,16 @@ export function reconcileTasks(group: StreamsGroup, memberId: string, owned: Tas
     else awaitsOthers = true;
   }
   const next = awaitsOthers ? 'unreleased' : 'stable';
-  const now = gathered(kept.values());
+  const now = buildTasks(kept.values());
   if (next === state && epoch === group.assignmentEpoch && hasSameTasks(now, position.assigned)) return position;
   return { ...inEpoch(position, group.assignmentEpoch), state: next, assigned: now, revoking: NO_TASKS };
 }
 
 /** Splits a member's tasks into those it keeps and those it must revoke. */
-function sort({ assigned }: StreamsPosition, target: Tasks) {
+function splitByTarget({ assigned }: StreamsCurrentAssignment, target: Tasks) {
   const wanted = new Map([...eachTask(target)].map(([role, ...task]) => [taskKey(...task), role]));
-  const kept = new Map<string, HeldTask>();
-  const unwanted: HeldTask[] = [];
+  const kept = new Map<string, OwnedTask>();
+  const unwanted: OwnedTask[] = [];
   for (const [role, ...task] of eachTask(assigned)) {
     const [subtopologyId, partition] = task;
     const since = assigned[role].get(subtopologyId)?.get(partition) ?? 0;
@@ -61,11 +65,11 @@ function sort({ assigned }: StreamsPosition, target: Tasks) {
     if (next === undefined || stopsProcessing) unwanted.push([role, ...task, since]);
     if (next !== undefined) kept.set(taskKey(...task), [next === 'active' ? role : next, ...task, since]);
   }
-  return { kept, unwanted: gathered(unwanted) };
+  return { kept, unwanted: buildTasks(unwanted) };
 }
 
-function gathered(held: Iterable<HeldTask>): StreamsPosition['assigned'] {
-  const tasks = new TasksEdit();
+function buildTasks(held: Iterable<OwnedTask>): StreamsCurrentAssignment['assigned'] {
+  const tasks = new TasksBuilder();
   for (const task of held) tasks.add(...task);
   return tasks.finish();
 }

@@ -4,7 +4,7 @@ import {
   type StreamsGroup,
   type StreamsGroupChange,
   type StreamsMember,
-  type StreamsPosition,
+  type StreamsCurrentAssignment,
   type Tasks,
 } from '@milena/group-metadata';
 import type { StreamsGroupSettings, StreamsGroupTimes } from '../group-settings';
@@ -12,7 +12,7 @@ import type { TopicsView } from '../topics-view';
 import type { ConfiguredTopologies } from './configured-topology';
 
 /** The configuration, topic metadata and time that streams group decisions depend on. */
-export interface StreamsSurroundings {
+export interface StreamsGroupEnvironment {
   readonly settings: StreamsGroupSettings;
   readonly times: StreamsGroupTimes;
   readonly topics: TopicsView;
@@ -28,7 +28,7 @@ export class StreamsEdit {
   constructor(
     readonly groupId: string,
     public group: StreamsGroup,
-    readonly around: StreamsSurroundings,
+    readonly around: StreamsGroupEnvironment,
     /** Records to write ahead of the change. */
     before: readonly CoordinatorRecord[] = [],
   ) {
@@ -44,7 +44,7 @@ export class StreamsEdit {
     this.write({ type: 'StreamsGroupMember', memberId, value });
   }
 
-  writePosition(memberId: string, value: StreamsPosition | undefined): void {
+  writeCurrentAssignment(memberId: string, value: StreamsCurrentAssignment | undefined): void {
     this.write({ type: 'StreamsGroupCurrentMember', memberId, value });
   }
 

@@ -1,7 +1,7 @@
 import { groupWriteError } from '@milena/coordinator';
 import {
   NEW_STREAMS_GROUP,
-  NEW_STREAMS_POSITION,
+  INITIAL_STREAMS_ASSIGNMENT,
   type CoordinatorRecord,
   type GroupsImage,
   type StreamsGroup,
@@ -9,21 +9,25 @@ import {
 import { failure, success, type ErrorName, type Result } from '@milena/model';
 import type { ClassicGroup } from '../classic-groups/classic-group';
 import { GROUPS_MAX, type Groups } from '../classic-groups/groups';
-import { JOINS, LEAVES, STEPS_OUT } from '../consumer-groups/consumer-heartbeat';
+import {
+  JOIN_GROUP_MEMBER_EPOCH,
+  LEAVE_GROUP_MEMBER_EPOCH,
+  LEAVE_GROUP_STATIC_MEMBER_EPOCH,
+} from '../consumer-groups/consumer-heartbeat';
 import { MemberDeadlines } from '../consumer-groups/member-deadlines';
 import type { GroupContext } from '../group-context';
 import type { Respond } from '../outbox';
-import { stepOutOfStreams } from './admit-streams-member';
+import { leaveStreamsTemporarily } from './admit-streams-member';
 import { streamsHeartbeatProblem } from './check-streams-heartbeat';
 import { ConfiguredTopologies } from './configured-topology';
 import { describeStreamsGroup, type StreamsGroupDescription } from './describe-streams-group';
-import { followStreamsGroup } from './follow-streams-group';
-import { NotesOnGroups } from './group-notes';
-import { forgettingStreams, leavingStreamsMember, removeStreamsMember } from './leave-streams-group';
-import { shareTasks } from './share-tasks';
+import { handleStreamsHeartbeat } from './handle-streams-heartbeat';
+import { StreamsTransientStates } from './streams-transient-state';
+import { streamsGroupTombstones, leavingStreamsMember, removeStreamsMember } from './leave-streams-group';
+import { computeStreamsTargetAssignment } from './streams-target-assignment';
 import { StreamsEdit } from './streams-edit';
 import {
-  refusedStreamsHeartbeat,
+  failedStreamsHeartbeat,
   type StreamsHeartbeatRequest,
   type StreamsHeartbeatResponse,
 } from './streams-heartbeat';
@@ -40,23 +44,25 @@ interface Joined {
  */
 export class StreamsGroups {
   readonly #deadlines: MemberDeadlines;
-  readonly #notes: NotesOnGroups;
+  readonly #notes: StreamsTransientStates;
   readonly #topologies = new ConfiguredTopologies();
 
   constructor(
     private readonly context: GroupContext,
     private readonly classicGroups: Groups,
   ) {
-    this.#deadlines = new MemberDeadlines(context, (groupId, memberId, why) => this.#giveUp(groupId, memberId, why));
-    this.#notes = new NotesOnGroups(context, (groupId) => this.#shareFirst(groupId));
+    this.#deadlines = new MemberDeadlines(context, (groupId, memberId, why) =>
+      this.#fenceMember(groupId, memberId, why),
+    );
+    this.#notes = new StreamsTransientStates(context, (groupId) => this.#computeInitialAssignment(groupId));
   }
 
   /** Starts the timeouts of the persisted members, giving each a full session timeout to find this coordinator. */
   load(): void {
     for (const [groupId, { streams }] of this.context.image().entries()) {
       if (streams === undefined) continue;
-      const edit = new StreamsEdit(groupId, streams, this.#around(groupId));
-      for (const memberId of streams.members.keys()) this.#expect(edit, memberId, true);
+      const edit = new StreamsEdit(groupId, streams, this.#environment(groupId));
+      for (const memberId of streams.members.keys()) this.#scheduleTimeouts(edit, memberId, true);
     }
   }
 
@@ -66,30 +72,35 @@ export class StreamsGroups {
 
   heartbeat(request: StreamsHeartbeatRequest, respond: Respond<StreamsHeartbeatResponse>): void {
     const problem = streamsHeartbeatProblem(request);
-    if (problem !== undefined) return this.context.outbox.answer(respond, refusedStreamsHeartbeat(problem));
+    if (problem !== undefined) return this.context.outbox.addResponse(respond, failedStreamsHeartbeat(problem));
     const { groupId, memberId, memberEpoch } = request;
-    const found = memberEpoch === JOINS ? this.#findOrMake(groupId) : this.#existing(groupId);
-    if (!found.ok) return this.#refuse(found, respond);
+    const found = memberEpoch === JOIN_GROUP_MEMBER_EPOCH ? this.#findOrCreate(groupId) : this.#existing(groupId);
+    if (!found.ok) return this.#reject(found, respond);
     const { edit, classic } = found.value;
-    if (memberEpoch === LEAVES || memberEpoch === STEPS_OUT) return this.#leave(edit, request, respond);
+    if (memberEpoch === LEAVE_GROUP_MEMBER_EPOCH || memberEpoch === LEAVE_GROUP_STATIC_MEMBER_EPOCH)
+      return this.#leave(edit, request, respond);
     const isFirst = edit.group.members.isEmpty();
     const { initialRebalanceDelayMs } = edit.around.times;
-    if (isFirst && initialRebalanceDelayMs > 0) this.#notes.delayFirstSharing(groupId, initialRebalanceDelayMs);
-    const followed = followStreamsGroup(edit, request, { notes: this.#notes.of(groupId), deadlines: this.#deadlines });
+    if (isFirst && initialRebalanceDelayMs > 0)
+      this.#notes.startInitialRebalanceDelay(groupId, initialRebalanceDelayMs);
+    const followed = handleStreamsHeartbeat(edit, request, {
+      notes: this.#notes.of(groupId),
+      deadlines: this.#deadlines,
+    });
     if (!followed.ok) {
       if (isFirst) this.#forget(groupId);
-      return this.#refuse(followed, respond);
+      return this.#reject(followed, respond);
     }
     if (classic !== undefined) this.classicGroups.dissolve(classic);
     const hasMoved = edit.records.some((record) => record.type === 'StreamsGroupCurrentMember');
-    this.#expect(edit, memberId, hasMoved);
-    this.#answerWhenKept(edit, respond, followed.value);
+    this.#scheduleTimeouts(edit, memberId, hasMoved);
+    this.#respondWhenCommitted(edit, respond, followed.value);
   }
 
   /** Deletes an empty streams group so that a classic group can take its id. The committed offsets remain. */
-  forgetEmpty(groupId: string, group: StreamsGroup): void {
-    const edit = new StreamsEdit(groupId, group, this.#around(groupId));
-    for (const change of forgettingStreams(group)) edit.write(change);
+  removeEmptyGroup(groupId: string, group: StreamsGroup): void {
+    const edit = new StreamsEdit(groupId, group, this.#environment(groupId));
+    for (const change of streamsGroupTombstones(group)) edit.write(change);
     this.#write(edit, 'streams group becomes a classic one', () => undefined);
     // The rest of this step must see the group as deleted.
     this.context.outbox.flush();
@@ -103,7 +114,7 @@ export class StreamsGroups {
     });
   }
 
-  #around(groupId: string): StreamsEdit['around'] {
+  #environment(groupId: string): StreamsEdit['around'] {
     const { settings, streamsTimes, topics, now } = this.context;
     const { streamsGroups } = settings;
     const view = { times: streamsTimes(groupId), topics: topics(), topologies: this.#topologies };
@@ -113,14 +124,14 @@ export class StreamsGroups {
   #existing(groupId: string): Result<Joined> {
     const group = this.find(groupId);
     if (group === undefined) return failure('GROUP_ID_NOT_FOUND', `Streams group ${groupId} not found.`);
-    return success({ edit: new StreamsEdit(groupId, group, this.#around(groupId)) });
+    return success({ edit: new StreamsEdit(groupId, group, this.#environment(groupId)) });
   }
 
   /**
    * Returns the streams group for a joining member, creating it if needed. A new group may replace an empty classic
    * one.
    */
-  #findOrMake(groupId: string): Result<Joined> {
+  #findOrCreate(groupId: string): Result<Joined> {
     const kept = this.context.image().group(groupId);
     if (kept?.streams !== undefined) return this.#existing(groupId);
     const classic = this.classicGroups.find(groupId);
@@ -131,48 +142,49 @@ export class StreamsGroups {
       return failure('COORDINATOR_NOT_AVAILABLE', 'The coordinator has reached its maximum number of groups.');
     const isKept = kept?.metadata !== undefined;
     const gone: readonly CoordinatorRecord[] = isKept ? [{ type: 'GroupMetadata', groupId, value: undefined }] : [];
-    const edit = new StreamsEdit(groupId, NEW_STREAMS_GROUP, this.#around(groupId), gone);
+    const edit = new StreamsEdit(groupId, NEW_STREAMS_GROUP, this.#environment(groupId), gone);
     return success(classic === undefined ? { edit } : { edit, classic });
   }
 
   #leave(edit: StreamsEdit, request: StreamsHeartbeatRequest, respond: Respond<StreamsHeartbeatResponse>): void {
     const { groupId, memberEpoch } = request;
     const leaving = leavingStreamsMember(edit.group, request);
-    if (!leaving.ok) return this.#refuse(leaving, respond);
+    if (!leaving.ok) return this.#reject(leaving, respond);
     const memberId = leaving.value;
     if (request.shutsDown) this.#notes.of(groupId).stoppedBy ??= memberId;
-    if (memberEpoch === STEPS_OUT) stepOutOfStreams(edit, memberId);
+    if (memberEpoch === LEAVE_GROUP_STATIC_MEMBER_EPOCH) leaveStreamsTemporarily(edit, memberId);
     else removeStreamsMember(edit, memberId);
     this.context.logger.info('member left group', { groupId, memberId, memberEpoch });
-    this.#deadlines.hasMoved(groupId, memberId);
-    this.#answerWhenKept(edit, respond, { ...refusedStreamsHeartbeat({ error: 'NONE' }), memberId, memberEpoch });
+    this.#deadlines.cancelRebalanceTimeout(groupId, memberId);
+    this.#respondWhenCommitted(edit, respond, { ...failedStreamsHeartbeat({ error: 'NONE' }), memberId, memberEpoch });
   }
 
   /** Resets the member's session timeout, and starts or cancels its rebalance timeout for pending revocations. */
-  #expect({ groupId, group, around }: StreamsEdit, memberId: string, isNewStep: boolean): void {
-    this.#deadlines.isAlive(groupId, memberId, around.times.sessionTimeoutMs);
-    const { state, epoch } = group.positions.get(memberId) ?? NEW_STREAMS_POSITION;
-    if (state !== 'unrevoked' || epoch === STEPS_OUT) return this.#deadlines.hasMoved(groupId, memberId);
+  #scheduleTimeouts({ groupId, group, around }: StreamsEdit, memberId: string, isNewStep: boolean): void {
+    this.#deadlines.resetSessionTimeout(groupId, memberId, around.times.sessionTimeoutMs);
+    const { state, epoch } = group.positions.get(memberId) ?? INITIAL_STREAMS_ASSIGNMENT;
+    if (state !== 'unrevoked' || epoch === LEAVE_GROUP_STATIC_MEMBER_EPOCH)
+      return this.#deadlines.cancelRebalanceTimeout(groupId, memberId);
     const timeoutMs = group.members.get(memberId)?.rebalanceTimeoutMs ?? around.times.sessionTimeoutMs;
-    this.#deadlines.hasToMove(groupId, memberId, { timeoutMs, isNewStep });
+    this.#deadlines.scheduleRebalanceTimeout(groupId, memberId, { timeoutMs, isNewStep });
   }
 
-  #giveUp(groupId: string, memberId: string, why: string): void {
+  #fenceMember(groupId: string, memberId: string, why: string): void {
     // Other members may have been fenced in this step. Flush, so that the image includes those records.
     this.context.outbox.flush();
     const found = this.#existing(groupId);
     const member = found.ok ? found.value.edit.group.members.get(memberId) : undefined;
-    if (!found.ok || member === undefined) return this.#deadlines.forget(groupId, memberId);
+    if (!found.ok || member === undefined) return this.#deadlines.cancelAll(groupId, memberId);
     this.context.logger.info('fencing group member', { groupId, memberId, why });
     removeStreamsMember(found.value.edit, memberId);
     this.#write(found.value.edit, 'streams member given up', () => {
       const present = this.find(groupId)?.members.get(memberId);
-      this.#deadlines.wasGivenUp(groupId, memberId, { member, present });
+      this.#deadlines.onFenceSettled(groupId, memberId, { member, present });
     });
   }
 
   /** Computes the first target assignment when the initial rebalance delay ends. */
-  #shareFirst(groupId: string): void {
+  #computeInitialAssignment(groupId: string): void {
     this.context.outbox.flush();
     const found = this.#existing(groupId);
     const topology = found.ok ? found.value.edit.group.topology : undefined;
@@ -180,19 +192,19 @@ export class StreamsGroups {
     const { edit } = found.value;
     const configured = this.#topologies.configured(groupId, topology, edit.around.topics);
     if (!configured.ok || edit.group.epoch <= edit.group.assignmentEpoch) return;
-    shareTasks(edit, { configured: configured.value, notes: this.#notes.of(groupId) });
+    computeStreamsTargetAssignment(edit, { configured: configured.value, notes: this.#notes.of(groupId) });
     // If the write fails, the next heartbeat computes the assignment.
     this.#write(edit, 'first assignment of a streams group', () => undefined);
   }
 
-  #answerWhenKept(
+  #respondWhenCommitted(
     edit: StreamsEdit,
     respond: Respond<StreamsHeartbeatResponse>,
     response: StreamsHeartbeatResponse,
   ): void {
     this.#write(edit, 'streams heartbeat', (error) => {
-      const refused = error === undefined ? undefined : refusedStreamsHeartbeat({ error: groupWriteError(error) });
-      this.context.outbox.answer(respond, refused ?? response);
+      const refused = error === undefined ? undefined : failedStreamsHeartbeat({ error: groupWriteError(error) });
+      this.context.outbox.addResponse(respond, refused ?? response);
     });
   }
 
@@ -202,7 +214,7 @@ export class StreamsGroups {
     );
     if (isShared) this.context.outbox.count('completed rebalance');
     if (group.members.isEmpty()) this.#forget(groupId);
-    else this.#notes.keep(groupId, group.members);
+    else this.#notes.retainMembers(groupId, group.members);
     this.context.outbox.write({ operation, records, settled: (error) => settled(error) });
   }
 
@@ -211,7 +223,7 @@ export class StreamsGroups {
     this.#topologies.forget(groupId);
   }
 
-  #refuse({ error }: Extract<Result<unknown>, { ok: false }>, respond: Respond<StreamsHeartbeatResponse>): void {
-    this.context.outbox.answer(respond, refusedStreamsHeartbeat({ error: error.code, message: error.message }));
+  #reject({ error }: Extract<Result<unknown>, { ok: false }>, respond: Respond<StreamsHeartbeatResponse>): void {
+    this.context.outbox.addResponse(respond, failedStreamsHeartbeat({ error: error.code, message: error.message }));
   }
 }

@@ -1,8 +1,8 @@
 import type { ErrorName } from '@milena/model';
 import type { Random } from '@milena/platform';
 import { describeConsumerGroup } from '../consumer-groups/describe-consumer-group';
-import { CONSUMER_GROUPS, CONSUMER_TIMES, topicsView } from './surroundings';
-import { TriedCoordinator } from './tried-coordinator';
+import { CONSUMER_GROUPS, CONSUMER_TIMES, topicsView } from './fixtures';
+import { FaultInjectingCoordinator } from './fault-injecting-coordinator';
 
 const GROUP = 'g';
 const TOPICS = ['t', 'u'];
@@ -37,7 +37,7 @@ export class ConsumerRun {
     ['u', 3],
   ]);
   #topics = topicsView(this.#counts, 1);
-  readonly #tried: TriedCoordinator;
+  readonly #tried: FaultInjectingCoordinator;
 
   constructor(private readonly random: Random) {
     this.#clients = ['a', 'b', 'c', 'd'].map((memberId, index) => ({
@@ -45,7 +45,7 @@ export class ConsumerRun {
       ...(index === 3 ? { instanceId: 'static' } : {}),
       ...{ epoch: 0, reads: new Set(), hasNews: true, topicNames: TOPICS, isWaiting: false, answeredMs: 0 },
     }));
-    this.#tried = new TriedCoordinator(random, () => this.#topics);
+    this.#tried = new FaultInjectingCoordinator(random, () => this.#topics);
   }
 
   step(): void {
@@ -67,7 +67,7 @@ export class ConsumerRun {
   finish(): void {
     for (const client of this.#clients) client.topicNames = TOPICS;
     for (const client of this.#clients) client.hasNews = true;
-    for (let round = 0; round < 200; round += 1) this.#everybody();
+    for (let round = 0; round < 200; round += 1) this.#runRound();
     const { state } = describeConsumerGroup(this.#tried.committed, GROUP, CONSUMER_GROUPS.assignors);
     if (state !== 'Stable') this.violations.push(`the group is ${state} at the end`);
     const partitions = [...this.#counts.values()].reduce((sum, count) => sum + count, 0);
@@ -76,12 +76,12 @@ export class ConsumerRun {
     if (total !== partitions) this.violations.push(`${total} of ${partitions} partitions are read at the end`);
     if (Math.max(...loads) - Math.min(...loads) > 1) this.violations.push(`shared unevenly: ${loads.join()}`);
     const before = this.#clients.map(({ reads }) => reads);
-    for (let round = 0; round < 20; round += 1) this.#everybody();
+    for (let round = 0; round < 20; round += 1) this.#runRound();
     if (this.#clients.some(({ reads }, index) => reads !== before[index]))
       this.violations.push('partitions still move');
   }
 
-  #everybody(): void {
+  #runRound(): void {
     for (const client of this.#clients) this.#beat(client);
     for (let count = 0; count < 5; count += 1) this.#tried.commitSome();
     this.#pass(100);
@@ -111,7 +111,7 @@ export class ConsumerRun {
     client.hasNews = false;
     this.#tried.groups.consumerHeartbeat(request, this.#tried.now, ({ error, memberEpoch, assigned }) => {
       client.isWaiting = false;
-      if (error !== 'NONE') return this.#refused(client, error);
+      if (error !== 'NONE') return this.#onError(client, error);
       client.answeredMs = this.#tried.nowMs;
       client.epoch = memberEpoch;
       if (assigned === undefined) return;
@@ -124,7 +124,7 @@ export class ConsumerRun {
     });
   }
 
-  #refused(client: Client, error: ErrorName): void {
+  #onError(client: Client, error: ErrorName): void {
     this.marks.add(error);
     if (error === 'NOT_COORDINATOR' || error === 'COORDINATOR_NOT_AVAILABLE') {
       // The client does not know what the coordinator received, so it sends its full state again.

@@ -5,14 +5,7 @@ import { GroupCoordinator } from '../group-coordinator';
 import type { Moment } from '../moment';
 import { fetchOffsets } from '../offsets/fetch-offsets';
 import type { RequestedWrite } from '../outbox';
-import {
-  CONSUMER_GROUPS,
-  CONSUMER_TIMES,
-  NO_TOPICS,
-  SHARE_SETTINGS,
-  STREAMS_GROUPS,
-  STREAMS_TIMES,
-} from './surroundings';
+import { CONSUMER_GROUPS, CONSUMER_TIMES, NO_TOPICS, SHARE_SETTINGS, STREAMS_GROUPS, STREAMS_TIMES } from './fixtures';
 
 const GROUP = 'g';
 const PARTITIONS = [0, 1, 2, 3];
@@ -78,9 +71,9 @@ export class RandomRun {
     if (dice < 55) this.#act(client);
     else if (dice < 75) this.#commitSome();
     else if (dice < 92) this.#pass(this.random.below(2000));
-    else if (dice < 95) this.#forget(client);
+    else if (dice < 95) this.#restart(client);
     else if (dice < 97) this.#leave(client);
-    else if (dice < 98) this.#refuseWrites();
+    else if (dice < 98) this.#timeOutWrite();
     else this.#failover();
   }
 
@@ -116,9 +109,9 @@ export class RandomRun {
       ...{ sessionTimeoutMs: SESSION_MS, rebalanceTimeoutMs: 5000 },
       ...{ requiresKnownMemberId: this.random.below(2) === 0, supportsSkippingAssignment: true },
     };
-    this.#asked(client);
+    this.#onRequest(client);
     this.#coordinator.joinGroup(request, this.#now(), (response) => {
-      this.#answered(client);
+      this.#onResponse(client);
       if (response.memberId !== '') client.memberId = response.memberId;
       if (response.error === 'UNKNOWN_MEMBER_ID' || response.error === 'FENCED_INSTANCE_ID') client.memberId = '';
       if (response.error !== 'NONE') return;
@@ -136,12 +129,12 @@ export class RandomRun {
       memberId,
       assignment: Buffer.from(PARTITIONS.filter((partition) => partition % members.length === index)),
     }));
-    this.#asked(client);
+    this.#onRequest(client);
     const { generationId } = client;
     this.#coordinator.syncGroup({ ...this.#claim(client), assignments: shares }, this.#now(), (response) => {
-      this.#answered(client);
+      this.#onResponse(client);
       client.needsSync = false;
-      if (response.error !== 'NONE') return this.#refused(client, response.error);
+      if (response.error !== 'NONE') return this.#onError(client, response.error);
       client.owned = [...response.assignment];
       for (const partition of client.owned) this.#own(generationId, partition, client);
     });
@@ -156,10 +149,10 @@ export class RandomRun {
   }
 
   #heartbeat(client: Client): void {
-    this.#asked(client);
+    this.#onRequest(client);
     this.#coordinator.heartbeat(this.#claim(client), this.#now(), ({ error }) => {
-      this.#answered(client);
-      if (error !== 'NONE') this.#refused(client, error);
+      this.#onResponse(client);
+      if (error !== 'NONE') this.#onError(client, error);
     });
   }
 
@@ -171,13 +164,13 @@ export class RandomRun {
     const isOld = this.random.below(10) === 0;
     const generationId = isOld ? claim.generationId - 1 : claim.generationId;
     const topics = [{ topic: 't', partitions: [{ partition, offset, leaderEpoch: -1, metadata: '' }] }];
-    this.#asked(client);
+    this.#onRequest(client);
     this.#coordinator.commitOffsets({ ...claim, generationId, topics }, this.#now(), (response) => {
-      this.#answered(client);
+      this.#onResponse(client);
       const error = response.topics[0]?.partitions[0]?.error ?? 'NONE';
       if (error !== 'NONE') {
         if (error === 'ILLEGAL_GENERATION') this.marks.add('commit of an old generation refused');
-        return this.#refused(client, error);
+        return this.#onError(client, error);
       }
       this.marks.add('commit accepted');
       if (isOld) this.violations.push(`G2: ${client.name} has committed in generation ${generationId}`);
@@ -197,7 +190,7 @@ export class RandomRun {
     }
   }
 
-  #refused(client: Client, error: ErrorName): void {
+  #onError(client: Client, error: ErrorName): void {
     if (error === 'UNKNOWN_MEMBER_ID' || error === 'FENCED_INSTANCE_ID') client.memberId = '';
     const isTransient = error === 'NOT_COORDINATOR' || error === 'COORDINATOR_NOT_AVAILABLE';
     if (isTransient && !client.needsSync && client.owned.length > 0) return;
@@ -207,7 +200,7 @@ export class RandomRun {
   }
 
   /** Restarts the client's process. A static member keeps its instance id; a dynamic one joins as a new member. */
-  #forget(client: Client): void {
+  #restart(client: Client): void {
     if (client.isWaiting) return;
     Object.assign(client, { memberId: '', generationId: -1, owned: [], needsJoin: true, needsSync: false });
   }
@@ -215,11 +208,11 @@ export class RandomRun {
   #leave(client: Client): void {
     if (client.isWaiting || client.memberId === '') return;
     const { memberId } = client;
-    this.#asked(client);
+    this.#onRequest(client);
     this.#coordinator.leaveGroup({ groupId: GROUP, members: [{ memberId }] }, this.#now(), () =>
-      this.#answered(client),
+      this.#onResponse(client),
     );
-    this.#forget(client);
+    this.#restart(client);
   }
 
   #pass(ms: number): void {
@@ -236,7 +229,7 @@ export class RandomRun {
   }
 
   /** Times out the oldest pending write, which may still be committed later. */
-  #refuseWrites(): void {
+  #timeOutWrite(): void {
     const [held] = this.#held;
     if (held === undefined) return;
     const { write, image } = held;
@@ -293,12 +286,12 @@ export class RandomRun {
     return { groupId: GROUP, memberId, generationId, ...instance };
   }
 
-  #asked(client: Client): void {
+  #onRequest(client: Client): void {
     client.isWaiting = true;
     this.#open += 1;
   }
 
-  #answered(client: Client): void {
+  #onResponse(client: Client): void {
     client.isWaiting = false;
     this.#open -= 1;
   }

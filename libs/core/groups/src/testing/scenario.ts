@@ -27,7 +27,7 @@ import {
   STREAMS_TIMES,
   topicId,
   topicsView,
-} from './surroundings';
+} from './fixtures';
 import { shownStreamsGroup } from './shown-streams';
 import { StreamsThreads } from './streams-threads';
 import { shownAssignment, shownJoin, shownRecord, shownSync } from './shown';
@@ -126,7 +126,10 @@ export class Scenario {
   }
 
   /** Reports that the share coordinator has initialized these partitions. */
-  shareStatesKept(groupId: string, topics: readonly { readonly topic: string; readonly partitions: number[] }[]): void {
+  shareStatesInitialized(
+    groupId: string,
+    topics: readonly { readonly topic: string; readonly partitions: number[] }[],
+  ): void {
     const partitions = new Map<string, Set<number>>();
     for (const {
       topic,
@@ -134,7 +137,7 @@ export class Scenario {
     } of topics) {
       partitions.set(topicId(topic), (partitions.get(topicId(topic)) ?? new Set()).add(partition));
     }
-    this.#coordinator.shareStatesKept(groupId, partitions, this.#now(), (error) => this.lines.push(error));
+    this.#coordinator.shareStatesInitialized(groupId, partitions, this.#now(), (error) => this.lines.push(error));
     this.#settle();
   }
 

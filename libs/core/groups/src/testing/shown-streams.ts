@@ -1,9 +1,9 @@
 import {
   eachTask,
-  isNoTask,
+  hasNoTasks,
   NO_TASKS,
   tasksOf,
-  type HeldTasks,
+  type OwnedTasks,
   type StreamsGroupRecord,
   type Tasks,
 } from '@milena/group-metadata';
@@ -11,7 +11,7 @@ import type { StreamsGroupDescription } from '../streams-groups/describe-streams
 import type { StreamsHeartbeatResponse } from '../streams-groups/streams-heartbeat';
 
 /** Formats tasks as `SUBTOPOLOGY_PARTITION`, with standby tasks in parentheses. */
-export function shownTasks(tasks: Tasks | HeldTasks): string {
+export function shownTasks(tasks: Tasks | OwnedTasks): string {
   const shown = [...eachTask(tasks)].map(([role, subtopologyId, partition]) => {
     const name = `${subtopologyId}_${partition}`;
     return role === 'active' ? name : `(${name})`;
@@ -70,7 +70,7 @@ function shownValue(record: StreamsGroupRecord): string {
       return `topology ${record.value?.epoch}`;
     case 'StreamsGroupCurrentMember': {
       const { epoch, state, assigned = NO_TASKS, revoking = NO_TASKS } = record.value ?? {};
-      const letsGo = isNoTask(revoking) ? '' : `, lets go ${shownTasks(tasksOf(revoking))}`;
+      const letsGo = hasNoTasks(revoking) ? '' : `, lets go ${shownTasks(tasksOf(revoking))}`;
       return `has ${shownTasks(assigned)}${letsGo}, epoch ${epoch} ${state}`;
     }
   }

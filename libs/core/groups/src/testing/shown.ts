@@ -1,6 +1,6 @@
 import { isStreamsGroupRecord, type CoordinatorRecord } from '@milena/group-metadata';
 import { consumerAssignment } from '@milena/kafka-protocol';
-import { shownShareRecord } from './shown-sharers';
+import { shownShareRecord } from './shown-share-groups';
 import { shownConsumerRecord } from './shown-consumers';
 import { shownStreamsRecord } from './shown-streams';
 import type { JoinGroupResponse, SyncGroupResponse } from '../membership-requests';

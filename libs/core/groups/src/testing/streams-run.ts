@@ -2,9 +2,9 @@ import { eachTask, NO_TASKS, type Tasks } from '@milena/group-metadata';
 import type { ErrorName } from '@milena/model';
 import type { Random } from '@milena/platform';
 import type { StreamsHeartbeatRequest, StreamsHeartbeatResponse } from '../streams-groups/streams-heartbeat';
-import { STREAMS_TIMES, topicsView } from './surroundings';
+import { STREAMS_TIMES, topicsView } from './fixtures';
 import { applicationOf } from './streams-application';
-import { TriedCoordinator } from './tried-coordinator';
+import { FaultInjectingCoordinator } from './fault-injecting-coordinator';
 
 const GROUP = 'g';
 /** A thread that gets no response for this long drops its tasks, before the coordinator reassigns them. */
@@ -36,7 +36,7 @@ export class StreamsRun {
   readonly violations: string[] = [];
   readonly marks = new Set<string>();
   readonly #threads: readonly Thread[];
-  readonly #tried: TriedCoordinator;
+  readonly #tried: FaultInjectingCoordinator;
   #counts = new Map([
     ['lines', 3],
     ['colours', 4],
@@ -52,7 +52,7 @@ export class StreamsRun {
       ...{ epoch: 0, has: NO_TASKS, hasNews: true, isWaiting: false, answeredMs: 0 },
     }));
     const times = () => ({ ...STREAMS_TIMES, standbyReplicas: this.#copies, initialRebalanceDelayMs: 500 });
-    this.#tried = new TriedCoordinator(random, () => this.#topics, times);
+    this.#tried = new FaultInjectingCoordinator(random, () => this.#topics, times);
   }
 
   step(): void {
@@ -73,7 +73,7 @@ export class StreamsRun {
   finish(): void {
     this.#copies = 1;
     for (const thread of this.#threads) thread.hasNews = true;
-    for (let round = 0; round < 300; round += 1) this.#everybody();
+    for (let round = 0; round < 300; round += 1) this.#runRound();
     const { state } = this.#tried.groups.describeStreamsGroup(GROUP, this.#tried.committed);
     if (state !== 'Stable') this.violations.push(`the group is ${state} at the end`);
     const active = this.#threads.map(({ has }) => [...eachTask({ ...has, standby: new Map() })].length);
@@ -83,11 +83,11 @@ export class StreamsRun {
     const copies = this.#threads.reduce((sum, { has }) => sum + [...eachTask(has)].length, 0) - total;
     if (copies !== 4) this.violations.push(`there are ${copies} copies at the end`);
     const before = this.#threads.map(({ has }) => has);
-    for (let round = 0; round < 20; round += 1) this.#everybody();
+    for (let round = 0; round < 20; round += 1) this.#runRound();
     if (this.#threads.some(({ has }, index) => has !== before[index])) this.violations.push('tasks still move');
   }
 
-  #everybody(): void {
+  #runRound(): void {
     for (const thread of this.#threads) this.#beat(thread);
     for (let count = 0; count < 5; count += 1) this.#tried.commitSome();
     this.#pass(100);
@@ -102,7 +102,7 @@ export class StreamsRun {
     thread.hasNews = false;
     this.#tried.groups.streamsHeartbeat(this.#request(thread, said), this.#tried.now, (response) => {
       thread.isWaiting = false;
-      this.#answered(thread, response);
+      this.#onResponse(thread, response);
     });
   }
 
@@ -115,8 +115,8 @@ export class StreamsRun {
     };
   }
 
-  #answered(thread: Thread, { error, memberEpoch, assigned, missingTopics }: StreamsHeartbeatResponse): void {
-    if (error !== 'NONE') return this.#refused(thread, error);
+  #onResponse(thread: Thread, { error, memberEpoch, assigned, missingTopics }: StreamsHeartbeatResponse): void {
+    if (error !== 'NONE') return this.#onError(thread, error);
     for (const { name, partitions } of missingTopics) this.#counts.set(name, partitions);
     if (missingTopics.length > 0) this.#topics = topicsView(this.#counts, this.#topics.version + 1);
     thread.answeredMs = this.#tried.nowMs;
@@ -132,7 +132,7 @@ export class StreamsRun {
     this.#checkTasks();
   }
 
-  #refused(thread: Thread, error: ErrorName): void {
+  #onError(thread: Thread, error: ErrorName): void {
     this.marks.add(error);
     // The thread does not know what the coordinator received, so it reports its tasks again.
     if (error === 'NOT_COORDINATOR' || error === 'COORDINATOR_NOT_AVAILABLE') thread.hasNews = true;

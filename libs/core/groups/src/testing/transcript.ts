@@ -180,14 +180,14 @@ function run(scenario: Scenario, command: Command): void {
     case 'thread':
     case 'tick':
     case 'halt':
-      return scenario.stream(name, { groupId, ...threadSays(command) });
+      return scenario.stream(name, { groupId, ...streamsHeartbeatFields(command) });
     default:
       return administer(scenario, command);
   }
 }
 
 /** Builds the heartbeat fields for a `thread`, `tick` or `halt` command. */
-function threadSays(command: Command): Omit<Parameters<Scenario['stream']>[1], 'groupId'> {
+function streamsHeartbeatFields(command: Command): Omit<Parameters<Scenario['stream']>[1], 'groupId'> {
   const { host } = command.text('endpoint', 'host');
   const said = {
     ...command.number('epoch', 'memberEpoch'),
@@ -246,7 +246,7 @@ function administer(scenario: Scenario, command: Command): void {
     case 'topic-deleted':
       return scenario.topicsDeleted([target]);
     case 'states':
-      return scenario.shareStatesKept(
+      return scenario.shareStatesInitialized(
         target,
         byTopic(words, (index) => index),
       );

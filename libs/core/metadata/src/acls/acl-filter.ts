@@ -1,4 +1,4 @@
-import { ACL_WORDS, type Acl } from './acl';
+import { ACL_CODES, type Acl } from './acl';
 import type { NumberedAcl } from './acl-forms';
 
 type Named = 'resourceName' | 'principal' | 'host';
@@ -9,7 +9,7 @@ export type AclFilter = Omit<NumberedAcl, Named> & Readonly<Record<Named, string
 const ANY = 1;
 /** The MATCH pattern type: selects every ACL whose pattern matches the name. */
 const MATCH = 2;
-const WORDED = Object.keys(ACL_WORDS) as readonly (keyof typeof ACL_WORDS)[];
+const ENUM_FIELDS = Object.keys(ACL_CODES) as readonly (keyof typeof ACL_CODES)[];
 
 /** Matches every ACL. */
 export const ALL_ACLS: AclFilter = {
@@ -19,8 +19,8 @@ export const ALL_ACLS: AclFilter = {
 
 /** Whether all numeric codes in the filter are in the valid range. */
 export function isAclFilter(filter: AclFilter): boolean {
-  return WORDED.every(
-    (field) => filter[field] >= ANY && filter[field] <= Math.max(...Object.values<number>(ACL_WORDS[field])),
+  return ENUM_FIELDS.every(
+    (field) => filter[field] >= ANY && filter[field] <= Math.max(...Object.values<number>(ACL_CODES[field])),
   );
 }
 
@@ -38,8 +38,8 @@ export function matchesAcl(filter: AclFilter, acl: Acl): boolean {
     !(patternType === MATCH ? coversName(acl, resourceName) : resourceName === acl.resourceName)
   )
     return false;
-  return WORDED.every((field) => {
+  return ENUM_FIELDS.every((field) => {
     const isOpen = filter[field] === ANY || (field === 'patternType' && patternType === MATCH);
-    return isOpen || filter[field] === Reflect.get(ACL_WORDS[field], acl[field]);
+    return isOpen || filter[field] === Reflect.get(ACL_CODES[field], acl[field]);
   });
 }

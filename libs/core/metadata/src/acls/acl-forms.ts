@@ -1,13 +1,13 @@
 import { MalformedInput } from '@milena/bytes';
 import { addressBytes, failure, isRange, success, type Result } from '@milena/model';
-import { ACL_WORDS, CLUSTER_RESOURCE, type Acl } from './acl';
+import { ACL_CODES, CLUSTER_RESOURCE, type Acl } from './acl';
 
-type Worded = keyof typeof ACL_WORDS;
+type AclEnumField = keyof typeof ACL_CODES;
 
 /** An ACL with Kafka's numeric codes in place of enum names, as in the protocol and in metadata records. */
-export type NumberedAcl = Omit<Acl, Worded> & Readonly<Record<Worded, number>>;
+export type NumberedAcl = Omit<Acl, AclEnumField> & Readonly<Record<AclEnumField, number>>;
 
-type GivenAcl = Omit<Acl, Worded> & Readonly<Record<Worded, number | string>>;
+type GivenAcl = Omit<Acl, AclEnumField> & Readonly<Record<AclEnumField, number | string>>;
 
 /** Maximum combined length of an ACL's resource name, principal and host. */
 const CHARACTERS_MAX = 2_000;
@@ -17,10 +17,10 @@ const IPV4_MAPPED_PREFIX = '0,0,0,0,0,0,0,0,0,0,255,255';
 export function numberedAcl({ resourceName, principal, host, ...words }: Acl): NumberedAcl {
   return {
     ...{ resourceName, principal, host },
-    resourceType: ACL_WORDS.resourceType[words.resourceType],
-    patternType: ACL_WORDS.patternType[words.patternType],
-    operation: ACL_WORDS.operation[words.operation],
-    permissionType: ACL_WORDS.permissionType[words.permissionType],
+    resourceType: ACL_CODES.resourceType[words.resourceType],
+    patternType: ACL_CODES.patternType[words.patternType],
+    operation: ACL_CODES.operation[words.operation],
+    permissionType: ACL_CODES.permissionType[words.permissionType],
   };
 }
 
@@ -33,8 +33,8 @@ export function parseAcl(given: GivenAcl): Result<Acl> {
 function aclOf(given: GivenAcl): Result<Acl> {
   const { resourceName, principal, host } = given;
   const acl: Record<string, string> = { resourceName, principal, host };
-  for (const [field, words] of Object.entries(ACL_WORDS)) {
-    const value = given[field as Worded];
+  for (const [field, words] of Object.entries(ACL_CODES)) {
+    const value = given[field as AclEnumField];
     const said = typeof value === 'string' ? value.toUpperCase().replaceAll('-', '_') : value;
     const [word] = Object.entries<number>(words).find((entry) => entry.includes(said)) ?? [];
     if (word === undefined)

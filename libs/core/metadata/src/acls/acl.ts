@@ -1,5 +1,5 @@
 /** The enum names of ACL fields with Kafka's numeric codes (KIP-140, KIP-290). */
-export const ACL_WORDS = {
+export const ACL_CODES = {
   resourceType: { TOPIC: 2, GROUP: 3, CLUSTER: 4, TRANSACTIONAL_ID: 5, DELEGATION_TOKEN: 6, USER: 7 },
   patternType: { LITERAL: 3, PREFIXED: 4 },
   operation: {
@@ -14,7 +14,7 @@ export const ACL_WORDS = {
 export const CLUSTER_RESOURCE = 'kafka-cluster';
 
 /** An ACL binding: allows or denies a principal an operation on the resources that match a pattern. */
-export type Acl = { readonly [Field in keyof typeof ACL_WORDS]: keyof (typeof ACL_WORDS)[Field] } & {
+export type Acl = { readonly [Field in keyof typeof ACL_CODES]: keyof (typeof ACL_CODES)[Field] } & {
   /** The resource name or prefix. The literal name `*` matches all resources. */
   readonly resourceName: string;
   /** The principal, such as `User:alice`. `User:*` matches all users. */

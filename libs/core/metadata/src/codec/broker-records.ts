@@ -13,49 +13,52 @@ import type {
   UnfenceBrokerRecord,
   UnregisterBrokerRecord,
 } from '../metadata-record';
-import { recordMessage, type RecordForm, type RecordMessage } from './record-message';
+import { recordMessage, type EmbeddableRecordMessage, type RecordMessage } from './record-message';
 import { featureFromWire, featureToWire, listenerFromWire, listenerToWire } from './node-values';
 import { offsetFromWire } from './wire-values';
 
 /** Protobuf codec of RegisterBrokerRecord. */
-export const registerBrokerMessage: RecordForm<RegisterBrokerRecord, typeof RegisterBrokerRecordSchema> = recordMessage(
-  RegisterBrokerRecordSchema,
-  (record: RegisterBrokerRecord) => ({
-    brokerId: record.brokerId,
-    incarnationId: record.incarnationId,
-    ...(record.brokerEpoch === undefined ? {} : { brokerEpoch: BigInt(record.brokerEpoch) }),
-    endPoints: record.listeners.map(listenerToWire),
-    features: record.features.map(featureToWire),
-    ...(record.rack === undefined ? {} : { rack: record.rack }),
-    fenced: record.fenced,
-    inControlledShutdown: record.inControlledShutdown,
-    logDirs: [...record.logDirectories],
-  }),
-  (message) => ({
-    type: 'RegisterBrokerRecord',
-    brokerId: message.brokerId,
-    incarnationId: message.incarnationId,
-    ...(message.brokerEpoch === undefined ? {} : { brokerEpoch: offsetFromWire(message.brokerEpoch) }),
-    listeners: message.endPoints.map(listenerFromWire),
-    features: message.features.map(featureFromWire),
-    ...(message.rack === undefined ? {} : { rack: message.rack }),
-    fenced: message.fenced,
-    inControlledShutdown: message.inControlledShutdown,
-    logDirectories: message.logDirs,
-  }),
-);
-
-/** Protobuf codec of UnregisterBrokerRecord. */
-export const unregisterBrokerMessage: RecordForm<UnregisterBrokerRecord, typeof UnregisterBrokerRecordSchema> =
+export const registerBrokerMessage: EmbeddableRecordMessage<RegisterBrokerRecord, typeof RegisterBrokerRecordSchema> =
   recordMessage(
-    UnregisterBrokerRecordSchema,
-    ({ brokerId, brokerEpoch }: UnregisterBrokerRecord) => ({ brokerId, brokerEpoch: BigInt(brokerEpoch) }),
-    ({ brokerId, brokerEpoch }) => ({
-      type: 'UnregisterBrokerRecord',
-      brokerId,
-      brokerEpoch: offsetFromWire(brokerEpoch),
+    RegisterBrokerRecordSchema,
+    (record: RegisterBrokerRecord) => ({
+      brokerId: record.brokerId,
+      incarnationId: record.incarnationId,
+      ...(record.brokerEpoch === undefined ? {} : { brokerEpoch: BigInt(record.brokerEpoch) }),
+      endPoints: record.listeners.map(listenerToWire),
+      features: record.features.map(featureToWire),
+      ...(record.rack === undefined ? {} : { rack: record.rack }),
+      fenced: record.fenced,
+      inControlledShutdown: record.inControlledShutdown,
+      logDirs: [...record.logDirectories],
+    }),
+    (message) => ({
+      type: 'RegisterBrokerRecord',
+      brokerId: message.brokerId,
+      incarnationId: message.incarnationId,
+      ...(message.brokerEpoch === undefined ? {} : { brokerEpoch: offsetFromWire(message.brokerEpoch) }),
+      listeners: message.endPoints.map(listenerFromWire),
+      features: message.features.map(featureFromWire),
+      ...(message.rack === undefined ? {} : { rack: message.rack }),
+      fenced: message.fenced,
+      inControlledShutdown: message.inControlledShutdown,
+      logDirectories: message.logDirs,
     }),
   );
+
+/** Protobuf codec of UnregisterBrokerRecord. */
+export const unregisterBrokerMessage: EmbeddableRecordMessage<
+  UnregisterBrokerRecord,
+  typeof UnregisterBrokerRecordSchema
+> = recordMessage(
+  UnregisterBrokerRecordSchema,
+  ({ brokerId, brokerEpoch }: UnregisterBrokerRecord) => ({ brokerId, brokerEpoch: BigInt(brokerEpoch) }),
+  ({ brokerId, brokerEpoch }) => ({
+    type: 'UnregisterBrokerRecord',
+    brokerId,
+    brokerEpoch: offsetFromWire(brokerEpoch),
+  }),
+);
 
 /** Protobuf codec of FenceBrokerRecord. */
 export const fenceBrokerMessage: RecordMessage<FenceBrokerRecord> = recordMessage(

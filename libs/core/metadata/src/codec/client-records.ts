@@ -12,7 +12,7 @@ import type {
   RemoveUserScramCredentialRecord,
   UserScramCredentialRecord,
 } from '../metadata-record';
-import { recordMessage, type RecordForm, type RecordMessage } from './record-message';
+import { recordMessage, type EmbeddableRecordMessage, type RecordMessage } from './record-message';
 import { quotaEntityOnWire, scramMechanismOnWire } from './wire-values';
 
 /** Protobuf codec of ClientQuotaRecord. */
@@ -32,28 +32,30 @@ export const clientQuotaMessage: RecordMessage<ClientQuotaRecord> = recordMessag
 );
 
 /** Protobuf codec of UserScramCredentialRecord. */
-export const userScramCredentialMessage: RecordForm<UserScramCredentialRecord, typeof UserScramCredentialRecordSchema> =
-  recordMessage(
-    UserScramCredentialRecordSchema,
-    ({ user, mechanism, salt, storedKey, serverKey, iterations }: UserScramCredentialRecord) => ({
-      name: user,
-      mechanism: scramMechanismOnWire.toWire(mechanism),
-      salt,
-      storedKey,
-      serverKey,
-      iterations,
-    }),
-    ({ name, mechanism, salt, storedKey, serverKey, iterations }) => ({
-      type: 'UserScramCredentialRecord',
-      user: name,
-      mechanism: scramMechanismOnWire.fromWire(mechanism),
-      // Copy the bytes: they may be views into a buffer that holds many records.
-      salt: Buffer.from(salt),
-      storedKey: Buffer.from(storedKey),
-      serverKey: Buffer.from(serverKey),
-      iterations,
-    }),
-  );
+export const userScramCredentialMessage: EmbeddableRecordMessage<
+  UserScramCredentialRecord,
+  typeof UserScramCredentialRecordSchema
+> = recordMessage(
+  UserScramCredentialRecordSchema,
+  ({ user, mechanism, salt, storedKey, serverKey, iterations }: UserScramCredentialRecord) => ({
+    name: user,
+    mechanism: scramMechanismOnWire.toWire(mechanism),
+    salt,
+    storedKey,
+    serverKey,
+    iterations,
+  }),
+  ({ name, mechanism, salt, storedKey, serverKey, iterations }) => ({
+    type: 'UserScramCredentialRecord',
+    user: name,
+    mechanism: scramMechanismOnWire.fromWire(mechanism),
+    // Copy the bytes: they may be views into a buffer that holds many records.
+    salt: Buffer.from(salt),
+    storedKey: Buffer.from(storedKey),
+    serverKey: Buffer.from(serverKey),
+    iterations,
+  }),
+);
 
 /** Protobuf codec of RemoveUserScramCredentialRecord. */
 export const removeUserScramCredentialMessage: RecordMessage<RemoveUserScramCredentialRecord> = recordMessage(

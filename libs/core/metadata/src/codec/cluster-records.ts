@@ -1,11 +1,11 @@
 import { ConfigRecordSchema, FeatureLevelRecordSchema, NoOpRecordSchema, ProducerIdsRecordSchema } from '@milena/proto';
 import { producerId } from '@milena/model';
 import type { ConfigRecord, FeatureLevelRecord, NoOpRecord, ProducerIdsRecord } from '../metadata-record';
-import { recordMessage, type RecordForm, type RecordMessage } from './record-message';
+import { recordMessage, type EmbeddableRecordMessage, type RecordMessage } from './record-message';
 import { configResourceTypeOnWire, offsetFromWire } from './wire-values';
 
 /** Protobuf codec of ConfigRecord. */
-export const configMessage: RecordForm<ConfigRecord, typeof ConfigRecordSchema> = recordMessage(
+export const configMessage: EmbeddableRecordMessage<ConfigRecord, typeof ConfigRecordSchema> = recordMessage(
   ConfigRecordSchema,
   ({ resourceType, resourceName, name, value }: ConfigRecord) => ({
     resourceType: configResourceTypeOnWire.toWire(resourceType),
@@ -23,11 +23,12 @@ export const configMessage: RecordForm<ConfigRecord, typeof ConfigRecordSchema> 
 );
 
 /** Protobuf codec of FeatureLevelRecord. */
-export const featureLevelMessage: RecordForm<FeatureLevelRecord, typeof FeatureLevelRecordSchema> = recordMessage(
-  FeatureLevelRecordSchema,
-  ({ name, featureLevel }: FeatureLevelRecord) => ({ name, featureLevel }),
-  ({ name, featureLevel }) => ({ type: 'FeatureLevelRecord', name, featureLevel }),
-);
+export const featureLevelMessage: EmbeddableRecordMessage<FeatureLevelRecord, typeof FeatureLevelRecordSchema> =
+  recordMessage(
+    FeatureLevelRecordSchema,
+    ({ name, featureLevel }: FeatureLevelRecord) => ({ name, featureLevel }),
+    ({ name, featureLevel }) => ({ type: 'FeatureLevelRecord', name, featureLevel }),
+  );
 
 /** Protobuf codec of ProducerIdsRecord. */
 export const producerIdsMessage: RecordMessage<ProducerIdsRecord> = recordMessage(

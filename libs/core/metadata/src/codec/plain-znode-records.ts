@@ -1,4 +1,4 @@
-import { keptBytes } from '@milena/bytes';
+import { detachedBytes } from '@milena/bytes';
 import type { ZnodeChange, ZnodeTransactionRecord } from '../znodes/znode-records';
 import { PlainFieldReader, PlainFieldWriter, varintLength } from './plain-fields';
 import type { RecordMessage } from './record-message';
@@ -63,7 +63,7 @@ function readChange(reader: PlainFieldReader): ZnodeChange | undefined {
   if (path === '' || (kind !== CHANGE.data && kind !== CHANGE.delete)) return undefined;
   const inner = reader.enter();
   const field = reader.next(isText);
-  const data = field === DATA.value ? keptBytes(reader.view()) : undefined;
+  const data = field === DATA.value ? detachedBytes(reader.view()) : undefined;
   const isOver = reader.next(isText) === 0;
   reader.leave(inner);
   if (!isOver || (field !== 0 && (kind === CHANGE.delete || data === undefined))) return undefined;

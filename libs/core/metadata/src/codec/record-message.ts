@@ -17,7 +17,7 @@ export interface RecordMessage<R extends MetadataRecord> {
 }
 
 /** The codec of a record type that can also be embedded in another protobuf message. */
-export interface RecordForm<R extends MetadataRecord, Desc extends DescMessage> extends RecordMessage<R> {
+export interface EmbeddableRecordMessage<R extends MetadataRecord, Desc extends DescMessage> extends RecordMessage<R> {
   toMessage(record: R): MessageInitShape<Desc>;
   /** Throws MalformedInput when the message holds a value out of range. */
   fromMessage(message: MessageShape<Desc>): R;
@@ -28,7 +28,7 @@ export function recordMessage<R extends MetadataRecord, Desc extends DescMessage
   schema: Desc,
   toMessage: (record: R) => MessageInitShape<Desc>,
   fromMessage: (message: MessageShape<Desc>) => R,
-): RecordForm<R, Desc> {
+): EmbeddableRecordMessage<R, Desc> {
   return {
     toMessage,
     fromMessage,

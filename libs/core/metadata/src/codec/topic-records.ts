@@ -12,25 +12,26 @@ import type {
   RemoveTopicRecord,
   TopicRecord,
 } from '../metadata-record';
-import { recordMessage, type RecordForm, type RecordMessage } from './record-message';
+import { recordMessage, type EmbeddableRecordMessage, type RecordMessage } from './record-message';
 import { leaderRecoveryStateOnWire } from './wire-values';
 
 /** Protobuf codec of TopicRecord. */
-export const topicMessage: RecordForm<TopicRecord, typeof TopicRecordSchema> = recordMessage(
+export const topicMessage: EmbeddableRecordMessage<TopicRecord, typeof TopicRecordSchema> = recordMessage(
   TopicRecordSchema,
   ({ name, topicId }: TopicRecord) => ({ name, topicId }),
   ({ name, topicId }) => ({ type: 'TopicRecord', name, topicId }),
 );
 
 /** Protobuf codec of RemoveTopicRecord. */
-export const removeTopicMessage: RecordForm<RemoveTopicRecord, typeof RemoveTopicRecordSchema> = recordMessage(
-  RemoveTopicRecordSchema,
-  ({ topicId }: RemoveTopicRecord) => ({ topicId }),
-  ({ topicId }) => ({ type: 'RemoveTopicRecord', topicId }),
-);
+export const removeTopicMessage: EmbeddableRecordMessage<RemoveTopicRecord, typeof RemoveTopicRecordSchema> =
+  recordMessage(
+    RemoveTopicRecordSchema,
+    ({ topicId }: RemoveTopicRecord) => ({ topicId }),
+    ({ topicId }) => ({ type: 'RemoveTopicRecord', topicId }),
+  );
 
 /** Protobuf codec of PartitionRecord, using the generated code. */
-export const partitionMessage: RecordForm<PartitionRecord, typeof PartitionRecordSchema> = recordMessage(
+export const partitionMessage: EmbeddableRecordMessage<PartitionRecord, typeof PartitionRecordSchema> = recordMessage(
   PartitionRecordSchema,
   (record: PartitionRecord) => ({
     topicId: record.topicId,

@@ -11,7 +11,7 @@ export interface PartitionExtras {
   readonly lastKnownElr: readonly number[];
 }
 
-const ORDINARY: PartitionExtras = Object.freeze({
+const DEFAULT_EXTRAS: PartitionExtras = Object.freeze({
   leaderRecoveryState: 'RECOVERED',
   addingReplicas: Object.freeze([]),
   removingReplicas: Object.freeze([]),
@@ -26,7 +26,7 @@ const ORDINARY: PartitionExtras = Object.freeze({
 export class PartitionLists {
   readonly brokers = new ListPool<number>();
   readonly directories = new ListPool<Uuid>();
-  readonly #extras: PartitionExtras[] = [ORDINARY];
+  readonly #extras: PartitionExtras[] = [DEFAULT_EXTRAS];
   readonly #extrasNumbers = new Map<string, number>();
 
   /** The number of interned values. */
@@ -42,7 +42,7 @@ export class PartitionLists {
   }
 
   extras(number: number): PartitionExtras {
-    return this.#extras[number] ?? ORDINARY;
+    return this.#extras[number] ?? DEFAULT_EXTRAS;
   }
 
   extrasNumber(extras: PartitionExtras): number {

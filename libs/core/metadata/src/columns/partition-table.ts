@@ -57,7 +57,7 @@ export function rowOfPartition(lists: PartitionLists, state: PartitionState): nu
 }
 
 /** Counts the rows in a range whose leader is not the preferred one. `preferred` is indexed by replica list number. */
-export function countLedByOthers(
+export function countNonPreferredLeaders(
   table: IntTable,
   { first, count }: { readonly first: number; readonly count: number },
   preferred: Int32Array,

@@ -6,10 +6,10 @@ export interface Texts {
 }
 
 /** Minimum number of hash table slots. */
-const PLACES_MIN = 256;
+const SLOTS_MIN = 256;
 /** Slot markers: a slot that was never used ends a probe; a tombstone does not. */
 const FREE = 0;
-const GIVEN_UP = -1;
+const TOMBSTONE = -1;
 
 /**
  * An immutable index from a string to its row: an open-addressing hash table whose slots hold row + 1. It is stored in
@@ -18,7 +18,7 @@ const GIVEN_UP = -1;
 export class TextIndex {
   constructor(
     private readonly places: IntTable = new IntTable(1),
-    private readonly capacity: number = PLACES_MIN,
+    private readonly capacity: number = SLOTS_MIN,
     /** The number of slots in use, including tombstones. */
     private readonly taken: number = 0,
   ) {}
@@ -58,7 +58,7 @@ export class TextIndexEdit {
   /** Removes a string, leaving a tombstone. */
   remove(text: string, texts: Texts): void {
     const found = search(this.#places, this.#capacity, text, texts);
-    if (found !== undefined) this.#places.set(found.place, 0, GIVEN_UP);
+    if (found !== undefined) this.#places.set(found.place, 0, TOMBSTONE);
   }
 
   apply(): TextIndex {
@@ -96,7 +96,7 @@ function search(
   for (;;) {
     const value = places.get(place, 0);
     if (value === FREE) return undefined;
-    if (value !== GIVEN_UP && texts.get(value - 1) === text) return { row: value - 1, place };
+    if (value !== TOMBSTONE && texts.get(value - 1) === text) return { row: value - 1, place };
     place = (place + 1) & (capacity - 1);
   }
 }

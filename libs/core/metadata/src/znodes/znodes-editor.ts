@@ -1,4 +1,4 @@
-import { keptBytes } from '@milena/bytes';
+import { detachedBytes } from '@milena/bytes';
 import { invariant } from '@milena/model';
 import type { Map as PersistentMap, Set as PersistentSet } from 'immutable';
 import { noChildren } from './child-names';
@@ -209,7 +209,7 @@ export class ZnodesEditor<Image> {
     const edited = this.#edit(path);
     const { znode } = edited;
     const growth = (data?.length ?? 0) - (znode.data?.length ?? 0);
-    znode.data = data && keptBytes(data);
+    znode.data = data && detachedBytes(data);
     znode.mzxid = zxid;
     znode.mtimeMs = timeMs;
     znode.version = nextVersion(znode.version);
@@ -264,7 +264,7 @@ export class ZnodesEditor<Image> {
 /** Creates a znode. Lists every field explicitly, because V8 builds an object from spreads many times more slowly. */
 function newZnode(state: Omit<ZnodeRecord, 'type' | 'path'>): MutableZnode {
   return {
-    data: state.data && keptBytes(state.data),
+    data: state.data && detachedBytes(state.data),
     acl: state.acl,
     lifetime: state.lifetime,
     czxid: state.czxid,

@@ -49,7 +49,10 @@ function fitting({ znodes }: MetadataImage, { what, path, session }: Step): Meta
 }
 
 /** The paths that exist after applying the events to the previous paths. */
-function told(before: MetadataImage, events: readonly { readonly type: string; readonly path: string }[]): string[] {
+function pathsAfterEvents(
+  before: MetadataImage,
+  events: readonly { readonly type: string; readonly path: string }[],
+): string[] {
   const paths = new Set(before.znodes.paths());
   for (const { type, path } of events) {
     if (type === 'NodeDeleted') paths.delete(path);
@@ -69,14 +72,14 @@ describe('the znodes of clients', () => {
           const delta = createDelta(image);
           delta.replay(fitting(image, step), offset(index), 1);
           const next = delta.apply();
-          expect(told(image, delta.znodeEvents)).toEqual([...next.znodes.paths()].sort());
+          expect(pathsAfterEvents(image, delta.znodeEvents)).toEqual([...next.znodes.paths()].sort());
           image = next;
         });
         const snapshot = createSnapshotDelta(former, image.provenance);
         for (const record of imageRecords(image)) snapshot.load(record);
         const loaded = snapshot.apply();
         expect([imageDigest(loaded), isSameImage(loaded, image)]).toEqual([imageDigest(image), true]);
-        expect(told(former, snapshot.znodeEvents)).toEqual([...image.znodes.paths()].sort());
+        expect(pathsAfterEvents(former, snapshot.znodeEvents)).toEqual([...image.znodes.paths()].sort());
         const owned = [...image.znodes.sessions()].flatMap(({ ephemerals }) => [...ephemerals]).sort();
         const ephemeral = [...image.znodes.paths()].filter(
           (path) => image.znodes.existing(path).lifetime.sessionId !== undefined,

@@ -1,4 +1,4 @@
-import { keptBytes } from '@milena/bytes';
+import { detachedBytes } from '@milena/bytes';
 import { Map, Set } from 'immutable';
 import { invariant } from '@milena/model';
 import type { AclEntry, StoredZnode, ZookeeperSession } from './stored-znode';
@@ -80,7 +80,7 @@ export class ZnodesImage {
   /** Returns an image in which the session is created, or moved to a new connection. */
   withSession(id: number, { timeoutMs, attachment, password }: ZookeeperSessionRecord): ZnodesImage {
     const known = this.session(id) ?? { ephemerals: Set<string>() };
-    const secret = password === undefined ? {} : { password: keptBytes(password) };
+    const secret = password === undefined ? {} : { password: detachedBytes(password) };
     const session = { ...known, ...secret, id, timeoutMs, attachment };
     return this.#with({ sessions: this.contents.sessions.set(id, session) });
   }

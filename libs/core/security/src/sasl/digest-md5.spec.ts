@@ -1,5 +1,5 @@
 import { digestServer } from './digest-md5';
-import { NO_PROXY } from './sasl-step';
+import { AUTHORIZATION_ID_MISMATCH } from './sasl-step';
 
 /** Returns the result of an authentication with these extra directives, on a server that accepts every digest. */
 function judged(more: string) {
@@ -12,5 +12,5 @@ function judged(more: string) {
 
 it('DIGEST-MD5 accepts an authorization id only if it equals the authenticated user', () => {
   expect(judged(',authzid=ann')).toMatchObject({ proven: { user: 'ann' } });
-  expect(judged(',authzid=bob')).toEqual({ refusal: NO_PROXY, claimed: 'ann' });
+  expect(judged(',authzid=bob')).toEqual({ refusal: AUTHORIZATION_ID_MISMATCH, claimed: 'ann' });
 });

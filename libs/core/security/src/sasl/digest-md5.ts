@@ -1,4 +1,4 @@
-import { NO_PROXY, WRONG_PASSWORD, type SaslStep } from './sasl-step';
+import { AUTHORIZATION_ID_MISMATCH, WRONG_PASSWORD, type SaslStep } from './sasl-step';
 
 /** The dependencies of a DIGEST-MD5 server. */
 export interface DigestOptions {
@@ -26,7 +26,7 @@ export function digestServer(options: DigestOptions): (message: string) => SaslS
   return (message) => {
     messages += 1;
     if (message.length > MESSAGE_CHARACTERS_MAX || messages > 2) return MALFORMED;
-    if (messages === 2) return judge(directivesOf(message), options);
+    if (messages === 2) return verifyDigestResponse(directivesOf(message), options);
     return { reply: `realm="${REALM}",nonce="${options.nonce}",charset=utf-8,algorithm=md5-sess` };
   };
 }
@@ -41,16 +41,19 @@ function directivesOf(message: string): Readonly<Record<string, string>> {
   return isWhole ? Object.fromEntries(byName) : {};
 }
 
-function judge(said: Readonly<Record<string, string>>, { md5, isSame, nonce, passwordOf }: DigestOptions): SaslStep {
+function verifyDigestResponse(
+  said: Readonly<Record<string, string>>,
+  { md5, isSame, nonce, passwordOf }: DigestOptions,
+): SaslStep {
   const { username: user, cnonce, response, authzid, qop = 'auth', 'digest-uri': uri } = said;
   if (!user || !cnonce || response === undefined) return MALFORMED;
   const isOfThisLogin = said['nonce'] === nonce && said['nc'] === '00000001' && said['realm'] === REALM;
   if (!isOfThisLogin || qop !== 'auth' || uri?.toLowerCase() !== URI) return { ...MALFORMED, claimed: user };
-  if ((authzid ?? user) !== user) return { refusal: NO_PROXY, claimed: user };
+  if ((authzid ?? user) !== user) return { refusal: AUTHORIZATION_ID_MISMATCH, claimed: user };
   const password = passwordOf(user);
   const hex = (...parts: readonly (Buffer | string)[]): string =>
     md5(Buffer.concat(parts.map((part) => Buffer.from(part)))).toString('hex');
-  const secret = md5(Buffer.concat([user, `:${REALM}:`, password ?? ''].map(narrowest)));
+  const secret = md5(Buffer.concat([user, `:${REALM}:`, password ?? ''].map(encodeForDigest)));
   const key = hex(secret, `:${nonce}:${cnonce}`, authzid === undefined ? '' : `:${authzid}`);
   const proof = (method: string): string => hex(`${key}:${nonce}:00000001:${cnonce}:auth:${hex(`${method}:${uri}`)}`);
   const isRight = isSame(Buffer.from(proof('AUTHENTICATE')), Buffer.from(response));
@@ -62,6 +65,6 @@ function judge(said: Readonly<Record<string, string>>, { md5, isSame, nonce, pas
 /**
  * Encodes a name or password for hashing: as ISO 8859-1 if possible, otherwise as UTF-8 (RFC 2831, section 2.1.2.1).
  */
-function narrowest(text: string): Buffer {
+function encodeForDigest(text: string): Buffer {
   return Buffer.from(text, /[\u0100-\uffff]/.test(text) ? 'utf8' : 'latin1');
 }

@@ -1,11 +1,11 @@
-import { NO_PROXY, type Unproven } from './sasl-step';
+import { AUTHORIZATION_ID_MISMATCH, type SaslFailure } from './sasl-step';
 
 /** Parses the single client message of SASL/PLAIN (RFC 4616). */
-export function parsePlain(message: string): { readonly user: string; readonly password: string } | Unproven {
+export function parsePlain(message: string): { readonly user: string; readonly password: string } | SaslFailure {
   const [actsAs, user, password, ...rest] = message.split('\0', 4);
   if (!user || !password || rest.length > 0)
     return { refusal: 'malformed PLAIN message: expected a user name and a password' };
-  return actsAs === '' || actsAs === user ? { user, password } : { refusal: NO_PROXY, claimed: user };
+  return actsAs === '' || actsAs === user ? { user, password } : { refusal: AUTHORIZATION_ID_MISMATCH, claimed: user };
 }
 
 /** Unescapes a name in a GS2 header or SCRAM message (RFC 5802, section 5.1); undefined if an escape is invalid. */
@@ -16,7 +16,7 @@ export function unescapedName(name: string): string | undefined {
 /**
  * Parses the first message of OAUTHBEARER (RFC 7628), ignoring extensions. `actsAs` is the authorization id, or empty.
  */
-export function parseBearer(message: string): { readonly token: string; readonly actsAs: string } | Unproven {
+export function parseBearer(message: string): { readonly token: string; readonly actsAs: string } | SaslFailure {
   const [header = '', ...pairs] = message.split('\x01', 100);
   const gs2 = /^n,(?:a=([^,]*))?,$/.exec(header);
   const actsAs = gs2 === null ? undefined : unescapedName(gs2[1] ?? '');

@@ -1,12 +1,12 @@
 /** A successful SASL authentication. */
-export interface Proven {
+export interface SaslSuccess {
   readonly user: string;
   /** When the credential expires, in wall clock milliseconds. */
   readonly expiresAtMs?: number;
 }
 
 /** A failed SASL authentication. */
-export interface Unproven {
+export interface SaslFailure {
   /** The error message, which is sent to the client and logged. */
   readonly refusal: string;
   /** The user name that the client claimed. */
@@ -19,9 +19,9 @@ export interface Unproven {
  * The server's result for one SASL message: a reply, which has the authenticated user if it is the last one, or a
  * failure.
  */
-export type SaslStep = { readonly reply: string; readonly proven?: Proven } | Unproven;
+export type SaslStep = { readonly reply: string; readonly proven?: SaslSuccess } | SaslFailure;
 
 /** The error message for both a wrong password and an unknown user, so that it does not reveal which users exist. */
 export const WRONG_PASSWORD = 'wrong user name or password';
 /** The error message for an authorization id that differs from the authenticated user (CVE-2017-12610). */
-export const NO_PROXY = 'the authorization id must match the authenticated user name';
+export const AUTHORIZATION_ID_MISMATCH = 'the authorization id must match the authenticated user name';

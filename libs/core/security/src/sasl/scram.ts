@@ -1,6 +1,6 @@
 import type { ScramCredential } from '@milena/metadata';
 import { unescapedName } from './first-messages';
-import { NO_PROXY, WRONG_PASSWORD, type SaslStep } from './sasl-step';
+import { AUTHORIZATION_ID_MISMATCH, WRONG_PASSWORD, type SaslStep } from './sasl-step';
 
 /** The cryptographic functions of one SCRAM mechanism. */
 export interface ScramHashes {
@@ -34,7 +34,7 @@ export function scramServer(
     const [, header = '', actsAs, bare, name, clientNonce, extensions = ''] = CLIENT_FIRST.exec(first) ?? [];
     const user = name === undefined ? undefined : unescapedName(name);
     if (user === undefined) return MALFORMED;
-    if ((actsAs ?? name) !== name) return { refusal: NO_PROXY, claimed: user };
+    if ((actsAs ?? name) !== name) return { refusal: AUTHORIZATION_ID_MISMATCH, claimed: user };
     if (extensions.includes(',tokenauth=true'))
       return { refusal: 'delegation tokens are not supported', claimed: user };
     const { salt, iterations } = credentialOf(user);

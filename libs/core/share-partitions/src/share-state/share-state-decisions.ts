@@ -11,7 +11,7 @@ export interface ShareStateDecision<Response> {
 }
 
 /** The time and configuration that share state decisions depend on. */
-export interface ShareStateMoment {
+export interface ShareStateContext {
   readonly wallMs: number;
   /** `share.coordinator.snapshot.update.records.per.snapshot` */
   readonly updatesPerSnapshot: number;
@@ -39,10 +39,10 @@ export function initializeShareState(
   image: ShareStatesImage,
   key: SharePartitionKey,
   { stateEpoch, startOffset }: ShareStateInitialization,
-  { wallMs }: ShareStateMoment,
+  { wallMs }: ShareStateContext,
 ): Decided {
   const before = image.find(key);
-  if (before !== undefined && stateEpoch < before.stateEpoch) return refused(fencedState(before));
+  if (before !== undefined && stateEpoch < before.stateEpoch) return rejected(fencedState(before));
   // A retry, perhaps from a former group coordinator, must not reset what members have consumed since.
   const isRepeated = stateEpoch === before?.stateEpoch && startOffset < 0;
   if (isRepeated) return { records: [], response: success(undefined) };
@@ -67,11 +67,11 @@ export function readShareState(
   image: ShareStatesImage,
   key: SharePartitionKey,
   { leaderEpoch }: { readonly leaderEpoch: number },
-  moment: ShareStateMoment,
+  moment: ShareStateContext,
 ): Decided<ShareState> {
   const state = image.find(key);
-  if (state === undefined) return refused(notShared());
-  if (leaderEpoch < state.leaderEpoch) return refused(fencedLeader(state));
+  if (state === undefined) return rejected(notInitialized());
+  if (leaderEpoch < state.leaderEpoch) return rejected(fencedLeader(state));
   const response = success(state);
   if (leaderEpoch === state.leaderEpoch) return { records: [], response };
   return { records: [changed(key, { ...state, leaderEpoch }, moment)], response };
@@ -85,12 +85,12 @@ export function writeShareState(
   image: ShareStatesImage,
   key: SharePartitionKey,
   { stateEpoch, leaderEpoch, ...progress }: ShareStateWrite,
-  moment: ShareStateMoment,
+  moment: ShareStateContext,
 ): Decided {
   const before = image.find(key);
-  if (before === undefined) return refused(notShared());
-  if (leaderEpoch < before.leaderEpoch) return refused(fencedLeader(before));
-  if (stateEpoch < before.stateEpoch) return refused(fencedState(before));
+  if (before === undefined) return rejected(notInitialized());
+  if (leaderEpoch < before.leaderEpoch) return rejected(fencedLeader(before));
+  if (stateEpoch < before.stateEpoch) return rejected(fencedState(before));
   const startOffset = Math.max(before.startOffset, progress.startOffset);
   const batches = mergeBatches(before.batches, progress.batches, startOffset);
   const state = { ...before, ...progress, leaderEpoch, startOffset, batches };
@@ -122,7 +122,7 @@ export function snapshotsOf(image: ShareStatesImage, wallMs: number): readonly S
 function changed(
   key: SharePartitionKey,
   state: ShareState,
-  { wallMs, updatesPerSnapshot }: ShareStateMoment,
+  { wallMs, updatesPerSnapshot }: ShareStateContext,
 ): ShareStateRecord {
   if (state.updates + 1 >= updatesPerSnapshot) return snapshotAfter(key, state, wallMs);
   const { updates: _, stateEpoch: __, createdMs: ___, ...value } = state;
@@ -137,11 +137,11 @@ function snapshot(key: SharePartitionKey, { updates: _, ...state }: ShareState, 
   return { type: 'ShareSnapshot', key, value: { ...state, writtenMs } };
 }
 
-function refused<T>(response: Result<T>): Decided<T> {
+function rejected<T>(response: Result<T>): Decided<T> {
   return { records: [], response };
 }
 
-function notShared(): Result<never> {
+function notInitialized(): Result<never> {
   return failure('INVALID_REQUEST', 'The share partition is not initialized.');
 }
 

@@ -18,7 +18,7 @@ const progress = { startOffset: 0, deliveryCompleteCount: 7 };
 /**
  * Applies share state decisions in sequence, passing their records through the codec. `records` collects all of them.
  */
-class Kept {
+class ShareStateFixture {
   image = ShareStatesImage.empty;
   readonly records: ShareStateRecord[] = [];
 
@@ -43,7 +43,7 @@ class Kept {
 
 describe('persisted share state', () => {
   it('is serialized as in Kafka 4.4', () => {
-    const kept = new Kept();
+    const kept = new ShareStateFixture();
     kept.initialize(2, -1);
     kept.write('acknowledged', 0, 6);
     const [first, second] = kept.records.map(encodeShareStateRecord);
@@ -53,7 +53,7 @@ describe('persisted share state', () => {
   });
 
   it('is merged with the state batches of each write', () => {
-    const kept = new Kept();
+    const kept = new ShareStateFixture();
     kept.initialize(2, 0);
     kept.write('available', 0, 9);
     kept.write('acknowledged', 3, 4);
@@ -68,7 +68,7 @@ describe('persisted share state', () => {
   });
 
   it('is not set back by a delayed write of the same leader', () => {
-    const kept = new Kept();
+    const kept = new ShareStateFixture();
     kept.initialize(2, 0);
     const write = (deliveryCompleteCount: number, ...batches: StateBatch[]) => {
       const request = { startOffset: 0, stateEpoch: 2, leaderEpoch: 0, deliveryCompleteCount, batches };
@@ -88,7 +88,7 @@ describe('persisted share state', () => {
   });
 
   it('is snapshotted after the configured number of updates, and earlier updates are then ignored', () => {
-    const kept = new Kept();
+    const kept = new ShareStateFixture();
     kept.initialize(2, 0);
     for (let offset = 0; offset < 3; offset += 1) kept.write('acknowledged', offset, offset);
     expect(kept.records.map(({ type }) => type)).toEqual([
@@ -104,7 +104,7 @@ describe('persisted share state', () => {
   });
 
   it('fences older leader epochs and older state epochs', () => {
-    const kept = new Kept();
+    const kept = new ShareStateFixture();
     kept.initialize(2, 0);
     expect(kept.decide((image) => readShareState(image, key, { leaderEpoch: 4 }, moment)).ok).toBe(true);
     expect(kept.write('acknowledged', 0, 0, 3)).toMatchObject({ error: { code: 'FENCED_LEADER_EPOCH' } });
@@ -115,7 +115,7 @@ describe('persisted share state', () => {
   });
 
   it('is not reset by a repeated initialization', () => {
-    const kept = new Kept();
+    const kept = new ShareStateFixture();
     kept.initialize(2, -1);
     kept.write('acknowledged', 0, 6);
     expect(kept.initialize(2, -1).ok).toBe(true);
@@ -123,7 +123,7 @@ describe('persisted share state', () => {
   });
 
   it('is deleted together with its updates', () => {
-    const kept = new Kept();
+    const kept = new ShareStateFixture();
     kept.initialize(2, 0);
     kept.write('acknowledged', 0, 0);
     const before = [...kept.records];

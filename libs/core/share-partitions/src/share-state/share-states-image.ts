@@ -3,7 +3,7 @@ import type { ShareStateRecord } from './share-state-record';
 import { shareKey, type SharePartitionKey, type ShareState } from './share-state';
 
 /** A share partition's key and its persisted state. */
-export interface KeptShareState {
+export interface ShareStateEntry {
   readonly key: SharePartitionKey;
   readonly state: ShareState;
 }
@@ -12,7 +12,7 @@ export interface KeptShareState {
 export class ShareStatesImage {
   static readonly empty = new ShareStatesImage(Map());
 
-  private constructor(private readonly states: Map<string, KeptShareState>) {}
+  private constructor(private readonly states: Map<string, ShareStateEntry>) {}
 
   get size(): number {
     return this.states.size;
@@ -22,7 +22,7 @@ export class ShareStatesImage {
     return this.states.get(shareKey(key))?.state;
   }
 
-  all(): Iterable<KeptShareState> {
+  all(): Iterable<ShareStateEntry> {
     return this.states.values();
   }
 
@@ -35,7 +35,7 @@ export class ShareStatesImage {
   }
 }
 
-function replayRecord(states: Map<string, KeptShareState>, record: ShareStateRecord): void {
+function replayRecord(states: Map<string, ShareStateEntry>, record: ShareStateRecord): void {
   if (record.type === 'Unknown') return;
   const { key, value } = record;
   const name = shareKey(key);

@@ -9,7 +9,7 @@ export interface FoundZnode {
 }
 
 /** Thrown when the data of a znode is not valid Kafka metadata. */
-export class DamagedZnode extends Error {
+export class CorruptZnode extends Error {
   override readonly name = 'DamagedZnode';
 
   constructor(
@@ -50,28 +50,28 @@ export class ClusterZnodes {
   }
 
   /** Yields the paths of a subtree, children before parents: the order in which they can be deleted. */
-  *branch(path: string): Iterable<string> {
-    for (const name of this.children(path)) yield* this.branch(`${path}/${name}`);
+  *subtree(path: string): Iterable<string> {
+    for (const name of this.children(path)) yield* this.subtree(`${path}/${name}`);
     if (this.has(path)) yield path;
   }
 }
 
-/** Parses the data of a znode with `read`. Rethrows `MalformedInput` as `DamagedZnode`. */
+/** Parses the data of a znode with `read`. Rethrows `MalformedInput` as `CorruptZnode`. */
 export function readZnode<T>({ path, data }: FoundZnode, read: (data: Buffer | undefined) => T): T {
   try {
     return read(data);
   } catch (thrown) {
-    if (thrown instanceof MalformedInput) throw new DamagedZnode(path, thrown.message);
+    if (thrown instanceof MalformedInput) throw new CorruptZnode(path, thrown.message);
     throw thrown;
   }
 }
 
-/** Returns the result of `read`, or the `DamagedZnode` that it throws. For metadata that can be skipped. */
-export function readOrDamage<T>(read: () => T): T | DamagedZnode {
+/** Returns the result of `read`, or the `CorruptZnode` that it throws. For metadata that can be skipped. */
+export function tryReadZnode<T>(read: () => T): T | CorruptZnode {
   try {
     return read();
   } catch (thrown) {
-    if (thrown instanceof DamagedZnode) return thrown;
+    if (thrown instanceof CorruptZnode) return thrown;
     throw thrown;
   }
 }

@@ -1,7 +1,7 @@
 import { partitionStateBody, readTopicBody } from '@milena/zookeeper';
 import { registerBrokers, TestController } from '../testing/test-controller';
 import { ZnodeStore } from '../testing/znode-store';
-import { DamagedZnode } from './cluster-znodes';
+import { CorruptZnode } from './cluster-znodes';
 import { loadCluster } from './load-cluster';
 
 const json = (value: unknown): Buffer => Buffer.from(JSON.stringify(value));
@@ -103,7 +103,7 @@ describe('loading a cluster', () => {
       const store = newCluster();
       store.put(path, Buffer.from('{'), 50);
       const load = () => loadCluster(store.found(), noTopicId);
-      expect(load).toThrow(DamagedZnode);
+      expect(load).toThrow(CorruptZnode);
       expect(load).toThrow(path);
     }
   });

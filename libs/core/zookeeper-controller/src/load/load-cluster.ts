@@ -1,7 +1,7 @@
 import type { MetadataRecord, RegisterBrokerRecord } from '@milena/metadata';
 import { NO_OFFSET, type Uuid } from '@milena/model';
 import { BROKERS_PATH } from '../kafka-paths';
-import { DamagedZnode, readOrDamage, type ClusterZnodes } from './cluster-znodes';
+import { CorruptZnode, tryReadZnode, type ClusterZnodes } from './cluster-znodes';
 import { registeredBroker } from './registered-broker';
 import { configRecords, featureRecords, producerIdRecords } from './setting-records';
 import { topicRecords } from './topic-records';
@@ -11,21 +11,21 @@ export interface LoadedCluster {
   /** The metadata as snapshot records. */
   readonly records: readonly MetadataRecord[];
   /** Corrupt znodes that were skipped. Such a broker counts as offline; such a config falls back to the defaults. */
-  readonly leftOut: readonly DamagedZnode[];
+  readonly leftOut: readonly CorruptZnode[];
 }
 
 /**
  * Converts the znodes that a new controller read into metadata records. A change that the previous controller left
- * incomplete is loaded as either complete or never started; `completingWrites` must make ZooKeeper match before
- * anything else is written or pushed. Throws `DamagedZnode` for essential metadata: topics, feature levels, producer
+ * incomplete is loaded as either complete or never started; `recoveryWrites` must make ZooKeeper match before
+ * anything else is written or pushed. Throws `CorruptZnode` for essential metadata: topics, feature levels, producer
  * ids.
  */
 export function loadCluster(znodes: ClusterZnodes, newTopicId: () => Uuid): LoadedCluster {
-  const leftOut: DamagedZnode[] = [];
-  const intact = <Item extends object>(items: Iterable<Item | DamagedZnode>): readonly Item[] => {
+  const leftOut: CorruptZnode[] = [];
+  const intact = <Item extends object>(items: Iterable<Item | CorruptZnode>): readonly Item[] => {
     const kept: Item[] = [];
     for (const item of items) {
-      if (item instanceof DamagedZnode) leftOut.push(item);
+      if (item instanceof CorruptZnode) leftOut.push(item);
       else kept.push(item);
     }
     return kept;
@@ -41,9 +41,9 @@ export function loadCluster(znodes: ClusterZnodes, newTopicId: () => Uuid): Load
   };
 }
 
-function* brokersIn(znodes: ClusterZnodes): Iterable<RegisterBrokerRecord | DamagedZnode> {
+function* brokersIn(znodes: ClusterZnodes): Iterable<RegisterBrokerRecord | CorruptZnode> {
   for (const id of znodes.children(BROKERS_PATH)) {
     const znode = znodes.find(`${BROKERS_PATH}/${id}`);
-    if (znode !== undefined) yield readOrDamage(() => registeredBroker(znode));
+    if (znode !== undefined) yield tryReadZnode(() => registeredBroker(znode));
   }
 }

@@ -2,9 +2,9 @@ import type { ConfigRecord, ConfigResourceType, FeatureLevelRecord, ProducerIdsR
 import { ZERO_OFFSET } from '@milena/model';
 import { readConfigBody, readFeatureBody, readProducerIdBlockBody } from '@milena/zookeeper';
 import { CONFIG_PATHS, configuredName, FEATURE_PATH, PRODUCER_IDS_PATH } from '../kafka-paths';
-import { DamagedZnode, readOrDamage, readZnode, type ClusterZnodes } from './cluster-znodes';
+import { CorruptZnode, tryReadZnode, readZnode, type ClusterZnodes } from './cluster-znodes';
 
-/** Loads the finalized feature levels. Throws `DamagedZnode`, because feature levels must not be guessed. */
+/** Loads the finalized feature levels. Throws `CorruptZnode`, because feature levels must not be guessed. */
 export function featureRecords(znodes: ClusterZnodes): readonly FeatureLevelRecord[] {
   const znode = znodes.find(FEATURE_PATH);
   if (znode === undefined) return [];
@@ -12,7 +12,7 @@ export function featureRecords(znodes: ClusterZnodes): readonly FeatureLevelReco
   return levels.map(([name, featureLevel]) => ({ type: 'FeatureLevelRecord', name, featureLevel }));
 }
 
-/** Loads the next producer id. Throws `DamagedZnode`, because no id may be allocated twice. */
+/** Loads the next producer id. Throws `CorruptZnode`, because no id may be allocated twice. */
 export function producerIdRecords(znodes: ClusterZnodes): readonly ProducerIdsRecord[] {
   const znode = znodes.find(PRODUCER_IDS_PATH);
   const block = znode && readZnode(znode, readProducerIdBlockBody);
@@ -27,16 +27,16 @@ export function producerIdRecords(znodes: ClusterZnodes): readonly ProducerIdsRe
 export function* configRecords(
   znodes: ClusterZnodes,
   isTopic: (name: string) => boolean,
-): Iterable<readonly ConfigRecord[] | DamagedZnode> {
+): Iterable<readonly ConfigRecord[] | CorruptZnode> {
   for (const type of Object.keys(CONFIG_PATHS) as ConfigResourceType[]) {
     for (const part of znodes.children(CONFIG_PATHS[type])) {
       if (type === 'TOPIC' && !isTopic(part)) continue;
-      yield readOrDamage(() => configOf(znodes, type, part));
+      yield tryReadZnode(() => configOf(znodes, type, part));
     }
   }
 }
 
-/** Loads the config records of the znode named `part` under `CONFIG_PATHS`. Throws `DamagedZnode`. */
+/** Loads the config records of the znode named `part` under `CONFIG_PATHS`. Throws `CorruptZnode`. */
 export function configOf(
   znodes: ClusterZnodes,
   resourceType: ConfigResourceType,
@@ -54,6 +54,6 @@ function nameIn(path: string, part: string): string {
   try {
     return configuredName(part);
   } catch {
-    throw new DamagedZnode(path, 'znode name has invalid percent-encoding');
+    throw new CorruptZnode(path, 'znode name has invalid percent-encoding');
   }
 }

@@ -2,7 +2,7 @@ import type { MetadataRecord, PartitionRecord } from '@milena/metadata';
 import { NO_NODE, ZERO_UUID, type Offset, type Uuid } from '@milena/model';
 import { readPartitionStateBody, readTopicBody, type PartitionAssignment } from '@milena/zookeeper';
 import { deletionPath, statePath, topicPath, TOPICS_PATH } from '../kafka-paths';
-import { DamagedZnode, readZnode, type ClusterZnodes } from './cluster-znodes';
+import { CorruptZnode, readZnode, type ClusterZnodes } from './cluster-znodes';
 
 /** Leader and ISR state of a partition: everything except its replica assignment. */
 type Leadership = Pick<PartitionRecord, 'leader' | 'isr' | 'leaderEpoch' | 'partitionEpoch' | 'leaderRecoveryState'>;
@@ -16,7 +16,7 @@ export interface TopicsContext {
 }
 
 /**
- * Yields topic and partition records, skipping topics marked for deletion. Throws `DamagedZnode` for a corrupt topic:
+ * Yields topic and partition records, skipping topics marked for deletion. Throws `CorruptZnode` for a corrupt topic:
  * if it were skipped, brokers would treat its logs as those of a deleted topic.
  */
 export function* topicRecords(znodes: ClusterZnodes, context: TopicsContext): Iterable<MetadataRecord> {
@@ -26,7 +26,7 @@ export function* topicRecords(znodes: ClusterZnodes, context: TopicsContext): It
     const znode = znodes.find(path);
     if (znode === undefined || znodes.has(deletionPath(name))) continue;
     const { topicId = context.newTopicId(), assignment } = readZnode(znode, readTopicBody);
-    if (topicIds.has(topicId)) throw new DamagedZnode(path, 'duplicate topic id');
+    if (topicIds.has(topicId)) throw new CorruptZnode(path, 'duplicate topic id');
     topicIds.add(topicId);
     yield { type: 'TopicRecord', name, topicId };
     for (const [partitionId, assigned] of assignment.entries()) {

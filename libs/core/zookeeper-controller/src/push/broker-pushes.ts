@@ -1,18 +1,18 @@
 import type { MetadataImage } from '@milena/metadata';
 import type { ImageChange } from '../write/change-writes';
 import type { PushedRecord, PushRequest, PushRoute, PushType } from './push-request';
-import { changedRecords, wholeImage, type SortedRecord } from './pushed-records';
+import { changedRecords, fullImageRecords, type SortedRecord } from './pushed-records';
 
 /** Maximum number of records per push request: a few hundred kilobytes. */
 const PUSH_RECORDS_MAX = 2_000;
 
-type Parcel = Pick<PushRequest, 'type' | 'records'>;
+type PushBatch = Pick<PushRequest, 'type' | 'records'>;
 
 /** Builds the sequence of push requests from one active controller to one broker incarnation. */
 export class BrokerPushes {
   readonly #route: PushRoute;
   readonly #recordsMax: number;
-  #told: MetadataImage | undefined;
+  #pushedImage: MetadataImage | undefined;
   #sequence = 0;
 
   constructor(route: PushRoute, recordsMax: number = PUSH_RECORDS_MAX) {
@@ -22,7 +22,7 @@ export class BrokerPushes {
 
   /** Makes the next push a full image. Called when the broker has lost track of earlier pushes. */
   startOver(): void {
-    this.#told = undefined;
+    this.#pushedImage = undefined;
   }
 
   /**
@@ -33,15 +33,17 @@ export class BrokerPushes {
    */
   *requests(change: ImageChange): Iterable<PushRequest> {
     const { delta, image } = change;
-    const isFull = this.#told !== delta.base;
-    this.#told = image;
-    const records = isFull ? wholeImage(image, this.#route.brokerId) : changedRecords(change, this.#route.brokerId);
-    const request = (parcel: Parcel, isLast: boolean): PushRequest => {
+    const isFull = this.#pushedImage !== delta.base;
+    this.#pushedImage = image;
+    const records = isFull
+      ? fullImageRecords(image, this.#route.brokerId)
+      : changedRecords(change, this.#route.brokerId);
+    const request = (parcel: PushBatch, isLast: boolean): PushRequest => {
       const metadataOffset = image.provenance.offset;
       return { ...this.#route, ...parcel, sequence: this.#sequence++, isFull, isLast, metadataOffset };
     };
-    let held: Parcel | undefined;
-    for (const parcel of parcels(records, this.#recordsMax)) {
+    let held: PushBatch | undefined;
+    for (const parcel of pushBatches(records, this.#recordsMax)) {
       if (held !== undefined) yield request(held, false);
       held = parcel;
     }
@@ -52,7 +54,7 @@ export class BrokerPushes {
 /**
  * Groups records by request type into batches of bounded size. LeaderAndIsr goes first, because clients wait for it.
  */
-function* parcels(records: Iterable<SortedRecord>, recordsMax: number): Iterable<Parcel> {
+function* pushBatches(records: Iterable<SortedRecord>, recordsMax: number): Iterable<PushBatch> {
   const open: Record<PushType, PushedRecord[]> = { LeaderAndIsr: [], UpdateMetadata: [], StopReplica: [] };
   for (const { type, record } of records) {
     open[type].push(record);

@@ -24,11 +24,11 @@ const ORDER: readonly PushedRecord['type'][] = [
 export function inLogOrder(records: readonly PushedRecord[]): readonly PushedRecord[] {
   return ORDER.flatMap((type) => {
     const ofType = records.filter((record) => record.type === type);
-    return type === 'PartitionRecord' ? (ofType as PartitionRecord[]).sort(byPlace) : ofType;
+    return type === 'PartitionRecord' ? (ofType as PartitionRecord[]).sort(byTopicPartition) : ofType;
   });
 }
 
-function byPlace(left: PartitionRecord, right: PartitionRecord): number {
+function byTopicPartition(left: PartitionRecord, right: PartitionRecord): number {
   if (left.topicId !== right.topicId) return left.topicId < right.topicId ? -1 : 1;
   return left.partitionId - right.partitionId;
 }

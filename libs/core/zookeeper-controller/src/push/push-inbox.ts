@@ -30,7 +30,7 @@ export interface PushedChange {
 }
 
 /** No-op record that only advances the broker's metadata offset. */
-const NOTHING_NEW: MetadataRecord = { type: 'NoOpRecord' };
+const NO_OP_RECORD: MetadataRecord = { type: 'NoOpRecord' };
 
 /**
  * Validates and assembles the push requests that a broker receives. Rejects requests with a stale controller epoch, a
@@ -48,7 +48,7 @@ export class PushInbox {
   /** Whether the image reflects all pushes so far. If not, the controller must push a full image. */
   #isCurrent = false;
   /** Response to the last request, cached in case it is retried. */
-  #answer: Result<undefined> = success(undefined);
+  #lastResponse: Result<undefined> = success(undefined);
 
   constructor(brokerId: number) {
     this.#brokerId = brokerId;
@@ -65,21 +65,21 @@ export class PushInbox {
    * does not apply to the current image; the next request must then start a full image.
    */
   take(request: PushRequest): Result<PushedChange | undefined> {
-    const refusal = this.#refusalOf(request);
+    const refusal = this.#validate(request);
     if (refusal !== undefined) return { ok: false, error: refusal };
     const { controllerEpoch, brokerEpoch, sequence } = request;
     if (controllerEpoch > this.#controllerEpoch || brokerEpoch > this.#brokerEpoch) {
       this.#begin(controllerEpoch, brokerEpoch);
     }
-    if (sequence === this.#sequence - 1) return this.#answer;
+    if (sequence === this.#sequence - 1) return this.#lastResponse;
     this.#sequence += 1;
     this.#gathered.push(request.records);
     const taken = request.isLast ? this.#complete(request) : success(undefined);
-    this.#answer = taken.ok ? success(undefined) : taken;
+    this.#lastResponse = taken.ok ? success(undefined) : taken;
     return taken;
   }
 
-  #refusalOf(request: PushRequest): Failure | undefined {
+  #validate(request: PushRequest): Failure | undefined {
     const { controllerId, controllerEpoch, brokerId, brokerEpoch, sequence, isFull } = request;
     const refuse = (code: Failure['code'], message: string): Failure => failure(code, message).error;
     if (brokerId !== this.#brokerId)
@@ -129,7 +129,7 @@ export class PushInbox {
     const { isFull: isSnapshot, metadataOffset: offset, controllerEpoch: epoch } = request;
     const last = { offset, epoch };
     const changes = isSnapshot ? inLogOrder(pushed) : [...changeRecords(this.#image, pushed)];
-    const records = isSnapshot || changes.length > 0 ? changes : [NOTHING_NEW];
+    const records = isSnapshot || changes.length > 0 ? changes : [NO_OP_RECORD];
     const delta = isSnapshot ? createSnapshotDelta(this.#image, last) : createDelta(this.#image);
     for (const [index, record] of records.entries()) {
       if (isSnapshot) delta.load(record);

@@ -18,7 +18,7 @@ export interface SortedRecord {
 }
 
 /** Yields the records of a full image, for a broker that has no current metadata. */
-export function* wholeImage(image: MetadataImage, brokerId: number): Iterable<SortedRecord> {
+export function* fullImageRecords(image: MetadataImage, brokerId: number): Iterable<SortedRecord> {
   for (const record of imageRecords(image)) {
     if (record.type === 'PartitionRecord') yield { type: partitionPush(brokerId, record), record };
     else if (isForBrokers(record)) yield { type: 'UpdateMetadata', record };

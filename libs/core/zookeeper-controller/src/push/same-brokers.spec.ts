@@ -35,12 +35,12 @@ class TestBroker {
   }
 
   /** Simulates a failover to a controller that does not know what the broker has received. */
-  meet(controllerEpoch: number): void {
+  failOver(controllerEpoch: number): void {
     this.#pushes = this.#pushesOf(controllerEpoch);
   }
 
   /** Pushes a change. Each request is preceded by a replay of an old request from any controller. */
-  tell(change: ImageChange, luck: number): void {
+  push(change: ImageChange, luck: number): void {
     for (const request of this.#pushes.requests(change)) {
       const late = this.#sent[luck % this.#sent.length];
       const again = late && this.#inbox.take(late);
@@ -85,13 +85,13 @@ describe('brokers that receive pushed changes', () => {
         for (const [serial, [each, chance, luck]] of happenings.entries()) {
           if (chance === 9) {
             controller = new TestController(store);
-            for (const broker of brokers) broker.meet(serial + 2);
+            for (const broker of brokers) broker.failOver(serial + 2);
           }
           const change = controller.write(recordsOf(controller.image, each, serial));
           const told = contents(controller.image);
           for (const [index, broker] of brokers.entries()) {
             if (chance === index) continue;
-            broker.tell(change, luck);
+            broker.push(change, luck);
             expect(contents(broker.image)).toEqual(told);
           }
         }

@@ -2,7 +2,7 @@ import type { MetadataImage, MetadataRecord, PartitionState, TopicImage } from '
 import { producerId, uuidFromBytes, ZERO_OFFSET, ZERO_UUID } from '@milena/model';
 
 /** A random cluster event: its kind, topic and partition, and a number that selects the variant. */
-export interface Happening {
+export interface RandomClusterEvent {
   readonly kind: number;
   readonly topic: number;
   readonly partition: number;
@@ -13,7 +13,11 @@ export interface Happening {
 export const BROKER_IDS = [1, 2, 3, 4] as const;
 
 /** Returns the records that a controller might generate for an event, if any apply. `serial` makes topic ids unique. */
-export function recordsOf(image: MetadataImage, happening: Happening, serial: number): readonly MetadataRecord[] {
+export function recordsOf(
+  image: MetadataImage,
+  happening: RandomClusterEvent,
+  serial: number,
+): readonly MetadataRecord[] {
   const { kind, how } = happening;
   const name = `t${happening.topic}`;
   const topic = image.topicByName(name);

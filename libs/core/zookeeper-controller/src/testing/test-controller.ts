@@ -10,7 +10,7 @@ import { brokerBody } from '@milena/zookeeper';
 import { BROKERS_PATH } from '../kafka-paths';
 import { loadCluster, type LoadedCluster } from '../load/load-cluster';
 import { changeWrites, type ImageChange } from '../write/change-writes';
-import { completingWrites } from '../write/completing-writes';
+import { recoveryWrites } from '../write/recovery-writes';
 import { intoMultis } from '../write/multis';
 import type { WriteContext, WriteGroup } from '../write/write-group';
 import { BROKER_IDS } from './random-records';
@@ -40,7 +40,7 @@ export class TestController {
     this.#store = store;
     const found = store.found();
     this.#image = imageOf(loadCluster(found, () => uuidFromBytes(Buffer.alloc(16, 7))));
-    this.#write(completingWrites(this.#image, found, CONTEXT));
+    this.#write(recoveryWrites(this.#image, found, CONTEXT));
   }
 
   get image(): MetadataImage {

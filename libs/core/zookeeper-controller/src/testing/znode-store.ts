@@ -1,6 +1,6 @@
 import { controllerEpochBody, type MultiRequest, type TransactionStep, type ZookeeperError } from '@milena/zookeeper';
 import { ClusterZnodes, type FoundZnode } from '../load/cluster-znodes';
-import { CONTROLLER_EPOCH_PATH, DIRECTORIES } from '../kafka-paths';
+import { CONTROLLER_EPOCH_PATH, PERSISTENT_PATHS } from '../kafka-paths';
 
 /** In-memory znodes with only the semantics that a controller relies on: versions, parents and atomic multis. */
 export class ZnodeStore {
@@ -12,7 +12,7 @@ export class ZnodeStore {
   constructor() {
     const stat = { czxid: 0, mzxid: 0, version: 0 };
     const epoch = { path: CONTROLLER_EPOCH_PATH, data: controllerEpochBody(0), stat };
-    const directories = DIRECTORIES.map((path) => ({ path, data: undefined, stat }));
+    const directories = PERSISTENT_PATHS.map((path) => ({ path, data: undefined, stat }));
     this.#znodes = new Map([epoch, ...directories].map((znode) => [znode.path, znode]));
   }
 

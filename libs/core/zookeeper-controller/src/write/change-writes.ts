@@ -12,7 +12,7 @@ export interface ImageChange {
 
 /**
  * Yields the writes that take the znodes from `delta.base` to `image`. The order is crash-safe: each remaining part has
- * either not started or is finished by the next controller's `completingWrites`. Broker registrations are not written,
+ * either not started or is finished by the next controller's `recoveryWrites`. Broker registrations are not written,
  * because each broker owns its znode.
  */
 export function* changeWrites({ delta, image }: ImageChange, context: WriteContext): Iterable<WriteGroup> {

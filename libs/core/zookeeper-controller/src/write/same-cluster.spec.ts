@@ -4,7 +4,7 @@ import { loadCluster } from '../load/load-cluster';
 import { recordsOf } from '../testing/random-records';
 import { imageOf, registerBrokers, TestController } from '../testing/test-controller';
 import { ZnodeStore } from '../testing/znode-store';
-import { completingWrites } from './completing-writes';
+import { recoveryWrites } from './recovery-writes';
 import { openZnodes } from '../znode-acl';
 
 const SEED = 20261221;
@@ -24,7 +24,7 @@ function expectSame({ image }: TestController, store: ZnodeStore): void {
   const loaded = loadCluster(store.found(), noTopicId);
   expect(loaded.leftOut).toEqual([]);
   expect(isSameImage(imageOf(loaded, image.provenance), image)).toBe(true);
-  expect([...completingWrites(image, store.found(), { controllerId: 1, controllerEpoch: 1, acl: openZnodes })]).toEqual(
+  expect([...recoveryWrites(image, store.found(), { controllerId: 1, controllerEpoch: 1, acl: openZnodes })]).toEqual(
     [],
   );
 }

@@ -6,7 +6,7 @@ import type { MultiRequest, TransactionStep, WatchableRead } from '../protocol/r
 import type { ZnodeStat } from '../protocol/znode-stat';
 import { pathBelow } from './chroot';
 import { readStat } from './reply-reader';
-import { readStepResults, skipStepAnswer, type StepAnswers } from './step-results';
+import { readStepResults, skipStepResult, type StepResults } from './step-results';
 import type { ZookeeperCall, ZookeeperStep } from './zookeeper-call';
 
 /** Create mode and ACL of a new znode. */
@@ -75,7 +75,7 @@ export const callTo = {
   },
 
   /** Runs all steps atomically and returns the result of each. */
-  multi<const Steps extends readonly ZookeeperStep<unknown>[]>(steps: Steps): ZookeeperCall<StepAnswers<Steps>> {
+  multi<const Steps extends readonly ZookeeperStep<unknown>[]>(steps: Steps): ZookeeperCall<StepResults<Steps>> {
     return {
       request: { operation: 'multi', steps: steps.map(({ request }) => request) },
       readResult: (body, chroot) => readStepResults(steps, body, chroot),
@@ -84,7 +84,7 @@ export const callTo = {
 
   /** Runs a prebuilt multi request and discards the results of its steps. */
   transaction(request: MultiRequest): ZookeeperCall<readonly void[]> {
-    return callTo.multi(request.steps.map((each) => step(each, (body) => skipStepAnswer(each, body))));
+    return callTo.multi(request.steps.map((each) => step(each, (body) => skipStepResult(each, body))));
   },
 
   /** Returns the Stat, or undefined if the znode does not exist. A watch then fires on its creation. */
@@ -118,7 +118,11 @@ function step<Answer>(
   request: TransactionStep,
   readAnswer: (body: ByteReader, chroot: string) => Answer,
 ): ZookeeperStep<Answer> {
-  return { request, readAnswer, readResult: (body, chroot) => ({ ok: true, value: readAnswer(body, chroot) }) };
+  return {
+    request,
+    readResponse: readAnswer,
+    readResult: (body, chroot) => ({ ok: true, value: readAnswer(body, chroot) }),
+  };
 }
 
 function read<Answer>(request: WatchableRead, readAnswer: (body: ByteReader) => Answer): ZookeeperCall<Answer> {

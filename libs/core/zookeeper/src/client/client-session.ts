@@ -5,11 +5,11 @@ import type { WatchEvent } from '../protocol/watch-event';
 import { errorOf, type ZookeeperError } from '../protocol/zookeeper-error';
 import { pathBelow, requestAtServer } from './chroot';
 import { ClientWatches } from './client-watches';
-import { encodeConnectRequest, readConnectResponse } from './greeting';
+import { encodeConnectRequest, readConnectResponse } from './connect-handshake';
 import { readReplyHeader, readWatchEvent } from './reply-reader';
 import { encodeRequest } from './request-writer';
-import { ServerContact, type ContactTimes } from './server-contact';
-import { UnansweredRequests, type UnansweredLimits } from './unanswered-requests';
+import { ServerLiveness, type ClientSessionTimeouts } from './server-liveness';
+import { PendingCalls, type PendingCallLimits } from './pending-calls';
 import { resultOf, type ZookeeperCall, type ZookeeperResult } from './zookeeper-call';
 
 const EVENT_XID = -1;
@@ -24,7 +24,7 @@ export type SessionEnd = Extract<ZookeeperError, 'SessionExpired' | 'AuthFailed'
 export type ClientCredentials = Pick<AuthRequest, 'scheme' | 'credentials'>;
 
 /** Options of `ClientSession`. */
-export interface ClientSessionOptions extends ContactTimes, UnansweredLimits {
+export interface ClientSessionOptions extends ClientSessionTimeouts, PendingCallLimits {
   /** Path prefix of all requests; empty for the root. */
   readonly chroot: string;
   /**
@@ -51,9 +51,9 @@ type Phase = 'disconnected' | 'greeting' | 'restoring' | 'connected' | 'over';
  */
 export class ClientSession {
   /** Tracks the ping and connection deadlines. */
-  readonly contact: ServerContact;
+  readonly contact: ServerLiveness;
   readonly #watches = new ClientWatches();
-  readonly #requests: UnansweredRequests;
+  readonly #requests: PendingCalls;
   #phase: Phase = 'disconnected';
   #end: SessionEnd = 'SessionExpired';
   #send: (packet: Buffer) => void = () => undefined;
@@ -64,11 +64,11 @@ export class ClientSession {
    * break between them.
    */
   #lastZxid = 0;
-  #unansweredSetWatches = 0;
+  #pendingSetWatches = 0;
 
   constructor(private readonly options: ClientSessionOptions) {
-    this.contact = new ServerContact(options);
-    this.#requests = new UnansweredRequests(options);
+    this.contact = new ServerLiveness(options);
+    this.#requests = new PendingCalls(options);
   }
 
   /** Session id, which is the `ephemeralOwner` of its ephemeral znodes. 0n before the first connection. */
@@ -98,15 +98,15 @@ export class ClientSession {
 
   /** Handles a packet from the server. Throws MalformedInput if the connection must be closed. */
   receive(packet: Buffer): void {
-    this.contact.heard();
-    if (this.#phase === 'greeting') return this.#greeted(packet);
+    this.contact.packetReceived();
+    if (this.#phase === 'greeting') return this.#handleConnectResponse(packet);
     const body = new ByteReader(packet);
     const { xid, zxid, error } = readReplyHeader(body);
     if (xid === EVENT_XID) return this.#fire(readWatchEvent(body));
     if (xid === PING_XID) return;
     if (xid === AUTH_XID) return error === 0 ? undefined : this.#ended('AuthFailed');
     if (xid === SET_WATCHES_XID) return this.#watchesSet(error);
-    const { onReply } = this.#requests.answered(xid);
+    const { onReply } = this.#requests.takeForReply(xid);
     if (zxid > 0) this.#lastZxid = zxid;
     onReply(error, body);
     this.#sendWaiting();
@@ -133,7 +133,7 @@ export class ClientSession {
    * Submits a call; `onResult` is called exactly once. Requests run in submission order, and are queued while there is
    * no connection.
    */
-  ask<Answer>(call: ZookeeperCall<Answer>, onResult: (result: ZookeeperResult<Answer>) => void): void {
+  submit<Answer>(call: ZookeeperCall<Answer>, onResult: (result: ZookeeperResult<Answer>) => void): void {
     const onFailure = (error: ZookeeperError): void => onResult({ ok: false, error });
     if (this.#phase === 'over') return onFailure(this.#end);
     const { chroot, requestBytesMax } = this.options;
@@ -159,7 +159,7 @@ export class ClientSession {
   end(why: SessionEnd = 'SessionExpired'): void {
     this.#phase = 'over';
     this.#end = why;
-    this.contact.heard();
+    this.contact.packetReceived();
     for (const { onFailure } of this.#requests.takeAll()) onFailure(why);
   }
 
@@ -168,7 +168,7 @@ export class ClientSession {
     this.options.onEnded(why);
   }
 
-  #greeted(packet: Buffer): void {
+  #handleConnectResponse(packet: Buffer): void {
     const { timeoutMs, sessionId, password } = readConnectResponse(packet);
     if (timeoutMs <= 0) return this.#ended('SessionExpired');
     this.#id = sessionId;
@@ -178,15 +178,15 @@ export class ClientSession {
     // Authenticate first: ACLs determine which watch events the session receives.
     for (const each of this.options.credentials) this.#send(encodeRequest(AUTH_XID, { operation: 'auth', ...each }));
     const requests = this.#watches.requests(this.#lastZxid);
-    this.#unansweredSetWatches = requests.length;
+    this.#pendingSetWatches = requests.length;
     for (const request of requests) this.#send(encodeRequest(SET_WATCHES_XID, request));
     if (requests.length === 0) this.#restored();
   }
 
   #watchesSet(error: number): void {
     if (error !== 0) throw new MalformedInput(`failed to restore watches: ${errorOf(error)}`);
-    this.#unansweredSetWatches -= 1;
-    if (this.#unansweredSetWatches === 0) this.#restored();
+    this.#pendingSetWatches -= 1;
+    if (this.#pendingSetWatches === 0) this.#restored();
   }
 
   #restored(): void {

@@ -6,7 +6,7 @@ import { readStat } from './reply-reader';
 import type { ZookeeperResult, ZookeeperStep } from './zookeeper-call';
 
 /** The result types of the steps of a multi, as a tuple. */
-export type StepAnswers<Steps extends readonly ZookeeperStep<unknown>[]> = {
+export type StepResults<Steps extends readonly ZookeeperStep<unknown>[]> = {
   -readonly [Index in keyof Steps]: Steps[Index] extends ZookeeperStep<infer Answer> ? Answer : never;
 };
 
@@ -18,25 +18,25 @@ export function readStepResults<const Steps extends readonly ZookeeperStep<unkno
   steps: Steps,
   body: ByteReader,
   chroot: string,
-): ZookeeperResult<StepAnswers<Steps>> {
+): ZookeeperResult<StepResults<Steps>> {
   const answers: unknown[] = [];
   for (const [index, step] of steps.entries()) {
     const type = body.int32();
     if (body.boolean()) throw new MalformedInput(`multi response has ${index} results for ${steps.length} steps`);
     body.int32();
     if (type !== -1) {
-      answers.push(step.readAnswer(body, chroot));
+      answers.push(step.readResponse(body, chroot));
       continue;
     }
     const error = body.int32();
     if (error !== 0) return { ok: false, error: errorOf(error), step: index };
   }
   if (answers.length < steps.length) throw new MalformedInput('multi response has error results but no error code');
-  return { ok: true, value: answers as StepAnswers<Steps> };
+  return { ok: true, value: answers as StepResults<Steps> };
 }
 
 /** Skips the result of one multi step: the path of a created znode and the Stat, where present. */
-export function skipStepAnswer({ operation }: TransactionStep, body: ByteReader): void {
+export function skipStepResult({ operation }: TransactionStep, body: ByteReader): void {
   if (operation === 'delete' || operation === 'check') return;
   if (operation !== 'setData') readText(body);
   if (operation !== 'create') readStat(body);

@@ -29,7 +29,7 @@ export interface ZookeeperCall<Answer> {
 /** A call that can also be a step of a multi. */
 export interface ZookeeperStep<Answer> extends ZookeeperCall<Answer> {
   readonly request: TransactionStep;
-  readAnswer(body: ByteReader, chroot: string): Answer;
+  readResponse(body: ByteReader, chroot: string): Answer;
 }
 
 /** Converts a reply into the result of a call. `error` is the error code of the reply header. Throws MalformedInput. */

@@ -3,10 +3,10 @@ const WORDS: readonly string[] =
   'conf cons crst dirs dump envi gtmk hash isro mntr ruok srst srvr stat stmk wchc wchp wchs'.split(' ');
 
 /** A four-letter word that the shim implements. */
-export type AnsweredWord = (typeof ANSWERED)[number];
+export type SupportedWord = (typeof SUPPORTED_WORDS)[number];
 
 /** The four-letter words that the shim implements. */
-export const ANSWERED = [
+export const SUPPORTED_WORDS = [
   'conf',
   'cons',
   'dump',
@@ -34,8 +34,8 @@ export function fourLetterWord(firstBytes: Buffer): string | undefined {
  * The supported words that the items of `4lw.commands.whitelist` enable; `*` enables all. As in ZooKeeper, `srvr` is always enabled
  * for zkServer.sh, and `isro` for read-only clients that look for a read-write server.
  */
-export function whitelistedWords(whitelist: readonly string[]): readonly AnsweredWord[] {
-  return ANSWERED.filter((word) => whitelist.includes('*') || ['srvr', 'isro', ...whitelist].includes(word));
+export function whitelistedWords(whitelist: readonly string[]): readonly SupportedWord[] {
+  return SUPPORTED_WORDS.filter((word) => whitelist.includes('*') || ['srvr', 'isro', ...whitelist].includes(word));
 }
 
 /** Returns ZooKeeper's response to a four-letter word that is not whitelisted. */

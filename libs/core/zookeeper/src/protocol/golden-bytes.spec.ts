@@ -1,5 +1,5 @@
 import { ByteReader } from '@milena/bytes';
-import { encodeConnectRequest, readConnectResponse } from '../client/greeting';
+import { encodeConnectRequest, readConnectResponse } from '../client/connect-handshake';
 import { encodeRequest, type ClientRequest } from '../client/request-writer';
 import { encodeConnectResponse, EXPIRED, readConnectRequest } from './handshake';
 import { encodeReply } from './reply';

@@ -7,7 +7,7 @@ import { readRequest } from './request-reader';
 const operations = Object.keys(OPERATION_IDS) as Operation[];
 
 /** Runs a parser and ignores only MalformedInput. */
-function readOrRefuse(read: () => unknown): void {
+function readOrReject(read: () => unknown): void {
   try {
     read();
   } catch (error) {
@@ -19,8 +19,8 @@ describe('invalid request bytes', () => {
   it('never cause any error other than MalformedInput', () => {
     fc.assert(
       fc.property(fc.constantFrom(...operations), fc.uint8Array({ maxLength: 64 }), (operation, bytes) => {
-        readOrRefuse(() => readRequest(operation, new ByteReader(Buffer.from(bytes))));
-        readOrRefuse(() => readConnectRequest(Buffer.from(bytes)));
+        readOrReject(() => readRequest(operation, new ByteReader(Buffer.from(bytes))));
+        readOrReject(() => readConnectRequest(Buffer.from(bytes)));
       }),
       { numRuns: 5_000, seed: 1 },
     );

@@ -37,7 +37,7 @@ describe('session leases', () => {
             if (isLive) heardMs.set(action.id, Math.max(heardMs.get(action.id)!, nowMs - action.idleMs));
           } else {
             nowMs += action.ms;
-            const silent = leases.silent(znodes, nowMs, 10);
+            const silent = leases.expired(znodes, nowMs, 10);
             for (const { sessionId, attachment } of silent) {
               expect(overdueBy(sessionId)).toBeGreaterThanOrEqual(0);
               expect(attachment).toBe(znodes.session(sessionId)?.attachment);
@@ -56,9 +56,9 @@ describe('session leases', () => {
     const znodes = attached(noZnodes, 0, 1_000);
     const leases = new SessionLeases();
     leases.restart(znodes, 0);
-    expect(leases.silent(znodes, 1_500, 1)).toHaveLength(1);
+    expect(leases.expired(znodes, 1_500, 1)).toHaveLength(1);
     leases.renew(znodes, [{ sessionId: 0, attachment: 1, idleMs: 1_400 }], 1_500);
-    expect(leases.silent(znodes, 1_600, 1)).toHaveLength(1);
+    expect(leases.expired(znodes, 1_600, 1)).toHaveLength(1);
   });
 
   it('expire in batches, and are reported again while the session exists', () => {
@@ -66,12 +66,12 @@ describe('session leases', () => {
     for (let id = 0; id < 5; id++) znodes = attached(znodes, id, 1_000);
     const leases = new SessionLeases();
     leases.restart(znodes, 0);
-    expect(leases.silent(znodes, 999, 3)).toEqual([]);
-    const first = leases.silent(znodes, 1_000, 3);
-    const second = leases.silent(znodes, 1_000, 3);
+    expect(leases.expired(znodes, 999, 3)).toEqual([]);
+    const first = leases.expired(znodes, 1_000, 3);
+    const second = leases.expired(znodes, 1_000, 3);
     expect([...first, ...second].map(({ sessionId }) => sessionId).sort()).toEqual([0, 1, 2, 3, 4]);
-    expect(leases.silent(znodes, 1_100, 10)).toHaveLength(5);
-    expect(leases.silent(noZnodes, 1_200, 10)).toEqual([]);
-    expect(leases.nextLookMs).toBeUndefined();
+    expect(leases.expired(znodes, 1_100, 10)).toHaveLength(5);
+    expect(leases.expired(noZnodes, 1_200, 10)).toEqual([]);
+    expect(leases.nextCheckMs).toBeUndefined();
   });
 });

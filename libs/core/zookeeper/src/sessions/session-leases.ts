@@ -23,7 +23,7 @@ export class SessionLeases {
   #nextStep = 0;
 
   /** Time of the next expiry check; undefined if there are no sessions. */
-  get nextLookMs(): number | undefined {
+  get nextCheckMs(): number | undefined {
     return this.#leases.size === 0 ? undefined : this.#nextStep * LEASE_STEP_MS;
   }
 
@@ -40,7 +40,7 @@ export class SessionLeases {
     const deadlineMs = nowMs + timeoutMs;
     const lease = this.#leases.get(id);
     if (lease !== undefined && lease.step <= stepAt(deadlineMs)) lease.deadlineMs = deadlineMs;
-    else this.#file(id, deadlineMs);
+    else this.#schedule(id, deadlineMs);
   }
 
   /**
@@ -59,12 +59,12 @@ export class SessionLeases {
   }
 
   /** Returns up to `countMax` expired sessions. A session is returned again until it is removed from the image. */
-  silent(znodes: ZnodesImage, nowMs: number, countMax: number): readonly AttachedSession[] {
+  expired(znodes: ZnodesImage, nowMs: number, countMax: number): readonly AttachedSession[] {
     const silent: AttachedSession[] = [];
     for (; this.#nextStep * LEASE_STEP_MS <= nowMs; this.#nextStep++) {
       const ids = this.#steps.get(this.#nextStep) ?? [];
       while (ids.length > 0 && silent.length < countMax) {
-        const session = this.#look(ids.pop() ?? 0, znodes, nowMs);
+        const session = this.#checkExpiry(ids.pop() ?? 0, znodes, nowMs);
         if (session !== undefined) silent.push({ sessionId: session.id, attachment: session.attachment });
       }
       if (ids.length > 0) return silent;
@@ -74,16 +74,16 @@ export class SessionLeases {
   }
 
   /** Checks one session and schedules its next check. Returns the session if it has expired. */
-  #look(id: number, znodes: ZnodesImage, nowMs: number): ZookeeperSession | undefined {
+  #checkExpiry(id: number, znodes: ZnodesImage, nowMs: number): ZookeeperSession | undefined {
     const lease = this.#leases.get(id);
     if (lease?.step !== this.#nextStep) return undefined;
     const session = znodes.session(id);
     if (session === undefined) this.#leases.delete(id);
-    else this.#file(id, lease.deadlineMs, stepAt(nowMs) + 1);
+    else this.#schedule(id, lease.deadlineMs, stepAt(nowMs) + 1);
     return lease.deadlineMs <= nowMs ? session : undefined;
   }
 
-  #file(id: number, deadlineMs: number, stepMin = this.#nextStep): void {
+  #schedule(id: number, deadlineMs: number, stepMin = this.#nextStep): void {
     const step = Math.max(stepAt(deadlineMs), stepMin);
     this.#leases.set(id, { deadlineMs, step });
     const ids = this.#steps.get(step);

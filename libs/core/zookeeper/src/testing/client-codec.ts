@@ -1,5 +1,5 @@
 import { ByteReader, ByteWriter } from '@milena/bytes';
-import { encodeConnectRequest, readConnectResponse } from '../client/greeting';
+import { encodeConnectRequest, readConnectResponse } from '../client/connect-handshake';
 import { readReplyHeader, readStat, readWatchEvent, type ReplyHeader } from '../client/reply-reader';
 import { writeRequestBody, type ClientRequest } from '../client/request-writer';
 import { readOptionalBytes, readText, readTexts } from '../jute/jute-reader';
@@ -24,10 +24,10 @@ export function connectPacket(options: Partial<ConnectRequest>): Buffer {
 }
 
 /** A parsed ConnectResponse, with the password as a Buffer. */
-export type ConnectAnswer = ConnectResponse & { readonly password: Buffer };
+export type ParsedConnectResponse = ConnectResponse & { readonly password: Buffer };
 
 /** Parses a ConnectResponse. */
-export function readConnectAnswer(packet: Buffer): ConnectAnswer {
+export function parseConnectResponse(packet: Buffer): ParsedConnectResponse {
   const answer = readConnectResponse(packet);
   return { ...answer, password: Buffer.from(answer.password) };
 }

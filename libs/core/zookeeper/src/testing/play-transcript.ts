@@ -1,10 +1,10 @@
 /** Runs the commands of a transcript and returns the output lines of each. */
-export interface Story {
+export interface TranscriptScenario {
   run(words: readonly string[]): readonly string[];
 }
 
 /** Runs each line that begins with `> ` and replaces the indented lines below it with the actual output. */
-export function playTranscript(text: string, story: Story): string {
+export function playTranscript(text: string, story: TranscriptScenario): string {
   const lines: string[] = [];
   for (const line of text.trimEnd().split('\n')) {
     if (line.startsWith('  ')) continue;

@@ -19,7 +19,7 @@ const stat: ZnodeStat = {
 /** A fake ZooKeeper server for one client. It parses requests and responds as the test instructs. */
 export class ScriptedServer {
   #hasGreeted = false;
-  #unanswered: { readonly xid: number; readonly request: ZookeeperRequest }[] = [];
+  #pending: { readonly xid: number; readonly request: ZookeeperRequest }[] = [];
 
   /** Parses a client packet and returns a description of it. */
   receive(packet: Buffer): string {
@@ -30,20 +30,20 @@ export class ScriptedServer {
     const reader = new ByteReader(packet);
     const { xid, operationId } = readRequestHeader(reader);
     const request = readRequest(operationOf(operationId) ?? 'ping', reader);
-    this.#unanswered.push({ xid, request });
+    this.#pending.push({ xid, request });
     return `${xid} ${requestText(request)}`;
   }
 
   /** Returns the ConnectResponse. */
-  greeting(timeoutMs: number): Buffer {
+  connectResponse(timeoutMs: number): Buffer {
     this.#hasGreeted = true;
     const sessionId = timeoutMs === 0 ? 0n : SESSION_ID;
     return encodeConnectResponse({ timeoutMs, sessionId, password: Buffer.alloc(16, 7), readOnly: false });
   }
 
   /** Returns the reply to the oldest request. `step` is the index of the failed step of a multi. */
-  answer(zxid: number, error?: ZookeeperError, step?: number): Buffer {
-    const { xid, request } = this.#unanswered.shift() ?? { xid: 99, request: { operation: 'ping' } };
+  reply(zxid: number, error?: ZookeeperError, step?: number): Buffer {
+    const { xid, request } = this.#pending.shift() ?? { xid: 99, request: { operation: 'ping' } };
     return encodeReply({ xid, zxid }, replyTo(request, error, step));
   }
 

@@ -51,7 +51,7 @@ function names({ scheme, id }: AclEntry, identities: readonly ClientIdentity[]):
  * Normalizes an ACL for storage: expands `auth` to the connection's identities and removes duplicates. Returns
  * undefined (InvalidACL) if the ACL is empty, too long, or has an invalid scheme or id.
  */
-export function keptAcl(
+export function normalizeAcl(
   acl: readonly AclEntry[],
   identities: readonly ClientIdentity[],
 ): readonly AclEntry[] | undefined {

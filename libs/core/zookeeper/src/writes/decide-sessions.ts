@@ -57,12 +57,12 @@ const PATHS_LENGTH_MAX = 1_000_000;
  * Returns the records that delete emptied container znodes and expired TTL znodes: at most `countMax`, and fewer if the
  * paths are long.
  */
-export function decidePerished(znodes: ZnodesImage, nowMs: number, countMax: number): readonly MetadataRecord[] {
+export function decideZnodeExpiry(znodes: ZnodesImage, nowMs: number, countMax: number): readonly MetadataRecord[] {
   const perished: string[] = [];
   let length = 0;
   for (const path of znodes.perishable) {
     if (perished.length >= countMax || length >= PATHS_LENGTH_MAX) break;
-    if (!hasPerished(znodes.existing(path), nowMs)) continue;
+    if (!isZnodeExpired(znodes.existing(path), nowMs)) continue;
     perished.push(path);
     length += path.length;
   }
@@ -71,7 +71,7 @@ export function decidePerished(znodes: ZnodesImage, nowMs: number, countMax: num
   return [{ type: 'ZnodeTransactionRecord', timeMs: nowMs, changes }];
 }
 
-function hasPerished({ lifetime, children, childrenCreated, mtimeMs }: StoredZnode, nowMs: number): boolean {
+function isZnodeExpired({ lifetime, children, childrenCreated, mtimeMs }: StoredZnode, nowMs: number): boolean {
   if (children.size > 0) return false;
   return lifetime.ttlMs === undefined ? childrenCreated > 0 : nowMs - mtimeMs > lifetime.ttlMs;
 }

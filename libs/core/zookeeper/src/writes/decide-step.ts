@@ -1,4 +1,4 @@
-import { keptBytes } from '@milena/bytes';
+import { detachedBytes } from '@milena/bytes';
 import { parentPath, type StoredZnode, type ZnodeLifetime } from '@milena/metadata';
 import { unreachable } from '@milena/model';
 import type { ClientIdentity, StepResult } from '../protocol/reply';
@@ -10,7 +10,7 @@ import { isZnodePath } from '../tree/znode-path';
 import { ClientZnode } from '../tree/client-znode';
 import { exceedsQuota } from '../tree/quota';
 import { znodeStat } from '../tree/znode';
-import { keptAcl, type AccessCheck } from './access';
+import { normalizeAcl, type AccessCheck } from './access';
 import type { ZnodeDraft } from './znode-draft';
 
 /** Maximum TTL of a znode: ZooKeeper stores it in five bytes. */
@@ -34,34 +34,34 @@ export interface StepContext {
 }
 
 /** The result of a rejected write operation. */
-export interface RefusedStep {
+export interface RejectedStep {
   readonly step: 'error';
   readonly error: ZookeeperError;
 }
 
-function refused(error: ZookeeperError): RefusedStep {
+function rejected(error: ZookeeperError): RejectedStep {
   return { step: 'error', error };
 }
 
 /** Applies one operation to a draft, or returns its error. The checks run in ZooKeeper's order. */
-export function decideStep(draft: ZnodeDraft, step: TransactionStep, context: StepContext): StepResult | RefusedStep {
+export function decideStep(draft: ZnodeDraft, step: TransactionStep, context: StepContext): StepResult | RejectedStep {
   return storeSharedParents(draft, step.path, context) ?? applyStep(draft, step, context);
 }
 
 /** Stores the shared parents on a path that are not stored yet. Returns an error if one cannot be stored. */
-function storeSharedParents(draft: ZnodeDraft, path: string, { mount }: StepContext): RefusedStep | undefined {
+function storeSharedParents(draft: ZnodeDraft, path: string, { mount }: StepContext): RejectedStep | undefined {
   for (const each of mount.sharedParentsOn(path)) {
     if (draft.znodes.znode(each) !== undefined) continue;
     const parent = draft.znodes.existing(parentPath(each) ?? '/');
-    if (parent.lifetime.sessionId !== undefined) return refused('NoChildrenForEphemerals');
+    if (parent.lifetime.sessionId !== undefined) return rejected('NoChildrenForEphemerals');
     const acl = sharedParentAcl(draft.znodes, each);
     if (!draft.make({ kind: 'create', path: each, data: undefined, acl, lifetime: {} }))
-      return refused('QuotaExceeded');
+      return rejected('QuotaExceeded');
   }
   return undefined;
 }
 
-function applyStep(draft: ZnodeDraft, step: TransactionStep, context: StepContext): StepResult | RefusedStep {
+function applyStep(draft: ZnodeDraft, step: TransactionStep, context: StepContext): StepResult | RejectedStep {
   switch (step.operation) {
     case 'create':
     case 'create2':
@@ -79,35 +79,35 @@ function applyStep(draft: ZnodeDraft, step: TransactionStep, context: StepContex
   }
 }
 
-function create(draft: ZnodeDraft, request: CreateRequest, context: StepContext): StepResult | RefusedStep {
+function create(draft: ZnodeDraft, request: CreateRequest, context: StepContext): StepResult | RejectedStep {
   const lifetime = lifetimeOf(request, context.sessionId);
-  if (lifetime === undefined) return refused('BadArguments');
+  if (lifetime === undefined) return rejected('BadArguments');
   const slash = request.path.lastIndexOf('/');
-  if (slash < 0 || request.path.includes('\0')) return refused('BadArguments');
-  const acl = keptAcl(request.acl, context.identities);
-  if (acl === undefined) return refused('InvalidACL');
+  if (slash < 0 || request.path.includes('\0')) return rejected('BadArguments');
+  const acl = normalizeAcl(request.acl, context.identities);
+  if (acl === undefined) return rejected('InvalidACL');
   const parentName = slash === 0 ? '/' : request.path.slice(0, slash);
-  if (context.mount.isReserved(parentName)) return refused('NoAuth');
+  if (context.mount.isReserved(parentName)) return rejected('NoAuth');
   const parent = draft.znodes.znode(parentName);
-  if (parent === undefined) return refused('NoNode');
-  if (!context.isAllowed(parent.acl, 'create')) return refused('NoAuth');
+  if (parent === undefined) return rejected('NoNode');
+  if (!context.isAllowed(parent.acl, 'create')) return rejected('NoAuth');
   const path = isSequential(request.flags) ? `${request.path}${sequenceText(parent.childrenCreated)}` : request.path;
-  if (!isZnodePath(path) || path.split('/').length - 1 > DEPTH_MAX) return refused('BadArguments');
-  if (context.mount.isReserved(path)) return refused('NoAuth');
-  if (draft.znodes.znode(path) !== undefined) return refused('NodeExists');
-  if (parent.lifetime.sessionId !== undefined) return refused('NoChildrenForEphemerals');
-  if (lifetime.sessionId !== undefined && !hasRoomForEphemeral(draft, lifetime.sessionId))
-    return refused('QuotaExceeded');
-  const data = request.data && keptBytes(request.data);
+  if (!isZnodePath(path) || path.split('/').length - 1 > DEPTH_MAX) return rejected('BadArguments');
+  if (context.mount.isReserved(path)) return rejected('NoAuth');
+  if (draft.znodes.znode(path) !== undefined) return rejected('NodeExists');
+  if (parent.lifetime.sessionId !== undefined) return rejected('NoChildrenForEphemerals');
+  if (lifetime.sessionId !== undefined && !isBelowEphemeralLimit(draft, lifetime.sessionId))
+    return rejected('QuotaExceeded');
+  const data = request.data && detachedBytes(request.data);
   if (context.enforcesQuota && exceedsQuota(draft.znodes, path, { count: 1, bytes: data?.length ?? 0 }))
-    return refused('QuotaExceeded');
-  if (!draft.make({ kind: 'create', path, data, acl, lifetime })) return refused('QuotaExceeded');
+    return rejected('QuotaExceeded');
+  if (!draft.make({ kind: 'create', path, data, acl, lifetime })) return rejected('QuotaExceeded');
   if (request.operation === 'create') return { step: 'create', path };
   // Also for container and TTL znodes: clients cannot parse any other create result in a multi.
   return { step: 'create2', path, stat: statOf(draft, path) };
 }
 
-function hasRoomForEphemeral({ znodes }: ZnodeDraft, sessionId: number): boolean {
+function isBelowEphemeralLimit({ znodes }: ZnodeDraft, sessionId: number): boolean {
   return znodes.ephemeralCountOf(sessionId) < EPHEMERALS_MAX;
 }
 
@@ -137,28 +137,28 @@ function remove(
   draft: ZnodeDraft,
   { path, version }: RequestOf<'delete'>,
   context: StepContext,
-): StepResult | RefusedStep {
-  if (!path.includes('/') || path.includes('\0') || BUILT_IN.includes(path)) return refused('BadArguments');
-  if (context.mount.isReserved(path)) return refused('NoAuth');
+): StepResult | RejectedStep {
+  if (!path.includes('/') || path.includes('\0') || BUILT_IN.includes(path)) return rejected('BadArguments');
+  if (context.mount.isReserved(path)) return rejected('NoAuth');
   const parent = draft.znodes.znode(parentPath(path) ?? '/');
-  if (parent === undefined) return refused('NoNode');
-  if (!context.isAllowed(parent.acl, 'delete')) return refused('NoAuth');
+  if (parent === undefined) return rejected('NoNode');
+  if (!context.isAllowed(parent.acl, 'delete')) return rejected('NoAuth');
   const znode = draft.znodes.znode(path);
-  if (znode === undefined) return refused('NoNode');
-  if (!isVersion(version, znode.version)) return refused('BadVersion');
-  if (znode.children.size > 0 || context.mount.isSharedParent(path)) return refused('NotEmpty');
-  return draft.make({ kind: 'delete', path }) ? { step: 'delete' } : refused('QuotaExceeded');
+  if (znode === undefined) return rejected('NoNode');
+  if (!isVersion(version, znode.version)) return rejected('BadVersion');
+  if (znode.children.size > 0 || context.mount.isSharedParent(path)) return rejected('NotEmpty');
+  return draft.make({ kind: 'delete', path }) ? { step: 'delete' } : rejected('QuotaExceeded');
 }
 
-function setData(draft: ZnodeDraft, request: RequestOf<'setData'>, context: StepContext): StepResult | RefusedStep {
+function setData(draft: ZnodeDraft, request: RequestOf<'setData'>, context: StepContext): StepResult | RejectedStep {
   const found = existing(draft, request.path, 'write', context);
   if ('step' in found) return found;
-  const data = request.data && keptBytes(request.data);
+  const data = request.data && detachedBytes(request.data);
   const bytes = (data?.length ?? 0) - (found.data?.length ?? 0);
   if (context.enforcesQuota && exceedsQuota(draft.znodes, request.path, { count: 0, bytes }))
-    return refused('QuotaExceeded');
-  if (!isVersion(request.version, found.version)) return refused('BadVersion');
-  if (!draft.make({ kind: 'data', path: request.path, data })) return refused('QuotaExceeded');
+    return rejected('QuotaExceeded');
+  if (!isVersion(request.version, found.version)) return rejected('BadVersion');
+  if (!draft.make({ kind: 'data', path: request.path, data })) return rejected('QuotaExceeded');
   return { step: 'setData', stat: statOf(draft, request.path) };
 }
 
@@ -166,13 +166,13 @@ function check(
   draft: ZnodeDraft,
   { path, version }: RequestOf<'check'>,
   context: StepContext,
-): StepResult | RefusedStep {
+): StepResult | RejectedStep {
   const found = existing(draft, path, 'read', context);
   if ('step' in found) return found;
-  return isVersion(version, found.version) ? { step: 'check' } : refused('BadVersion');
+  return isVersion(version, found.version) ? { step: 'check' } : rejected('BadVersion');
 }
 
-type SetAclResult = { readonly step: 'setAcl'; readonly stat: ZnodeStat } | RefusedStep;
+type SetAclResult = { readonly step: 'setAcl'; readonly stat: ZnodeStat } | RejectedStep;
 
 /** Replaces the access control list of a znode. */
 export function decideSetAcl(draft: ZnodeDraft, request: RequestOf<'setAcl'>, context: StepContext): SetAclResult {
@@ -180,13 +180,13 @@ export function decideSetAcl(draft: ZnodeDraft, request: RequestOf<'setAcl'>, co
 }
 
 function setAcl(draft: ZnodeDraft, request: RequestOf<'setAcl'>, context: StepContext): SetAclResult {
-  if (!isZnodePath(request.path)) return refused('BadArguments');
-  const acl = keptAcl(request.acl, context.identities);
-  if (acl === undefined) return refused('InvalidACL');
+  if (!isZnodePath(request.path)) return rejected('BadArguments');
+  const acl = normalizeAcl(request.acl, context.identities);
+  if (acl === undefined) return rejected('InvalidACL');
   const found = existing(draft, request.path, 'admin', context);
   if ('step' in found) return found;
-  if (!isVersion(request.version, found.aversion)) return refused('BadVersion');
-  if (!draft.make({ kind: 'acl', path: request.path, acl })) return refused('QuotaExceeded');
+  if (!isVersion(request.version, found.aversion)) return rejected('BadVersion');
+  if (!draft.make({ kind: 'acl', path: request.path, acl })) return rejected('QuotaExceeded');
   return { step: 'setAcl', stat: statOf(draft, request.path) };
 }
 
@@ -195,12 +195,12 @@ function existing(
   path: string,
   permission: 'read' | 'write' | 'admin',
   { isAllowed, mount }: StepContext,
-): StoredZnode | RefusedStep {
-  if (!isZnodePath(path)) return refused('BadArguments');
-  if (mount.isReserved(path)) return refused('NoAuth');
+): StoredZnode | RejectedStep {
+  if (!isZnodePath(path)) return rejected('BadArguments');
+  if (mount.isReserved(path)) return rejected('NoAuth');
   const znode = draft.znodes.znode(path);
-  if (znode === undefined) return refused('NoNode');
-  return isAllowed(znode.acl, permission) ? znode : refused('NoAuth');
+  if (znode === undefined) return rejected('NoNode');
+  return isAllowed(znode.acl, permission) ? znode : rejected('NoAuth');
 }
 
 function statOf({ znodes }: ZnodeDraft, path: string): ZnodeStat {

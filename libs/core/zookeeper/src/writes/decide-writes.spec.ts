@@ -9,7 +9,7 @@ import { decideWrites } from './decide-writes';
 const OPEN = [{ permissions: 31, scheme: 'world', id: 'anyone' }];
 
 /** A log in which decisions take effect at once. */
-class Scene {
+class WritesFixture {
   image: MetadataImage = emptyImage;
 
   take(records: readonly MetadataRecord[]): number | undefined {
@@ -22,7 +22,7 @@ class Scene {
   }
 
   /** Decides the writes of several clients together. Returns each client's errors, or its session state. */
-  writeTogether(...clients: readonly (readonly [ReturnType<Scene['attach']>, ...Buffer[]])[]) {
+  writeTogether(...clients: readonly (readonly [ReturnType<WritesFixture['attach']>, ...Buffer[]])[]) {
     const request = { clients: clients.map(([session, ...packets]) => ({ session, identities: [], packets })) };
     const settings = { nowMs: 5, sizeInBytesMax: 2 ** 30, lastZxid: this.image.provenance.offset + 1 };
     const decision = decideWrites(this.image.znodes, request, settings);
@@ -38,7 +38,7 @@ class Scene {
     return respond(this.take(records)).session!;
   }
 
-  write(session: ReturnType<Scene['attach']>, ...packets: Buffer[]) {
+  write(session: ReturnType<WritesFixture['attach']>, ...packets: Buffer[]) {
     const settings = { nowMs: 5, sizeInBytesMax: 10_000, lastZxid: this.image.provenance.offset + 1 };
     const request = { clients: [{ session, identities: [], packets }] };
     const decision = decideWrites(this.image.znodes, request, settings);
@@ -68,7 +68,7 @@ const MIB = 1024 * 1024;
 
 describe('clients whose writes are batched', () => {
   it('fail independently, and see the writes of earlier clients', () => {
-    const scene = new Scene();
+    const scene = new WritesFixture();
     const [ann, bob, gone] = [scene.attach(), scene.attach(), scene.attach()];
     scene.write(gone, close);
     expect(
@@ -78,7 +78,7 @@ describe('clients whose writes are batched', () => {
   });
 
   it('can take a lock only after the session that held it has closed', () => {
-    const scene = new Scene();
+    const scene = new WritesFixture();
     const [ann, bob, eve] = [scene.attach(), scene.attach(), scene.attach()];
     scene.write(ann, create('/lock', 1));
     expect(scene.writeTogether([eve, create('/lock', 1)], [ann, close], [bob, create('/lock', 1)])).toEqual([
@@ -90,7 +90,7 @@ describe('clients whose writes are batched', () => {
   });
 
   it('are deferred to the next decision, not rejected, if others filled the batch', () => {
-    const scene = new Scene();
+    const scene = new WritesFixture();
     const [ann, bob, eve] = [scene.attach(), scene.attach(), scene.attach()];
     const large = (path: string): Buffer => create(path, 0, Buffer.alloc(2 * MIB));
     expect(scene.writeTogether([ann, large('/1')], [bob, large('/2')], [eve, create('/3')])).toEqual([[0]]);
@@ -100,7 +100,7 @@ describe('clients whose writes are batched', () => {
 
 describe('requests that change znodes', () => {
   it('are separate transactions with their own zxids, and see earlier ones', () => {
-    const scene = new Scene();
+    const scene = new WritesFixture();
     const session = scene.attach();
     expect(scene.write(session, create('/a'), create('/a/b-', 3), create('/a'), create('/a/b-', 2))).toEqual([
       { zxid: 2, error: 0 },
@@ -113,7 +113,7 @@ describe('requests that change znodes', () => {
   });
 
   it('fail with the zxid of the preceding change, counting control records', () => {
-    const scene = new Scene();
+    const scene = new WritesFixture();
     const session = scene.attach();
     const request = { clients: [{ session, identities: [], packets: [create('/no/parent'), create('/a')] }] };
     const decision = decideWrites(scene.image.znodes, request, { nowMs: 5, sizeInBytesMax: 10_000, lastZxid: 1 });
@@ -122,7 +122,7 @@ describe('requests that change znodes', () => {
   });
 
   it('delete the ephemeral znodes on closeSession, and are dropped after it', () => {
-    const scene = new Scene();
+    const scene = new WritesFixture();
     const session = scene.attach();
     scene.write(session, create('/mine', 1), create('/stays'));
     expect(scene.write(session, close, create('/late'))).toEqual([{ zxid: 4, error: 0 }]);
@@ -131,7 +131,7 @@ describe('requests that change znodes', () => {
   });
 
   it('cannot change projected znodes or exceed the total size limit', () => {
-    const scene = new Scene();
+    const scene = new WritesFixture();
     const session = scene.attach();
     const errors = scene.write(
       session,

@@ -2,11 +2,11 @@ import type { MetadataRecord, ZnodesImage } from '@milena/metadata';
 import { KafkaMount } from '../projection/kafka-mount';
 import { encodeReply, type Reply } from '../protocol/reply';
 import { createAccessCheck } from './access';
-import { answerWrite, readWrite, type ReadWrite } from './answer-write';
+import { applyWrite, parseWrite, type ParsedWrite } from './apply-write';
 import type { StepContext } from './decide-step';
 import { settledReply } from './settled-reply';
 import type { ClientWrites, SessionState, WriteZnodesRequest, WriteZnodesResponse } from './write-requests';
-import { provisionalZxid, settledZxid, ZnodeDraft, type DraftRoom } from './znode-draft';
+import { provisionalZxid, settledZxid, ZnodeDraft, type DraftLimits } from './znode-draft';
 
 /** The records and the response for a batch of client writes. */
 export interface WriteDecision {
@@ -95,7 +95,7 @@ class WritesDraft {
   constructor(
     private image: ZnodesImage,
     private readonly timeMs: number,
-    private readonly limits: DraftRoom,
+    private readonly limits: DraftLimits,
   ) {}
 
   private get znodes(): ZnodesImage {
@@ -120,7 +120,7 @@ class WritesDraft {
     const isAllowed = createAccessCheck(identities);
     const replies: DecidedClient['replies'][number][] = [];
     for (const packet of packets) {
-      const { xid, request } = readWrite(packet);
+      const { xid, request } = parseWrite(packet);
       const isEnd = request?.operation === 'closeSession';
       const reply = isEnd
         ? this.#end(sessionId)
@@ -131,10 +131,10 @@ class WritesDraft {
     return { sessionState: state, replies };
   }
 
-  #transact(request: ReadWrite['request'], context: StepContext): Reply {
+  #transact(request: ParsedWrite['request'], context: StepContext): Reply {
     const room = { ...this.limits, changeBytesMax: this.limits.changeBytesMax - this.#changeBytes };
     const draft = new ZnodeDraft(this.znodes, this.#nextMoment(), room);
-    const reply = answerWrite(draft, request, context);
+    const reply = applyWrite(draft, request, context);
     if (draft.changes.length > 0) {
       this.records.push({ type: 'ZnodeTransactionRecord', timeMs: this.timeMs, changes: draft.changes });
       this.#applyLast = () => draft.znodes.finish();

@@ -12,7 +12,7 @@ import {
 } from '@milena/metadata';
 import { offset } from '@milena/model';
 import { LogWriter } from '../testing/log-writer';
-import { StoryClients } from '../testing/story-clients';
+import { ScenarioClients } from '../testing/scenario-clients';
 import { ClientTree } from '../tree/client-tree';
 import { znodeStat } from '../tree/znode';
 
@@ -108,7 +108,7 @@ describe('any sequence of client writes', () => {
         const log = new LogWriter();
         const records: MetadataRecord[] = [];
         const images = [log.image];
-        const clients = new StoryClients({
+        const clients = new ScenarioClients({
           znodes: () => log.image.znodes,
           nextOffset: () => log.nextOffset,
           append(batch) {

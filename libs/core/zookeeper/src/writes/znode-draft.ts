@@ -14,7 +14,7 @@ export function settledZxid(zxid: number, baseOffset: number): number {
 }
 
 /** Size limits of a `ZnodeDraft`. */
-export interface DraftRoom {
+export interface DraftLimits {
   /** Maximum total size of all znodes. */
   readonly sizeInBytesMax: number;
   /** Maximum size of the draft's changes in the log. */
@@ -30,7 +30,7 @@ export class ZnodeDraft {
   constructor(
     image: ZnodesImage,
     private readonly moment: { readonly zxid: number; readonly timeMs: number },
-    private readonly room: DraftRoom,
+    private readonly room: DraftLimits,
   ) {
     this.znodes = image.edit();
   }

@@ -1,5 +1,5 @@
 import type { Disk } from '@milena/platform';
-import { parentFolder, readTextFile, replaceFile } from './small-file';
+import { parentDirectory, readTextFile, replaceFile } from './small-file';
 
 /**
  * Name of the clean shutdown marker. It is written last and means that the log directory needs no recovery (KAFKA-1096,
@@ -21,7 +21,7 @@ export async function takeCleanShutdown(disk: Disk, path: string): Promise<Clean
   const text = readTextFile(disk, path);
   if (text === undefined) return undefined;
   disk.removeFile(path);
-  await disk.fsyncDirectory(parentFolder(path));
+  await disk.fsyncDirectory(parentDirectory(path));
   return { brokerEpoch: brokerEpochIn(text) };
 }
 

@@ -9,7 +9,7 @@ const FAILED_SYNC_FILE = 'sync-failed';
 const CHUNK_BYTES = 1024 * 1024;
 
 /** Creates the `sync-failed` marker. Best effort: the failing disk may reject this too. */
-export function noteFailedSync(disk: Disk, folder: string): void {
+export function markFailedSync(disk: Disk, folder: string): void {
   try {
     disk.open(`${folder}/${FAILED_SYNC_FILE}`, { create: true }).close();
   } catch (error) {
@@ -21,7 +21,7 @@ export function noteFailedSync(disk: Disk, folder: string): void {
  * If the `sync-failed` marker exists, rewrites the files with their own contents, so that the next fsync writes every
  * page, and deletes the marker. Throws DiskError.
  */
-export function mendFailedSync(disk: Disk, folder: string, unsynced: readonly DiskFile[]): void {
+export function rewriteAfterFailedSync(disk: Disk, folder: string, unsynced: readonly DiskFile[]): void {
   const path = `${folder}/${FAILED_SYNC_FILE}`;
   if (unsynced.length === 0 || !disk.exists(path)) return;
   const chunk = Buffer.allocUnsafe(CHUNK_BYTES);

@@ -19,12 +19,12 @@ export class MissingRecords {
     return `${this.folder}/${MISSING_RECORDS_FILE}`;
   }
 
-  get isNoted(): boolean {
+  get isMarked(): boolean {
     return this.disk.exists(this.path);
   }
 
   /** Writes the marker file. Resolves when it is durable. */
-  note(): Promise<void> {
+  markMissing(): Promise<void> {
     const text =
       'Records that were stored here are missing. To go on without them, remove this file, restart the broker.\n';
     return replaceFile(this.disk, this.path, text);

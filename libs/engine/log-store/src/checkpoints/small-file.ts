@@ -1,7 +1,7 @@
 import type { Disk, SyncOptions } from '@milena/platform';
 
 /** Returns the parent directory of a path. */
-export function parentFolder(path: string): string {
+export function parentDirectory(path: string): string {
   const slash = path.lastIndexOf('/');
   return slash <= 0 ? '/' : path.slice(0, slash);
 }
@@ -40,7 +40,7 @@ export async function replaceFile(
     file.close();
   }
   disk.rename(temporary, path);
-  await disk.fsyncDirectory(parentFolder(path), sync);
+  await disk.fsyncDirectory(parentDirectory(path), sync);
 }
 
 /** Overwrites a file without fsync. This is enough for files that are validated on read, for example by a CRC. */

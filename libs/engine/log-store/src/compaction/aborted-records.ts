@@ -35,6 +35,6 @@ export class AbortedRecords {
 }
 
 /** Returns the first offset of the earliest open transaction, or `upTo` if that is lower. */
-export function decidedUpTo({ producers }: LogState, upTo: Offset): Offset {
+export function stableOffsetUpTo({ producers }: LogState, upTo: Offset): Offset {
   return minOffset(upTo, producers.transactions.firstUndecided ?? upTo);
 }

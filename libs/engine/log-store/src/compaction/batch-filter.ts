@@ -35,7 +35,7 @@ export type FilteredBatch =
   | { readonly kind: 'empty' }
   | { readonly kind: 'gone' };
 
-const WHOLE: FilteredBatch = { kind: 'whole' };
+const RETAIN_UNCHANGED: FilteredBatch = { kind: 'whole' };
 
 /**
  * Decides which records compaction retains (KIP-98, KIP-534). It must see all batches of the log in order. The latest
@@ -68,15 +68,15 @@ export class BatchFilter {
     if (filtered.kind !== 'gone') return filtered;
     const isNeeded = isFirstOfEpoch || isLastOfSegment || this.#isLastOfProducer(header);
     if (!isNeeded) return filtered;
-    return header.recordCount === 0 ? WHOLE : { kind: 'empty' };
+    return header.recordCount === 0 ? RETAIN_UNCHANGED : { kind: 'empty' };
   }
 
   #marker(header: BatchHeader, records: Buffer): FilteredBatch {
     const hasBatches = this.#inTransaction.delete(header.producerId);
     if (header.recordCount === 0) return { kind: 'gone' };
-    if (hasBatches || header.lastOffset >= this.end) return WHOLE;
+    if (hasBatches || header.lastOffset >= this.end) return RETAIN_UNCHANGED;
     const horizon = deleteHorizonOf(header);
-    if (horizon !== undefined) return horizon <= this.options.now ? { kind: 'gone' } : WHOLE;
+    if (horizon !== undefined) return horizon <= this.options.now ? { kind: 'gone' } : RETAIN_UNCHANGED;
     const retained = chooseRecords(records, header, () => true);
     return { kind: 'part', retained, deleteHorizon: this.#newHorizon() };
   }
@@ -84,7 +84,7 @@ export class BatchFilter {
   #data(header: BatchHeader, records: Buffer): FilteredBatch {
     if (header.isTransactional) this.#inTransaction.add(header.producerId);
     const { end } = this;
-    if (header.baseOffset >= end) return WHOLE;
+    if (header.baseOffset >= end) return RETAIN_UNCHANGED;
     const horizon = deleteHorizonOf(header);
     const isExpired = horizon !== undefined && horizon <= this.options.now;
     const isAborted = this.options.aborted.has(header);
@@ -94,7 +94,7 @@ export class BatchFilter {
     });
     if (retained.places.length === 0) return { kind: 'gone' };
     const needsHorizon = retained.hasTombstone && horizon === undefined && header.lastOffset < end;
-    if (retained.places.length === header.recordCount && !needsHorizon) return WHOLE;
+    if (retained.places.length === header.recordCount && !needsHorizon) return RETAIN_UNCHANGED;
     return { kind: 'part', retained, deleteHorizon: needsHorizon ? this.#newHorizon() : undefined };
   }
 

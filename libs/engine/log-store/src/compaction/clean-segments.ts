@@ -44,7 +44,7 @@ export async function cleanSegments(
     }
     run.check(segments);
     // Transactions aborted below `filter.end` have no records left, so their index entries are dropped.
-    for (const { transactionIndex } of segments) cleaned.keepAborted(transactionIndex.endedFrom(filter.end));
+    for (const { transactionIndex } of segments) cleaned.retainAborted(transactionIndex.endedFrom(filter.end));
     await cleaned.finish((segments.at(-1) ?? first).lastModifiedMs);
     run.check(segments);
     return cleaned;

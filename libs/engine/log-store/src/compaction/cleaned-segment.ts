@@ -51,7 +51,7 @@ export class CleanedSegment {
   }
 
   /** Adds the aborted transactions that still have records to the transaction index. */
-  keepAborted(transactions: readonly AbortedTransaction[]): void {
+  retainAborted(transactions: readonly AbortedTransaction[]): void {
     for (const transaction of transactions) this.#segment.transactionIndex.append(transaction);
   }
 

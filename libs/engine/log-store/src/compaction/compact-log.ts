@@ -3,7 +3,7 @@ import { failure, maxOffset, minOffset, success, type Offset, type Result } from
 import { DiskError } from '@milena/platform';
 import type { LogState } from '../log-state';
 import type { LogSegment } from '../segments/log-segment';
-import { AbortedRecords, decidedUpTo } from './aborted-records';
+import { AbortedRecords, stableOffsetUpTo } from './aborted-records';
 import { BatchFilter } from './batch-filter';
 import { cleanSegments } from './clean-segments';
 import type { Compaction, CompactionRequest } from './compaction-request';
@@ -32,7 +32,7 @@ export async function compactLog(
   if (log.segments.isEmpty) return outcome(true);
   try {
     const from = maxOffset(log.firstDirtyOffset, log.logStartOffset);
-    const upTo = decidedUpTo(log, minOffset(request.upTo, log.segments.active.baseOffset));
+    const upTo = stableOffsetUpTo(log, minOffset(request.upTo, log.segments.active.baseOffset));
     if (upTo <= from) return outcome(true);
     const aborted = new AbortedRecords(log, from, upTo);
     const latest = await findLatestOffsets(run, aborted, { from, upTo });
@@ -52,7 +52,7 @@ export async function compactLog(
       if (group.length === 1 && cleaned.size === bytesBefore) await cleaned.abandon();
       else {
         swapIn(log, group);
-        await syncNames(log, isOpen);
+        await syncPartitionDirectory(log, isOpen);
       }
     }
     run.check([]);
@@ -72,7 +72,10 @@ export async function compactLog(
  * Makes a segment swap durable. If the directory fsync fails, the file names on disk are unknown and the log is marked
  * as failed.
  */
-async function syncNames({ options: { disk, folder }, flusher }: LogState, isOpen: () => boolean): Promise<void> {
+async function syncPartitionDirectory(
+  { options: { disk, folder }, flusher }: LogState,
+  isOpen: () => boolean,
+): Promise<void> {
   try {
     await disk.fsyncDirectory(folder);
   } catch (error) {

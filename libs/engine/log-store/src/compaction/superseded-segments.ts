@@ -2,24 +2,24 @@ import type { Clock, Logger } from '@milena/platform';
 import type { LogSegment } from '../segments/log-segment';
 
 /** How long replaced segment files remain for pending reads: Kafka's default for `file.delete.delay.ms`. */
-const KEPT_MS = 60_000;
+const DELETE_DELAY_MS = 60_000;
 
 /** The segments that compaction has replaced, retained for a while because reads may still use them. */
 export class SupersededSegments {
-  #kept: { readonly segment: LogSegment; readonly untilMs: number }[] = [];
+  #pendingDeletion: { readonly segment: LogSegment; readonly untilMs: number }[] = [];
   #count = 0;
 
   constructor(private readonly options: { readonly clock: Clock; readonly logger: Logger; readonly folder: string }) {}
 
   /** Renames the files of replaced segments to `.deleted` and schedules their deletion. Throws DiskError. */
   add(segments: readonly LogSegment[]): void {
-    const untilMs = this.options.clock.monotonicMs() + KEPT_MS;
+    const untilMs = this.options.clock.monotonicMs() + DELETE_DELAY_MS;
     for (const segment of segments) {
       this.#count += 1;
       // The counter keeps names unique: the next segment with this base offset may be replaced before this one is
       // deleted.
       segment.supersede(`.${this.#count}.deleted`);
-      this.#kept.push({ segment, untilMs });
+      this.#pendingDeletion.push({ segment, untilMs });
     }
   }
 
@@ -27,9 +27,9 @@ export class SupersededSegments {
   expire(): void {
     const { clock, logger, folder } = this.options;
     const now = clock.monotonicMs();
-    const due = this.#kept.filter(({ untilMs }) => untilMs <= now);
+    const due = this.#pendingDeletion.filter(({ untilMs }) => untilMs <= now);
     if (due.length === 0) return;
-    this.#kept = this.#kept.filter(({ untilMs }) => untilMs > now);
+    this.#pendingDeletion = this.#pendingDeletion.filter(({ untilMs }) => untilMs > now);
     for (const { segment } of due) {
       segment.remove().catch((error: unknown) => logger.error('failed to delete segment files', { folder, error }));
     }
@@ -37,6 +37,6 @@ export class SupersededSegments {
 
   /** Closes the files of the replaced segments. The next start deletes them. */
   async close(): Promise<void> {
-    for (const { segment } of this.#kept) await segment.close();
+    for (const { segment } of this.#pendingDeletion) await segment.close();
   }
 }

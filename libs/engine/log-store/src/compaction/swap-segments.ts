@@ -4,7 +4,7 @@ import type { LogState } from '../log-state';
 import { scanHeaders } from '../segments/batch-scan';
 import { LogSegment } from '../segments/log-segment';
 import { parseSegmentFileName, segmentFileName } from '../segments/segment-files';
-import { whole } from '../truncate-log';
+import { failLogOnError } from '../truncate-log';
 import { CLEANED, RENAMED_KINDS, SWAP } from './cleaned-segment';
 
 /**
@@ -17,13 +17,13 @@ export function swapIn(log: LogState, replaced: readonly LogSegment[]): void {
   const [first] = replaced;
   if (first === undefined) return;
   const { baseOffset, createdAt } = first;
-  whole(log, () => {
+  failLogOnError(log, () => {
     renameFiles(disk, folder, baseOffset, CLEANED, SWAP);
     log.superseded.add(replaced);
     renameFiles(disk, folder, baseOffset, SWAP, '');
     log.segments.replace(replaced, new LogSegment(disk, folder, baseOffset, createdAt));
   });
-  log.flusher.namesChanged();
+  log.flusher.directoryChanged();
 }
 
 function renameFiles(disk: Disk, folder: string, base: Offset, from: string, to: string): void {

@@ -28,7 +28,7 @@ describe('log directory', () => {
     disk.crash();
 
     const reopened = await openDirectory(disk, time);
-    expect([reopened.wasCleanShutdown, reopened.formerLives.brokerEpoch]).toEqual([true, 77]);
+    expect([reopened.wasCleanShutdown, reopened.intactIncarnations.brokerEpoch]).toEqual([true, 77]);
     expect(disk.exists('/data/.kafka_cleanshutdown')).toBe(false);
     const orders = reopened.get(ORDERS)!;
     expect([orders.logStartOffset, orders.logEndOffset, orders.recoveryPoint]).toEqual([25, 60, 60]);
@@ -64,7 +64,7 @@ describe('log directory', () => {
     await future.close();
     // Block the checkpoints, because they would fsync the same directory in the background.
     disk.fail({ operation: 'pwrite', code: 'ENOSPC', pathIncludes: '-offset-checkpoint' });
-    const log = directory.adopt(future, coming);
+    const log = directory.promoteFuture(future, coming);
     fill(log, 1);
     await log.flush();
     disk.crash('lose-unsynced');
@@ -107,7 +107,7 @@ describe('log directory', () => {
     fill(log, 10);
     disk.crash();
     const reopened = await openDirectory(disk, time);
-    expect([reopened.wasCleanShutdown, reopened.formerLives.brokerEpoch]).toEqual([false, undefined]);
+    expect([reopened.wasCleanShutdown, reopened.intactIncarnations.brokerEpoch]).toEqual([false, undefined]);
     expect(reopened.get(ORDERS)!.logEndOffset).toBeGreaterThanOrEqual(20);
     expect(reopened.get(ORDERS)?.topicId).toBe(TOPIC_ID);
   });
@@ -130,12 +130,12 @@ describe('log directory', () => {
       const time = createVirtualTime();
       const directory = await openDirectory(disk, time);
       fill(valueOf(directory.getOrCreate(ORDERS, TOPIC_ID)), 2);
-      directory.beginLife('first');
+      directory.beginIncarnation('first');
       change(disk, directory);
       const next = async (life?: string) => {
         const reopened = await openDirectory(disk, time);
-        if (life !== undefined) reopened.beginLife(life);
-        return [...reopened.formerLives.incarnationIds, reopened.lostNothing];
+        if (life !== undefined) reopened.beginIncarnation(life);
+        return [...reopened.intactIncarnations.incarnationIds, reopened.lostNothing];
       };
       return { disk, time, next };
     }
@@ -185,7 +185,7 @@ describe('log directory', () => {
       const damaged = await killed((disk) => disk.flipBits(segment, 70, 1));
       damaged.disk.crash('keep');
       expect(await damaged.next()).toEqual([false]);
-      const failed = await killed((_, directory) => directory.distrust());
+      const failed = await killed((_, directory) => directory.deleteBootMarker());
       failed.disk.crash('keep');
       expect(await failed.next()).toEqual([false]);
     });
@@ -195,9 +195,9 @@ describe('log directory', () => {
       disk.crash('keep');
       await (await openDirectory(disk, time)).close(8);
       disk.crash('lose-unsynced');
-      expect((await openDirectory(disk, time)).formerLives).toEqual({ brokerEpoch: 8, incarnationIds: [] });
+      expect((await openDirectory(disk, time)).intactIncarnations).toEqual({ brokerEpoch: 8, incarnationIds: [] });
       disk.crash('keep');
-      expect((await openDirectory(disk, time)).formerLives).toEqual({ brokerEpoch: 8, incarnationIds: [] });
+      expect((await openDirectory(disk, time)).intactIncarnations).toEqual({ brokerEpoch: 8, incarnationIds: [] });
     });
   });
 
@@ -233,7 +233,7 @@ describe('log directory', () => {
   it('renames an empty partition without a readable topic id as stray after a crash', async () => {
     const disk = createMemoryDisk();
     const time = createVirtualTime();
-    disk.makeFolder('/data/orders-0');
+    disk.makeDirectory('/data/orders-0');
     const reopened = await openDirectory(disk, time);
     expect(reopened.get(ORDERS)).toBeUndefined();
     expect(disk.list('/data').filter((name) => /^orders-0\.[0-9a-f]{32}-stray$/.test(name)).length).toBe(1);
@@ -244,7 +244,7 @@ describe('log directory', () => {
     const time = createVirtualTime();
     await openDirectory(disk, time);
     for (const name of ['.coordinator-state', 'lost+found', '__cluster_metadata-0']) {
-      disk.makeFolder(`/data/${name}`);
+      disk.makeDirectory(`/data/${name}`);
       disk.open(`/data/${name}/LOCK`, { create: true }).close();
     }
     disk.crash('keep');
@@ -395,7 +395,7 @@ describe('log directory', () => {
   it('removes partitions that were deleted before the restart', async () => {
     const disk = createMemoryDisk();
     const time = createVirtualTime();
-    disk.makeFolder('/data/orders-0.00-delete');
+    disk.makeDirectory('/data/orders-0.00-delete');
     const directory = await openDirectory(disk, time);
     expect([...directory.logs()]).toEqual([]);
     await time.advance(60_000);

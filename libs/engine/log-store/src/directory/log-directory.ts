@@ -22,7 +22,7 @@ import {
   type Timer,
   type Timers,
 } from '@milena/platform';
-import { BOOT_NOTE_FILE, writeBootNote, type FormerLives } from '../checkpoints/boot-note';
+import { BOOT_MARKER_FILE, writeBootMarker, type IntactIncarnations } from '../checkpoints/boot-marker';
 import { CLEAN_SHUTDOWN_FILE, writeCleanShutdown } from '../checkpoints/clean-shutdown-file';
 import type { DirectoryCheckpoints } from '../checkpoints/directory-checkpoints';
 import type { CheckpointedOffset } from '../checkpoints/offset-checkpoint';
@@ -31,7 +31,7 @@ import type { LogConfig } from '../log-config';
 import { newPartitionLog } from '../new-partition-log';
 import { openPartitionLog } from '../open-partition-log';
 import type { PartitionLog, PartitionLogOptions } from '../partition-log';
-import { retiredName, type RetiredFolders } from './retired-folders';
+import { retiredName, type RetiredDirectories } from './retired-directories';
 
 /** Maximum number of logs that `flushAll` and `close` fsync concurrently. */
 const FLUSHES_MAX = 16;
@@ -73,11 +73,11 @@ export interface NewLog {
 export interface LoadedDirectory {
   readonly lock: DiskLock;
   readonly checkpoints: DirectoryCheckpoints;
-  readonly retired: RetiredFolders;
+  readonly retired: RetiredDirectories;
   readonly logs: ReadonlyMap<string, PartitionLog>;
   readonly highWatermarks: ReadonlyMap<string, Offset>;
   readonly wasCleanShutdown: boolean;
-  readonly formerLives: FormerLives;
+  readonly formerLives: IntactIncarnations;
   /** Directories of deleted partitions and of interrupted moves that still have to be removed. */
   readonly deletedFolders: readonly string[];
   /** Partitions whose move into this log directory was interrupted. */
@@ -126,7 +126,7 @@ export class LogDirectory {
   }
 
   /** The earlier broker incarnations whose writes are all still in this log directory. */
-  get formerLives(): FormerLives {
+  get intactIncarnations(): IntactIncarnations {
     return this.loaded.formerLives;
   }
 
@@ -134,7 +134,7 @@ export class LogDirectory {
    * Whether the log directory was known, when it was opened, to contain all writes of an earlier broker incarnation.
    */
   get lostNothing(): boolean {
-    const { brokerEpoch, incarnationIds } = this.formerLives;
+    const { brokerEpoch, incarnationIds } = this.intactIncarnations;
     return brokerEpoch !== undefined || incarnationIds.length > 0;
   }
 
@@ -142,19 +142,19 @@ export class LogDirectory {
    * Records a new broker incarnation in the boot marker. Call it before the broker registers. If the process is killed
    * while the machine stays up, the next incarnation then knows that no write was lost.
    */
-  beginLife(incarnationId: Uuid): void {
-    const { brokerEpoch, incarnationIds } = this.formerLives;
-    writeBootNote(this.options, { brokerEpoch, incarnationIds: [...incarnationIds, incarnationId] });
+  beginIncarnation(incarnationId: Uuid): void {
+    const { brokerEpoch, incarnationIds } = this.intactIncarnations;
+    writeBootMarker(this.options, { brokerEpoch, incarnationIds: [...incarnationIds, incarnationId] });
   }
 
   /**
    * Deletes the boot marker after a failed write or fsync, because the page cache may have dropped data even without a
    * reboot.
    */
-  distrust(): void {
+  deleteBootMarker(): void {
     const { disk, logger, path } = this.options;
     try {
-      disk.removeFile(`${path}/${BOOT_NOTE_FILE}`);
+      disk.removeFile(`${path}/${BOOT_MARKER_FILE}`);
     } catch (error) {
       logger.error(
         'failed to delete boot marker: the next start may wrongly assume that this log directory lost no writes',
@@ -185,7 +185,7 @@ export class LogDirectory {
     const log = this.get(topicPartition);
     if (log === undefined || log.segmentCount === 0) return undefined;
     const missing = new MissingRecords(this.options.disk, log.folder);
-    return missing.isNoted ? missing : undefined;
+    return missing.isMarked ? missing : undefined;
   }
 
   /** Returns a partition's high watermark from replication-offset-checkpoint, or undefined if it has no entry. */
@@ -246,7 +246,7 @@ export class LogDirectory {
   openFuture(log: NewLog): PartitionLog {
     const folder = `${this.path}/${this.#retiredName(log.topicPartition, 'future')}`;
     // Even an empty directory lets the next start detect the interrupted move.
-    this.options.disk.makeFolder(folder);
+    this.options.disk.makeDirectory(folder);
     return this.#open(folder, log);
   }
 
@@ -254,7 +254,7 @@ export class LogDirectory {
    * Promotes a future log, which the caller has closed, to the current log of its partition. A power failure before the
    * first flush can undo the rename.
    */
-  adopt(future: PartitionLog, log: NewLog): PartitionLog {
+  promoteFuture(future: PartitionLog, log: NewLog): PartitionLog {
     const name = topicPartitionName(log.topicPartition);
     const folder = `${this.path}/${name}`;
     this.options.disk.rename(future.folder, folder);
@@ -331,7 +331,7 @@ export class LogDirectory {
     const { retired } = this.loaded;
     const name = folder.slice(this.path.length + 1);
     if (!retired.remembered.has(name)) {
-      disk.removeFolder(folder);
+      disk.removeDirectory(folder);
       return retired.delete(name);
     }
     // Delete the files now: the checkpoints may need the disk space.
@@ -451,7 +451,7 @@ export class LogDirectory {
     }
     const reasons = outcomes.flatMap((outcome) => (outcome.status === 'rejected' ? [outcome.reason as unknown] : []));
     // Prefer any other error to "disk full", so that a more serious failure is not hidden.
-    if (reasons.length > 0) throw reasons.find((reason) => !isForWantOfRoom(reason)) ?? reasons[0];
+    if (reasons.length > 0) throw reasons.find((reason) => !isDiskFullError(reason)) ?? reasons[0];
     return logs.every((log) => log.failure === undefined);
   }
 
@@ -473,7 +473,7 @@ export class LogDirectory {
       logger.error('failed to close log directory cleanly', { path: this.path, error });
       // A full disk is not fatal here: the records are on disk, and without the marker the next start recovers the
       // logs.
-      if (!isForWantOfRoom(error)) throw error;
+      if (!isDiskFullError(error)) throw error;
     } finally {
       await this.#lastCheckpoint.catch(() => undefined);
       await this.loaded.checkpoints.settled();
@@ -482,6 +482,6 @@ export class LogDirectory {
   }
 }
 
-function isForWantOfRoom(error: unknown): boolean {
-  return error instanceof DiskError && error.isForWantOfRoom;
+function isDiskFullError(error: unknown): boolean {
+  return error instanceof DiskError && error.isOutOfSpace;
 }

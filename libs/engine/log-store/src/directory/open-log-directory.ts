@@ -8,27 +8,27 @@ import {
   type Result,
   type TopicPartition,
 } from '@milena/model';
-import { BOOT_NOTE_FILE, NO_FORMER_LIVES, readBootNote, writeBootNote } from '../checkpoints/boot-note';
+import { BOOT_MARKER_FILE, NO_INTACT_INCARNATIONS, readBootMarker, writeBootMarker } from '../checkpoints/boot-marker';
 import { CLEAN_SHUTDOWN_FILE, takeCleanShutdown } from '../checkpoints/clean-shutdown-file';
 import { DirectoryCheckpoints, type CheckpointKind } from '../checkpoints/directory-checkpoints';
 import { MissingRecords } from '../checkpoints/missing-records';
 import { LogDirectory, type LogDirectoryOptions } from './log-directory';
 import { openPartitionLog } from '../open-partition-log';
 import type { PartitionLog, PartitionLogOptions } from '../partition-log';
-import { parentFolder } from '../checkpoints/small-file';
-import { RetiredFolders } from './retired-folders';
+import { parentDirectory } from '../checkpoints/small-file';
+import { RetiredDirectories } from './retired-directories';
 
 const LOCK_FILE = '.lock';
 
 /** The logs and leftover directories found in a log directory. */
-interface FoundFolders {
+interface LoadedPartitions {
   readonly logs: Map<string, PartitionLog>;
   readonly deletedFolders: string[];
   readonly interruptedMoves: TopicPartition[];
 }
 
 /** Matches Kafka's directory name for a future log: a partition that is being moved here from another log directory. */
-const FUTURE_FOLDER = /^(.+-\d+)\.[0-9a-f]{32}-future$/;
+const FUTURE_DIRECTORY = /^(.+-\d+)\.[0-9a-f]{32}-future$/;
 
 /**
  * Locks a log directory and opens all partitions in it. Returns KAFKA_STORAGE_ERROR if another process holds the lock,
@@ -37,8 +37,8 @@ const FUTURE_FOLDER = /^(.+-\d+)\.[0-9a-f]{32}-future$/;
  */
 export async function openLogDirectory(options: LogDirectoryOptions): Promise<Result<LogDirectory>> {
   const { disk, logger, path, verify } = options;
-  disk.makeFolder(path);
-  await disk.fsyncDirectory(parentFolder(path));
+  disk.makeDirectory(path);
+  await disk.fsyncDirectory(parentDirectory(path));
   const lock = disk.lock(`${path}/${LOCK_FILE}`);
   if (lock === undefined) return failure('KAFKA_STORAGE_ERROR', `log directory ${path} is in use by another process`);
   try {
@@ -50,30 +50,30 @@ export async function openLogDirectory(options: LogDirectoryOptions): Promise<Re
     const shutdown = await takeCleanShutdown(disk, `${path}/${CLEAN_SHUTDOWN_FILE}`);
     const wasCleanShutdown = shutdown !== undefined;
     const checkpoints = new DirectoryCheckpoints(disk, path, logger);
-    const retired = new RetiredFolders(disk, path);
+    const retired = new RetiredDirectories(disk, path);
     const read = (kind: CheckpointKind) =>
-      wasCleanShutdown ? checkpoints.read(kind) : retired.believed(checkpoints.read(kind));
+      wasCleanShutdown ? checkpoints.read(kind) : retired.withoutStaleEntries(checkpoints.read(kind));
     const holder: { directory?: LogDirectory } = {};
-    let formerLives = readBootNote(disk, path);
+    let formerLives = readBootMarker(disk, path);
     if (shutdown !== undefined) {
       formerLives = { ...formerLives, brokerEpoch: shutdown.brokerEpoch };
       // The clean shutdown marker is deleted now. Copy its epoch to the boot marker in case the process is killed
       // before it registers.
-      writeBootNote(options, formerLives);
+      writeBootMarker(options, formerLives);
     }
     // A broker that lost records must not register as one that has them all.
     const beforeLoss = (): void => {
-      formerLives = NO_FORMER_LIVES;
+      formerLives = NO_INTACT_INCARNATIONS;
       // Delete the boot marker first: after a kill, the next start would find a valid log and trust the marker.
-      disk.removeFile(`${path}/${BOOT_NOTE_FILE}`);
+      disk.removeFile(`${path}/${BOOT_MARKER_FILE}`);
     };
     const onRecoveryPointLowered = (): void => holder.directory?.checkpointSoon();
-    const found = openFolders(options, read, wasCleanShutdown, { onRecoveryPointLowered, beforeLoss });
+    const found = openPartitions(options, read, wasCleanShutdown, { onRecoveryPointLowered, beforeLoss });
     const losses = [...found.logs.values()].filter((log) => log.recovery.lostDurableData);
     if (losses.length > 0) beforeLoss();
     // After a crash, a non-empty log may end below its checkpointed recovery point merely because it was truncated.
     const isCertain = (log: PartitionLog): boolean => wasCleanShutdown || log.logEndOffset === log.logStartOffset;
-    for (const log of losses.filter(isCertain)) await noteLoss(options, log);
+    for (const log of losses.filter(isCertain)) await markMissingRecords(options, log);
     const directory = new LogDirectory(options, {
       ...found,
       lock,
@@ -93,9 +93,12 @@ export async function openLogDirectory(options: LogDirectoryOptions): Promise<Re
   }
 }
 
-async function noteLoss({ disk, logger }: LogDirectoryOptions, { folder, logEndOffset }: PartitionLog): Promise<void> {
+async function markMissingRecords(
+  { disk, logger }: LogDirectoryOptions,
+  { folder, logEndOffset }: PartitionLog,
+): Promise<void> {
   const missing = new MissingRecords(disk, folder);
-  await missing.note();
+  await missing.markMissing();
   logger.error('replica has lost records: it cannot become leader until it has fetched them from other replicas', {
     folder,
     logEndOffset,
@@ -115,30 +118,30 @@ function isStray(
  * Returns the partitions that have durable records according to the checkpoint but no directory, not even a renamed
  * one.
  */
-function lostFolders(names: readonly string[], recoveryPoints: ReadonlyMap<string, Offset>): readonly string[] {
+function lostPartitions(names: readonly string[], recoveryPoints: ReadonlyMap<string, Offset>): readonly string[] {
   const present = new Set(names);
   return [...recoveryPoints]
     .filter(([name, at]) => at > 0 && !present.has(name) && !names.some((other) => other.startsWith(`${name}.`)))
     .map(([name]) => name);
 }
 
-function openFolders(
+function openPartitions(
   options: LogDirectoryOptions,
   read: DirectoryCheckpoints['read'],
   cleanShutdown: boolean,
   events: Pick<PartitionLogOptions, 'onRecoveryPointLowered' | 'beforeLoss'>,
-): FoundFolders {
+): LoadedPartitions {
   const { disk, clock, logger, path, config } = options;
   const recoveryPoints = read('recovery-point');
   const logStarts = read('log-start');
   const firstDirty = read('cleaner');
-  const found: FoundFolders = { logs: new Map(), deletedFolders: [], interruptedMoves: [] };
+  const found: LoadedPartitions = { logs: new Map(), deletedFolders: [], interruptedMoves: [] };
   const names = disk.list(path);
-  const lost = lostFolders(names, recoveryPoints);
+  const lost = lostPartitions(names, recoveryPoints);
   for (const name of [...names, ...lost]) {
     const folder = `${path}/${name}`;
-    if (!disk.isFolder(folder) && !lost.includes(name)) continue;
-    const moving = parseTopicPartition(FUTURE_FOLDER.exec(name)?.[1] ?? '');
+    if (!disk.isDirectory(folder) && !lost.includes(name)) continue;
+    const moving = parseTopicPartition(FUTURE_DIRECTORY.exec(name)?.[1] ?? '');
     if (moving !== undefined) found.interruptedMoves.push(moving);
     if (moving !== undefined || name.endsWith('-delete')) found.deletedFolders.push(folder);
     const topicPartition = parseTopicPartition(name);

@@ -38,7 +38,7 @@ function tryRollForDeletion(log: LogState): boolean {
     rollLog(log, { deletesAll: true });
     return true;
   } catch (error) {
-    if (error instanceof DiskError && error.isForWantOfRoom) return false;
+    if (error instanceof DiskError && error.isOutOfSpace) return false;
     throw error;
   }
 }

@@ -41,7 +41,7 @@ export class IndexFile {
   }
 
   /** Whether the file size is exactly that of its entries, with no partial entry at the end. */
-  isWholeEntries(): boolean {
+  hasOnlyCompleteEntries(): boolean {
     return this.#file === undefined || this.#file.size() === this.#entryCount * this.entryBytes;
   }
 

@@ -17,7 +17,7 @@ const INT32_MAX = 0x7fffffff;
 export type SegmentBatch = Pick<BatchHeader, 'sizeInBytes' | 'lastOffset' | 'maxTimestamp' | 'recordCount'>;
 
 /** The properties of a pending append that determine whether the log must roll. */
-export interface Incoming {
+export interface RollParams {
   readonly bytes: number;
   readonly lastOffset: Offset;
   readonly maxTimestamp: TimestampMs;
@@ -40,7 +40,7 @@ function newestRecordIn({ recordCount, maxTimestamp }: SegmentBatch): TimestampM
 }
 
 /** Runs a check that reads the log, and returns false if it hits malformed data. */
-function readsAs(look: () => boolean): boolean {
+function falseIfCorrupt(look: () => boolean): boolean {
   try {
     return look();
   } catch (error) {
@@ -71,7 +71,7 @@ export class LogSegment {
   #ending = '';
   /** The handle of the log file under its original name, after compaction has replaced the segment. */
   #formerFile: DiskFile | undefined;
-  #cuts = 0;
+  #generation = 0;
   /** Cache of the last result of `find`. */
   #lastFound: ScannedBatch | undefined;
   /** Position of the offset index entry that was verified most recently. */
@@ -109,8 +109,8 @@ export class LogSegment {
    * A counter that increases when the segment is truncated, closed or deleted. Deferred reads use it to detect stale
    * positions.
    */
-  get cuts(): number {
-    return this.#cuts;
+  get generation(): number {
+    return this.#generation;
   }
 
   get size(): number {
@@ -160,8 +160,13 @@ export class LogSegment {
     if (!offsetIndex.file.wasFound || !timeIndex.file.wasFound) return this.#size === 0 && !hasAborted;
     if (!offsetIndex.isSane(this.#size) || !timeIndex.isSane(this.#size)) return false;
     const isNewest = (): boolean => this.#isNewest(timeIndex.last);
-    if (!this.#isTrue(offsetIndex.last) || !this.#isTrueTime(timeIndex.last) || !readsAs(isNewest)) return false;
-    return transactionIndex.isSane() && this.#isTrueAbort(transactionIndex.last);
+    if (
+      !this.#isValidOffsetEntry(offsetIndex.last) ||
+      !this.#isValidTimeEntry(timeIndex.last) ||
+      !falseIfCorrupt(isNewest)
+    )
+      return false;
+    return transactionIndex.isSane() && this.#isValidAbortEntry(transactionIndex.last);
   }
 
   /**
@@ -178,10 +183,10 @@ export class LogSegment {
   }
 
   /** Whether an offset index entry points to a batch with the indexed last offset. */
-  #isTrue(entry: IndexedBatch | undefined): boolean {
+  #isValidOffsetEntry(entry: IndexedBatch | undefined): boolean {
     if (entry === undefined || entry.position === this.#lastIndexed) return true;
     if (entry.position < 0 || entry.position >= this.#size) return false;
-    const isTrue = readsAs(() => {
+    const isTrue = falseIfCorrupt(() => {
       const [batch] = scanHeaders(this.#file, entry.position, this.#size);
       return batch?.header.lastOffset === entry.lastOffset;
     });
@@ -190,18 +195,18 @@ export class LogSegment {
   }
 
   /** Whether a time index entry matches the timestamp of its batch. */
-  #isTrueTime({ timestamp, offset }: TimeIndexEntry): boolean {
+  #isValidTimeEntry({ timestamp, offset }: TimeIndexEntry): boolean {
     if (timestamp === NO_TIMESTAMP && offset === this.baseOffset) return true;
-    return readsAs(() => {
+    return falseIfCorrupt(() => {
       const header = this.find(offset)?.header;
       return header !== undefined && header.baseOffset <= offset && newestRecordIn(header) === timestamp;
     });
   }
 
   /** Whether a transaction index entry points to a control batch of the same producer. */
-  #isTrueAbort(entry: AbortedTransaction | undefined): boolean {
+  #isValidAbortEntry(entry: AbortedTransaction | undefined): boolean {
     if (entry === undefined) return true;
-    return readsAs(() => {
+    return falseIfCorrupt(() => {
       const header = this.find(entry.lastOffset)?.header;
       return header?.isControl === true && header.producerId === entry.producerId;
     });
@@ -219,7 +224,7 @@ export class LogSegment {
     this.resetIndexes();
     try {
       for (const { header, position } of scanHeaders(this.#file, 0, this.#size)) {
-        this.note(header, position, REBUILT_INTERVAL_BYTES);
+        this.indexBatch(header, position, REBUILT_INTERVAL_BYTES);
       }
     } catch (error) {
       // The log file is corrupt from here on too. A read that gets this far returns the error.
@@ -240,7 +245,7 @@ export class LogSegment {
    * Whether the log must roll before this append: because of the segment size, the time since the first record (by
    * record timestamps, or by the wall clock if records have none), a full index, or a relative offset beyond int32.
    */
-  mustRoll(config: LogConfig, incoming: Incoming, now: TimestampMs): boolean {
+  mustRoll(config: LogConfig, incoming: RollParams, now: TimestampMs): boolean {
     if (incoming.lastOffset - this.baseOffset > INT32_MAX) return true;
     if (this.#size === 0) return false;
     if (this.#size + incoming.bytes > Math.min(config.segmentBytes, INT32_MAX)) return true;
@@ -276,7 +281,7 @@ export class LogSegment {
     const end = position + bytes.length;
     this.#file.pwrite(bytes, position);
     for (const batch of batches) {
-      this.note(batch, position, indexIntervalBytes);
+      this.indexBatch(batch, position, indexIntervalBytes);
       position += batch.sizeInBytes;
     }
     invariant(position === end, 'batch sizes must add up to the number of bytes appended', { position, end });
@@ -292,7 +297,7 @@ export class LogSegment {
   }
 
   /** Updates the indexes and the largest timestamp for the batch at `position`. Used for appends and index rebuilds. */
-  note(batch: SegmentBatch, position: number, indexIntervalBytes: number): void {
+  indexBatch(batch: SegmentBatch, position: number, indexIntervalBytes: number): void {
     const newest = newestRecordIn(batch);
     if (newest > this.#maxTimestamp) {
       this.#maxTimestamp = newest;
@@ -344,7 +349,7 @@ export class LogSegment {
   #indexedPosition(at: Offset): number {
     const entry = this.#indexed(
       () => this.offsetIndex.lookup(at),
-      (found) => this.#isTrue(found),
+      (found) => this.#isValidOffsetEntry(found),
     );
     return entry?.position ?? 0;
   }
@@ -353,7 +358,7 @@ export class LogSegment {
   batchStartBefore(position: number): number {
     const entry = this.#indexed(
       () => this.offsetIndex.lookupPosition(position),
-      (found) => this.#isTrue(found),
+      (found) => this.#isValidOffsetEntry(found),
     );
     return entry?.position ?? 0;
   }
@@ -365,7 +370,7 @@ export class LogSegment {
   olderUntil(timestamp: TimestampMs): Offset {
     return this.#indexed(
       () => this.timeIndex.lookup(timestamp),
-      (found) => this.#isTrueTime(found),
+      (found) => this.#isValidTimeEntry(found),
     ).offset;
   }
 
@@ -391,13 +396,13 @@ export class LogSegment {
   truncate(position: number, end: Offset): void {
     this.#lastFound = undefined;
     this.#lastIndexed = 0;
-    if (position < this.#size) this.#cuts += 1;
+    if (position < this.#size) this.#generation += 1;
     this.#file.truncate(position);
     this.#size = position;
     this.offsetIndex.truncateToPosition(position);
     this.timeIndex.truncateToOffset(end);
     this.transactionIndex.truncateToOffset(end);
-    if (!this.#isTrueTime(this.timeIndex.last)) this.resetIndexes();
+    if (!this.#isValidTimeEntry(this.timeIndex.last)) this.resetIndexes();
     this.#resetTimestamps();
     // The remaining batches may have a larger timestamp than the last time index entry.
     for (const { header } of this.headersFrom(this.timeIndex.last.offset)) {
@@ -423,7 +428,7 @@ export class LogSegment {
 
   /** Closes the files after any fsync in progress has finished. */
   async close(): Promise<void> {
-    this.#cuts += 1;
+    this.#generation += 1;
     await this.#pendingSync;
     this.#file.close();
     this.#formerFile?.close();
@@ -434,9 +439,9 @@ export class LogSegment {
    * Removes the segment from the log by renaming its files to `.deleted`, which startup does not load. Throws
    * DiskError.
    */
-  putAway(): void {
+  markDeleted(): void {
     this.#isRemoved = true;
-    this.#cuts += 1;
+    this.#generation += 1;
     this.#renameTo('.deleted');
   }
 

@@ -44,7 +44,7 @@ export class OffsetIndex {
    * Whether the index is plausible for a log file of `logBytes`. A preallocated tail left by a crash fails this check.
    */
   isSane(logBytes: number): boolean {
-    if (!this.file.isWholeEntries()) return false;
+    if (!this.file.hasOnlyCompleteEntries()) return false;
     return (
       this.file.entryCount === 0 || (this.#lastRelative > 0 && this.#lastPosition > 0 && this.#lastPosition < logBytes)
     );

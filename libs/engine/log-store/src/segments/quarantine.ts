@@ -27,7 +27,7 @@ export function quarantine(
     else copy(chunksOf(segment.file, position), disk.open(path, { create: true }));
     logger.warn('quarantined log data that recovery removed', fields);
   } catch (error) {
-    if (!(error instanceof DiskError && error.isForWantOfRoom)) throw error;
+    if (!(error instanceof DiskError && error.isOutOfSpace)) throw error;
     disk.removeFile(path);
     logger.error('failed to quarantine log data that recovery removed', { ...fields, error });
   }

@@ -1,7 +1,7 @@
 import type { Offset } from '@milena/model';
 import { BATCH_HEADER_BYTES, readBatchExtent } from '@milena/record-batch';
 import { scanHeaders, type ScannedBatch } from './batch-scan';
-import { LateRecords } from './late-records';
+import { LazyRecords } from './lazy-records';
 import type { LogSegment } from './log-segment';
 import type { LocatedRecords, LogRead, LogReadResult } from '../partition-log';
 
@@ -24,12 +24,12 @@ export function locateInSegment(segment: LogSegment, read: LogRead, readNowMax: 
   const first = firstBatch(segment, read);
   if (first === undefined) return undefined;
   if (!isWanted(first, read)) return { records: EMPTY, upTo: read.from };
-  if (reachOf(segment, first, read) <= readNowMax) {
+  if (readableBytes(segment, first, read) <= readNowMax) {
     const { records, nextOffset } = readFrom(segment, first, read);
     return { records, upTo: nextOffset };
   }
   const { position, upTo } = endOfBatches(segment, first, read);
-  return { records: new LateRecords(segment, first.position, position - first.position), upTo };
+  return { records: new LazyRecords(segment, first.position, position - first.position), upTo };
 }
 
 function firstBatch(segment: LogSegment, { from, skipsEmpty }: LogRead): ScannedBatch | undefined {
@@ -43,15 +43,15 @@ function isWanted({ header }: ScannedBatch, { upTo, maxBytes, minOneBatch }: Log
 }
 
 /** Returns the maximum number of bytes that the read may return, starting at its first batch. */
-function reachOf(segment: LogSegment, { header, position }: ScannedBatch, { maxBytes }: LogRead): number {
+function readableBytes(segment: LogSegment, { header, position }: ScannedBatch, { maxBytes }: LogRead): number {
   return Math.max(header.sizeInBytes, Math.min(maxBytes, segment.size - position));
 }
 
 function readFrom(segment: LogSegment, first: ScannedBatch, read: LogRead): LogReadResult {
-  const wanted = reachOf(segment, first, read);
+  const wanted = readableBytes(segment, first, read);
   const buffer = (read.allocate ?? Buffer.allocUnsafe)(wanted).subarray(0, wanted);
   const count = segment.file.pread(buffer, first.position);
-  const { end, nextOffset } = wholeBatches(buffer.subarray(0, count), read);
+  const { end, nextOffset } = endOfCompleteBatches(buffer.subarray(0, count), read);
   return { records: buffer.subarray(0, end), nextOffset };
 }
 
@@ -59,7 +59,10 @@ function readFrom(segment: LogSegment, first: ScannedBatch, read: LogRead): LogR
  * Finds the end of the last complete batch below `upTo`. It reads only three fields per batch, because it runs for
  * every fetched batch.
  */
-function wholeBatches(bytes: Buffer, { from, upTo }: LogRead): { readonly end: number; readonly nextOffset: Offset } {
+function endOfCompleteBatches(
+  bytes: Buffer,
+  { from, upTo }: LogRead,
+): { readonly end: number; readonly nextOffset: Offset } {
   let end = 0;
   let nextOffset = from;
   while (end + BATCH_HEADER_BYTES <= bytes.length) {
@@ -81,7 +84,7 @@ function endOfBatches(
   read: LogRead,
 ): { readonly position: number; readonly upTo: Offset } {
   const readableEnd = segment.find(read.upTo)?.position ?? segment.size;
-  const reach = first.position + reachOf(segment, first, read);
+  const reach = first.position + readableBytes(segment, first, read);
   if (reach >= readableEnd) return { position: readableEnd, upTo: read.upTo };
   let end = Math.max(first.position + first.header.sizeInBytes, segment.batchStartBefore(reach));
   for (const { header } of scanHeaders(segment.file, end, readableEnd)) {

@@ -47,7 +47,7 @@ export class TimeIndex {
   /** Whether the index is plausible for a closed log file of `logBytes`. Zeros left by a crash fail this check. */
   isSane(logBytes: number): boolean {
     const { entryCount } = this.file;
-    if (!this.file.isWholeEntries() || entryCount === 0) return logBytes === 0;
+    if (!this.file.hasOnlyCompleteEntries() || entryCount === 0) return logBytes === 0;
     if (this.#last.timestamp < 0 || (this.#last.timestamp === 0 && this.#last.offset === this.baseOffset)) return false;
     return entryCount === 1 || this.#last.timestamp > this.#entryAt(entryCount - 2).timestamp;
   }

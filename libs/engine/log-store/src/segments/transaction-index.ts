@@ -56,7 +56,7 @@ export class TransactionIndex {
 
   /** Whether all entries are complete, plausible and in order. */
   isSane(): boolean {
-    if (!this.file.isWholeEntries()) return false;
+    if (!this.file.hasOnlyCompleteEntries()) return false;
     let before = -1;
     for (let index = 0; index < this.file.entryCount; index += 1) {
       const bytes = this.file.read(index);

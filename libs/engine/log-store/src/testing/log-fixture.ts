@@ -115,7 +115,7 @@ export function fileBytes(disk: MemoryDisk, name: string): Buffer {
 }
 
 /** Corrupts a file in the partition directory under test by applying `change` to its bytes. */
-export function damage(disk: MemoryDisk, name: string, change: (bytes: Buffer) => Buffer): void {
+export function corruptFile(disk: MemoryDisk, name: string, change: (bytes: Buffer) => Buffer): void {
   const bytes = change(fileBytes(disk, name));
   const file = disk.open(`${FOLDER}/${name}`);
   file.truncate(bytes.length);
@@ -131,5 +131,5 @@ export const logName = (base: number): string => segmentFileName(at(base), 'log'
 
 /** Removes all but the first batch of a segment that `fill` wrote, as a power failure may. */
 export function loseTail(disk: MemoryDisk, base: number): void {
-  damage(disk, logName(base), (bytes) => bytes.subarray(0, batch(2).length));
+  corruptFile(disk, logName(base), (bytes) => bytes.subarray(0, batch(2).length));
 }

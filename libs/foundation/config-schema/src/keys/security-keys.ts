@@ -1,9 +1,9 @@
 import { parseJaasConfig } from '../security/jaas-config';
 import type { KeyTable } from '../key-definition';
 
-const AT_START = { scope: 'all', update: 'read-only' } as const;
-const NOT_DYNAMIC = { ...AT_START, differs: 'Read only at startup; it cannot be updated dynamically.' } as const;
-const OURS = { ...AT_START, differs: 'Not a Kafka config.' } as const;
+const STATIC_CONFIG = { scope: 'all', update: 'read-only' } as const;
+const NOT_DYNAMIC = { ...STATIC_CONFIG, differs: 'Read only at startup; it cannot be updated dynamically.' } as const;
+const MILENA_ONLY = { ...STATIC_CONFIG, differs: 'Not a Kafka config.' } as const;
 
 /** Allowed values of an `endpoint.identification.algorithm` config: `https` in any case, or empty. */
 export const HOSTNAME_VERIFICATION = { pattern: /^(https)?$/i, text: 'https or empty' } as const;
@@ -14,30 +14,30 @@ export const HOSTNAME_VERIFICATION = { pattern: /^(https)?$/i, text: 'https or e
  */
 export const SECURITY_KEYS = {
   'allow.everyone.if.no.acl.found': {
-    ...AT_START,
+    ...STATIC_CONFIG,
     type: 'boolean',
     default: 'false',
     doc: 'Whether the authorizer allows all principals to access a resource that has no ACL. If false, only super users can access such a resource.',
   },
   'super.users': {
-    ...AT_START,
+    ...STATIC_CONFIG,
     type: 'string',
     default: '',
     doc: 'Semicolon-separated principals that bypass all ACL checks, such as `User:admin;User:ops`. In the ZooKeeper shim they also bypass znode ACLs, after authenticating with a certificate or SASL.',
   },
   'allow.unauthenticated.network.access': {
-    ...OURS,
+    ...MILENA_ONLY,
     type: 'boolean',
     default: 'false',
     doc: 'Whether a listener that does not authenticate its clients may bind to an address other than loopback. If false, a node with such a listener fails to start.',
   },
   'audit.log.file': {
-    ...OURS,
+    ...MILENA_ONLY,
     type: 'string',
     doc: 'Path of the hash-chained audit log, which records failed authentications, authorization denials and administrative changes. Each node needs its own file, and locks it. If not set, no audit log is written.',
   },
   'audit.log.principal.bytes.per.hour': {
-    ...OURS,
+    ...MILENA_ONLY,
     type: 'int',
     default: '4194304',
     min: 65536,
@@ -45,14 +45,14 @@ export const SECURITY_KEYS = {
     doc: 'Maximum bytes that the administrative changes of one principal may write to audit.log.file on one node, both as a burst and per hour. Further changes fail with THROTTLING_QUOTA_EXCEEDED. The limits for denials and failed authentications are fractions of this value.',
   },
   'inter.service.plaintext': {
-    ...OURS,
+    ...MILENA_ONLY,
     type: 'enum',
     default: 'refused',
     values: ['spoken', 'accepted', 'refused'],
     doc: 'Whether nodes still use plaintext with each other on listeners that are configured for TLS. `spoken`: this node connects in plaintext and accepts both. `accepted`: it connects with TLS and accepts both. `refused`: TLS only. To enable TLS in a running cluster, go through the values in this order with one rolling restart each.',
   },
   'authorizer.class.name': {
-    ...AT_START,
+    ...STATIC_CONFIG,
     type: 'string',
     default: '',
     doc: 'Enables authorization on brokers and gateways. With org.apache.kafka.metadata.authorizer.StandardAuthorizer, the only supported class, every client request is checked against the ACLs. Empty allows all requests.',
@@ -66,20 +66,20 @@ export const SECURITY_KEYS = {
     differs: 'Read at start only. A variable that cannot be resolved stops the start.',
   },
   'connection.failed.authentication.delay.ms': {
-    ...AT_START,
+    ...STATIC_CONFIG,
     type: 'int',
     default: '100',
     min: 0,
     doc: 'Time in milliseconds for which the node delays its response to a failed SASL authentication, to slow down password guessing.',
   },
   'connections.max.reauth.ms': {
-    ...AT_START,
+    ...STATIC_CONFIG,
     type: 'long',
     default: '0',
     doc: 'Maximum lifetime of a SASL session in milliseconds, after which the client must re-authenticate or is disconnected (KIP-368). A session also expires when its OAuth token does. 0 or less sets no limit.',
   },
   'sasl.allow.cleartext.credentials': {
-    ...OURS,
+    ...MILENA_ONLY,
     type: 'boolean',
     default: 'false',
     doc: 'Whether a SASL_PLAINTEXT listener that is not bound to loopback may offer PLAIN and OAUTHBEARER, which send passwords and tokens unencrypted.',
@@ -98,42 +98,42 @@ export const SECURITY_KEYS = {
     doc: 'JAAS configuration whose `user_NAME="PASSWORD"` options define the users for SASL/PLAIN (in addition to users with SCRAM credentials) and for DIGEST-MD5 on the ZOOKEEPER listener. Milena reads the options but does not load the login module class.',
   },
   'sasl.oauthbearer.clock.skew.seconds': {
-    ...AT_START,
+    ...STATIC_CONFIG,
     type: 'int',
     default: '30',
     doc: "Tolerated difference in seconds between the clocks of the OAuth token issuer and this node when a token's validity period is checked. A negative value makes tokens expire that much earlier.",
   },
   'sasl.oauthbearer.expected.audience': {
-    ...AT_START,
+    ...STATIC_CONFIG,
     type: 'list',
     default: '',
     doc: 'Comma-separated audiences, of which the `aud` claim of an OAuth token must contain at least one. Required for OAUTHBEARER.',
   },
   'sasl.oauthbearer.expected.issuer': {
-    ...AT_START,
+    ...STATIC_CONFIG,
     type: 'string',
     doc: 'Issuer that the `iss` claim of an OAuth token must match exactly. Required for OAUTHBEARER.',
   },
   'sasl.oauthbearer.jwks.endpoint.refresh.ms': {
-    ...AT_START,
+    ...STATIC_CONFIG,
     type: 'long',
     default: '3600000',
     min: 1,
     doc: "Time in milliseconds for which the node caches the OAuth issuer's signing keys (JWKS). It also fetches them again when a token refers to an unknown key.",
   },
   'sasl.oauthbearer.jwks.endpoint.url': {
-    ...AT_START,
+    ...STATIC_CONFIG,
     type: 'string',
     doc: "URL of the OAuth issuer's JSON Web Key Set (JWKS), used to verify token signatures. Must be https:, file:, or http: with a loopback host. Required for OAUTHBEARER.",
   },
   'sasl.oauthbearer.sub.claim.name': {
-    ...AT_START,
+    ...STATIC_CONFIG,
     type: 'string',
     default: 'sub',
     doc: 'Name of the OAuth token (JWT) claim whose value becomes the user name of the principal.',
   },
   'sasl.server.max.receive.size': {
-    ...AT_START,
+    ...STATIC_CONFIG,
     type: 'int',
     default: '524288',
     min: 0,
@@ -197,7 +197,7 @@ export const SECURITY_KEYS = {
     doc: 'Password of the keystore file (ssl.keystore.location).',
   },
   'ssl.principal.mapping.rules': {
-    ...AT_START,
+    ...STATIC_CONFIG,
     type: 'string',
     default: 'DEFAULT',
     doc: 'Rules that map the distinguished name of a TLS client certificate to a principal name. Each rule is `RULE:pattern/replacement/[LU]` or `DEFAULT` (the full distinguished name), and the first matching rule applies.',

@@ -8,10 +8,10 @@ export type DiskOperation =
   | 'truncate'
   | 'fdatasync'
   | 'list'
-  | 'makeFolder'
+  | 'makeDirectory'
   | 'rename'
   | 'removeFile'
-  | 'removeFolder'
+  | 'removeDirectory'
   | 'fsyncDirectory';
 
 /** A fault to inject into future disk operations. */

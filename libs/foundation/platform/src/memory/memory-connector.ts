@@ -13,12 +13,12 @@ import {
   type UnaryHandler,
   type UnaryOutcome,
 } from '../channel';
-import { invalidRequest, MemoryExchange, type ExchangeRules, type NetworkLife } from './memory-exchange';
+import { invalidRequest, MemoryExchange, type ExchangeRules, type ProcessIncarnation } from './memory-exchange';
 import { MemoryWire } from './memory-wire';
 
 /** A server that listens on an endpoint of the memory network, with its RPC handlers. */
 export interface MemoryListener {
-  readonly life: NetworkLife;
+  readonly life: ProcessIncarnation;
   readonly unary: ReadonlyMap<string, UnaryHandler>;
   readonly streams: ReadonlyMap<string, StreamAcceptor>;
 }
@@ -42,7 +42,7 @@ class MemoryChannel implements Channel {
 
   constructor(
     readonly network: NetworkCore,
-    readonly life: NetworkLife,
+    readonly life: ProcessIncarnation,
     readonly endpoint: Endpoint,
     readonly peer: string,
   ) {}
@@ -76,7 +76,7 @@ class MemoryChannel implements Channel {
     this.#open(exchange, (listener) => {
       const bytes = Buffer.from(request);
       this.network.delivered({ from: this.life.host, to: this.endpoint.host, method, bytes });
-      this.#answer(exchange, listener, method, bytes, context);
+      this.#handleUnary(exchange, listener, method, bytes, context);
     });
   }
 
@@ -88,7 +88,7 @@ class MemoryChannel implements Channel {
     if (!this.network.isDuplicated(method)) return;
     const again = this.#exchange(method, { onMessage() {}, onClosed() {} });
     const bytes = Buffer.from(request);
-    this.#open(again, (listener) => this.#answer(again, listener, method, bytes, context));
+    this.#open(again, (listener) => this.#handleUnary(again, listener, method, bytes, context));
   }
 
   openStream(method: string, handlers: StreamHandlers): ChannelStream {
@@ -100,7 +100,7 @@ class MemoryChannel implements Channel {
       exchange.accepted(listener.life, accept(exchange.serverStream, { peer: this.peer }));
     });
     this.network.timers.after(this.network.connectTimeoutMs, () => {
-      if (exchange.serverLife !== undefined) return;
+      if (exchange.serverIncarnation !== undefined) return;
       exchange.cancelByCaller({ reason: 'timeout', message: 'connection attempt timed out' });
     });
     return exchange.callerStream;
@@ -151,7 +151,7 @@ class MemoryChannel implements Channel {
     });
   }
 
-  #answer(
+  #handleUnary(
     exchange: MemoryExchange,
     listener: MemoryListener,
     method: string,
@@ -182,7 +182,7 @@ function unimplemented(method: string): ChannelFailure {
 }
 
 /** Creates the `Connector` of one process on the memory network. */
-export function createMemoryConnector(network: NetworkCore, life: NetworkLife): Connector {
+export function createMemoryConnector(network: NetworkCore, life: ProcessIncarnation): Connector {
   let lastPort = 40_000;
   return {
     connect: (endpoint) =>

@@ -7,7 +7,7 @@ import { createVirtualTime } from '../testing/virtual-time';
 describeDiskContract('the memory disk', () => {
   const time = createVirtualTime();
   const disk = createMemoryDisk({ timers: time.timers, syncLatencyMs: { min: 1, max: 5 } });
-  disk.makeFolder('/data');
+  disk.makeDirectory('/data');
   return { disk, folder: '/data', settle: (promise) => time.resolve(promise), cleanUp: () => {} };
 });
 
@@ -24,7 +24,7 @@ describe('the memory disk in a crash', () => {
 
   beforeEach(async () => {
     disk = createMemoryDisk();
-    disk.makeFolder('/d');
+    disk.makeDirectory('/d');
     await disk.fsyncDirectory('/');
     file = disk.open('/d/f', { create: true });
     await disk.fsyncDirectory('/d');

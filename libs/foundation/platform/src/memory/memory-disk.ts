@@ -3,7 +3,7 @@ import { DiskError, type Disk, type DiskFile, type DiskLock, type DiskSpace, typ
 import type { Timers } from '../timers';
 import { DiskFaults, type DiskFault, type DiskOperation } from './disk-faults';
 import { MemoryFile } from './memory-file';
-import { MemoryFolder, type CrashMode, type MemoryEntry } from './memory-folder';
+import { MemoryDirectory, type CrashMode, type MemoryEntry } from './memory-directory';
 import { createSeededRandom, type SeededRandom } from './seeded-random';
 
 /**
@@ -60,7 +60,7 @@ export interface MemoryDiskOptions {
 }
 
 /** The process incarnation that uses the disk until the next crash. */
-interface Life {
+interface DiskIncarnation {
   alive: boolean;
   readonly locks: Set<string>;
 }
@@ -83,11 +83,11 @@ class PathParts {
 }
 
 class TreeDisk implements MemoryDisk {
-  #root = new MemoryFolder();
+  #root = new MemoryDirectory();
   readonly #faults = new DiskFaults();
   readonly #parts = new PathParts();
   readonly #random: SeededRandom;
-  #life: Life = { alive: true, locks: new Set() };
+  #incarnation: DiskIncarnation = { alive: true, locks: new Set() };
   #capacityBytes = Infinity;
   #boots = 1;
   /** The syncs that wait while the disk is stalled; undefined if it is not stalled. */
@@ -98,8 +98,8 @@ class TreeDisk implements MemoryDisk {
   }
 
   crash(mode: CrashMode = 'lose-unsynced'): void {
-    this.#life.alive = false;
-    this.#life = { alive: true, locks: new Set() };
+    this.#incarnation.alive = false;
+    this.#incarnation = { alive: true, locks: new Set() };
     if (mode !== 'keep') this.reboot();
     this.#root.crash(mode, this.#random);
   }
@@ -122,7 +122,7 @@ class TreeDisk implements MemoryDisk {
 
   listDurable(folder: string): readonly string[] {
     const entry = this.#findDurable(folder);
-    return entry instanceof MemoryFolder ? [...entry.durableNames.keys()].sort() : [];
+    return entry instanceof MemoryDirectory ? [...entry.durableNames.keys()].sort() : [];
   }
 
   readDurable(path: string): Buffer | undefined {
@@ -131,7 +131,7 @@ class TreeDisk implements MemoryDisk {
   }
 
   wipe(): void {
-    this.#root = new MemoryFolder();
+    this.#root = new MemoryDirectory();
   }
 
   bootId(): string {
@@ -163,7 +163,7 @@ class TreeDisk implements MemoryDisk {
   open(path: string, options: OpenOptions = {}): DiskFile {
     this.#faults.check('open', path);
     const existing = this.#find(path);
-    if (existing instanceof MemoryFolder) throw new DiskError('EISDIR', path, 'open');
+    if (existing instanceof MemoryDirectory) throw new DiskError('EISDIR', path, 'open');
     if (existing === undefined && options.create !== true) throw new DiskError('ENOENT', path, 'open');
     if (existing?.isReadOnly === true && options.readOnly !== true) throw new DiskError('EACCES', path, 'open');
     return this.#handle(path, existing ?? this.#create(path), options.readOnly === true);
@@ -181,8 +181,8 @@ class TreeDisk implements MemoryDisk {
     return [...entry.names.keys()].sort();
   }
 
-  isFolder(path: string): boolean {
-    return this.#find(path) instanceof MemoryFolder;
+  isDirectory(path: string): boolean {
+    return this.#find(path) instanceof MemoryDirectory;
   }
 
   space(path: string): DiskSpace {
@@ -194,15 +194,15 @@ class TreeDisk implements MemoryDisk {
     return this.#capacityBytes === Infinity ? Infinity : Math.max(0, this.#capacityBytes - this.#root.usedBytes());
   }
 
-  makeFolder(path: string): void {
-    this.#changes('makeFolder', path);
-    this.#faults.check('makeFolder', path);
+  makeDirectory(path: string): void {
+    this.#changes('makeDirectory', path);
+    this.#faults.check('makeDirectory', path);
     let folder = this.#root;
     for (const part of this.#parts.of(path)) {
       let next = folder.names.get(part);
-      if (next instanceof MemoryFile) throw new DiskError('ENOTDIR', path, 'makeFolder');
+      if (next instanceof MemoryFile) throw new DiskError('ENOTDIR', path, 'makeDirectory');
       if (next === undefined) {
-        const made = new MemoryFolder();
+        const made = new MemoryDirectory();
         folder.change((names) => names.set(part, made));
         next = made;
       }
@@ -217,9 +217,9 @@ class TreeDisk implements MemoryDisk {
     if (moved === undefined) throw new DiskError('ENOENT', from, 'rename');
     const replaced = this.#find(to);
     if (replaced === moved) return;
-    if (replaced instanceof MemoryFolder)
+    if (replaced instanceof MemoryDirectory)
       throw new DiskError(replaced.names.size > 0 ? 'ENOTEMPTY' : 'EISDIR', to, 'rename');
-    if (replaced !== undefined && moved instanceof MemoryFolder) throw new DiskError('ENOTDIR', to, 'rename');
+    if (replaced !== undefined && moved instanceof MemoryDirectory) throw new DiskError('ENOTDIR', to, 'rename');
     const [source, oldName] = this.#parent(from, 'rename');
     const [target, newName] = this.#parent(to, 'rename');
     const add = (names: Map<string, MemoryEntry>): void => void names.set(newName, moved);
@@ -252,21 +252,21 @@ class TreeDisk implements MemoryDisk {
     this.#faults.check('removeFile', path);
     const entry = this.#find(path);
     if (entry === undefined) return;
-    if (entry instanceof MemoryFolder) throw new DiskError('EISDIR', path, 'removeFile');
+    if (entry instanceof MemoryDirectory) throw new DiskError('EISDIR', path, 'removeFile');
     this.#remove(path, 'removeFile');
   }
 
-  removeFolder(path: string): void {
-    this.#changes('removeFolder', path);
-    this.#faults.check('removeFolder', path);
+  removeDirectory(path: string): void {
+    this.#changes('removeDirectory', path);
+    this.#faults.check('removeDirectory', path);
     const entry = this.#find(path);
     if (entry === undefined) return;
-    if (entry instanceof MemoryFile) throw new DiskError('ENOTDIR', path, 'removeFolder');
-    this.#remove(path, 'removeFolder');
+    if (entry instanceof MemoryFile) throw new DiskError('ENOTDIR', path, 'removeDirectory');
+    this.#remove(path, 'removeDirectory');
   }
 
   lock(path: string): DiskLock | undefined {
-    const life = this.#life;
+    const life = this.#incarnation;
     if (life.locks.has(path)) return undefined;
     this.open(path, { create: true }).close();
     life.locks.add(path);
@@ -274,18 +274,18 @@ class TreeDisk implements MemoryDisk {
   }
 
   lockHolder(path: string): string | undefined {
-    return this.#life.locks.has(path) ? 'this process' : undefined;
+    return this.#incarnation.locks.has(path) ? 'this process' : undefined;
   }
 
   fsyncDirectory(path: string): Promise<void> {
     const folder = this.#find(path);
-    if (!(folder instanceof MemoryFolder)) return Promise.reject(new DiskError('ENOENT', path, 'fsyncDirectory'));
+    if (!(folder instanceof MemoryDirectory)) return Promise.reject(new DiskError('ENOENT', path, 'fsyncDirectory'));
     const makeDurable = folder.beginSync();
     return this.#sync(path, this.#faults.next('fsyncDirectory', path), makeDurable, () => {});
   }
 
   #handle(path: string, file: MemoryFile, readOnly: boolean): DiskFile {
-    const life = this.#life;
+    const life = this.#incarnation;
     let open = true;
     const check = (operation: string, writes = false): void => {
       if (!open || !life.alive || (writes && readOnly)) throw new DiskError('EBADF', path, operation);
@@ -345,7 +345,7 @@ class TreeDisk implements MemoryDisk {
   /** Settles after the sync latency, or never if the process crashes first. */
   #sync(path: string, error: DiskError | undefined, succeed: () => void, fail: () => void): Promise<void> {
     const { timers, syncLatencyMs: { min, max } = { min: 0, max: 0 } } = this.options;
-    const life = this.#life;
+    const life = this.#incarnation;
     return new Promise((resolve, reject) => {
       const finish = (): void => {
         if (!life.alive) return;
@@ -372,7 +372,7 @@ class TreeDisk implements MemoryDisk {
   #changes(operation: DiskOperation, path: string): void {
     const { onChange } = this.options;
     if (onChange === undefined) return;
-    const life = this.#life;
+    const life = this.#incarnation;
     onChange(operation, path);
     if (!life.alive) throw new DiskError('EBADF', path, operation);
   }
@@ -380,7 +380,7 @@ class TreeDisk implements MemoryDisk {
   #findDurable(path: string): MemoryEntry | undefined {
     let entry: MemoryEntry | undefined = this.#root;
     for (const part of this.#parts.of(path)) {
-      if (!(entry instanceof MemoryFolder)) return undefined;
+      if (!(entry instanceof MemoryDirectory)) return undefined;
       entry = entry.durableNames.get(part);
     }
     return entry;
@@ -389,7 +389,7 @@ class TreeDisk implements MemoryDisk {
   #find(path: string): MemoryEntry | undefined {
     let entry: MemoryEntry | undefined = this.#root;
     for (const part of this.#parts.of(path)) {
-      if (!(entry instanceof MemoryFolder)) return undefined;
+      if (!(entry instanceof MemoryDirectory)) return undefined;
       entry = entry.names.get(part);
     }
     return entry;
@@ -405,14 +405,14 @@ class TreeDisk implements MemoryDisk {
     file.modifiedMs = this.options.clock?.wallMs() ?? 0;
   }
 
-  #parent(path: string, operation: string): readonly [MemoryFolder, string] {
+  #parent(path: string, operation: string): readonly [MemoryDirectory, string] {
     const parts = this.#parts.of(path);
     const name = parts.at(-1);
     let folder: MemoryEntry | undefined = this.#root;
     for (let depth = 0; depth < parts.length - 1; depth++) {
-      folder = folder instanceof MemoryFolder ? folder.names.get(parts[depth] ?? '') : undefined;
+      folder = folder instanceof MemoryDirectory ? folder.names.get(parts[depth] ?? '') : undefined;
     }
-    if (name === undefined || !(folder instanceof MemoryFolder)) throw new DiskError('ENOENT', path, operation);
+    if (name === undefined || !(folder instanceof MemoryDirectory)) throw new DiskError('ENOENT', path, operation);
     return [folder, name];
   }
 

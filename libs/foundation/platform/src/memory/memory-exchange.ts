@@ -3,7 +3,7 @@ import { statusOf, type ChannelFailure, type ChannelStream, type StreamHandlers 
 import { MemoryWire, type WireRules } from './memory-wire';
 
 /** One incarnation of a simulated process, from joining the network until it crashes. */
-export interface NetworkLife {
+export interface ProcessIncarnation {
   readonly host: string;
   alive: boolean;
 }
@@ -40,14 +40,14 @@ export class MemoryExchange {
   readonly #down: MemoryWire;
   #caller: StreamHandlers | undefined;
   #server: StreamHandlers | undefined;
-  #serverLife: NetworkLife | undefined;
+  #serverIncarnation: ProcessIncarnation | undefined;
   #callerSends = true;
   #serverSends = true;
 
   constructor(
     readonly rules: ExchangeRules,
     readonly method: string,
-    readonly callerLife: NetworkLife,
+    readonly callerLife: ProcessIncarnation,
     readonly serverHost: string,
     caller: StreamHandlers,
     /** Called when both sides have closed. */
@@ -58,8 +58,8 @@ export class MemoryExchange {
     this.#down = new MemoryWire(rules, serverHost, callerLife.host);
   }
 
-  get serverLife(): NetworkLife | undefined {
-    return this.#serverLife;
+  get serverIncarnation(): ProcessIncarnation | undefined {
+    return this.#serverIncarnation;
   }
 
   /** Sends the message that opens the call. `accept` runs on the server when it arrives. */
@@ -71,8 +71,8 @@ export class MemoryExchange {
    * Records that a server process accepted the call. `server` receives the caller's further messages; it is undefined
    * for a unary call.
    */
-  accepted(life: NetworkLife, server?: StreamHandlers): void {
-    this.#serverLife = life;
+  accepted(life: ProcessIncarnation, server?: StreamHandlers): void {
+    this.#serverIncarnation = life;
     this.#server = server;
   }
 
@@ -94,7 +94,7 @@ export class MemoryExchange {
   readonly serverStream: ChannelStream = {
     send: (message) => {
       this.rules.sending(this.serverHost);
-      if (this.#serverSends && this.#serverLife?.alive === true) this.#sendDown(message);
+      if (this.#serverSends && this.#serverIncarnation?.alive === true) this.#sendDown(message);
     },
     end: () => {
       this.#later(() => this.#closeServer(undefined));
@@ -142,12 +142,12 @@ export class MemoryExchange {
    * Handles the crash of the process on one side. Messages that it already sent still arrive, and then the other side
    * sees a reset.
    */
-  processDied(life: NetworkLife): void {
+  processDied(life: ProcessIncarnation): void {
     if (life === this.callerLife) {
       this.#up.send({ bytes: 0, deliver: () => this.#closeServer(RESET) });
       this.closeCaller(RESET);
     }
-    if (life === this.#serverLife) {
+    if (life === this.#serverIncarnation) {
       this.complete(RESET);
       this.#closeServer(RESET);
     }
@@ -172,7 +172,7 @@ export class MemoryExchange {
     if (server === undefined) return;
     if (this.#caller === undefined) this.onDone();
     this.rules.whenAwake(this.serverHost, () => {
-      if (this.#serverLife?.alive === true) server.onClosed(failure);
+      if (this.#serverIncarnation?.alive === true) server.onClosed(failure);
     });
   }
 
@@ -184,7 +184,7 @@ export class MemoryExchange {
     this.#up.send({
       bytes: message.length,
       deliver: () => {
-        if (this.#server === undefined || this.#serverLife?.alive !== true) return;
+        if (this.#server === undefined || this.#serverIncarnation?.alive !== true) return;
         const bytes = Buffer.from(message);
         this.rules.delivered({ from, to, method: this.method, bytes });
         try {

@@ -3,7 +3,7 @@ import type { Connector, ServiceHost, StreamAcceptor, UnaryHandler } from '../ch
 import type { Clock } from '../clock';
 import type { Timers } from '../timers';
 import { createMemoryConnector, type MemoryListener, type NetworkCore } from './memory-connector';
-import type { Delivery, MemoryExchange, NetworkLife } from './memory-exchange';
+import type { Delivery, MemoryExchange, ProcessIncarnation } from './memory-exchange';
 import type { MemoryWire } from './memory-wire';
 import { createSeededRandom, type SeededRandom } from './seeded-random';
 
@@ -119,7 +119,7 @@ class SimulatedNetwork implements MemoryNetwork, NetworkCore {
   }
 
   join(host: string): NetworkProcess {
-    const life: NetworkLife = { host, alive: true };
+    const life: ProcessIncarnation = { host, alive: true };
     return {
       connector: createMemoryConnector(this, life),
       server: (port) => this.#server(life, { host, port }),
@@ -152,7 +152,7 @@ class SimulatedNetwork implements MemoryNetwork, NetworkCore {
 
   resetConnections(left: string, right: string): void {
     for (const exchange of [...this.exchanges]) {
-      if (exchange.serverLife === undefined) continue;
+      if (exchange.serverIncarnation === undefined) continue;
       const hosts = [exchange.callerLife.host, exchange.serverHost];
       if (hosts.includes(left) && hosts.includes(right)) exchange.reset();
     }
@@ -240,7 +240,7 @@ class SimulatedNetwork implements MemoryNetwork, NetworkCore {
     return min + this.#random.fraction() * (max - min);
   }
 
-  #server(life: NetworkLife, endpoint: Endpoint): MemoryServer {
+  #server(life: ProcessIncarnation, endpoint: Endpoint): MemoryServer {
     const key = endpointText(endpoint);
     const listener = { life, unary: new Map<string, UnaryHandler>(), streams: new Map<string, StreamAcceptor>() };
     return {
@@ -254,7 +254,7 @@ class SimulatedNetwork implements MemoryNetwork, NetworkCore {
       },
       stop: () => {
         this.#stopListening((other) => other === listener);
-        for (const exchange of [...this.exchanges]) if (exchange.serverLife === life) exchange.reset();
+        for (const exchange of [...this.exchanges]) if (exchange.serverIncarnation === life) exchange.reset();
       },
     };
   }

@@ -7,7 +7,7 @@ import {
   type StateStores,
 } from '../state-store';
 import type { Timers } from '../timers';
-import type { CrashMode } from './memory-folder';
+import type { CrashMode } from './memory-directory';
 import { MemoryStateTable } from './memory-state-table';
 import { createSeededRandom, type SeededRandom } from './seeded-random';
 
@@ -35,14 +35,14 @@ export interface MemoryStateStoresOptions {
 }
 
 /** The process incarnation that uses the stores until the next crash. */
-interface Life {
+interface StoreIncarnation {
   alive: boolean;
 }
 
 class MemoryStores implements MemoryStateStores {
   readonly #tables = new Map<string, MemoryStateTable>();
   readonly #random: SeededRandom;
-  #life: Life = { alive: true };
+  #incarnation: StoreIncarnation = { alive: true };
   #locked = new Set<string>();
   #failuresLeft = 0;
 
@@ -57,16 +57,16 @@ class MemoryStores implements MemoryStateStores {
   async open(folder: string): Promise<StateStore> {
     if (this.#locked.has(folder)) throw new StateStoreError('LOCKED', folder, 'open');
     this.#locked.add(folder);
-    const life = this.#life;
+    const life = this.#incarnation;
     const table = this.#tables.get(folder) ?? new MemoryStateTable();
     this.#tables.set(folder, table);
-    await this.#take(life);
+    await this.#simulateLatency(life);
     return this.#store(folder, table, life);
   }
 
   crash(mode: CrashMode = 'lose-unsynced'): void {
-    this.#life.alive = false;
-    this.#life = { alive: true };
+    this.#incarnation.alive = false;
+    this.#incarnation = { alive: true };
     this.#locked = new Set();
     for (const table of this.#tables.values()) table.crash(mode, this.#random);
   }
@@ -80,12 +80,12 @@ class MemoryStores implements MemoryStateStores {
     this.#tables.delete(folder);
   }
 
-  #store(folder: string, table: MemoryStateTable, life: Life): StateStore {
+  #store(folder: string, table: MemoryStateTable, life: StoreIncarnation): StateStore {
     let closed: Promise<void> | undefined;
     let failed = false;
     let queue: Promise<unknown> = Promise.resolve();
     const enqueue = <T>(run: () => T): Promise<T> => {
-      const done = queue.then(() => this.#take(life)).then(run);
+      const done = queue.then(() => this.#simulateLatency(life)).then(run);
       queue = done.catch(() => undefined);
       return done;
     };
@@ -110,7 +110,7 @@ class MemoryStores implements MemoryStateStores {
   }
 
   /** Waits for the simulated latency of one call, or forever if the process crashes first. */
-  #take(life: Life): Promise<void> {
+  #simulateLatency(life: StoreIncarnation): Promise<void> {
     const { timers, latencyMs: { min, max } = { min: 0, max: 0 } } = this.options;
     return new Promise((resolve) => {
       const finish = (): void => {

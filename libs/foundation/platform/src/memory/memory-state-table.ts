@@ -1,6 +1,6 @@
 import { invariant } from '@milena/model';
 import type { StateChange, StateEntry } from '../state-store';
-import type { CrashMode } from './memory-folder';
+import type { CrashMode } from './memory-directory';
 import type { SeededRandom } from './seeded-random';
 
 /** Keys are stored as latin1 strings, which sort like unsigned bytes. */

@@ -6,9 +6,9 @@ import {
   bytes,
   recorded,
   type ChannelContractSubject,
-  type CurrentSetting,
+  type CurrentChannelFixture,
   type Recorded,
-} from './channel-contract-setting';
+} from './channel-contract-fixture';
 
 /** A stream on which the server has received the first message, with both of its ends. */
 interface OpenStream {
@@ -18,7 +18,7 @@ interface OpenStream {
   readonly server: { readonly stream: ChannelStream; readonly seen: Recorded };
 }
 
-function opener(current: CurrentSetting): () => Promise<OpenStream> {
+function opener(current: CurrentChannelFixture): () => Promise<OpenStream> {
   return async () => {
     const { channel, subject, accepted } = current();
     const seen = recorded();
@@ -31,7 +31,7 @@ function opener(current: CurrentSetting): () => Promise<OpenStream> {
   };
 }
 
-function describeMessages(current: CurrentSetting): void {
+function describeMessages(current: CurrentChannelFixture): void {
   const openStream = opener(current);
 
   it('delivers messages in order in both directions', async () => {
@@ -77,7 +77,7 @@ function describeMessages(current: CurrentSetting): void {
   });
 }
 
-function describeEndings(current: CurrentSetting): void {
+function describeEndings(current: CurrentChannelFixture): void {
   const openStream = opener(current);
 
   it('lets the server respond and complete the call after the caller has half-closed', async () => {
@@ -154,7 +154,7 @@ function describeEndings(current: CurrentSetting): void {
 }
 
 /** Defines the contract tests for bidirectional streams. */
-export function describeBidirectionalStreams(current: CurrentSetting): void {
+export function describeBidirectionalStreams(current: CurrentChannelFixture): void {
   describeMessages(current);
   describeEndings(current);
 }

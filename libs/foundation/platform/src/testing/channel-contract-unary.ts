@@ -1,16 +1,16 @@
-import { CONTRACT_METHODS, bytes, type CurrentSetting } from './channel-contract-setting';
+import { CONTRACT_METHODS, bytes, type CurrentChannelFixture } from './channel-contract-fixture';
 import type { UnaryOutcome } from '../channel';
 
 type Call = (method: string, request: Uint8Array, timeoutMs?: number) => Promise<UnaryOutcome>;
 
-function caller(current: CurrentSetting): Call {
+function caller(current: CurrentChannelFixture): Call {
   return (method, request, timeoutMs = 5000) => {
     const { channel, subject } = current();
     return subject.settle(channel.unary(method, request, { timeoutMs }));
   };
 }
 
-function describeAnswers(current: CurrentSetting): void {
+function describeResponses(current: CurrentChannelFixture): void {
   const call = caller(current);
 
   it('delivers a request and its response, including empty and large ones', async () => {
@@ -71,7 +71,7 @@ function describeAnswers(current: CurrentSetting): void {
   });
 }
 
-function describeFailures(current: CurrentSetting): void {
+function describeFailures(current: CurrentChannelFixture): void {
   const call = caller(current);
 
   it('fails with timeout if no response arrives', async () => {
@@ -119,7 +119,7 @@ function describeFailures(current: CurrentSetting): void {
 }
 
 /** Defines the contract tests for unary calls. */
-export function describeUnaryCalls(current: CurrentSetting): void {
-  describeAnswers(current);
+export function describeUnaryCalls(current: CurrentChannelFixture): void {
+  describeResponses(current);
   describeFailures(current);
 }

@@ -1,13 +1,13 @@
 import {
   registerContractMethods,
   type ChannelContractSubject,
-  type ContractSetting,
-  type CurrentSetting,
-} from './channel-contract-setting';
+  type ChannelContractFixture,
+  type CurrentChannelFixture,
+} from './channel-contract-fixture';
 import { describeBidirectionalStreams } from './channel-contract-streams';
 import { describeUnaryCalls } from './channel-contract-unary';
 
-function describeConnector(current: CurrentSetting): void {
+function describeConnector(current: CurrentChannelFixture): void {
   it('distinguishes a port that refuses connections from one that accepts them', async () => {
     const { subject, server } = current();
     const { connector } = subject;
@@ -21,10 +21,10 @@ function describeConnector(current: CurrentSetting): void {
 /** Defines the contract tests that every Connector and its ServiceHost must pass, in the calling spec file. */
 export function describeChannelContract(name: string, makeSubject: () => Promise<ChannelContractSubject>): void {
   describe(`${name} satisfies the Channel contract`, () => {
-    let setting: ContractSetting;
+    let setting: ChannelContractFixture;
     beforeEach(async () => {
       const subject = await makeSubject();
-      const accepted: ContractSetting['accepted'][number][] = [];
+      const accepted: ChannelContractFixture['accepted'][number][] = [];
       const server = await subject.startServer((host) => registerContractMethods(host, accepted));
       setting = { subject, server, accepted, channel: subject.connector.connect(server.endpoint, 'test') };
     });

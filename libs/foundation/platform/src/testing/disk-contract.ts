@@ -134,20 +134,20 @@ function describeNames(current: Current): void {
   it('lists entries in sorted order, and none for a missing directory', () => {
     const { disk, folder } = current();
     for (const name of ['b', 'a', 'c']) disk.open(`${folder}/${name}`, { create: true }).close();
-    disk.makeFolder(`${folder}/aa/deep`);
+    disk.makeDirectory(`${folder}/aa/deep`);
     expect(disk.list(folder)).toEqual(['a', 'aa', 'b', 'c']);
     expect(disk.list(`${folder}/missing`)).toEqual([]);
-    expect(disk.isFolder(`${folder}/aa`)).toBe(true);
-    expect(disk.isFolder(`${folder}/a`)).toBe(false);
-    expect(disk.isFolder(`${folder}/missing`)).toBe(false);
+    expect(disk.isDirectory(`${folder}/aa`)).toBe(true);
+    expect(disk.isDirectory(`${folder}/a`)).toBe(false);
+    expect(disk.isDirectory(`${folder}/missing`)).toBe(false);
     expect(codeOf(() => disk.list(`${folder}/a`))).toBe('ENOTDIR');
   });
 
   it('succeeds in creating a directory that already exists', () => {
     const { disk, folder } = current();
-    disk.makeFolder(`${folder}/x/y`);
+    disk.makeDirectory(`${folder}/x/y`);
     disk.open(`${folder}/x/y/file`, { create: true }).close();
-    disk.makeFolder(`${folder}/x/y`);
+    disk.makeDirectory(`${folder}/x/y`);
     expect(disk.list(`${folder}/x/y`)).toEqual(['file']);
   });
 
@@ -174,7 +174,7 @@ function describeNames(current: Current): void {
 
   it('renames a directory with its content', () => {
     const { disk, folder } = current();
-    disk.makeFolder(`${folder}/t-0`);
+    disk.makeDirectory(`${folder}/t-0`);
     disk.open(`${folder}/t-0/log`, { create: true }).close();
     disk.rename(`${folder}/t-0`, `${folder}/t-0-delete`);
     expect(disk.list(folder)).toEqual(['t-0-delete']);
@@ -184,13 +184,13 @@ function describeNames(current: Current): void {
 
   it('removes files and directories, and ignores missing ones', () => {
     const { disk, folder } = current();
-    disk.makeFolder(`${folder}/x/y`);
+    disk.makeDirectory(`${folder}/x/y`);
     disk.open(`${folder}/x/y/file`, { create: true }).close();
     disk.open(`${folder}/file`, { create: true }).close();
     disk.removeFile(`${folder}/file`);
     disk.removeFile(`${folder}/file`);
-    disk.removeFolder(`${folder}/x`);
-    disk.removeFolder(`${folder}/x`);
+    disk.removeDirectory(`${folder}/x`);
+    disk.removeDirectory(`${folder}/x`);
     expect(disk.list(folder)).toEqual([]);
   });
 

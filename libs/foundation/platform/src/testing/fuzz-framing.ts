@@ -12,12 +12,12 @@ export interface FramingSubject {
   readonly open: (onFrame: (frame: Buffer) => void, onRefused: () => void) => (chunk: Buffer) => void;
 }
 
-const SOUND = `\0\0\0\x05first\0\0\0\x012\0\0\0\x30${'3'.repeat(0x30)}`;
+const VALID_FRAMES = `\0\0\0\x05first\0\0\0\x012\0\0\0\x30${'3'.repeat(0x30)}`;
 const REFUSED = 'refused';
 
 /** Fuzzes a frame decoder: mutated frames, split into random chunks, must decode exactly as they do in one piece. */
 export function fuzzFraming({ preface = Buffer.alloc(0), isAllowed, open }: FramingSubject): Promise<void> {
-  return fuzz(SOUND, (bytes, random) => {
+  return fuzz(VALID_FRAMES, (bytes, random) => {
     const seen: string[] = [];
     const push = open(
       (frame) => seen.push(frame.toString('hex')),

@@ -3,7 +3,7 @@ export { createPausableTimers, type PausableTimers } from './pausable-timers';
 export { createProcessTime, type ProcessTime, type ProcessTimeOptions } from './process-time';
 export { createSeededRandom, type SeededRandom } from '../memory/seeded-random';
 export { createMemoryDisk, type MemoryDisk, type MemoryDiskOptions } from '../memory/memory-disk';
-export type { CrashMode } from '../memory/memory-folder';
+export type { CrashMode } from '../memory/memory-directory';
 export type { DiskFault, DiskOperation } from '../memory/disk-faults';
 export {
   createMemoryStateStores,
@@ -25,7 +25,7 @@ export { describeCompressorContract } from './compressor/compressor-contract';
 export { describeDiskContract, type DiskContractSubject } from './disk-contract';
 export { describeTimersContract, type TimersContractSubject } from './timers-contract';
 export { describeChannelContract } from './channel-contract';
-export { MAX_QUEUED_BYTES, type ChannelContractSubject, type ContractServer } from './channel-contract-setting';
+export { MAX_QUEUED_BYTES, type ChannelContractSubject, type ContractServer } from './channel-contract-fixture';
 export { ScriptedPeer, type ScriptedPeerOptions } from './scripted-peer';
 export { fuzz } from './fuzz';
 export { fuzzFraming } from './fuzz-framing';

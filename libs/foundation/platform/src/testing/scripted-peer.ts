@@ -84,7 +84,7 @@ export class ScriptedPeer {
   }
 
   /** The complete responses received so far. */
-  answers(): readonly string[] {
+  responses(): readonly string[] {
     const answers: string[] = [];
     for (let at = 0; at + LENGTH_BYTES <= this.#taken.length;) {
       const end = at + LENGTH_BYTES + this.#taken.readInt32BE(at);

@@ -122,7 +122,7 @@ function describeRanges(current: Current): void {
   });
 }
 
-function describeLives(current: Current): void {
+function describeLifecycle(current: Current): void {
   it('retains its data when it is closed and reopened', async () => {
     const { store, stateStores, folder, settle } = current();
     await settle(store.write([put('a', 'flushed')]));
@@ -186,6 +186,6 @@ export function describeStateStoreContract(name: string, makeSubject: () => Stat
     const current: Current = () => ({ ...subject, store });
     describeEntries(current);
     describeRanges(current);
-    describeLives(current);
+    describeLifecycle(current);
   });
 }

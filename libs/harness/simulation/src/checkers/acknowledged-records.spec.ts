@@ -24,7 +24,7 @@ interface Held {
   readonly brokerEpoch?: number;
 }
 
-interface Scene {
+interface Fixture {
   readonly minIsr?: number;
   readonly replicas?: readonly number[];
   readonly partitionEpoch?: number;
@@ -41,7 +41,7 @@ function imageOf({
   isr = [1, 2],
   elr = [],
   flushes = false,
-}: Scene): MetadataImage {
+}: Fixture): MetadataImage {
   const shared = {
     leaderRecoveryState: 'RECOVERED',
     addingReplicas: [],
@@ -90,7 +90,7 @@ function brokerWith(nodeId: number, held: Held, image?: MetadataImage): WatchedB
 }
 
 /** Returns the violated invariant, if any, when brokers 1, 2 and 3 hold these replicas. */
-function verdict(held: readonly Held[], scene: Scene = {}): string | undefined {
+function verdict(held: readonly Held[], scene: Fixture = {}): string | undefined {
   const world = createWorld(1);
   const image = imageOf(scene);
   const brokers = held.map((each, index) => brokerWith(index + 1, each));
@@ -101,7 +101,7 @@ function verdict(held: readonly Held[], scene: Scene = {}): string | undefined {
 
 const LEADER: Held = { end: 5, highWatermark: 4 };
 
-it.each<[string, readonly Held[], Scene]>([
+it.each<[string, readonly Held[], Fixture]>([
   ['two ISR members have the record', [LEADER, { end: 4 }, { end: 0 }], {}],
   ['nothing is committed', [{ end: 5 }, { end: 0 }, { end: 0 }], {}],
   ['one replica is enough for the topic', [LEADER, { end: 0 }, { end: 0 }], { minIsr: 1, isr: [1] }],
@@ -120,7 +120,7 @@ it.each<[string, readonly Held[], Scene]>([
   expect(verdict(held, scene)).toBeUndefined();
 });
 
-it.each<[string, string, readonly Held[], Scene]>([
+it.each<[string, string, readonly Held[], Fixture]>([
   ['too few replicas have the record', 'P1 acknowledged on min', [LEADER, { end: 3 }, { end: 0 }], { isr: [1] }],
   [
     'too few replicas have synced the record',
@@ -147,10 +147,10 @@ it.each<[string, string, readonly Held[], Scene]>([
 });
 
 describe('a replica that a reassignment removed', () => {
-  const reassigned: Scene = { replicas: [1, 3], isr: [1], flushes: true, partitionEpoch: 1 };
+  const reassigned: Fixture = { replicas: [1, 3], isr: [1], flushes: true, partitionEpoch: 1 };
   const P1 = 'P1 acknowledged on min.insync.replicas';
 
-  it.each<[string, Held, Scene, string | undefined]>([
+  it.each<[string, Held, Fixture, string | undefined]>([
     ['counts if it had synced the records and the leader lags', { end: 4 }, {}, undefined],
     ['does not count if it had not synced them', { end: 4, synced: 3 }, {}, P1],
     ['does not count if it had other records', { end: 4, epoch: 0 }, {}, P1],
@@ -173,8 +173,8 @@ it('reports a client that saw uncommitted records', () => {
   const brokers = [LEADER, { end: 4 }, { end: 4 }].map((each, index) => brokerWith(index + 1, each));
   const records = new AcknowledgedRecords({ world, brokers, image: () => image, survivesCrashes: true });
   records.check();
-  records.told(AT, 4);
+  records.checkSeenByClient(AT, 4);
   expect(world.violation).toBeUndefined();
-  records.told(AT, 5);
+  records.checkSeenByClient(AT, 5);
   expect(world.violation?.invariant).toMatch('P2 clients see only committed records');
 });

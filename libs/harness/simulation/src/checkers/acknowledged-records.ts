@@ -97,7 +97,7 @@ export class AcknowledgedRecords {
     if (newest === this.#image && this.#active.size === 0) return;
     for (const broker of brokers) {
       if (newest === this.#image && !this.#active.has(broker.host)) continue;
-      for (const log of broker.replicas()) this.#look(broker, log, newest);
+      for (const log of broker.replicas()) this.#checkReplica(broker, log, newest);
     }
     this.#image = newest;
     this.#active.clear();
@@ -107,13 +107,13 @@ export class AcknowledgedRecords {
   checkNow(broker: WatchedBroker): void {
     const newest = this.options.image();
     for (const log of broker.replicas()) {
-      this.#look(broker, log, newest);
+      this.#checkReplica(broker, log, newest);
       this.#noteIfRemoved(broker, log, newest);
     }
   }
 
   /** Checks P1 and P2: the records before `end`, which a client saw acknowledged or fetched, are committed. */
-  told(topicPartition: TopicPartition, end: number): void {
+  checkSeenByClient(topicPartition: TopicPartition, end: number): void {
     const topicId = this.options.image().topicByName(topicPartition.topic)?.id;
     if (topicId === undefined) return;
     const committed = this.#committed.get(partitionKey(topicId, topicPartition.partition)) ?? NOTHING;
@@ -148,7 +148,7 @@ export class AcknowledgedRecords {
     });
   }
 
-  #look(broker: WatchedBroker, log: ReplicaLog, image: MetadataImage): void {
+  #checkReplica(broker: WatchedBroker, log: ReplicaLog, image: MetadataImage): void {
     const { topicPartition, topicId } = log;
     if (topicId === undefined) return;
     const name = this.#nameOf(broker, log, topicId);
@@ -225,13 +225,13 @@ export class AcknowledgedRecords {
 
   #nameOf(broker: WatchedBroker, log: ReplicaLog, topicId: Uuid): string {
     const { world } = this.options;
-    const seen = this.#seen.get(log) ?? this.#isNew(broker, log, topicId);
+    const seen = this.#seen.get(log) ?? this.#trackNewLog(broker, log, topicId);
     if (log.logEndOffset < seen.end) world.mark('a replica cut off what its leader does not have');
     seen.end = log.logEndOffset;
     return seen.name;
   }
 
-  #isNew({ host }: WatchedBroker, log: ReplicaLog, topicId: Uuid): SeenReplica {
+  #trackNewLog({ host }: WatchedBroker, log: ReplicaLog, topicId: Uuid): SeenReplica {
     const name = partitionKey(topicId, log.topicPartition.partition);
     const before = this.#newest.get(`${host} ${name}`);
     if (before !== undefined && log.logEndOffset < before.end) {

@@ -4,10 +4,10 @@ import type { World } from '../world';
 /** The RPCs that a leader counts as contact from a follower. */
 const FETCH_METHODS = /raft\.v1\.RaftService\/Fetch(Snapshot)?$/;
 /** 1.5 fetch timeouts (check-quorum, KIP-853), plus the time by which the leader's timer may be late. */
-const LEADS_ALONE_MS_MAX = 3000 + 600;
+const CHECK_QUORUM_TIMEOUT_MS = 3000 + 600;
 
 /** The cached result of checking a leader. It is valid until `holdsUntilMs`, because later fetches cannot undo it. */
-interface Look {
+interface LeaderCheck {
   readonly sinceMs: number;
   readonly voters: readonly VoterEntry[];
   readonly holdsUntilMs: number;
@@ -21,7 +21,7 @@ export class CheckQuorum {
   /** Delivery time of each follower's last fetch, by leader host and follower host. */
   readonly #fetches = new Map<string, Map<string, number>>();
   /** The last check of each leader, by host. */
-  readonly #looks = new Map<string, Look>();
+  readonly #lastChecks = new Map<string, LeaderCheck>();
 
   constructor(private readonly world: World) {
     world.onDelivery(({ from, to, method }) => {
@@ -35,8 +35,8 @@ export class CheckQuorum {
   /** Checks `host`, the leader of `voters`. Since `sinceMs` it has been leader, with no pause and no disk stall. */
   leads(host: string, sinceMs: number, voters: readonly VoterEntry[]): void {
     const nowMs = this.world.time.nowMs();
-    if (nowMs - sinceMs < LEADS_ALONE_MS_MAX) return;
-    const look = this.#looks.get(host);
+    if (nowMs - sinceMs < CHECK_QUORUM_TIMEOUT_MS) return;
+    const look = this.#lastChecks.get(host);
     if (look?.sinceMs === sinceMs && look.voters === voters && nowMs <= look.holdsUntilMs) return;
     const hosts = voters.map(({ endpoints }) => endpoints[0]?.host);
     const needed = Math.floor(voters.length / 2) + (hosts.includes(host) ? 0 : 1);
@@ -46,8 +46,8 @@ export class CheckQuorum {
       .sort((left, right) => right - left);
     const lastMs = Math.max(sinceMs, contacts[needed - 1] ?? 0);
     // A clock that runs 10% slow lengthens the timeout accordingly.
-    const holdsUntilMs = lastMs + LEADS_ALONE_MS_MAX * 1.12;
-    this.#looks.set(host, { sinceMs, voters, holdsUntilMs });
+    const holdsUntilMs = lastMs + CHECK_QUORUM_TIMEOUT_MS * 1.12;
+    this.#lastChecks.set(host, { sinceMs, voters, holdsUntilMs });
     if (nowMs <= holdsUntilMs) return;
     this.world.report(
       'R12 check quorum',

@@ -3,7 +3,7 @@ import type { ServiceHost } from '@milena/platform';
 import type { World } from '../world';
 
 /** Grace period for a leader to step down: the role change may first wait for a disk write. */
-const LEADS_ON_MS_MAX = 300;
+const STEP_DOWN_GRACE_MS = 300;
 
 /**
  * Checks R12: a leader steps down when it receives a newer epoch. Otherwise the writes that it accepts are lost, and
@@ -11,20 +11,20 @@ const LEADS_ON_MS_MAX = 300;
  */
 export class DeposedLeaders {
   /** The highest epoch that each node has received in a request since it started, and the time of that request. */
-  readonly #heard = new Map<number, { readonly epoch: number; readonly atMs: number }>();
+  readonly #highestSeen = new Map<number, { readonly epoch: number; readonly atMs: number }>();
 
   constructor(private readonly world: World) {}
 
   /** Wraps the service host of a starting node to record the epochs of Vote and BeginQuorumEpoch requests. */
   watch(nodeId: number, host: ServiceHost): ServiceHost {
-    this.#heard.delete(nodeId);
+    this.#highestSeen.delete(nodeId);
     return {
       stream: (method, accept) => host.stream(method, accept),
       unary: (method, handler) => {
         const rpc = [voteRpc, beginQuorumEpochRpc].find((each) => each.method === method);
         if (rpc === undefined) return host.unary(method, handler);
         host.unary(method, (bytes, context) => {
-          this.#hears(nodeId, rpc.decodeRequest(bytes).epoch);
+          this.#recordEpoch(nodeId, rpc.decodeRequest(bytes).epoch);
           return handler(bytes, context);
         });
       },
@@ -33,16 +33,17 @@ export class DeposedLeaders {
 
   /** Checks a node that leads `epoch`. It has had no pause and no disk stall since `worksSinceMs`. */
   leads(nodeId: number, epoch: number, worksSinceMs: number): void {
-    const heard = this.#heard.get(nodeId);
+    const heard = this.#highestSeen.get(nodeId);
     if (heard === undefined || heard.epoch <= epoch) return;
     const sinceMs = this.world.time.nowMs() - Math.max(heard.atMs, worksSinceMs);
-    if (sinceMs <= LEADS_ON_MS_MAX) return;
+    if (sinceMs <= STEP_DOWN_GRACE_MS) return;
     const text = `controller ${nodeId} still leads epoch ${epoch}, ${Math.round(sinceMs)} ms after it saw ${heard.epoch}`;
     this.world.report('R12 a newer epoch ends a leadership', text);
   }
 
-  #hears(nodeId: number, epoch: number): void {
-    const before = this.#heard.get(nodeId);
-    if (before === undefined || before.epoch < epoch) this.#heard.set(nodeId, { epoch, atMs: this.world.time.nowMs() });
+  #recordEpoch(nodeId: number, epoch: number): void {
+    const before = this.#highestSeen.get(nodeId);
+    if (before === undefined || before.epoch < epoch)
+      this.#highestSeen.set(nodeId, { epoch, atMs: this.world.time.nowMs() });
   }
 }

@@ -26,8 +26,8 @@ export class DurableVotes {
   /** Wraps the service host of a node to record Vote requests and responses. */
   watch(nodeId: number, host: ServiceHost): ServiceHost {
     return watchUnary(host, voteRpc.method, {
-      asked: (request) => this.#asked(request),
-      answered: (request, response) => this.#answered(nodeId, request, response),
+      onRequest: (request) => this.#onVoteRequest(request),
+      onResponse: (request, response) => this.#onVoteResponse(nodeId, request, response),
     });
   }
 
@@ -49,13 +49,13 @@ export class DurableVotes {
   }
 
   /** Records a Vote request, which implies that the candidate has voted for itself. */
-  #asked(request: Uint8Array): void {
+  #onVoteRequest(request: Uint8Array): void {
     const { preVote, epoch, candidate } = voteRpc.decodeRequest(request);
     if (preVote || (this.#known.get(candidate.id)?.epoch ?? -1) >= epoch) return;
     this.#known.set(candidate.id, { epoch, candidateId: candidate.id, directoryId: candidate.directoryId });
   }
 
-  #answered(nodeId: number, request: Uint8Array, response: Uint8Array): void {
+  #onVoteResponse(nodeId: number, request: Uint8Array, response: Uint8Array): void {
     const { preVote, epoch, candidate } = voteRpc.decodeRequest(request);
     const { voteGranted } = voteRpc.decodeResponse(response);
     if (voteGranted && !preVote) this.#known.set(nodeId, { epoch, candidateId: candidate.id });

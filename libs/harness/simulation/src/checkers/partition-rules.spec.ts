@@ -7,7 +7,7 @@ import {
 } from '@milena/metadata';
 import { offset, uuidFromBytes } from '@milena/model';
 import { createWorld } from '../world';
-import { ElectionDemands } from './election-demands';
+import { UncleanElectionRequests } from './unclean-election-requests';
 import { PartitionRules } from './partition-rules';
 
 const ID = uuidFromBytes(Buffer.alloc(16, 1));
@@ -47,7 +47,7 @@ function verdict(
   { settings = [], demanded = false }: { settings?: readonly MetadataRecord[]; demanded?: boolean } = {},
 ): string | undefined {
   const world = createWorld(1);
-  const demands = new ElectionDemands();
+  const demands = new UncleanElectionRequests();
   if (demanded) demands.open('t', 0);
   const topic: MetadataRecord = { type: 'TopicRecord', name: 't', topicId: TOPIC };
   const before = replay(emptyImage, [ELR, topic, ...settings, partition(was)]);

@@ -1,7 +1,7 @@
 import type { MetadataImage, MetadataRecord, PartitionState } from '@milena/metadata';
 import { NO_NODE } from '@milena/model';
 import { configured, configuredMinIsr } from '../configured';
-import type { ElectionDemands } from './election-demands';
+import type { UncleanElectionRequests } from './unclean-election-requests';
 import type { World } from '../world';
 
 const UNCLEAN_KEY = 'unclean.leader.election.enable';
@@ -21,7 +21,7 @@ const ELR_FEATURE = 'eligible.leader.replicas.version';
 export class PartitionRules {
   constructor(
     private readonly world: World,
-    private readonly demands: ElectionDemands,
+    private readonly demands: UncleanElectionRequests,
   ) {}
 
   /** Checks P8 and P11 for one record of a batch, given the metadata before and after the batch. */
@@ -75,7 +75,7 @@ export class PartitionRules {
       if (!was.isr.includes(now.leader)) this.world.mark('a leader was elected from the ELR');
       return;
     }
-    if (isHandedOn(was, now)) return this.world.mark('a reassignment took the leader away');
+    if (isReassignmentHandover(was, now)) return this.world.mark('a reassignment took the leader away');
     const isMarkedUnclean = now.leaderRecoveryState === 'RECOVERING' && was.leaderRecoveryState !== 'RECOVERING';
     if (!isMarkedUnclean && isProvable(was, after, topicName)) {
       return this.world.mark('a leader was found by comparing logs');
@@ -117,7 +117,7 @@ export class PartitionRules {
  * Whether the old leader itself added the new leader to the ISR: the AlterPartition request that completes a
  * reassignment also removes the old leader, in the same record.
  */
-function isHandedOn(was: PartitionState, now: PartitionState): boolean {
+function isReassignmentHandover(was: PartitionState, now: PartitionState): boolean {
   const isCompleted = was.addingReplicas.length + was.removingReplicas.length > 0 && now.removingReplicas.length === 0;
   return isCompleted && was.removingReplicas.includes(was.leader) && was.replicas.includes(now.leader);
 }

@@ -7,13 +7,13 @@ import { DurableCommit, type VoterDisk } from './durable-commit';
 import { DurableVotes } from './durable-votes';
 import { ElectionSafety } from './election-safety';
 import { LeaderCompleteness } from './leader-completeness';
-import { MetadataTruth } from './metadata-truth';
-import { OneActive } from './one-active';
+import { ReferenceMetadata } from './reference-metadata';
+import { SingleActiveController } from './single-active-controller';
 import { OwnEpochCommit } from './own-epoch-commit';
 import { SnapshotContents } from './snapshot-contents';
 import { SnapshotFetches } from './snapshot-fetches';
 import { VoterChanges } from './voter-changes';
-import { WhoVotes } from './who-votes';
+import { ElectionLegitimacy } from './election-legitimacy';
 
 /** The checkers of the controller quorum. A run has one set, shared by all nodes and their incarnations. */
 export interface QuorumCheckers {
@@ -25,10 +25,10 @@ export interface QuorumCheckers {
   readonly checkQuorum: CheckQuorum;
   readonly durableVotes: DurableVotes;
   readonly voterChanges: VoterChanges;
-  readonly whoVotes: WhoVotes;
+  readonly whoVotes: ElectionLegitimacy;
   readonly deposedLeaders: DeposedLeaders;
-  readonly oneActive: OneActive;
-  readonly truth: MetadataTruth;
+  readonly oneActive: SingleActiveController;
+  readonly truth: ReferenceMetadata;
   readonly snapshotContents: SnapshotContents;
   readonly snapshotFetches: SnapshotFetches;
 }
@@ -39,7 +39,7 @@ export function createQuorumCheckers(
   diskOf: (voter: VoterEntry) => VoterDisk | undefined = () => undefined,
 ): QuorumCheckers {
   const snapshotContents = new SnapshotContents(world);
-  const truth = new MetadataTruth(world, (batch, image) => snapshotContents.committed(batch, image));
+  const truth = new ReferenceMetadata(world, (batch, image) => snapshotContents.committed(batch, image));
   const voterChanges = new VoterChanges(world);
   const committedPrefix = new CommittedPrefix(world, (batch) => truth.committed(batch));
   return {
@@ -53,9 +53,9 @@ export function createQuorumCheckers(
     durableCommit: new DurableCommit(world, diskOf),
     checkQuorum: new CheckQuorum(world),
     voterChanges,
-    whoVotes: new WhoVotes(world),
+    whoVotes: new ElectionLegitimacy(world),
     durableVotes: new DurableVotes(world),
     deposedLeaders: new DeposedLeaders(world),
-    oneActive: new OneActive(world),
+    oneActive: new SingleActiveController(world),
   };
 }

@@ -12,14 +12,14 @@ export class SnapshotFetches {
   constructor(private readonly world: World) {}
 
   /** Registers an observer that is called with the id of the fetching replica for each chunk that is served. */
-  onPiece(observer: (replicaId: number) => void): void {
+  onChunk(observer: (replicaId: number) => void): void {
     this.#observers.push(observer);
   }
 
   /** Wraps the service host of a node to record the snapshot chunks that it serves. */
   watch(nodeId: number, host: ServiceHost): ServiceHost {
     return watchUnary(host, fetchSnapshotRpc.method, {
-      answered: (request, response) => this.#served(nodeId, request, response),
+      onResponse: (request, response) => this.#served(nodeId, request, response),
     });
   }
 

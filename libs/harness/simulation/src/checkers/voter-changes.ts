@@ -58,7 +58,7 @@ export class VoterChanges {
     }
     if (isLeading && uncommitted > 1)
       this.#report(host, `the leader has ${uncommitted} changes that are not committed`);
-    if (isLeading) this.#checkRuling(host, sets, ruling());
+    if (isLeading) this.#checkEffectiveVoters(host, sets, ruling());
   }
 
   /** Forgets a node's voter sets, when its disk is replaced or its log is read again from the start. */
@@ -66,7 +66,7 @@ export class VoterChanges {
     this.#seen.delete(host);
   }
 
-  #checkRuling(host: string, sets: readonly LoggedVoters[], ruling: readonly string[]): void {
+  #checkEffectiveVoters(host: string, sets: readonly LoggedVoters[], ruling: readonly string[]): void {
     const last = (sets.at(-1)?.voters ?? []).map(voterName).toSorted();
     if (last.join() === ruling.toSorted().join()) return;
     this.#report(host, `the log has the voters ${last.join(', ')}, but the leader uses ${ruling.join(', ')}`);

@@ -82,7 +82,7 @@ describe('R10: a leader', () => {
     ['observer', -1, /observer in epoch 5/],
   ])('an epoch is raised by a %s that voted for %i', (role, votedId, expected) => {
     const { world, whoVotes } = setUp();
-    whoVotes.isIn(5, { host: 'controller-1', voterId: 1 }, { role: () => role, votedId: () => votedId });
+    whoVotes.checkEpoch(5, { host: 'controller-1', voterId: 1 }, { role: () => role, votedId: () => votedId });
     if (expected === undefined) expect(world.violation).toBeUndefined();
     else expect(world.violation?.message).toMatch(expected);
   });
@@ -93,15 +93,15 @@ describe('R10: a leader', () => {
   ])('a controller restarts in epoch 5 after it was a candidate in epoch %i', (epoch, invariant) => {
     const { world, whoVotes } = setUp();
     whoVotes.wasCandidate(epoch);
-    whoVotes.isIn(5, { host: 'controller-1', voterId: 1 }, { role: () => 'unknown', votedId: () => -1 });
+    whoVotes.checkEpoch(5, { host: 'controller-1', voterId: 1 }, { role: () => 'unknown', votedId: () => -1 });
     expect(world.violation?.invariant).toBe(invariant);
   });
 
   it('accepts a new epoch from the previous leader, and then from other nodes', () => {
     const { world, whoVotes } = setUp();
     whoVotes.leads(replica([set(2, 1)]), 4, 10);
-    whoVotes.isIn(5, { host: 'controller-1', voterId: 1 }, { role: () => 'unattached', votedId: () => -1 });
-    whoVotes.isIn(5, { host: 'controller-2', voterId: 2 }, { role: () => 'follower', votedId: () => -1 });
+    whoVotes.checkEpoch(5, { host: 'controller-1', voterId: 1 }, { role: () => 'unattached', votedId: () => -1 });
+    whoVotes.checkEpoch(5, { host: 'controller-2', voterId: 2 }, { role: () => 'follower', votedId: () => -1 });
     expect(world.violation).toBeUndefined();
   });
 });

@@ -19,13 +19,13 @@ export interface CoordinatorLookupOptions {
 /** Finds and caches the coordinator of a group or a transactional id. */
 export class CoordinatorLookup {
   #known: Coordinator | undefined;
-  #asked = 0;
+  #attempts = 0;
 
   constructor(private readonly options: CoordinatorLookupOptions) {}
 
   /** Returns the cached coordinator, or sends FindCoordinator to one broker. Resolves to undefined if that fails. */
   async find(): Promise<Coordinator | undefined> {
-    return (this.#known ??= await this.#ask());
+    return (this.#known ??= await this.#sendFindCoordinator());
   }
 
   /** Clears the cached coordinator, after it did not respond or is no longer the coordinator. */
@@ -33,9 +33,9 @@ export class CoordinatorLookup {
     this.#known = undefined;
   }
 
-  async #ask(): Promise<Coordinator | undefined> {
+  async #sendFindCoordinator(): Promise<Coordinator | undefined> {
     const { client, bootstrap, key, keyType } = this.options;
-    const broker = bootstrap[this.#asked++ % bootstrap.length];
+    const broker = bootstrap[this.#attempts++ % bootstrap.length];
     const request = { key, keyType: keyType === 'group' ? 0 : 1 };
     const answer = broker && (await client.call(broker, findCoordinator, 3, request));
     if (answer?.errorCode !== 0) return undefined;

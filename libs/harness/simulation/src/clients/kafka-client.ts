@@ -102,7 +102,7 @@ export class KafkaClient {
     const known = this.#connections.get(key);
     const connection = known === undefined || known.isOver ? new KafkaConnection(this.world, broker) : known;
     this.#connections.set(key, connection);
-    const answer = await connection.ask(request, timeoutMs);
+    const answer = await connection.send(request, timeoutMs);
     if (answer === undefined) return undefined;
     const response = api.decodeResponse(apiVersion, answer);
     if (response.correlationId !== correlationId) {

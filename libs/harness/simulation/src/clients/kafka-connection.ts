@@ -3,7 +3,7 @@ import type { Channel, ChannelStream, Timer } from '@milena/platform';
 import type { World } from '../world';
 import { KAFKA_CONNECTION } from './serve-kafka-clients';
 
-interface Unanswered {
+interface InFlightRequest {
   readonly answered: (frame: Buffer | undefined) => void;
   readonly timer: Timer;
 }
@@ -15,7 +15,7 @@ interface Unanswered {
 export class KafkaConnection {
   readonly #channel: Channel;
   readonly #stream: ChannelStream;
-  readonly #unanswered: Unanswered[] = [];
+  readonly #inFlight: InFlightRequest[] = [];
   #isOver = false;
 
   constructor(
@@ -34,16 +34,16 @@ export class KafkaConnection {
   }
 
   /** Sends a request. Resolves to the response frame, or to undefined if the connection closes first. */
-  ask(request: Buffer, timeoutMs: number): Promise<Buffer | undefined> {
+  send(request: Buffer, timeoutMs: number): Promise<Buffer | undefined> {
     return new Promise((answered) => {
       const timer = this.world.time.timers.after(timeoutMs, () => this.close());
-      this.#unanswered.push({ answered, timer });
+      this.#inFlight.push({ answered, timer });
       this.#stream.send(request);
     });
   }
 
   #receive(frame: Uint8Array): void {
-    const first = this.#unanswered.shift();
+    const first = this.#inFlight.shift();
     if (first === undefined) return this.world.violated('S6 one response per request', 'response without a request');
     first.timer.cancel();
     first.answered(Buffer.from(frame));
@@ -55,7 +55,7 @@ export class KafkaConnection {
     this.#isOver = true;
     this.#stream.cancel();
     this.#channel.close();
-    for (const { answered, timer } of this.#unanswered.splice(0)) {
+    for (const { answered, timer } of this.#inFlight.splice(0)) {
       timer.cancel();
       answered(undefined);
     }

@@ -28,7 +28,7 @@ export function serveKafkaClients(host: ServiceHost, handle: RequestHandler): vo
       handle: (frame, turn) => handle(frame, connection, turn),
       // Overwrite the frame, because a real listener reuses the buffer for the next request.
       onReleased: (frame) => void frame.fill(0xff),
-      onAnswer: (answer) => {
+      onResponse: (answer) => {
         if (answer !== undefined) stream.send(joinFrame(answer));
       },
       onRejected: () => stream.cancel(),

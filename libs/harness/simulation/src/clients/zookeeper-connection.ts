@@ -3,10 +3,10 @@ import type { Channel, ChannelStream } from '@milena/platform';
 import type { Operation, WatchEvent } from '@milena/zookeeper';
 import {
   connectPacket,
-  readConnectAnswer,
+  parseConnectResponse,
   readServerPacket,
   requestPacket,
-  type ConnectAnswer,
+  type ParsedConnectResponse,
   type ServerPacket,
   type WriteBody,
 } from '@milena/zookeeper/testing';
@@ -25,7 +25,7 @@ export interface ConnectionListener {
   onHeard(sentMs: number): void;
 }
 
-interface Unanswered {
+interface InFlightRequest {
   readonly xid: number;
   readonly take: (reply: ZookeeperReply) => void;
   readonly done: (isAnswered: boolean) => void;
@@ -42,11 +42,11 @@ export class ZookeeperConnection {
   isSilent = false;
   readonly #channel: Channel;
   readonly #stream: ChannelStream;
-  readonly #unanswered: Unanswered[] = [];
-  #shaken: ((answer: ConnectAnswer | undefined) => void) | undefined;
+  readonly #inFlight: InFlightRequest[] = [];
+  #onHandshake: ((answer: ParsedConnectResponse | undefined) => void) | undefined;
   #onOver: () => void = () => undefined;
   #isOver = false;
-  #heardMs: number;
+  #lastReceivedMs: number;
   #xid = 0;
 
   constructor(
@@ -54,7 +54,7 @@ export class ZookeeperConnection {
     shim: Endpoint,
     private readonly listener: ConnectionListener,
   ) {
-    this.#heardMs = world.time.nowMs();
+    this.#lastReceivedMs = world.time.nowMs();
     this.over = new Promise((resolve) => (this.#onOver = resolve));
     this.#channel = world.outside.connect(shim, 'zookeeper');
     this.#stream = this.#channel.openStream(ZOOKEEPER_CONNECTION, {
@@ -72,12 +72,12 @@ export class ZookeeperConnection {
    */
   async connect(
     request: Parameters<typeof connectPacket>[0] & { timeoutMs: number },
-  ): Promise<ConnectAnswer | undefined> {
+  ): Promise<ParsedConnectResponse | undefined> {
     this.world.time.timers.after(request.timeoutMs / 3, () => {
-      if (this.#shaken !== undefined) this.end();
+      if (this.#onHandshake !== undefined) this.end();
     });
-    const answer = await new Promise<ConnectAnswer | undefined>((resolve) => {
-      this.#shaken = resolve;
+    const answer = await new Promise<ParsedConnectResponse | undefined>((resolve) => {
+      this.#onHandshake = resolve;
       this.#stream.send(connectPacket(request));
     });
     if (answer !== undefined && answer.timeoutMs > 0) this.#keepAlive(answer.timeoutMs);
@@ -88,11 +88,11 @@ export class ZookeeperConnection {
    * Sends a request. `take` receives the reply before any later packet is handled. Resolves to false if the connection
    * closes first.
    */
-  ask(operation: Operation, body: WriteBody | undefined, take: Unanswered['take']): Promise<boolean> {
+  send(operation: Operation, body: WriteBody | undefined, take: InFlightRequest['take']): Promise<boolean> {
     if (this.#isOver) return Promise.resolve(false);
     const xid = (this.#xid += 1);
     return new Promise((done) => {
-      this.#unanswered.push({ xid, take, done });
+      this.#inFlight.push({ xid, take, done });
       this.#stream.send(requestPacket(xid, operation, body));
     });
   }
@@ -102,32 +102,32 @@ export class ZookeeperConnection {
     this.#isOver = true;
     this.#stream.cancel();
     this.#channel.close();
-    this.#shaken?.(undefined);
-    for (const { done } of this.#unanswered.splice(0)) done(false);
+    this.#onHandshake?.(undefined);
+    for (const { done } of this.#inFlight.splice(0)) done(false);
     this.#onOver();
   }
 
   #keepAlive(timeoutMs: number): void {
     if (this.#isOver) return;
     const { time } = this.world;
-    if (time.nowMs() - this.#heardMs >= (2 * timeoutMs) / 3) return this.end();
+    if (time.nowMs() - this.#lastReceivedMs >= (2 * timeoutMs) / 3) return this.end();
     if (!this.isSilent) this.#stream.send(requestPacket(PING_XID, 'ping'));
     time.timers.after(timeoutMs / 3, () => this.#keepAlive(timeoutMs));
   }
 
   #receive({ packet, sentMs }: SentPacket): void {
     if (this.#isOver) return;
-    this.#heardMs = this.world.time.nowMs();
+    this.#lastReceivedMs = this.world.time.nowMs();
     this.listener.onHeard(sentMs);
-    if (this.#shaken !== undefined) {
-      const shaken = this.#shaken;
-      this.#shaken = undefined;
-      return shaken(readConnectAnswer(packet));
+    if (this.#onHandshake !== undefined) {
+      const shaken = this.#onHandshake;
+      this.#onHandshake = undefined;
+      return shaken(parseConnectResponse(packet));
     }
     const received = readServerPacket(packet);
     if (received.kind === 'event') return this.listener.onEvent(received.event);
     if (received.xid === PING_XID) return;
-    const first = this.#unanswered.shift();
+    const first = this.#inFlight.shift();
     if (first?.xid !== received.xid) {
       this.world.violated('Z2 order in a session', `got the reply for xid ${received.xid}, expected ${first?.xid}`);
     }

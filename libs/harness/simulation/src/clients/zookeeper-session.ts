@@ -1,8 +1,8 @@
 import type { Endpoint } from '@milena/model';
 import { loggedSessionId, type Operation } from '@milena/zookeeper';
-import { bodyOf, type ConnectAnswer, type WriteBody } from '@milena/zookeeper/testing';
+import { bodyOf, type ParsedConnectResponse, type WriteBody } from '@milena/zookeeper/testing';
 import type { ClientView } from '../checkers/znodes/client-view';
-import type { SessionLives } from '../checkers/znodes/session-lives';
+import type { SessionExpiryChecker } from '../checkers/znodes/session-expiry-checker';
 import type { World } from '../world';
 import { ZookeeperConnection, type ZookeeperReply } from './zookeeper-connection';
 
@@ -14,7 +14,7 @@ export interface ZookeeperSessionOptions {
   readonly shims: readonly Endpoint[];
   readonly timeoutMs: number;
   readonly view: ClientView;
-  readonly lives: SessionLives;
+  readonly lives: SessionExpiryChecker;
 }
 
 /**
@@ -22,7 +22,7 @@ export interface ZookeeperSessionOptions {
  * and starts a new session after expiry.
  */
 export class ZookeeperSession {
-  #known: (ConnectAnswer & { readonly id: number }) | undefined;
+  #known: (ParsedConnectResponse & { readonly id: number }) | undefined;
   #connection: ZookeeperConnection | undefined;
   #turn = 0;
   #isOver = false;
@@ -30,7 +30,7 @@ export class ZookeeperSession {
   constructor(private readonly options: ZookeeperSessionOptions) {}
 
   /** Keeps the session connected until `vanish` is called. */
-  async keep(): Promise<void> {
+  async maintain(): Promise<void> {
     const { timers } = this.options.world.time;
     while (!this.#isOver) {
       const connection = await this.#connect();
@@ -46,9 +46,9 @@ export class ZookeeperSession {
   }
 
   /** Sends a request to the current shim. Resolves to false if there is no connection or no reply. */
-  async ask(operation: Operation, body: WriteBody, take: (reply: ZookeeperReply) => void): Promise<boolean> {
+  async request(operation: Operation, body: WriteBody, take: (reply: ZookeeperReply) => void): Promise<boolean> {
     const connection = this.#connection;
-    return connection?.isSilent === false && (await connection.ask(operation, body, take));
+    return connection?.isSilent === false && (await connection.send(operation, body, take));
   }
 
   /** Disconnects, so that the client reconnects to the shim on `host`. */
@@ -74,7 +74,7 @@ export class ZookeeperSession {
     if (connection?.isOver !== false || known === undefined) return;
     this.options.lives.leaves(known.id);
     // Without a reply, the next handshake shows whether the session has ended.
-    if (!(await connection.ask('closeSession', undefined, () => undefined))) return;
+    if (!(await connection.send('closeSession', undefined, () => undefined))) return;
     this.#forget();
     connection.end();
   }
@@ -90,8 +90,8 @@ export class ZookeeperSession {
     const shim = shims[this.#turn++ % shims.length];
     if (shim === undefined) return undefined;
     const connection = new ZookeeperConnection(world, shim, {
-      onEvent: (event) => view.watches.told(event),
-      onHeard: (sentMs) => this.#known && lives.heard(this.#known.id, sentMs, timeoutMs),
+      onEvent: (event) => view.watches.checkEvent(event),
+      onHeard: (sentMs) => this.#known && lives.packetReceived(this.#known.id, sentMs, timeoutMs),
     });
     const known = this.#known;
     const claim = known === undefined ? {} : { sessionId: known.sessionId, password: known.password };
@@ -99,7 +99,7 @@ export class ZookeeperSession {
     const id = answer === undefined ? undefined : loggedSessionId(answer.sessionId);
     if (answer === undefined || id === undefined || answer.timeoutMs <= 0) {
       if (answer?.timeoutMs === 0 && known !== undefined) {
-        lives.toldExpired(known.id);
+        lives.checkReportedExpiry(known.id);
         this.#forget();
       }
       connection.end();
@@ -109,7 +109,7 @@ export class ZookeeperSession {
     const watches = view.watches.catchUp();
     const isReady =
       watches === undefined ||
-      (await connection.ask('setWatches', bodyOf.setWatches(view.zxid, watches), (reply) => {
+      (await connection.send('setWatches', bodyOf.setWatches(view.zxid, watches), (reply) => {
         view.watches.caughtUp(reply.zxid);
         view.sees(reply);
       }));

@@ -29,13 +29,13 @@ interface Change {
 }
 
 /** The cluster and workload that exist before a scenario starts. */
-type Scene = Omit<Stage, 'run'> & { readonly changes: readonly Change[] };
+type CrashFixture = Omit<Stage, 'run'> & { readonly changes: readonly Change[] };
 
 const SEED = 4;
 const DOWN_MS = 100;
 const RECOVERY_MS = 5_000;
 const PROGRESS_MS = 2_000;
-const ASK_PAUSE_MS = 100;
+const RETRY_PAUSE_MS = 100;
 
 /** Runs a scenario, with a crash if one is given, then heals all faults and checks progress and convergence. */
 export async function playScenario(
@@ -45,7 +45,7 @@ export async function playScenario(
 ): Promise<CrashReport> {
   const script = scenario.cluster && { settings: {}, actions: scenario.cluster.actions };
   const world = createWorld(SEED, { ...(onLog && { onLog }), ...(script && { script }) });
-  const scene = createScene(world, scenario);
+  const scene = createFixture(world, scenario);
   const { quorum, workload } = scene;
   const effects = new Effects(world, quorum.machines, crash);
   const { marks, violation } = await playWorld(SEED, {
@@ -74,7 +74,7 @@ export async function playScenario(
   return { effects: effects.count, marks, violation };
 }
 
-function createScene(world: World, scenario: CrashScenario): Scene {
+function createFixture(world: World, scenario: CrashScenario): CrashFixture {
   const random = world.random.fork(scenario.name);
   const cluster = scenario.cluster && new ControllerWorkload({ world, brokers: scenario.cluster.brokers });
   const quorum = new SimulatedQuorum({
@@ -121,15 +121,15 @@ async function demandProgress({ world, workload, run }: Stage, changes: readonly
   let isCreated = false;
   void workload.create('after-healing').then((outcome) => (isCreated = outcome));
   const undone = new Set(changes.map(({ what }) => what));
-  for (const { what, ask } of changes) void askUntilDone(world, ask).then(() => undone.delete(what));
+  for (const { what, ask } of changes) void retryUntilDone(world, ask).then(() => undone.delete(what));
   await run(PROGRESS_MS);
   const report = (text: string): void => world.report('L1 progress after healing', text);
   if (!isCreated) report('no topic could be created within two seconds');
   for (const what of undone) report(`${what} was not done within two seconds`);
 }
 
-async function askUntilDone({ time }: World, ask: () => Promise<boolean>): Promise<void> {
-  while (!(await ask())) await new Promise<void>((resolve) => time.timers.after(ASK_PAUSE_MS, resolve));
+async function retryUntilDone({ time }: World, ask: () => Promise<boolean>): Promise<void> {
+  while (!(await ask())) await new Promise<void>((resolve) => time.timers.after(RETRY_PAUSE_MS, resolve));
 }
 
 /** Counts the effects of machines and crashes a machine at the chosen one. */

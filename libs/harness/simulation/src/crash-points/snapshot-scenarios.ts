@@ -1,11 +1,11 @@
-import type { StorageHabits } from '../nodes/storage-habits';
+import type { StorageSettings } from '../nodes/storage-settings';
 import { followerOf, settled, startAll, type CrashScenario, type Stage } from './scenario';
 
 /**
  * Storage settings that take a snapshot every few records, delete the log that it covers, and fetch it in many chunks.
  * A node is idle while it fetches a snapshot, so the snapshot lasts long enough for the transfer.
  */
-export const SMALL_SNAPSHOTS: StorageHabits = {
+export const SMALL_SNAPSHOTS: StorageSettings = {
   triggers: { recordBytesMax: 1_000, intervalMs: 0 },
   driver: {
     logConfig: { segmentBytes: 512, segmentIndexBytes: 1024 },

@@ -1,24 +1,24 @@
 import type { MetadataImage } from '@milena/metadata';
 import type { SeededRandom } from '@milena/platform/testing';
-import type { DurabilityPromise } from '../durability-promise';
+import type { DurabilityGuarantee } from '../durability-guarantee';
 import type { BrokerNode } from '../nodes/broker-node';
 import type { ControllerNode } from '../nodes/controller-node';
 import type { World } from '../world';
 import { FailingDirectories } from './failing-directories';
 import { FaultInjector } from './fault-injector';
 import { drawFaultMix } from './fault-mix';
-import { OrderlyStops } from './orderly-stops';
+import { ControlledShutdowns } from './controlled-shutdowns';
 import { SingleLosses } from './single-losses';
-import type { StrayProposals } from './stray-proposals';
+import type { AlterPartitionFaults } from './alter-partition-faults';
 
 /** Options of `ClusterFaults`. */
 export interface ClusterFaultsOptions {
   readonly world: World;
   readonly random: SeededRandom;
-  readonly promise: DurabilityPromise;
+  readonly promise: DurabilityGuarantee;
   readonly controllers: readonly ControllerNode[];
   readonly brokers: readonly BrokerNode[];
-  readonly strayProposals: StrayProposals;
+  readonly strayProposals: AlterPartitionFaults;
   /** Returns the latest committed metadata image. */
   image(): MetadataImage;
   /** Returns the host of some partition leader. */
@@ -33,7 +33,7 @@ export interface ClusterFaultsOptions {
 export class ClusterFaults {
   readonly #faults: FaultInjector;
   readonly #losses: SingleLosses | undefined;
-  readonly #stops: OrderlyStops | undefined;
+  readonly #stops: ControlledShutdowns | undefined;
   readonly #directories: FailingDirectories;
   readonly #failsWrites: boolean;
 
@@ -57,7 +57,7 @@ export class ClusterFaults {
     );
     if (promise.name === 'one power cut') this.#losses = new SingleLosses({ world, brokers, image });
     const stops = world.choices.setting('orderly stops', world.random.fork('stops').chance(0.3), [false]);
-    if (stops) this.#stops = new OrderlyStops(world, brokers);
+    if (stops) this.#stops = new ControlledShutdowns(world, brokers);
     this.#directories = new FailingDirectories(world, brokers);
     const failsWrites = isSynced && world.random.fork('writes that fail').chance(0.5);
     this.#failsWrites = world.choices.setting('failing directories', failsWrites, [false]);

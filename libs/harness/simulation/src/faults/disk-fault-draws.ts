@@ -1,5 +1,5 @@
 import type { SeededRandom } from '@milena/platform/testing';
-import type { Decay, FaultAction } from './fault-action';
+import type { CorruptionTarget, FaultAction } from './fault-action';
 import type { FaultMix } from './fault-mix';
 import type { Machine } from '../machine';
 import { pickOne } from './pick-one';
@@ -21,7 +21,7 @@ export function diskFaultDraws({
   fragile,
 }: DiskFaultDrawsOptions): readonly (() => readonly FaultAction[])[] {
   const host = (): string => pickOne(random, machines).host;
-  const decay = (): Decay => {
+  const decay = (): CorruptionTarget => {
     const place = { host: pickOne(random, fragile).host, file: random.fraction(), position: random.fraction() };
     return random.chance(0.5) ? place : { ...place, downMs: random.below(2000) };
   };

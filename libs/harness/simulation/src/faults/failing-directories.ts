@@ -5,7 +5,7 @@ import type { World } from '../world';
 
 const PAUSE_MS_MAX = 6_000;
 /** Interval at which the simulated operator checks for offline log directories. */
-const CARE_MS = 1_000;
+const OFFLINE_CHECK_MS = 1_000;
 
 /** The next write to a broker's spare log directory fails. */
 interface DirectoryFailure {
@@ -34,7 +34,7 @@ export class FailingDirectories {
    * offline.
    */
   async run(failsWrites: boolean): Promise<void> {
-    this.#lookAfter();
+    this.#rebootOffline();
     while (failsWrites) {
       const failure = await this.#stream.next(
         () => this.#random.below(PAUSE_MS_MAX),
@@ -50,13 +50,13 @@ export class FailingDirectories {
     this.#stream.end();
   }
 
-  #lookAfter(): void {
+  #rebootOffline(): void {
     for (const { hasOfflineDirectory, machine } of this.brokers) {
       if (!hasOfflineDirectory) continue;
       this.world.mark('a broker went on without one of its log directories');
       machine.crash('lose-unsynced');
       machine.start();
     }
-    this.world.time.timers.after(CARE_MS, () => this.#lookAfter());
+    this.world.time.timers.after(OFFLINE_CHECK_MS, () => this.#rebootOffline());
   }
 }

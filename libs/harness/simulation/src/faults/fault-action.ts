@@ -45,12 +45,12 @@ export type FaultAction =
   /** Leaves only `freeBytes` of free space on the disk. */
   | { readonly do: 'fill disk'; readonly host: string; readonly freeBytes: number }
   /** Flips a bit in data that was synced long ago. */
-  | ({ readonly do: 'flip bit' } & Decay)
+  | ({ readonly do: 'flip bit' } & CorruptionTarget)
   /** Overwrites a sector of data that was synced long ago, with zeros or with another sector (a misdirected write). */
-  | ({ readonly do: 'lose sector'; readonly holds: SectorContent } & Decay);
+  | ({ readonly do: 'lose sector'; readonly holds: SectorContent } & CorruptionTarget);
 
 /** Where and when a disk is corrupted. */
-export interface Decay {
+export interface CorruptionTarget {
   readonly host: string;
   /** Selects the file, as a fraction from 0 to 1. */
   readonly file: number;

@@ -49,7 +49,7 @@ export class FaultInjector {
       fragile: this.#fragile,
       hosts: targets.hosts ?? machines.map(({ host }) => host),
       leader: () => targets.leader?.(),
-      bears: (machine, mode) => this.#bears(machine, mode),
+      bears: (machine, mode) => this.#isPermitted(machine, mode),
     });
   }
 
@@ -121,7 +121,7 @@ export class FaultInjector {
     const { timers } = this.targets.world.time;
     switch (action.do) {
       case 'crash':
-        if (!this.#bears(machine, action.mode)) return;
+        if (!this.#isPermitted(machine, action.mode)) return;
         machine.crash(action.mode);
         return void timers.after(action.downMs, () => machine.start());
       case 'start':
@@ -142,7 +142,7 @@ export class FaultInjector {
         return machine.jumpClock(action.byMs);
       case 'flip bit':
       case 'lose sector':
-        return this.#decay(machine, action);
+        return this.#corrupt(machine, action);
       default:
         return unreachable(action);
     }
@@ -151,9 +151,14 @@ export class FaultInjector {
   /**
    * Corrupts data that was synced long ago. The process finds it at its next start, or when it reads the data again.
    */
-  #decay(machine: Machine, action: Extract<FaultAction, { do: 'flip bit' | 'lose sector' }>): void {
+  #corrupt(machine: Machine, action: Extract<FaultAction, { do: 'flip bit' | 'lose sector' }>): void {
     const { world } = this.targets;
-    if (!this.#fragile.includes(machine) || !machine.isRunning || machine.decay.isDamaged || machine.decay.isRotten)
+    if (
+      !this.#fragile.includes(machine) ||
+      !machine.isRunning ||
+      machine.decay.isCorrupt ||
+      machine.decay.hasLatentCorruption
+    )
       return;
     if (this.targets.mayDecay?.(machine) === false) return;
     const { file, position, downMs } = action;
@@ -207,7 +212,7 @@ export class FaultInjector {
     });
   }
 
-  #bears(machine: Machine, mode: CrashMode): boolean {
+  #isPermitted(machine: Machine, mode: CrashMode): boolean {
     return this.targets.bears?.(machine, mode) ?? true;
   }
 }

@@ -1,6 +1,6 @@
 import { writeMarkersRpc } from '@milena/cluster-protocol';
 import type { ServiceHost } from '@milena/platform';
-import type { ProcessLife } from '../machine';
+import type { ProcessIncarnation } from '../machine';
 import { withMethods } from '../with-methods';
 import type { World } from '../world';
 
@@ -13,7 +13,7 @@ const LATE_MS_MAX = 400;
  */
 export function withLateMarkers(
   host: ServiceHost,
-  { world, life, rate }: { readonly world: World; readonly life: ProcessLife; readonly rate: number },
+  { world, life, rate }: { readonly world: World; readonly life: ProcessIncarnation; readonly rate: number },
 ): ServiceHost {
   const { random, timers } = life.platform;
   const unary: ServiceHost['unary'] = (method, handler) => {

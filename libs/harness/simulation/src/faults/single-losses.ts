@@ -4,9 +4,9 @@ import type { ChoiceStream } from '../choices/choice-stream';
 import type { BrokerNode } from '../nodes/broker-node';
 import type { World } from '../world';
 import { pickOne } from './pick-one';
-import { ROT_KINDS, rotReplica, type RotKind } from './replica-rot';
+import { CORRUPTION_KINDS, corruptReplica, type CorruptionKind } from './corrupt-replica';
 
-const LOOK_EVERY_MS = 100;
+const POLL_INTERVAL_MS = 100;
 
 /** A broker crashes, loses part of its logs, and restarts after `downMs`. */
 interface Loss {
@@ -14,7 +14,7 @@ interface Loss {
   readonly host: string;
   readonly mode: 'lose-unsynced' | 'tear' | 'keep';
   /** The kind of corruption, if any. `replica` and `position`, both 0 to 1, select the replica and the place in it. */
-  readonly rots?: RotKind;
+  readonly rots?: CorruptionKind;
   readonly replica?: number;
   readonly position?: number;
   readonly downMs: number;
@@ -48,7 +48,7 @@ export class SingleLosses {
   }
 
   start(): void {
-    this.options.world.time.timers.after(LOOK_EVERY_MS, () => {
+    this.options.world.time.timers.after(POLL_INTERVAL_MS, () => {
       if (this.#healed) return;
       const cut = this.#stream.due(() => (this.#random.chance(0.2) ? this.#draw() : undefined));
       if (cut !== undefined) this.#perform(cut);
@@ -62,7 +62,7 @@ export class SingleLosses {
   }
 
   /** Whether other brokers have all records that this broker may lose. */
-  #isBorne({ nodeId }: BrokerNode): boolean {
+  #isTolerated({ nodeId }: BrokerNode): boolean {
     const { brokers, image } = this.options;
     const newest = image();
     const victim = this.#victim;
@@ -83,30 +83,37 @@ export class SingleLosses {
     const broker = brokers[this.#random.below(brokers.length)];
     const mode = this.#random.chance(0.5) ? 'lose-unsynced' : 'tear';
     const downMs = this.#random.chance(0.3) ? 1 : this.#random.below(3000);
-    if (broker?.machine.isRunning !== true || !this.#isBorne(broker)) return undefined;
+    if (broker?.machine.isRunning !== true || !this.#isTolerated(broker)) return undefined;
     const alone = this.#random.chance(0.5) ? { aloneMs: this.#random.below(3000) } : {};
-    return { do: 'crash', host: broker.host, mode, downMs, ...alone, ...(this.#random.chance(0.4) && this.#drawRot()) };
+    return {
+      do: 'crash',
+      host: broker.host,
+      mode,
+      downMs,
+      ...alone,
+      ...(this.#random.chance(0.4) && this.#drawCorruption()),
+    };
   }
 
   /**
    * Generates a corruption. Half of the time the machine keeps its power, so that only the corruption reveals the loss.
    */
-  #drawRot(): Partial<Loss> {
+  #drawCorruption(): Partial<Loss> {
     const random = this.#random;
-    const rot = { rots: pickOne(random, ROT_KINDS), replica: random.fraction(), position: random.fraction() };
+    const rot = { rots: pickOne(random, CORRUPTION_KINDS), replica: random.fraction(), position: random.fraction() };
     return random.chance(0.5) ? { ...rot, mode: 'keep' } : rot;
   }
 
   #perform({ host, mode, downMs, aloneMs = 0, rots, replica = 0, position = 0 }: Loss): void {
     const { brokers, world } = this.options;
     const broker = brokers.find(({ machine }) => machine.host === host);
-    if (broker === undefined || !this.#isBorne(broker)) return;
+    if (broker === undefined || !this.#isTolerated(broker)) return;
     const { nodeId, machine } = broker;
     this.#victim = { nodeId, epoch: this.options.image().broker(nodeId)?.epoch ?? -1 };
     const folders = broker.replicas().map(({ folder }) => folder);
     const folder = folders[Math.floor(replica * folders.length)];
     machine.crash(mode);
-    if (rots !== undefined && folder !== undefined && rotReplica(machine.disk, folder, rots, position)) {
+    if (rots !== undefined && folder !== undefined && corruptReplica(machine.disk, folder, rots, position)) {
       world.note(`rot a ${rots} of ${host} ${folder}`);
       world.mark(rots === 'sector' ? 'a sector of a log was lost' : 'a bit of a log was flipped');
     }

@@ -16,7 +16,7 @@ export type TopicOutput =
 export type TopicState = string;
 
 const ABSENT = '';
-const UNTOLD = '?';
+const UNKNOWN_ID = '?';
 
 /**
  * Models a topic name as a register: a creation succeeds if the topic is absent, and a deletion or description returns
@@ -28,7 +28,7 @@ export const topicModel: SequentialModel<TopicState, TopicInput, TopicOutput> = 
     if (output === undefined) {
       if (input === 'describe') return state;
       if (input === 'delete') return ABSENT;
-      return state === ABSENT ? UNTOLD : state;
+      return state === ABSENT ? UNKNOWN_ID : state;
     }
     switch (output.type) {
       case 'created':
@@ -47,5 +47,5 @@ export const topicModel: SequentialModel<TopicState, TopicInput, TopicOutput> = 
 };
 
 function isOf(state: TopicState, topicId: string | undefined): boolean {
-  return state === topicId || state === UNTOLD || (topicId === undefined && state !== ABSENT);
+  return state === topicId || state === UNKNOWN_ID || (topicId === undefined && state !== ABSENT);
 }

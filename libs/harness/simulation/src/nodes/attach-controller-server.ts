@@ -2,7 +2,7 @@ import { createControllerServer, type ControllerServer } from '@milena/controlle
 import type { Uuid } from '@milena/model';
 import type { MemoryServer } from '@milena/platform/testing';
 import type { RaftDriver, SnapshotTriggers } from '@milena/raft-driver';
-import type { ProcessLife } from '../machine';
+import type { ProcessIncarnation } from '../machine';
 import type { ControllerProgram } from './controller-program';
 import { plantInMetadataLog, type PortBug } from './planted-ports';
 import { plantInServices } from './planted-requests';
@@ -10,7 +10,7 @@ import { simulatedConfig } from './simulated-config';
 
 /** Options of `attachControllerServer`. */
 export interface AttachControllerServerOptions {
-  readonly life: ProcessLife;
+  readonly life: ProcessIncarnation;
   readonly driver: RaftDriver;
   readonly server: MemoryServer;
   readonly nodeId: number;

@@ -1,7 +1,7 @@
 import type { Uuid } from '@milena/model';
 import { createZookeeperServer, type ZookeeperServerOptions, type ZookeeperSettings } from '@milena/zookeeper-server';
 import { serveZookeeperClients } from '../clients/serve-zookeeper-clients';
-import type { ProcessLife } from '../machine';
+import type { ProcessIncarnation } from '../machine';
 import type { World } from '../world';
 import { plantInClients, type ShimBug } from './planted-shim';
 
@@ -29,7 +29,7 @@ export interface AttachZookeeperServerOptions extends Pick<
   'metadataLog' | 'controllerChannel'
 > {
   readonly world: World;
-  readonly life: ProcessLife;
+  readonly life: ProcessIncarnation;
   readonly clusterId: Uuid;
   /** A bug to plant. */
   readonly bug?: ShimBug | undefined;

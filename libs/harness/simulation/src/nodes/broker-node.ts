@@ -11,14 +11,14 @@ import { topicPartitionName, type Endpoint, type TopicPartition, type Uuid } fro
 import { DiskError, type Platform, type ServiceHost } from '@milena/platform';
 import { createActiveControllerChannel, formatStorage, type MetadataLog } from '@milena/raft-driver';
 import { serveKafkaClients } from '../clients/serve-kafka-clients';
-import { NoRoomToRecover } from '../faults/disk-trouble';
+import { NoSpaceForRecovery } from '../faults/disk-error-injector';
 import { withLateMarkers } from '../faults/late-markers';
-import type { StrayProposals } from '../faults/stray-proposals';
-import { Machine, type ProcessLife } from '../machine';
+import type { AlterPartitionFaults } from '../faults/alter-partition-faults';
+import { Machine, type ProcessIncarnation } from '../machine';
 import type { WatchedBroker } from '../checkers/acknowledged-records';
-import { readLog, readSoundLog, type BatchMark } from '../read-log';
+import { readLog, readIntactLog, type BatchMark } from '../read-log';
 import type { World } from '../world';
-import { withLookBeforeBatches, type FollowMetadata } from './followed-metadata';
+import { withCheckBeforeBatches, type FollowMetadata } from './followed-metadata';
 import { plantInGroups } from './planted-groups';
 import { plantInLogs } from './planted-logs';
 import { plantInPlatform, type PortBug } from './planted-ports';
@@ -27,9 +27,9 @@ import { plantInShares } from './planted-shares';
 import { plantInTransactions } from './planted-transactions';
 import { simulatedConfig } from './simulated-config';
 
-const DATA_FOLDER = '/data';
+const DATA_DIRECTORY = '/data';
 /** The second log directory of brokers with an even id. It can fail independently of the first. */
-const SPARE_FOLDER = '/spare';
+const SPARE_DIRECTORY = '/spare';
 const INTERNAL_PORT = 9094;
 const KAFKA_PORT = 9092;
 const INDEX_BYTES = 1024;
@@ -82,7 +82,7 @@ export interface BrokerNodeOptions {
   /** A bug to plant in one of the broker's ports. */
   readonly port?: PortBug | undefined;
   /** Injects faults into the broker's AlterPartition requests. */
-  readonly strayProposals?: StrayProposals | undefined;
+  readonly strayProposals?: AlterPartitionFaults | undefined;
   /** Fraction of WriteTxnMarkers requests, 0 to 1, that arrive a second time later. */
   readonly lateMarkerRate?: number;
   /**
@@ -110,7 +110,7 @@ export class BrokerNode implements WatchedBroker {
     const { world, nodeId, syncLatencyMs, onRename } = options;
     const host = `broker-${nodeId}`;
     this.endpoint = { host, port: KAFKA_PORT };
-    const start = (life: ProcessLife): void => this.#start(life);
+    const start = (life: ProcessIncarnation): void => this.#start(life);
     const logger = world.logger.child({ host });
     this.machine = new Machine({ world, host, syncLatencyMs, logger, start, ...(onRename && { onRename }) });
   }
@@ -120,8 +120,8 @@ export class BrokerNode implements WatchedBroker {
     return { host: this.endpoint.host, port: INTERNAL_PORT };
   }
 
-  get #folders(): readonly string[] {
-    return this.nodeId % 2 === 0 ? [DATA_FOLDER, SPARE_FOLDER] : [DATA_FOLDER];
+  get #logDirs(): readonly string[] {
+    return this.nodeId % 2 === 0 ? [DATA_DIRECTORY, SPARE_DIRECTORY] : [DATA_DIRECTORY];
   }
 
   get nodeId(): number {
@@ -132,8 +132,8 @@ export class BrokerNode implements WatchedBroker {
     const { world, clusterId, nodeId } = this.options;
     const formatted = await formatStorage({
       platform: { disk: this.machine.disk, clock: world.time.clock, random: world.random.fork(`format ${nodeId}`) },
-      logFolders: this.#folders,
-      metadataLogFolder: DATA_FOLDER,
+      logFolders: this.#logDirs,
+      metadataLogFolder: DATA_DIRECTORY,
       clusterId,
       nodeId,
       voters: { kind: 'none' },
@@ -150,7 +150,7 @@ export class BrokerNode implements WatchedBroker {
   }
 
   /** Whether the broker is ready, has all log directories online, and is not shutting down. */
-  get isWell(): boolean {
+  get isHealthy(): boolean {
     return this.machine.isRunning && this.#broker?.ready === true && !this.#isStopping && !this.hasOfflineDirectory;
   }
 
@@ -162,7 +162,7 @@ export class BrokerNode implements WatchedBroker {
 
   /** Fails the next write to the broker's second log directory. */
   failSpareDirectory(): void {
-    this.machine.disk.fail({ operation: 'pwrite', pathIncludes: `${SPARE_FOLDER}/`, code: 'EIO', times: 1 });
+    this.machine.disk.fail({ operation: 'pwrite', pathIncludes: `${SPARE_DIRECTORY}/`, code: 'EIO', times: 1 });
   }
 
   get host(): string {
@@ -190,8 +190,8 @@ export class BrokerNode implements WatchedBroker {
     const name = topicPartitionName(topicPartition);
     // An offline directory may still hold an earlier topic of the same name.
     const used = this.replica(topicPartition)?.folder;
-    const folders = used === undefined ? this.#folders.map((folder) => `${folder}/${name}`) : [used];
-    return folders.flatMap((folder) => readSoundLog(this.machine.disk, folder, what));
+    const folders = used === undefined ? this.#logDirs.map((folder) => `${folder}/${name}`) : [used];
+    return folders.flatMap((folder) => readIntactLog(this.machine.disk, folder, what));
   }
 
   /** Returns the broker's metadata image; undefined while it is down or in log recovery. */
@@ -214,7 +214,7 @@ export class BrokerNode implements WatchedBroker {
       await broker.stop();
     } catch (error) {
       // If the second directory fails during shutdown, the process reports that, but it was exiting anyway.
-      const isOfSpare = error instanceof DiskError && error.code === 'EIO' && error.path.startsWith(SPARE_FOLDER);
+      const isOfSpare = error instanceof DiskError && error.code === 'EIO' && error.path.startsWith(SPARE_DIRECTORY);
       if (!isOfSpare || this.machine.hasFailedSync) {
         // The disk failed before the logs were closed, or the process has crashed and lost access to the disk.
         onFatal(error);
@@ -226,14 +226,14 @@ export class BrokerNode implements WatchedBroker {
     return true;
   }
 
-  #start(life: ProcessLife): void {
+  #start(life: ProcessIncarnation): void {
     this.#logs = [];
     this.#broker = undefined;
     this.#isStopping = false;
-    this.#run(life).catch((error: unknown) => this.machine.ends(life, error));
+    this.#run(life).catch((error: unknown) => this.machine.onFatalError(life, error));
   }
 
-  async #run(life: ProcessLife): Promise<void> {
+  async #run(life: ProcessIncarnation): Promise<void> {
     const { network } = life;
     const platform = plantInPlatform(life.platform, this.options.port);
     const directories = await this.#openDirectories(platform);
@@ -243,25 +243,25 @@ export class BrokerNode implements WatchedBroker {
     const config = this.#config();
     const onFatal = (error: unknown): void => {
       if (life.isAlive()) this.options.beforeChange?.(this);
-      this.machine.ends(life, error);
+      this.machine.onFatalError(life, error);
     };
     this.#onFatal = onFatal;
     const { nodeId, clusterId, listeners, server } = config;
     const { metadataLog, registrar, start } = this.options.follow({
       ...{ life, nodeId, clusterId, listeners, server, peers, onFatal },
-      ...{ directoryId: this.#directoryIds[0] ?? '', folder: DATA_FOLDER },
+      ...{ directoryId: this.#directoryIds[0] ?? '', folder: DATA_DIRECTORY },
     });
     const broker = createBrokerServer({
       platform,
       config,
-      metadataLog: withLookBeforeBatches(metadataLog, () => this.options.beforeChange?.(this)),
+      metadataLog: withCheckBeforeBatches(metadataLog, () => this.options.beforeChange?.(this)),
       ...(registrar && { registrar }),
       controllerChannel: this.#controllerChannel(life, metadataLog),
       lifecycleChannel: this.#controllerChannel(life, metadataLog),
       connector: network.connector,
       serviceHost: this.#peerServices(life, peers),
       ...directories,
-      stateFolder: DATA_FOLDER,
+      stateFolder: DATA_DIRECTORY,
       requestHandler: (context) => {
         const { port } = this.options;
         const groups = plantInGroups(context.groups, port);
@@ -285,7 +285,7 @@ export class BrokerNode implements WatchedBroker {
   async #openDirectories(platform: Platform) {
     const logDirectories: { id: Uuid; logs: LogDirectory }[] = [];
     const unopenedDirectories: string[] = [];
-    for (const [index, path] of this.#folders.entries()) {
+    for (const [index, path] of this.#logDirs.entries()) {
       const config = { ...DEFAULT_LOG_CONFIG, segmentIndexBytes: INDEX_BYTES };
       try {
         const opened = await openLogDirectory({ ...platform, path, config, checkpointIntervalMs: 2000 });
@@ -296,19 +296,19 @@ export class BrokerNode implements WatchedBroker {
         });
       } catch (error) {
         if (!(error instanceof DiskError)) throw error;
-        if (path === DATA_FOLDER) throw error.isForWantOfRoom ? new NoRoomToRecover(error.message) : error;
+        if (path === DATA_DIRECTORY) throw error.isOutOfSpace ? new NoSpaceForRecovery(error.message) : error;
         unopenedDirectories.push(path);
       }
     }
     return { logDirectories, unopenedDirectories };
   }
 
-  #peerServices(life: ProcessLife, peers: ServiceHost): ServiceHost {
+  #peerServices(life: ProcessIncarnation, peers: ServiceHost): ServiceHost {
     const { world, port, lateMarkerRate: rate = 0 } = this.options;
     return plantInPeerServices(withLateMarkers(peers, { world, life, rate }), (place) => this.replica(place), port);
   }
 
-  #controllerChannel({ platform, network, isAlive }: ProcessLife, metadataLog: MetadataLog) {
+  #controllerChannel({ platform, network, isAlive }: ProcessIncarnation, metadataLog: MetadataLog) {
     const { controllers, strayProposals } = this.options;
     const { connector } = network;
     const channel = createActiveControllerChannel({ platform, connector, metadataLog, bootstrap: controllers });

@@ -1,9 +1,9 @@
 import type { Endpoint, Uuid } from '@milena/model';
 import type { SeededRandom } from '@milena/platform/testing';
-import { ProposalVerdicts } from '../checkers/proposal-verdicts';
+import { AlterPartitionChecker } from '../checkers/alter-partition-checker';
 import type { QuorumCheckers } from '../checkers/quorum-checkers';
 import { pickOne } from '../faults/pick-one';
-import { StrayProposals } from '../faults/stray-proposals';
+import { AlterPartitionFaults } from '../faults/alter-partition-faults';
 import type { Plant } from '../planted-bugs';
 import { channelFromOutside } from '../workload/channel-from-outside';
 import type { World } from '../world';
@@ -29,7 +29,7 @@ export interface ClusterNodes {
   readonly controllers: readonly ControllerNode[];
   readonly brokers: readonly BrokerNode[];
   /** Injects faults into the brokers' AlterPartition requests. */
-  readonly strayProposals: StrayProposals;
+  readonly strayProposals: AlterPartitionFaults;
 }
 
 /** Creates 1 or 3 controllers, and 3 brokers with ids 1 to 3. */
@@ -52,18 +52,18 @@ function createControllers(options: ClusterNodesOptions): readonly ControllerNod
 function createStrayProposals(
   { world, checkers }: ClusterNodesOptions,
   controllers: readonly Endpoint[],
-): StrayProposals {
+): AlterPartitionFaults {
   const random = world.random.fork('network of stray proposals');
   const rate = world.choices.setting('stray proposals', pickOne(random, STRAY_RATES), [0]);
   const network = channelFromOutside({ world, random, controllers });
-  const verdicts = new ProposalVerdicts(world);
-  return new StrayProposals({ world, rate, network, verdicts, image: () => checkers.truth.image });
+  const verdicts = new AlterPartitionChecker(world);
+  return new AlterPartitionFaults({ world, rate, network, verdicts, image: () => checkers.truth.image });
 }
 
 function createBrokers(
   { world, random, clusterId, plant, beforeBrokerChange: beforeChange }: ClusterNodesOptions,
   controllers: readonly Endpoint[],
-  strayProposals: StrayProposals,
+  strayProposals: AlterPartitionFaults,
 ): readonly BrokerNode[] {
   const slowDisks = world.choices.setting('slow disks', random.chance(0.4), [false]);
   const syncLatencyMs = slowDisks ? { min: 1, max: 30 } : { min: 0.2, max: 3 };

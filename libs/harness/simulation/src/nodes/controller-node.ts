@@ -19,7 +19,7 @@ import type { VoterDisk } from '../checkers/durable-commit';
 import type { LeaderFiles } from '../checkers/leader-completeness';
 import type { QuorumCheckers } from '../checkers/quorum-checkers';
 import type { Plant } from '../planted-bugs';
-import { Machine, type ProcessLife } from '../machine';
+import { Machine, type ProcessIncarnation } from '../machine';
 import { readLog, type BatchMark } from '../read-log';
 import { attachControllerServer } from './attach-controller-server';
 import type { ControllerProgram } from './controller-program';
@@ -27,11 +27,11 @@ import { plantInPlatform } from './planted-ports';
 import { LeadershipWatch } from './leadership-watch';
 import { RoleGauge } from './role-gauge';
 import { newestSnapshotEnd, SnapshotWatch } from './snapshot-watch';
-import { NO_SNAPSHOTS, type StorageHabits } from './storage-habits';
+import { NO_SNAPSHOTS, type StorageSettings } from './storage-settings';
 import { voterName, VotersInLog, votersOnDisk, type LoggedVoters, type VotingLog } from '../voters-in-log';
 import type { World } from '../world';
 
-const LOG_FOLDER = '/data';
+const LOG_DIRECTORY = '/data';
 const CONTROLLER_PORT = 9093;
 const BOTH_VERSIONS = { kraftVersionMin: 0, kraftVersionMax: 1 };
 
@@ -49,7 +49,7 @@ export interface ControllerNodeOptions {
   readonly plant: Plant;
   readonly clockError?: ClockError;
   /** Snapshot and retention settings. Default: `NO_SNAPSHOTS`. */
-  readonly habits?: StorageHabits;
+  readonly habits?: StorageSettings;
   /** Endpoints to contact, besides the voters, while no leader is known. */
   readonly bootstrapServers?: readonly Endpoint[];
   /** The bootstrap servers of a node whose disk was replaced. */
@@ -71,12 +71,12 @@ export class ControllerNode {
   driver: RaftDriver | undefined;
   /** The controller server of the current incarnation. */
   controller: ControllerServer | undefined;
-  readonly #folder = metadataFolder(LOG_FOLDER);
+  readonly #metadataDirectory = metadataFolder(LOG_DIRECTORY);
   readonly #snapshots: SnapshotWatch;
   readonly #watch: LeadershipWatch;
   #recovered = false;
   /** The voter sets that the log had before it was corrupted. Set until the node again has all it ever acknowledged. */
-  #doubted: readonly LoggedVoters[] | undefined;
+  #votersBeforeCorruption: readonly LoggedVoters[] | undefined;
   #directoryId: Uuid;
   #disks = 1;
 
@@ -85,9 +85,14 @@ export class ControllerNode {
     this.endpoint = controllerEndpoint(nodeId);
     const { host } = this.endpoint;
     this.#directoryId = uuidFromBytes(world.random.fork(`directory ${host}`).bytes(16));
-    const start = (life: ProcessLife): void => this.#start(life);
+    const start = (life: ProcessIncarnation): void => this.#start(life);
     const logger = world.logger.child({ host });
-    this.#snapshots = new SnapshotWatch({ world, host, folder: this.#folder, contents: checkers.snapshotContents });
+    this.#snapshots = new SnapshotWatch({
+      world,
+      host,
+      folder: this.#metadataDirectory,
+      contents: checkers.snapshotContents,
+    });
     this.machine = new Machine({
       world,
       host,
@@ -95,7 +100,7 @@ export class ControllerNode {
       logger,
       start,
       onRename: (path) => this.#snapshots.renames(this.machine.disk, path),
-      onDecay: () => (this.#doubted = this.votersOnDisk()),
+      onDecay: () => (this.#votersBeforeCorruption = this.votersOnDisk()),
       ...(clockError && { clockError }),
     });
     this.#watch = new LeadershipWatch({
@@ -135,7 +140,7 @@ export class ControllerNode {
 
   /** The controller's disk, for checks of what would survive a power loss. */
   get disk(): VoterDisk {
-    return { disk: this.machine.disk, folder: this.#folder };
+    return { disk: this.machine.disk, folder: this.#metadataDirectory };
   }
 
   /** Formats the disk, either with the initial voters, this one among them, or for joining an existing quorum. */
@@ -144,8 +149,8 @@ export class ControllerNode {
     const random = world.random.fork(`format ${nodeId} ${this.#disks}`);
     const [folder] = await formatStorage({
       platform: { disk: this.machine.disk, clock: world.time.clock, random },
-      logFolders: [LOG_FOLDER],
-      metadataLogFolder: LOG_FOLDER,
+      logFolders: [LOG_DIRECTORY],
+      metadataLogFolder: LOG_DIRECTORY,
       clusterId,
       nodeId,
       voters,
@@ -158,7 +163,7 @@ export class ControllerNode {
     return this.machine.repair(() => {
       this.machine.disk.wipe();
       this.machine.decay.replaced();
-      this.#doubted = undefined;
+      this.#votersBeforeCorruption = undefined;
       this.options.checkers.durableVotes.forget(this.nodeId);
       this.options.checkers.voterChanges.forget(this.endpoint.host);
       this.#disks += 1;
@@ -173,37 +178,38 @@ export class ControllerNode {
   }
 
   /** Whether the node has everything that it ever acknowledged: it is not corrupt, or has fetched the data again. */
-  get isWhole(): boolean {
-    return this.#doubted === undefined && !this.machine.decay.isRotten;
+  get hasAllData(): boolean {
+    return this.#votersBeforeCorruption === undefined && !this.machine.decay.hasLatentCorruption;
   }
 
   /** Returns the voter sets in the log files, even while the node is down; for a corrupt log, those from before. */
   votersOnDisk(): readonly LoggedVoters[] {
-    return this.#doubted ?? votersOnDisk(this.#votingLog);
+    return this.#votersBeforeCorruption ?? votersOnDisk(this.#votingLog);
   }
 
   /** Reports the controller's state to the checkers. Call it after each event. */
   checkLeadership(): void {
-    this.#watch.look();
+    this.#watch.observe();
     const { machine, controller } = this;
     if (machine.isAwake && controller !== undefined) {
       const { oneActive } = this.options.checkers;
-      oneActive.look(machine.host, controller.isActive(), this.isLeading, machine.worksSinceMs);
+      oneActive.check(machine.host, controller.isActive(), this.isLeading, machine.worksSinceMs);
     }
     // `health()` is false while a voter has yet to fetch what it lost.
-    const isLooked = this.machine.isRunning && this.#recovered && !this.machine.decay.isDamaged;
-    if (this.#doubted !== undefined && isLooked && this.driver?.health() === true) this.#doubted = undefined;
+    const isLooked = this.machine.isRunning && this.#recovered && !this.machine.decay.isCorrupt;
+    if (this.#votersBeforeCorruption !== undefined && isLooked && this.driver?.health() === true)
+      this.#votersBeforeCorruption = undefined;
   }
 
   /** Returns the batches in the log files; undefined while the node is down, recovering or corrupt. */
   log(): readonly BatchMark[] | undefined {
-    if (!this.machine.isRunning || !this.#recovered || this.machine.decay.isDamaged) return undefined;
-    return readLog(this.machine.disk, this.#folder);
+    if (!this.machine.isRunning || !this.#recovered || this.machine.decay.isCorrupt) return undefined;
+    return readLog(this.machine.disk, this.#metadataDirectory);
   }
 
   /** Checks R8 by file names, and with `isEnd` also the contents of every snapshot on the disk. */
   checkSnapshots(isEnd: boolean): void {
-    if (!this.machine.isRunning || !this.#recovered || this.machine.decay.isDamaged) return;
+    if (!this.machine.isRunning || !this.#recovered || this.machine.decay.isCorrupt) return;
     this.#snapshots.checkStart(this.machine.disk);
     if (isEnd) this.#snapshots.checkFiles(this.machine.disk, (path) => this.machine.decay.isChanged(path));
   }
@@ -211,25 +217,25 @@ export class ControllerNode {
   get #votingLog(): VotingLog {
     const { staticVoters } = this.options;
     const entries = staticVoters && (() => staticVoters().map((voter) => ({ ...voter, ...BOTH_VERSIONS })));
-    return { disk: this.machine.disk, folder: this.#folder, staticVoters: entries };
+    return { disk: this.machine.disk, folder: this.#metadataDirectory, staticVoters: entries };
   }
 
   #leaderFiles(): LeaderFiles | undefined {
     const marks = this.log();
-    return marks && { marks, snapshotEnd: newestSnapshotEnd(this.machine.disk.list(this.#folder)) };
+    return marks && { marks, snapshotEnd: newestSnapshotEnd(this.machine.disk.list(this.#metadataDirectory)) };
   }
 
   /** Reads quorum-state as the server is about to; undefined if there is none, or if it is corrupt. */
   #votes(): QuorumState | undefined {
     try {
-      return readQuorumState(this.machine.disk, this.#folder);
+      return readQuorumState(this.machine.disk, this.#metadataDirectory);
     } catch (error) {
-      if (error instanceof UnusableQuorumState && this.machine.decay.isDamaged) return undefined;
+      if (error instanceof UnusableQuorumState && this.machine.decay.isCorrupt) return undefined;
       throw error;
     }
   }
 
-  #start(life: ProcessLife): void {
+  #start(life: ProcessIncarnation): void {
     const { world, clusterId, nodeId, plant, checkers, habits = NO_SNAPSHOTS } = this.options;
     this.#snapshots.starts(this.machine.disk);
     const restored = this.#votes();
@@ -244,7 +250,7 @@ export class ControllerNode {
       directoryId: this.directoryId,
       clusterId,
       role: 'voter',
-      logFolder: LOG_FOLDER,
+      logFolder: LOG_DIRECTORY,
       connector: life.network.connector,
       serviceHost: this.#watched(server),
       bootstrapServers: this.options.bootstrapServers ?? (this.hasNewDisk ? this.options.controllers : undefined) ?? [],
@@ -252,7 +258,7 @@ export class ControllerNode {
       ...(this.options.staticVoters && { staticVoters: this.options.staticVoters().map(asStaticVoter) }),
       endpoint: this.endpoint,
       ...habits.driver,
-      onFatal: (error) => this.machine.ends(life, error),
+      onFatal: (error) => this.machine.onFatalError(life, error),
     });
     const seen = checkers.committedPrefix.follow(`${this.endpoint.host} of ${Math.round(world.time.nowMs())} ms`);
     this.driver = driver;
@@ -270,7 +276,7 @@ export class ControllerNode {
       onLeaderChange() {},
       onResigned() {},
     });
-    const onFatal = (error: unknown): void => this.machine.ends(life, error);
+    const onFatal = (error: unknown): void => this.machine.onFatalError(life, error);
     const program = this.options.program?.(this.endpoint.host);
     const { triggers } = habits;
     const attached = { life, driver, server, nodeId, clusterId, triggers, program, onFatal, port: plant.port };
@@ -279,12 +285,12 @@ export class ControllerNode {
     driver.start().then(
       () => {
         if (!life.isAlive()) return;
-        this.machine.decay.looked();
+        this.machine.decay.loaded();
         this.#recovered = true;
         controller.start();
         server.start();
       },
-      (error: unknown) => this.machine.ends(life, error),
+      (error: unknown) => this.machine.onFatalError(life, error),
     );
   }
 

@@ -4,12 +4,12 @@ import type { BrokerListener } from '@milena/metadata';
 import type { Endpoint, Uuid } from '@milena/model';
 import type { ServiceHost } from '@milena/platform';
 import { createRaftDriver, type MetadataLog } from '@milena/raft-driver';
-import type { ProcessLife } from '../machine';
+import type { ProcessIncarnation } from '../machine';
 import { withMethods } from '../with-methods';
 
 /** The parts of a broker incarnation that its metadata source needs. */
 export interface FollowingBroker {
-  readonly life: ProcessLife;
+  readonly life: ProcessIncarnation;
   readonly nodeId: number;
   readonly clusterId: Uuid;
   readonly directoryId: Uuid;
@@ -55,7 +55,7 @@ export function followQuorum(controllers: readonly Endpoint[]): FollowMetadata {
  * Calls `look` before each committed batch. A broker that catches up applies many batches in one event, and a batch may
  * undo the effect of the previous one.
  */
-export function withLookBeforeBatches(metadataLog: MetadataLog, look: () => void): MetadataLog {
+export function withCheckBeforeBatches(metadataLog: MetadataLog, look: () => void): MetadataLog {
   return withMethods(metadataLog, {
     subscribe(listener) {
       const onCommitted: typeof listener.onCommitted = (batch) => {

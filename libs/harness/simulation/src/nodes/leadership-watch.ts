@@ -3,7 +3,7 @@ import type { VoterEntry } from '@milena/record-batch';
 import type { LeaderFiles } from '../checkers/leader-completeness';
 import type { QuorumCheckers } from '../checkers/quorum-checkers';
 import type { ReplicaOfVoters } from '../checkers/voter-changes';
-import type { Standing } from '../checkers/who-votes';
+import type { RoleAndVote } from '../checkers/election-legitimacy';
 import type { Machine } from '../machine';
 import type { BatchMark } from '../read-log';
 import { voterName, type LoggedVoters, type VotersInLog } from '../voters-in-log';
@@ -25,15 +25,15 @@ export interface LeadershipWatchOptions {
 }
 
 /** One incarnation of a controller process. */
-interface WatchedLife {
+interface WatchedIncarnation {
   readonly driver: RaftDriver;
   readonly directoryId: string;
-  readonly standing: Standing;
+  readonly standing: RoleAndVote;
 }
 
 /** Reports the state of one controller to the quorum checkers after each event. */
 export class LeadershipWatch {
-  #life: WatchedLife | undefined;
+  #incarnation: WatchedIncarnation | undefined;
   #leadership: { readonly epoch: number; readonly sinceMs: number } | undefined;
   #highWatermark = 0;
   #logEnd = 0;
@@ -43,8 +43,8 @@ export class LeadershipWatch {
   constructor(private readonly options: LeadershipWatchOptions) {}
 
   /** Resets the state for a new incarnation. */
-  starts(life: WatchedLife): void {
-    this.#life = life;
+  starts(life: WatchedIncarnation): void {
+    this.#incarnation = life;
     this.#leadership = undefined;
     this.#highWatermark = 0;
     this.#logEnd = 0;
@@ -52,16 +52,16 @@ export class LeadershipWatch {
   }
 
   /** Checks the controller after an event. */
-  look(): void {
+  observe(): void {
     const { machine, world, voterId, checkers } = this.options;
-    const life = this.#life;
+    const life = this.#incarnation;
     // A corrupt disk cannot be trusted until the process has examined it.
-    if (life === undefined || !machine.isAwake || machine.decay.isDamaged) return;
+    if (life === undefined || !machine.isAwake || machine.decay.isCorrupt) return;
     const { driver, standing } = life;
     const { leaderId, epoch } = driver.leader();
     const highWatermark = driver.highWatermark() ?? 0;
     const isLeading = leaderId === voterId;
-    checkers.whoVotes.isIn(epoch, { host: machine.host, voterId }, standing);
+    checkers.whoVotes.checkEpoch(epoch, { host: machine.host, voterId }, standing);
     const logEnd = driver.logEndOffset();
     if (logEnd < this.#logEnd) world.mark('a follower threw away a divergent tail');
     const before = this.#sets;
@@ -70,25 +70,25 @@ export class LeadershipWatch {
     // Record the commit first: a leader may commit one change and begin the next in the same event.
     if (highWatermark !== this.#highWatermark) checkers.voterChanges.committed(highWatermark, sets);
     if (sets !== before) this.#votersChange(life, sets, isLeading);
-    if (isLeading) return this.#lookAtLeader({ epoch, highWatermark, before });
+    if (isLeading) return this.#checkLeader({ epoch, highWatermark, before });
     // A leader may commit and resign in one event.
     if (highWatermark !== this.#highWatermark) this.#committed(highWatermark, before);
     if (this.#leadership !== undefined) this.#stepsDown(epoch);
   }
 
-  #votersChange(life: WatchedLife, sets: readonly LoggedVoters[], isLeading: boolean): void {
+  #votersChange(life: WatchedIncarnation, sets: readonly LoggedVoters[], isLeading: boolean): void {
     const { checkers, world } = this.options;
     this.#sets = sets;
     this.#setsChangedMs = world.time.nowMs();
-    checkers.voterChanges.changed(this.#replica(life, isLeading), () => this.#rulingVoters(life.driver));
+    checkers.voterChanges.changed(this.#replica(life, isLeading), () => this.#effectiveVoters(life.driver));
   }
 
-  #replica({ directoryId }: WatchedLife, isLeading: boolean): ReplicaOfVoters {
+  #replica({ directoryId }: WatchedIncarnation, isLeading: boolean): ReplicaOfVoters {
     const { machine, voterId } = this.options;
     return { host: machine.host, voterId, directoryId, isLeading, sets: this.#sets };
   }
 
-  #lookAtLeader(now: {
+  #checkLeader(now: {
     readonly epoch: number;
     readonly highWatermark: number;
     readonly before: readonly LoggedVoters[];
@@ -96,7 +96,7 @@ export class LeadershipWatch {
     const { world, checkers, voterId, machine, files, log } = this.options;
     const { host } = machine;
     const { epoch, highWatermark } = now;
-    const life = this.#life;
+    const life = this.#incarnation;
     if (this.#leadership?.epoch !== epoch && life !== undefined) {
       this.#leadership = { epoch, sinceMs: world.time.nowMs() };
       checkers.electionSafety.leads(voterId, epoch);
@@ -130,7 +130,7 @@ export class LeadershipWatch {
   }
 
   /** Returns the voters that the leader currently uses. */
-  #rulingVoters(driver: RaftDriver): readonly string[] {
+  #effectiveVoters(driver: RaftDriver): readonly string[] {
     const known = new Map(this.options.staticVoters().map(({ voterId, directoryId }) => [voterId, directoryId]));
     const { voters } = driver.describe();
     return voters.map(({ id, directoryId = known.get(id) ?? '' }) => voterName({ voterId: id, directoryId }));

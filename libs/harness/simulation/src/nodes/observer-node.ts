@@ -4,16 +4,16 @@ import type { Endpoint, Uuid } from '@milena/model';
 import { createRaftDriver, formatStorage, metadataFolder, type RaftDriver } from '@milena/raft-driver';
 import type { QuorumCheckers } from '../checkers/quorum-checkers';
 import type { ClockError } from '../faults/fault-mix';
-import { Machine, type ProcessLife } from '../machine';
+import { Machine, type ProcessIncarnation } from '../machine';
 import { readLog, type BatchMark } from '../read-log';
 import type { World } from '../world';
 import { SnapshotWatch } from './snapshot-watch';
-import type { StorageHabits } from './storage-habits';
+import type { StorageSettings } from './storage-settings';
 
-const LOG_FOLDER = '/data';
+const LOG_DIRECTORY = '/data';
 
 /** A service that runs on an observer's metadata log. Called for each incarnation, before the log starts. */
-export type ObserverService = (life: ProcessLife, metadataLog: RaftDriver) => void;
+export type ObserverService = (life: ProcessIncarnation, metadataLog: RaftDriver) => void;
 
 /** Options of `ObserverNode`. */
 export interface ObserverNodeOptions {
@@ -23,7 +23,7 @@ export interface ObserverNodeOptions {
   readonly bootstrapServers: readonly Endpoint[];
   readonly syncLatencyMs: { readonly min: number; readonly max: number };
   readonly clockError: ClockError;
-  readonly habits: StorageHabits;
+  readonly habits: StorageSettings;
   readonly checkers: QuorumCheckers;
   readonly service?: ObserverService | undefined;
 }
@@ -31,7 +31,7 @@ export interface ObserverNodeOptions {
 /** A simulated Raft observer: it replicates the metadata log without voting, as brokers and gateways do. */
 export class ObserverNode {
   readonly machine: Machine;
-  readonly #folder = metadataFolder(LOG_FOLDER);
+  readonly #metadataDirectory = metadataFolder(LOG_DIRECTORY);
   readonly #snapshots: SnapshotWatch;
   #directoryId: Uuid = '';
   #disks = 0;
@@ -42,8 +42,13 @@ export class ObserverNode {
     const { world, nodeId, syncLatencyMs, clockError, checkers } = options;
     const host = `observer-${nodeId}`;
     const logger = world.logger.child({ host });
-    const start = (life: ProcessLife): void => this.#start(life);
-    this.#snapshots = new SnapshotWatch({ world, host, folder: this.#folder, contents: checkers.snapshotContents });
+    const start = (life: ProcessIncarnation): void => this.#start(life);
+    this.#snapshots = new SnapshotWatch({
+      world,
+      host,
+      folder: this.#metadataDirectory,
+      contents: checkers.snapshotContents,
+    });
     const onRename = (path: string): void => this.#snapshots.renames(this.machine.disk, path);
     this.machine = new Machine({ world, host, syncLatencyMs, logger, clockError, start, onRename });
   }
@@ -57,8 +62,8 @@ export class ObserverNode {
     const random = world.random.fork(`format ${nodeId} ${(this.#disks += 1)}`);
     const [folder] = await formatStorage({
       platform: { disk: this.machine.disk, clock: world.time.clock, random },
-      logFolders: [LOG_FOLDER],
-      metadataLogFolder: LOG_FOLDER,
+      logFolders: [LOG_DIRECTORY],
+      metadataLogFolder: LOG_DIRECTORY,
       clusterId,
       nodeId,
       voters: { kind: 'none' },
@@ -84,18 +89,18 @@ export class ObserverNode {
 
   /** Returns the batches in the log files; undefined while the node is down, recovering or corrupt. */
   log(): readonly BatchMark[] | undefined {
-    if (!this.machine.isRunning || !this.#recovered || this.machine.decay.isDamaged) return undefined;
-    return readLog(this.machine.disk, this.#folder);
+    if (!this.machine.isRunning || !this.#recovered || this.machine.decay.isCorrupt) return undefined;
+    return readLog(this.machine.disk, this.#metadataDirectory);
   }
 
   /** Checks R8 by file names, and with `isEnd` also the contents of every snapshot on the disk. */
   checkSnapshots(isEnd: boolean): void {
-    if (!this.machine.isRunning || !this.#recovered || this.machine.decay.isDamaged) return;
+    if (!this.machine.isRunning || !this.#recovered || this.machine.decay.isCorrupt) return;
     this.#snapshots.checkStart(this.machine.disk);
     if (isEnd) this.#snapshots.checkFiles(this.machine.disk, (path) => this.machine.decay.isChanged(path));
   }
 
-  #start(life: ProcessLife): void {
+  #start(life: ProcessIncarnation): void {
     const { world, clusterId, nodeId, bootstrapServers, checkers, habits } = this.options;
     const { platform, network } = life;
     this.#recovered = false;
@@ -106,11 +111,11 @@ export class ObserverNode {
       directoryId: this.#directoryId,
       clusterId,
       role: 'observer',
-      logFolder: LOG_FOLDER,
+      logFolder: LOG_DIRECTORY,
       connector: network.connector,
       bootstrapServers,
       ...habits.driver,
-      onFatal: (error) => this.machine.ends(life, error),
+      onFatal: (error) => this.machine.onFatalError(life, error),
     });
     const seen = checkers.committedPrefix.follow(`${this.machine.host} of ${Math.round(world.time.nowMs())} ms`);
     driver.subscribe({
@@ -131,10 +136,10 @@ export class ObserverNode {
     driver.start().then(
       () => {
         if (!life.isAlive()) return;
-        this.machine.decay.looked();
+        this.machine.decay.loaded();
         this.#recovered = true;
       },
-      (error: unknown) => this.machine.ends(life, error),
+      (error: unknown) => this.machine.onFatalError(life, error),
     );
   }
 }

@@ -79,7 +79,7 @@ export function plantInPlatform(platform: Platform, bug: PortBug | undefined): P
     case 'folders are not synced':
       return { ...platform, disk: withMethods(platform.disk, { fsyncDirectory: () => Promise.resolve() }) };
     case 'logs are not checked after a crash':
-      return { ...platform, disk: closedInOrder(platform.disk) };
+      return { ...platform, disk: withCleanShutdownFile(platform.disk) };
     case 'producer snapshots are empty':
       return { ...platform, disk: withFiles(platform.disk, forgettingProducers) };
     default:
@@ -97,7 +97,7 @@ export function plantInMetadataLog(log: MetadataLog, bug: PortBug | undefined): 
   if (bug === 'snapshots hold their last record twice') {
     return withMethods(log, { createSnapshot: (id, records) => log.createSnapshot(id, endingTwice(records)) });
   }
-  return bug === 'appends are told as committed' ? tellingAppends(log) : log;
+  return bug === 'appends are told as committed' ? committingAppends(log) : log;
 }
 
 /** Retries a failed sync on a new descriptor, because the first one remembers the failure. */
@@ -110,7 +110,7 @@ function retrying(disk: Disk, file: DiskFile): DiskFile {
 }
 
 /** Creates the clean shutdown file, without a broker epoch in it. */
-function closedInOrder(disk: Disk): Disk {
+function withCleanShutdownFile(disk: Disk): Disk {
   const file = disk.open(CLEAN_SHUTDOWN_PATH, { create: true });
   if (file.size() === 0) file.pwrite(Buffer.from('{"version":0}'), 0);
   file.close();
@@ -137,7 +137,7 @@ function neverSyncingSnapshots(file: DiskFile): DiskFile {
   return file.path.includes('.checkpoint') ? withMethods(file, { fdatasync: () => Promise.resolve() }) : file;
 }
 
-function tellingAppends(log: MetadataLog): MetadataLog {
+function committingAppends(log: MetadataLog): MetadataLog {
   let listener: MetadataLogListener | undefined;
   let toldUpTo = -1;
   return withMethods(log, {

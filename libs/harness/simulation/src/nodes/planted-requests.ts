@@ -7,7 +7,7 @@ import {
   writeMarkersRpc,
   writeZnodesRpc,
   type Rpc,
-  type TransactionEnd,
+  type TxnMarkerEntry,
 } from '@milena/cluster-protocol';
 import type { AlterPartitionProposal } from '@milena/controller';
 import type { ControllerServer } from '@milena/controller-server';
@@ -41,7 +41,7 @@ export function plantInServices(
     case 'epochs of proposed members are not compared':
       return rewriting(host, alterPartitionRpc, (request) => ({
         ...request,
-        topics: request.topics.map((topic) => ({ ...topic, partitions: topic.partitions.map(ofAnyLife) })),
+        topics: request.topics.map((topic) => ({ ...topic, partitions: topic.partitions.map(withoutBrokerEpochs) })),
       }));
     case 'restarts count as orderly':
       return rewriting(host, registerBrokerRpc, (request) => {
@@ -68,7 +68,7 @@ export function plantInPeerServices(
   logOf: (topicPartition: TopicPartition) => PartitionLog | undefined,
   bug: PortBug | undefined,
 ): ServiceHost {
-  const markers = (change: (end: TransactionEnd) => Partial<TransactionEnd>): ServiceHost =>
+  const markers = (change: (end: TxnMarkerEntry) => Partial<TxnMarkerEntry>): ServiceHost =>
     rewriting(host, writeMarkersRpc, (ends) => ends.map((end) => ({ ...end, decision: 0, ...change(end) })));
   switch (bug) {
     case 'markers end transactions of their own epoch':
@@ -86,7 +86,7 @@ export function plantInPeerServices(
   }
 }
 
-function ofAnyLife(proposal: AlterPartitionProposal): AlterPartitionProposal {
+function withoutBrokerEpochs(proposal: AlterPartitionProposal): AlterPartitionProposal {
   return { ...proposal, newIsr: proposal.newIsr.map((member) => ({ ...member, brokerEpoch: -1 })) };
 }
 

@@ -41,7 +41,7 @@ export function plantInClients(accept: Accept, bug: ShimBug | undefined): Accept
         return withMethods(client, { receive: (packet) => client.receive(withoutPast(packet)) });
       };
     case 'events come behind the next reply':
-      return (channel) => accept(tellingLate(channel));
+      return (channel) => accept(delayingEvents(channel));
     case 'events are told twice':
       return (channel) => accept(withMethods(channel, { send: (packet) => sendTwice(channel, packet) }));
     default:
@@ -53,9 +53,9 @@ export function plantInClients(accept: Accept, bug: ShimBug | undefined): Accept
 export function plantInCalls(channel: SerialChannel, bug: ShimBug | undefined): SerialChannel {
   switch (bug) {
     case 'writes are answered before the tree has them':
-      return answering(channel, writeZnodesRpc, (response) => ({ ...response, zxid: 0 }));
+      return rewritingResponses(channel, writeZnodesRpc, (response) => ({ ...response, zxid: 0 }));
     case 'nothing was committed before a sync':
-      return answering(channel, readIndexRpc, (response) => ({ ...response, readIndex: ZERO_OFFSET }));
+      return rewritingResponses(channel, readIndexRpc, (response) => ({ ...response, readIndex: ZERO_OFFSET }));
     case 'renewals count when they are sent':
       return withCalls(channel, (calls) => (method, ...options) => {
         const answer = calls.unary(method, ...options);
@@ -89,7 +89,7 @@ export function plantInFollowedLog(log: RaftDriver, bug: ShimBug | undefined): R
 }
 
 /** Rewrites the responses of one RPC. */
-function answering<Request, Response>(
+function rewritingResponses<Request, Response>(
   channel: SerialChannel,
   rpc: Rpc<Request, Response>,
   change: (response: Response) => Response,
@@ -130,7 +130,7 @@ function sendTwice(channel: ClientChannel, packet: Buffer): void {
   if (isEvent(packet)) channel.send(packet);
 }
 
-function tellingLate(channel: ClientChannel): ClientChannel {
+function delayingEvents(channel: ClientChannel): ClientChannel {
   const late: Buffer[] = [];
   return withMethods(channel, {
     send: (packet) => {

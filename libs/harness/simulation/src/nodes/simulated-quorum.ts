@@ -14,7 +14,7 @@ import type { World } from '../world';
 import { ControllerNode, controllerEndpoint } from './controller-node';
 import type { ControllerProgram } from './controller-program';
 import { ObserverNode, type ObserverService } from './observer-node';
-import { NO_SNAPSHOTS, type StorageHabits } from './storage-habits';
+import { NO_SNAPSHOTS, type StorageSettings } from './storage-settings';
 
 /** Options of `SimulatedQuorum`. */
 export interface SimulatedQuorumOptions {
@@ -36,7 +36,7 @@ export interface SimulatedQuorumOptions {
   /** Whether every sync of every machine takes the same time. */
   readonly equalDisks?: boolean;
   /** Snapshot and retention settings. Default: `NO_SNAPSHOTS`. */
-  readonly habits?: StorageHabits;
+  readonly habits?: StorageSettings;
   readonly plant: Plant;
   /** Returns the software version that a controller runs at its next start. Default: the current one. */
   readonly program?: ((host: string) => ControllerProgram) | undefined;
@@ -62,7 +62,7 @@ export class SimulatedQuorum {
     this.clusterId = uuidFromBytes(random.bytes(16));
     this.checkers = createQuorumCheckers(world, ({ voterId, directoryId }) => {
       const voter = this.nodes.find((node) => node.nodeId === voterId && node.directoryId === directoryId);
-      return voter?.machine.decay.wasDamaged === true ? undefined : voter?.disk;
+      return voter?.machine.decay.wasCorrupted === true ? undefined : voter?.disk;
     });
     const drawn = slowDisks ? { min: 1, max: 30 } : { min: 0.2, max: 3 };
     const syncLatencyMs = options.equalDisks === true ? { min: drawn.max, max: drawn.max } : drawn;
@@ -141,7 +141,7 @@ export class SimulatedQuorum {
       node.checkSnapshots(isEnd);
     }
     checkLogMatching(this.#world, logs);
-    for (const [host, image] of this.#images()) this.checkers.truth.has(host, image);
+    for (const [host, image] of this.#images()) this.checkers.truth.checkImage(host, image);
   }
 
   /** Offset of the last record that is known to be committed. */
@@ -171,7 +171,7 @@ export class SimulatedQuorum {
   #checkVoters(end: number): void {
     const ruling = new Map<string, string>();
     for (const node of this.nodes) {
-      if (!node.machine.isRunning || node.machine.decay.isDamaged) continue;
+      if (!node.machine.isRunning || node.machine.decay.isCorrupt) continue;
       const last = node.votersOnDisk().findLast(({ offset }) => offset < end);
       // A log whose prefix was deleted in the meantime no longer has the voter set of that offset.
       if (last !== undefined) ruling.set(last.voters.map(voterName).toSorted().join(', '), node.machine.host);

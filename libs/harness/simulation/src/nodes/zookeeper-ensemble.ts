@@ -5,9 +5,9 @@ import type { UnaryOutcome } from '@milena/platform';
 import type { SeededRandom } from '@milena/platform/testing';
 import type { ControllerCalls, MetadataLogListener } from '@milena/raft-driver';
 import type { ZookeeperServerOptions } from '@milena/zookeeper-server';
-import { SceneCluster } from '@milena/zookeeper-server/testing';
+import { ShimTestCluster } from '@milena/zookeeper-server/testing';
 import type { ChoiceStream } from '../choices/choice-stream';
-import { Machine, type ProcessLife } from '../machine';
+import { Machine, type ProcessIncarnation } from '../machine';
 import type { World } from '../world';
 import { attachZookeeperServer, ZOOKEEPER_PORT } from './attach-zookeeper-server';
 
@@ -44,7 +44,7 @@ const CALL_MS_MAX = 2;
  */
 export class ZookeeperEnsemble {
   readonly machines: readonly Machine[];
-  readonly #cluster: SceneCluster;
+  readonly #cluster: ShimTestCluster;
   readonly #random: SeededRandom;
   readonly #elections: ChoiceStream<ElectionAction>;
   readonly #observers: ZnodeObserver[] = [];
@@ -57,14 +57,14 @@ export class ZookeeperEnsemble {
     this.#lagMsMax = lagMsMax;
     this.#random = world.random.fork('zookeeper ensemble');
     this.#elections = world.choices.stream('zookeeper ensemble');
-    this.#cluster = new SceneCluster(world.time);
+    this.#cluster = new ShimTestCluster(world.time);
     this.#cluster.leader(1);
     this.#cluster.takeZnodes();
     this.#cluster.follow((deliver) => deliver(this.#observing()));
     this.machines = Array.from({ length: servers }, (_, index) => {
       const host = `zookeeper-${index + 1}`;
       const logger = world.logger.child({ host });
-      const start = (life: ProcessLife): void => this.#serve(life);
+      const start = (life: ProcessIncarnation): void => this.#serve(life);
       return new Machine({ world, host, syncLatencyMs: { min: 0, max: 0 }, logger, start });
     });
   }
@@ -127,7 +127,7 @@ export class ZookeeperEnsemble {
     this.#isLed = true;
   }
 
-  #serve(life: ProcessLife): void {
+  #serve(life: ProcessIncarnation): void {
     const { world } = this.options;
     const calls: ControllerCalls = {
       unary: (method, request, timeoutMs) => this.#call(life, method, request, timeoutMs),
@@ -142,7 +142,7 @@ export class ZookeeperEnsemble {
   }
 
   /** Returns the log of changes as one server receives it: in order, each with a random delay. */
-  #followed({ platform, isAlive }: ProcessLife): ZookeeperServerOptions['metadataLog'] {
+  #followed({ platform, isAlive }: ProcessIncarnation): ZookeeperServerOptions['metadataLog'] {
     const { world } = this.options;
     let heardMs = 0;
     return {
@@ -161,7 +161,7 @@ export class ZookeeperEnsemble {
 
   /** Sends a server's request to the leader, waiting for one if an election is in progress. */
   async #call(
-    { platform }: ProcessLife,
+    { platform }: ProcessIncarnation,
     method: string,
     request: Uint8Array,
     timeoutMs: number,

@@ -3,9 +3,9 @@ import { createActiveControllerChannel, type ActiveControllerChannel } from '@mi
 import { BROKERS_PATH } from '@milena/zookeeper-controller';
 import { NodeSession, prepareCluster, type ZookeeperNode } from '@milena/zookeeper-controller-server';
 import { disagreement } from '../checkers/zookeeper-mode/agreement';
-import { KeptReplicas } from '../checkers/zookeeper-mode/kept-replicas';
+import { ReplicaDeletionChecker } from '../checkers/zookeeper-mode/replica-deletion-checker';
 import { OneWriter } from '../checkers/zookeeper-mode/one-writer';
-import { ToldBrokers } from '../checkers/zookeeper-mode/told-brokers';
+import { BrokerMetadataChecker } from '../checkers/zookeeper-mode/broker-metadata-checker';
 import { WrittenPartitions } from '../checkers/zookeeper-mode/written-partitions';
 import { packetConnectorOf } from '../clients/packet-connector';
 import type { Machine } from '../machine';
@@ -32,7 +32,7 @@ export class ZookeeperModeCluster {
   readonly writer: OneWriter;
   readonly written: WrittenPartitions;
   #brokers: readonly BrokerNode[] = [];
-  readonly #told: ToldBrokers;
+  readonly #brokerMetadata: BrokerMetadataChecker;
   readonly #nodes = new Map<number, ZookeeperNode>();
 
   constructor(private readonly options: ZookeeperModeClusterOptions) {
@@ -40,7 +40,7 @@ export class ZookeeperModeCluster {
     this.ensemble = new ZookeeperEnsemble(options);
     this.writer = new OneWriter(world);
     this.written = new WrittenPartitions(world);
-    this.#told = new ToldBrokers(world, this.written);
+    this.#brokerMetadata = new BrokerMetadataChecker(world, this.written);
     this.ensemble.watch((changes, session) => {
       const below = changes
         .filter(({ path }) => path.startsWith(`${CHROOT}/`))
@@ -84,7 +84,7 @@ export class ZookeeperModeCluster {
       onStart: (nodeId, node) => this.#starts(nodeId, node),
     });
     this.#brokers = BROKER_IDS.map((nodeId): BrokerNode => {
-      const kept = new KeptReplicas(world, this.written);
+      const kept = new ReplicaDeletionChecker(world, this.written);
       const onRename = (path: string): void => kept.renames(nodeId, broker.machine.disk, path);
       const broker = new BrokerNode({
         ...{ world, clusterId, nodeId, syncLatencyMs, follow, onRename },
@@ -101,7 +101,7 @@ export class ZookeeperModeCluster {
     if (this.#controllers.length > 1) this.options.world.mark('two brokers took themselves for the controller');
     for (const broker of this.#brokers) {
       const image = broker.image();
-      if (image !== undefined) this.#told.look(broker.nodeId, this.#nodes.get(broker.nodeId), image);
+      if (image !== undefined) this.#brokerMetadata.check(broker.nodeId, this.#nodes.get(broker.nodeId), image);
     }
   }
 

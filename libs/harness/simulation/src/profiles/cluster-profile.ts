@@ -14,9 +14,9 @@ import {
 import { markUnevenElections } from '../checkers/uneven-elections';
 import { createQuorumCheckers, type QuorumCheckers } from '../checkers/quorum-checkers';
 import { KafkaClient } from '../clients/kafka-client';
-import { drawDurabilityPromise, type DurabilityPromise } from '../durability-promise';
+import { drawDurabilityGuarantee, type DurabilityGuarantee } from '../durability-guarantee';
 import { ClusterFaults } from '../faults/cluster-faults';
-import type { StrayProposals } from '../faults/stray-proposals';
+import type { AlterPartitionFaults } from '../faults/alter-partition-faults';
 import type { BrokerNode } from '../nodes/broker-node';
 import { createClusterNodes } from '../nodes/cluster-nodes';
 import type { ControllerNode } from '../nodes/controller-node';
@@ -27,7 +27,7 @@ import { CommittedOffsets } from '../workload/groups/committed-offsets';
 import { ConsumerGroup } from '../workload/groups/consumer-group';
 import { OffsetCommitter } from '../workload/groups/offset-committer';
 import { PartitionMover } from '../workload/partition-mover';
-import { RebornTopics } from '../workload/reborn-topics';
+import { RecreatedTopics } from '../workload/recreated-topics';
 import { RecordTraffic, TRAFFIC_TOPIC, type RecordTrafficOptions } from '../workload/records/record-traffic';
 import { ShareGroupWorkload } from '../workload/share-groups/share-group-workload';
 import { createTopics } from '../workload/topics-of-cluster';
@@ -87,9 +87,9 @@ class SimulatedCluster {
   /** Checks that committed records are on enough replicas. */
   readonly records: AcknowledgedRecords;
   readonly #random: SeededRandom;
-  readonly #promise: DurabilityPromise;
+  readonly #guarantee: DurabilityGuarantee;
   readonly #checkers: QuorumCheckers;
-  readonly #strayProposals: StrayProposals;
+  readonly #alterPartitionFaults: AlterPartitionFaults;
   readonly #offsetsPartitions = Array.from({ length: OFFSETS_PARTITIONS }, (_, partition) => ({
     topic: OFFSETS_TOPIC,
     partition,
@@ -100,7 +100,7 @@ class SimulatedCluster {
   /** Transactional producers and `read_committed` consumers, in half of the runs. */
   readonly #transactions: TransactionWorkload | undefined;
   /** Topics that are deleted and re-created under one name, in a third of the runs. */
-  readonly #reborn: RebornTopics | undefined;
+  readonly #recreated: RecreatedTopics | undefined;
   /** Partition reassignments, in a third of the runs. */
   readonly #mover: PartitionMover | undefined;
   /** A share group, in 30% of the runs. */
@@ -111,7 +111,7 @@ class SimulatedCluster {
     const random = world.random.fork('cluster profile');
     this.world = world;
     this.#random = random;
-    this.#promise = drawDurabilityPromise(random, world.choices);
+    this.#guarantee = drawDurabilityGuarantee(random, world.choices);
     const clusterId = uuidFromBytes(random.bytes(16));
     this.#checkers = createQuorumCheckers(world, ({ voterId }) => {
       return this.controllers.find(({ nodeId }) => nodeId === voterId)?.disk;
@@ -126,21 +126,21 @@ class SimulatedCluster {
     });
     this.controllers = nodes.controllers;
     this.brokers = nodes.brokers;
-    this.#strayProposals = nodes.strayProposals;
+    this.#alterPartitionFaults = nodes.strayProposals;
     const bootstrap = this.brokers.map(({ endpoint }) => endpoint);
     this.records = new AcknowledgedRecords({
       world,
       brokers: this.brokers,
       image: () => this.#image,
-      survivesCrashes: this.#promise.name !== 'one power cut',
+      survivesCrashes: this.#guarantee.name !== 'one power cut',
     });
     this.#checkers.truth.watch((records, after) => markUnevenElections(world, this.brokers, records, after));
-    const onTold: RecordTrafficOptions['onTold'] = (...what) => this.records.told(...what);
+    const onTold: RecordTrafficOptions['onTold'] = (...what) => this.records.checkSeenByClient(...what);
     this.traffic = new RecordTraffic({ world, random, bootstrap, countMax: 3, onTold });
     this.#committers = this.#createCommitters();
     this.#group = this.#createGroup();
     this.#transactions = this.#createTransactions();
-    this.#reborn = this.#createRebornTopics();
+    this.#recreated = this.#createRecreatedTopics();
     this.#mover = this.#createMover();
     this.#shareGroup = ShareGroupWorkload.draw({ world, brokers: this.brokers, image: () => this.#image });
   }
@@ -162,13 +162,13 @@ class SimulatedCluster {
     for (const committer of this.#committers) committer.run();
     this.#group?.run();
     const transacting = this.#transactions?.run();
-    const operating = Promise.all([this.#reborn?.run(), this.#mover?.run()]);
+    const operating = Promise.all([this.#recreated?.run(), this.#mover?.run()]);
     await this.#playFaults(run);
     await playBrokerOutage(
       {
         world,
         brokers: this.brokers,
-        promise: this.#promise,
+        promise: this.#guarantee,
         partitions: this.#allPartitions,
         random: world.random.fork('broker outage'),
         image: () => this.#image,
@@ -176,10 +176,10 @@ class SimulatedCluster {
       run,
     );
     // A reassignment could remove the one replica that keeps its log.
-    if (this.#promise.name === 'one power cut' && this.#mover === undefined && this.#reborn === undefined) {
+    if (this.#guarantee.name === 'one power cut' && this.#mover === undefined && this.#recreated === undefined) {
       await playPowerFailure({ world, brokers: this.brokers, image: () => this.#image }, run);
     }
-    for (const worker of [traffic, ...this.#committers, this.#group, this.#transactions, this.#reborn, this.#mover])
+    for (const worker of [traffic, ...this.#committers, this.#group, this.#transactions, this.#recreated, this.#mover])
       worker?.stop();
     shareGroup?.stop();
     await this.#until(run, RECOVERY_MS, 'not every batch was acknowledged', producing);
@@ -191,7 +191,7 @@ class SimulatedCluster {
       'the replicas could not be reassigned back',
       Promise.resolve(this.#mover?.conclude()),
     );
-    await this.#until(run, RECOVERY_MS, 'not every broker is back', this.#allWell());
+    await this.#until(run, RECOVERY_MS, 'not every broker is back', this.#allHealthy());
     await this.#until(run, RECOVERY_MS, 'not every replica is in sync', traffic.allInSync(this.#allPartitions, 3));
     traffic.stopReading();
     const concluded = Promise.all([...this.#committers, this.#group].map((group) => group?.conclude()));
@@ -201,7 +201,7 @@ class SimulatedCluster {
       run,
       RECOVERY_MS,
       'P1: records of a topic are missing',
-      Promise.resolve(this.#reborn?.conclude()),
+      Promise.resolve(this.#recreated?.conclude()),
     );
     const stable = Promise.resolve(this.#transactions?.conclude());
     await this.#until(run, TRANSACTIONS_MS, 'T7: a transaction stayed open', stable);
@@ -213,8 +213,8 @@ class SimulatedCluster {
   async #playFaults(run: Run): Promise<void> {
     const { world, controllers, brokers } = this;
     const faults = new ClusterFaults({
-      ...{ world, controllers, brokers, random: this.#random, promise: this.#promise },
-      strayProposals: this.#strayProposals,
+      ...{ world, controllers, brokers, random: this.#random, promise: this.#guarantee },
+      strayProposals: this.#alterPartitionFaults,
       image: () => this.#image,
       leader: () => this.#leader(),
     });
@@ -228,8 +228,8 @@ class SimulatedCluster {
   }
 
   /** Waits until every broker is healthy. A controlled shutdown that began before healing may still be in progress. */
-  async #allWell(): Promise<void> {
-    while (!this.brokers.every(({ isWell }) => isWell)) await this.traffic.client.pause(50);
+  async #allHealthy(): Promise<void> {
+    while (!this.brokers.every(({ isHealthy: isWell }) => isWell)) await this.traffic.client.pause(50);
   }
 
   /** Host of the broker that leads the first partition. */
@@ -310,13 +310,13 @@ class SimulatedCluster {
   }
 
   /** Creates the workload that creates, reassigns, writes to and deletes topics under one name. */
-  #createRebornTopics(): RebornTopics | undefined {
+  #createRecreatedTopics(): RecreatedTopics | undefined {
     const { world } = this;
     const random = world.random.fork('reborn topics');
     if (!world.choices.setting('reborn topics', random.chance(0.35), [false])) return undefined;
     const name = 'reborn';
-    return new RebornTopics({
-      ...{ world, name, meanPauseMs: 100, configs: this.#promise.topicConfig },
+    return new RecreatedTopics({
+      ...{ world, name, meanPauseMs: 100, configs: this.#guarantee.topicConfig },
       controllers: channelFromOutside({ world, random, controllers: this.controllers.map(({ endpoint }) => endpoint) }),
       bootstrap: this.brokers.map(({ endpoint }) => endpoint),
       idNow: () => this.#image.topicByName(name)?.id,
@@ -324,7 +324,7 @@ class SimulatedCluster {
   }
 
   #createTopics(): Promise<void> {
-    const configs = this.#promise.topicConfig;
+    const configs = this.#guarantee.topicConfig;
     const controllers = this.controllers.map(({ endpoint }) => endpoint);
     return createTopics({ world: this.world, random: this.#random, controllers }, [
       { name: TRAFFIC_TOPIC, partitions: this.traffic.partitions.length, configs: { ...configs, ...OF_MANY_SEGMENTS } },
@@ -347,7 +347,7 @@ class SimulatedCluster {
     checkCompactedReplicasMatch(this.world, this.brokers, this.#compactedPartitions);
     for (const node of this.brokers) {
       const image = node.image();
-      if (image !== undefined) this.#checkers.truth.has(node.machine.host, image);
+      if (image !== undefined) this.#checkers.truth.checkImage(node.machine.host, image);
     }
   }
 }

@@ -1,7 +1,7 @@
 import { drawFaultMix } from '../faults/fault-mix';
 import { FaultInjector } from '../faults/fault-injector';
 import { SimulatedQuorum } from '../nodes/simulated-quorum';
-import { drawStorageHabits } from '../nodes/storage-habits';
+import { drawStorageSettings } from '../nodes/storage-settings';
 import type { SeedReport } from '../seed-report';
 import { ControllerWorkload } from '../workload/controller-workload';
 import { VoterOperator } from '../workload/voter-operator';
@@ -36,7 +36,7 @@ export async function runControllerSeed(seed: number, options: ProfileOptions = 
     observers: choices.setting('observers', random.below(2), [0]),
     clockErrors: choices.setting('clock errors', clockErrors, [false]),
     slowDisks: choices.setting('slow disks', random.chance(0.3), [false]),
-    habits: drawStorageHabits(world),
+    habits: drawStorageSettings(world),
     plant: options.plant ?? {},
     program: (host) => workload.program(host),
   });
@@ -49,7 +49,7 @@ export async function runControllerSeed(seed: number, options: ProfileOptions = 
       machines,
       hosts: [...machines.map(({ host }) => host), ...workload.hosts],
       fragile: machines,
-      mayDecay: (machine) => operator.bears(machine),
+      mayDecay: (machine) => operator.toleratesDataLoss(machine),
       leader: () => quorum.leader,
     },
     mix,
@@ -73,7 +73,7 @@ export async function runControllerSeed(seed: number, options: ProfileOptions = 
       }
       faults.heal();
       operator.stop();
-      void operator.makeWhole();
+      void operator.repairQuorum();
       workload.settle();
       await run(RECOVERY_MS);
       const end = quorum.committedEnd;

@@ -3,7 +3,7 @@ import { drawFaultMix } from '../faults/fault-mix';
 import { FaultInjector } from '../faults/fault-injector';
 import type { Machine } from '../machine';
 import { SimulatedQuorum } from '../nodes/simulated-quorum';
-import { drawStorageHabits, NO_SNAPSHOTS } from '../nodes/storage-habits';
+import { drawStorageSettings, NO_SNAPSHOTS } from '../nodes/storage-settings';
 import type { SeedReport } from '../seed-report';
 import { AdminWorkload } from '../workload/admin-workload';
 import { IndexReaders } from '../workload/index-readers';
@@ -29,7 +29,7 @@ export async function runQuorumSeed(seed: number, options: ProfileOptions = {}):
   const { choices } = world;
   const mix = drawFaultMix(random, { crashesAndNetworkOnly: false });
   const clockErrors = mix.meanPauseMs > 0 && random.chance(0.4);
-  const habits = drawStorageHabits(world);
+  const habits = drawStorageSettings(world);
   const voting = drawVoting(world, random);
   // Identical timing on all machines, so that only the servers' own randomness can break a tie.
   const isEven = choices.setting('even machines', mix.meanPauseMs === 0 && random.chance(0.5), [false]);
@@ -53,7 +53,7 @@ export async function runQuorumSeed(seed: number, options: ProfileOptions = {}):
   const operatorPauseMs = 200 * 2 ** random.below(4);
   const operator = new VoterOperator({ world, quorum, controllers, changesVoters, meanPauseMs: operatorPauseMs });
   const { machines } = quorum;
-  const mayDecay = (machine: Machine): boolean => operator.bears(machine);
+  const mayDecay = (machine: Machine): boolean => operator.toleratesDataLoss(machine);
   const leader = () => quorum.leader;
   const faults = new FaultInjector({ world, machines, fragile: machines, mayDecay, leader }, mix);
   const faultyMs = choices.setting('faulty ms', FAULTY_MS, FAULTY_MS_SIMPLER);
@@ -80,7 +80,7 @@ export async function runQuorumSeed(seed: number, options: ProfileOptions = {}):
       operator.stop();
       readers.stop();
       for (const workload of workloads) workload.stop();
-      void operator.makeWhole();
+      void operator.repairQuorum();
       await run(RECOVERY_MS - 2_000);
       const end = quorum.committedEnd;
       await demandProgress(world, { workload: workloads[0]!, operator: changesVoters ? operator : undefined, run });

@@ -1,6 +1,6 @@
 import type { SeededRandom } from '@milena/platform/testing';
 import { checkReplicasEqual, checkReplicasMatch } from '../checkers/partition-replicas';
-import { drawDurabilityPromise, type DurabilityPromise } from '../durability-promise';
+import { drawDurabilityGuarantee, type DurabilityGuarantee } from '../durability-guarantee';
 import { drawFaultMix, type FaultMix } from '../faults/fault-mix';
 import { FaultInjector } from '../faults/fault-injector';
 import { ZookeeperModeCluster } from '../nodes/zookeeper-mode-cluster';
@@ -8,7 +8,7 @@ import type { SeedReport } from '../seed-report';
 import { untilDone } from '../until-done';
 import { RecordTraffic, TRAFFIC_TOPIC } from '../workload/records/record-traffic';
 import { createTopics } from '../workload/topics-of-cluster';
-import { RebornTopics } from '../workload/reborn-topics';
+import { RecreatedTopics } from '../workload/recreated-topics';
 import { ZookeeperOperator } from '../workload/zookeeper-mode/zookeeper-operator';
 import { createWorld, type World } from '../world';
 import { playWorld } from '../world-run';
@@ -27,7 +27,7 @@ const CHECK_STATE_EVERY_MS = 1_000;
 const RECOVERY_MS = 12_000;
 const READ_MS = 2_000;
 /** Time limit for a controller failover. It is short enough that only a watch can meet it, not polling. */
-const SUCCESSION_MS = 400;
+const FAILOVER_MS = 400;
 
 /**
  * Runs one seed of the `zookeeper-mode` profile: 3 brokers and 1 to 3 ZooKeeper servers, with idempotent producers,
@@ -54,9 +54,9 @@ class ZookeeperModeRun {
   readonly cluster: ZookeeperModeCluster;
   readonly #random: SeededRandom;
   readonly #mix: FaultMix;
-  readonly #promise: DurabilityPromise;
+  readonly #guarantee: DurabilityGuarantee;
   #traffic: RecordTraffic | undefined;
-  #reborn: readonly RebornTopics[] = [];
+  #recreated: readonly RecreatedTopics[] = [];
 
   constructor(
     private readonly world: World,
@@ -66,7 +66,7 @@ class ZookeeperModeRun {
     const { choices } = world;
     this.#random = random;
     this.#mix = drawMix(random);
-    this.#promise = drawDurabilityPromise(random, choices);
+    this.#guarantee = drawDurabilityGuarantee(random, choices);
     this.cluster = new ZookeeperModeCluster({
       world,
       servers: choices.setting('zookeeper servers', 1 + random.below(3), [1]),
@@ -79,7 +79,10 @@ class ZookeeperModeRun {
 
   /** Number of acknowledged records, topic creations and topic deletions. */
   get acknowledged(): number {
-    return this.#reborn.reduce((sum, { acknowledged }) => sum + acknowledged, this.#traffic?.history.acknowledged ?? 0);
+    return this.#recreated.reduce(
+      (sum, { acknowledged }) => sum + acknowledged,
+      this.#traffic?.history.acknowledged ?? 0,
+    );
   }
 
   async play(pass: Pass): Promise<void> {
@@ -90,8 +93,8 @@ class ZookeeperModeRun {
     const traffic = new RecordTraffic({ world, random, bootstrap, countMax: 2 });
     this.#traffic = traffic;
     await this.#until(pass, SET_UP_MS, 'no topic could be created', this.#createTopic(traffic));
-    const reborn = ['first', 'second'].map((name) => this.#rebornTopics(name));
-    this.#reborn = reborn;
+    const reborn = ['first', 'second'].map((name) => this.#recreatedTopics(name));
+    this.#recreated = reborn;
     const operator = this.#operator();
     const producing = traffic.run();
     const working = Promise.all([...reborn, operator].map((worker) => worker.run()));
@@ -102,7 +105,7 @@ class ZookeeperModeRun {
     await this.#until(pass, RECOVERY_MS, 'the operator could not connect to ZooKeeper', operator.connected());
     const { epoch } = cluster.writer;
     void operator.depose();
-    await this.#until(pass, SUCCESSION_MS, 'no new controller was elected', this.#isRaised(epoch));
+    await this.#until(pass, FAILOVER_MS, 'no new controller was elected', this.#isRaised(epoch));
     await this.#agree(pass);
     traffic.stopReading();
     const looks = [traffic, ...reborn].map((worker) => worker.conclude());
@@ -121,7 +124,7 @@ class ZookeeperModeRun {
         machines,
         hosts,
         leader: () => cluster.controller,
-        bears: ({ host }, mode) => !isBroker.has(host) || this.#promise.brokersBear.includes(mode),
+        bears: ({ host }, mode) => !isBroker.has(host) || this.#guarantee.brokersBear.includes(mode),
       },
       this.#mix,
     );
@@ -161,18 +164,18 @@ class ZookeeperModeRun {
   #createTopic({ partitions }: RecordTraffic): Promise<void> {
     const controllers = this.cluster.brokers.map(({ peerEndpoint }) => peerEndpoint);
     return createTopics({ world: this.world, random: this.#random, controllers }, [
-      { name: TRAFFIC_TOPIC, partitions: partitions.length, configs: this.#promise.topicConfig },
+      { name: TRAFFIC_TOPIC, partitions: partitions.length, configs: this.#guarantee.topicConfig },
     ]);
   }
 
-  #rebornTopics(name: string): RebornTopics {
+  #recreatedTopics(name: string): RecreatedTopics {
     const { world, cluster } = this;
-    return new RebornTopics({
+    return new RecreatedTopics({
       world,
       name,
       controllers: cluster.channel(name),
       bootstrap: cluster.brokers.map(({ endpoint }) => endpoint),
-      configs: this.#promise.topicConfig,
+      configs: this.#guarantee.topicConfig,
       meanPauseMs: 100,
       idNow: () => cluster.written.topicId(name),
     });

@@ -1,12 +1,12 @@
 import { createActiveControllerChannel, type RaftDriver } from '@milena/raft-driver';
 import { createZnodeCheckers } from '../checkers/znodes/znode-checkers';
-import type { ProcessLife } from '../machine';
+import type { ProcessIncarnation } from '../machine';
 import { drawFaultMix } from '../faults/fault-mix';
 import { FaultInjector } from '../faults/fault-injector';
 import { attachZookeeperServer, ZOOKEEPER_PORT } from '../nodes/attach-zookeeper-server';
 import { plantInCalls, plantInFollowedLog, type ShimBug } from '../nodes/planted-shim';
 import { SimulatedQuorum } from '../nodes/simulated-quorum';
-import { drawStorageHabits } from '../nodes/storage-habits';
+import { drawStorageSettings } from '../nodes/storage-settings';
 import type { SeedReport } from '../seed-report';
 import { VoterOperator } from '../workload/voter-operator';
 import { ZookeeperClients } from '../workload/znodes/zookeeper-clients';
@@ -40,7 +40,7 @@ export async function runZookeeperSeed(seed: number, options: ProfileOptions = {
     observers: choices.setting('shims', 2 + random.below(2), [2]),
     clockErrors: false,
     slowDisks: choices.setting('slow disks', random.chance(0.3), [false]),
-    habits: drawStorageHabits(world),
+    habits: drawStorageSettings(world),
     plant: options.plant ?? {},
     observerService: (life, metadataLog) => serveShim({ world, quorum, bug: options.plant?.shim }, life, metadataLog),
   });
@@ -58,7 +58,7 @@ export async function runZookeeperSeed(seed: number, options: ProfileOptions = {
       machines,
       hosts: [...machines.map(({ host }) => host), 'outside'],
       fragile: machines,
-      mayDecay: (machine) => operator.bears(machine),
+      mayDecay: (machine) => operator.toleratesDataLoss(machine),
       leader: () => quorum.leader,
     },
     mix,
@@ -82,7 +82,7 @@ export async function runZookeeperSeed(seed: number, options: ProfileOptions = {
       faults.heal();
       operator.stop();
       clients.stop();
-      void operator.makeWhole();
+      void operator.repairQuorum();
       await run(RECOVERY_MS);
       await clients.conclude(run);
       quorum.checkState(true);
@@ -97,7 +97,7 @@ function serveShim(
     quorum,
     bug,
   }: { readonly world: World; readonly quorum: SimulatedQuorum; readonly bug: ShimBug | undefined },
-  life: ProcessLife,
+  life: ProcessIncarnation,
   metadataLog: RaftDriver,
 ): void {
   const { platform, network } = life;

@@ -21,10 +21,10 @@ export async function callController<Request, Response>(
   const outcome = await controllers.unary(rpc.method, rpc.encodeRequest(request), CALL_TIMEOUT_MS);
   if (outcome.ok) return { isAnswered: true, answer: rpc.decodeResponse(outcome.value) };
   const { reason, failure } = outcome.error;
-  const didNothing = reason === 'refused' || (reason === 'status' && isRefusal(failure?.code));
+  const didNothing = reason === 'refused' || (reason === 'status' && isRejection(failure?.code));
   return { isAnswered: false, didNothing };
 }
 
-function isRefusal(code: string | undefined): boolean {
+function isRejection(code: string | undefined): boolean {
   return code === 'NOT_CONTROLLER' || code === 'THROTTLING_QUOTA_EXCEEDED';
 }

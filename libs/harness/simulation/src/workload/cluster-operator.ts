@@ -7,7 +7,7 @@ import {
 import type { MetadataImage } from '@milena/metadata';
 import { unreachable } from '@milena/model';
 import type { ActiveControllerChannel } from '@milena/raft-driver';
-import type { ElectionDemands } from '../checkers/election-demands';
+import type { UncleanElectionRequests } from '../checkers/unclean-election-requests';
 import type { ChoiceStream } from '../choices/choice-stream';
 import type { World } from '../world';
 import { callController, type CallOutcome } from './call-controller';
@@ -25,7 +25,7 @@ export interface ClusterOperatorOptions {
   readonly controllers: ActiveControllerChannel;
   /** Returns the latest committed metadata image. */
   image(): MetadataImage;
-  readonly demands: ElectionDemands;
+  readonly demands: UncleanElectionRequests;
 }
 
 /**
@@ -111,7 +111,7 @@ export class ClusterOperator {
   }
 
   async #setOnce(topic: string, value: string): Promise<void> {
-    this.configs.asked(value);
+    this.configs.requested(value);
     const outcome = await this.#configure(topic, UNIQUE_KEY, value);
     if (!outcome.isAnswered) this.configs.ended(value, outcome.didNothing ? 'nothing done' : 'unknown');
     else this.configs.ended(value, outcome.answer.resources[0]?.result.ok === true ? 'acknowledged' : 'nothing done');

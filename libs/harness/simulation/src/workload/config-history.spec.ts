@@ -9,7 +9,7 @@ const record = (value: string): ConfigRecord => {
 function verdict(tell: (history: ConfigHistory) => void): World['violation'] {
   const world = createWorld(1);
   const history = new ConfigHistory(world);
-  history.asked('1');
+  history.requested('1');
   tell(history);
   return world.violation;
 }

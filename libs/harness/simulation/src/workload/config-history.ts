@@ -19,7 +19,7 @@ export class ConfigHistory {
   }
 
   /** Records that a request with a new, unique value is about to be sent. */
-  asked(value: string): void {
+  requested(value: string): void {
     this.#fates.set(value, 'asked');
   }
 
@@ -30,7 +30,7 @@ export class ConfigHistory {
     if (fate === 'acknowledged' && !isCommitted) {
       this.world.report('linearizability', `the value ${value} was acknowledged and is not committed`);
     }
-    if (fate === 'nothing done' && isCommitted) this.#undead(value);
+    if (fate === 'nothing done' && isCommitted) this.#reportRejectedButCommitted(value);
   }
 
   /** Checks newly committed records. */
@@ -40,11 +40,11 @@ export class ConfigHistory {
       const fate = this.#fates.get(record.value);
       if (fate === undefined) continue;
       this.#committed.add(record.value);
-      if (fate === 'nothing done') this.#undead(record.value);
+      if (fate === 'nothing done') this.#reportRejectedButCommitted(record.value);
     }
   }
 
-  #undead(value: string): void {
+  #reportRejectedButCommitted(value: string): void {
     this.world.report('linearizability', `the value ${value} took effect although its request was rejected`);
   }
 }

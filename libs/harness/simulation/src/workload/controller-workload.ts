@@ -4,7 +4,7 @@ import type { SimulatedQuorum } from '../nodes/simulated-quorum';
 import type { World } from '../world';
 import { AdminWorkload } from './admin-workload';
 import { ClusterOperator } from './cluster-operator';
-import { LivingBroker } from './living-broker';
+import { FakeBroker } from './fake-broker';
 import { ProducerIdBlocks } from './producer-id-blocks';
 import { RollingUpgrade } from './rolling-upgrade';
 import { TopicRegisterClients } from './topic-register-clients';
@@ -134,7 +134,7 @@ export class ControllerWorkload {
       const host = brokerHost(brokerId);
       const network = world.network.join(host);
       const ownWay = quorum.channel(host, network.connector);
-      return new LivingBroker({ ...shared, controllers: ownWay, server: network.server(9094), brokerId, features });
+      return new FakeBroker({ ...shared, controllers: ownWay, server: network.server(9094), brokerId, features });
     });
     return {
       brokers,
@@ -163,6 +163,6 @@ interface Actors {
   readonly admin: AdminWorkload;
   readonly registers: TopicRegisterClients;
   readonly operator: ClusterOperator;
-  readonly brokers: readonly LivingBroker[];
+  readonly brokers: readonly FakeBroker[];
   readonly producerIds: ProducerIdBlocks;
 }

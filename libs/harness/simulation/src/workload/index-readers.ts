@@ -53,7 +53,7 @@ export class IndexReaders {
       );
       if (action === undefined) return;
       const endpoint = controllers.find(({ host }) => host === action.at);
-      if (endpoint !== undefined) await client.ask(endpoint);
+      if (endpoint !== undefined) await client.requestReadIndex(endpoint);
     }
   }
 

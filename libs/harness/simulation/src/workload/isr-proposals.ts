@@ -3,7 +3,7 @@ import type { Uuid } from '@milena/model';
 import { configuredMinIsr } from '../configured';
 
 /** The ISR that a leader proposes: only itself, because its followers lag, or all replicas, because they caught up. */
-export type IsrWish = 'alone' | 'all in sync';
+export type IsrTarget = 'alone' | 'all in sync';
 
 /** One topic of an AlterPartition request, with one partition. */
 export interface TopicProposal {
@@ -24,7 +24,7 @@ export interface TopicProposal {
  * Returns the ISR changes that a broker proposes for the partitions that it leads in `image`. Members carry their
  * broker epochs from the image, and ineligible ones are left out. A recovering leader reports RECOVERED.
  */
-export function isrProposals(image: MetadataImage, leaderId: number, wish: IsrWish): readonly TopicProposal[] {
+export function isrProposals(image: MetadataImage, leaderId: number, wish: IsrTarget): readonly TopicProposal[] {
   const proposals: TopicProposal[] = [];
   for (const { topic, partition, state } of image.hostedPartitions(leaderId, 'leader')) {
     const wanted = wish === 'alone' ? [leaderId] : state.replicas.filter((id) => isActiveBroker(image.broker(id)));

@@ -28,7 +28,7 @@ export class ReadIndexClient {
   /**
    * Requests the read index. Resolves to undefined if the controller is not the leader, times out or does not respond.
    */
-  async ask(endpoint: Endpoint): Promise<Offset | undefined> {
+  async requestReadIndex(endpoint: Endpoint): Promise<Offset | undefined> {
     const { world } = this;
     const end = this.committedEnd();
     const channel = world.outside.connect(endpoint, 'admin');

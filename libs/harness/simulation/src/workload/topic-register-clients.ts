@@ -111,7 +111,7 @@ export class TopicRegisterClients {
     if (endpoint === undefined) return;
     const invokedAt = this.world.time.nowMs();
     if (input === 'describe') {
-      const readIndex = await reader.ask(endpoint);
+      const readIndex = await reader.requestReadIndex(endpoint);
       if (readIndex === undefined) return;
       this.#reads.get(topic)?.push({ readIndex, invokedAt, returnedAt: this.world.time.nowMs() });
       return;
@@ -148,7 +148,7 @@ export class TopicRegisterClients {
         if (!answer.ok) return failed(answer.error);
         const result = createTopicsRpc.decodeResponse(answer.value).topics[0]?.result;
         if (result?.ok === true) return { output: { type: 'created', topicId: result.value.topicId ?? '' } };
-        return refused(result?.error.code, 'TOPIC_ALREADY_EXISTS', { type: 'exists' });
+        return rejectedOutcome(result?.error.code, 'TOPIC_ALREADY_EXISTS', { type: 'exists' });
       }
       const request = deleteTopicsRpc.encodeRequest({ ...shared, topics: [{ name }] });
       const answer = await channel.unary(deleteTopicsRpc.method, request, options);
@@ -156,23 +156,24 @@ export class TopicRegisterClients {
       const topic = deleteTopicsRpc.decodeResponse(answer.value).topics[0];
       if (topic?.result.ok === true) return { output: { type: 'deleted', topicId: topic.topicId ?? '' } };
       const code = topic?.result.ok === false ? topic.result.error.code : undefined;
-      return refused(code, 'UNKNOWN_TOPIC_OR_PARTITION', { type: 'missing' });
+      return rejectedOutcome(code, 'UNKNOWN_TOPIC_OR_PARTITION', { type: 'missing' });
     } finally {
       channel.close();
     }
   }
 }
 
-function refused(code: string | undefined, expected: string, output: TopicOutput): Outcome {
+function rejectedOutcome(code: string | undefined, expected: string, output: TopicOutput): Outcome {
   if (code === expected) return { output };
   return { output: undefined, didNothing: code !== 'REQUEST_TIMED_OUT' };
 }
 
 function failed(failure: ChannelFailure): Outcome {
-  const didNothing = failure.reason === 'refused' || (failure.reason === 'status' && isRefusal(failure.failure?.code));
+  const didNothing =
+    failure.reason === 'refused' || (failure.reason === 'status' && isRejection(failure.failure?.code));
   return { output: undefined, didNothing };
 }
 
-function isRefusal(code: string | undefined): boolean {
+function isRejection(code: string | undefined): boolean {
   return code === 'NOT_CONTROLLER' || code === 'THROTTLING_QUOTA_EXCEEDED';
 }

@@ -14,7 +14,7 @@ function set(offset: number, ...ids: readonly number[]): LoggedVoters {
 function node(voterId: number, isWhole: boolean, ...sets: readonly LoggedVoters[]): BudgetedNode {
   return {
     asVoter: voter(voterId),
-    isWhole,
+    hasAllData: isWhole,
     votersOnDisk: () => sets,
   };
 }

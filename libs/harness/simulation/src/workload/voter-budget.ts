@@ -10,7 +10,7 @@ import type { World } from '../world';
 const UNSURE_MS = 15_000;
 
 /** The parts of a controller that `VoterBudget` needs: its voter identity and the state of its disk. */
-export type BudgetedNode = Pick<ControllerNode, 'asVoter' | 'isWhole' | 'votersOnDisk'>;
+export type BudgetedNode = Pick<ControllerNode, 'asVoter' | 'hasAllData' | 'votersOnDisk'>;
 
 /**
  * Limits voter removals and disk losses to what Raft tolerates: every voter set that is or may come into effect keeps a
@@ -72,8 +72,8 @@ export class VoterBudget {
   }
 
   /** Whether the voter's disk still exists and has everything that the voter ever acknowledged. */
-  #isWhole(voter: VoterEntry): boolean {
-    return this.nodes.some((node) => node.isWhole && voterName(node.asVoter) === voterName(voter));
+  #hasAllData(voter: VoterEntry): boolean {
+    return this.nodes.some((node) => node.hasAllData && voterName(node.asVoter) === voterName(voter));
   }
 
   /**
@@ -86,11 +86,11 @@ export class VoterBudget {
     const settled = (this.sets[0]?.voters ?? []).map(voterName);
     const intact = voters.filter((voter) => {
       const name = voterName(voter);
-      return name !== lost && settled.includes(name) && this.#isWhole(voter);
+      return name !== lost && settled.includes(name) && this.#hasAllData(voter);
     });
     const names = voters.map(voterName);
     const newcomers = this.nodes.filter(
-      ({ isWhole, asVoter }) => !isWhole && !names.includes(voterName(asVoter)),
+      ({ hasAllData: isWhole, asVoter }) => !isWhole && !names.includes(voterName(asVoter)),
     ).length;
     const unsure = intact.filter((voter) => (this.#unsure.get(voterName(voter)) ?? 0) > nowMs).length;
     return (intact.length - unsure) * 2 > voters.length + newcomers - unsure;

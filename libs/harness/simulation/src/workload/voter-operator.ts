@@ -14,7 +14,7 @@ import { VoterRpcs } from './voter-rpcs';
 /** How often the operator checks for remaining repairs after healing. */
 const ATTEMPTS = 50;
 /** Errors after which a voter change certainly does not take effect. */
-const REFUSED: ReadonlySet<ErrorName> = new Set(['VOTER_NOT_FOUND', 'DUPLICATE_VOTER', 'INVALID_REQUEST']);
+const DEFINITE_REJECTIONS: ReadonlySet<ErrorName> = new Set(['VOTER_NOT_FOUND', 'DUPLICATE_VOTER', 'INVALID_REQUEST']);
 
 /** One action of the voter operator. */
 export type OperatorAction =
@@ -74,7 +74,7 @@ export class VoterOperator {
   }
 
   /** Whether the quorum tolerates a loss of data on this machine's disk. */
-  bears(machine: Machine): boolean {
+  toleratesDataLoss(machine: Machine): boolean {
     const node = this.options.quorum.nodes.find((each) => each.machine === machine);
     // No commit depends on an observer.
     return node === undefined || this.#budget.mayLose(node);
@@ -84,10 +84,12 @@ export class VoterOperator {
    * Repairs the quorum after healing. Replaces the disks that nodes refused to start on and, unless `changesVoters` is
    * set, replaces the lost voters with the nodes on the new disks.
    */
-  async makeWhole(): Promise<void> {
+  async repairQuorum(): Promise<void> {
     const { quorum, world, changesVoters } = this.options;
     for (let attempt = 0; attempt < ATTEMPTS; attempt += 1) {
-      const refused = [...this.#replaceable, ...quorum.observers].filter(({ machine }) => machine.decay.isRefused);
+      const refused = [...this.#replaceable, ...quorum.observers].filter(
+        ({ machine }) => machine.decay.needsReplacement,
+      );
       for (const node of refused) void this.#replace(node);
       const repair = changesVoters ? undefined : this.#nextRepair();
       if (repair?.do === 'remove voter') await this.#removeById(repair.id);
@@ -133,10 +135,11 @@ export class VoterOperator {
 
   #draw(): OperatorAction | undefined {
     const { quorum, changesVoters } = this.options;
-    const observer = quorum.observers.find(({ machine }) => machine.decay.isRefused) ?? this.#pick(quorum.observers);
+    const observer =
+      quorum.observers.find(({ machine }) => machine.decay.needsReplacement) ?? this.#pick(quorum.observers);
     const ofObserver = observer && { do: 'replace observer disk' as const, id: observer.nodeId };
     if (quorum.isStatic && this.#random.chance(0.1)) return { do: 'raise kraft.version' };
-    const refused = this.#replaceable.find(({ machine }) => machine.decay.isRefused);
+    const refused = this.#replaceable.find(({ machine }) => machine.decay.needsReplacement);
     if (refused !== undefined && this.#random.chance(0.5)) return { do: 'replace disk', id: refused.nodeId };
     if (!changesVoters && this.#random.chance(0.7)) return this.#nextRepair() ?? ofObserver;
     if (!changesVoters || this.#random.chance(0.1)) return ofObserver;
@@ -188,7 +191,7 @@ export class VoterOperator {
         return void this.#removeById(action.id);
       case 'replace disk': {
         const node = this.#replaceable.find(({ nodeId }) => nodeId === action.id);
-        if (node === undefined || !(node.machine.decay.isRefused || this.#budget.mayLose(node))) return;
+        if (node === undefined || !(node.machine.decay.needsReplacement || this.#budget.mayLose(node))) return;
         return void this.#replace(node);
       }
       case 'replace observer disk': {
@@ -204,7 +207,7 @@ export class VoterOperator {
 
   async #replace(node: ControllerNode | ObserverNode): Promise<void> {
     const { world } = this.options;
-    if (node.machine.decay.isRefused) world.mark('a refused disk was replaced');
+    if (node.machine.decay.needsReplacement) world.mark('a refused disk was replaced');
     world.note(`replace the disk of ${node.machine.host}`);
     await node.replaceDisk();
   }
@@ -227,7 +230,7 @@ export class VoterOperator {
   async #remove(voter: VoterEntry): Promise<boolean> {
     this.#budget.isUnsure(voter);
     const error = await this.#rpcs.remove(voter);
-    if (error === 'NONE' || REFUSED.has(error)) this.#budget.isSettled(voter);
+    if (error === 'NONE' || DEFINITE_REJECTIONS.has(error)) this.#budget.isSettled(voter);
     return error === 'NONE';
   }
 

@@ -37,7 +37,7 @@ export class VoterRpcs {
 
   /** Sends AddVoter for a controller with its current directory id. The response comes once the change is committed. */
   add({ nodeId: id, directoryId, endpoint }: ControllerNode): Promise<ErrorName> {
-    return this.#ask(addVoterRpc, {
+    return this.#call(addVoterRpc, {
       type: 'addVoter',
       clusterId: this.options.quorum.clusterId,
       voter: { id, directoryId },
@@ -50,7 +50,7 @@ export class VoterRpcs {
   /** Sends RemoveVoter. */
   remove({ voterId: id, directoryId }: Pick<FirstVoter, 'voterId' | 'directoryId'>): Promise<ErrorName> {
     const { clusterId } = this.options.quorum;
-    return this.#ask(removeVoterRpc, { type: 'removeVoter', clusterId, voter: { id, directoryId } });
+    return this.#call(removeVoterRpc, { type: 'removeVoter', clusterId, voter: { id, directoryId } });
   }
 
   /**
@@ -67,7 +67,7 @@ export class VoterRpcs {
     return outcome.isAnswered && outcome.answer.result.ok;
   }
 
-  async #ask<Request, Response extends ResponseFacts>(
+  async #call<Request, Response extends ResponseFacts>(
     rpc: Rpc<Request, Response>,
     request: Request,
   ): Promise<ErrorName> {

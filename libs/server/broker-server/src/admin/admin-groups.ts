@@ -45,7 +45,7 @@ export async function describeGroup(
   image: () => MetadataImage,
 ): Promise<Result<BrokerDescribeGroupResponse>> {
   const { error, state, protocolType, protocol, members } = await groups.describeGroup(groupId);
-  if (error !== 'NONE') return refusal(error, groupId);
+  if (error !== 'NONE') return groupFailure(error, groupId);
   if (state === 'Dead') return describeConsumers(groups, groupId, image);
   return success({ state, protocolType, protocolName: protocol, members });
 }
@@ -58,7 +58,7 @@ async function describeConsumers(
 ): Promise<Result<BrokerDescribeGroupResponse>> {
   const { error, state, assignor, members } = await groups.describeConsumerGroup(groupId);
   if (error === 'GROUP_ID_NOT_FOUND') return describeStreams(groups, groupId);
-  if (error !== 'NONE') return refusal(error, groupId);
+  if (error !== 'NONE') return groupFailure(error, groupId);
   const nameOf = (topicId: Uuid): string => image().topicById(topicId)?.name ?? '';
   return success({
     state,
@@ -83,7 +83,7 @@ async function describeStreams(
   groupId: string,
 ): Promise<Result<BrokerDescribeGroupResponse>> {
   const { error, state, members } = await groups.describeStreamsGroup(groupId);
-  if (error !== 'NONE') return refusal(error, groupId);
+  if (error !== 'NONE') return groupFailure(error, groupId);
   return success({
     state,
     protocolType: 'streams',
@@ -104,7 +104,7 @@ export async function deleteGroup(
 ): Promise<Result<BrokerDeleteGroupResponse>> {
   const [deleted] = await groups.deleteGroups([groupId]);
   const error = deleted?.error ?? 'UNKNOWN_SERVER_ERROR';
-  return error === 'NONE' ? success({}) : refusal(error, groupId);
+  return error === 'NONE' ? success({}) : groupFailure(error, groupId);
 }
 
 /** Lists up to `limit` committed offsets of a group, sorted by topic and partition, starting after `after`. */
@@ -117,7 +117,7 @@ export async function listGroupOffsets(
   const described = await describeGroup(groups, groupId, image);
   if (!described.ok) return described;
   const { error, topics } = await groups.fetchOffsets({ groupId });
-  if (error !== 'NONE') return refusal(error, groupId);
+  if (error !== 'NONE') return groupFailure(error, groupId);
   const offsets = topics
     .flatMap(({ topic, partitions }) =>
       partitions.map((committed) => ({ ...committed, topicPartition: { topic, partition: committed.partition } })),
@@ -151,7 +151,7 @@ export async function commitGroupOffsets(
   const error = firstError(topics);
   return error === undefined
     ? success({})
-    : refusal(error === 'UNKNOWN_MEMBER_ID' ? 'NON_EMPTY_GROUP' : error, groupId);
+    : groupFailure(error === 'UNKNOWN_MEMBER_ID' ? 'NON_EMPTY_GROUP' : error, groupId);
 }
 
 /** Deletes a group's committed offsets for a topic to which no member is subscribed. */
@@ -161,13 +161,13 @@ export async function deleteGroupOffsets(
 ): Promise<Result<object>> {
   const deleted = await groups.deleteOffsets({ groupId, topics: [{ topic, partitions }] });
   const error = deleted.error === 'NONE' ? firstError(deleted.topics) : deleted.error;
-  return error === undefined ? success({}) : refusal(error, groupId);
+  return error === undefined ? success({}) : groupFailure(error, groupId);
 }
 
 function firstError(topics: CommitOffsetsResponse['topics']): ErrorName | undefined {
   return topics.flatMap(({ partitions }) => partitions).find(({ error }) => error !== 'NONE')?.error;
 }
 
-function refusal(error: ErrorName, groupId: string): { readonly ok: false; readonly error: Failure } {
+function groupFailure(error: ErrorName, groupId: string): { readonly ok: false; readonly error: Failure } {
   return failure(error, `group '${groupId}': ${errorInfo(error).text}`);
 }

@@ -24,12 +24,12 @@ import { fakeGroups } from '@milena/kafka-apis/testing';
 import { consumerAssignment } from '@milena/kafka-protocol';
 import { addOffset, NO_EPOCH, ZERO_OFFSET, type ErrorName, type Result } from '@milena/model';
 import type { ServiceHost, UnaryHandler } from '@milena/platform';
-import { BrokerScene, TOPIC } from '../testing/broker-scene';
+import { BrokerFixture, TOPIC } from '../testing/broker-fixture';
 import { serveBrokerAdmin } from './broker-admin-service';
 
 /** Calls a broker over the fixture's network. */
-async function ask<Request, Response>(
-  scene: BrokerScene,
+async function callBroker<Request, Response>(
+  scene: BrokerFixture,
   id: number,
   rpc: Rpc<Request, Response>,
   request: Request,
@@ -72,7 +72,7 @@ describe('BrokerAdminService: logs and configs', () => {
   const partition = { topic: TOPIC.name, partition: 0 };
 
   it('reports the start and end offsets of its replicas, and which of them it leads', async () => {
-    const scene = new BrokerScene();
+    const scene = new BrokerFixture();
     await scene.start(1, 2);
     scene.createTopic([1, 2]);
     await scene.time.advance(100);
@@ -87,14 +87,16 @@ describe('BrokerAdminService: logs and configs', () => {
       lastEpoch: 0,
       isWhole: true,
     };
-    expect(await ask(scene, 1, listReplicaLogsRpc, { limit: 10 })).toEqual({ logs: [{ ...log, isLeader: true }] });
-    expect(await ask(scene, 2, describeReplicaLogsRpc, { partitions: [partition] })).toEqual({
+    expect(await callBroker(scene, 1, listReplicaLogsRpc, { limit: 10 })).toEqual({
+      logs: [{ ...log, isLeader: true }],
+    });
+    expect(await callBroker(scene, 2, describeReplicaLogsRpc, { partitions: [partition] })).toEqual({
       logs: [{ ...log, isLeader: false, epochStarts: [{ epoch: 0, startOffset: 0 }] }],
     });
   });
 
   it('reports the leader epochs that have records, newest first', async () => {
-    const scene = new BrokerScene();
+    const scene = new BrokerFixture();
     await scene.start(1, 2);
     scene.createTopic([1, 2]);
     // Epochs 1 and 4 have no record.
@@ -109,34 +111,34 @@ describe('BrokerAdminService: logs and configs', () => {
       { epoch: 2, startOffset: 2 },
       { epoch: 0, startOffset: 0 },
     ];
-    expect(await ask(scene, 1, describeReplicaLogsRpc, { partitions: [partition] })).toMatchObject({
+    expect(await callBroker(scene, 1, describeReplicaLogsRpc, { partitions: [partition] })).toMatchObject({
       logs: [{ lastEpoch: 3, logEndOffset: 5, epochStarts }],
     });
   });
 
   it('finds the first offset at or after a timestamp, or the end offset, on the leader', async () => {
-    const scene = new BrokerScene();
+    const scene = new BrokerFixture();
     await scene.start(1, 2);
     scene.createTopic([1, 2]);
     await scene.time.advance(100);
     await scene.produced(1, ['a', 'b', 'c']);
     const find = (id: number, timestamp: number) =>
-      ask(scene, id, findOffsetsRpc, { topic: TOPIC.name, partitions: [0], timestamp });
+      callBroker(scene, id, findOffsetsRpc, { topic: TOPIC.name, partitions: [0], timestamp });
     expect(await find(1, 0)).toEqual({ offsets: [{ partition: 0, offset: 0 }] });
     expect(await find(1, 2 ** 50)).toEqual({ offsets: [{ partition: 0, offset: 3 }] });
     expect(await find(2, 0)).toBe('NOT_LEADER_OR_FOLLOWER');
   });
 
   it('omits unknown partitions and continues a listing after the given partition', async () => {
-    const scene = new BrokerScene();
+    const scene = new BrokerFixture();
     await scene.start(1);
     scene.createTopic([1]);
     await scene.time.advance(100);
     const strange = { topic: TOPIC.name, partition: 7 };
-    expect(await ask(scene, 1, describeReplicaLogsRpc, { partitions: [strange] })).toEqual({ logs: [] });
-    expect(await ask(scene, 1, listReplicaLogsRpc, { after: partition, limit: 10 })).toEqual({ logs: [] });
+    expect(await callBroker(scene, 1, describeReplicaLogsRpc, { partitions: [strange] })).toEqual({ logs: [] });
+    expect(await callBroker(scene, 1, listReplicaLogsRpc, { after: partition, limit: 10 })).toEqual({ logs: [] });
     const before = { topic: 'a', partition: 3 };
-    expect(await ask(scene, 1, listReplicaLogsRpc, { after: before, limit: 10 })).toMatchObject({ logs: [{}] });
+    expect(await callBroker(scene, 1, listReplicaLogsRpc, { after: before, limit: 10 })).toMatchObject({ logs: [{}] });
   });
 
   it('returns the replication configuration of this broker', async () => {
@@ -145,9 +147,9 @@ describe('BrokerAdminService: logs and configs', () => {
       'offsets.topic.replication.factor': '4',
       'transaction.state.log.replication.factor': '5',
     };
-    const scene = new BrokerScene({ config });
+    const scene = new BrokerFixture({ config });
     await scene.start(1);
-    expect(await ask(scene, 1, getReplicationConfigRpc, {})).toEqual({
+    expect(await callBroker(scene, 1, getReplicationConfigRpc, {})).toEqual({
       minInsyncReplicas: 2,
       offsetsReplicationFactor: 4,
       transactionStateReplicationFactor: 5,
@@ -156,29 +158,31 @@ describe('BrokerAdminService: logs and configs', () => {
   });
 
   it('returns the effective configuration of a topic on this broker', async () => {
-    const scene = new BrokerScene({ config: { 'log.retention.ms': '5000' } });
+    const scene = new BrokerFixture({ config: { 'log.retention.ms': '5000' } });
     await scene.start(1);
     scene.createTopic([1], {}, { 'segment.bytes': '2000000' });
     await scene.time.advance(100);
     const now = { metadataEnd: ZERO_OFFSET };
-    const answer = await ask(scene, 1, listTopicConfigsRpc, { topic: TOPIC.name, ...now });
+    const answer = await callBroker(scene, 1, listTopicConfigsRpc, { topic: TOPIC.name, ...now });
     const configs = typeof answer === 'string' ? [] : answer.configs;
     expect(configs).toContainEqual({ key: 'segment.bytes', value: '2000000', source: 1 });
     expect(configs).toContainEqual({ key: 'retention.ms', value: '5000', source: 4 });
     expect(configs).toContainEqual({ key: 'compression.type', value: 'producer', source: 5 });
     expect(configs.map(({ key }) => key)).toEqual(configs.map(({ key }) => key).sort());
-    expect(await ask(scene, 1, listTopicConfigsRpc, { topic: 'none', ...now })).toBe('UNKNOWN_TOPIC_OR_PARTITION');
+    expect(await callBroker(scene, 1, listTopicConfigsRpc, { topic: 'none', ...now })).toBe(
+      'UNKNOWN_TOPIC_OR_PARTITION',
+    );
   });
 
   it('waits, with a timeout, for the requested metadata offset before it returns topic configs', async () => {
-    const scene = new BrokerScene();
+    const scene = new BrokerFixture();
     await scene.start(1);
     const { offset: last } = scene.log.image.provenance;
-    const asked = ask(scene, 1, listTopicConfigsRpc, { topic: TOPIC.name, metadataEnd: addOffset(last, 2) });
+    const asked = callBroker(scene, 1, listTopicConfigsRpc, { topic: TOPIC.name, metadataEnd: addOffset(last, 2) });
     scene.createTopic([1]);
     expect(await asked).toMatchObject({ configs: expect.anything() });
     const later = { topic: TOPIC.name, metadataEnd: addOffset(last, 1000) };
-    expect(await ask(scene, 1, listTopicConfigsRpc, later, 3_000)).toBe('BROKER_NOT_AVAILABLE');
+    expect(await callBroker(scene, 1, listTopicConfigsRpc, later, 3_000)).toBe('BROKER_NOT_AVAILABLE');
   });
 });
 

@@ -1,7 +1,7 @@
 import type { FindOffsetsRequest, FindOffsetsResponse } from '@milena/cluster-protocol';
 import type { BrokerContext } from '@milena/kafka-apis';
 import { errorInfo, failure, NO_EPOCH, offset, success, topicPartitionName, type Result } from '@milena/model';
-import type { OffsetAnswer, OffsetSpec } from '@milena/replica-manager';
+import type { OffsetQueryResult, OffsetSpec } from '@milena/replica-manager';
 
 /** For partitions that this broker leads, returns the first offset at or after a timestamp, or else the end offset. */
 export async function findOffsets(
@@ -11,7 +11,7 @@ export async function findOffsets(
   const ask = (spec: OffsetSpec) => {
     const how = { spec, currentLeaderEpoch: NO_EPOCH, isolation: 'uncommitted' } as const;
     const queries = partitions.map((partition) => ({ ...how, topicPartition: { topic, partition } }));
-    return new Promise<readonly OffsetAnswer[]>((resolve) => replicas.listOffsets(queries, resolve));
+    return new Promise<readonly OffsetQueryResult[]>((resolve) => replicas.listOffsets(queries, resolve));
   };
   // Get the end offsets first: a record appended between the two lookups is then either found or past that end.
   const [ends, found] = [await ask('latest'), await ask(timestamp)];

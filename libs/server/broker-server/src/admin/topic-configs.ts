@@ -1,6 +1,6 @@
 import { serverConfigLayers } from '@milena/broker-lifecycle';
 import type { BrokerListTopicConfigsResponse } from '@milena/cluster-protocol';
-import { CONFIG_SOURCES, topicConfigLines } from '@milena/config-schema';
+import { CONFIG_SOURCES, describeTopicConfigEntries } from '@milena/config-schema';
 import type { BrokerContext } from '@milena/kafka-apis';
 import { failure, success, type Result } from '@milena/model';
 
@@ -13,7 +13,7 @@ export function topicConfigs(
   if (newest.topicByName(topic) === undefined)
     return failure('UNKNOWN_TOPIC_OR_PARTITION', `Topic '${topic}' does not exist.`);
   const own = newest.config({ type: 'TOPIC', name: topic });
-  const lines = topicConfigLines(own, serverConfigLayers(newest, config));
+  const lines = describeTopicConfigEntries(own, serverConfigLayers(newest, config));
   const configs = lines.map(({ name, value, source }) => ({ key: name, value, source: CONFIG_SOURCES[source] }));
   return success({ configs: configs.sort((left, right) => (left.key < right.key ? -1 : 1)) });
 }

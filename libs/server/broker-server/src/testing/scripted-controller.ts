@@ -56,7 +56,7 @@ export class ScriptedController {
   /** Fences a broker as if its session had expired. */
   fence(brokerId: number): void {
     const broker = this.log.image.broker(brokerId);
-    if (broker !== undefined) this.#carryOut(fenceBroker(this.log.image, broker, controllerDefaults(this.server)));
+    if (broker !== undefined) this.#execute(fenceBroker(this.log.image, broker, controllerDefaults(this.server)));
   }
 
   /** Reassigns partition 0 of a topic to `target`, or cancels the reassignment if `target` is undefined. */
@@ -69,7 +69,7 @@ export class ScriptedController {
       timeoutMs: 1000,
     };
     const defaults = controllerDefaults(this.server);
-    this.#carryOut(alterPartitionReassignments(this.log.image, request, { defaults }));
+    this.#execute(alterPartitionReassignments(this.log.image, request, { defaults }));
   }
 
   /** Creates a broker's channel to this controller. */
@@ -82,7 +82,7 @@ export class ScriptedController {
             const error = { reason: 'timeout' as const, message: 'no controller is known' };
             this.timers.after(timeoutMs, () => resolve({ ok: false, error }));
           } else {
-            this.timers.after(1, () => resolve({ ok: true, value: this.#answer(method, request) }));
+            this.timers.after(1, () => resolve({ ok: true, value: this.#handle(method, request) }));
           }
         }),
       close() {
@@ -91,7 +91,7 @@ export class ScriptedController {
     };
   }
 
-  #answer(method: string, bytes: Uint8Array): Uint8Array {
+  #handle(method: string, bytes: Uint8Array): Uint8Array {
     const defaults = controllerDefaults(this.server);
     const { image } = this.log;
     const { clusterId, alive } = this;
@@ -113,7 +113,7 @@ export class ScriptedController {
         );
       case alterPartitionRpc.method:
         return this.#call(alterPartitionRpc, bytes, (request) => {
-          this.#note(request);
+          this.#recordIsrChanges(request);
           return alterPartition(image, request, { defaults });
         });
       case assignDirectoriesRpc.method:
@@ -139,7 +139,7 @@ export class ScriptedController {
     return uuidFromBytes(Buffer.alloc(16, this.#topics));
   }
 
-  #note({ topics }: AlterPartitionRequest): void {
+  #recordIsrChanges({ topics }: AlterPartitionRequest): void {
     for (const { partitions } of topics) {
       for (const { partition, newIsr } of partitions) {
         this.isrProposals.push(`${partition} [${newIsr.map(({ brokerId }) => brokerId).join()}]`);
@@ -152,10 +152,10 @@ export class ScriptedController {
     bytes: Uint8Array,
     decide: (request: Request) => Decision<Response>,
   ): Uint8Array {
-    return rpc.encodeResponse(this.#carryOut(decide(rpc.decodeRequest(bytes))));
+    return rpc.encodeResponse(this.#execute(decide(rpc.decodeRequest(bytes))));
   }
 
-  #carryOut<Response>({ records, respond }: Decision<Response>): Response {
+  #execute<Response>({ records, respond }: Decision<Response>): Response {
     return respond(records.length === 0 ? undefined : this.log.append(records));
   }
 }

@@ -10,7 +10,7 @@ export const attachZookeeperSessionApi: ControllerApi<AttachSessionRequest, Atta
   async handle(controller, request, origin) {
     const { zookeeper, latestImage } = controller;
     if (request.timeoutMs === 0) return failure('INVALID_REQUEST', 'the session timeout must not be 0');
-    const refusal = zookeeper.refusal();
+    const refusal = zookeeper.unsupportedError();
     if (refusal !== undefined) return { ok: false, error: refusal };
     if (request.sessionId === undefined && latestImage.znodes.sessionCount >= CONTROLLER_LIMITS.zookeeperSessionsMax) {
       return failure('THROTTLING_QUOTA_EXCEEDED', 'too many ZooKeeper sessions');

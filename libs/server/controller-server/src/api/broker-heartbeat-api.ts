@@ -25,7 +25,7 @@ export const brokerHeartbeatApi: ControllerApi<BrokerHeartbeatRequest, Result<Br
       sessions.contact(before, controller.nowMs(), request.currentMetadataOffset);
     }
     const decision = brokerHeartbeat(controller.latestImage, request, contextOf(controller, request));
-    const answer = answerNow(controller, request, decision);
+    const answer = immediateResponse(controller, request, decision);
     if (answer !== undefined) return success(success(answer));
     const outcome = controller.submit(() => decision, {
       operation: 'broker heartbeat',
@@ -48,7 +48,7 @@ function contextOf(controller: QuorumController, { brokerId }: BrokerHeartbeatRe
 }
 
 /** The response, if it needs no write and exposes no uncommitted state; otherwise undefined. */
-function answerNow(
+function immediateResponse(
   controller: QuorumController,
   { brokerId, brokerEpoch }: BrokerHeartbeatRequest,
   { records, respond }: Decision<Result<BrokerHeartbeatResponse>>,

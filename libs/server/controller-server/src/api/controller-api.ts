@@ -23,7 +23,7 @@ export function serveApi<Request, Response>(
   host.unary(rpc.method, async (bytes, { trace, callId }) => {
     try {
       const request = rpc.decodeRequest(bytes);
-      await controller.electionWait.over();
+      await controller.electionWait.waitForOutcome();
       const origin = { ...(trace === undefined ? {} : { trace }), ...(callId === undefined ? {} : { callId }) };
       const result = await handle(controller, request, origin);
       return result.ok ? success(rpc.encodeResponse(result.value)) : result;

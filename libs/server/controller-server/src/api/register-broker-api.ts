@@ -46,7 +46,7 @@ async function register(
     const broker = controller.latestImage.broker(request.brokerId);
     if (controller.isActive && broker?.incarnationId === request.incarnationId) {
       controller.sessions.contact(broker, nowMs);
-      controller.sessions.noteFormer(broker, request.formerIncarnationIds);
+      controller.sessions.recordFormerIncarnations(broker, request.formerIncarnationIds);
     }
     const result = await outcome;
     if (!result.ok) return result;

@@ -19,7 +19,7 @@ export const updateFeaturesApi: ControllerApi<UpdateFeaturesRequest, UpdateFeatu
     const context: UpdateFeaturesContext = { defaults, voterIds };
     // No await between this and the decision below, so nothing is appended between the control record and its copy.
     const upgraded = raiseKraftVersion(controller, request, context);
-    if (!upgraded.ok) return refusedUpgrade(upgraded);
+    if (!upgraded.ok) return failedUpgrade(upgraded);
     const result = await controller.submit((image) => updateFeatures(image, request, context), {
       operation: 'update features',
       timeoutMs: request.timeoutMs,
@@ -48,7 +48,7 @@ function raiseKraftVersion(
 }
 
 /** Maps a failed kraft.version upgrade: retriable errors fail the call, all others go into the response. */
-function refusedUpgrade({ error }: Extract<Result<void>, { readonly ok: false }>): Result<UpdateFeaturesResponse> {
+function failedUpgrade({ error }: Extract<Result<void>, { readonly ok: false }>): Result<UpdateFeaturesResponse> {
   const { code, message } = error;
   if (code === 'NOT_CONTROLLER' || code === 'REQUEST_TIMED_OUT') return { ok: false, error };
   const result = failure(code, `feature ${KRAFT_VERSION_FEATURE} cannot be raised: ${message}`);

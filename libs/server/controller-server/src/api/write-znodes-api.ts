@@ -9,7 +9,7 @@ export const writeZnodesApi: ControllerApi<WriteZnodesRequest, WriteZnodesRespon
   rpc: writeZnodesRpc,
   async handle(controller, request, origin) {
     const { zookeeper, options } = controller;
-    const refusal = zookeeper.refusal();
+    const refusal = zookeeper.unsupportedError();
     if (refusal !== undefined) return { ok: false, error: refusal };
     if (!isKafkaChroot(request.kafkaChroot ?? '/'))
       return failure('INVALID_REQUEST', 'kafka_chroot must be unset or a path outside /zookeeper');
@@ -30,7 +30,7 @@ export const writeZnodesApi: ControllerApi<WriteZnodesRequest, WriteZnodesRespon
         },
         { operation: 'write znodes', timeoutMs: CONTROLLER_LIMITS.commitWaitMsMax, ...origin },
       );
-      zookeeper.written();
+      zookeeper.warnIfNearlyFull();
       return outcome;
     });
   },

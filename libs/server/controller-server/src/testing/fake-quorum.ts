@@ -72,7 +72,7 @@ export class FakeQuorum {
   }
 
   /** Notifies a node that an election has begun or ended. */
-  tellElection(nodeId: number, isOpen: boolean): void {
+  notifyElection(nodeId: number, isOpen: boolean): void {
     this.#members.get(nodeId)?.listener?.onElection?.(isOpen);
   }
 

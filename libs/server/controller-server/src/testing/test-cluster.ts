@@ -42,7 +42,7 @@ export function id(byte: number): Uuid {
 }
 
 /** Outcome of a call: the decoded response, or the error name of the failure (or its reason). */
-export type Answer<Response> = { readonly response: Response } | { readonly failed: string };
+export type TestCallOutcome<Response> = { readonly response: Response } | { readonly failed: string };
 
 /** Controllers on a fake quorum and an in-memory network, with stub brokers that have only a port and send requests. */
 export class TestCluster {
@@ -120,7 +120,7 @@ export class TestCluster {
     rpc: Rpc<Request, Response>,
     request: Request,
     origin: CallOrigin = {},
-  ): Promise<Answer<Response>> {
+  ): Promise<TestCallOutcome<Response>> {
     const bytes = await this.sendBytes(nodeId, rpc.method, rpc.encodeRequest(request), origin);
     return 'failed' in bytes ? bytes : { response: rpc.decodeResponse(bytes.response) };
   }
@@ -130,7 +130,7 @@ export class TestCluster {
     method: string,
     bytes: Uint8Array,
     origin: CallOrigin = {},
-  ): Promise<Answer<Uint8Array>> {
+  ): Promise<TestCallOutcome<Uint8Array>> {
     const options = { ...origin, timeoutMs: CALL_TIMEOUT_MS };
     const outcome = await known(this.#channels, nodeId).unary(method, bytes, options);
     return outcome.ok ? { response: outcome.value } : { failed: nameOf(outcome.error) };

@@ -1,11 +1,11 @@
 import { decide } from '@milena/controller';
 import type { Timer } from '@milena/platform';
-import { decidePerished } from '@milena/zookeeper';
+import { decideZnodeExpiry } from '@milena/zookeeper';
 import type { ActingController } from '../acting-controller';
 import { CONTROLLER_LIMITS } from '../controller-server-options';
 
 /** Divides the check interval after a check that deleted something: the parent container may now be empty too. */
-const HASTE = 10;
+const RECHECK_DIVISOR = 10;
 
 /** Deletes container znodes that have become empty and expired TTL znodes, like ZooKeeper's ContainerManager. */
 export class ContainerManager {
@@ -18,7 +18,7 @@ export class ContainerManager {
   ) {}
 
   start(): void {
-    this.#lookAfter(this.intervalMs);
+    this.#scheduleCheck(this.intervalMs);
   }
 
   stop(): void {
@@ -26,16 +26,16 @@ export class ContainerManager {
     this.#timer = undefined;
   }
 
-  #lookAfter(delayMs: number): void {
+  #scheduleCheck(delayMs: number): void {
     this.#timer?.cancel();
-    this.#timer = this.controller.options.platform.timers.after(delayMs, () => this.#look());
+    this.#timer = this.controller.options.platform.timers.after(delayMs, () => this.#check());
   }
 
-  #look(): void {
+  #check(): void {
     const { latestImage, options } = this.controller;
     const { znodesPerishedAtOnceMax } = CONTROLLER_LIMITS;
-    const records = decidePerished(latestImage.znodes, options.platform.clock.wallMs(), znodesPerishedAtOnceMax);
-    this.#lookAfter(records.length > 0 ? this.intervalMs / HASTE : this.intervalMs);
+    const records = decideZnodeExpiry(latestImage.znodes, options.platform.clock.wallMs(), znodesPerishedAtOnceMax);
+    this.#scheduleCheck(records.length > 0 ? this.intervalMs / RECHECK_DIVISOR : this.intervalMs);
     if (records.length > 0) {
       this.controller.submitInBackground('delete perished znodes', () => decide(records, undefined));
     }

@@ -27,8 +27,8 @@ export class SessionExpiry {
     this.stop();
     const { clock, timers } = this.controller.options.platform;
     this.#leases.restart(this.controller.latestImage.znodes, this.controller.nowMs());
-    const nextMs = (): number | undefined => (this.#isEnding ? undefined : this.#leases.nextLookMs);
-    this.#timer = new DeadlineTimer({ clock, timers, nextMs, onDue: () => this.#look() });
+    const nextMs = (): number | undefined => (this.#isEnding ? undefined : this.#leases.nextCheckMs);
+    this.#timer = new DeadlineTimer({ clock, timers, nextMs, onDue: () => this.#expireSessions() });
     this.#timer.schedule();
   }
 
@@ -51,11 +51,11 @@ export class SessionExpiry {
     return this.#leases.renew(this.controller.latestImage.znodes, sessions, this.controller.nowMs());
   }
 
-  #look(): void {
+  #expireSessions(): void {
     const { controller } = this;
     const { logger } = controller.options.platform;
     const { sessionsEndedAtOnceMax } = CONTROLLER_LIMITS;
-    const silent = this.#leases.silent(controller.latestImage.znodes, controller.nowMs(), sessionsEndedAtOnceMax);
+    const silent = this.#leases.expired(controller.latestImage.znodes, controller.nowMs(), sessionsEndedAtOnceMax);
     if (silent.length === 0) return;
     logger.info('expiring ZooKeeper sessions', { sessions: silent.length });
     const timer = this.#timer;

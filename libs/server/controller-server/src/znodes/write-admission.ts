@@ -1,7 +1,7 @@
 import { failure, type Result } from '@milena/model';
 import type { ActingController } from '../acting-controller';
 import { CONTROLLER_LIMITS } from '../controller-server-options';
-import { RareWarning } from './rare-warning';
+import { RateLimitedWarning } from './rate-limited-warning';
 
 /** An upper bound of what one call appends to the metadata log. */
 export interface WriteSize {
@@ -16,16 +16,19 @@ export interface WriteSize {
 export class WriteAdmission {
   #changes = 0;
   #bytes = 0;
-  #refused = 0;
-  readonly #warning: RareWarning;
+  #throttledCalls = 0;
+  readonly #warning: RateLimitedWarning;
 
   constructor(controller: Pick<ActingController, 'options' | 'nowMs'>) {
-    this.#warning = new RareWarning(controller, 'throttling ZooKeeper clients: too many znode changes in flight');
+    this.#warning = new RateLimitedWarning(
+      controller,
+      'throttling ZooKeeper clients: too many znode changes in flight',
+    );
   }
 
   /** The number of calls that were throttled. */
-  get refused(): number {
-    return this.#refused;
+  get throttledCalls(): number {
+    return this.#throttledCalls;
   }
 
   /** Runs a call, or rejects it with THROTTLING_QUOTA_EXCEEDED. A call is always admitted if no other is in flight. */
@@ -33,8 +36,8 @@ export class WriteAdmission {
     const { znodeChangesMax, znodeChangeBytesMax } = CONTROLLER_LIMITS;
     const isFull = this.#changes + changes > znodeChangesMax || this.#bytes + bytes > znodeChangeBytesMax;
     if (isFull && this.#changes > 0) {
-      this.#refused += 1;
-      this.#warning.give({ changes: this.#changes, bytes: this.#bytes });
+      this.#throttledCalls += 1;
+      this.#warning.log({ changes: this.#changes, bytes: this.#bytes });
       return failure('THROTTLING_QUOTA_EXCEEDED', 'too many znode changes are waiting to be committed');
     }
     this.#changes += changes;

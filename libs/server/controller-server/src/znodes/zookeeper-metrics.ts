@@ -18,6 +18,6 @@ export function registerZookeeperMetrics(meter: Meter, controller: QuorumControl
   meter.total(
     refused,
     'Calls this node rejected because too many znode changes were in flight.',
-    () => admission.refused,
+    () => admission.throttledCalls,
   );
 }

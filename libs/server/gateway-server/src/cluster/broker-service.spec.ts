@@ -1,11 +1,11 @@
 import { describeQuorumRpc, listReplicaLogsRpc } from '@milena/cluster-protocol';
 import { failure, NO_OFFSET, NO_TIMESTAMP, offset, success, timestampMs } from '@milena/model';
 import { requestedPage } from '../paging';
-import { broker, GatewayScene, served, testUuid, topic } from '../testing/gateway-scene';
+import { broker, GatewayFixture, served, testUuid, topic } from '../testing/gateway-fixture';
 
 describe('BrokerService', () => {
   it('lists the registered brokers by id, including fenced ones', async () => {
-    const scene = await GatewayScene.with([broker(10), broker(2, { fenced: true }), ...topic('t', 1, [1, 2])]);
+    const scene = await GatewayFixture.with([broker(10), broker(2, { fenced: true }), ...topic('t', 1, [1, 2])]);
     const first = await scene.call('BrokerService/ListBrokers', { pageSize: 1 });
     expect(first['brokers']).toMatchObject([
       { name: 'brokers/2', brokerId: 2, state: 'STATE_FENCED', replicaCount: 2, leaderCount: 1 },
@@ -16,7 +16,7 @@ describe('BrokerService', () => {
   });
 
   it('describes a broker with its listeners and features', async () => {
-    const scene = await GatewayScene.with([broker(1)]);
+    const scene = await GatewayFixture.with([broker(1)]);
     const { broker: found } = await scene.call('BrokerService/GetBroker', { name: 'brokers/1' });
     expect(found).toMatchObject({
       incarnationId: testUuid(101),
@@ -29,7 +29,7 @@ describe('BrokerService', () => {
   });
 
   it('names the broker that is not registered', async () => {
-    const scene = await GatewayScene.with();
+    const scene = await GatewayFixture.with();
     for (const [path, request] of [
       ['BrokerService/GetBroker', { name: 'brokers/7' }],
       ['BrokerService/ListReplicaLogs', { parent: 'brokers/7' }],
@@ -40,7 +40,7 @@ describe('BrokerService', () => {
   });
 
   it('queries a broker for its replica logs, page by page', async () => {
-    const scene = await GatewayScene.with([broker(1)]);
+    const scene = await GatewayFixture.with([broker(1)]);
     const asked: unknown[] = [];
     const log = (partition: number) => ({
       topicPartition: { topic: 'orders', partition },
@@ -74,7 +74,7 @@ describe('BrokerService', () => {
   });
 
   it('rejects a forged page token that has a valid checksum', async () => {
-    const scene = await GatewayScene.with([broker(1), ...topic('t', 1, [1])]);
+    const scene = await GatewayFixture.with([broker(1), ...topic('t', 1, [1])]);
     const lists = [
       ['BrokerService/ListBrokers', {}, 'brokers'],
       ['BrokerService/ListReplicaLogs', { parent: 'brokers/1' }, 'brokers/1/logs'],
@@ -92,7 +92,7 @@ describe('BrokerService', () => {
   });
 
   it('fails within a bounded time if a broker does not respond', async () => {
-    const scene = await GatewayScene.with([broker(1), broker(2)]);
+    const scene = await GatewayFixture.with([broker(1), broker(2)]);
     scene.network.join('broker1');
     const gone = await scene.call('BrokerService/ListReplicaLogs', { parent: 'brokers/1' });
     expect(gone.failure).toMatchObject({ code: 'BROKER_NOT_AVAILABLE', about: { broker: 'brokers/1' } });
@@ -119,7 +119,7 @@ describe('QuorumService', () => {
   });
 
   it('describes the quorum as the leader sees it, with the lag, fetch times and version of each node', async () => {
-    const scene = await GatewayScene.with();
+    const scene = await GatewayFixture.with();
     const answer = served(describeQuorumRpc, () =>
       success({
         ...facts,
@@ -152,7 +152,7 @@ describe('QuorumService', () => {
   });
 
   it('follows the leader hint of a controller that is not the leader', async () => {
-    const scene = await GatewayScene.with();
+    const scene = await GatewayFixture.with();
     const empty = { voters: [], observers: [] };
     const hint = { leaderId: 102, leaderEndpoint: { host: 'other', port: 9093 } };
     const refused = served(describeQuorumRpc, () =>
@@ -165,11 +165,11 @@ describe('QuorumService', () => {
   });
 
   it('reports that the quorum has no leader', async () => {
-    const scene = await GatewayScene.with();
+    const scene = await GatewayFixture.with();
     const refused = served(describeQuorumRpc, () => failure('BROKER_NOT_AVAILABLE', 'stopping'));
     scene.server('controller', 9093, refused);
     expect((await scene.call('QuorumService/GetQuorum')).failure?.code).toBe('BROKER_NOT_AVAILABLE');
-    const alone = await GatewayScene.with();
+    const alone = await GatewayFixture.with();
     alone.isControllerUp = false;
     alone.network.join('controller');
     expect((await alone.call('QuorumService/GetQuorum')).failure?.code).toBe('LEADER_NOT_AVAILABLE');

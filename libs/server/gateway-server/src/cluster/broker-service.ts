@@ -9,7 +9,7 @@ import {
   ReadConsistency,
   type AdminBrokerSchema,
 } from '@milena/proto';
-import { adminMethods, type AdminAnswer, type AdminCall, type AdminMethod } from '../admin-method';
+import { adminMethods, type AdminResponse, type AdminCall, type AdminMethod } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { isNumberKey, pageOf, requestedPage, type PageFields } from '../paging';
 import { isPartitionKey, parsePartitionKey, partitionKey } from '../partition-key';
@@ -70,7 +70,7 @@ async function unregisterBroker(
   context: GatewayContext,
   { name, validateOnly }: { readonly name: string; readonly validateOnly: boolean },
   call: AdminCall,
-): AdminAnswer<typeof BrokerService, 'unregisterBroker'> {
+): AdminResponse<typeof BrokerService, 'unregisterBroker'> {
   const id = parseBrokerName(name, 'name');
   if (!id.ok) return id;
   const found = await getBroker(context, { name, readConsistency: ReadConsistency.LINEARIZABLE }, call);
@@ -95,7 +95,7 @@ async function listReplicaLogs(
   if (!metadata.ok) return metadata;
   if (metadata.value.image.broker(id.value) === undefined) return unknownBroker(id.value);
   const after = page.value.after === undefined ? {} : { after: parsePartitionKey(page.value.after) };
-  const answer = await context.askBroker(id.value, listReplicaLogsRpc, { ...after, limit: page.value.size + 1 }, call);
+  const answer = await context.callBroker(id.value, listReplicaLogsRpc, { ...after, limit: page.value.size + 1 }, call);
   if (!answer.ok) return answer;
   const { items, nextPageToken } = pageOf(answer.value.logs, page.value, ({ topicPartition }) =>
     partitionKey(topicPartition),

@@ -16,7 +16,7 @@ export function brokersReplicationConfig(
   const brokers = image.brokers().filter(isActiveBroker).slice(0, BROKERS_QUERIED_MAX);
   return new Promise((resolve, reject) => {
     const queries = brokers.map(async ({ id }) => {
-      const response = await context.askBroker(id, getReplicationConfigRpc, {}, call);
+      const response = await context.callBroker(id, getReplicationConfigRpc, {}, call);
       if (response.ok) resolve(response.value);
     });
     Promise.all(queries).then(() => resolve(replicationConfig(context.server)), reject);

@@ -32,7 +32,7 @@ export function clusterHealth(
   { hasController, config }: ClusterHealthOptions,
 ): MessageInitShape<typeof ClusterHealthSchema> {
   const inactive = image.brokers().filter((broker) => !isActiveBroker(broker));
-  const found = partitionTroubles(image, config);
+  const found = partitionProblems(image, config);
   const { leaderless, underReplicated, underMinIsr } = found.counts;
   const reasons = [
     ...(hasController ? [] : ['no active controller is reachable']),
@@ -66,7 +66,7 @@ function counted(count: number, what: string): readonly string[] {
   return [count === 1 ? `1 partition ${what}` : `${count} partitions ${what}`];
 }
 
-function partitionTroubles(image: MetadataImage, config: ReplicationConfig) {
+function partitionProblems(image: MetadataImage, config: ReplicationConfig) {
   const counts = { leaderless: 0, underReplicated: 0, underMinIsr: 0 };
   const leaderless: string[] = [];
   const others: string[] = [];
@@ -78,11 +78,11 @@ function partitionTroubles(image: MetadataImage, config: ReplicationConfig) {
       partition += 1;
       const isUnderMin = state.isr.length < Math.min(minIsr, state.replicas.length);
       if (isUnderMin) counts.underMinIsr += 1;
-      if (isShort(state)) counts.underReplicated += 1;
+      if (isUnderReplicated(state)) counts.underReplicated += 1;
       if (state.leader === NO_NODE) {
         counts.leaderless += 1;
         if (leaderless.length < AFFECTED_MAX) leaderless.push(partitionName(name));
-      } else if ((isUnderMin || isShort(state)) && others.length < AFFECTED_MAX) {
+      } else if ((isUnderMin || isUnderReplicated(state)) && others.length < AFFECTED_MAX) {
         others.push(partitionName(name));
       }
     }
@@ -90,7 +90,7 @@ function partitionTroubles(image: MetadataImage, config: ReplicationConfig) {
   return { counts, leaderless, others };
 }
 
-function isShort({ isr, replicas }: PartitionState): boolean {
+function isUnderReplicated({ isr, replicas }: PartitionState): boolean {
   return isr.length < replicas.length;
 }
 

@@ -1,10 +1,10 @@
 import { getReplicationConfigRpc } from '@milena/cluster-protocol';
 import { success } from '@milena/model';
-import { broker, GatewayScene, served, testUuid, topic, topicConfig } from '../testing/gateway-scene';
+import { broker, GatewayFixture, served, testUuid, topic, topicConfig } from '../testing/gateway-fixture';
 
 describe('ClusterService', () => {
   it('describes the cluster as of the newest record', async () => {
-    const scene = await GatewayScene.with([broker(1), broker(2), ...topic('orders', 1, [1, 2, 1])]);
+    const scene = await GatewayFixture.with([broker(1), broker(2), ...topic('orders', 1, [1, 2, 1])]);
     scene.log.commit([{ type: 'FeatureLevelRecord', name: 'metadata.version', featureLevel: 27 }], {
       timeMs: 1_750_000_000_500,
     });
@@ -24,7 +24,7 @@ describe('ClusterService', () => {
   });
 
   it('lists features with the levels that every registered broker supports', async () => {
-    const scene = await GatewayScene.with([broker(1)]);
+    const scene = await GatewayFixture.with([broker(1)]);
     const pages: unknown[] = [];
     let pageToken: unknown = '';
     do {
@@ -47,16 +47,16 @@ describe('ClusterService', () => {
   });
 
   describe('cluster health', () => {
-    const health = async (scene: GatewayScene) => (await scene.call('ClusterService/GetClusterHealth'))['health'];
+    const health = async (scene: GatewayFixture) => (await scene.call('ClusterService/GetClusterHealth'))['health'];
 
     it('is healthy if all replicas are in sync', async () => {
-      const scene = await GatewayScene.with([broker(1), broker(2), ...topic('orders', 1, [1, 2])]);
+      const scene = await GatewayFixture.with([broker(1), broker(2), ...topic('orders', 1, [1, 2])]);
       expect(await health(scene)).toEqual({ status: 'STATUS_HEALTHY' });
     });
 
     it('is degraded by an internal topic with too few replicas, once there are enough brokers', async () => {
       const records = [broker(1), broker(2), ...topic('__consumer_offsets', 1, [1]), ...topic('orders', 2, [1])];
-      const scene = await GatewayScene.with(records);
+      const scene = await GatewayFixture.with(records);
       expect(await health(scene)).toEqual({ status: 'STATUS_HEALTHY' });
       scene.log.commit([broker(3), broker(4)]);
       expect(await health(scene)).toEqual({
@@ -65,15 +65,15 @@ describe('ClusterService', () => {
           '__consumer_offsets has replication factor 2, but offsets.topic.replication.factor is 3: reassign its partitions to add replicas',
         ],
       });
-      const configured = new GatewayScene({ 'offsets.topic.replication.factor': '2' });
+      const configured = new GatewayFixture({ 'offsets.topic.replication.factor': '2' });
       configured.log.commit([...records, broker(3)]);
-      await configured.look(2);
+      await configured.pollReadiness(2);
       expect(await health(configured)).toEqual({ status: 'STATUS_HEALTHY' });
     });
 
     it("compares with the brokers' configuration, not with the gateway's", async () => {
       const records = [broker(1), broker(2), broker(3), ...topic('__consumer_offsets', 1, [1])];
-      const scene = await GatewayScene.with(records);
+      const scene = await GatewayFixture.with(records);
       const config = {
         minInsyncReplicas: 2,
         offsetsReplicationFactor: 2,
@@ -92,7 +92,7 @@ describe('ClusterService', () => {
     });
 
     it('is degraded by a fenced broker and replicas out of sync', async () => {
-      const scene = await GatewayScene.with([broker(1), broker(2, { fenced: true }), ...topic('orders', 1, [1])]);
+      const scene = await GatewayFixture.with([broker(1), broker(2, { fenced: true }), ...topic('orders', 1, [1])]);
       scene.log.commit([
         topicConfig('orders', 'min.insync.replicas', '2'),
         { type: 'PartitionChangeRecord', topicId: (await topicId(scene)) as never, partitionId: 0, isr: [1] },
@@ -116,7 +116,7 @@ describe('ClusterService', () => {
       ['the ELR', { isr: [], elr: [2], lastKnownElr: [1] }],
       ['any replica', { isr: [], elr: [], lastKnownElr: [1] }],
     ])('names the broker that an offline partition is waiting for, and the override: %s', async (_name, sets) => {
-      const scene = await GatewayScene.with([broker(1), broker(2, { fenced: true }), ...topic('orders', 1, [1])]);
+      const scene = await GatewayFixture.with([broker(1), broker(2, { fenced: true }), ...topic('orders', 1, [1])]);
       const id = (await topicId(scene)) as never;
       scene.log.commit([{ type: 'PartitionChangeRecord', topicId: id, partitionId: 0, leader: -1, ...sets }]);
       const { reasons } = (await health(scene)) as { reasons: string[] };
@@ -128,9 +128,9 @@ describe('ClusterService', () => {
     });
 
     it('is unavailable if a partition has no leader or there is no active controller', async () => {
-      const scene = await GatewayScene.with([broker(1), broker(2), ...topic('orders', 1, [1, -1])]);
+      const scene = await GatewayFixture.with([broker(1), broker(2), ...topic('orders', 1, [1, -1])]);
       expect(await health(scene)).toMatchObject({ status: 'STATUS_UNAVAILABLE', leaderlessPartitionCount: 1 });
-      const headless = await GatewayScene.with([broker(1), broker(2), ...topic('orders', 1, [1])]);
+      const headless = await GatewayFixture.with([broker(1), broker(2), ...topic('orders', 1, [1])]);
       headless.log.isLive = false;
       expect(await health(headless)).toEqual({
         status: 'STATUS_UNAVAILABLE',
@@ -140,7 +140,7 @@ describe('ClusterService', () => {
   });
 });
 
-async function topicId(scene: GatewayScene): Promise<unknown> {
+async function topicId(scene: GatewayFixture): Promise<unknown> {
   const { topic: found } = await scene.call('TopicService/GetTopic', { name: 'topics/orders' });
   return (found as { uid: string }).uid;
 }

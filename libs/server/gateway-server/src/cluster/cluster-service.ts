@@ -1,7 +1,7 @@
 import type { MetadataImage } from '@milena/metadata';
 import { success } from '@milena/model';
 import { ClusterService } from '@milena/proto';
-import { adminMethods, type AdminAnswer, type AdminCall, type AdminMethod } from '../admin-method';
+import { adminMethods, type AdminResponse, type AdminCall, type AdminMethod } from '../admin-method';
 import { brokersReplicationConfig } from './brokers-replication-config';
 import { clusterHealth } from './cluster-health';
 import { getFeature, listFeatures, updateFeature } from './features';
@@ -26,7 +26,7 @@ async function getCluster(
   context: GatewayContext,
   request: ReadFields,
   call: AdminCall,
-): AdminAnswer<typeof ClusterService, 'getCluster'> {
+): AdminResponse<typeof ClusterService, 'getCluster'> {
   const metadata = await context.read(request, call);
   if (!metadata.ok) return metadata;
   const { clusterId, image, timeMs } = metadata.value;

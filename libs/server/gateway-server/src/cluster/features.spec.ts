@@ -1,12 +1,12 @@
 import { unregisterBrokerRpc, updateFeaturesRpc } from '@milena/cluster-protocol';
 import { failure, NO_OFFSET, success } from '@milena/model';
-import { broker, GatewayScene } from '../testing/gateway-scene';
+import { broker, GatewayFixture } from '../testing/gateway-fixture';
 
 const name = 'features/kraft.version';
 
 describe('ClusterService, features', () => {
   it('changes a feature level and returns the new level', async () => {
-    const scene = await GatewayScene.with([broker(1)]);
+    const scene = await GatewayFixture.with([broker(1)]);
     scene.controller(updateFeaturesRpc, ({ updates, validateOnly }) => {
       expect([updates, validateOnly]).toEqual([[{ name: 'kraft.version', level: 1, upgradeType: 'UPGRADE' }], false]);
       const metadataOffset = scene.log.commit([{ type: 'FeatureLevelRecord', name: 'kraft.version', featureLevel: 1 }]);
@@ -23,7 +23,7 @@ describe('ClusterService, features', () => {
   });
 
   it('reports why a level is rejected, and which field is invalid', async () => {
-    const scene = await GatewayScene.with([broker(1)]);
+    const scene = await GatewayFixture.with([broker(1)]);
     scene.controller(updateFeaturesRpc, () =>
       success({ result: failure('FEATURE_UPDATE_FAILED', 'no such level'), metadataOffset: NO_OFFSET }),
     );
@@ -36,7 +36,7 @@ describe('ClusterService, features', () => {
 
 describe('BrokerService, unregistering', () => {
   it('unregisters a broker', async () => {
-    const scene = await GatewayScene.with([broker(1), broker(2, { fenced: true })]);
+    const scene = await GatewayFixture.with([broker(1), broker(2, { fenced: true })]);
     scene.controller(unregisterBrokerRpc, ({ brokerId }) => {
       expect(brokerId).toBe(2);
       const metadataOffset = scene.log.commit([{ type: 'NoOpRecord' }]);

@@ -4,7 +4,7 @@ import type { FeatureUpgradeType } from '@milena/controller';
 import { SUPPORTED_FEATURES, type MetadataImage, type SupportedFeature } from '@milena/metadata';
 import { failure, success, type Result } from '@milena/model';
 import { FeatureDirection, type ClusterService } from '@milena/proto';
-import type { AdminAnswer, AdminCall } from '../admin-method';
+import type { AdminResponse, AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { invalidField } from '../invalid-field';
 import { pageOf, requestedPage, type PageFields } from '../paging';
@@ -22,7 +22,7 @@ export async function listFeatures(
   context: GatewayContext,
   request: PageFields & ReadFields,
   call: AdminCall,
-): AdminAnswer<typeof ClusterService, 'listFeatures'> {
+): AdminResponse<typeof ClusterService, 'listFeatures'> {
   const page = requestedPage(request, 'features');
   if (!page.ok) return page;
   const metadata = await context.read(request, call);
@@ -39,7 +39,7 @@ export async function getFeature(
   context: GatewayContext,
   { name, ...fields }: ReadFields & { readonly name: string },
   call: AdminCall,
-): AdminAnswer<typeof ClusterService, 'getFeature'> {
+): AdminResponse<typeof ClusterService, 'getFeature'> {
   const parsed = parseFeatureName(name, 'name');
   if (!parsed.ok) return parsed;
   const metadata = await context.read(fields, call);
@@ -56,7 +56,7 @@ export async function updateFeature(
   context: GatewayContext,
   { name, level, direction, validateOnly }: MessageShape<(typeof ClusterService.method)['updateFeature']['input']>,
   call: AdminCall,
-): AdminAnswer<typeof ClusterService, 'updateFeature'> {
+): AdminResponse<typeof ClusterService, 'updateFeature'> {
   const parsed = parseFeatureName(name, 'name');
   if (!parsed.ok) return parsed;
   const upgradeType = UPGRADE_TYPES.get(direction);

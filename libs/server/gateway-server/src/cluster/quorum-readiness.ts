@@ -22,7 +22,7 @@ export class QuorumReadiness {
   }
 
   /** Updates the state. Returns true if the image has caught up and the quorum is live. */
-  look(): boolean {
+  poll(): boolean {
     const { metadataLog, appliedEnd } = this.options;
     const isLive = metadataLog.health() && metadataLog.leader().leaderId !== undefined;
     const committed = metadataLog.leaderHighWatermark();

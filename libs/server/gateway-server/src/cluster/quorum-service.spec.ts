@@ -1,14 +1,14 @@
 import { addVoterRpc, removeVoterRpc } from '@milena/cluster-protocol';
 import { success } from '@milena/model';
 import type { AddVoterRequest } from '@milena/raft';
-import { GatewayScene, served, testUuid } from '../testing/gateway-scene';
+import { GatewayFixture, served, testUuid } from '../testing/gateway-fixture';
 
 const facts = { error: 'NONE', epoch: 3, leaderId: 101 } as const;
 const newcomer = { nodeId: 104, directoryId: testUuid(4), host: 'new', port: 9093, timeoutMs: 900 };
 
 describe('voter changes', () => {
   it('forwards AddVoter to the leader', async () => {
-    const scene = await GatewayScene.with();
+    const scene = await GatewayFixture.with();
     let asked: AddVoterRequest | undefined;
     const answer = served(addVoterRpc, (request) => {
       asked = request;
@@ -26,7 +26,7 @@ describe('voter changes', () => {
   });
 
   it("returns the leader's error", async () => {
-    const scene = await GatewayScene.with();
+    const scene = await GatewayFixture.with();
     const refusal = { type: 'removeVoter', ...facts, error: 'VOTER_NOT_FOUND', message: 'no such voter' } as const;
     scene.server(
       'controller',
@@ -46,7 +46,7 @@ describe('voter changes', () => {
     ['port', { ...newcomer, port: 70_000 }],
     ['timeout_ms', { ...newcomer, timeoutMs: -1 }],
   ])('rejects a request with an invalid %s without contacting the leader', async (field, request) => {
-    const scene = await GatewayScene.with();
+    const scene = await GatewayFixture.with();
     expect((await scene.call('QuorumService/AddVoter', request)).failure?.violations).toMatchObject([{ field }]);
   });
 });

@@ -8,7 +8,7 @@ import type { GatewayContext } from '../gateway-context';
 import { invalidField } from '../invalid-field';
 import { timestampMessage } from '../timestamp';
 
-const QUESTION_TIMEOUT_MS = 5_000;
+const DESCRIBE_TIMEOUT_MS = 5_000;
 const CHANGE_TIMEOUT_MS = { default: 30_000, max: 60_000 };
 /** Allowance for the network round trip, added to the request timeout that the leader enforces. */
 const GRACE_MS = 2_000;
@@ -20,7 +20,7 @@ export function quorumService(context: GatewayContext): readonly AdminMethod[] {
       const described = await context.quorum.ask(
         describeQuorumRpc,
         { type: 'describeQuorum' },
-        leaderCall('question', QUESTION_TIMEOUT_MS, call),
+        leaderCall('question', DESCRIBE_TIMEOUT_MS, call),
       );
       return described.ok ? success({ quorum: quorumMessage(described.value) }) : described;
     },

@@ -3,11 +3,11 @@ import { failure, success, type Result } from '@milena/model';
 import type { AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { groupName } from '../resource-name';
-import { askCoordinator } from './ask-coordinator';
+import { callCoordinator } from './call-coordinator';
 
 /** Checks that a group exists and has no members. Fails with GROUP_ID_NOT_FOUND or NON_EMPTY_GROUP. */
 export async function checkEmpty(context: GatewayContext, groupId: string, call: AdminCall): Promise<Result<object>> {
-  const answer = await askCoordinator(context, groupId, describeGroupRpc, { groupId }, call);
+  const answer = await callCoordinator(context, groupId, describeGroupRpc, { groupId }, call);
   if (!answer.ok) return answer;
   const { members } = answer.value.response;
   if (members.length === 0) return success({});

@@ -6,7 +6,7 @@ import type { GroupMemberSchema } from '@milena/proto';
 import type { Access } from '@milena/security';
 
 /** The protocol types whose member metadata and assignments are in the consumer protocol format. */
-const READERS: readonly string[] = ['consumer', 'streams'];
+const CONSUMER_PROTOCOL_TYPES: readonly string[] = ['consumer', 'streams'];
 
 /**
  * Converts a group member to an admin API message. Omits subscriptions and assignments that are not in the consumer
@@ -18,7 +18,7 @@ export function groupMemberMessage(
   access: Access,
 ): MessageInitShape<typeof GroupMemberSchema> {
   const { memberId, groupInstanceId, clientId, clientHost, metadata, assignment } = member;
-  const isReader = READERS.includes(protocolType);
+  const isReader = CONSUMER_PROTOCOL_TYPES.includes(protocolType);
   const subscription = isReader ? decodedOrUndefined(consumerSubscription, metadata) : undefined;
   const assigned = isReader ? decodedOrUndefined(consumerAssignment, assignment) : undefined;
   const isVisible = (topic: string): boolean => access.may('DESCRIBE', 'TOPIC', topic);

@@ -2,8 +2,8 @@ import type { MessageInitShape } from '@bufbuild/protobuf';
 import { listGroupOffsetsRpc, type BrokerGroupOffset, type ReplicaLogState } from '@milena/cluster-protocol';
 import { failure, NO_NODE, success, type Result, type TopicPartition } from '@milena/model';
 import type { GroupOffsetSchema, GroupService } from '@milena/proto';
-import type { AdminAnswer, AdminCall } from '../admin-method';
-import { askCoordinator } from './ask-coordinator';
+import type { AdminResponse, AdminCall } from '../admin-method';
+import { callCoordinator } from './call-coordinator';
 import type { GatewayContext } from '../gateway-context';
 import { pageOf, requestedPage, type PageFields } from '../paging';
 import { isPartitionKey, parsePartitionKey, partitionKey } from '../partition-key';
@@ -21,7 +21,7 @@ export async function listGroupOffsets(
   context: GatewayContext,
   { parent, ...fields }: PageFields & { readonly parent: string },
   call: AdminCall,
-): AdminAnswer<typeof GroupService, 'listGroupOffsets'> {
+): AdminResponse<typeof GroupService, 'listGroupOffsets'> {
   const parsed = parseGroupName(parent, 'parent');
   if (!parsed.ok) return parsed;
   const groupId = parsed.value;
@@ -61,7 +61,7 @@ async function visibleOffsets(
   const visible: BrokerGroupOffset[] = [];
   let request = first;
   for (let count = 0; count < REQUESTS_MAX; count += 1) {
-    const answer = await askCoordinator(context, groupId, listGroupOffsetsRpc, request, call);
+    const answer = await callCoordinator(context, groupId, listGroupOffsetsRpc, request, call);
     if (!answer.ok) return answer;
     const { offsets } = answer.value.response;
     visible.push(...offsets.filter(isVisible));

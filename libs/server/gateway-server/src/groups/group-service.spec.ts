@@ -12,7 +12,7 @@ import { groupPartition } from '@milena/coordinator';
 import { consumerAssignment, consumerSubscription } from '@milena/kafka-protocol';
 import { failure, NO_EPOCH, offset, success } from '@milena/model';
 import { LogPosition } from '@milena/proto';
-import { broker, GatewayScene, served, testUuid, topic } from '../testing/gateway-scene';
+import { broker, GatewayFixture, served, testUuid, topic } from '../testing/gateway-fixture';
 
 /** Two brokers; partitions 0 and 1 of `__consumer_offsets` are led by brokers 1 and 2. */
 const cluster = [broker(1), broker(2), ...topic('__consumer_offsets', 9, [1, 2]), ...topic('orders', 1, [1, 2])];
@@ -34,7 +34,7 @@ const stable = { state: 'Stable', protocolType: 'consumer', protocolName: 'range
 
 describe('GroupService', () => {
   it('lists the groups of all coordinators by id, page by page', async () => {
-    const scene = await GatewayScene.with(cluster);
+    const scene = await GatewayFixture.with(cluster);
     const at = (...ids: string[]) =>
       served(listGroupsRpc, ({ after, limit }) => {
         const groups = ids.map((groupId) => ({ groupId, protocolType: 'consumer', state: 'Empty' }));
@@ -54,7 +54,7 @@ describe('GroupService', () => {
   });
 
   it('forwards the state filter, and rejects unknown states', async () => {
-    const scene = await GatewayScene.with(cluster);
+    const scene = await GatewayFixture.with(cluster);
     const asked: unknown[] = [];
     const handler = served(listGroupsRpc, ({ states }) => {
       asked.push(states);
@@ -72,7 +72,7 @@ describe('GroupService', () => {
   });
 
   it('reports missing groups: unresponsive brokers, loading brokers, and partitions without a leader', async () => {
-    const scene = await GatewayScene.with([broker(1), broker(2), ...topic('__consumer_offsets', 9, [1, 2, -1])]);
+    const scene = await GatewayFixture.with([broker(1), broker(2), ...topic('__consumer_offsets', 9, [1, 2, -1])]);
     scene.network.join('broker1');
     const loading = served(listGroupsRpc, () => success({ error: 'COORDINATOR_LOAD_IN_PROGRESS', groups: [] }));
     scene.server('broker2', 9094, loading);
@@ -82,14 +82,14 @@ describe('GroupService', () => {
   });
 
   it('lists no groups in a cluster that has never had one', async () => {
-    const scene = await GatewayScene.with([broker(1)]);
+    const scene = await GatewayFixture.with([broker(1)]);
     expect(await scene.call('GroupService/ListGroups')).toEqual({});
     const { failure: failed } = await scene.call('GroupService/GetGroup', { name: 'groups/a' });
     expect(failed).toMatchObject({ code: 'GROUP_ID_NOT_FOUND', about: { group: 'groups/a' } });
   });
 
   it("describes a group with its members' subscriptions and assignments", async () => {
-    const scene = await GatewayScene.with(cluster);
+    const scene = await GatewayFixture.with(cluster);
     scene.server(
       'broker2',
       9094,
@@ -118,7 +118,7 @@ describe('GroupService', () => {
   });
 
   it('omits member metadata and assignments that cannot be decoded', async () => {
-    const scene = await GatewayScene.with(cluster);
+    const scene = await GatewayFixture.with(cluster);
     const garbage = {
       ...member,
       metadata: Buffer.from('garbage'),
@@ -136,7 +136,7 @@ describe('GroupService', () => {
   });
 
   it('follows a coordinator that moves, and times out if it keeps moving', async () => {
-    const scene = await GatewayScene.with(cluster);
+    const scene = await GatewayFixture.with(cluster);
     const moved = served(describeGroupRpc, () => failure('NOT_COORDINATOR', 'moved'));
     scene.server('broker1', 9094, moved);
     scene.server(
@@ -151,7 +151,7 @@ describe('GroupService', () => {
     const { group } = await scene.call('GroupService/GetGroup', { name: `groups/${atOne}` });
     expect(group).toMatchObject({ coordinator: 'brokers/2' });
 
-    const stuck = await GatewayScene.with(cluster);
+    const stuck = await GatewayFixture.with(cluster);
     stuck.server('broker1', 9094, moved);
     const startedMs = stuck.time.nowMs();
     const { failure: failed } = await stuck.call('GroupService/GetGroup', { name: `groups/${atOne}` });
@@ -160,7 +160,7 @@ describe('GroupService', () => {
   });
 
   it('deletes a group, or only validates the deletion', async () => {
-    const scene = await GatewayScene.with(cluster);
+    const scene = await GatewayFixture.with(cluster);
     const deleted: string[] = [];
     scene.server(
       'broker1',
@@ -180,7 +180,7 @@ describe('GroupService', () => {
   });
 
   it('lists offsets with their lag behind the high watermark', async () => {
-    const scene = await GatewayScene.with(cluster);
+    const scene = await GatewayFixture.with(cluster);
     const committed = (partition: number, next: number, leaderEpoch: number) => ({
       topicPartition: { topic: 'orders', partition },
       offset: offset(next),
@@ -222,7 +222,7 @@ describe('the offsets of a group', () => {
 
   /** Starts a fixture whose partitions hold offsets 10 to 19, and in which every timestamp resolves to offset 15. */
   async function start() {
-    const scene = await GatewayScene.with(cluster);
+    const scene = await GatewayFixture.with(cluster);
     const changes: unknown[] = [];
     const log = {
       logStartOffset: offset(10),
@@ -308,12 +308,12 @@ describe('the offsets of a group', () => {
 
 describe('topics that the caller may not describe', () => {
   async function start() {
-    const scene = new GatewayScene({ 'authorizer.class.name': 'any' });
+    const scene = new GatewayFixture({ 'authorizer.class.name': 'any' });
     const acl = { type: 'AccessControlEntryRecord', patternType: 'LITERAL', principal: 'User:*', host: '*' } as const;
     const allow = (resourceType: 'GROUP' | 'TOPIC', resourceName: string) =>
       ({ ...acl, resourceType, resourceName, operation: 'DESCRIBE', permissionType: 'ALLOW' }) as const;
     scene.log.commit([...cluster, allow('GROUP', atOne), allow('TOPIC', 'audit'), allow('TOPIC', 'visits')]);
-    await scene.look(2);
+    await scene.pollReadiness(2);
     return scene;
   }
 

@@ -2,7 +2,7 @@ import { deleteGroupRpc, describeGroupRpc, type BrokerDescribeGroupResponse } fr
 import { success } from '@milena/model';
 import { GroupService } from '@milena/proto';
 import { adminMethods, type AdminCall, type AdminMethod } from '../admin-method';
-import { askCoordinator } from './ask-coordinator';
+import { callCoordinator } from './call-coordinator';
 import { checkEmpty } from './check-empty';
 import type { GatewayContext } from '../gateway-context';
 import { groupMemberMessage } from './group-member-message';
@@ -27,7 +27,7 @@ export function groupService(context: GatewayContext): readonly AdminMethod[] {
 async function getGroup(context: GatewayContext, name: string, call: AdminCall) {
   const groupId = parseGroupName(name, 'name');
   if (!groupId.ok) return groupId;
-  const answer = await askCoordinator(context, groupId.value, describeGroupRpc, { groupId: groupId.value }, call);
+  const answer = await callCoordinator(context, groupId.value, describeGroupRpc, { groupId: groupId.value }, call);
   if (!answer.ok) return answer;
   const { coordinatorId, response } = answer.value;
   const { state, protocolType, protocolName, members } = response;
@@ -57,6 +57,6 @@ async function deleteGroup(
   const groupId = parsed.value;
   const deleted = await (validateOnly
     ? checkEmpty(context, groupId, call)
-    : askCoordinator(context, groupId, deleteGroupRpc, { groupId }, call));
+    : callCoordinator(context, groupId, deleteGroupRpc, { groupId }, call));
   return deleted.ok ? success({}) : deleted;
 }

@@ -36,7 +36,7 @@ export async function listGroups(
   const { coordinators, leaderless } = coordinatorsOf(metadata.value.image);
   const request = { after: page.value.after ?? '', limit: page.value.size + 1, states: wanted };
   const answers = await Promise.all(
-    coordinators.map(async (id) => ({ id, answer: await context.askBroker(id, listGroupsRpc, request, call) })),
+    coordinators.map(async (id) => ({ id, answer: await context.callBroker(id, listGroupsRpc, request, call) })),
   );
   const incomplete = answers.filter(({ answer }) => !answer.ok || answer.value.error !== 'NONE');
   const found = answers.flatMap(({ id, answer }) =>

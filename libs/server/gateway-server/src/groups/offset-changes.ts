@@ -1,30 +1,30 @@
 import { commitGroupOffsetsRpc, deleteGroupOffsetsRpc } from '@milena/cluster-protocol';
 import { failure, success, type Result } from '@milena/model';
 import { ReadConsistency, type GroupService } from '@milena/proto';
-import type { AdminAnswer, AdminCall, AdminRequest } from '../admin-method';
+import type { AdminResponse, AdminCall, AdminRequest } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { invalidField } from '../invalid-field';
 import { parseGroupName, parseTopicName } from '../resource-name';
 import { findTopic } from '../topics/topic-message';
-import type { LedPartition } from '../topics/topic-partitions';
-import { askCoordinator } from './ask-coordinator';
+import type { PartitionWithLeader } from '../topics/topic-partitions';
+import { callCoordinator } from './call-coordinator';
 import { checkEmpty } from './check-empty';
 import { targetOffsets } from './target-offsets';
 
 type Service = typeof GroupService;
 
 /** The group, topic and partitions whose offsets a request changes. */
-interface Meant {
+interface OffsetSelection {
   readonly groupId: string;
   readonly topic: string;
-  readonly partitions: readonly LedPartition[];
+  readonly partitions: readonly PartitionWithLeader[];
 }
 
-async function meantBy(
+async function selectOffsets(
   context: GatewayContext,
   request: Pick<AdminRequest<Service, 'deleteGroupOffsets'>, 'name' | 'topic' | 'partitionIndexes'>,
   call: AdminCall,
-): Promise<Result<Meant>> {
+): Promise<Result<OffsetSelection>> {
   const [groupId, topic] = [parseGroupName(request.name, 'name'), parseTopicName(request.topic, 'topic')];
   if (!groupId.ok) return groupId;
   if (!topic.ok) return topic;
@@ -34,7 +34,7 @@ async function meantBy(
   const found = metadata.ok ? findTopic(metadata.value.image, request.topic, 'topic') : metadata;
   if (!found.ok) return found;
   const named = [...new Set(request.partitionIndexes)].sort((left, right) => left - right);
-  const partitions: LedPartition[] = [];
+  const partitions: PartitionWithLeader[] = [];
   for (const partition of named.length > 0 ? named : Array(found.value.partitionCount).keys()) {
     const state = found.value.partition(partition);
     if (state === undefined)
@@ -53,8 +53,8 @@ export async function resetGroupOffsets(
   context: GatewayContext,
   request: AdminRequest<Service, 'resetGroupOffsets'>,
   call: AdminCall,
-): AdminAnswer<Service, 'resetGroupOffsets'> {
-  const meant = await meantBy(context, request, call);
+): AdminResponse<Service, 'resetGroupOffsets'> {
+  const meant = await selectOffsets(context, request, call);
   if (!meant.ok) return meant;
   const { groupId, topic, partitions } = meant.value;
   const found = await targetOffsets(context, partitions, request.target, call);
@@ -62,7 +62,7 @@ export async function resetGroupOffsets(
   const offsets = found.value;
   const done = await (request.validateOnly
     ? checkEmpty(context, groupId, call)
-    : askCoordinator(context, groupId, commitGroupOffsetsRpc, { groupId, topic, offsets }, call));
+    : callCoordinator(context, groupId, commitGroupOffsetsRpc, { groupId, topic, offsets }, call));
   if (!done.ok && !(request.validateOnly && done.error.code === 'GROUP_ID_NOT_FOUND')) return done;
   return success({
     offsets: offsets.map(({ partition, offset }) => ({ topic, partition, committedOffset: BigInt(offset) })),
@@ -74,11 +74,11 @@ export async function deleteGroupOffsets(
   context: GatewayContext,
   request: AdminRequest<Service, 'deleteGroupOffsets'>,
   call: AdminCall,
-): AdminAnswer<Service, 'deleteGroupOffsets'> {
-  const meant = await meantBy(context, request, call);
+): AdminResponse<Service, 'deleteGroupOffsets'> {
+  const meant = await selectOffsets(context, request, call);
   if (!meant.ok) return meant;
   const { groupId, topic } = meant.value;
   const partitions = meant.value.partitions.map(({ topicPartition }) => topicPartition.partition);
-  const deleted = await askCoordinator(context, groupId, deleteGroupOffsetsRpc, { groupId, topic, partitions }, call);
+  const deleted = await callCoordinator(context, groupId, deleteGroupOffsetsRpc, { groupId, topic, partitions }, call);
   return deleted.ok ? success({}) : deleted;
 }

@@ -7,7 +7,7 @@ import type { GatewayContext } from '../gateway-context';
 import { invalidField } from '../invalid-field';
 import { partitionKey } from '../partition-key';
 import { partitionName } from '../resource-name';
-import { leaderLogs, type LedPartition } from '../topics/topic-partitions';
+import { leaderLogs, type PartitionWithLeader } from '../topics/topic-partitions';
 
 type Target = AdminRequest<typeof GroupService, 'resetGroupOffsets'>['target'];
 type Found = Promise<Result<readonly PartitionOffset[]>>;
@@ -17,7 +17,7 @@ type Found = Promise<Result<readonly PartitionOffset[]>>;
  */
 export async function targetOffsets(
   context: GatewayContext,
-  partitions: readonly LedPartition[],
+  partitions: readonly PartitionWithLeader[],
   target: Target,
   call: AdminCall,
 ): Found {
@@ -33,7 +33,7 @@ export async function targetOffsets(
 
 async function nearest(
   context: GatewayContext,
-  partitions: readonly LedPartition[],
+  partitions: readonly PartitionWithLeader[],
   wanted: number,
   call: AdminCall,
 ): Found {
@@ -50,7 +50,7 @@ async function nearest(
 
 async function atTime(
   context: GatewayContext,
-  partitions: readonly LedPartition[],
+  partitions: readonly PartitionWithLeader[],
   timestamp: number,
   call: AdminCall,
 ): Found {
@@ -61,7 +61,7 @@ async function atTime(
     const led = partitions
       .filter(({ leaderId }) => leaderId === leader)
       .map(({ topicPartition }) => topicPartition.partition);
-    const answer = await context.askBroker(leader, findOffsetsRpc, { topic, partitions: led, timestamp }, call);
+    const answer = await context.callBroker(leader, findOffsetsRpc, { topic, partitions: led, timestamp }, call);
     if (!answer.ok) return answer;
     offsets.push(answer.value.offsets);
   }

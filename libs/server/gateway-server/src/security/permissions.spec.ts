@@ -1,6 +1,6 @@
 import { incrementalAlterConfigsRpc } from '@milena/cluster-protocol';
 import { success } from '@milena/model';
-import { GatewayScene, topic } from '../testing/gateway-scene';
+import { GatewayFixture, topic } from '../testing/gateway-fixture';
 
 const acl = {
   type: 'AccessControlEntryRecord',
@@ -12,9 +12,9 @@ const acl = {
 } as const;
 
 it('denies every method to a caller without ACLs, except for the features and an empty list of topics', async () => {
-  const scene = new GatewayScene({ 'authorizer.class.name': 'any' });
+  const scene = new GatewayFixture({ 'authorizer.class.name': 'any' });
   scene.log.commit(topic('orders', 1, [1]));
-  await scene.look(2);
+  await scene.pollReadiness(2);
   const open = [];
   for (const { method } of scene.gateway.methods) {
     const { failure } = await scene.call(`${method.parent.name}/${method.name}`);
@@ -25,7 +25,7 @@ it('denies every method to a caller without ACLs, except for the features and an
 });
 
 it('returns no configs to a caller who may alter but not describe them', async () => {
-  const scene = new GatewayScene({ 'authorizer.class.name': 'any' });
+  const scene = new GatewayFixture({ 'authorizer.class.name': 'any' });
   const metadataOffset = scene.log.commit([
     ...topic('orders', 1, [1]),
     { type: 'ConfigRecord', resourceType: 'TOPIC', resourceName: 'orders', name: 'retention.ms', value: '5' },
@@ -34,21 +34,21 @@ it('returns no configs to a caller who may alter but not describe them', async (
   scene.controller(incrementalAlterConfigsRpc, ({ resources }) =>
     success({ resources: resources.map(({ resource }) => ({ resource, result: success(null) })), metadataOffset }),
   );
-  await scene.look(2);
+  await scene.pollReadiness(2);
   const request = { name: 'topics/orders', alterations: [{ key: 'flush.ms', operation: 2 }], validateOnly: true };
   expect(await scene.call('TopicService/UpdateTopicConfigs', request)).toHaveProperty('configs');
   scene.log.commit([{ ...acl, operation: 'DESCRIBE_CONFIGS', permissionType: 'DENY' }]);
-  await scene.look(2);
+  await scene.pollReadiness(2);
   expect(await scene.call('TopicService/UpdateTopicConfigs', request)).not.toHaveProperty('configs');
 });
 
 it.each(['Reset', 'Delete'])('also requires READ on the topic for %sGroupOffsets', async (verb) => {
-  const scene = new GatewayScene({ 'authorizer.class.name': 'any' });
+  const scene = new GatewayFixture({ 'authorizer.class.name': 'any' });
   scene.log.commit([
     ...topic('orders', 1, [1]),
     { ...acl, resourceType: 'GROUP', operation: 'ALL', permissionType: 'ALLOW' },
   ]);
-  await scene.look(2);
+  await scene.pollReadiness(2);
   const { failure } = await scene.call(`GroupService/${verb}GroupOffsets`, {
     name: 'groups/orders',
     topic: 'topics/orders',
@@ -57,9 +57,9 @@ it.each(['Reset', 'Delete'])('also requires READ on the topic for %sGroupOffsets
 });
 
 it('rejects changes, but not reads, of a principal whose audit budget is used up', async () => {
-  const scene = new GatewayScene({}, () => false);
+  const scene = new GatewayFixture({}, () => false);
   scene.log.commit(topic('orders', 1, [1]));
-  await scene.look(2);
+  await scene.pollReadiness(2);
   const { failure } = await scene.call('TopicService/DeleteTopic', { name: 'topics/orders' });
   expect(failure?.code).toBe('THROTTLING_QUOTA_EXCEEDED');
   expect(await scene.call('TopicService/ListTopics')).toHaveProperty('topics');

@@ -31,13 +31,13 @@ const group =
   (access, name) =>
     access.denial(operation, 'GROUP', name.slice('groups/'.length));
 /** Allows every caller. For data that Kafka shows to all clients, and for lists that their handlers filter by ACL. */
-const anybody: Permission = () => undefined;
+const allowAll: Permission = () => undefined;
 
 const all = (methods: string, permission: Permission) => methods.split(' ').map((name) => [name, permission] as const);
 
 /** The permission that each method requires. It equals that of the corresponding Kafka request. */
 const PERMISSIONS: ReadonlyMap<string, Permission> = new Map([
-  ...all('ListFeatures GetFeature ListTopics', anybody),
+  ...all('ListFeatures GetFeature ListTopics', allowAll),
   ...all('GetCluster GetClusterHealth GetQuorum ListBrokers GetBroker', cluster('DESCRIBE')),
   // A page token reveals the last name of its page, so a caller who may see only some groups cannot list groups.
   ...all('ListGroups ListReplicaLogs ListReassignments ListAcls', cluster('DESCRIBE')),
@@ -74,7 +74,7 @@ function withoutForbiddenConfigs(answer: Named, request: Named, access: Access):
 }
 
 /** The dependencies of `guarded`. */
-export interface Guarding {
+export interface GuardOptions {
   readonly authorizer: Authorizer;
   readonly audit: Audit;
   readonly admitChange: AdmitChange;
@@ -86,14 +86,14 @@ export interface Guarding {
  * not in `PERMISSIONS`.
  */
 export function guarded(
-  { method, answer }: AdminMethod,
-  { authorizer, audit, admitChange, metadata }: Guarding,
+  { method, handle: answer }: AdminMethod,
+  { authorizer, audit, admitChange, metadata }: GuardOptions,
 ): AdminMethod<AdminCaller> {
   const permission = PERMISSIONS.get(method.name);
   invariant(permission !== undefined, 'every admin method has a permission', { method: method.name });
   return {
     method,
-    async answer(request, caller) {
+    async handle(request, caller) {
       const applied = metadata();
       const access = authorizer.access(applied.ok ? applied.value.image : emptyImage, caller, method.name);
       // Do not authorize before the gateway has caught up: a DENY ACL might still be missing.

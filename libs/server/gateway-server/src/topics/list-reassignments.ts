@@ -29,7 +29,7 @@ export async function listReassignments(
   const page = requestedPage(fields, `${parent}/reassignments`, isPartitionKey);
   if (!page.ok) return page;
   const { after } = page.value;
-  const behind = moving(topics.value, after === undefined ? undefined : parsePartitionKey(after));
+  const behind = reassigningPartitions(topics.value, after === undefined ? undefined : parsePartitionKey(after));
   const { items, nextPageToken } = pageOf(behind, page.value, ({ topicPartition }) => partitionKey(topicPartition));
   return success({
     reassignments: items.map(({ topicPartition, state }) => reassignmentMessage(topicPartition, state)),
@@ -45,12 +45,15 @@ function topicsOf(image: MetadataImage, parent: string): Result<readonly TopicIm
   return topic.ok ? success([topic.value]) : topic;
 }
 
-interface MovingPartition {
+interface ReassigningPartition {
   readonly topicPartition: TopicPartition;
   readonly state: PartitionState;
 }
 
-function* moving(topics: readonly TopicImage[], after: TopicPartition | undefined): Iterable<MovingPartition> {
+function* reassigningPartitions(
+  topics: readonly TopicImage[],
+  after: TopicPartition | undefined,
+): Iterable<ReassigningPartition> {
   for (const topic of topics) {
     if (after !== undefined && topic.name < after.topic) continue;
     let partition = 0;

@@ -1,4 +1,4 @@
-import { GatewayScene, topic } from '../testing/gateway-scene';
+import { GatewayFixture, topic } from '../testing/gateway-fixture';
 
 const PARTITIONS = 20;
 
@@ -12,7 +12,7 @@ const MUTATIONS = {
 };
 
 it.each(Object.entries(MUTATIONS))('%s counts against controller_mutation_rate', async (method, request) => {
-  const scene = await GatewayScene.with([
+  const scene = await GatewayFixture.with([
     ...topic('orders', 1, Array<number>(PARTITIONS).fill(1)),
     { type: 'ClientQuotaRecord', entity: { user: 'ANONYMOUS' }, key: 'controller_mutation_rate', value: 1 },
   ]);

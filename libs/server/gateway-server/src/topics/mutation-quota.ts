@@ -2,7 +2,7 @@ import type { ServerConfig } from '@milena/config-schema';
 import type { MetadataImage } from '@milena/metadata';
 import { failure, success, type Result } from '@milena/model';
 import type { Clock } from '@milena/platform';
-import { clientLimit, quotaBudgets } from '@milena/security';
+import { clientLimit, createQuotaBuckets } from '@milena/security';
 
 /**
  * Charges the partitions that a principal creates or deletes to its quota. Fails with THROTTLING_QUOTA_EXCEEDED if the
@@ -15,7 +15,7 @@ export type MutationQuota = (principal: string, partitions: number) => Result<vo
  * has the empty client id.
  */
 export function createMutationQuota(server: ServerConfig, clock: Clock, image: () => MetadataImage): MutationQuota {
-  const budgets = quotaBudgets(server);
+  const budgets = createQuotaBuckets(server);
   return (principal, partitions) => {
     const user = principal.slice(principal.indexOf(':') + 1);
     const limit = clientLimit(image(), { user, clientId: '' }, 'controller_mutation_rate');

@@ -8,7 +8,7 @@ import type { ConfigChange, CreatedTopic } from '@milena/controller';
 import { isInternalTopic } from '@milena/metadata';
 import { failure, success, type Failure, type Result } from '@milena/model';
 import { ConfigOperation, ReadConsistency, type ConfigAlteration, type TopicService } from '@milena/proto';
-import type { AdminAnswer, AdminCall, AdminRequest } from '../admin-method';
+import type { AdminResponse, AdminCall, AdminRequest } from '../admin-method';
 import type { GatewayContext, MetadataChange } from '../gateway-context';
 import { invalidField } from '../invalid-field';
 import { parseTopicName, topicName } from '../resource-name';
@@ -21,7 +21,7 @@ export async function createTopic(
   context: GatewayContext,
   { topic: wanted, assignments, validateOnly }: Request<'createTopic'>,
   call: AdminCall,
-): AdminAnswer<typeof TopicService, 'createTopic'> {
+): AdminResponse<typeof TopicService, 'createTopic'> {
   if (wanted === undefined) return invalidField('topic', 'must be set');
   const name = parseTopicName(wanted.name, 'topic.name');
   if (!name.ok) return name;
@@ -95,7 +95,7 @@ export async function deleteTopic(
   context: GatewayContext,
   { name, validateOnly }: Request<'deleteTopic'>,
   call: AdminCall,
-): AdminAnswer<typeof TopicService, 'deleteTopic'> {
+): AdminResponse<typeof TopicService, 'deleteTopic'> {
   const parsed = parseTopicName(name, 'name');
   if (!parsed.ok) return parsed;
   if (validateOnly) {
@@ -121,7 +121,7 @@ export async function addPartitions(
   context: GatewayContext,
   { name, partitionCount: count, assignments, validateOnly }: Request<'addPartitions'>,
   call: AdminCall,
-): AdminAnswer<typeof TopicService, 'addPartitions'> {
+): AdminResponse<typeof TopicService, 'addPartitions'> {
   const parsed = parseTopicName(name, 'name');
   if (!parsed.ok) return parsed;
   const metadata = context.metadata();
@@ -153,7 +153,7 @@ export async function updateTopicConfigs(
   context: GatewayContext,
   { name, alterations, validateOnly }: Request<'updateTopicConfigs'>,
   call: AdminCall,
-): AdminAnswer<typeof TopicService, 'updateTopicConfigs'> {
+): AdminResponse<typeof TopicService, 'updateTopicConfigs'> {
   const parsed = parseTopicName(name, 'name');
   if (!parsed.ok) return parsed;
   const metadata = context.metadata();

@@ -1,10 +1,10 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
 import { listTopicConfigsRpc, type BrokerTopicConfig } from '@milena/cluster-protocol';
-import { TOPIC_KEYS, topicKeyAccepts, type KeyTable } from '@milena/config-schema';
+import { TOPIC_KEYS, topicKeyValidValues, type KeyTable } from '@milena/config-schema';
 import { isActiveBroker, type MetadataImage, type TopicImage } from '@milena/metadata';
 import { failure, success, ZERO_OFFSET, type Result } from '@milena/model';
 import { ReadConsistency, TopicConfigSource, type AdminTopicConfigSchema, type TopicService } from '@milena/proto';
-import type { AdminAnswer, AdminCall } from '../admin-method';
+import type { AdminResponse, AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { pageOf, requestedPage, type PageFields } from '../paging';
 import type { ReadFields } from '../read-metadata';
@@ -14,7 +14,7 @@ import { aboutTopic, findTopic } from './topic-message';
 type ConfigMessage = MessageInitShape<typeof AdminTopicConfigSchema>;
 
 /** Maximum number of brokers to try. Any broker will do, because their configurations are usually identical. */
-const BROKERS_ASKED_MAX = 3;
+const BROKERS_TRIED_MAX = 3;
 /** Kafka's config source ids (DescribeConfigs). All other ids are broker-level sources. */
 const SOURCE_TOPIC = 1;
 const SOURCE_DEFAULT = 5;
@@ -26,7 +26,7 @@ export async function getTopicConfig(
   context: GatewayContext,
   { name, ...fields }: ReadFields & { readonly name: string },
   call: AdminCall,
-): AdminAnswer<typeof TopicService, 'getTopicConfig'> {
+): AdminResponse<typeof TopicService, 'getTopicConfig'> {
   const parsed = parseTopicConfigName(name, 'name');
   if (!parsed.ok) return parsed;
   const { topic, key } = parsed.value;
@@ -42,7 +42,7 @@ export async function listTopicConfigs(
   context: GatewayContext,
   { parent, ...fields }: PageFields & ReadFields & { readonly parent: string },
   call: AdminCall,
-): AdminAnswer<typeof TopicService, 'listTopicConfigs'> {
+): AdminResponse<typeof TopicService, 'listTopicConfigs'> {
   const page = requestedPage(fields, `${parent}/configs`);
   if (!page.ok) return page;
   const configs = await topicConfigs(context, { name: parent, field: 'parent', ...fields }, call);
@@ -71,19 +71,19 @@ async function topicConfigs(
   const metadataEnd = readConsistency === ReadConsistency.STALE ? ZERO_OFFSET : end;
   const request = { topic: topic.value.name, metadataEnd };
   let outcome: Result<readonly BrokerTopicConfig[]> = failure('BROKER_NOT_AVAILABLE', 'no broker is active');
-  for (const brokerId of brokersToAsk(image, topic.value)) {
-    const answer = await context.askBroker(brokerId, listTopicConfigsRpc, request, call);
+  for (const brokerId of brokersToTry(image, topic.value)) {
+    const answer = await context.callBroker(brokerId, listTopicConfigsRpc, request, call);
     if (answer.ok) return success(answer.value.configs);
     outcome = answer;
   }
   return outcome;
 }
 
-function brokersToAsk(image: MetadataImage, topic: TopicImage): readonly number[] {
+function brokersToTry(image: MetadataImage, topic: TopicImage): readonly number[] {
   const active = image.brokers().filter(isActiveBroker);
   const leader = topic.partition(0)?.leader;
   const ids = active.map(({ id }) => id).sort((left, right) => Number(right === leader) - Number(left === leader));
-  return ids.slice(0, BROKERS_ASKED_MAX);
+  return ids.slice(0, BROKERS_TRIED_MAX);
 }
 
 function configMessage(topic: string, { key, value, source }: BrokerTopicConfig): ConfigMessage {
@@ -92,7 +92,7 @@ function configMessage(topic: string, { key, value, source }: BrokerTopicConfig)
     key,
     ...(value === undefined ? {} : { value }),
     source: sourceMessage(source),
-    accepts: topicKeyAccepts(key) ?? '',
+    accepts: topicKeyValidValues(key) ?? '',
     documentation: Object.hasOwn(definitions, key) ? (definitions[key]?.doc ?? '') : '',
   };
 }

@@ -3,7 +3,7 @@ import { describeReplicaLogsRpc, type ReplicaLogState } from '@milena/cluster-pr
 import type { PartitionState, TopicImage } from '@milena/metadata';
 import { NO_NODE, success, type TopicPartition } from '@milena/model';
 import type { PartitionSchema, TopicService } from '@milena/proto';
-import type { AdminAnswer, AdminCall } from '../admin-method';
+import type { AdminResponse, AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { isNumberKey, pageOf, requestedPage, type PageFields } from '../paging';
 import { partitionKey } from '../partition-key';
@@ -22,7 +22,7 @@ export async function listPartitions(
   context: GatewayContext,
   { parent, includeLogs, ...fields }: ListPartitionsFields,
   call: AdminCall,
-): AdminAnswer<typeof TopicService, 'listPartitions'> {
+): AdminResponse<typeof TopicService, 'listPartitions'> {
   const metadata = await context.read(fields, call);
   if (!metadata.ok) return metadata;
   const topic = findTopic(metadata.value.image, parent, 'parent');
@@ -52,7 +52,7 @@ function* statesFrom(topic: TopicImage, first: number): Iterable<{ index: number
 }
 
 /** A partition with its leader. */
-export interface LedPartition {
+export interface PartitionWithLeader {
   readonly topicPartition: TopicPartition;
   /** The leader's broker id; NO_NODE if there is no leader, in which case no broker is queried. */
   readonly leaderId: number;
@@ -61,7 +61,7 @@ export interface LedPartition {
 /** Queries the partitions' leaders in parallel for their logs. Also returns the brokers that did not respond. */
 export async function leaderLogs(
   context: GatewayContext,
-  partitions: readonly LedPartition[],
+  partitions: readonly PartitionWithLeader[],
   call: AdminCall,
 ): Promise<{ readonly logs: ReadonlyMap<string, ReplicaLogState>; readonly unreachable: string[] }> {
   const byLeader = new Map<number, TopicPartition[]>();
@@ -77,7 +77,7 @@ export async function leaderLogs(
   const answers = await Promise.all(
     leaders.map(async ([leaderId, led]) => ({
       leaderId,
-      answer: await context.askBroker(leaderId, describeReplicaLogsRpc, { partitions: led }, call),
+      answer: await context.callBroker(leaderId, describeReplicaLogsRpc, { partitions: led }, call),
     })),
   );
   for (const { leaderId, answer } of answers) {

@@ -1,7 +1,7 @@
 import { alterPartitionReassignmentsRpc, electLeadersRpc } from '@milena/cluster-protocol';
 import type { MetadataRecord } from '@milena/metadata';
 import { failure, NO_OFFSET, success } from '@milena/model';
-import { broker, GatewayScene, testUuid, topic } from '../testing/gateway-scene';
+import { broker, GatewayFixture, testUuid, topic } from '../testing/gateway-fixture';
 
 const moving = (index: number, adding: readonly number[], removing: readonly number[]): MetadataRecord => ({
   type: 'PartitionChangeRecord',
@@ -18,7 +18,7 @@ const partition = (index: number) => `topics/orders/partitions/${index}`;
 
 describe('TopicService, reassignments and elections', () => {
   it('reassigns partitions, and reports which reassignments started and which failed', async () => {
-    const scene = await GatewayScene.with(orders);
+    const scene = await GatewayFixture.with(orders);
     scene.controller(alterPartitionReassignmentsRpc, (request) => {
       expect(request).toMatchObject({
         principal: 'User:ANONYMOUS',
@@ -70,7 +70,7 @@ describe('TopicService, reassignments and elections', () => {
   });
 
   it('fails with the first error if no partition succeeded', async () => {
-    const scene = await GatewayScene.with(orders);
+    const scene = await GatewayFixture.with(orders);
     scene.controller(alterPartitionReassignmentsRpc, () => {
       const partitions = [
         { partition: 1, result: failure('NO_REASSIGNMENT_IN_PROGRESS', 'nothing is being reassigned') },
@@ -85,7 +85,7 @@ describe('TopicService, reassignments and elections', () => {
   });
 
   it('rejects more than 10,000 elements in a repeated field, and names the field', async () => {
-    const scene = await GatewayScene.with(orders);
+    const scene = await GatewayFixture.with(orders);
     const partitionIndexes = Array<number>(10_001).fill(0);
     const { failure: failed } = await scene.call('TopicService/CancelReassignments', { name, partitionIndexes });
     expect(failed).toMatchObject({
@@ -95,10 +95,10 @@ describe('TopicService, reassignments and elections', () => {
   });
 
   it("cancels a topic's reassignments in progress, and does nothing if there are none", async () => {
-    const scene = await GatewayScene.with(orders);
+    const scene = await GatewayFixture.with(orders);
     expect(await scene.call('TopicService/CancelReassignments', { name })).toEqual({});
     scene.log.commit([moving(2, [3], [])]);
-    await scene.look();
+    await scene.pollReadiness();
     scene.controller(alterPartitionReassignmentsRpc, ({ topics }) => {
       expect(topics).toEqual([{ name: 'orders', partitions: [{ partition: 2, target: undefined }] }]);
       const partitions = [{ partition: 2, result: success(null) }];
@@ -108,7 +108,7 @@ describe('TopicService, reassignments and elections', () => {
   });
 
   it('lists the reassignments of one topic or of all topics, page by page', async () => {
-    const scene = await GatewayScene.with([...orders, moving(0, [3], []), moving(2, [3], [2])]);
+    const scene = await GatewayFixture.with([...orders, moving(0, [3], []), moving(2, [3], [2])]);
     const first = await scene.call('TopicService/ListReassignments', { parent: 'topics/-', pageSize: 1 });
     expect(first['reassignments']).toMatchObject([{ partition: partition(0) }]);
     const pageToken = first['nextPageToken'];
@@ -122,7 +122,7 @@ describe('TopicService, reassignments and elections', () => {
   });
 
   it('elects leaders and, for an entire topic, reports only the partitions that needed an election', async () => {
-    const scene = await GatewayScene.with(orders);
+    const scene = await GatewayFixture.with(orders);
     scene.controller(electLeadersRpc, ({ electionType, topics }) => {
       expect([electionType, topics]).toEqual(['PREFERRED', [{ name: 'orders', partitions: [0, 1, 2] }]]);
       const partitions = [

@@ -4,7 +4,7 @@ import type { ElectionType, PartitionOutcomes, PartitionReassignment } from '@mi
 import type { PartitionState, TopicImage } from '@milena/metadata';
 import { success, type Failure, type Result } from '@milena/model';
 import { AdminElectionType, ReadConsistency, type PartitionFailureSchema, type TopicService } from '@milena/proto';
-import type { AdminAnswer, AdminCall, AdminRequest } from '../admin-method';
+import type { AdminResponse, AdminCall, AdminRequest } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { invalidField } from '../invalid-field';
 import { reassignmentMessage, type ReassignmentMessage } from './list-reassignments';
@@ -21,7 +21,7 @@ export async function reassignPartitions(
   context: GatewayContext,
   { name, placements, keepReplicationFactor, validateOnly }: Request<'reassignPartitions'>,
   call: AdminCall,
-): AdminAnswer<typeof TopicService, 'reassignPartitions'> {
+): AdminResponse<typeof TopicService, 'reassignPartitions'> {
   if (placements.length === 0) return invalidField('placements', 'must not be empty');
   const partitions = placements.map(({ index, brokerIds }) => ({ partition: index, target: brokerIds }));
   const wanted = { partitions, allowReplicationFactorChange: !keepReplicationFactor, validateOnly };
@@ -37,12 +37,12 @@ export async function cancelReassignments(
   context: GatewayContext,
   { name, partitionIndexes, validateOnly }: Request<'cancelReassignments'>,
   call: AdminCall,
-): AdminAnswer<typeof TopicService, 'cancelReassignments'> {
+): AdminResponse<typeof TopicService, 'cancelReassignments'> {
   const metadata = await context.read({ readConsistency: ReadConsistency.LINEARIZABLE }, call);
   if (!metadata.ok) return metadata;
   const topic = findTopic(metadata.value.image, name, 'name');
   if (!topic.ok) return topic;
-  const indexes = partitionIndexes.length === 0 ? movingIn(topic.value) : partitionIndexes;
+  const indexes = partitionIndexes.length === 0 ? reassigningIndexes(topic.value) : partitionIndexes;
   if (indexes.length === 0) return success({});
   const partitions = indexes.map((partition) => ({ partition, target: undefined }));
   const outcome = await alter(context, name, { partitions, allowReplicationFactorChange: true, validateOnly }, call);
@@ -56,7 +56,7 @@ export async function electLeaders(
   context: GatewayContext,
   { name, partitionIndexes, electionType: asked, validateOnly }: Request<'electLeaders'>,
   call: AdminCall,
-): AdminAnswer<typeof TopicService, 'electLeaders'> {
+): AdminResponse<typeof TopicService, 'electLeaders'> {
   const parsed = parseTopicName(name, 'name');
   if (!parsed.ok) return parsed;
   const electionType = ELECTION_TYPES.get(asked);
@@ -146,11 +146,11 @@ function aboutPartition(error: Failure, partition: { readonly topic: string; rea
   return ofTopic({ ...error, about: { ...about, ...error.about } }, partition.topic);
 }
 
-function movingIn(topic: TopicImage): readonly number[] {
-  return [...topic.partitions()].flatMap((state, index) => (isMoving(state) ? [index] : []));
+function reassigningIndexes(topic: TopicImage): readonly number[] {
+  return [...topic.partitions()].flatMap((state, index) => (isReassigning(state) ? [index] : []));
 }
 
-function isMoving({ addingReplicas, removingReplicas }: PartitionState): boolean {
+function isReassigning({ addingReplicas, removingReplicas }: PartitionState): boolean {
   return addingReplicas.length > 0 || removingReplicas.length > 0;
 }
 
@@ -161,6 +161,6 @@ function reassignmentsInProgress(context: GatewayContext, partitions: Outcomes['
   const { image } = metadata.value;
   return partitions.flatMap(({ topic, partition }) => {
     const state = image.topicByName(topic)?.partition(partition);
-    return state !== undefined && isMoving(state) ? [reassignmentMessage({ topic, partition }, state)] : [];
+    return state !== undefined && isReassigning(state) ? [reassignmentMessage({ topic, partition }, state)] : [];
   });
 }

@@ -7,13 +7,16 @@ import {
   listTopicConfigsRpc,
 } from '@milena/cluster-protocol';
 import { failure, NO_OFFSET, offset, success } from '@milena/model';
-import { broker, GatewayScene, served, testUuid, topic, topicConfig } from '../testing/gateway-scene';
+import { broker, GatewayFixture, served, testUuid, topic, topicConfig } from '../testing/gateway-fixture';
 
 const orders = { name: 'topics/orders', uid: testUuid(1), partitionCount: 2, replicationFactor: 2 };
 
 describe('TopicService, reads', () => {
   it('describes a topic with its config overrides', async () => {
-    const scene = await GatewayScene.with([...topic('orders', 1, [1, 2]), topicConfig('orders', 'retention.ms', '5')]);
+    const scene = await GatewayFixture.with([
+      ...topic('orders', 1, [1, 2]),
+      topicConfig('orders', 'retention.ms', '5'),
+    ]);
     expect(await scene.call('TopicService/GetTopic', { name: 'topics/orders' })).toEqual({
       topic: { ...orders, configs: { 'retention.ms': '5' } },
     });
@@ -22,7 +25,7 @@ describe('TopicService, reads', () => {
   });
 
   it('lists topics by name, and internal topics only on request', async () => {
-    const scene = await GatewayScene.with([
+    const scene = await GatewayFixture.with([
       ...topic('b', 1, [1]),
       ...topic('a', 2, [1]),
       ...topic('__consumer_offsets', 3, [1]),
@@ -40,7 +43,7 @@ describe('TopicService, reads', () => {
   });
 
   it("lists partitions with their leaders' logs, and names the leaders that did not respond", async () => {
-    const scene = await GatewayScene.with([broker(1), broker(2), ...topic('orders', 1, [1, 2, -1])]);
+    const scene = await GatewayFixture.with([broker(1), broker(2), ...topic('orders', 1, [1, 2, -1])]);
     const log = { logStartOffset: offset(0), logEndOffset: offset(9), highWatermark: offset(8), sizeInBytes: 77 };
     const handler = served(describeReplicaLogsRpc, ({ partitions }) =>
       success({ logs: partitions.map((topicPartition) => ({ topicPartition, ...log, isLeader: true })) }),
@@ -68,7 +71,7 @@ describe('TopicService, reads', () => {
   });
 
   it('queries the next broker for the configs if one does not respond', async () => {
-    const scene = await GatewayScene.with([broker(1), broker(2), ...topic('orders', 1, [2])]);
+    const scene = await GatewayFixture.with([broker(1), broker(2), ...topic('orders', 1, [2])]);
     scene.network.join('broker2');
     const configs = [
       { key: 'retention.ms', value: '5', source: 1 },
@@ -95,7 +98,7 @@ describe('TopicService, reads', () => {
 
 describe('TopicService, writes', () => {
   it('rejects a negative count, although -1 means the default in Kafka', async () => {
-    const scene = await GatewayScene.with();
+    const scene = await GatewayFixture.with();
     for (const [counts, code] of [
       [{ partitionCount: -1 }, 'INVALID_PARTITIONS'],
       [{ replicationFactor: -1 }, 'INVALID_REPLICATION_FACTOR'],
@@ -110,7 +113,7 @@ describe('TopicService, writes', () => {
   const created = success({ topicId: testUuid(1), partitions: 2, replicationFactor: 2, configs: [] });
 
   it('creates a topic, and responds once reads can see it', async () => {
-    const scene = await GatewayScene.with([broker(1)]);
+    const scene = await GatewayFixture.with([broker(1)]);
     const trace = { traceparent: '00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01' };
     const asked: unknown[] = [];
     scene.controller(createTopicsRpc, (request, caused) => {
@@ -146,7 +149,7 @@ describe('TopicService, writes', () => {
   });
 
   it('responds after a timeout even if its image does not catch up', async () => {
-    const scene = await GatewayScene.with([broker(1)]);
+    const scene = await GatewayFixture.with([broker(1)]);
     scene.controller(createTopicsRpc, () =>
       success({ topics: [{ name: 'orders', result: created }], metadataOffset: offset(100) }),
     );
@@ -155,7 +158,7 @@ describe('TopicService, writes', () => {
   });
 
   it('returns the created topic even if its name has since been reused', async () => {
-    const scene = await GatewayScene.with();
+    const scene = await GatewayFixture.with();
     scene.controller(createTopicsRpc, () => {
       const metadataOffset = scene.log.commit(topic('orders', 7, [1]));
       scene.log.commit([{ type: 'RemoveTopicRecord', topicId: testUuid(7) }]);
@@ -168,7 +171,7 @@ describe('TopicService, writes', () => {
   });
 
   it('only validates with validate_only', async () => {
-    const scene = await GatewayScene.with([broker(1), ...topic('old', 9, [1])]);
+    const scene = await GatewayFixture.with([broker(1), ...topic('old', 9, [1])]);
     const checked = success({ topicId: undefined, partitions: 3, replicationFactor: 1, configs: [] });
     scene.controller(createTopicsRpc, ({ validateOnly }) =>
       validateOnly
@@ -185,7 +188,7 @@ describe('TopicService, writes', () => {
   });
 
   it("names the field that caused the controller's error", async () => {
-    const scene = await GatewayScene.with([broker(1)]);
+    const scene = await GatewayFixture.with([broker(1)]);
     scene.controller(createTopicsRpc, () => {
       const result = failure('INVALID_REPLICATION_FACTOR', 'only 1 broker');
       return success({ topics: [{ name: 'orders', result }], metadataOffset: NO_OFFSET });
@@ -214,13 +217,13 @@ describe('TopicService, writes', () => {
     ['UpdateTopicConfigs', { name: 'topics/orders', alterations: [{ operation: 1 }] }, 'alterations[0].key'],
     ['UpdateTopicConfigs', { name: 'topics/orders', alterations: [{ key: 'a' }] }, 'alterations[0].operation'],
   ])('%s rejects %j without contacting the controller', async (method, request, field) => {
-    const scene = await GatewayScene.with(topic('orders', 1, [1]));
+    const scene = await GatewayFixture.with(topic('orders', 1, [1]));
     const { failure: failed } = await scene.call(`TopicService/${method}`, request);
     expect(failed?.violations).toMatchObject([{ field }]);
   });
 
   it('deletes a topic', async () => {
-    const scene = await GatewayScene.with(topic('orders', 1, [1]));
+    const scene = await GatewayFixture.with(topic('orders', 1, [1]));
     scene.controller(deleteTopicsRpc, ({ topics }) => {
       const metadataOffset = scene.log.commit([{ type: 'RemoveTopicRecord', topicId: testUuid(1) }]);
       return success({ topics: topics.map((each) => ({ ...each, result: success(null) })), metadataOffset });
@@ -231,7 +234,7 @@ describe('TopicService, writes', () => {
   });
 
   it('adds partitions with a manual replica assignment', async () => {
-    const scene = await GatewayScene.with(topic('orders', 1, [1]));
+    const scene = await GatewayFixture.with(topic('orders', 1, [1]));
     const asked: unknown[] = [];
     scene.controller(createPartitionsRpc, ({ topics }) => {
       asked.push(topics);
@@ -248,7 +251,7 @@ describe('TopicService, writes', () => {
   });
 
   it('changes individual configs', async () => {
-    const scene = await GatewayScene.with([...topic('orders', 1, [1]), topicConfig('orders', 'retention.ms', '5')]);
+    const scene = await GatewayFixture.with([...topic('orders', 1, [1]), topicConfig('orders', 'retention.ms', '5')]);
     const asked: unknown[] = [];
     scene.controller(incrementalAlterConfigsRpc, ({ resources }) => {
       asked.push(...resources);
@@ -277,7 +280,7 @@ describe('TopicService, writes', () => {
   });
 
   it('fails if there is no active controller', async () => {
-    const scene = await GatewayScene.with(topic('orders', 1, [1]));
+    const scene = await GatewayFixture.with(topic('orders', 1, [1]));
     const { failure: failed } = await scene.call('TopicService/DeleteTopic', { name: 'topics/orders' });
     expect(failed).toMatchObject({ code: 'NOT_CONTROLLER', about: { topic: 'topics/orders' } });
   });

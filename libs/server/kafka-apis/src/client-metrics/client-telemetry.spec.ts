@@ -13,12 +13,12 @@ function subscribed(configs: Readonly<Record<string, Readonly<Record<string, str
 }
 
 const subscribe = (broker: FakeBroker, clientInstanceId = ZERO_UUID) =>
-  broker.answer(getTelemetrySubscriptions, 0, { clientInstanceId });
+  broker.call(getTelemetrySubscriptions, 0, { clientInstanceId });
 
 /** Sends PushTelemetry; by default with empty metrics, which are a valid MetricsData. */
-async function push(broker: FakeBroker, more: Partial<Parameters<typeof broker.answer<typeof pushTelemetry>>[2]>) {
+async function push(broker: FakeBroker, more: Partial<Parameters<typeof broker.call<typeof pushTelemetry>>[2]>) {
   const request = { subscriptionId: 0, terminating: false, compressionType: 0, metrics: Buffer.alloc(0) };
-  const answer = await broker.answer(pushTelemetry, 0, { clientInstanceId: ZERO_UUID, ...request, ...more });
+  const answer = await broker.call(pushTelemetry, 0, { clientInstanceId: ZERO_UUID, ...request, ...more });
   return errorName(answer.errorCode);
 }
 
@@ -35,7 +35,7 @@ describe('GetTelemetrySubscriptions', () => {
       spec: { metrics: 'org.apache.kafka.consumer.', match: 'client_id=sp.*,client_software_name=java' },
       others: { metrics: '*', match: 'client_id=spe', 'interval.ms': '100' },
     });
-    await broker.answer(apiVersions, 3, { clientSoftwareName: 'java', clientSoftwareVersion: '4.4.0' });
+    await broker.call(apiVersions, 3, { clientSoftwareName: 'java', clientSoftwareVersion: '4.4.0' });
     expect(await subscribe(broker)).toMatchObject({
       pushIntervalMs: 5000,
       requestedMetrics: ['org.apache.kafka.consumer.', 'org.apache.kafka.producer.'],

@@ -52,7 +52,7 @@ export const ACCEPTED_COMPRESSION_TYPES: readonly number[] = [...CODECS.keys()];
 /** Maximum number of tracked client instances. Beyond it the oldest is evicted, which resets its throttling. */
 const INSTANCES_MAX = 10_000;
 /** Maximum decompressed size of a push, as a multiple of `telemetry.max.bytes`. */
-const OPENED_TIMES_MAX = 4;
+const DECOMPRESSION_RATIO_MAX = 4;
 /** A client's metrics expire after this many push intervals without a push. */
 const MISSED_PUSHES = 3;
 
@@ -79,7 +79,7 @@ export class ClientTelemetry {
   }
 
   /** Records the software name and version that a client sent in ApiVersions. */
-  noteSoftware(connection: ClientConnection, name: string, version: string): void {
+  recordSoftware(connection: ClientConnection, name: string, version: string): void {
     this.#software.set(connection.closed, { name, version });
   }
 
@@ -115,26 +115,26 @@ export class ClientTelemetry {
       return failure('UNKNOWN_SUBSCRIPTION_ID', 'the subscription has changed');
     }
     if (metrics.length > this.pushBytesMax) return failure('TELEMETRY_TOO_LARGE', `${metrics.length} bytes`);
-    const data = await this.#opened(push);
+    const data = await this.#decompress(push);
     if (!data.ok) return data;
-    return this.#keep(data.value, { instanceId, clientId: caller.clientId ?? '' }, subscription.intervalMs);
+    return this.#store(data.value, { instanceId, clientId: caller.clientId ?? '' }, subscription.intervalMs);
   }
 
-  async #opened({ compressionType, metrics }: MetricsPush): Promise<Result<Buffer>> {
+  async #decompress({ compressionType, metrics }: MetricsPush): Promise<Result<Buffer>> {
     if (compressionType === 0) return success(metrics);
     const codec = CODECS.get(compressionType);
     if (codec === undefined)
       return failure('UNSUPPORTED_COMPRESSION_TYPE', `unknown compression type ${compressionType}`);
-    const bytesMax = this.pushBytesMax * OPENED_TIMES_MAX;
+    const bytesMax = this.pushBytesMax * DECOMPRESSION_RATIO_MAX;
     const opened = await this.#broker.platform.compressor.decompress(codec, metrics, bytesMax);
     return typeof opened === 'string'
       ? failure('INVALID_RECORD', `failed to decompress the metrics: ${opened}`)
       : success(opened);
   }
 
-  #keep(data: Buffer, client: { instanceId: Uuid; clientId: string }, intervalMs: number): Result<null> {
+  #store(data: Buffer, client: { instanceId: Uuid; clientId: string }, intervalMs: number): Result<null> {
     try {
-      const samples = readMetricsData(data, this.#pushed.roomFor(client.instanceId));
+      const samples = readMetricsData(data, this.#pushed.capacityFor(client.instanceId));
       this.#pushed.replace(client, samples, intervalMs * MISSED_PUSHES);
       return success(null);
     } catch (error) {

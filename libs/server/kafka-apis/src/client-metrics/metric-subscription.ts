@@ -13,7 +13,7 @@ export interface TelemetryClient {
 }
 
 /** A configured client metrics subscription: a config resource of type CLIENT_METRICS. */
-interface WantedMetrics {
+interface ConfiguredSubscription {
   /** A client matches if every pattern matches the full value of its attribute. */
   readonly patterns: readonly { readonly name: keyof TelemetryClient; readonly pattern: TextPattern }[];
   readonly metrics: readonly string[];
@@ -40,7 +40,7 @@ const LOOKED_UP_EVERY_MS = 1000;
 
 /** The configured client metrics subscriptions, cached for at most one second. */
 export class MetricSubscriptions {
-  #wanted: readonly WantedMetrics[] = [];
+  #configured: readonly ConfiguredSubscription[] = [];
   #lookedUpMs = -Infinity;
 
   constructor(private readonly image: () => MetadataImage) {}
@@ -48,10 +48,10 @@ export class MetricSubscriptions {
   /** Combines all subscriptions that match a client: the union of their metrics, at the shortest of their intervals. */
   of(client: TelemetryClient, nowMs: number): MetricSubscription {
     if (nowMs - this.#lookedUpMs >= LOOKED_UP_EVERY_MS) {
-      this.#wanted = wantedMetrics(this.image());
+      this.#configured = configuredSubscriptions(this.image());
       this.#lookedUpMs = nowMs;
     }
-    const matching = this.#wanted.filter(({ patterns }) =>
+    const matching = this.#configured.filter(({ patterns }) =>
       patterns.every(({ name, pattern }) => pattern.matches(client[name])),
     );
     const named = new Set(matching.flatMap(({ metrics }) => metrics));
@@ -62,8 +62,8 @@ export class MetricSubscriptions {
   }
 }
 
-function wantedMetrics(image: MetadataImage): readonly WantedMetrics[] {
-  const wanted: WantedMetrics[] = [];
+function configuredSubscriptions(image: MetadataImage): readonly ConfiguredSubscription[] {
+  const wanted: ConfiguredSubscription[] = [];
   for (const resource of image.configuredResources()) {
     if (resource.type !== 'CLIENT_METRICS') continue;
     const config = image.config(resource);

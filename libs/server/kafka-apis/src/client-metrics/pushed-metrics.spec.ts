@@ -68,13 +68,13 @@ it('exposes the latest push of a client until it expires', () => {
   const meter = { ...noMeter, gauge: (_name: string, _help: string, asked: ReadMetric) => void (read = asked) };
   const pushed = new PushedMetrics(meter, () => nowMs);
   const client = { instanceId: 'AAAAAAAAAAAAAAAAAAAABQ', clientId: 'app' };
-  const room = pushed.roomFor(client.instanceId);
+  const room = pushed.capacityFor(client.instanceId);
   pushed.replace(client, SAMPLES, 100);
   pushed.replace(client, SAMPLES.slice(0, 1), 100);
   const labels = { node_id: 'n1', metric: 'a.rate', client_id: 'app', client_instance_id: client.instanceId };
   expect(read()).toEqual([{ labels, value: 1.5 }]);
-  expect(pushed.roomFor('AAAAAAAAAAAAAAAAAAAABg')).toBe(room - 1);
+  expect(pushed.capacityFor('AAAAAAAAAAAAAAAAAAAABg')).toBe(room - 1);
   nowMs = 100;
   expect(read()).toEqual([]);
-  expect(pushed.roomFor(client.instanceId)).toBe(room);
+  expect(pushed.capacityFor(client.instanceId)).toBe(room);
 });

@@ -28,7 +28,7 @@ export class PushedMetrics {
   }
 
   /** How many data points this client may push, given that they replace its previous ones. */
-  roomFor(client: Uuid): number {
+  capacityFor(client: Uuid): number {
     this.#forgetOld();
     return SAMPLES_MAX - this.#count + (this.#clients.get(client)?.samples.length ?? 0);
   }

@@ -11,7 +11,7 @@ import {
 import { errorCode, NO_EPOCH, timestampMs, ZERO_OFFSET } from '@milena/model';
 import type { QuotaEntity } from '@milena/metadata';
 import { encodeBatch } from '@milena/record-batch';
-import { Budgets, clientLimit } from '@milena/security';
+import { QuotaBuckets, clientLimit } from '@milena/security';
 import { appended, CLIENT, EVENTS, FakeBroker, fetched } from '../testing/fake-broker';
 import { ClientThrottle } from './client-throttle';
 import { createConnectionQuota } from './connection-quota';
@@ -63,7 +63,7 @@ describe('a budget', () => {
   const limit = { perSecond: 1000, sharedBy: 'all' };
 
   it('allows a burst of one window, then the configured rate', () => {
-    const budgets = new Budgets(10_000);
+    const budgets = new QuotaBuckets(10_000);
     expect(budgets.spend(limit, 10_000, 0)).toBe(0);
     expect(budgets.spend(limit, 500, 0)).toBe(500);
     expect(budgets.spend(limit, 0, 500)).toBe(0);
@@ -71,7 +71,7 @@ describe('a budget', () => {
   });
 
   it('caps the throttle time at one window, and carries over the remaining debt', () => {
-    const budgets = new Budgets(1000);
+    const budgets = new QuotaBuckets(1000);
     expect(budgets.spend(limit, 5000, 0)).toBe(1000);
     expect(budgets.spend(limit, 0, 1000)).toBe(1000);
     expect(budgets.spend(limit, 0, 4000)).toBe(0);
@@ -87,9 +87,9 @@ it('a client that exceeds its rate gets a throttle time, and its next requests a
   ]);
   const partition = { partition: 0, fetchOffset: 0, partitionMaxBytes: 10_000 };
   const request = { maxWaitMs: 0, minBytes: 0, topics: [{ topic: EVENTS.name, partitions: [partition] }] };
-  expect((await broker.answer(fetch, 4, { ...request, maxBytes: 10_000, isolationLevel: 0 })).throttleTimeMs).toBe(500);
+  expect((await broker.call(fetch, 4, { ...request, maxBytes: 10_000, isolationLevel: 0 })).throttleTimeMs).toBe(500);
   let isAnswered = false;
-  const next = broker.answer(metadata, 1, { topics: null }).then(() => (isAnswered = true));
+  const next = broker.call(metadata, 1, { topics: null }).then(() => (isAnswered = true));
   await broker.passTime(499);
   expect(isAnswered).toBe(false);
   await broker.passTime(1);
@@ -107,7 +107,7 @@ describe('the controller mutation quota', () => {
     ...{ name, numPartitions, replicationFactor: 1, assignments: [], configs: [] },
   });
   const create = (broker: FakeBroker, version: number, ...topics: ReturnType<typeof topic>[]) =>
-    broker.answer(createTopics, version, { topics, timeoutMs: 1000, validateOnly: false });
+    broker.call(createTopics, version, { topics, timeoutMs: 1000, validateOnly: false });
 
   it('allows the first request that exceeds it, and rejects later ones until it has refilled', async () => {
     const broker = limited();
@@ -128,14 +128,14 @@ describe('the controller mutation quota', () => {
     const broker = limited();
     expect((await create(broker, 5, topic('a', 9), topic('b', 1))).throttleTimeMs).toBe(1000);
     await broker.passTime(1000);
-    const deletion = await broker.answer(deleteTopics, 5, { topicNames: [EVENTS.name, 'nobody'], timeoutMs: 1000 });
+    const deletion = await broker.call(deleteTopics, 5, { topicNames: [EVENTS.name, 'nobody'], timeoutMs: 1000 });
     expect(deletion.responses.map(({ name, errorCode: code }) => [name, code === exceeded])).toEqual([
       [EVENTS.name, true],
       ['nobody', false],
     ]);
     await broker.passTime(1000);
     const more = { topics: [{ name: EVENTS.name, count: 9, assignments: null }], timeoutMs: 1000, validateOnly: false };
-    expect((await broker.answer(createPartitions, 3, more)).results).toMatchObject([{ errorCode: exceeded }]);
+    expect((await broker.call(createPartitions, 3, more)).results).toMatchObject([{ errorCode: exceeded }]);
   });
 });
 
@@ -172,7 +172,7 @@ describe('worker thread time spent on batches', () => {
       return entries.map((entry) => appended(entry, 0));
     };
     const request = { acks: 1, timeoutMs: 1000, topicData, transactionalId: null };
-    return (await broker.answer(produce, 9, request)).throttleTimeMs;
+    return (await broker.call(produce, 9, request)).throttleTimeMs;
   };
 
   it.each([
@@ -187,8 +187,8 @@ describe('worker thread time spent on batches', () => {
     const throttle = new ClientThrottle(new FakeBroker().context);
     const bomber = { connection: CLIENT, clientId: 'app' };
     const other = { connection: { ...CLIENT, id: CLIENT.id + 1 }, clientId: 'app' };
-    throttle.workedElsewhere(bomber, 500, true);
-    throttle.workedElsewhere(other, 5, true);
+    throttle.chargeWorkTime(bomber, 500, true);
+    throttle.chargeWorkTime(other, 5, true);
     expect([bomber, other].map((each) => throttle.before(produce, each) !== undefined)).toEqual([true, false]);
   });
 
@@ -198,7 +198,7 @@ describe('worker thread time spent on batches', () => {
     expect(await pauseAfter(broker, 120, false)).toBe(200);
     const throttle = new ClientThrottle(broker.context);
     const newClient = () => ({ connection: { ...CLIENT }, clientId: 'app' });
-    throttle.workedElsewhere(newClient(), 120, false);
+    throttle.chargeWorkTime(newClient(), 120, false);
     expect([produce, metadata].map((api) => throttle.before(api, newClient()) !== undefined)).toEqual([true, false]);
   });
 });

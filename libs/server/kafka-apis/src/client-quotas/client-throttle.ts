@@ -1,6 +1,6 @@
 import { fetch, produce, shareFetch, type ResponseInputOf } from '@milena/kafka-protocol';
 import { failure, success, type Result } from '@milena/model';
-import { clientLimit, quotaBudgets, type Budgets, type ClientQuotaKey } from '@milena/security';
+import { clientLimit, createQuotaBuckets, type QuotaBuckets, type ClientQuotaKey } from '@milena/security';
 import type { NodeContext } from '../broker-context';
 import type { ClientConnection } from '../client-connection';
 
@@ -29,14 +29,14 @@ export interface Exchange extends ThrottledClient {
  * time, and further requests on the connection are delayed until that time has passed.
  */
 export class ClientThrottle {
-  readonly #budgets: Budgets;
+  readonly #budgets: QuotaBuckets;
   /** Separate from `#budgets`, so that many connections cannot evict the state of quotas. */
-  readonly #wasted: Budgets;
+  readonly #wasted: QuotaBuckets;
   readonly #pausedUntilMs = new WeakMap<ClientConnection, number>();
 
   constructor(private readonly broker: Pick<NodeContext, 'config' | 'platform' | 'image'>) {
-    this.#budgets = quotaBudgets(broker.config.server);
-    this.#wasted = quotaBudgets(broker.config.server);
+    this.#budgets = createQuotaBuckets(broker.config.server);
+    this.#wasted = createQuotaBuckets(broker.config.server);
   }
 
   /**
@@ -68,7 +68,7 @@ export class ClientThrottle {
    * Charges worker thread time spent on a request to `request_percentage`, like event loop time. Time wasted on an
    * invalid batch, such as a decompression bomb, throttles the connection even without a quota.
    */
-  workedElsewhere(client: ThrottledClient, workMs: number, isWasted: boolean): void {
+  chargeWorkTime(client: ThrottledClient, workMs: number, isWasted: boolean): void {
     this.#spend('request_percentage', client, workMs / 10);
     if (!isWasted) return;
     const { connection } = client;
@@ -81,7 +81,7 @@ export class ClientThrottle {
    * THROTTLING_QUOTA_EXCEEDED when the quota was already exceeded. Otherwise the request proceeds and the connection is
    * throttled.
    */
-  mutate(client: ThrottledClient, partitions: number, isStrict: boolean): Result<void> {
+  chargeMutations(client: ThrottledClient, partitions: number, isStrict: boolean): Result<void> {
     if (isStrict && this.#spend('controller_mutation_rate', client, 0) > 0)
       return failure('THROTTLING_QUOTA_EXCEEDED', 'The throttling quota has been exceeded.');
     this.#spend('controller_mutation_rate', client, partitions, !isStrict);

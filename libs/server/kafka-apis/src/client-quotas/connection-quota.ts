@@ -1,4 +1,4 @@
-import { quotaBudgets } from '@milena/security';
+import { createQuotaBuckets } from '@milena/security';
 import type { BrokerContext } from '../broker-context';
 
 const KEY = 'connection_creation_rate';
@@ -12,7 +12,7 @@ export function createConnectionQuota({
   platform,
   image,
 }: Pick<BrokerContext, 'config' | 'platform' | 'image'>): ConnectionQuota {
-  const budgets = quotaBudgets(config.server);
+  const budgets = createQuotaBuckets(config.server);
   return (ip) => {
     if (!image().hasClientQuotas) return 0;
     const perSecond = image().clientQuota({ ip }, KEY) ?? image().clientQuota({ ip: null }, KEY);

@@ -26,7 +26,7 @@ describe('DescribeClientQuotas', () => {
     ['the default of clients', [component('client-id', 1)], false, [2]],
     ['any client, the default too', [component('client-id', 2)], false, [1, 2]],
   ])('finds %s', async (_whom, components, strict, found) => {
-    const { entries } = await broker.answer(describeClientQuotas, 1, { components, strict });
+    const { entries } = await broker.call(describeClientQuotas, 1, { components, strict });
     const named = entries?.map(({ entity }) =>
       Object.fromEntries(entity.map(({ entityType, entityName }) => [entityType, entityName])),
     );
@@ -36,7 +36,7 @@ describe('DescribeClientQuotas', () => {
 
   it('rejects an invalid filter, with null entries', async () => {
     const components = [component('user', 2), component('user', 1)];
-    const answer = await broker.answer(describeClientQuotas, 0, { components, strict: false });
+    const answer = await broker.call(describeClientQuotas, 0, { components, strict: false });
     expect(answer).toMatchObject({ errorCode: errorCode('INVALID_REQUEST'), entries: null });
   });
 });
@@ -57,7 +57,7 @@ it('AlterClientQuotas returns a result per entity, in request order', async () =
     ops: [{ key: 'a', value: 5, remove }],
   });
   const request = { entries: [entry('user'), entry('group'), entry('client-id', true)], validateOnly: false };
-  const { entries } = await broker.answer(alterClientQuotas, 1, request);
+  const { entries } = await broker.call(alterClientQuotas, 1, request);
   expect(entries.map(({ errorCode: code }) => code)).toEqual([
     errorCode('INVALID_REQUEST'),
     errorCode('INVALID_REQUEST'),

@@ -19,7 +19,7 @@ export function quotaFilter({ components, strict }: Request): Result<QuotaFilter
   const wanted = new Map<QuotaEntityType, Component>();
   for (const component of components) {
     const type = QUOTA_ENTITY_TYPES.find((each) => each === component.entityType);
-    const refusal = refusalOf(component, type, wanted);
+    const refusal = componentError(component, type, wanted);
     if (refusal !== undefined) return { ok: false, error: refusal };
     if (type !== undefined) wanted.set(type, component);
   }
@@ -37,7 +37,7 @@ function matches(name: string | null | undefined, { matchType, match }: Componen
   return matchType === ANY || name === match;
 }
 
-function refusalOf(
+function componentError(
   { entityType, matchType, match }: Component,
   type: QuotaEntityType | undefined,
   wanted: ReadonlyMap<QuotaEntityType, Component>,

@@ -15,7 +15,7 @@ export const alterReplicaLogDirsApi: ApiHandler<typeof alterReplicaLogDirs> = {
         const outcomes = topics.get(topic) ?? new Map<number, number>();
         topics.set(topic, outcomes);
         for (const partition of partitions) {
-          outcomes.set(partition, errorCode(broker.logDirectories.place({ topic, partition }, path)));
+          outcomes.set(partition, errorCode(broker.logDirectories.alterReplicaLogDir({ topic, partition }, path)));
         }
       }
     }

@@ -21,7 +21,7 @@ export const apiVersionsApi: ApiHandler<typeof apiVersions> = {
     const { broker, connection, clientTelemetry } = context;
     const response = apiVersionsResponse(request, context, broker.image().broker(broker.nodeId)?.features ?? []);
     if (response.errorCode === 0)
-      clientTelemetry.noteSoftware(connection, request.clientSoftwareName, request.clientSoftwareVersion);
+      clientTelemetry.recordSoftware(connection, request.clientSoftwareName, request.clientSoftwareVersion);
     return response;
   },
 };

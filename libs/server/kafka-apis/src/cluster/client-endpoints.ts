@@ -31,7 +31,7 @@ export function liveEndpoints(image: MetadataImage, listenerName: string): reado
  * when the last broker stops, lists all registered brokers and this one: librdkafka forgets every broker that is not
  * listed, and could not reconnect when the cluster is back.
  */
-export function namedEndpoints(broker: BrokerContext, listenerName: string): readonly ClientEndpoint[] {
+export function metadataEndpoints(broker: BrokerContext, listenerName: string): readonly ClientEndpoint[] {
   const { nodeId, config, lostBrokers } = broker;
   const registered = broker.image().brokers();
   const named =

@@ -29,10 +29,10 @@ describe('UpdateFeatures', () => {
       return { ok: true, value: updateFeaturesRpc.encodeResponse({ result: success(null), metadataOffset }) };
     };
     const update = { feature: 'kraft.version', maxVersionLevel: 1 };
-    const first = await broker.answer(updateFeatures, 0, { featureUpdates: [{ ...update, allowDowngrade: true }] });
+    const first = await broker.call(updateFeatures, 0, { featureUpdates: [{ ...update, allowDowngrade: true }] });
     expect(first).toMatchObject({ errorCode: 0, results: [{ feature: 'kraft.version', errorCode: 0 }] });
     const featureUpdates = [{ ...update, upgradeType: 3 }];
-    expect(await broker.answer(updateFeatures, 2, { featureUpdates, validateOnly: true })).toMatchObject({
+    expect(await broker.call(updateFeatures, 2, { featureUpdates, validateOnly: true })).toMatchObject({
       errorCode: 0,
     });
     const calls = broker.controllerCalls.map(({ request }) => updateFeaturesRpc.decodeRequest(request));
@@ -49,15 +49,15 @@ describe('UpdateFeatures', () => {
       return { ok: true, value: updateFeaturesRpc.encodeResponse({ result, metadataOffset: NO_OFFSET }) };
     };
     const update = { feature: 'a', maxVersionLevel: 9 };
-    const refused = await broker.answer(updateFeatures, 1, { featureUpdates: [{ ...update, upgradeType: 1 }] });
+    const refused = await broker.call(updateFeatures, 1, { featureUpdates: [{ ...update, upgradeType: 1 }] });
     expect(refused).toMatchObject({
       errorCode: errorCode('FEATURE_UPDATE_FAILED'),
       errorMessage: 'no such level',
       results: [],
     });
-    const unknown = await broker.answer(updateFeatures, 2, { featureUpdates: [{ ...update, upgradeType: 4 }] });
+    const unknown = await broker.call(updateFeatures, 2, { featureUpdates: [{ ...update, upgradeType: 4 }] });
     expect(unknown.errorCode).toBe(errorCode('INVALID_UPDATE_VERSION'));
-    expect((await broker.answer(updateFeatures, 2, { featureUpdates: [] })).errorCode).toBe(0);
+    expect((await broker.call(updateFeatures, 2, { featureUpdates: [] })).errorCode).toBe(0);
     expect(broker.controllerCalls).toHaveLength(1);
   });
 });
@@ -70,7 +70,7 @@ describe('UnregisterBroker', () => {
       const result = failure('BROKER_ID_NOT_REGISTERED', `broker ${brokerId} is not registered`);
       return { ok: true, value: unregisterBrokerRpc.encodeResponse({ result, metadataOffset: NO_OFFSET }) };
     };
-    const answer = await broker.answer(unregisterBroker, 0, { brokerId: 7 });
+    const answer = await broker.call(unregisterBroker, 0, { brokerId: 7 });
     expect(answer).toMatchObject({
       errorCode: errorCode('BROKER_ID_NOT_REGISTERED'),
       errorMessage: 'broker 7 is not registered',
@@ -85,7 +85,7 @@ describe('DescribeLogDirs', () => {
     const told = (partitionIndex: number, partitionSize: number) => {
       return { partitionIndex, partitionSize, offsetLag: 2, isFutureKey: partitionIndex === 1 };
     };
-    const all = await broker.answer(describeLogDirs, 4, { topics: null });
+    const all = await broker.call(describeLogDirs, 4, { topics: null });
     const disk = { errorCode: 0, totalBytes: 1000, usableBytes: 400, isCordoned: false };
     expect(all.results).toEqual([
       { ...disk, logDir: '/a', topics: [{ name: EVENTS.name, partitions: [told(0, 70), told(1, 80)] }] },
@@ -96,7 +96,7 @@ describe('DescribeLogDirs', () => {
       { topic: EVENTS.name, partitions: [1, 1] },
       { topic: 'nothing', partitions: [0] },
     ];
-    const { results } = await broker.answer(describeLogDirs, 1, { topics });
+    const { results } = await broker.call(describeLogDirs, 1, { topics });
     expect(results[0]?.topics).toEqual([{ name: EVENTS.name, partitions: [told(1, 80)] }]);
   });
 
@@ -104,7 +104,7 @@ describe('DescribeLogDirs', () => {
     const broker = new FakeBroker();
     const unknown = { ...directory('/a'), space: { totalBytes: Infinity, freeBytes: Infinity } };
     broker.logDirectories = [unknown, { path: '/b', space: undefined, replicas: [] }];
-    const { results } = await broker.answer(describeLogDirs, 4, { topics: null });
+    const { results } = await broker.call(describeLogDirs, 4, { topics: null });
     expect(results).toMatchObject([
       { errorCode: 0, totalBytes: -1, usableBytes: -1 },
       { errorCode: errorCode('KAFKA_STORAGE_ERROR'), logDir: '/b', topics: [] },
@@ -119,7 +119,7 @@ it("UnregisterController returns the controller's result", async () => {
     const result = failure('CONTROLLER_ID_NOT_REGISTERED', `no controller ${controllerId}`);
     return { ok: true, value: unregisterControllerRpc.encodeResponse({ result, metadataOffset: NO_OFFSET }) };
   };
-  const answer = await broker.answer(unregisterController, 0, { controllerId: 7 });
+  const answer = await broker.call(unregisterController, 0, { controllerId: 7 });
   expect(answer).toMatchObject({ errorCode: 136, errorMessage: 'no controller 7' });
 });
 
@@ -130,7 +130,7 @@ it('AlterReplicaLogDirs returns one result per partition, for the last directory
     { path: '/b', topics: [{ name: EVENTS.name, partitions: [0] }] },
     { path: '/a', topics: [{ name: EVENTS.name, partitions: [0, 1, 0] }] },
   ];
-  const { results } = await broker.answer(alterReplicaLogDirs, 2, { dirs });
+  const { results } = await broker.call(alterReplicaLogDirs, 2, { dirs });
   const codes = results.map(({ partitions }) => partitions.map(({ errorCode: code }) => errorName(code)));
   expect(codes).toEqual([['NONE', 'LOG_DIR_NOT_FOUND']]);
 });

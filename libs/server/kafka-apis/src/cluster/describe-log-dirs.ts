@@ -4,7 +4,7 @@ import type { DescribedReplica, DirectoryState } from '@milena/replica-manager';
 import type { ApiHandler } from '../api-handler';
 import { distinctPartitions } from '../distinct-partitions';
 
-type Asked = RequestOf<typeof describeLogDirs>['topics'];
+type RequestedTopics = RequestOf<typeof describeLogDirs>['topics'];
 type DirectoryResult = ResponseInputOf<typeof describeLogDirs>['results'][number];
 type TopicLogs = DirectoryResult['topics'][number];
 
@@ -47,7 +47,7 @@ function knownBytes(bytes: number): number {
   return Number.isFinite(bytes) ? bytes : -1;
 }
 
-function filterOf(asked: Asked): (replica: DescribedReplica) => boolean {
+function filterOf(asked: RequestedTopics): (replica: DescribedReplica) => boolean {
   if (asked === null) return () => true;
   const topics = new Map([...distinctPartitions(asked)].map(([topic, partitions]) => [topic, new Set(partitions)]));
   return ({ topicPartition: { topic, partition } }) => topics.get(topic)?.has(partition) === true;

@@ -19,7 +19,7 @@ type ReplicaResponse = TopicResponse['partitions'][number]['currentVoters'][numb
 export const describeQuorumApi: NodeApiHandler<typeof describeQuorum> = {
   api: describeQuorum,
   async handle({ topics }, { broker, trace }) {
-    if (!asksForMetadataLog(topics)) return { errorCode: 0, topics: topics.map(unknownTopic), nodes: [] };
+    if (!requestsMetadataLog(topics)) return { errorCode: 0, topics: topics.map(unknownTopic), nodes: [] };
     const call = { kind: 'question', timeoutMs: TIMEOUT_MS, ...(trace === undefined ? {} : { trace }) } as const;
     const answer = await broker.quorum.ask(describeQuorumRpc, { type: 'describeQuorum' }, call);
     if (!answer.ok) {
@@ -33,7 +33,7 @@ export const describeQuorumApi: NodeApiHandler<typeof describeQuorum> = {
   },
 };
 
-function asksForMetadataLog(topics: RequestOf<typeof describeQuorum>['topics']): boolean {
+function requestsMetadataLog(topics: RequestOf<typeof describeQuorum>['topics']): boolean {
   const [topic, ...others] = topics;
   const { topic: name, partition } = METADATA_PARTITION;
   const [asked, ...more] = topic?.partitions ?? [];

@@ -23,7 +23,7 @@ describe('DescribeQuorum', () => {
   }
 
   it("returns the leader's view of the quorum and the endpoints of the voters", async () => {
-    const answer = await withQuorum().answer(describeQuorum, 2, { topics: [LOG] });
+    const answer = await withQuorum().call(describeQuorum, 2, { topics: [LOG] });
     const times = { logEndOffset: 10, lastFetchTimestamp: 500, lastCaughtUpTimestamp: 400 };
     const partition = {
       partitionIndex: 0,
@@ -44,19 +44,19 @@ describe('DescribeQuorum', () => {
   });
 
   it('omits fields that older versions lack', async () => {
-    const answer = await withQuorum().answer(describeQuorum, 0, { topics: [LOG] });
+    const answer = await withQuorum().call(describeQuorum, 0, { topics: [LOG] });
     expect(answer.topics[0]?.partitions[0]?.currentVoters).toMatchObject([{ replicaId: 101, lastFetchTimestamp: -1 }]);
     expect(answer.nodes).toEqual([]);
   });
 
   it('rejects any partition other than the metadata log', async () => {
     const other = { topicName: 'events', partitions: [{ partitionIndex: 0 }] };
-    const answer = await withQuorum().answer(describeQuorum, 2, { topics: [other] });
+    const answer = await withQuorum().call(describeQuorum, 2, { topics: [other] });
     expect(answer.topics[0]?.partitions[0]?.errorCode).toBe(errorCode('UNKNOWN_TOPIC_OR_PARTITION'));
   });
 
   it('returns an error if the quorum has no leader', async () => {
-    const answer = await new FakeBroker().answer(describeQuorum, 2, { topics: [LOG] });
+    const answer = await new FakeBroker().call(describeQuorum, 2, { topics: [LOG] });
     expect(answer).toMatchObject({ errorCode: errorCode('LEADER_NOT_AVAILABLE'), topics: [] });
   });
 });
@@ -77,7 +77,7 @@ describe('AddRaftVoter', () => {
       asked = addVoterRpc.decodeRequest(Buffer.from(bytes));
       return success(addVoterRpc.encodeResponse({ type: 'addVoter', ...facts }));
     };
-    const answer = await broker.answer(addRaftVoter, 0, request);
+    const answer = await broker.call(addRaftVoter, 0, request);
     expect(answer).toEqual({ throttleTimeMs: 0, errorCode: 0, errorMessage: null });
     expect(asked).toEqual({
       type: 'addVoter',
@@ -90,7 +90,7 @@ describe('AddRaftVoter', () => {
 
   it('rejects a voter without a controller listener', async () => {
     const listeners = [{ name: 'OTHER', host: 'new', port: 9093 }];
-    const answer = await new FakeBroker().answer(addRaftVoter, 1, { ...request, listeners, ackWhenCommitted: false });
+    const answer = await new FakeBroker().call(addRaftVoter, 1, { ...request, listeners, ackWhenCommitted: false });
     expect(answer.errorCode).toBe(errorCode('INVALID_REQUEST'));
   });
 });
@@ -103,7 +103,7 @@ describe('RemoveRaftVoter', () => {
         removeVoterRpc.encodeResponse({ type: 'removeVoter', ...facts, error: 'VOTER_NOT_FOUND', message: 'not here' }),
       );
     const request = { clusterId: 'cluster', voterId: 104, voterDirectoryId: testUuid(4) };
-    expect(await broker.answer(removeRaftVoter, 0, request)).toEqual({
+    expect(await broker.call(removeRaftVoter, 0, request)).toEqual({
       throttleTimeMs: 0,
       errorCode: errorCode('VOTER_NOT_FOUND'),
       errorMessage: 'not here',

@@ -8,7 +8,7 @@ type VoterChangeResponse = ReturnType<(typeof addVoterRpc | typeof removeVoterRp
 const QUORUM_WAIT_MAX_MS = 60_000;
 
 /** The response to AddRaftVoter and RemoveRaftVoter. */
-export interface VoterChangeAnswer {
+export interface VoterChangeApiResponse {
   readonly throttleTimeMs: 0;
   readonly errorCode: number;
   readonly errorMessage: string | null;
@@ -24,19 +24,19 @@ export async function changeVoters<Request, Response extends VoterChangeResponse
   rpc: Rpc<Request, Response>,
   request: Request,
   { timeoutMs, alreadyMade }: { readonly timeoutMs: number; readonly alreadyMade: ErrorName },
-): Promise<VoterChangeAnswer> {
+): Promise<VoterChangeApiResponse> {
   const answer = await broker.quorum.ask(rpc, request, {
     kind: 'change',
     timeoutMs: Math.min(timeoutMs, QUORUM_WAIT_MAX_MS),
     alreadyMade,
     ...(trace === undefined ? {} : { trace }),
   });
-  if (!answer.ok) return voterChangeRefused(answer.error.code, answer.error.message);
+  if (!answer.ok) return voterChangeError(answer.error.code, answer.error.message);
   const { error, message } = answer.value;
   return { throttleTimeMs: 0, errorCode: errorCode(error), errorMessage: error === 'NONE' ? null : (message ?? null) };
 }
 
 /** An error response to a voter change. */
-export function voterChangeRefused(error: ErrorName, errorMessage: string): VoterChangeAnswer {
+export function voterChangeError(error: ErrorName, errorMessage: string): VoterChangeApiResponse {
   return { throttleTimeMs: 0, errorCode: errorCode(error), errorMessage };
 }

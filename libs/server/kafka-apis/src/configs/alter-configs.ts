@@ -3,7 +3,7 @@ import type { ConfigReplacement } from '@milena/controller';
 import { alterConfigs } from '@milena/kafka-protocol';
 import { success } from '@milena/model';
 import type { NodeApiHandler } from '../api-handler';
-import { alteredConfigs } from './altered-configs';
+import { forwardConfigChanges } from './forward-config-changes';
 
 /** AlterConfigs: replaces all dynamic configs of each resource. Forwarded to the active controller. */
 export const alterConfigsApi: NodeApiHandler<typeof alterConfigs> = {
@@ -17,7 +17,7 @@ export const alterConfigsApi: NodeApiHandler<typeof alterConfigs> = {
         change: (resource: ConfigReplacement['resource']) => success({ resource, entries }),
       };
     });
-    const responses = await alteredConfigs(context, alterConfigsRpc, requested, validateOnly);
+    const responses = await forwardConfigChanges(context, alterConfigsRpc, requested, validateOnly);
     return { throttleTimeMs: 0, responses };
   },
 };

@@ -13,7 +13,7 @@ function broker(config: Readonly<Record<string, string>> = {}) {
   const describeOne = async (resourceType: number, resourceName: string, keys: readonly string[] | null = null) => {
     const resources = [{ resourceType, resourceName, configurationKeys: keys }];
     const request = { resources, includeSynonyms: true, includeDocumentation: true };
-    const { results } = await fake.answer(describeConfigs, 4, request);
+    const { results } = await fake.call(describeConfigs, 4, request);
     return results[0]!;
   };
   return { fake, set, describeOne };
@@ -55,7 +55,7 @@ describe('DescribeConfigs of a topic', () => {
   it('omits synonyms and documentation unless they are requested', async () => {
     const { fake } = broker();
     const resources = [{ resourceType: TOPIC, resourceName: AUDIT.name, configurationKeys: ['retention.ms'] }];
-    const { results } = await fake.answer(describeConfigs, 4, { resources });
+    const { results } = await fake.call(describeConfigs, 4, { resources });
     expect(results[0]?.configs).toMatchObject([{ value: '604800000', synonyms: [], documentation: null }]);
   });
 

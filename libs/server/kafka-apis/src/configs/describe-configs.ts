@@ -1,15 +1,15 @@
 import { serverConfigLayers } from '@milena/broker-lifecycle';
 import {
-  brokerConfigLines,
-  clientMetricsConfigLines,
-  clusterConfigLines,
+  describeBrokerConfigEntries,
+  describeClientMetricsConfigEntries,
+  describeClusterConfigEntries,
   CONFIG_SOURCES,
-  groupConfigLines,
-  topicConfigLines,
-  type ConfigLine,
+  describeGroupConfigEntries,
+  describeTopicConfigEntries,
+  type DescribedConfig,
   type ValueType,
 } from '@milena/config-schema';
-import { topicNameRefusal } from '@milena/controller';
+import { topicNameError } from '@milena/controller';
 import { describeConfigs, type RequestOf, type ResponseInputOf } from '@milena/kafka-protocol';
 import { errorCode, failure, success, unreachable, type Result } from '@milena/model';
 import type { NodeContext } from '../broker-context';
@@ -71,7 +71,7 @@ function resourceResponse(resource: RequestedResource, request: Request, broker:
 function linesOf(
   { resourceType, resourceName: name }: RequestedResource,
   broker: NodeContext,
-): Result<readonly ConfigLine[]> {
+): Result<readonly DescribedConfig[]> {
   const type = configurableType(resourceType);
   if (!type.ok) return type;
   const image = broker.image();
@@ -82,36 +82,40 @@ function linesOf(
       return brokerLines(name, broker);
     case 'GROUP':
       if (name === '') return failure('INVALID_REQUEST', 'the group name must not be empty');
-      return success(groupConfigLines(image.config({ type: 'GROUP', name }), serverConfigLayers(image, broker.config)));
+      return success(
+        describeGroupConfigEntries(image.config({ type: 'GROUP', name }), serverConfigLayers(image, broker.config)),
+      );
     case 'CLIENT_METRICS':
       if (name === '') return failure('INVALID_REQUEST', 'the client metrics subscription name must not be empty');
-      return success(clientMetricsConfigLines(image.config({ type: 'CLIENT_METRICS', name })));
+      return success(describeClientMetricsConfigEntries(image.config({ type: 'CLIENT_METRICS', name })));
     default:
       return unreachable(type.value);
   }
 }
 
-function topicLines(name: string, broker: NodeContext): Result<readonly ConfigLine[]> {
+function topicLines(name: string, broker: NodeContext): Result<readonly DescribedConfig[]> {
   const image = broker.image();
   if (image.topicByName(name) === undefined) {
-    const refusal = topicNameRefusal(name);
+    const refusal = topicNameError(name);
     if (refusal !== undefined) return { ok: false, error: refusal };
     return failure('UNKNOWN_TOPIC_OR_PARTITION', `topic '${name}' does not exist`);
   }
-  return success(topicConfigLines(image.config({ type: 'TOPIC', name }), serverConfigLayers(image, broker.config)));
+  return success(
+    describeTopicConfigEntries(image.config({ type: 'TOPIC', name }), serverConfigLayers(image, broker.config)),
+  );
 }
 
-function brokerLines(name: string, broker: NodeContext): Result<readonly ConfigLine[]> {
+function brokerLines(name: string, broker: NodeContext): Result<readonly DescribedConfig[]> {
   const layers = serverConfigLayers(broker.image(), broker.config);
-  if (name === '') return success(clusterConfigLines(layers.cluster));
-  if (name === String(broker.nodeId)) return success(brokerConfigLines(layers));
+  if (name === '') return success(describeClusterConfigEntries(layers.cluster));
+  if (name === String(broker.nodeId)) return success(describeBrokerConfigEntries(layers));
   return failure(
     'INVALID_REQUEST',
     `broker ${broker.nodeId} cannot describe the configs of broker '${name}'; send the request to that broker`,
   );
 }
 
-function lineResponse(line: ConfigLine, { includeSynonyms, includeDocumentation }: Request): LineResponse {
+function lineResponse(line: DescribedConfig, { includeSynonyms, includeDocumentation }: Request): LineResponse {
   return {
     name: line.name,
     value: line.value ?? null,

@@ -3,7 +3,7 @@ import type { ConfigChange, ConfigChanges, ConfigOperation } from '@milena/contr
 import { incrementalAlterConfigs, type RequestOf } from '@milena/kafka-protocol';
 import { errorCode, success } from '@milena/model';
 import type { NodeApiHandler } from '../api-handler';
-import { alteredConfigs } from './altered-configs';
+import { forwardConfigChanges } from './forward-config-changes';
 
 type RequestedChange = RequestOf<typeof incrementalAlterConfigs>['resources'][number]['configs'][number];
 
@@ -25,7 +25,7 @@ export const incrementalAlterConfigsApi: NodeApiHandler<typeof incrementalAlterC
     }));
     const responses =
       unknown === undefined
-        ? await alteredConfigs(context, incrementalAlterConfigsRpc, requested, validateOnly)
+        ? await forwardConfigChanges(context, incrementalAlterConfigsRpc, requested, validateOnly)
         : resources.map(({ resourceType, resourceName }) => ({
             resourceType,
             resourceName,

@@ -8,7 +8,7 @@ async function listed(version: number, resourceTypes: readonly number[] = []) {
     broker.commit([{ type: 'ConfigRecord', resourceType, resourceName, name, value }]);
   set('GROUP', 'readers', 'consumer.session.timeout.ms', '50000');
   set('CLIENT_METRICS', 'slow', 'interval.ms', '1000');
-  const { configResources } = await broker.answer(listConfigResources, version, { resourceTypes });
+  const { configResources } = await broker.call(listConfigResources, version, { resourceTypes });
   return configResources.map(({ resourceType, resourceName }) => `${resourceType} ${resourceName}`);
 }
 
@@ -23,7 +23,7 @@ describe('ListConfigResources', () => {
   });
 
   it('rejects unknown resource types', async () => {
-    const answer = await new FakeBroker().answer(listConfigResources, 1, { resourceTypes: [7] });
+    const answer = await new FakeBroker().call(listConfigResources, 1, { resourceTypes: [7] });
     expect(answer.errorCode).toBe(errorCode('UNSUPPORTED_VERSION'));
   });
 });

@@ -26,7 +26,7 @@ describe('ConsumerGroupDescribe', () => {
       },
     };
     const request = { groupIds: ['g', 'g', 'gone', ''], includeAuthorizedOperations: false };
-    const { groups } = await fake.answer(consumerGroupDescribe, 1, request);
+    const { groups } = await fake.call(consumerGroupDescribe, 1, request);
     expect(asked).toEqual(['g', 'gone']);
     expect(groups).toMatchObject([
       {
@@ -62,6 +62,6 @@ it('omits subscribed topics that the caller may not describe', async () => {
   const members = GROUP.members.map((member) => ({ ...member, topicNames: [EVENTS.name, 'salaries'] }));
   fake.groups = { describeConsumerGroup: () => Promise.resolve({ ...GROUP, members }) };
   const request = { groupIds: ['g'], includeAuthorizedOperations: false };
-  const { groups } = await fake.answer(consumerGroupDescribe, 1, request);
+  const { groups } = await fake.call(consumerGroupDescribe, 1, request);
   expect(groups).toMatchObject([{ errorCode: 0, members: [{ subscribedTopicNames: [EVENTS.name] }] }]);
 });

@@ -29,14 +29,14 @@ describe('ConsumerGroupHeartbeat', () => {
   it("passes on the changed fields, and returns the member's assignment", async () => {
     const { fake, asked } = broker(JOINED);
     const topicPartitions = [{ topicId: EVENTS.id, partitions: [3] }];
-    expect(await fake.answer(consumerGroupHeartbeat, 1, { ...JOIN, topicPartitions })).toMatchObject({
+    expect(await fake.call(consumerGroupHeartbeat, 1, { ...JOIN, topicPartitions })).toMatchObject({
       errorCode: 0,
       memberId: 'm',
       memberEpoch: 2,
       heartbeatIntervalMs: 5_000,
       assignment: { topicPartitions: [{ topicId: EVENTS.id, partitions: [0, 1] }] },
     });
-    await fake.answer(consumerGroupHeartbeat, 1, { groupId: 'g', memberId: 'm', memberEpoch: 2 });
+    await fake.call(consumerGroupHeartbeat, 1, { groupId: 'g', memberId: 'm', memberEpoch: 2 });
     const client = { clientId: expect.any(String), clientHost: expect.stringMatching(/^\//) };
     expect(asked).toEqual([
       {
@@ -55,29 +55,29 @@ describe('ConsumerGroupHeartbeat', () => {
       { ...acl, resourceType: 'GROUP', resourceName: 'g', operation: 'READ', permissionType: 'ALLOW' },
       { ...acl, resourceType: 'TOPIC', resourceName: 't', operation: 'DESCRIBE', permissionType: 'ALLOW' },
     ]);
-    await fake.answer(consumerGroupHeartbeat, 1, { ...JOIN, subscribedTopicRegex: '.*' });
+    await fake.call(consumerGroupHeartbeat, 1, { ...JOIN, subscribedTopicRegex: '.*' });
     expect(['t', 'salaries'].map((name) => asked[0]?.mayDescribe?.(name))).toEqual([true, false]);
   });
 
   it("returns the coordinator's error and message", async () => {
     const refused = { error: 'FENCED_MEMBER_EPOCH', message: 'why', memberId: '', memberEpoch: 0 } as const;
     const { fake } = broker({ ...refused, heartbeatIntervalMs: 0 });
-    const answer = await fake.answer(consumerGroupHeartbeat, 1, JOIN);
+    const answer = await fake.call(consumerGroupHeartbeat, 1, JOIN);
     expect(answer).toMatchObject({ errorCode: errorCode('FENCED_MEMBER_EPOCH'), errorMessage: 'why', memberId: null });
   });
 
   it('requires a client-generated member id from version 1 on (KIP-1082)', async () => {
     const { fake } = broker(JOINED);
     const nameless = { ...JOIN, memberId: '' };
-    expect(await fake.answer(consumerGroupHeartbeat, 1, nameless)).toMatchObject({
+    expect(await fake.call(consumerGroupHeartbeat, 1, nameless)).toMatchObject({
       errorCode: errorCode('INVALID_REQUEST'),
     });
-    expect(await fake.answer(consumerGroupHeartbeat, 0, nameless)).toMatchObject({ errorCode: 0 });
+    expect(await fake.call(consumerGroupHeartbeat, 0, nameless)).toMatchObject({ errorCode: 0 });
   });
 
   it('is rejected if group.version is not finalized', async () => {
     const { fake, asked } = broker(JOINED, 0);
-    const answer = await fake.answer(consumerGroupHeartbeat, 1, JOIN);
+    const answer = await fake.call(consumerGroupHeartbeat, 1, JOIN);
     expect(answer.errorCode).toBe(errorCode('UNSUPPORTED_VERSION'));
     expect(asked).toEqual([]);
   });

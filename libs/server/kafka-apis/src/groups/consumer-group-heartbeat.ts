@@ -5,7 +5,7 @@ import type { ApiHandler } from '../api-handler';
 import { clientHost } from '../client-host';
 import { distinctPartitions } from '../distinct-partitions';
 import { listedPartitions } from '../listed-partitions';
-import { isProtocolOn } from './group-protocol';
+import { isRebalanceProtocolEnabled } from './group-protocol';
 
 type Request = RequestOf<typeof consumerGroupHeartbeat>;
 
@@ -18,7 +18,7 @@ const LEAVES = -1;
 export const consumerGroupHeartbeatApi: ApiHandler<typeof consumerGroupHeartbeat> = {
   api: consumerGroupHeartbeat,
   async handle(request, { broker, access, apiVersion, clientId, connection, disconnectedMembers }) {
-    if (!isProtocolOn('consumer', broker)) return { errorCode: errorCode('UNSUPPORTED_VERSION') };
+    if (!isRebalanceProtocolEnabled('consumer', broker)) return { errorCode: errorCode('UNSUPPORTED_VERSION') };
     if (request.memberId === '' && request.memberEpoch === JOINS && apiVersion >= OWN_IDS_SINCE) {
       return { errorCode: errorCode('INVALID_REQUEST'), errorMessage: 'the member id must not be empty' };
     }
@@ -27,10 +27,10 @@ export const consumerGroupHeartbeatApi: ApiHandler<typeof consumerGroupHeartbeat
       clientId: clientId ?? '',
       clientHost: clientHost(connection.remoteAddress),
     };
-    disconnectedMembers.heard(request, connection);
+    disconnectedMembers.recordActivity(request, connection);
     const { error, message, memberId, memberEpoch, heartbeatIntervalMs, assigned } =
       await broker.groups.consumerHeartbeat({
-        ...given(request),
+        ...changedFields(request),
         ...member,
         ...(access.isChecked && { mayDescribe: (topic: string) => access.may('DESCRIBE', 'TOPIC', topic) }),
         memberId: request.memberId,
@@ -52,7 +52,7 @@ export const consumerGroupHeartbeatApi: ApiHandler<typeof consumerGroupHeartbeat
 };
 
 /** The fields that the heartbeat sets. Null and -1 mean unchanged since the last heartbeat. */
-function given(request: Request) {
+function changedFields(request: Request) {
   const { instanceId, rackId, rebalanceTimeoutMs, serverAssignor, topicPartitions } = request;
   const { subscribedTopicNames: topicNames, subscribedTopicRegex: topicPattern } = request;
   return {

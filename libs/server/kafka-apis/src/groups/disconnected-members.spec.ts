@@ -12,7 +12,7 @@ function scene(timeoutMs = 500) {
     return {
       join: (memberId: string) =>
         members.joined({ groupId: 'g', memberId }, connection, async () => left.push(memberId)),
-      beat: (memberId: string) => members.heard({ groupId: 'g', memberId }, connection),
+      beat: (memberId: string) => members.recordActivity({ groupId: 'g', memberId }, connection),
       close: () => closing.abort(),
     };
   };

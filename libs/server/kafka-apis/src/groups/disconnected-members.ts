@@ -41,10 +41,10 @@ export class DisconnectedMembers {
   joined(member: Member, connection: ClientConnection, leave: Watched['leave']): void {
     if (this.timeoutMs < 0) return;
     if (!this.#watched.has(keyOf(member))) this.#watched.set(keyOf(member), { leave, among: new Set() });
-    this.heard(member, connection);
+    this.recordActivity(member, connection);
   }
 
-  heard(member: Member, { closed }: ClientConnection): void {
+  recordActivity(member: Member, { closed }: ClientConnection): void {
     if (this.#watched.size === 0) return;
     const key = keyOf(member);
     const watched = this.#watched.get(key);

@@ -19,13 +19,13 @@ describe('FindCoordinator', () => {
     const { fake } = broker();
     const expected = { errorCode: 0, nodeId: 2, host: 'host2', port: 9092 };
     for (const version of [0, 1, 3]) {
-      expect(await fake.answer(findCoordinator, version, { key: 'g' })).toMatchObject(expected);
+      expect(await fake.call(findCoordinator, version, { key: 'g' })).toMatchObject(expected);
     }
   });
 
   it('returns one result per distinct group from version 4 on', async () => {
     const { fake, asked } = broker();
-    const { coordinators } = await fake.answer(findCoordinator, 4, { coordinatorKeys: ['g', '', 'g'] });
+    const { coordinators } = await fake.call(findCoordinator, 4, { coordinatorKeys: ['g', '', 'g'] });
     expect(asked).toEqual(['g', '']);
     expect(coordinators).toMatchObject([
       { key: 'g', errorCode: 0, nodeId: 2 },
@@ -37,21 +37,21 @@ describe('FindCoordinator', () => {
     const { fake, asked } = broker();
     fake.transactions = { locate: () => Promise.resolve(success({ nodeId: 1 })) };
     const expected = { errorCode: 0, nodeId: 1 };
-    expect(await fake.answer(findCoordinator, 2, { key: 't', keyType: 1 })).toMatchObject(expected);
-    const { coordinators } = await fake.answer(findCoordinator, 4, { keyType: 1, coordinatorKeys: ['t'] });
+    expect(await fake.call(findCoordinator, 2, { key: 't', keyType: 1 })).toMatchObject(expected);
+    const { coordinators } = await fake.call(findCoordinator, 4, { keyType: 1, coordinatorKeys: ['t'] });
     expect(coordinators).toMatchObject([expected]);
     expect(asked).toEqual([]);
   });
 
   it('returns a non-retriable error for an invalid share partition key', async () => {
     const { fake } = broker();
-    const { coordinators } = await fake.answer(findCoordinator, 6, { keyType: 2, coordinatorKeys: ['s'] });
+    const { coordinators } = await fake.call(findCoordinator, 6, { keyType: 2, coordinatorKeys: ['s'] });
     expect(coordinators).toMatchObject([{ key: 's', errorCode: errorCode('INVALID_REQUEST'), nodeId: -1 }]);
   });
 
   it("returns a retriable error while the coordinator's broker is not in the image", async () => {
     const { fake } = broker(9);
-    const answer = await fake.answer(findCoordinator, 0, { key: 'g' });
+    const answer = await fake.call(findCoordinator, 0, { key: 'g' });
     expect(answer.errorCode).toBe(errorCode('COORDINATOR_NOT_AVAILABLE'));
   });
 });

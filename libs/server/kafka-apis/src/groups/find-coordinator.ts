@@ -8,7 +8,7 @@ import { mapInSlices } from '../map-in-slices';
 /** Kafka's ids of the coordinator key types. */
 const GROUP = 0;
 const TRANSACTION = 1;
-const SHARED_PARTITION = 2;
+const SHARE_PARTITION = 2;
 /** First version that can look up share coordinators (KIP-932). */
 const SHARES_SINCE = 6;
 /** First version that can look up several keys in one request. */
@@ -22,7 +22,7 @@ export const findCoordinatorApi: ApiHandler<typeof findCoordinator> = {
   async handle(request, context) {
     const coordinators = await mapInSlices(context, requestedKeys(request, context.apiVersion), async (key) => {
       const located = await locate(request.keyType, key, context);
-      return { key, ...answer(located) };
+      return { key, ...coordinatorResponse(located) };
     });
     return context.apiVersion >= BATCHES_SINCE ? { coordinators } : { ...coordinators[0] };
   },
@@ -41,7 +41,7 @@ async function locate(
   { apiVersion, broker, connection }: RequestContext,
 ): Promise<Result<ClientEndpoint>> {
   const coordinators = coordinatorsOf(keyType, key, broker);
-  if (coordinators === undefined || (keyType === SHARED_PARTITION && apiVersion < SHARES_SINCE)) {
+  if (coordinators === undefined || (keyType === SHARE_PARTITION && apiVersion < SHARES_SINCE)) {
     return failure('INVALID_REQUEST', `invalid coordinator key type ${keyType} or key '${key}'`);
   }
   const located = await coordinators.locate(key);
@@ -57,16 +57,16 @@ async function locate(
 function coordinatorsOf(keyType: number, key: string, { groups, transactions, shares }: BrokerContext) {
   if (keyType === GROUP) return groups;
   if (keyType === TRANSACTION) return transactions;
-  return keyType === SHARED_PARTITION && isSharedPartition(key) ? shares.states : undefined;
+  return keyType === SHARE_PARTITION && isSharePartitionKey(key) ? shares.states : undefined;
 }
 
 /** Whether a key has the share partition format `GROUP:TOPIC-ID:PARTITION`. The group id may contain colons. */
-function isSharedPartition(key: string): boolean {
+function isSharePartitionKey(key: string): boolean {
   const [, topicId = ''] = /:([^:]+):\d{1,10}$/.exec(key) ?? [];
   return isUuid(topicId);
 }
 
-function answer(result: Result<ClientEndpoint>): Required<Coordinator> {
+function coordinatorResponse(result: Result<ClientEndpoint>): Required<Coordinator> {
   if (!result.ok) {
     const { code, message } = result.error;
     return { errorCode: errorCode(code), errorMessage: message, nodeId: NO_NODE, host: '', port: -1 };

@@ -35,7 +35,7 @@ describe('DescribeGroups', () => {
   }
 
   it('returns state and members, and describes a duplicate group once', async () => {
-    const { groups } = await broker().answer(describeGroups, 5, {
+    const { groups } = await broker().call(describeGroups, 5, {
       groups: ['g', 'gone', 'g'],
       includeAuthorizedOperations: true,
     });
@@ -63,7 +63,7 @@ describe('DescribeGroups', () => {
   });
 
   it('returns GROUP_ID_NOT_FOUND for an unknown group from version 6 on', async () => {
-    const { groups } = await broker().answer(describeGroups, 6, { groups: ['gone'] });
+    const { groups } = await broker().call(describeGroups, 6, { groups: ['gone'] });
     const code = errorCode('GROUP_ID_NOT_FOUND');
     expect(groups).toMatchObject([{ errorCode: code, errorMessage: 'group gone not found', groupState: 'Dead' }]);
   });
@@ -81,11 +81,11 @@ describe('ListGroups', () => {
       },
     };
     const filters = { statesFilter: ['Stable'], typesFilter: ['classic'] };
-    expect(await broker.answer(listGroups, 5, filters)).toMatchObject({
+    expect(await broker.call(listGroups, 5, filters)).toMatchObject({
       errorCode: 0,
       groups: [{ groupId: 'g', protocolType: 'consumer', groupState: 'Stable', groupType: 'classic' }],
     });
-    await broker.answer(listGroups, 0, {});
+    await broker.call(listGroups, 0, {});
     expect(asked).toEqual([
       { states: ['Stable'], types: ['classic'] },
       { states: [], types: [] },
@@ -105,12 +105,12 @@ describe('DeleteGroups', () => {
     };
     const groupsNames = ['g', 'h', 'h'];
     const code = errorCode('NON_EMPTY_GROUP');
-    const { results } = await broker.answer(deleteGroups, 3, { groupsNames });
+    const { results } = await broker.call(deleteGroups, 3, { groupsNames });
     expect(results).toEqual([
       { groupId: 'g', errorCode: code, errorMessage: 'The group is not empty.' },
       { groupId: 'h', errorCode: 0, errorMessage: null },
     ]);
-    const old = await broker.answer(deleteGroups, 0, { groupsNames });
+    const old = await broker.call(deleteGroups, 0, { groupsNames });
     expect(old.results).toMatchObject([{ errorCode: code, errorMessage: null }, { errorCode: 0 }]);
   });
 });
@@ -132,7 +132,7 @@ describe('OffsetDelete', () => {
       },
     };
     const unknown = errorCode('UNKNOWN_TOPIC_OR_PARTITION');
-    expect(await broker.answer(offsetDelete, 0, { groupId: 'g', topics })).toMatchObject({
+    expect(await broker.call(offsetDelete, 0, { groupId: 'g', topics })).toMatchObject({
       errorCode: 0,
       topics: [
         { partitions: [{ errorCode: errorCode('GROUP_SUBSCRIBED_TO_TOPIC') }, { errorCode: unknown }] },
@@ -146,7 +146,7 @@ describe('OffsetDelete', () => {
     const broker = new FakeBroker();
     broker.groups = { deleteOffsets: () => Promise.resolve({ error: 'GROUP_ID_NOT_FOUND', topics: [] }) };
     const code = errorCode('GROUP_ID_NOT_FOUND');
-    expect(await broker.answer(offsetDelete, 0, { groupId: 'g', topics })).toMatchObject({
+    expect(await broker.call(offsetDelete, 0, { groupId: 'g', topics })).toMatchObject({
       errorCode: code,
       topics: [],
     });

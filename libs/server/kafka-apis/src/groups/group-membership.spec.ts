@@ -17,14 +17,14 @@ describe('SyncGroup', () => {
     };
     const request = { ...MEMBER, assignments: [{ memberId: 'm1', assignment }] };
     const protocol = { protocolType: 'consumer', protocolName: 'range' };
-    expect(await broker.answer(syncGroup, 5, { ...request, ...protocol })).toMatchObject({ ...protocol, assignment });
-    expect(await broker.answer(syncGroup, 0, request)).toMatchObject({ errorCode: 0, assignment });
+    expect(await broker.call(syncGroup, 5, { ...request, ...protocol })).toMatchObject({ ...protocol, assignment });
+    expect(await broker.call(syncGroup, 0, request)).toMatchObject({ errorCode: 0, assignment });
     expect(asked).toEqual([{ ...request, ...protocol }, request]);
   });
 
   it('is rejected from version 5 on without the protocol type and name (KIP-559)', async () => {
     const request = { ...MEMBER, assignments: [], protocolType: 'consumer' };
-    const { errorCode: error } = await new FakeBroker().answer(syncGroup, 5, request);
+    const { errorCode: error } = await new FakeBroker().call(syncGroup, 5, request);
     expect(error).toBe(errorCode('INCONSISTENT_GROUP_PROTOCOL'));
   });
 });
@@ -39,8 +39,8 @@ describe('Heartbeat', () => {
         return Promise.resolve({ error: 'REBALANCE_IN_PROGRESS' });
       },
     };
-    const answer = await broker.answer(heartbeat, 3, { ...MEMBER, groupInstanceId: 'static' });
-    await broker.answer(heartbeat, 0, MEMBER);
+    const answer = await broker.call(heartbeat, 3, { ...MEMBER, groupInstanceId: 'static' });
+    await broker.call(heartbeat, 0, MEMBER);
     expect(answer.errorCode).toBe(errorCode('REBALANCE_IN_PROGRESS'));
     expect(asked).toEqual([{ ...MEMBER, groupInstanceId: 'static' }, MEMBER]);
   });
@@ -66,8 +66,8 @@ describe('LeaveGroup', () => {
 
   it('of one member returns its error at the top level before version 3', async () => {
     const { fake } = broker();
-    expect((await fake.answer(leaveGroup, 2, { groupId: 'g', memberId: 'm1' })).errorCode).toBe(0);
-    const gone = await fake.answer(leaveGroup, 0, { groupId: 'g', memberId: 'gone' });
+    expect((await fake.call(leaveGroup, 2, { groupId: 'g', memberId: 'm1' })).errorCode).toBe(0);
+    const gone = await fake.call(leaveGroup, 0, { groupId: 'g', memberId: 'gone' });
     expect(gone.errorCode).toBe(errorCode('UNKNOWN_MEMBER_ID'));
   });
 
@@ -77,7 +77,7 @@ describe('LeaveGroup', () => {
       { memberId: 'm1', reason: 'bye' },
       { memberId: '', groupInstanceId: 'static' },
     ];
-    expect(await fake.answer(leaveGroup, 5, { groupId: 'g', members })).toMatchObject({
+    expect(await fake.call(leaveGroup, 5, { groupId: 'g', members })).toMatchObject({
       errorCode: 0,
       members: [
         { memberId: 'm1', groupInstanceId: null, errorCode: 0 },
@@ -91,7 +91,7 @@ describe('LeaveGroup', () => {
     const fake = new FakeBroker();
     fake.groups = { leaveGroup: () => Promise.resolve({ error: 'NOT_COORDINATOR', members: [] }) };
     const code = errorCode('NOT_COORDINATOR');
-    expect((await fake.answer(leaveGroup, 1, { groupId: 'g', memberId: 'm1' })).errorCode).toBe(code);
-    expect(await fake.answer(leaveGroup, 3, { groupId: 'g', members: [] })).toMatchObject({ errorCode: code });
+    expect((await fake.call(leaveGroup, 1, { groupId: 'g', memberId: 'm1' })).errorCode).toBe(code);
+    expect(await fake.call(leaveGroup, 3, { groupId: 'g', members: [] })).toMatchObject({ errorCode: code });
   });
 });

@@ -8,7 +8,7 @@ const FEATURES = { consumer: GROUP_VERSION_FEATURE, streams: STREAMS_VERSION_FEA
  * Whether a rebalance protocol is enabled: its feature must be finalized, and `group.coordinator.rebalance.protocols`
  * on this broker must list it.
  */
-export function isProtocolOn(protocol: keyof typeof FEATURES, { image, config }: BrokerContext): boolean {
+export function isRebalanceProtocolEnabled(protocol: keyof typeof FEATURES, { image, config }: BrokerContext): boolean {
   const isAllowed = config.server.list('group.coordinator.rebalance.protocols').includes(protocol);
   return isAllowed && image().featureLevel(FEATURES[protocol]) > 0;
 }

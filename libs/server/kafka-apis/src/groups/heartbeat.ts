@@ -6,7 +6,7 @@ import type { ApiHandler } from '../api-handler';
 export const heartbeatApi: ApiHandler<typeof heartbeat> = {
   api: heartbeat,
   async handle({ groupInstanceId, ...request }, { broker, connection, disconnectedMembers }) {
-    disconnectedMembers.heard(request, connection);
+    disconnectedMembers.recordActivity(request, connection);
     const { error } = await broker.groups.heartbeat({
       ...request,
       ...(groupInstanceId === null ? {} : { groupInstanceId }),

@@ -37,7 +37,7 @@ function broker(response: JoinGroupResponse = REFUSED) {
 describe('JoinGroup', () => {
   it('passes on every field of the latest version', async () => {
     const { fake, asked } = broker();
-    await fake.answer(joinGroup, 9, REQUEST);
+    await fake.call(joinGroup, 9, REQUEST);
     expect(asked).toEqual([
       {
         ...REQUEST,
@@ -51,22 +51,22 @@ describe('JoinGroup', () => {
 
   it('uses defaults for fields that old versions lack', async () => {
     const { fake, asked } = broker();
-    await fake.answer(joinGroup, 0, REQUEST);
+    await fake.call(joinGroup, 0, REQUEST);
     expect(asked[0]).toMatchObject({
       rebalanceTimeoutMs: 6000,
       requiresKnownMemberId: false,
       supportsSkippingAssignment: false,
     });
     expect(asked[0]).not.toHaveProperty('groupInstanceId');
-    await fake.answer(joinGroup, 4, REQUEST);
+    await fake.call(joinGroup, 4, REQUEST);
     expect(asked[1]).toMatchObject({ rebalanceTimeoutMs: 60_000, requiresKnownMemberId: true });
   });
 
   it('without a generation, returns an empty protocol name before version 7 and null from then on', async () => {
     const { fake } = broker();
     const refused = { errorCode: errorCode('MEMBER_ID_REQUIRED'), generationId: -1, memberId: 'm1', members: [] };
-    expect(await fake.answer(joinGroup, 6, REQUEST)).toMatchObject({ ...refused, protocolName: '' });
-    expect(await fake.answer(joinGroup, 7, REQUEST)).toMatchObject({ ...refused, protocolName: null });
+    expect(await fake.call(joinGroup, 6, REQUEST)).toMatchObject({ ...refused, protocolName: '' });
+    expect(await fake.call(joinGroup, 7, REQUEST)).toMatchObject({ ...refused, protocolName: null });
   });
 
   it('returns all members to the group leader', async () => {
@@ -84,7 +84,7 @@ describe('JoinGroup', () => {
         { memberId: 'm2', groupInstanceId: 'static', metadata },
       ],
     });
-    expect(await fake.answer(joinGroup, 9, REQUEST)).toMatchObject({
+    expect(await fake.call(joinGroup, 9, REQUEST)).toMatchObject({
       errorCode: 0,
       generationId: 3,
       protocolType: 'consumer',

@@ -15,7 +15,7 @@ export const joinGroupApi: ApiHandler<typeof joinGroup> = {
   api: joinGroup,
   async handle(request, { broker, apiVersion, clientId, connection, disconnectedMembers }) {
     const { groupId, groupInstanceId, reason } = request;
-    disconnectedMembers.heard(request, connection);
+    disconnectedMembers.recordActivity(request, connection);
     const joined = await broker.groups.joinGroup({
       groupId,
       memberId: request.memberId,

@@ -32,7 +32,7 @@ describe('OffsetCommit', () => {
       { name: 'nosuch', partitions: [commitOf(0)] },
       { name: EVENTS.name, partitions: [commitOf(9), commitOf(1)] },
     ];
-    const answer = await fake.answer(offsetCommit, 8, { ...MEMBER, groupInstanceId: 'static', topics });
+    const answer = await fake.call(offsetCommit, 8, { ...MEMBER, groupInstanceId: 'static', topics });
     const unknown = errorCode('UNKNOWN_TOPIC_OR_PARTITION');
     expect(answer.topics).toMatchObject([
       { name: 'nosuch', partitions: [{ partitionIndex: 0, errorCode: unknown }] },
@@ -51,7 +51,7 @@ describe('OffsetCommit', () => {
 
   it('does not call the coordinator if no partition exists', async () => {
     const { fake, asked } = broker();
-    await fake.answer(offsetCommit, 8, { ...MEMBER, topics: [{ name: 'nosuch', partitions: [commitOf(0)] }] });
+    await fake.call(offsetCommit, 8, { ...MEMBER, topics: [{ name: 'nosuch', partitions: [commitOf(0)] }] });
     expect(asked).toEqual([]);
   });
 
@@ -61,7 +61,7 @@ describe('OffsetCommit', () => {
       { topicId: AUDIT.id, partitions: [commitOf(0)] },
       { topicId: testUuid(99), partitions: [commitOf(0)] },
     ];
-    const answer = await fake.answer(offsetCommit, 10, { ...MEMBER, topics });
+    const answer = await fake.call(offsetCommit, 10, { ...MEMBER, topics });
     expect(answer.topics).toMatchObject([
       { topicId: AUDIT.id, partitions: [{ errorCode: 0 }] },
       { topicId: testUuid(99), partitions: [{ errorCode: errorCode('UNKNOWN_TOPIC_ID') }] },
@@ -72,8 +72,8 @@ describe('OffsetCommit', () => {
   it('passes on the retention time of old versions, unless it is the default', async () => {
     const { fake, asked } = broker();
     const topics = [{ name: AUDIT.name, partitions: [commitOf(0)] }];
-    await fake.answer(offsetCommit, 2, { ...MEMBER, retentionTimeMs: 5000, topics });
-    await fake.answer(offsetCommit, 4, { ...MEMBER, topics });
+    await fake.call(offsetCommit, 2, { ...MEMBER, retentionTimeMs: 5000, topics });
+    await fake.call(offsetCommit, 4, { ...MEMBER, topics });
     expect(asked[0]).toMatchObject({ retentionTimeMs: 5000 });
     expect(asked[1]).not.toHaveProperty('retentionTimeMs');
   });
@@ -82,7 +82,7 @@ describe('OffsetCommit', () => {
     const { fake } = broker('GROUP_ID_NOT_FOUND');
     const topics = [{ name: AUDIT.name, topicId: AUDIT.id, partitions: [commitOf(0)] }];
     const errorIn = async (version: number) =>
-      (await fake.answer(offsetCommit, version, { ...MEMBER, topics })).topics[0]?.partitions[0]?.errorCode;
+      (await fake.call(offsetCommit, version, { ...MEMBER, topics })).topics[0]?.partitions[0]?.errorCode;
     expect(await errorIn(8)).toBe(errorCode('ILLEGAL_GENERATION'));
     expect(await errorIn(9)).toBe(errorCode('GROUP_ID_NOT_FOUND'));
   });

@@ -28,28 +28,28 @@ describe('OffsetFetch of one group', () => {
   it('returns the requested partitions', async () => {
     const { fake, asked } = broker(found());
     const topics = [{ name: AUDIT.name, partitionIndexes: [0] }];
-    expect(await fake.answer(offsetFetch, 1, { groupId: 'g', topics })).toMatchObject({
+    expect(await fake.call(offsetFetch, 1, { groupId: 'g', topics })).toMatchObject({
       topics: [{ name: AUDIT.name, partitions: [{ ...SHOWN, committedLeaderEpoch: -1 }] }],
     });
-    expect(await fake.answer(offsetFetch, 7, { groupId: 'g', topics })).toMatchObject({
+    expect(await fake.call(offsetFetch, 7, { groupId: 'g', topics })).toMatchObject({
       topics: [{ name: AUDIT.name, partitions: [{ ...SHOWN, committedLeaderEpoch: 5 }] }],
       errorCode: 0,
     });
     expect(asked[0]).toEqual({ groupId: 'g', requireStable: false, topics: [{ topic: AUDIT.name, partitions: [0] }] });
-    await fake.answer(offsetFetch, 7, { groupId: 'g', topics, requireStable: true });
+    await fake.call(offsetFetch, 7, { groupId: 'g', topics, requireStable: true });
     expect(asked.at(-1)?.requireStable).toBe(true);
   });
 
   it('returns a repeated topic or partition once', async () => {
     const { fake, asked } = broker(found());
     const topics = [[0, 0], [0]].map((partitionIndexes) => ({ name: AUDIT.name, partitionIndexes }));
-    expect((await fake.answer(offsetFetch, 7, { groupId: 'g', topics })).topics).toHaveLength(1);
+    expect((await fake.call(offsetFetch, 7, { groupId: 'g', topics })).topics).toHaveLength(1);
     expect(asked[0]?.topics).toEqual([{ topic: AUDIT.name, partitions: [0] }]);
   });
 
   it('returns all offsets if no topics are requested, including those of deleted topics', async () => {
     const { fake, asked } = broker(found('gone'));
-    expect(await fake.answer(offsetFetch, 2, { groupId: 'g', topics: null })).toMatchObject({
+    expect(await fake.call(offsetFetch, 2, { groupId: 'g', topics: null })).toMatchObject({
       topics: [{ name: 'gone', partitions: [SHOWN] }],
     });
     expect(asked).toEqual([{ groupId: 'g', requireStable: false }]);
@@ -59,8 +59,8 @@ describe('OffsetFetch of one group', () => {
     const { fake } = broker(LOADING);
     const code = errorCode('COORDINATOR_LOAD_IN_PROGRESS');
     const request = { groupId: 'g', topics: [{ name: AUDIT.name, partitionIndexes: [0, 1] }] };
-    expect(await fake.answer(offsetFetch, 2, request)).toMatchObject({ topics: [], errorCode: code });
-    expect((await fake.answer(offsetFetch, 1, request)).topics).toMatchObject([
+    expect(await fake.call(offsetFetch, 2, request)).toMatchObject({ topics: [], errorCode: code });
+    expect((await fake.call(offsetFetch, 1, request)).topics).toMatchObject([
       { partitions: [{ errorCode: code, committedOffset: -1 }, { errorCode: code }] },
     ]);
   });
@@ -73,7 +73,7 @@ describe('OffsetFetch of several groups', () => {
       { groupId: 'g', topics: [{ name: AUDIT.name, partitionIndexes: [0] }] },
       { groupId: 'h', topics: null },
     ];
-    const answer = await fake.answer(offsetFetch, 8, { groups });
+    const answer = await fake.call(offsetFetch, 8, { groups });
     expect(answer.groups).toMatchObject([
       { groupId: 'g', errorCode: 0, topics: [{ name: AUDIT.name, partitions: [SHOWN] }] },
       { groupId: 'h', errorCode: 0, topics: [{ name: AUDIT.name, partitions: [SHOWN] }] },
@@ -91,7 +91,7 @@ describe('OffsetFetch of several groups', () => {
       { groupId: 'g', topics },
       { groupId: 'h', topics: null },
     ];
-    const answer = await fake.answer(offsetFetch, 10, { groups });
+    const answer = await fake.call(offsetFetch, 10, { groups });
     expect(answer.groups).toMatchObject([
       {
         topics: [
@@ -107,7 +107,7 @@ describe('OffsetFetch of several groups', () => {
   it('returns an error per group', async () => {
     const { fake } = broker(LOADING);
     const groups = [{ groupId: 'g', topics: [{ name: EVENTS.name, partitionIndexes: [0] }] }];
-    expect((await fake.answer(offsetFetch, 9, { groups })).groups).toMatchObject([
+    expect((await fake.call(offsetFetch, 9, { groups })).groups).toMatchObject([
       { groupId: 'g', errorCode: errorCode('COORDINATOR_LOAD_IN_PROGRESS'), topics: [] },
     ]);
   });

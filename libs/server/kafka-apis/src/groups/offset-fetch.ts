@@ -65,7 +65,9 @@ async function fetchGroup(
 ): Promise<GroupResponse> {
   const image = broker.image();
   const named =
-    topics === null ? undefined : eachOnce(topics).map((topic) => ({ topic, name: nameOf(topic, image, version) }));
+    topics === null
+      ? undefined
+      : mergeDuplicates(topics).map((topic) => ({ topic, name: nameOf(topic, image, version) }));
   const wanted = named?.flatMap(({ topic, name }) =>
     name === undefined ? [] : [{ topic: name, partitions: topic.partitionIndexes }],
   );
@@ -77,12 +79,12 @@ async function fetchGroup(
     ...(wanted === undefined ? {} : { topics: wanted }),
   });
   if (fetched.error !== 'NONE') return { groupId, topics: [], errorCode: errorCode(fetched.error) };
-  const shown = named === undefined ? everything(fetched, image, version) : asAsked(named, fetched.topics);
+  const shown = named === undefined ? allOffsets(fetched, image, version) : requestedOffsets(named, fetched.topics);
   return { groupId, topics: shown, errorCode: 0 };
 }
 
 /** Merges repeated topics and partitions, each of which would repeat its offsets and their metadata in the response. */
-function eachOnce(topics: readonly RequestedTopic[]): readonly RequestedTopic[] {
+function mergeDuplicates(topics: readonly RequestedTopic[]): readonly RequestedTopic[] {
   const merged = new Map<string, { readonly topic: RequestedTopic; readonly indexes: Set<number> }>();
   for (const topic of topics) {
     const key = topic.name || topic.topicId;
@@ -102,7 +104,7 @@ function nameOf({ name, topicId }: RequestedTopic, image: MetadataImage, version
 }
 
 /** All committed offsets of a group. Versions that use topic ids omit deleted topics, which have no id. */
-function everything({ topics }: FetchOffsetsResponse, image: MetadataImage, version: number): readonly TopicResponse[] {
+function allOffsets({ topics }: FetchOffsetsResponse, image: MetadataImage, version: number): readonly TopicResponse[] {
   return topics.flatMap(({ topic, partitions }): TopicResponse[] => {
     const topicId = image.topicByName(topic)?.id;
     if (version >= TOPIC_IDS_SINCE && topicId === undefined) return [];
@@ -110,7 +112,7 @@ function everything({ topics }: FetchOffsetsResponse, image: MetadataImage, vers
   });
 }
 
-function asAsked(
+function requestedOffsets(
   named: readonly { readonly topic: RequestedTopic; readonly name: string | undefined }[],
   fetched: readonly FetchedOffsets[],
 ): readonly TopicResponse[] {

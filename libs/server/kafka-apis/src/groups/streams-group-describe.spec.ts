@@ -30,7 +30,7 @@ describe('StreamsGroupDescribe', () => {
     fake.commit([{ type: 'FeatureLevelRecord', name: 'streams.version', featureLevel: 1 }]);
     fake.groups = { describeStreamsGroup: () => Promise.resolve(GROUP) };
     const request = { groupIds: ['g', 'g', ''], includeAuthorizedOperations: false };
-    const { groups } = await fake.answer(streamsGroupDescribe, 1, request);
+    const { groups } = await fake.call(streamsGroupDescribe, 1, request);
     expect(groups).toMatchObject([
       {
         ...{ errorCode: 0, groupId: 'g', groupState: 'Stable', groupEpoch: 3, assignorName: 'sticky' },

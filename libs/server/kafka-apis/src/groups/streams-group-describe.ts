@@ -3,7 +3,7 @@ import type { DescribedStreamsMember, StreamsGroupDescription } from '@milena/gr
 import { NO_AUTHORIZED_OPERATIONS, streamsGroupDescribe, type ResponseInputOf } from '@milena/kafka-protocol';
 import { errorCode, errorInfo, type ErrorName } from '@milena/model';
 import type { ApiHandler } from '../api-handler';
-import { isProtocolOn } from './group-protocol';
+import { isRebalanceProtocolEnabled } from './group-protocol';
 import { listedOffsets } from './task-offsets';
 import { mapInSlices } from '../map-in-slices';
 
@@ -16,7 +16,7 @@ export const streamsGroupDescribeApi: ApiHandler<typeof streamsGroupDescribe> = 
     const { broker, access } = context;
     const operations = (groupId: string): number =>
       includeAuthorizedOperations ? access.operationBits('GROUP', groupId) : NO_AUTHORIZED_OPERATIONS;
-    const isOn = isProtocolOn('streams', broker);
+    const isOn = isRebalanceProtocolEnabled('streams', broker);
     const groups = await mapInSlices(context, new Set(groupIds), async (groupId): Promise<GroupResponse> => {
       if (!isOn) return failed(groupId, 'UNSUPPORTED_VERSION');
       if (groupId === '') return failed(groupId, 'INVALID_GROUP_ID');

@@ -42,7 +42,7 @@ describe('StreamsGroupHeartbeat', () => {
     });
     const tasks = { activeTasks: [{ subtopologyId: '0', partitions: [3] }], standbyTasks: [], warmupTasks: [] };
     const offsets = { taskOffsets: [{ subtopologyId: '0', partition: 3, offset: 7 }] };
-    const answer = await fake.answer(streamsGroupHeartbeat, 1, { ...BEAT, ...tasks, ...offsets });
+    const answer = await fake.call(streamsGroupHeartbeat, 1, { ...BEAT, ...tasks, ...offsets });
     expect(answer).toMatchObject({
       ...{ errorCode: 0, memberId: 'm', memberEpoch: 2, heartbeatIntervalMs: 5_000, endpointInformationEpoch: 1 },
       activeTasks: [{ subtopologyId: '0', partitions: [0, 1] }],
@@ -74,15 +74,15 @@ describe('StreamsGroupHeartbeat', () => {
       });
       return { ok: true, value: response };
     };
-    const first = await fake.answer(streamsGroupHeartbeat, 1, JOIN);
+    const first = await fake.call(streamsGroupHeartbeat, 1, JOIN);
     expect(first.status).toEqual([{ statusCode: 3, statusDetail: 'missing' }]);
     const [call] = fake.controllerCalls;
     expect(createTopicsRpc.decodeRequest(call?.request ?? Buffer.alloc(0)).topics).toMatchObject([
       { name: 'kept', partitions: 2, replicationFactor: -1, configs: [{ name: 'a', value: 'b' }] },
     ]);
-    const second = await fake.answer(streamsGroupHeartbeat, 1, BEAT);
+    const second = await fake.call(streamsGroupHeartbeat, 1, BEAT);
     expect(second.status?.[0]?.statusDetail).toBe('missing; Creation failed: kept (no).');
-    const third = await fake.answer(streamsGroupHeartbeat, 1, BEAT);
+    const third = await fake.call(streamsGroupHeartbeat, 1, BEAT);
     expect(third.status?.[0]?.statusDetail).toContain('Creation failed');
   });
 
@@ -90,7 +90,7 @@ describe('StreamsGroupHeartbeat', () => {
     const { fake, asked } = broker();
     for (const name of ['__consumer_offsets', 'a b']) {
       const topology = { epoch: 0, subtopologies: [{ ...SUBTOPOLOGY, repartitionSinkTopics: [name] }] };
-      const answer = await fake.answer(streamsGroupHeartbeat, 1, { ...JOIN, topology });
+      const answer = await fake.call(streamsGroupHeartbeat, 1, { ...JOIN, topology });
       expect(answer.errorCode).toBe(errorCode('STREAMS_INVALID_TOPOLOGY'));
     }
     expect(asked).toEqual([]);
@@ -98,13 +98,13 @@ describe('StreamsGroupHeartbeat', () => {
 
   it("returns the coordinator's error and message", async () => {
     const { fake } = broker({ error: 'FENCED_MEMBER_EPOCH', message: 'why' });
-    const answer = await fake.answer(streamsGroupHeartbeat, 0, BEAT);
+    const answer = await fake.call(streamsGroupHeartbeat, 0, BEAT);
     expect(answer).toMatchObject({ errorCode: errorCode('FENCED_MEMBER_EPOCH'), errorMessage: 'why', memberId: '' });
   });
 
   it('is rejected if streams.version is not finalized', async () => {
     const { fake, asked } = broker({}, 0);
-    const answer = await fake.answer(streamsGroupHeartbeat, 1, JOIN);
+    const answer = await fake.call(streamsGroupHeartbeat, 1, JOIN);
     expect(answer.errorCode).toBe(errorCode('UNSUPPORTED_VERSION'));
     expect(asked).toEqual([]);
   });
@@ -114,7 +114,7 @@ describe('StreamsGroupTopologyDescriptionUpdate', () => {
   it('is rejected because there is no topology description plugin', async () => {
     const topologyDescription = { subtopologies: [], globalStores: [] };
     const request = { groupId: 'g', memberId: 'm', topologyEpoch: 0, topologyDescription };
-    const answer = await new FakeBroker().answer(streamsGroupTopologyDescriptionUpdate, 0, request);
+    const answer = await new FakeBroker().call(streamsGroupTopologyDescriptionUpdate, 0, request);
     expect(answer.errorCode).toBe(errorCode('UNSUPPORTED_VERSION'));
   });
 });

@@ -1,4 +1,4 @@
-import { topicNameRefusal } from '@milena/controller';
+import { topicNameError } from '@milena/controller';
 import { decodeTasks, encodeTasks, type InternalTopic } from '@milena/group-metadata';
 import type { StreamsHeartbeatResponse, StreamsStatusCode } from '@milena/groups';
 import { streamsGroupHeartbeat, type RequestOf, type ResponseInputOf } from '@milena/kafka-protocol';
@@ -6,7 +6,7 @@ import { isInternalTopic } from '@milena/metadata';
 import { errorCode, errorInfo } from '@milena/model';
 import type { ApiHandler } from '../api-handler';
 import { clientHost } from '../client-host';
-import { isProtocolOn } from './group-protocol';
+import { isRebalanceProtocolEnabled } from './group-protocol';
 import { offsetsFrom } from './task-offsets';
 
 type Request = RequestOf<typeof streamsGroupHeartbeat>;
@@ -35,15 +35,18 @@ const STATUS_CODES: Readonly<Record<StreamsStatusCode, number>> = {
 export const streamsGroupHeartbeatApi: ApiHandler<typeof streamsGroupHeartbeat> = {
   api: streamsGroupHeartbeat,
   async handle(request, { broker, apiVersion, clientId, connection, topicAutoCreation, access }) {
-    if (!isProtocolOn('streams', broker)) return refused('UNSUPPORTED_VERSION');
+    if (!isRebalanceProtocolEnabled('streams', broker)) return errorResponse('UNSUPPORTED_VERSION');
     const { activeTasks, standbyTasks, warmupTasks } = request;
     const roles = [activeTasks, standbyTasks, warmupTasks].filter((tasks) => tasks !== null);
     if (roles.length % 3 !== 0)
-      return refused('INVALID_REQUEST', 'active, standby and warm-up tasks must be either all null or all non-null');
+      return errorResponse(
+        'INVALID_REQUEST',
+        'active, standby and warm-up tasks must be either all null or all non-null',
+      );
     const problem = topicProblem(request);
-    if (problem !== undefined) return refused('STREAMS_INVALID_TOPOLOGY', problem);
+    if (problem !== undefined) return errorResponse('STREAMS_INVALID_TOPOLOGY', problem);
     const answer = await broker.groups.streamsHeartbeat({
-      ...given(request),
+      ...changedFields(request),
       groupId: request.groupId,
       memberId: request.memberId,
       memberEpoch: request.memberEpoch,
@@ -53,7 +56,7 @@ export const streamsGroupHeartbeatApi: ApiHandler<typeof streamsGroupHeartbeat> 
       clientId: clientId ?? '',
       clientHost: clientHost(connection.remoteAddress),
     });
-    if (answer.error !== 'NONE') return refused(answer.error, answer.message);
+    if (answer.error !== 'NONE') return errorResponse(answer.error, answer.message);
     const missing = answer.missingTopics.map(creatable);
     const forbidden = new Set(missing.filter(({ name }) => access.topicDenial('CREATE', name)));
     const failures = topicAutoCreation.begin(
@@ -64,7 +67,7 @@ export const streamsGroupHeartbeatApi: ApiHandler<typeof streamsGroupHeartbeat> 
   },
 };
 
-function refused(error: StreamsHeartbeatResponse['error'], message?: string): Response {
+function errorResponse(error: StreamsHeartbeatResponse['error'], message?: string): Response {
   return { errorCode: errorCode(error), errorMessage: message ?? errorInfo(error).text, status: [] };
 }
 
@@ -101,7 +104,7 @@ function accepted(answer: StreamsHeartbeatResponse, failures: readonly string[])
 }
 
 /** The fields that the heartbeat sets. Null and -1 mean unchanged since the last heartbeat. */
-function given(request: Request) {
+function changedFields(request: Request) {
   const { instanceId, rackId, rebalanceTimeoutMs, topology, processId, userEndpoint, clientTags } = request;
   const { activeTasks, standbyTasks, warmupTasks, taskOffsets, taskEndOffsets } = request;
   const hasTasks = activeTasks !== null && standbyTasks !== null && warmupTasks !== null;
@@ -132,7 +135,7 @@ function topicProblem({ topology }: Request): string | undefined {
   const prohibited = [...new Set(names)].filter(isInternalTopic);
   if (prohibited.length > 0)
     return `Use of Kafka internal topics ${prohibited.join(',')} in a Kafka Streams topology is prohibited.`;
-  const invalid = [...new Set(names)].filter((name) => topicNameRefusal(name) !== undefined);
+  const invalid = [...new Set(names)].filter((name) => topicNameError(name) !== undefined);
   return invalid.length === 0 ? undefined : `Topic names ${invalid.join(',')} are not valid topic names.`;
 }
 

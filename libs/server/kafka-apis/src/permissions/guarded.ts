@@ -1,11 +1,11 @@
-import { refusalOf, type Api } from '@milena/kafka-protocol';
+import { errorResponseOf, type Api } from '@milena/kafka-protocol';
 import { errorName, invariant } from '@milena/model';
 import { withoutSecrets } from '@milena/security';
 import type { ApiHandler, NodeRequestContext } from '../api-handler';
-import { CLUSTER_PERMISSIONS } from './of-cluster';
-import { GROUP_PERMISSIONS } from './of-groups';
-import { TOPIC_PERMISSIONS } from './of-topics';
-import { TRANSACTION_PERMISSIONS } from './of-transactions';
+import { CLUSTER_PERMISSIONS } from './cluster-permissions';
+import { GROUP_PERMISSIONS } from './group-permissions';
+import { TOPIC_PERMISSIONS } from './topic-permissions';
+import { TRANSACTION_PERMISSIONS } from './transaction-permissions';
 
 const PERMISSIONS = [...TOPIC_PERMISSIONS, ...GROUP_PERMISSIONS, ...TRANSACTION_PERMISSIONS, ...CLUSTER_PERMISSIONS];
 
@@ -41,7 +41,7 @@ export function guarded<Context extends NodeRequestContext>(
       request: withoutSecrets(request),
     } as const;
     if (context.ports.admitChange?.(change) === false)
-      return refusalOf(api, context.apiVersion, request, 'THROTTLING_QUOTA_EXCEEDED');
+      return errorResponseOf(api, context.apiVersion, request, 'THROTTLING_QUOTA_EXCEEDED');
     const answer = await handler.handle(request, context);
     context.ports.audit?.({ ...change, errors: [...new Set(errorsIn(answer))] });
     return answer;

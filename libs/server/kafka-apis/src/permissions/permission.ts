@@ -1,11 +1,17 @@
-import { ANSWERED_ITEMS, refusalOf, type Api, type RequestOf, type ResponseInputOf } from '@milena/kafka-protocol';
+import {
+  RESPONSE_ITEM_SOURCES,
+  errorResponseOf,
+  type Api,
+  type RequestOf,
+  type ResponseInputOf,
+} from '@milena/kafka-protocol';
 import { ZERO_UUID, type ErrorName, type Uuid } from '@milena/model';
 import type { Operation } from '@milena/security';
 import type { NodeRequestContext } from '../api-handler';
 import { CloseConnection } from '../close-connection';
 import { mapInSlices } from '../map-in-slices';
 
-type Answer<A extends Api> = Promise<ResponseInputOf<A> | undefined>;
+type HandlerResult<A extends Api> = Promise<ResponseInputOf<A> | undefined>;
 type Lists = Readonly<Record<string, readonly unknown[] | null>>;
 type ItemOf<List> = List extends readonly (infer Item)[] ? Item : never;
 
@@ -18,8 +24,8 @@ const SHORT_LIST_MAX = 1000;
 export type Guard<A extends Api = Api> = (
   request: RequestOf<A>,
   context: NodeRequestContext,
-  next: (request: RequestOf<A>) => Answer<A>,
-) => Answer<A>;
+  next: (request: RequestOf<A>) => HandlerResult<A>,
+) => HandlerResult<A>;
 
 /** An authorization check. Returns undefined if the operation is allowed, otherwise the error. */
 export type Check<Asked> = (asked: Asked, context: NodeRequestContext) => ErrorName | undefined;
@@ -49,7 +55,7 @@ export class Permission<A extends Api> {
   needs(check: Check<RequestOf<A>>): this {
     return this.by(async (request, context, next) => {
       const error = check(request, context);
-      return error === undefined ? next(request) : this.#refusal(request, context, error);
+      return error === undefined ? next(request) : this.#errorResponse(request, context, error);
     });
   }
 
@@ -62,7 +68,9 @@ export class Permission<A extends Api> {
       request: RequestOf<A>,
     ) => ErrorName | undefined,
   ): this {
-    const answered = Object.keys(ANSWERED_ITEMS[this.api.name] ?? {}).filter((name) => name in this.api.response);
+    const answered = Object.keys(RESPONSE_ITEM_SOURCES[this.api.name] ?? {}).filter(
+      (name) => name in this.api.response,
+    );
     return this.by(async (request, context, next) => {
       const items = ((request as Lists)[list] ?? []) as readonly ItemOf<RequestOf<A>[List]>[];
       const errorOf = (item: (typeof items)[number]) => check(item, context, request);
@@ -72,7 +80,7 @@ export class Permission<A extends Api> {
       const part = (error?: ErrorName) => ({ ...request, [list]: items.filter((_, index) => errors[index] === error) });
       const answer = await next(part());
       const refusals = [...new Set(errors)].flatMap((error) =>
-        error ? [this.#refusal(part(error), context, error)] : [],
+        error ? [this.#errorResponse(part(error), context, error)] : [],
       );
       const joined = answered.map((name) => [
         name,
@@ -83,7 +91,7 @@ export class Permission<A extends Api> {
   }
 
   /** Adds a filter that removes from the response what the caller may not see. */
-  shows(
+  filtersResponse(
     shown: (
       answer: ResponseInputOf<A>,
       context: NodeRequestContext,
@@ -96,9 +104,9 @@ export class Permission<A extends Api> {
     });
   }
 
-  #refusal(request: RequestOf<A>, { apiVersion }: NodeRequestContext, error: ErrorName): ResponseInputOf<A> {
+  #errorResponse(request: RequestOf<A>, { apiVersion }: NodeRequestContext, error: ErrorName): ResponseInputOf<A> {
     if (request['acks'] === 0) throw new CloseConnection(`request with acks=0 was denied: ${error}`);
-    return refusalOf(this.api, apiVersion, request, error);
+    return errorResponseOf(this.api, apiVersion, request, error);
   }
 }
 
@@ -131,7 +139,7 @@ export const topic =
   };
 
 /** Whether the caller may describe a topic, and so may see it in a response. */
-export const isSeen = (item: TopicItem, context: NodeRequestContext): boolean =>
+export const mayDescribeTopic = (item: TopicItem, context: NodeRequestContext): boolean =>
   context.access.may('DESCRIBE', 'TOPIC', topicOf(item, context) ?? '');
 
 /** Checks an operation on a group, given as a group id or as an object with one. */

@@ -15,7 +15,7 @@ describe('DeleteRecords', () => {
       },
       { name: AUDIT.name, partitions: [{ partitionIndex: 0, offset: -1 }] },
     ];
-    const answer = await broker.answer(deleteRecords, 2, { topics, timeoutMs: 900 });
+    const answer = await broker.call(deleteRecords, 2, { topics, timeoutMs: 900 });
     const unknown = errorCode('UNKNOWN_TOPIC_OR_PARTITION');
     expect(answer.topics).toMatchObject([
       {
@@ -39,7 +39,7 @@ describe('DeleteRecords', () => {
     broker.commit(topicRecords({ name: '__consumer_offsets', id: testUuid(60) }, [1]));
     const partitions = [{ partitionIndex: 0, offset: 5 }];
     const topics = [AUDIT.name, '__consumer_offsets'].map((name) => ({ name, partitions }));
-    const answer = await broker.answer(deleteRecords, 0, { topics, timeoutMs: 900 });
+    const answer = await broker.call(deleteRecords, 0, { topics, timeoutMs: 900 });
     expect(answer.topics).toMatchObject([
       { partitions: [{ errorCode: errorCode('POLICY_VIOLATION') }] },
       { partitions: [{ errorCode: errorCode('INVALID_TOPIC_EXCEPTION') }] },

@@ -5,7 +5,7 @@ type Responses = ResponseInputOf<typeof fetch>['responses'];
 type Position = Topics[number]['partitions'][number];
 
 /** A partition in a fetch session: its fetch position, and the offsets last sent to the client. */
-interface Kept extends Pick<Topics[number], 'topic' | 'topicId'> {
+interface CachedPartition extends Pick<Topics[number], 'topic' | 'topicId'> {
   readonly position: Position;
   told?: { readonly highWatermark: number; readonly logStartOffset: number | undefined } | undefined;
 }
@@ -26,7 +26,7 @@ export class FetchSession {
   /** Time of the last use, in milliseconds on the monotonic clock. */
   usedMs = 0;
   /** A partition that returns records moves to the end, so that the response size limit starves no partition. */
-  readonly #partitions = new Map<string, Kept>();
+  readonly #partitions = new Map<string, CachedPartition>();
 
   constructor(
     readonly id: number,
@@ -62,14 +62,16 @@ export class FetchSession {
   }
 
   /** Reduces a full response to the partitions that changed, and records their state as sent. */
-  tell(responses: Responses): Responses {
+  incrementalResponse(responses: Responses): Responses {
     return responses.flatMap((topic) => {
-      const partitions = topic.partitions.filter((answer) => this.#isNews(keyOf(topic, answer.partitionIndex), answer));
+      const partitions = topic.partitions.filter((answer) =>
+        this.#mustRespond(keyOf(topic, answer.partitionIndex), answer),
+      );
       return partitions.length === 0 ? [] : [{ ...topic, partitions }];
     });
   }
 
-  #isNews(key: string, answer: Responses[number]['partitions'][number]): boolean {
+  #mustRespond(key: string, answer: Responses[number]['partitions'][number]): boolean {
     const kept = this.#partitions.get(key);
     if (kept === undefined) return false;
     const { told } = kept;

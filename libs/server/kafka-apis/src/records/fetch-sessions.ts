@@ -44,7 +44,7 @@ export class FetchSessions {
       if (sessionEpoch === FINAL_EPOCH) return success(undefined);
       const begun = new FetchSession(this.#newId(), hasTopicIds);
       begun.update({ topics: request.topics, forgottenTopicsData: [] });
-      return success(this.#keep(begun, request) ? begun : undefined);
+      return success(this.#tryCache(begun, request) ? begun : undefined);
     }
     if (known === undefined) return failure('FETCH_SESSION_ID_NOT_FOUND', `fetch session ${sessionId} does not exist`);
     if (known.epoch !== sessionEpoch)
@@ -55,7 +55,7 @@ export class FetchSessions {
     known.epoch = sessionEpoch === INT32_MAX ? 1 : sessionEpoch + 1;
     known.update(request);
     if (known.size === 0) return success(undefined);
-    return this.#keep(known, request)
+    return this.#tryCache(known, request)
       ? success(known)
       : failure('FETCH_SESSION_ID_NOT_FOUND', 'the fetch session cache is full');
   }
@@ -64,7 +64,7 @@ export class FetchSessions {
    * Caches a session, evicting unused ones if necessary. Returns false if it does not fit, or if the request has an
    * overlong topic name.
    */
-  #keep(session: FetchSession, request: FetchRequest): boolean {
+  #tryCache(session: FetchSession, request: FetchRequest): boolean {
     session.usedMs = this.platform.clock.monotonicMs();
     if (request.topics.some(({ topic }) => topic.length > TOPIC_NAME_MAX_LENGTH)) return false;
     while (this.#sessions.size >= this.slots || this.#partitions + session.size > PARTITIONS_MAX) {

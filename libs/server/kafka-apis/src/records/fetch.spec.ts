@@ -18,11 +18,11 @@ describe('Fetch', () => {
   it('stops returning a topic in a session once READ is denied', async () => {
     const broker = new FakeBroker({ 'authorizer.class.name': 'any', 'allow.everyone.if.no.acl.found': 'true' });
     broker.onFetch = ({ entries }) => entries.map((entry) => fetched(entry, Buffer.from('batches')));
-    const { sessionId } = await broker.answer(fetch, 18, request([first], { sessionEpoch: 0 }));
+    const { sessionId } = await broker.call(fetch, 18, request([first], { sessionEpoch: 0 }));
     const resource = { resourceType: 'TOPIC', resourceName: EVENTS.name, patternType: 'LITERAL' } as const;
     const rule = { principal: 'User:*', host: '*', operation: 'READ', permissionType: 'DENY' } as const;
     broker.commit([{ type: 'AccessControlEntryRecord', ...resource, ...rule }]);
-    const { responses } = await broker.answer(fetch, 18, request([], { sessionId, sessionEpoch: 1, topics: [] }));
+    const { responses } = await broker.call(fetch, 18, request([], { sessionId, sessionEpoch: 1, topics: [] }));
     expect(responses[0]?.partitions).toMatchObject([
       { errorCode: errorCode('TOPIC_AUTHORIZATION_FAILED'), records: { length: 0 } },
     ]);
@@ -31,7 +31,7 @@ describe('Fetch', () => {
   it.each([4, 11, 12, 18])('passes on the request and returns the records, version %i', async (version) => {
     const broker = new FakeBroker();
     broker.onFetch = ({ entries }) => entries.map((entry) => fetched(entry, Buffer.from('batches')));
-    const answer = await broker.answer(fetch, version, request([first]));
+    const answer = await broker.call(fetch, version, request([first]));
     expect(broker.fetches).toEqual([
       {
         maxWaitMs: 500,
@@ -62,7 +62,7 @@ describe('Fetch', () => {
   it.each([4, 12, 18])(
     'never sends null records, with data or without or with an error, version %i',
     async (version) => {
-      const answer = await new FakeBroker().answer(fetch, version, request([first, { ...first, partition: 9 }]));
+      const answer = await new FakeBroker().call(fetch, version, request([first, { ...first, partition: 9 }]));
       expect(answer.responses[0]?.partitions.map(({ records }) => records?.length)).toEqual([0, 0]);
     },
   );
@@ -72,7 +72,7 @@ describe('Fetch', () => {
     broker.onFetch = ({ entries }) =>
       entries.map((entry) => ({ ...fetched(entry), abortedTransactions: [{ producerId: 8, firstOffset: 1 }] }));
     const aborted = async (isolationLevel: number) =>
-      (await broker.answer(fetch, 11, request([first], { isolationLevel }))).responses[0]?.partitions[0]
+      (await broker.call(fetch, 11, request([first], { isolationLevel }))).responses[0]?.partitions[0]
         ?.abortedTransactions;
     expect(await aborted(0)).toBeNull();
     expect(await aborted(1)).toEqual([{ producerId: 8, firstOffset: 1 }]);
@@ -81,7 +81,7 @@ describe('Fetch', () => {
 
   it('responds immediately if one partition fails, and still reads the others', async () => {
     const broker = new FakeBroker();
-    const answer = await broker.answer(
+    const answer = await broker.call(
       fetch,
       12,
       request([{ ...first, partition: 9 }, first, { ...first, fetchOffset: -5 }]),
@@ -96,7 +96,7 @@ describe('Fetch', () => {
 
   it('clamps a huge fetch offset to the safe integer range', async () => {
     const broker = new FakeBroker();
-    await broker.answer(fetch, 11, request([{ ...first, fetchOffset: Number.MAX_SAFE_INTEGER }]));
+    await broker.call(fetch, 11, request([{ ...first, fetchOffset: Number.MAX_SAFE_INTEGER }]));
     const asked = broker.fetches[0]?.entries[0]?.fetchOffset ?? 0;
     expect(asked).toBeGreaterThan(2 ** 52);
     expect(Number.isSafeInteger(asked + 2 ** 32)).toBe(true);
@@ -104,7 +104,7 @@ describe('Fetch', () => {
 
   it('identifies topics by id from version 13 on', async () => {
     const topics = [{ topicId: testUuid(99), partitions: [first] }];
-    const answer = await new FakeBroker().answer(fetch, 13, request([], { topics }));
+    const answer = await new FakeBroker().call(fetch, 13, request([], { topics }));
     expect(answer.responses).toMatchObject([
       { topicId: testUuid(99), partitions: [{ errorCode: errorCode('UNKNOWN_TOPIC_ID') }] },
     ]);
@@ -112,7 +112,7 @@ describe('Fetch', () => {
 
   it('limits the response to fetch.max.bytes, and never waits for more than that', async () => {
     const broker = new FakeBroker({ 'fetch.max.bytes': '2048' });
-    await broker.answer(fetch, 11, request([first], { minBytes: 1_000_000, maxBytes: 0x7fffffff }));
+    await broker.call(fetch, 11, request([first], { minBytes: 1_000_000, maxBytes: 0x7fffffff }));
     expect(broker.fetches).toMatchObject([{ minBytes: 2048, maxBytes: 2048 }]);
   });
 
@@ -124,7 +124,7 @@ describe('Fetch', () => {
       const next = async (named: readonly (typeof first)[], withRecords?: number, more: Partial<FetchInput> = {}) => {
         broker.onFetch = ({ entries }) =>
           entries.map((entry) => fetched(entry, Buffer.alloc(entry.topicPartition.partition === withRecords ? 1 : 0)));
-        const answer = await broker.answer(fetch, version, request(named, { sessionId, sessionEpoch, ...more }));
+        const answer = await broker.call(fetch, version, request(named, { sessionId, sessionEpoch, ...more }));
         [sessionId, sessionEpoch] = [answer.sessionId, sessionEpoch + 1];
         const read = broker.fetches
           .at(-1)!
@@ -152,7 +152,7 @@ describe('Fetch', () => {
     ['an isolation level nobody knows', { isolationLevel: 2 }, 'INVALID_REQUEST'],
   ] as const)('rejects %s', async (_name, session, error) => {
     const broker = new FakeBroker();
-    const answer = await broker.answer(fetch, 11, request([], session));
+    const answer = await broker.call(fetch, 11, request([], session));
     expect(answer).toMatchObject({ errorCode: errorCode(error), sessionId: 0, responses: [] });
     expect(broker.fetches).toEqual([]);
   });
@@ -161,7 +161,7 @@ describe('Fetch', () => {
     [14, { replicaId: 2 }],
     [15, { replicaState: { replicaId: 2, replicaEpoch: 1 } }],
   ])('rejects a follower fetch, version %i: followers fetch over gRPC', async (version, replica) => {
-    const answer = await new FakeBroker().answer(fetch, version, request([first], replica));
+    const answer = await new FakeBroker().call(fetch, version, request([first], replica));
     expect(answer.errorCode).toBe(errorCode('INVALID_REQUEST'));
   });
 
@@ -173,7 +173,7 @@ describe('Fetch', () => {
           ? { ...fetched(entry), divergingEpoch: { epoch: 4, endOffset: 2 } }
           : { ...fetched(entry), error: 'FENCED_LEADER_EPOCH', currentLeader: { leaderId: 2, leaderEpoch: 9 } },
       );
-    const answer = await broker.answer(fetch, 16, request([first, { ...first, partition: 1 }]));
+    const answer = await broker.call(fetch, 16, request([first, { ...first, partition: 1 }]));
     expect(answer.responses[0]?.partitions).toMatchObject([
       { divergingEpoch: { epoch: 4, endOffset: 2 }, currentLeader: null },
       { divergingEpoch: null, currentLeader: { leaderId: 2, leaderEpoch: 9 } },
@@ -189,7 +189,7 @@ describe('Fetch', () => {
     const broker = new FakeBroker();
     broker.onFetch = ({ entries }) => entries.map((entry) => fetched(entry, batch));
     const error = async (version: number) =>
-      (await broker.answer(fetch, version, request([first]))).responses[0]?.partitions[0]?.errorCode;
+      (await broker.call(fetch, version, request([first]))).responses[0]?.partitions[0]?.errorCode;
     expect(await error(9)).toBe(errorCode('UNSUPPORTED_COMPRESSION_TYPE'));
     expect(await error(10)).toBe(0);
   });

@@ -1,4 +1,4 @@
-import { bytesNow, MalformedInput } from '@milena/bytes';
+import { materializeBytes, MalformedInput } from '@milena/bytes';
 import { fetch, type RequestOf, type ResponseInputOf } from '@milena/kafka-protocol';
 import type { MetadataImage } from '@milena/metadata';
 import { errorCode, failure, offset, success, type ErrorName, type Result } from '@milena/model';
@@ -29,7 +29,7 @@ const ZSTD_SINCE = 10;
  * Maximum response size for versions without zstd support, whose records must be read into memory to check their
  * compression.
  */
-const LOOKED_AT_BYTES_MAX = 1024 * 1024;
+const INSPECTED_BYTES_MAX = 1024 * 1024;
 const NO_RECORDS = Buffer.alloc(0);
 
 /**
@@ -46,16 +46,16 @@ export const fetchApi: ApiHandler<typeof fetch> = {
     const found = context.fetchSessions.of(request, context.apiVersion >= TOPIC_IDS_SINCE);
     if (!found.ok) return refuse(found.error.code);
     const session = found.value;
-    if (session === undefined) return answerInFull(request, isolation.value, context);
+    if (session === undefined) return fullFetch(request, isolation.value, context);
     const { id, epoch } = session;
-    const full = await answerInFull({ ...request, topics: session.topics() }, isolation.value, context);
+    const full = await fullFetch({ ...request, topics: session.topics() }, isolation.value, context);
     // The client has continued the session on another connection, and will not read this response.
     if (session.epoch !== epoch) return refuse('INVALID_FETCH_SESSION_EPOCH');
-    return { ...full, sessionId: id, responses: session.tell(full.responses) };
+    return { ...full, sessionId: id, responses: session.incrementalResponse(full.responses) };
   },
 };
 
-async function answerInFull(
+async function fullFetch(
   request: FetchRequest,
   isolation: Isolation,
   { broker, apiVersion, connection, access }: RequestContext,
@@ -72,7 +72,7 @@ async function answerInFull(
   const maxBytes = Math.min(
     Math.max(0, request.maxBytes),
     broker.config.server.number('fetch.max.bytes'),
-    apiVersion < ZSTD_SINCE ? LOOKED_AT_BYTES_MAX : Infinity,
+    apiVersion < ZSTD_SINCE ? INSPECTED_BYTES_MAX : Infinity,
   );
   const isAnsweredAtOnce = readable.length < entries.length;
   const read = await new Promise<readonly FetchOutcome[]>((resolve) =>
@@ -89,7 +89,7 @@ async function answerInFull(
   );
   let next = 0;
   const outcomes = entries.map((entry) => {
-    if (!entry.ok) return refused(entry);
+    if (!entry.ok) return errorOutcome(entry);
     const outcome = readOutcome(read[next++], apiVersion);
     return isolation === 'committed' ? outcome : { ...outcome, abortedTransactions: null };
   });
@@ -118,7 +118,7 @@ function fetchEntry(
   });
 }
 
-function refused({ error }: ReturnType<typeof failure>): Outcome {
+function errorOutcome({ error }: ReturnType<typeof failure>): Outcome {
   return {
     error: error.code,
     highWatermark: -1,
@@ -131,9 +131,9 @@ function refused({ error }: ReturnType<typeof failure>): Outcome {
 
 function readOutcome(outcome: FetchOutcome | undefined, version: number): Outcome {
   if (outcome === undefined)
-    return refused(failure('UNKNOWN_SERVER_ERROR', 'the replica manager returned no result for the partition'));
-  if (version >= ZSTD_SINCE || !holdsZstd(bytesNow(outcome.records))) return outcome;
-  return refused(
+    return errorOutcome(failure('UNKNOWN_SERVER_ERROR', 'the replica manager returned no result for the partition'));
+  if (version >= ZSTD_SINCE || !holdsZstd(materializeBytes(outcome.records))) return outcome;
+  return errorOutcome(
     failure('UNSUPPORTED_COMPRESSION_TYPE', `zstd compression requires Fetch version ${ZSTD_SINCE} or later`),
   );
 }
@@ -156,7 +156,7 @@ function response(request: FetchRequest, outcomes: readonly Outcome[], hints: Le
     partitions: partitions.map(({ partition }): PartitionResponse => {
       const outcome =
         outcomes[next++] ??
-        refused(failure('UNKNOWN_SERVER_ERROR', 'the replica manager returned no result for the partition'));
+        errorOutcome(failure('UNKNOWN_SERVER_ERROR', 'the replica manager returned no result for the partition'));
       return {
         partitionIndex: partition,
         errorCode: errorCode(outcome.error),

@@ -4,7 +4,7 @@ import type { CurrentLeader } from '@milena/replica-manager';
 import { clientEndpoint, type ClientEndpoint } from '../cluster/client-endpoints';
 
 /** The result for a partition, with the leader that was known when the result was produced. */
-export interface LedOutcome {
+export interface OutcomeWithLeader {
   readonly error: ErrorName;
   readonly topicPartition?: TopicPartition;
   readonly currentLeader?: CurrentLeader;
@@ -23,7 +23,7 @@ export class LeaderHints {
   ) {}
 
   /** The current leader to return with an error; null if the error is not about leadership or no leader is known. */
-  for(outcome: LedOutcome): CurrentLeader | null {
+  for(outcome: OutcomeWithLeader): CurrentLeader | null {
     const { error, topicPartition, currentLeader } = outcome;
     if (error !== 'NOT_LEADER_OR_FOLLOWER' && error !== 'FENCED_LEADER_EPOCH') return null;
     const leader = currentLeader ?? (topicPartition && this.#leaderOf(topicPartition));

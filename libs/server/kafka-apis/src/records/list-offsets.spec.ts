@@ -8,7 +8,7 @@ function request(timestamp: number, partitionIndex = 0, isolationLevel = 0) {
 }
 
 async function answer(broker: FakeBroker, version: number, input: ReturnType<typeof request>) {
-  return (await broker.answer(listOffsets, version, input)).topics[0]?.partitions[0];
+  return (await broker.call(listOffsets, version, input)).topics[0]?.partitions[0];
 }
 
 describe('ListOffsets', () => {
@@ -75,7 +75,7 @@ describe('ListOffsets', () => {
     const refused = { partitionIndex: 0, errorCode: errorCode('INVALID_REQUEST'), offset: -1 };
     expect(await answer(broker, 7, request(-1, 0, 2))).toMatchObject(refused);
     const { topics, ...rest } = request(-1);
-    const twice = await broker.answer(listOffsets, 7, { ...rest, topics: [...topics, ...topics] });
+    const twice = await broker.call(listOffsets, 7, { ...rest, topics: [...topics, ...topics] });
     expect(twice.topics).toMatchObject([{ name: EVENTS.name, partitions: [refused] }]);
     expect(twice.topics.flatMap(({ partitions }) => partitions)).toHaveLength(1);
     expect(broker.offsetQueries).toEqual([]);

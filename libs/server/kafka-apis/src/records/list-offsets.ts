@@ -1,7 +1,7 @@
 import { listOffsets, type RequestOf, type ResponseInputOf } from '@milena/kafka-protocol';
 import type { MetadataImage } from '@milena/metadata';
 import { errorCode, failure, success, type ErrorName, type Result } from '@milena/model';
-import type { OffsetAnswer, OffsetQuery, OffsetSpec } from '@milena/replica-manager';
+import type { OffsetQueryResult, OffsetQuery, OffsetSpec } from '@milena/replica-manager';
 import type { ApiHandler } from '../api-handler';
 import { isolationOf } from './isolation-level';
 import { requestedPartition } from '../requested-topic';
@@ -41,19 +41,19 @@ export const listOffsetsApi: ApiHandler<typeof listOffsets> = {
     const image = broker.image();
     const isolation = isolationOf(request.isolationLevel);
     const answerOf = (query: OffsetQuery) =>
-      new Promise<OffsetAnswer | undefined>((resolve) =>
+      new Promise<OffsetQueryResult | undefined>((resolve) =>
         broker.replicaManager.listOffsets([query], ([answer]) => resolve(answer)),
       );
-    const topics = await mapInSlices(context, eachOnce(request.topics), async ({ name, partitions }) => {
+    const topics = await mapInSlices(context, markDuplicates(request.topics), async ({ name, partitions }) => {
       const answers = await mapInSlices(
         context,
         partitions,
         async ([partitionIndex, partition]): Promise<PartitionResponse> => {
-          if (partition === 'repeated') return refused(partitionIndex, 'INVALID_REQUEST');
-          if (!isolation.ok) return refused(partitionIndex, isolation.error.code);
-          const asked = question(name, partition, image, apiVersion, isolation.value);
-          if (!asked.ok) return refused(partitionIndex, asked.error.code);
-          return answered(partitionIndex, partition.timestamp, await answerOf(asked.value), apiVersion);
+          if (partition === 'repeated') return errorResponse(partitionIndex, 'INVALID_REQUEST');
+          if (!isolation.ok) return errorResponse(partitionIndex, isolation.error.code);
+          const asked = offsetQuery(name, partition, image, apiVersion, isolation.value);
+          if (!asked.ok) return errorResponse(partitionIndex, asked.error.code);
+          return partitionResponse(partitionIndex, partition.timestamp, await answerOf(asked.value), apiVersion);
         },
       );
       return { name, partitions: answers };
@@ -62,13 +62,13 @@ export const listOffsetsApi: ApiHandler<typeof listOffsets> = {
   },
 };
 
-interface AskedTopic {
+interface RequestedTopic {
   readonly name: string;
   readonly partitions: ReadonlyMap<number, Partition | 'repeated'>;
 }
 
 /** Groups the partitions by topic and marks duplicates, which are rejected because they are ambiguous. */
-function eachOnce(topics: readonly Topic[]): readonly AskedTopic[] {
+function markDuplicates(topics: readonly Topic[]): readonly RequestedTopic[] {
   const asked = new Map<string, Map<number, Partition | 'repeated'>>();
   for (const { name, partitions } of topics) {
     const known = asked.get(name) ?? new Map<number, Partition | 'repeated'>();
@@ -81,7 +81,7 @@ function eachOnce(topics: readonly Topic[]): readonly AskedTopic[] {
   return [...asked].map(([name, partitions]) => ({ name, partitions }));
 }
 
-function question(
+function offsetQuery(
   topic: string,
   partition: Partition,
   image: MetadataImage,
@@ -106,17 +106,17 @@ function question(
   });
 }
 
-function refused(partitionIndex: number, error: ErrorName): PartitionResponse {
+function errorResponse(partitionIndex: number, error: ErrorName): PartitionResponse {
   return { partitionIndex, errorCode: errorCode(error) };
 }
 
-function answered(
+function partitionResponse(
   partitionIndex: number,
   asked: number,
-  answer: OffsetAnswer | undefined,
+  answer: OffsetQueryResult | undefined,
   version: number,
 ): PartitionResponse {
-  if (answer === undefined) return refused(partitionIndex, 'UNKNOWN_SERVER_ERROR');
+  if (answer === undefined) return errorResponse(partitionIndex, 'UNKNOWN_SERVER_ERROR');
   if (answer.error === 'NONE' && SPECIAL_TIMESTAMPS.get(asked)?.spec === 'none')
     return { partitionIndex, errorCode: 0 };
   const { timestamp, offset, leaderEpoch } = answer;

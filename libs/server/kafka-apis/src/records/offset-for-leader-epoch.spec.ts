@@ -6,7 +6,7 @@ describe('OffsetForLeaderEpoch', () => {
   it.each([2, 3, 4])('returns the end offset of the epoch, version %i', async (version) => {
     const broker = new FakeBroker();
     const partitions = [1, 9].map((partition) => ({ partition, currentLeaderEpoch: 5, leaderEpoch: 4 }));
-    const { topics } = await broker.answer(offsetForLeaderEpoch, version, {
+    const { topics } = await broker.call(offsetForLeaderEpoch, version, {
       topics: [{ topic: EVENTS.name, partitions }],
     });
     expect(topics).toEqual([

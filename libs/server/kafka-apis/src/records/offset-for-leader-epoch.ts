@@ -1,6 +1,6 @@
 import { offsetForLeaderEpoch, type ResponseInputOf } from '@milena/kafka-protocol';
 import { errorCode } from '@milena/model';
-import type { EpochEndAnswer } from '@milena/replica-manager';
+import type { EpochEndResult } from '@milena/replica-manager';
 import type { ApiHandler } from '../api-handler';
 import { requestedPartition } from '../requested-topic';
 import { mapInSlices } from '../map-in-slices';
@@ -32,7 +32,7 @@ export const offsetForLeaderEpochApi: ApiHandler<typeof offsetForLeaderEpoch> = 
   },
 };
 
-function epochEnd(partition: number, answer: EpochEndAnswer | undefined): EpochEnd {
+function epochEnd(partition: number, answer: EpochEndResult | undefined): EpochEnd {
   if (answer === undefined) return { partition, errorCode: errorCode('UNKNOWN_SERVER_ERROR') };
   const { error, leaderEpoch, endOffset } = answer;
   return { partition, errorCode: errorCode(error), leaderEpoch, endOffset };

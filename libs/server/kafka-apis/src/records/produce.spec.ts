@@ -20,7 +20,7 @@ function request(topicData: Topics = toEvents, acks = -1, transactionalId: strin
 }
 
 async function errors(broker: FakeBroker, version: number, input: RequestInputOf<typeof produce>) {
-  const { responses } = await broker.answer(produce, version, input);
+  const { responses } = await broker.call(produce, version, input);
   return responses.flatMap(({ partitionResponses }) => partitionResponses.map((partition) => partition.errorCode));
 }
 
@@ -32,7 +32,7 @@ describe('Produce', () => {
       { name: EVENTS.name, partitionData: [1, 0].map((index) => ({ index, records: batch })) },
       { name: AUDIT.name, partitionData: [{ index: 0, records: batch }] },
     ];
-    const { responses } = await broker.answer(produce, 9, request(topics));
+    const { responses } = await broker.call(produce, 9, request(topics));
     expect(
       responses.map(({ name, partitionResponses }) => [name, partitionResponses.map((p) => [p.index, p.baseOffset])]),
     ).toEqual([
@@ -144,7 +144,7 @@ describe('Produce', () => {
     const refusedRecords = Array.from({ length: 150 }, (_, index) => ({ index: index * 2, message: 'no key' }));
     broker.onAppend = ({ entries }) =>
       entries.map((entry) => ({ ...appended(entry, -1), error: 'INVALID_RECORD', message: 'refused', refusedRecords }));
-    const { responses } = await broker.answer(produce, 8, request());
+    const { responses } = await broker.call(produce, 8, request());
     const recordErrors = responses[0]?.partitionResponses[0]?.recordErrors;
     expect(recordErrors?.map(({ batchIndex }) => batchIndex)).toEqual(refusedRecords.map(({ index }) => index));
     expect(recordErrors?.filter(({ batchIndexErrorMessage }) => batchIndexErrorMessage === 'no key')).toHaveLength(100);
@@ -155,7 +155,7 @@ describe('Produce', () => {
     broker.onAppend = ({ entries }) =>
       entries.map((entry) => ({ ...appended(entry, -1), error: 'NOT_LEADER_OR_FOLLOWER' }));
     const topics = [{ name: EVENTS.name, partitionData: [1, 2].map((index) => ({ index, records: batch })) }];
-    const { responses, nodeEndpoints } = await broker.answer(produce, 10, request(topics));
+    const { responses, nodeEndpoints } = await broker.call(produce, 10, request(topics));
     expect(responses[0]?.partitionResponses.map(({ currentLeader }) => currentLeader)).toEqual([
       { leaderId: 2, leaderEpoch: 5 },
       null,
@@ -165,7 +165,7 @@ describe('Produce', () => {
 
   it('sends no response with acks=0', async () => {
     const broker = new FakeBroker();
-    expect(await broker.ask(produce, 7, request(toEvents, 0))).toBeUndefined();
+    expect(await broker.send(produce, 7, request(toEvents, 0))).toBeUndefined();
     expect(broker.appends).toHaveLength(1);
   });
 
@@ -173,7 +173,7 @@ describe('Produce', () => {
     const broker = new FakeBroker();
     broker.onAppend = ({ entries }) =>
       entries.map((entry) => ({ ...appended(entry, -1), error: 'NOT_LEADER_OR_FOLLOWER' }));
-    await expect(broker.ask(produce, 7, request(toEvents, 0))).rejects.toThrow(CloseConnection);
-    await expect(broker.ask(produce, 2, request(toEvents, 0))).rejects.toThrow(CloseConnection);
+    await expect(broker.send(produce, 7, request(toEvents, 0))).rejects.toThrow(CloseConnection);
+    await expect(broker.send(produce, 2, request(toEvents, 0))).rejects.toThrow(CloseConnection);
   });
 });

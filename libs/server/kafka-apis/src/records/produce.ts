@@ -8,7 +8,7 @@ import type { ApiHandler } from '../api-handler';
 import { CloseConnection } from '../close-connection';
 import { LeaderHints } from './leader-hints';
 import { requestedPartition } from '../requested-topic';
-import { producerError, unlessAskedLater } from '../transactions/producer-errors';
+import { producerError, mapRetriableCoordinatorError } from '../transactions/producer-errors';
 
 type ProduceRequest = RequestOf<typeof produce>;
 type TopicData = ProduceRequest['topicData'][number];
@@ -45,7 +45,7 @@ export const produceApi: ApiHandler<typeof produce> = {
     const { transactionalId } = request;
     const addsPartitions = apiVersion >= ADDS_PARTITIONS_SINCE;
     const transaction = transactionalId === null ? undefined : { transactionalId, addsPartitions };
-    const onWork = (ms: number, isWasted: boolean): void => throttle.workedElsewhere(context, ms, isWasted);
+    const onWork = (ms: number, isWasted: boolean): void => throttle.chargeWorkTime(context, ms, isWasted);
     const appended =
       appendable.length === 0
         ? []
@@ -57,14 +57,14 @@ export const produceApi: ApiHandler<typeof produce> = {
           );
     let next = 0;
     const outcomes = entries
-      .map((entry) => (entry.ok ? takeOutcome(appended[next++]) : refused(entry)))
+      .map((entry) => (entry.ok ? takeOutcome(appended[next++]) : errorOutcome(entry)))
       .map((outcome) => ({ ...outcome, error: forVersion(outcome.error, apiVersion) }));
     if (acks === 0) return closeOnError(outcomes);
     return response(request, outcomes, new LeaderHints(broker.image(), connection.listenerName));
   },
-  refuseVersion(request) {
+  rejectVersion(request) {
     if (request.acks === 0) throw new CloseConnection('Produce versions below 3 are not supported');
-    const refusal = refused(failure('UNSUPPORTED_VERSION', 'Produce versions below 3 are not supported'));
+    const refusal = errorOutcome(failure('UNSUPPORTED_VERSION', 'Produce versions below 3 are not supported'));
     const outcomes = request.topicData.flatMap(({ partitionData }) => partitionData.map(() => refusal));
     return response(request, outcomes, undefined);
   },
@@ -73,18 +73,18 @@ export const produceApi: ApiHandler<typeof produce> = {
 /** Maps a transaction coordinator error to one that producers of this version understand. */
 function forVersion(error: ErrorName, version: number): ErrorName {
   if (error === 'CONCURRENT_TRANSACTIONS' && version >= ADDS_PARTITIONS_SINCE) return error;
-  return producerError(unlessAskedLater(error, 'NOT_ENOUGH_REPLICAS'), version, KNOWN_ERRORS);
+  return producerError(mapRetriableCoordinatorError(error, 'NOT_ENOUGH_REPLICAS'), version, KNOWN_ERRORS);
 }
 
 /** One result per partition, in request order: the entry to append, or the error that prevents it. */
 function translated(request: ProduceRequest, image: MetadataImage, version: number): readonly Result<AppendEntry>[] {
-  const refusal = requestRefusal(request);
+  const refusal = requestError(request);
   return request.topicData.flatMap((topic) =>
     topic.partitionData.map((data) => refusal ?? appendEntry(topic, data, image, version)),
   );
 }
 
-function requestRefusal({ acks, transactionalId, topicData }: ProduceRequest) {
+function requestError({ acks, transactionalId, topicData }: ProduceRequest) {
   if (acks !== 0 && acks !== 1 && acks !== -1)
     return failure('INVALID_REQUIRED_ACKS', `acks must be 0, 1 or -1, but is ${acks}`);
   if (transactionalId !== null) return undefined;
@@ -116,7 +116,7 @@ function appendEntry(
   );
   if (!found.ok) return found;
   const batches = data.records ?? Buffer.alloc(0);
-  const refusal = batchRefusal(batches, version);
+  const refusal = batchError(batches, version);
   if (refusal !== undefined) return refusal;
   const { name, id } = found.value;
   if (isInternalTopic(name)) return failure('INVALID_TOPIC_EXCEPTION', `cannot produce to internal topic '${name}'`);
@@ -127,20 +127,20 @@ function appendEntry(
  * Checks the framing of a batch, and its compression against the request version. All other validation happens at the
  * append.
  */
-function batchRefusal(batches: Buffer, version: number): ReturnType<typeof failure> | undefined {
+function batchError(batches: Buffer, version: number): ReturnType<typeof failure> | undefined {
   const framed = checkProducedFrame(batches);
   if (!framed.ok) return framed;
   if (version >= ZSTD_SINCE || headerOf(batches)?.compression !== 'zstd') return undefined;
   return failure('UNSUPPORTED_COMPRESSION_TYPE', `zstd compression requires Produce version ${ZSTD_SINCE} or later`);
 }
 
-function refused({ error }: ReturnType<typeof failure>): Outcome {
+function errorOutcome({ error }: ReturnType<typeof failure>): Outcome {
   return { error: error.code, message: error.message, baseOffset: -1, appendTimestamp: -1, logStartOffset: -1 };
 }
 
 function takeOutcome(outcome: Outcome | undefined): Outcome {
   return (
-    outcome ?? refused(failure('UNKNOWN_SERVER_ERROR', 'the replica manager returned no result for the partition'))
+    outcome ?? errorOutcome(failure('UNKNOWN_SERVER_ERROR', 'the replica manager returned no result for the partition'))
   );
 }
 

@@ -19,7 +19,7 @@ const TIMEOUT_MS = 30_000;
 export const alterUserScramCredentialsApi: NodeApiHandler<typeof alterUserScramCredentials> = {
   api: alterUserScramCredentials,
   async handle(request, context) {
-    const refused = refusedUsers(request);
+    const refused = invalidUsers(request);
     const { principal } = context.connection;
     const { deriveScramKeys } = context.ports;
     const deletions = request.deletions.flatMap(({ name: user, mechanism: number }) => {
@@ -49,7 +49,7 @@ export const alterUserScramCredentialsApi: NodeApiHandler<typeof alterUserScramC
 };
 
 /** The errors of users whose request has an empty password or an unknown mechanism. */
-function refusedUsers({ deletions, upsertions }: Request): ReadonlyMap<string, Result<null>> {
+function invalidUsers({ deletions, upsertions }: Request): ReadonlyMap<string, Result<null>> {
   const refused = new Map<string, Result<null>>();
   for (const { name, saltedPassword } of upsertions) {
     if (saltedPassword.length === 0)

@@ -12,7 +12,7 @@ import type { ApiHandler } from '../api-handler';
  * The error code that Kafka returns without `delegation.token.secret.key`. An anonymous client gets a different one,
  * because a token represents the principal that requested it.
  */
-const refused = ({ principal }: { readonly principal: string }): number =>
+const disabledErrorCode = ({ principal }: { readonly principal: string }): number =>
   errorCode(principal === ANONYMOUS ? 'DELEGATION_TOKEN_REQUEST_NOT_ALLOWED' : 'DELEGATION_TOKEN_AUTH_DISABLED');
 /** Kafka's value for an absent timestamp. */
 const NO_TIME = -1;
@@ -23,7 +23,7 @@ export const createDelegationTokenApi: ApiHandler<typeof createDelegationToken> 
   handle(_request, { connection }) {
     const [principalType = '', principalName = ''] = connection.principal.split(':', 2);
     return {
-      errorCode: refused(connection),
+      errorCode: disabledErrorCode(connection),
       principalType,
       principalName,
       tokenRequesterPrincipalType: principalType,
@@ -42,7 +42,7 @@ export const createDelegationTokenApi: ApiHandler<typeof createDelegationToken> 
 export const renewDelegationTokenApi: ApiHandler<typeof renewDelegationToken> = {
   api: renewDelegationToken,
   handle: (_request, { connection }) => ({
-    errorCode: refused(connection),
+    errorCode: disabledErrorCode(connection),
     expiryTimestampMs: NO_TIME,
     throttleTimeMs: 0,
   }),
@@ -52,7 +52,7 @@ export const renewDelegationTokenApi: ApiHandler<typeof renewDelegationToken> = 
 export const expireDelegationTokenApi: ApiHandler<typeof expireDelegationToken> = {
   api: expireDelegationToken,
   handle: (_request, { connection }) => ({
-    errorCode: refused(connection),
+    errorCode: disabledErrorCode(connection),
     expiryTimestampMs: NO_TIME,
     throttleTimeMs: 0,
   }),
@@ -61,5 +61,5 @@ export const expireDelegationTokenApi: ApiHandler<typeof expireDelegationToken> 
 /** DescribeDelegationToken: always rejected, because delegation tokens are not supported. */
 export const describeDelegationTokenApi: ApiHandler<typeof describeDelegationToken> = {
   api: describeDelegationToken,
-  handle: (_request, { connection }) => ({ errorCode: refused(connection), tokens: [], throttleTimeMs: 0 }),
+  handle: (_request, { connection }) => ({ errorCode: disabledErrorCode(connection), tokens: [], throttleTimeMs: 0 }),
 };

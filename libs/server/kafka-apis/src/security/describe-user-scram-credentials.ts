@@ -17,7 +17,7 @@ export const describeUserScramCredentialsApi: NodeApiHandler<typeof describeUser
     if (counts.size === 0) for (const { user } of image.scramCredentials()) counts.set(user, 1);
     const results = [...counts].map(([user, count]) =>
       count > 1
-        ? refusal(user, failure('DUPLICATE_RESOURCE', 'the user appears more than once in the request'))
+        ? errorResult(user, failure('DUPLICATE_RESOURCE', 'the user appears more than once in the request'))
         : describedUser(image, user),
     );
     return { throttleTimeMs: 0, errorCode: 0, results };
@@ -30,10 +30,10 @@ function describedUser(image: MetadataImage, user: string) {
     return credential === undefined ? [] : [{ mechanism: number, iterations: credential.iterations }];
   });
   if (credentialInfos.length === 0)
-    return refusal(user, failure('RESOURCE_NOT_FOUND', `user '${user}' has no SCRAM credentials`));
+    return errorResult(user, failure('RESOURCE_NOT_FOUND', `user '${user}' has no SCRAM credentials`));
   return { user, ...errorFields(success(null)), credentialInfos };
 }
 
-function refusal(user: string, why: ReturnType<typeof failure>) {
+function errorResult(user: string, why: ReturnType<typeof failure>) {
   return { user, ...errorFields(why), credentialInfos: [] };
 }

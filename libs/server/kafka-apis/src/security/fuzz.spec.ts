@@ -20,10 +20,10 @@ it.each(REQUESTS.map(([api, body]) => [api.name, api, body] as const))(
     return fuzz(api.encodeRequest(header, body as never), async (bytes, random) => {
       broker.reconnect();
       if (api === saslAuthenticate)
-        await broker.askBytes(saslHandshake.encodeRequest({ ...header, apiVersion: 1 }, { mechanism: 'NONE' }));
+        await broker.sendBytes(saslHandshake.encodeRequest({ ...header, apiVersion: 1 }, { mechanism: 'NONE' }));
       if (bytes.length >= 4 && random.chance(0.3)) bytes.writeInt16BE(random.below(api.versions.max + 1), 2);
       try {
-        await broker.askBytes(Buffer.from(bytes));
+        await broker.sendBytes(Buffer.from(bytes));
       } catch (error) {
         if (error instanceof CloseConnection || error instanceof MalformedInput) return false;
         throw error;

@@ -12,10 +12,10 @@ function scene({ sessionMs = 1_000, outcome }: { sessionMs?: number; outcome?: (
     { logins: () => ({ mechanisms: ['NAME'], sessionMs: () => sessionMs, begin: () => step }) },
   );
   async function logIn(user: string) {
-    await broker.answer(saslHandshake, 1, { mechanism: 'NAME' });
-    return errorName((await broker.answer(saslAuthenticate, 2, { authBytes: Buffer.from(user) })).errorCode);
+    await broker.call(saslHandshake, 1, { mechanism: 'NAME' });
+    return errorName((await broker.call(saslAuthenticate, 2, { authBytes: Buffer.from(user) })).errorCode);
   }
-  return { broker, logIn, ask: () => broker.answer(metadata, 12, { topics: [], allowAutoTopicCreation: false }) };
+  return { broker, logIn, ask: () => broker.call(metadata, 12, { topics: [], allowAutoTopicCreation: false }) };
 }
 
 describe('a connection to a listener with SASL', () => {
@@ -67,7 +67,7 @@ describe('a connection to a listener with SASL', () => {
     // Every request takes a second.
     Object.assign(broker.context.platform.clock, { monotonicMs: () => (nowMs += 1_000) });
     const pauseMs = async () =>
-      (await broker.answer(apiVersions, 2, { clientSoftwareName: '', clientSoftwareVersion: '' })).throttleTimeMs;
+      (await broker.call(apiVersions, 2, { clientSoftwareName: '', clientSoftwareVersion: '' })).throttleTimeMs;
     expect(await pauseMs()).toBe(0);
     await logIn('alice');
     expect(await pauseMs()).toBeGreaterThan(0);
@@ -75,8 +75,8 @@ describe('a connection to a listener with SASL', () => {
 
   it('sends raw SASL tokens after a version 0 handshake', async () => {
     const { broker, ask } = scene();
-    await broker.answer(saslHandshake, 0, { mechanism: 'NAME' });
-    expect(await broker.askBytes(Buffer.from('alice'))).toHaveLength(0);
+    await broker.call(saslHandshake, 0, { mechanism: 'NAME' });
+    expect(await broker.sendBytes(Buffer.from('alice'))).toHaveLength(0);
     await ask();
   });
 });

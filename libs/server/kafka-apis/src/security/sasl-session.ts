@@ -1,12 +1,12 @@
 import { apiVersions, saslAuthenticate, saslHandshake } from '@milena/kafka-protocol';
 import { failure, success, type ErrorName, type Result } from '@milena/model';
-import type { Proven } from '@milena/security';
+import type { SaslSuccess } from '@milena/security';
 import type { BrokerContext } from '../broker-context';
 import type { ClientConnection } from '../client-connection';
-import type { ApiPorts, SaslLogins } from '../api-ports';
+import type { ApiPorts, ListenerAuthenticator } from '../api-ports';
 import { CloseConnection } from '../close-connection';
 
-const BEFORE_LOGIN: readonly number[] = [apiVersions.key, saslHandshake.key, saslAuthenticate.key];
+const UNAUTHENTICATED_APIS: readonly number[] = [apiVersions.key, saslHandshake.key, saslAuthenticate.key];
 
 /**
  * The SASL state of one connection: its authenticated principal and when the session expires (KIP-152, KIP-368). Any
@@ -14,14 +14,14 @@ const BEFORE_LOGIN: readonly number[] = [apiVersions.key, saslHandshake.key, sas
  */
 export class SaslSession {
   #mechanism = '';
-  #exchange: ReturnType<SaslLogins['begin']> | undefined;
+  #exchange: ReturnType<ListenerAuthenticator['begin']> | undefined;
   #isBare = false;
-  #known: ClientConnection | undefined;
+  #authenticated: ClientConnection | undefined;
   #endsAtMs = Infinity;
   #hasFailed = false;
 
   constructor(
-    readonly logins: SaslLogins,
+    readonly logins: ListenerAuthenticator,
     private readonly connection: ClientConnection,
     private readonly broker: Pick<BrokerContext, 'platform' | 'image'>,
   ) {}
@@ -33,7 +33,7 @@ export class SaslSession {
 
   /** Whether the connection has never authenticated successfully. */
   get isUnauthenticated(): boolean {
-    return this.#known === undefined;
+    return this.#authenticated === undefined;
   }
 
   /**
@@ -42,12 +42,12 @@ export class SaslSession {
    */
   connectionFor(apiKey: number): ClientConnection {
     if (this.#hasFailed) throw new CloseConnection('SASL authentication has failed');
-    if (BEFORE_LOGIN.includes(apiKey)) return this.#known ?? this.connection;
-    if (this.#known === undefined || this.#exchange !== undefined)
+    if (UNAUTHENTICATED_APIS.includes(apiKey)) return this.#authenticated ?? this.connection;
+    if (this.#authenticated === undefined || this.#exchange !== undefined)
       throw new CloseConnection('this listener requires SASL authentication first');
     if (this.broker.platform.clock.monotonicMs() > this.#endsAtMs)
       throw new CloseConnection('the SASL session has expired');
-    return this.#known;
+    return this.#authenticated;
   }
 
   handshake(mechanism: string, version: number): Result<void> {
@@ -73,13 +73,13 @@ export class SaslSession {
     // fatal.
     if ('refusal' in step && step.isBusy) throw new CloseConnection(step.refusal);
     if ('refusal' in step) return this.#fail('SASL_AUTHENTICATION_FAILED', `Authentication failed: ${step.refusal}`);
-    const lifetime = step.proven === undefined ? success(0) : this.#logIn(step.proven);
+    const lifetime = step.proven === undefined ? success(0) : this.#completeAuthentication(step.proven);
     return lifetime.ok ? success({ authBytes: Buffer.from(step.reply), sessionLifetimeMs: lifetime.value }) : lifetime;
   }
 
-  #logIn({ user, expiresAtMs = Infinity }: Proven): Result<number> {
+  #completeAuthentication({ user, expiresAtMs = Infinity }: SaslSuccess): Result<number> {
     const principal = `User:${user}`;
-    if ((this.#known?.principal ?? principal) !== principal)
+    if ((this.#authenticated?.principal ?? principal) !== principal)
       return this.#fail(
         'SASL_AUTHENTICATION_FAILED',
         'Authentication failed: cannot change the principal during re-authentication',
@@ -91,7 +91,7 @@ export class SaslSession {
       Math.max(1, Math.floor(expiresAtMs - clock.wallMs())),
     );
     this.#endsAtMs = clock.monotonicMs() + lifetimeMs;
-    this.#known ??= { ...this.connection, principal };
+    this.#authenticated ??= { ...this.connection, principal };
     this.#exchange = undefined;
     this.connection.admit?.();
     return success(lifetimeMs < Infinity ? lifetimeMs : 0);
@@ -107,7 +107,7 @@ export class SaslSession {
 
 /** Creates a function that returns the `SaslSession` of a connection, or undefined on a listener without SASL. */
 export function createSaslSessions(broker: Pick<BrokerContext, 'platform' | 'image'>, ports: ApiPorts) {
-  const byListener = new Map<string, SaslLogins | undefined>();
+  const byListener = new Map<string, ListenerAuthenticator | undefined>();
   const sessions = new WeakMap<ClientConnection, SaslSession>();
   return (connection: ClientConnection): SaslSession | undefined => {
     const { listenerName } = connection;

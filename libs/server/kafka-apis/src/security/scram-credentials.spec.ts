@@ -18,7 +18,7 @@ describe('AlterUserScramCredentials', () => {
     };
     const deletions = [{ name: 'bob', mechanism: 2 }];
     const request = { deletions, upsertions: [upsertion('alice'), upsertion('carol', 9)] };
-    const { results } = await broker.answer(alterUserScramCredentials, 0, request);
+    const { results } = await broker.call(alterUserScramCredentials, 0, request);
     expect(results.map(({ user, errorCode: code }) => [user, code])).toEqual([
       ['carol', errorCode('UNSUPPORTED_SASL_MECHANISM')],
       ['bob', 0],
@@ -31,7 +31,7 @@ describe('AlterUserScramCredentials', () => {
       deletions: [],
       upsertions: [upsertion('alice'), { ...upsertion('bob'), saltedPassword: Buffer.alloc(0) }],
     };
-    const { results } = await new FakeBroker().answer(alterUserScramCredentials, 0, request);
+    const { results } = await new FakeBroker().call(alterUserScramCredentials, 0, request);
     expect(new Map(results.map(({ user, errorCode: code }) => [user, code]))).toEqual(
       new Map([
         ['alice', errorCode('NOT_CONTROLLER')],
@@ -51,7 +51,7 @@ it('DescribeUserScramCredentials returns mechanisms and iterations of the reques
   ]);
   const described = async (users: readonly string[] | null) => {
     const names = users?.map((name) => ({ name })) ?? null;
-    const { results } = await broker.answer(describeUserScramCredentials, 0, { users: names });
+    const { results } = await broker.call(describeUserScramCredentials, 0, { users: names });
     return results.map(({ user, errorCode: code, credentialInfos }) => [user, code, credentialInfos.length]);
   };
   expect(await described(null)).toEqual([['alice', 0, 2]]);

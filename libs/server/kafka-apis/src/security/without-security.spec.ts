@@ -19,25 +19,25 @@ const disabled = { errorCode: errorCode('SECURITY_DISABLED') };
 it('returns SECURITY_DISABLED for each requested ACL', async () => {
   const broker = new FakeBroker();
   const acl = { ...kind, resourceName: 't', principal: 'User:a', host: '*' };
-  expect(await broker.answer(describeAcls, 3, filter)).toMatchObject({ ...disabled, resources: [] });
-  expect(await broker.answer(createAcls, 3, { creations: [acl, acl] })).toMatchObject({
+  expect(await broker.call(describeAcls, 3, filter)).toMatchObject({ ...disabled, resources: [] });
+  expect(await broker.call(createAcls, 3, { creations: [acl, acl] })).toMatchObject({
     results: [disabled, disabled],
   });
-  expect(await broker.answer(deleteAcls, 1, { filters: [filter] })).toMatchObject({ filterResults: [disabled] });
+  expect(await broker.call(deleteAcls, 1, { filters: [filter] })).toMatchObject({ filterResults: [disabled] });
 });
 
 it('rejects SASL requests', async () => {
   const illegal = { errorCode: errorCode('ILLEGAL_SASL_STATE') };
   const broker = new FakeBroker();
-  expect(await broker.answer(saslHandshake, 1, { mechanism: 'PLAIN' })).toEqual({ ...illegal, mechanisms: [] });
-  expect(await broker.answer(saslAuthenticate, 2, { authBytes: Buffer.from('x') })).toMatchObject(illegal);
+  expect(await broker.call(saslHandshake, 1, { mechanism: 'PLAIN' })).toEqual({ ...illegal, mechanisms: [] });
+  expect(await broker.call(saslAuthenticate, 2, { authBytes: Buffer.from('x') })).toMatchObject(illegal);
 });
 
 it('rejects delegation token requests', async () => {
   const broker = new FakeBroker();
   const refused = { errorCode: errorCode('DELEGATION_TOKEN_AUTH_DISABLED') };
   const hmac = Buffer.from('x');
-  const created = await broker.answer(createDelegationToken, 3, {
+  const created = await broker.call(createDelegationToken, 3, {
     ...{ ownerPrincipalType: null, ownerPrincipalName: null, renewers: [], maxLifetimeMs: 1 },
   });
   expect(created).toMatchObject({
@@ -46,7 +46,7 @@ it('rejects delegation token requests', async () => {
     principalName: 'alice',
     expiryTimestampMs: -1,
   });
-  expect(await broker.answer(renewDelegationToken, 2, { hmac, renewPeriodMs: 1 })).toMatchObject(refused);
-  expect(await broker.answer(expireDelegationToken, 2, { hmac, expiryTimePeriodMs: 1 })).toMatchObject(refused);
-  expect(await broker.answer(describeDelegationToken, 3, { owners: null })).toMatchObject({ ...refused, tokens: [] });
+  expect(await broker.call(renewDelegationToken, 2, { hmac, renewPeriodMs: 1 })).toMatchObject(refused);
+  expect(await broker.call(expireDelegationToken, 2, { hmac, expiryTimePeriodMs: 1 })).toMatchObject(refused);
+  expect(await broker.call(describeDelegationToken, 3, { owners: null })).toMatchObject({ ...refused, tokens: [] });
 });

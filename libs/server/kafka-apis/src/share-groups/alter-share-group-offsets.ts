@@ -3,14 +3,14 @@ import type { ApiHandler } from '../api-handler';
 import { isOffsetInRange } from '../offset-range';
 import { requestedPartition } from '../requested-topic';
 import { topicIdOf } from './describe-share-group-offsets';
-import { isSharingOn, SHARING_IS_OFF } from './is-sharing-on';
-import { errorWithText } from './sharer-request';
+import { areShareGroupsEnabled, SHARE_GROUPS_DISABLED } from './are-share-groups-enabled';
+import { errorWithText } from './share-session-request';
 
 /** AlterShareGroupOffsets: sets the start offsets of an empty share group. Creates the group if it does not exist. */
 export const alterShareGroupOffsetsApi: ApiHandler<typeof alterShareGroupOffsets> = {
   api: alterShareGroupOffsets,
   async handle({ groupId, topics }, { broker }) {
-    if (!isSharingOn(broker)) return { ...SHARING_IS_OFF, responses: [] };
+    if (!areShareGroupsEnabled(broker)) return { ...SHARE_GROUPS_DISABLED, responses: [] };
     const image = broker.image();
     const errorOf = (name: string, wanted: { readonly partitionIndex: number; readonly startOffset: number }) => {
       const found = requestedPartition(image, { name }, wanted.partitionIndex);

@@ -1,7 +1,7 @@
 import { deleteShareGroupState } from '@milena/kafka-protocol';
 import type { ApiHandler } from '../api-handler';
-import { errorWithText } from './sharer-request';
-import { answerPartitions } from './state-answers';
+import { errorWithText } from './share-session-request';
+import { mapSharePartitions } from './map-share-partitions';
 
 /**
  * DeleteShareGroupState: deletes the state of share partitions on this share coordinator. Milena's own brokers use gRPC
@@ -10,5 +10,5 @@ import { answerPartitions } from './state-answers';
 export const deleteShareGroupStateApi: ApiHandler<typeof deleteShareGroupState> = {
   api: deleteShareGroupState,
   handle: (request, { broker }) =>
-    answerPartitions(request, async (key) => errorWithText(await broker.shares.states.here.delete(key))),
+    mapSharePartitions(request, async (key) => errorWithText(await broker.shares.states.here.delete(key))),
 };

@@ -4,8 +4,8 @@ import type { MetadataImage } from '@milena/metadata';
 import { ZERO_UUID } from '@milena/model';
 
 import type { ApiHandler, RequestContext } from '../api-handler';
-import { isSharingOn } from './is-sharing-on';
-import { errorWithText } from './sharer-request';
+import { areShareGroupsEnabled } from './are-share-groups-enabled';
+import { errorWithText } from './share-session-request';
 import { mapInSlices } from '../map-in-slices';
 
 type Group = RequestOf<typeof describeShareGroupOffsets>['groups'][number];
@@ -27,7 +27,7 @@ export const describeShareGroupOffsetsApi: ApiHandler<typeof describeShareGroupO
 async function describeGroup({ groupId, topics }: Group, context: RequestContext) {
   const { broker } = context;
   const failed = (error: Parameters<typeof errorWithText>[0]) => ({ groupId, topics: [], ...errorWithText(error) });
-  if (!isSharingOn(broker)) return failed('UNSUPPORTED_VERSION');
+  if (!areShareGroupsEnabled(broker)) return failed('UNSUPPORTED_VERSION');
   const { error, states } = await broker.groups.describeShareGroup(groupId);
   if (error !== 'NONE' && error !== 'GROUP_ID_NOT_FOUND') return failed(error);
   const asked = topics ?? allOf(states.initialized);

@@ -1,8 +1,8 @@
 import { initializeShareGroupState } from '@milena/kafka-protocol';
 import type { ApiHandler } from '../api-handler';
 import { isOffsetInRange } from '../offset-range';
-import { errorWithText } from './sharer-request';
-import { answerPartitions } from './state-answers';
+import { errorWithText } from './share-session-request';
+import { mapSharePartitions } from './map-share-partitions';
 
 /**
  * InitializeShareGroupState: initializes share partitions on this share coordinator. Milena's own brokers use gRPC
@@ -11,7 +11,7 @@ import { answerPartitions } from './state-answers';
 export const initializeShareGroupStateApi: ApiHandler<typeof initializeShareGroupState> = {
   api: initializeShareGroupState,
   handle: (request, { broker }) =>
-    answerPartitions(request, async (key, { stateEpoch, startOffset }) =>
+    mapSharePartitions(request, async (key, { stateEpoch, startOffset }) =>
       errorWithText(
         isOffsetInRange(startOffset)
           ? await broker.shares.states.here.initialize({ key, stateEpoch, startOffset })

@@ -1,15 +1,15 @@
 import { shareAcknowledge } from '@milena/kafka-protocol';
 import type { ApiHandler } from '../api-handler';
 import { LeaderHints } from '../records/leader-hints';
-import { isSharingOn, SHARING_IS_OFF } from './is-sharing-on';
-import { byTopic, errorWithText, leaderBeside, sharerRequest } from './sharer-request';
+import { areShareGroupsEnabled, SHARE_GROUPS_DISABLED } from './are-share-groups-enabled';
+import { byTopic, errorWithText, currentLeaderField, shareSessionRequest } from './share-session-request';
 
 /** ShareAcknowledge: a share group member acknowledges records. Responds once the acknowledgements are persisted. */
 export const shareAcknowledgeApi: ApiHandler<typeof shareAcknowledge> = {
   api: shareAcknowledge,
   async handle(request, { broker, connection }) {
-    if (!isSharingOn(broker)) return { ...SHARING_IS_OFF, responses: [], nodeEndpoints: [] };
-    const answered = await broker.shares.members.acknowledge(sharerRequest(request, connection));
+    if (!areShareGroupsEnabled(broker)) return { ...SHARE_GROUPS_DISABLED, responses: [], nodeEndpoints: [] };
+    const answered = await broker.shares.members.acknowledge(shareSessionRequest(request, connection));
     if (!answered.ok) return { ...errorWithText(answered.error.code), responses: [], nodeEndpoints: [] };
     const { lockMs, outcomes } = answered.value;
     const image = broker.image();
@@ -17,7 +17,7 @@ export const shareAcknowledgeApi: ApiHandler<typeof shareAcknowledge> = {
     const responses = byTopic(
       outcomes.map((outcome) => {
         const { topicId, partition: partitionIndex, error } = outcome;
-        const currentLeader = leaderBeside(hints, image, outcome);
+        const currentLeader = currentLeaderField(hints, image, outcome);
         return { topicId, answer: { partitionIndex, ...errorWithText(error), currentLeader } };
       }),
     );

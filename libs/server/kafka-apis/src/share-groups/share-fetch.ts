@@ -1,8 +1,8 @@
 import { shareFetch, type ResponseInputOf } from '@milena/kafka-protocol';
 import type { ApiHandler } from '../api-handler';
 import { LeaderHints } from '../records/leader-hints';
-import { isSharingOn, SHARING_IS_OFF } from './is-sharing-on';
-import { byTopic, errorWithText, leaderBeside, sharerRequest } from './sharer-request';
+import { areShareGroupsEnabled, SHARE_GROUPS_DISABLED } from './are-share-groups-enabled';
+import { byTopic, errorWithText, currentLeaderField, shareSessionRequest } from './share-session-request';
 
 type PartitionResponse = ResponseInputOf<typeof shareFetch>['responses'][number]['partitions'][number];
 
@@ -14,9 +14,9 @@ const NOTHING = { records: Buffer.alloc(0), acquired: [], error: 'NONE' } as con
 export const shareFetchApi: ApiHandler<typeof shareFetch> = {
   api: shareFetch,
   async handle(request, { broker, connection, access }) {
-    if (!isSharingOn(broker)) return { ...SHARING_IS_OFF, responses: [], nodeEndpoints: [] };
+    if (!areShareGroupsEnabled(broker)) return { ...SHARE_GROUPS_DISABLED, responses: [], nodeEndpoints: [] };
     const answered = await broker.shares.members.fetch({
-      ...sharerRequest(request, connection),
+      ...shareSessionRequest(request, connection),
       added: request.topics.flatMap(({ topicId, partitions }) =>
         partitions.map(({ partitionIndex: partition }) => ({ topicId, partition })),
       ),
@@ -52,7 +52,7 @@ export const shareFetchApi: ApiHandler<typeof shareFetch> = {
           ...errorWithText(error),
           acknowledgeErrorCode: acknowledged.errorCode,
           acknowledgeErrorMessage: acknowledged.errorMessage,
-          currentLeader: leaderBeside(hints, image, { topicId, partition, error }),
+          currentLeader: currentLeaderField(hints, image, { topicId, partition, error }),
           records,
           acquiredRecords: acquired,
         };

@@ -3,7 +3,7 @@ import { NO_AUTHORIZED_OPERATIONS, shareGroupDescribe, type ResponseInputOf } fr
 import { errorCode, errorInfo } from '@milena/model';
 import type { ApiHandler } from '../api-handler';
 import { listedPartitions } from '../listed-partitions';
-import { isSharingOn } from './is-sharing-on';
+import { areShareGroupsEnabled } from './are-share-groups-enabled';
 import { mapInSlices } from '../map-in-slices';
 
 type GroupResponse = ResponseInputOf<typeof shareGroupDescribe>['groups'][number];
@@ -21,7 +21,7 @@ export const shareGroupDescribeApi: ApiHandler<typeof shareGroupDescribe> = {
     const operations = (groupId: string): number =>
       includeAuthorizedOperations ? access.operationBits('GROUP', groupId) : NO_AUTHORIZED_OPERATIONS;
     const groups = await mapInSlices(context, new Set(groupIds), async (groupId) => {
-      const described = !isSharingOn(broker)
+      const described = !areShareGroupsEnabled(broker)
         ? missingShareGroup(groupId, 'UNSUPPORTED_VERSION')
         : groupId === ''
           ? missingShareGroup(groupId, 'INVALID_GROUP_ID')

@@ -3,13 +3,13 @@ import { errorCode, errorInfo } from '@milena/model';
 import type { ApiHandler } from '../api-handler';
 import { clientHost } from '../client-host';
 import { listedPartitions } from '../listed-partitions';
-import { isSharingOn, SHARING_IS_OFF } from './is-sharing-on';
+import { areShareGroupsEnabled, SHARE_GROUPS_DISABLED } from './are-share-groups-enabled';
 
 /** ShareGroupHeartbeat: a share group member joins, heartbeats or leaves, and receives its assignment. */
 export const shareGroupHeartbeatApi: ApiHandler<typeof shareGroupHeartbeat> = {
   api: shareGroupHeartbeat,
   async handle(request, { broker, clientId, connection }) {
-    if (!isSharingOn(broker)) return SHARING_IS_OFF;
+    if (!areShareGroupsEnabled(broker)) return SHARE_GROUPS_DISABLED;
     const { groupId, memberId, memberEpoch, rackId, subscribedTopicNames: topicNames } = request;
     const answer = await broker.shares.groups.heartbeat({
       ...{ groupId, memberId, memberEpoch },

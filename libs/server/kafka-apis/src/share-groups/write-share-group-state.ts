@@ -1,8 +1,8 @@
 import { writeShareGroupState } from '@milena/kafka-protocol';
 import type { ApiHandler } from '../api-handler';
 import { isOffsetInRange } from '../offset-range';
-import { errorWithText } from './sharer-request';
-import { answerPartitions } from './state-answers';
+import { errorWithText } from './share-session-request';
+import { mapSharePartitions } from './map-share-partitions';
 
 /**
  * WriteShareGroupState: writes the state of share partitions on this share coordinator. Milena's own brokers use gRPC
@@ -11,7 +11,7 @@ import { answerPartitions } from './state-answers';
 export const writeShareGroupStateApi: ApiHandler<typeof writeShareGroupState> = {
   api: writeShareGroupState,
   handle: (request, { broker }) =>
-    answerPartitions(request, async (key, { partition: _, stateBatches: batches, ...state }) => {
+    mapSharePartitions(request, async (key, { partition: _, stateBatches: batches, ...state }) => {
       const offsets = [
         state.startOffset,
         ...batches.flatMap(({ firstOffset, lastOffset }) => [firstOffset, lastOffset]),

@@ -1,4 +1,4 @@
-import { DEFAULT_BROKER_LIMITS, LostBrokers } from '@milena/broker-lifecycle';
+import { DEFAULT_BROKER_LIMITS, RecentlyFencedBrokers } from '@milena/broker-lifecycle';
 import { resolveServerConfig, type ServerConfig } from '@milena/config-schema';
 import { joinFrame, type Api, type RequestInputOf, type ResponseOf } from '@milena/kafka-protocol';
 import {
@@ -32,11 +32,11 @@ import type {
   AppendOutcome,
   AppendRequest,
   DirectoryState,
-  EpochEndAnswer,
+  EpochEndResult,
   EpochEndQuery,
   FetchOutcome,
   FetchRequest,
-  OffsetAnswer,
+  OffsetQueryResult,
   OffsetQuery,
   RecordDeletion,
 } from '@milena/replica-manager';
@@ -160,10 +160,10 @@ export class FakeBroker {
   onAppend: (request: AppendRequest) => readonly AppendOutcome[] = ({ entries }) =>
     entries.map((entry) => appended(entry));
   onFetch: (request: FetchRequest) => readonly FetchOutcome[] = ({ entries }) => entries.map((entry) => fetched(entry));
-  onListOffsets: (query: OffsetQuery) => Omit<OffsetAnswer, 'topicPartition'> = () => {
+  onListOffsets: (query: OffsetQuery) => Omit<OffsetQueryResult, 'topicPartition'> = () => {
     return { error: 'NONE', timestamp: -1, offset: 42, leaderEpoch: 5 };
   };
-  onEpochEnd: (query: EpochEndQuery) => Omit<EpochEndAnswer, 'topicPartition'> = () => {
+  onEpochEnd: (query: EpochEndQuery) => Omit<EpochEndResult, 'topicPartition'> = () => {
     return { error: 'NONE', leaderEpoch: 4, endOffset: 9 };
   };
   onProducers: BrokerContext['replicaManager']['producers'] = () => success([]);
@@ -175,7 +175,7 @@ export class FakeBroker {
     failure('LEADER_NOT_AVAILABLE', 'nobody');
   logDirectories: readonly DirectoryState[] = [];
   /** Scripts the result of assigning a replica to a log directory. */
-  onPlaced: BrokerContext['logDirectories']['place'] = () => 'LOG_DIR_NOT_FOUND';
+  onPlaced: BrokerContext['logDirectories']['alterReplicaLogDir'] = () => 'LOG_DIR_NOT_FOUND';
   /** Scripts the group coordinator. */
   groups: Partial<BrokerContext['groups']> = {};
   /** Scripts the transaction coordinator. */
@@ -193,7 +193,7 @@ export class FakeBroker {
   /** Offsets of the metadata log that handlers waited for. */
   readonly awaited: number[] = [];
   readonly #time = createVirtualTime();
-  readonly #lostBrokers = new LostBrokers(this.#time.clock);
+  readonly #lostBrokers = new RecentlyFencedBrokers(this.#time.clock);
   /** The context passed to the handlers. */
   readonly context: BrokerContext;
   #connection = CLIENT;
@@ -225,10 +225,10 @@ export class FakeBroker {
    * Sends a request and resolves to the decoded response, or to undefined if there is none. Rejects if the broker
    * closes the connection.
    */
-  async ask<A extends Api>(api: A, version: number, request: RequestInputOf<A>): Promise<ResponseOf<A> | undefined> {
+  async send<A extends Api>(api: A, version: number, request: RequestInputOf<A>): Promise<ResponseOf<A> | undefined> {
     const correlationId = ++this.#correlationId;
     const frame = api.encodeRequest({ apiVersion: version, correlationId, clientId: 'spec' }, request as never);
-    const answer = await this.askBytes(frame);
+    const answer = await this.sendBytes(frame);
     if (answer === undefined) return undefined;
     const decoded = api.decodeResponse(version, answer);
     expect(decoded.correlationId).toBe(correlationId);
@@ -236,14 +236,14 @@ export class FakeBroker {
   }
 
   /** Sends a request and resolves to the decoded response. Throws if there is none. */
-  async answer<A extends Api>(api: A, version: number, request: RequestInputOf<A>): Promise<ResponseOf<A>> {
-    const response = await this.ask(api, version, request);
+  async call<A extends Api>(api: A, version: number, request: RequestInputOf<A>): Promise<ResponseOf<A>> {
+    const response = await this.send(api, version, request);
     if (response === undefined) throw new Error('no response');
     return response;
   }
 
   /** Sends a raw frame. Overwrites the frame after the response, as a listener reuses its buffer. */
-  async askBytes(frame: Buffer, turn = ONLY_TURN): Promise<Buffer | undefined> {
+  async sendBytes(frame: Buffer, turn = ONLY_TURN): Promise<Buffer | undefined> {
     const answer = await this.#handle(frame, this.#connection, turn);
     frame.fill(0xff);
     return answer === undefined ? undefined : joinFrame(answer);
@@ -294,7 +294,7 @@ export class FakeBroker {
       replicaLogs: { list: () => [], find: () => undefined },
       logDirectories: {
         describe: () => this.logDirectories,
-        place: (topicPartition, path) => this.onPlaced(topicPartition, path),
+        alterReplicaLogDir: (topicPartition, path) => this.onPlaced(topicPartition, path),
       },
       producerIds: { next: () => this.nextProducerId() },
       lostBrokers: this.#lostBrokers,

@@ -16,7 +16,7 @@ export function fakeShares(scripted: Partial<BrokerShares> = {}): BrokerShares {
     offsets: {
       describe: unscripted('offsets.describe'),
       alter: unscripted('offsets.alter'),
-      forget: unscripted('offsets.forget'),
+      deleteOffsets: unscripted('offsets.forget'),
     },
     members: { fetch: unscripted('members.fetch'), acknowledge: unscripted('members.acknowledge') },
     states: { locate: unscripted('states.locate'), here: keeper, anywhere: keeper },

@@ -18,7 +18,7 @@ describe('CreatePartitions', () => {
       { name: AUDIT.name, count: 2, assignments: [{ brokerIds: [2, 1] }] },
       { name: EVENTS.name, count: 1, assignments: null },
     ];
-    const { results } = await broker.answer(createPartitions, 3, { topics, timeoutMs: 900, validateOnly: false });
+    const { results } = await broker.call(createPartitions, 3, { topics, timeoutMs: 900, validateOnly: false });
     expect(results).toEqual([
       { name: AUDIT.name, errorCode: 0, errorMessage: null },
       { name: EVENTS.name, errorCode: errorCode('INVALID_PARTITIONS'), errorMessage: 'no increase' },
@@ -38,7 +38,7 @@ describe('CreatePartitions', () => {
   it('rejects a request with too many topics', async () => {
     const topics = Array.from({ length: 10_001 }, (_, index) => ({ name: `t${index}`, count: 2, assignments: null }));
     const broker = new FakeBroker();
-    const { results } = await broker.answer(createPartitions, 0, { topics, timeoutMs: 900, validateOnly: false });
+    const { results } = await broker.call(createPartitions, 0, { topics, timeoutMs: 900, validateOnly: false });
     expect(new Set(results.map((result) => result.errorCode))).toEqual(new Set([errorCode('POLICY_VIOLATION')]));
     expect(broker.controllerCalls).toEqual([]);
   });

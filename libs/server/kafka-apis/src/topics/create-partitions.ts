@@ -11,7 +11,7 @@ type TopicResponse = ResponseInputOf<typeof createPartitions>['results'][number]
 /**
  * First version that is rejected, rather than only throttled, when it exceeds the controller mutation quota (KIP-599).
  */
-const QUOTA_REFUSED_SINCE = 3;
+const STRICT_QUOTA_SINCE = 3;
 
 /**
  * CreatePartitions: forwarded to the active controller. Responds once this broker's metadata image contains the
@@ -54,7 +54,7 @@ export const createPartitionsApi: ApiHandler<typeof createPartitions> = {
 function withinQuota({ name, count }: RequestedTopic, context: RequestContext): Result<null | void> {
   const more = count - (context.broker.image().topicByName(name)?.partitionCount ?? count);
   if (more <= 0) return success(null);
-  return context.throttle.mutate(context, more, context.apiVersion >= QUOTA_REFUSED_SINCE);
+  return context.throttle.chargeMutations(context, more, context.apiVersion >= STRICT_QUOTA_SINCE);
 }
 
 function topicResponse(name: string, result: Result<unknown>): TopicResponse {

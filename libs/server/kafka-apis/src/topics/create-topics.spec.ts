@@ -29,7 +29,7 @@ describe('CreateTopics', () => {
       wanted,
       { ...wanted, name: 'placed', numPartitions: -1, replicationFactor: -1, assignments, configs },
     ];
-    const answer = await broker.answer(createTopics, version, { topics, timeoutMs: 5000 });
+    const answer = await broker.call(createTopics, version, { topics, timeoutMs: 5000 });
     expect(createTopicsRpc.decodeRequest(broker.controllerCalls[0]!.request)).toMatchObject({
       principal: 'User:alice',
       validateOnly: false,
@@ -62,7 +62,7 @@ describe('CreateTopics', () => {
     const broker = new FakeBroker();
     const result = success({ ...created, topicId: undefined });
     answering(broker, { topics: [{ name: 'orders', result }], metadataOffset: -1 as never });
-    const answer = await broker.answer(createTopics, 7, { topics: [wanted], validateOnly: true });
+    const answer = await broker.call(createTopics, 7, { topics: [wanted], validateOnly: true });
     expect(createTopicsRpc.decodeRequest(broker.controllerCalls[0]!.request).validateOnly).toBe(true);
     expect(answer.topics).toMatchObject([{ errorCode: 0, topicId: ZERO_UUID }]);
     expect(broker.awaited).toEqual([]);
@@ -72,7 +72,7 @@ describe('CreateTopics', () => {
     const broker = new FakeBroker();
     const result = failure('TOPIC_ALREADY_EXISTS', "topic 'orders' already exists");
     answering(broker, { topics: [{ name: 'orders', result }], metadataOffset: -1 as never });
-    expect((await broker.answer(createTopics, 4, { topics: [wanted] })).topics).toMatchObject([
+    expect((await broker.call(createTopics, 4, { topics: [wanted] })).topics).toMatchObject([
       { errorCode: errorCode('TOPIC_ALREADY_EXISTS'), errorMessage: "topic 'orders' already exists" },
     ]);
   });
@@ -80,7 +80,7 @@ describe('CreateTopics', () => {
   it('responds at the timeout even if the local image is still behind', async () => {
     const broker = new FakeBroker();
     answering(broker, { topics: [{ name: 'orders', result: success(created) }], metadataOffset: offset(999) });
-    expect((await broker.answer(createTopics, 7, { topics: [wanted] })).topics).toMatchObject([{ errorCode: 0 }]);
+    expect((await broker.call(createTopics, 7, { topics: [wanted] })).topics).toMatchObject([{ errorCode: 0 }]);
   });
 
   it.each([
@@ -91,7 +91,7 @@ describe('CreateTopics', () => {
   ] as const)('returns a retriable error if the controller is unreachable: %s', async (reason, error) => {
     const broker = new FakeBroker();
     broker.onController = () => ({ ok: false, error: { reason, message: 'gone' } });
-    expect((await broker.answer(createTopics, 7, { topics: [wanted], timeoutMs: -5 })).topics).toMatchObject([
+    expect((await broker.call(createTopics, 7, { topics: [wanted], timeoutMs: -5 })).topics).toMatchObject([
       { name: 'orders', errorCode: errorCode(error) },
     ]);
     expect(broker.controllerCalls).toMatchObject([{ timeoutMs: 1 }]);
@@ -101,7 +101,7 @@ describe('CreateTopics', () => {
     const broker = new FakeBroker();
     answering(broker, { topics: [{ name: 'orders', result: success(created) }], metadataOffset: offset(999) });
     const topics = [{ ...wanted, name: '__consumer_offsets' }, wanted];
-    expect((await broker.answer(createTopics, 7, { topics })).topics).toMatchObject([
+    expect((await broker.call(createTopics, 7, { topics })).topics).toMatchObject([
       { name: '__consumer_offsets', errorCode: errorCode('INVALID_REQUEST') },
       { name: 'orders', errorCode: 0 },
     ]);
@@ -111,7 +111,7 @@ describe('CreateTopics', () => {
   it('rejects a request with too many topics without calling the controller', async () => {
     const broker = new FakeBroker();
     const topics = Array.from({ length: 10_001 }, (_, index) => ({ ...wanted, name: `topic-${index}` }));
-    const answer = await broker.answer(createTopics, 7, { topics });
+    const answer = await broker.call(createTopics, 7, { topics });
     expect(answer.topics[10_000]).toMatchObject({ name: 'topic-10000', errorCode: errorCode('POLICY_VIOLATION') });
     expect(broker.controllerCalls).toEqual([]);
   });
@@ -122,7 +122,7 @@ describe('CreateTopics', () => {
       ok: false,
       error: { reason: 'status', status: 'INVALID_ARGUMENT', message: 'bad' },
     });
-    expect((await broker.answer(createTopics, 7, { topics: [wanted] })).topics).toMatchObject([
+    expect((await broker.call(createTopics, 7, { topics: [wanted] })).topics).toMatchObject([
       { errorCode: errorCode('INVALID_REQUEST') },
     ]);
   });

@@ -12,7 +12,7 @@ type TopicResponse = ResponseInputOf<typeof createTopics>['topics'][number];
 /**
  * First version that is rejected, rather than only throttled, when it exceeds the controller mutation quota (KIP-599).
  */
-const QUOTA_REFUSED_SINCE = 6;
+const STRICT_QUOTA_SINCE = 6;
 
 const INTERNAL: Failure = {
   code: 'INVALID_REQUEST',
@@ -26,7 +26,7 @@ export const createTopicsApi: ApiHandler<typeof createTopics> = {
     if (topics.length > MAX_NEW_PARTITIONS) {
       const message = `the request has ${topics.length} topics, more than the maximum of ${MAX_NEW_PARTITIONS}`;
       const error = { code: 'POLICY_VIOLATION', message } as const;
-      return { topics: topics.map(({ name }) => refused(name, error)) };
+      return { topics: topics.map(({ name }) => errorResult(name, error)) };
     }
     const { principal } = context.connection;
     const refusals: TopicResponse[] = [];
@@ -34,14 +34,14 @@ export const createTopicsApi: ApiHandler<typeof createTopics> = {
     for (const topic of topics) {
       const error = isInternalTopic(topic.name) ? INTERNAL : overQuota(topic, context);
       if (error === undefined) wanted.push(creatable(topic));
-      else refusals.push(refused(topic.name, error));
+      else refusals.push(errorResult(topic.name, error));
     }
     if (wanted.length === 0) return { topics: refusals };
     const request = { principal, topics: wanted, validateOnly, timeoutMs };
     const answer = await changeMetadata(context, createTopicsRpc, request);
-    if (!answer.ok) return { topics: [...refusals, ...wanted.map(({ name }) => refused(name, answer.error))] };
+    if (!answer.ok) return { topics: [...refusals, ...wanted.map(({ name }) => errorResult(name, answer.error))] };
     const outcomes = answer.value.topics.map(({ name, result }) =>
-      result.ok ? created(name, result.value) : refused(name, result.error),
+      result.ok ? created(name, result.value) : errorResult(name, result.error),
     );
     return { topics: [...refusals, ...outcomes] };
   },
@@ -50,7 +50,7 @@ export const createTopicsApi: ApiHandler<typeof createTopics> = {
 function overQuota({ numPartitions, assignments }: RequestedTopic, context: RequestContext): Failure | undefined {
   const asked = numPartitions > 0 ? numPartitions : context.broker.config.server.number('num.partitions');
   const partitions = assignments.length > 0 ? assignments.length : asked;
-  const admitted = context.throttle.mutate(context, partitions, context.apiVersion >= QUOTA_REFUSED_SINCE);
+  const admitted = context.throttle.chargeMutations(context, partitions, context.apiVersion >= STRICT_QUOTA_SINCE);
   return admitted.ok ? undefined : admitted.error;
 }
 
@@ -85,6 +85,6 @@ function created(name: string, topic: CreatedTopic): TopicResponse {
   };
 }
 
-function refused(name: string, { code, message }: Failure): TopicResponse {
+function errorResult(name: string, { code, message }: Failure): TopicResponse {
   return { name, errorCode: errorCode(code), errorMessage: message, configs: [] };
 }

@@ -11,7 +11,7 @@ describe('DeleteTopics', () => {
       const topics = [{ name: EVENTS.name, topicId: EVENTS.id, result: success(null) }];
       return { ok: true, value: deleteTopicsRpc.encodeResponse({ topics, metadataOffset }) };
     };
-    const answer = await broker.answer(deleteTopics, 5, { topicNames: [EVENTS.name], timeoutMs: 900 });
+    const answer = await broker.call(deleteTopics, 5, { topicNames: [EVENTS.name], timeoutMs: 900 });
     expect(deleteTopicsRpc.decodeRequest(broker.controllerCalls[0]!.request)).toMatchObject({
       principal: 'User:alice',
       topics: [{ name: EVENTS.name }],
@@ -33,7 +33,7 @@ describe('DeleteTopics', () => {
       { name: AUDIT.name, topicId: ZERO_UUID },
       { name: null, topicId: testUuid(99) },
     ];
-    const answer = await broker.answer(deleteTopics, 6, { topics, timeoutMs: 900 });
+    const answer = await broker.call(deleteTopics, 6, { topics, timeoutMs: 900 });
     const refused = { errorCode: errorCode('UNKNOWN_TOPIC_ID'), errorMessage: 'no such topic' };
     expect(answer.responses).toMatchObject([
       { name: AUDIT.name, topicId: ZERO_UUID, ...refused },
@@ -42,7 +42,7 @@ describe('DeleteTopics', () => {
   });
 
   it('returns a retriable error for each topic while no controller is reachable', async () => {
-    const answer = await new FakeBroker().answer(deleteTopics, 1, { topicNames: ['a', 'b'], timeoutMs: 900 });
+    const answer = await new FakeBroker().call(deleteTopics, 1, { topicNames: ['a', 'b'], timeoutMs: 900 });
     const error = errorCode('NOT_CONTROLLER');
     expect(answer.responses).toMatchObject([
       { name: 'a', errorCode: error },

@@ -10,7 +10,7 @@ type TopicResponse = ResponseInputOf<typeof deleteTopics>['responses'][number];
 /**
  * First version that is rejected, rather than only throttled, when it exceeds the controller mutation quota (KIP-599).
  */
-const QUOTA_REFUSED_SINCE = 5;
+const STRICT_QUOTA_SINCE = 5;
 
 /**
  * DeleteTopics: forwarded to the active controller. Responds once this broker's metadata image no longer contains the
@@ -41,7 +41,7 @@ function withinQuota({ name, topicId }: TopicReference, context: RequestContext)
   const image = context.broker.image();
   const topic = topicId === undefined ? image.topicByName(name ?? '') : image.topicById(topicId);
   if (topic === undefined) return success(undefined);
-  return context.throttle.mutate(context, topic.partitionCount, context.apiVersion >= QUOTA_REFUSED_SINCE);
+  return context.throttle.chargeMutations(context, topic.partitionCount, context.apiVersion >= STRICT_QUOTA_SINCE);
 }
 
 /** The topics to delete: by name or id in version 6, by name in earlier versions. */

@@ -9,7 +9,7 @@ async function pages(broker: FakeBroker, names: readonly string[], limit: number
   do {
     const topics = names.map((name) => ({ name }));
     const request = { topics, responsePartitionLimit: limit, cursor };
-    const answer: ResponseOf<typeof describeTopicPartitions> = await broker.answer(describeTopicPartitions, 0, request);
+    const answer: ResponseOf<typeof describeTopicPartitions> = await broker.call(describeTopicPartitions, 0, request);
     seen.push(
       answer.topics
         .map(({ name, partitions }) => `${name}:${partitions.map((p) => p.partitionIndex).join()}`)
@@ -23,7 +23,7 @@ async function pages(broker: FakeBroker, names: readonly string[], limit: number
 describe('DescribeTopicPartitions', () => {
   it('describes partitions with their leader and eligible replicas', async () => {
     const request = { topics: [{ name: EVENTS.name }] };
-    const { topics, nextCursor } = await new FakeBroker().answer(describeTopicPartitions, 0, request);
+    const { topics, nextCursor } = await new FakeBroker().call(describeTopicPartitions, 0, request);
     expect(topics).toMatchObject([{ errorCode: 0, name: EVENTS.name, topicId: EVENTS.id, isInternal: false }]);
     expect(topics[0]?.partitions[1]).toMatchObject({
       errorCode: 0,
@@ -54,13 +54,13 @@ describe('DescribeTopicPartitions', () => {
 
   it("continues with the next topic if the cursor's topic was deleted", async () => {
     const cursor = { topicName: 'deleted', partitionIndex: 7 };
-    const answer = await new FakeBroker().answer(describeTopicPartitions, 0, { topics: [], cursor });
+    const answer = await new FakeBroker().call(describeTopicPartitions, 0, { topics: [], cursor });
     expect(answer.topics.map(({ name, partitions }) => [name, partitions.length])).toEqual([['events', 3]]);
   });
 
   it('distinguishes unknown topics from invalid names', async () => {
     const request = { topics: [{ name: 'missing' }, { name: 'no good' }] };
-    const { topics } = await new FakeBroker().answer(describeTopicPartitions, 0, request);
+    const { topics } = await new FakeBroker().call(describeTopicPartitions, 0, request);
     expect(topics.map((topic) => topic.errorCode)).toEqual([
       errorCode('UNKNOWN_TOPIC_OR_PARTITION'),
       errorCode('INVALID_TOPIC_EXCEPTION'),
@@ -69,21 +69,21 @@ describe('DescribeTopicPartitions', () => {
 
   it('rejects a cursor at a topic that is not requested', async () => {
     const request = { topics: [{ name: EVENTS.name }], cursor: { topicName: AUDIT.name, partitionIndex: 0 } };
-    expect((await new FakeBroker().answer(describeTopicPartitions, 0, request)).topics).toMatchObject([
+    expect((await new FakeBroker().call(describeTopicPartitions, 0, request)).topics).toMatchObject([
       { name: EVENTS.name, errorCode: errorCode('INVALID_REQUEST'), partitions: [] },
     ]);
   });
 
   it('rejects a cursor with a negative partition', async () => {
     const request = { topics: [{ name: EVENTS.name }], cursor: { topicName: EVENTS.name, partitionIndex: -1 } };
-    const { topics } = await new FakeBroker().answer(describeTopicPartitions, 0, request);
+    const { topics } = await new FakeBroker().call(describeTopicPartitions, 0, request);
     expect(topics).toMatchObject([{ errorCode: errorCode('INVALID_REQUEST') }]);
   });
 
   it('ends a page at a topic that begins just after the limit', async () => {
     const broker = new FakeBroker();
     const request = { topics: [], responsePartitionLimit: 1, cursor: null };
-    const { nextCursor } = await broker.answer(describeTopicPartitions, 0, request);
+    const { nextCursor } = await broker.call(describeTopicPartitions, 0, request);
     expect(nextCursor).toEqual({ topicName: EVENTS.name, partitionIndex: 0 });
   });
 });

@@ -1,5 +1,5 @@
 import { describeTopicPartitions, type RequestOf, type ResponseInputOf } from '@milena/kafka-protocol';
-import { topicNameRefusal } from '@milena/controller';
+import { topicNameError } from '@milena/controller';
 import { isInternalTopic, type MetadataImage } from '@milena/metadata';
 import { errorCode, ZERO_UUID, type ErrorName } from '@milena/model';
 import type { ApiHandler } from '../api-handler';
@@ -72,7 +72,7 @@ function page(names: readonly string[], views: PartitionViews, cursor: Cursor | 
     if (left === 0) return { throttleTimeMs: 0, topics, nextCursor: { topicName: name, partitionIndex: first } };
     const topic = views.image.topicByName(name);
     if (topic === undefined) {
-      const isAllowed = topicNameRefusal(name) === undefined;
+      const isAllowed = topicNameError(name) === undefined;
       topics.push(absentTopic(isAllowed ? 'UNKNOWN_TOPIC_OR_PARTITION' : 'INVALID_TOPIC_EXCEPTION', name));
       continue;
     }

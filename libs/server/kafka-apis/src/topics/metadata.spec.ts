@@ -28,7 +28,7 @@ function stopInOrder(broker: FakeBroker, brokerId: number): void {
 
 describe('Metadata', () => {
   it("lists unfenced brokers with their endpoints on the client's listener, not the inter-broker listener", async () => {
-    const { brokers, clusterId, controllerId } = await new FakeBroker().answer(metadata, 9, { topics: [] });
+    const { brokers, clusterId, controllerId } = await new FakeBroker().call(metadata, 9, { topics: [] });
     expect(brokers).toEqual([
       { nodeId: 1, host: 'host1', port: 9092, rack: 'rack1' },
       { nodeId: 2, host: 'host2', port: 9092, rack: 'rack2' },
@@ -41,7 +41,7 @@ describe('Metadata', () => {
     const broker = new FakeBroker();
     broker.commit([registration(1, true)]);
     const shown = async () => {
-      const { brokers, controllerId } = await broker.answer(metadata, 9, { topics: [] });
+      const { brokers, controllerId } = await broker.call(metadata, 9, { topics: [] });
       return { brokers: brokers.map(({ nodeId }) => nodeId), controllerId };
     };
     expect(await shown()).toEqual({ brokers: [1, 2], controllerId: 2 });
@@ -54,7 +54,7 @@ describe('Metadata', () => {
   it('does not list a broker after its controlled shutdown', async () => {
     const broker = new FakeBroker();
     stopInOrder(broker, 2);
-    const { brokers } = await broker.answer(metadata, 9, { topics: [] });
+    const { brokers } = await broker.call(metadata, 9, { topics: [] });
     expect(brokers.map(({ nodeId }) => nodeId)).toEqual([1]);
   });
 
@@ -67,7 +67,7 @@ describe('Metadata', () => {
       const broker = new FakeBroker();
       takeAway(broker);
       stopInOrder(broker, 1);
-      const { brokers, controllerId } = await broker.answer(metadata, 9, { topics: [] });
+      const { brokers, controllerId } = await broker.call(metadata, 9, { topics: [] });
       expect(brokers.map(({ host }) => host).sort()).toEqual(['host1', 'host2', 'host3']);
       expect(controllerId).toBe(-1);
     },
@@ -78,7 +78,7 @@ describe('Metadata', () => {
     for (const { id, epoch } of broker.image.brokers()) {
       broker.commit([{ type: 'UnregisterBrokerRecord', brokerId: id, brokerEpoch: epoch }]);
     }
-    const { brokers } = await broker.answer(metadata, 9, { topics: [] });
+    const { brokers } = await broker.call(metadata, 9, { topics: [] });
     expect(brokers).toMatchObject([{ nodeId: 1, host: 'host1', port: 9092 }]);
   });
 
@@ -89,12 +89,12 @@ describe('Metadata', () => {
     [13, [], []],
     [13, null, ['audit', 'events']],
   ])('version %i with topics %j shows %j', async (version, topics, expected) => {
-    const answer = await new FakeBroker().answer(metadata, version, { topics });
+    const answer = await new FakeBroker().call(metadata, version, { topics });
     expect(answer.topics.map(({ name }) => name)).toEqual(expected);
   });
 
   it('shows leaders with their epoch, and which replicas are offline', async () => {
-    const { topics } = await new FakeBroker().answer(metadata, 12, { topics: [{ name: EVENTS.name }] });
+    const { topics } = await new FakeBroker().call(metadata, 12, { topics: [{ name: EVENTS.name }] });
     expect(topics[0]).toMatchObject({ errorCode: 0, topicId: EVENTS.id, isInternal: false });
     expect(topics[0]?.partitions).toMatchObject([
       { partitionIndex: 0, errorCode: 0, leaderId: 1, leaderEpoch: 5, isrNodes: [1], offlineReplicas: [3] },
@@ -107,7 +107,7 @@ describe('Metadata', () => {
     const broker = new FakeBroker();
     const peerOnly = { ...registration(2), listeners: [] };
     broker.commit([peerOnly as ReturnType<typeof registration>]);
-    const { topics } = await broker.answer(metadata, 12, { topics: [{ name: EVENTS.name }] });
+    const { topics } = await broker.call(metadata, 12, { topics: [{ name: EVENTS.name }] });
     expect(topics[0]?.partitions[1]?.errorCode).toBe(errorCode('LISTENER_NOT_FOUND'));
   });
 
@@ -116,12 +116,12 @@ describe('Metadata', () => {
       { name: null, topicId: AUDIT.id },
       { name: null, topicId: testUuid(99) },
     ];
-    const answer = await new FakeBroker().answer(metadata, 12, { topics });
+    const answer = await new FakeBroker().call(metadata, 12, { topics });
     expect(answer.topics.map(({ errorCode: error, name, topicId }) => [error, name, topicId])).toEqual([
       [0, AUDIT.name, AUDIT.id],
       [errorCode('UNKNOWN_TOPIC_ID'), null, testUuid(99)],
     ]);
-    const early = await new FakeBroker().answer(metadata, 10, { topics });
+    const early = await new FakeBroker().call(metadata, 10, { topics });
     expect(early.topics[0]).toMatchObject({ errorCode: errorCode('INVALID_REQUEST'), name: '' });
   });
 
@@ -130,7 +130,7 @@ describe('Metadata', () => {
     async (name) => {
       const broker = new FakeBroker();
       const topics = [AUDIT.id, EVENTS.id, testUuid(99)].map((topicId) => ({ name, topicId }));
-      const answer = await broker.answer(metadata, 13, { topics });
+      const answer = await broker.call(metadata, 13, { topics });
       expect(answer.topics.map((topic) => [topic.errorCode, topic.name])).toEqual([
         [0, AUDIT.name],
         [0, EVENTS.name],
@@ -142,17 +142,17 @@ describe('Metadata', () => {
 
   it('describes a duplicate topic once', async () => {
     const topics = [{ name: EVENTS.name }, { name: null, topicId: EVENTS.id }, { name: 'none' }, { name: 'none' }];
-    const answer = await new FakeBroker().answer(metadata, 12, { topics, allowAutoTopicCreation: false });
+    const answer = await new FakeBroker().call(metadata, 12, { topics, allowAutoTopicCreation: false });
     expect(answer.topics.map(({ name }) => name)).toEqual([EVENTS.name, 'none']);
   });
 
   it('returns authorized operations on request', async () => {
     const ask = { topics: [{ name: AUDIT.name }] };
-    const without = await new FakeBroker().answer(metadata, 9, ask);
+    const without = await new FakeBroker().call(metadata, 9, ask);
     expect(without.clusterAuthorizedOperations).toBe(NO_AUTHORIZED_OPERATIONS);
     expect(without.topics[0]?.topicAuthorizedOperations).toBe(NO_AUTHORIZED_OPERATIONS);
     const flags = { includeClusterAuthorizedOperations: true, includeTopicAuthorizedOperations: true };
-    const wanted = await new FakeBroker().answer(metadata, 9, { ...ask, ...flags });
+    const wanted = await new FakeBroker().call(metadata, 9, { ...ask, ...flags });
     expect(wanted.clusterAuthorizedOperations).toBe(0b1111110100000);
     expect(wanted.topics[0]?.topicAuthorizedOperations).toBe(0b110111111000);
   });
@@ -170,7 +170,7 @@ describe('Metadata for a topic that does not exist', () => {
   it.each([0, 3, 4, 13])('creates it and returns its leader, version %i', async (version) => {
     const broker = new FakeBroker({ 'num.partitions': '3', 'default.replication.factor': '2' });
     creating(broker);
-    const { topics } = await broker.answer(metadata, version, ask);
+    const { topics } = await broker.call(metadata, version, ask);
     expect(topics[0]).toMatchObject({ errorCode: 0, name: 'fresh', partitions: [{ leaderId: 1 }] });
     expect(broker.controllerCalls).toHaveLength(1);
     expect(createTopicsRpc.decodeRequest(broker.controllerCalls[0]!.request)).toMatchObject({
@@ -182,20 +182,20 @@ describe('Metadata for a topic that does not exist', () => {
 
   it('does not create it when the client forbids that', async () => {
     const broker = new FakeBroker();
-    const { topics } = await broker.answer(metadata, 12, { ...ask, allowAutoTopicCreation: false });
+    const { topics } = await broker.call(metadata, 12, { ...ask, allowAutoTopicCreation: false });
     expect(topics).toMatchObject([unknown]);
     expect(broker.controllerCalls).toEqual([]);
   });
 
   it('does not create it when the broker forbids that', async () => {
     const broker = new FakeBroker({ 'auto.create.topics.enable': 'false' });
-    expect((await broker.answer(metadata, 12, ask)).topics).toMatchObject([unknown]);
+    expect((await broker.call(metadata, 12, ask)).topics).toMatchObject([unknown]);
     expect(broker.controllerCalls).toEqual([]);
   });
 
   it('returns a retriable error if no controller is reachable', async () => {
     const broker = new FakeBroker();
-    expect((await broker.answer(metadata, 12, ask)).topics).toMatchObject([unknown]);
+    expect((await broker.call(metadata, 12, ask)).topics).toMatchObject([unknown]);
     expect(broker.controllerCalls).toMatchObject([{ timeoutMs: 1000 }]);
     expect(broker.logger.lines).toMatchObject([{ level: 'warn', message: 'failed to auto-create topics' }]);
   });
@@ -204,26 +204,26 @@ describe('Metadata for a topic that does not exist', () => {
     const broker = new FakeBroker({ 'quota.window.num': '1', 'num.partitions': '3' });
     broker.commit([{ type: 'ClientQuotaRecord', entity: { user: null }, key: 'controller_mutation_rate', value: 2 }]);
     creating(broker);
-    const answer = await broker.answer(metadata, 12, { topics: [{ name: 'first' }, { name: 'fresh' }] });
+    const answer = await broker.call(metadata, 12, { topics: [{ name: 'first' }, { name: 'fresh' }] });
     expect(answer).toMatchObject({ throttleTimeMs: 0, topics: [{ errorCode: 0 }, unknown] });
-    expect((await broker.answer(metadata, 12, ask)).topics).toMatchObject([unknown]);
+    expect((await broker.call(metadata, 12, ask)).topics).toMatchObject([unknown]);
     expect(broker.controllerCalls).toHaveLength(1);
     await broker.passTime(500);
-    await broker.answer(metadata, 12, ask);
+    await broker.call(metadata, 12, ask);
     expect(broker.controllerCalls).toHaveLength(2);
   });
 
   it('creates it once if two clients request it concurrently', async () => {
     const broker = new FakeBroker();
     creating(broker);
-    await Promise.all([broker.answer(metadata, 12, ask), broker.answer(metadata, 12, ask)]);
+    await Promise.all([broker.call(metadata, 12, ask), broker.call(metadata, 12, ask)]);
     expect(broker.controllerCalls).toHaveLength(1);
   });
 
   it('never creates invalid names or internal topics', async () => {
     const broker = new FakeBroker();
     const topics = [{ name: 'no good' }, { name: '__consumer_offsets' }];
-    const answer = await broker.answer(metadata, 12, { topics });
+    const answer = await broker.call(metadata, 12, { topics });
     expect(answer.topics.map((topic) => topic.errorCode)).toEqual([
       errorCode('INVALID_TOPIC_EXCEPTION'),
       errorCode('UNKNOWN_TOPIC_OR_PARTITION'),

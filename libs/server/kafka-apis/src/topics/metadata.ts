@@ -1,9 +1,9 @@
 import { metadata, NO_AUTHORIZED_OPERATIONS, type RequestOf, type ResponseInputOf } from '@milena/kafka-protocol';
-import { topicNameRefusal } from '@milena/controller';
+import { topicNameError } from '@milena/controller';
 import { isInternalTopic, type MetadataImage, type TopicImage } from '@milena/metadata';
 import { errorCode, ZERO_UUID, type ErrorName, type Uuid } from '@milena/model';
 import type { ApiHandler, RequestContext } from '../api-handler';
-import { controllerForClients, liveEndpoints, namedEndpoints } from '../cluster/client-endpoints';
+import { controllerForClients, liveEndpoints, metadataEndpoints } from '../cluster/client-endpoints';
 import { PartitionViews } from './partition-view';
 import { mapInSlices } from '../map-in-slices';
 
@@ -49,9 +49,9 @@ export const metadataApi: ApiHandler<typeof metadata> = {
         ? await mapInSlices(context, await visibleTopics(image, context), (topic) =>
             withOperations(knownTopic(topic, views)),
           )
-        : await mapInSlices(context, await eachOnce(asked, image, context), describe);
+        : await mapInSlices(context, await distinctTopics(asked, image, context), describe);
     return {
-      brokers: namedEndpoints(broker, connection.listenerName),
+      brokers: metadataEndpoints(broker, connection.listenerName),
       clusterId: broker.clusterId,
       controllerId: controllerForClients(liveEndpoints(image, connection.listenerName), broker.nodeId),
       topics,
@@ -101,7 +101,7 @@ async function visibleTopics(image: MetadataImage, context: RequestContext): Pro
  * Removes duplicate topics, also if one is requested both by name and by id. An unknown topic is keyed by the name or
  * id that was requested.
  */
-async function eachOnce(
+async function distinctTopics(
   asked: readonly RequestedTopic[],
   image: MetadataImage,
   context: RequestContext,
@@ -120,7 +120,7 @@ function topicResponse({ name, topicId }: RequestedTopic, views: PartitionViews,
   }
   const topic = views.image.topicByName(name);
   if (topic !== undefined) return knownTopic(topic, views);
-  const isAllowed = topicNameRefusal(name) === undefined;
+  const isAllowed = topicNameError(name) === undefined;
   return absentTopic(isAllowed ? 'UNKNOWN_TOPIC_OR_PARTITION' : 'INVALID_TOPIC_EXCEPTION', name, ZERO_UUID);
 }
 

@@ -38,7 +38,7 @@ describe('AlterPartitionReassignments', () => {
       timeoutMs: 900,
       allowReplicationFactorChange: false,
     };
-    expect(await broker.answer(alterPartitionReassignments, 1, request)).toMatchObject({
+    expect(await broker.call(alterPartitionReassignments, 1, request)).toMatchObject({
       errorCode: 0,
       errorMessage: null,
       allowReplicationFactorChange: false,
@@ -74,7 +74,7 @@ describe('AlterPartitionReassignments', () => {
 
   it('allows a replication factor change in version 0, and returns a top-level error if no controller responds', async () => {
     const broker = new FakeBroker();
-    const { errorCode: code, responses } = await broker.answer(alterPartitionReassignments, 0, { topics: [] });
+    const { errorCode: code, responses } = await broker.call(alterPartitionReassignments, 0, { topics: [] });
     expect([code, responses]).toEqual([errorCode('NOT_CONTROLLER'), []]);
     const asked = alterPartitionReassignmentsRpc.decodeRequest(broker.controllerCalls[0]!.request);
     expect(asked.allowReplicationFactorChange).toBe(true);
@@ -85,13 +85,13 @@ describe('ListPartitionReassignments', () => {
   it('lists only ongoing reassignments, of all topics or of the requested ones', async () => {
     const broker = new FakeBroker();
     broker.commit([moving(EVENTS.id, 1), moving(AUDIT.id, 0)]);
-    const all = await broker.answer(listPartitionReassignments, 0, { topics: null });
+    const all = await broker.call(listPartitionReassignments, 0, { topics: null });
     expect(all.topics.map(({ name }) => name).sort()).toEqual([AUDIT.name, EVENTS.name]);
     const topics = [
       { name: EVENTS.name, partitionIndexes: [0, 1, 1, 9] },
       { name: 'nothing', partitionIndexes: [0] },
     ];
-    const some = await broker.answer(listPartitionReassignments, 0, { topics });
+    const some = await broker.call(listPartitionReassignments, 0, { topics });
     const partition = { partitionIndex: 1, replicas: [2, 3, 4, 1], addingReplicas: [4], removingReplicas: [1] };
     expect(some.topics).toEqual([{ name: EVENTS.name, partitions: [partition] }]);
   });
@@ -108,7 +108,7 @@ describe('ElectLeaders', () => {
       return { ok: true, value: electLeadersRpc.encodeResponse({ topics, metadataOffset: NO_OFFSET }) };
     };
     const request = { electionType: 1, topicPartitions: [{ topic: EVENTS.name, partitions: [2] }] };
-    const { errorCode: code, replicaElectionResults } = await broker.answer(electLeaders, 2, request);
+    const { errorCode: code, replicaElectionResults } = await broker.call(electLeaders, 2, request);
     const partitionResult = [
       {
         partitionId: 2,
@@ -117,7 +117,7 @@ describe('ElectLeaders', () => {
       },
     ];
     expect([code, replicaElectionResults]).toEqual([0, [{ topic: EVENTS.name, partitionResult }]]);
-    await broker.answer(electLeaders, 0, { topicPartitions: null });
+    await broker.call(electLeaders, 0, { topicPartitions: null });
     const calls = broker.controllerCalls.map(({ request: bytes }) => electLeadersRpc.decodeRequest(bytes));
     expect(calls).toMatchObject([
       { electionType: 'UNCLEAN', topics: [{ name: EVENTS.name, partitions: [2] }] },
@@ -128,12 +128,12 @@ describe('ElectLeaders', () => {
   it('rejects an unknown election type, and returns an error per partition if no controller responds', async () => {
     const broker = new FakeBroker();
     const topicPartitions = [{ topic: EVENTS.name, partitions: [0, 1] }];
-    const unknown = await broker.answer(electLeaders, 2, { electionType: 7, topicPartitions });
+    const unknown = await broker.call(electLeaders, 2, { electionType: 7, topicPartitions });
     const refused = { errorCode: errorCode('INVALID_REQUEST') };
     const partitionResult = [refused, refused];
     expect(unknown).toMatchObject({ ...refused, replicaElectionResults: [{ topic: EVENTS.name, partitionResult }] });
     expect(broker.controllerCalls).toEqual([]);
-    const { replicaElectionResults } = await broker.answer(electLeaders, 0, { topicPartitions });
+    const { replicaElectionResults } = await broker.call(electLeaders, 0, { topicPartitions });
     const codes = replicaElectionResults[0]?.partitionResult.map((result) => result.errorCode);
     expect(codes).toEqual([errorCode('NOT_CONTROLLER'), errorCode('NOT_CONTROLLER')]);
   });

@@ -1,6 +1,6 @@
 import { changeMetadata } from '@milena/broker-lifecycle';
 import { createTopicsRpc } from '@milena/cluster-protocol';
-import { topicNameRefusal } from '@milena/controller';
+import { topicNameError } from '@milena/controller';
 import { isInternalTopic } from '@milena/metadata';
 import type { BrokerContext } from '../broker-context';
 import type { ClientThrottle, ThrottledClient } from '../client-quotas/client-throttle';
@@ -13,7 +13,7 @@ const WAIT_MS = 1_000;
  */
 const IN_FLIGHT_MAX = 1_000;
 /** Maximum number of creation errors reported in one response. */
-const FAILURES_TOLD_MAX = 3;
+const FAILURES_REPORTED_MAX = 3;
 
 /** A topic to create. -1 for partitions or replication factor means the cluster default. */
 export interface WantedTopic {
@@ -79,7 +79,7 @@ export function createTopicAutoCreation(broker: BrokerContext, throttle: ClientT
         partitions: server.number('num.partitions'),
         replicationFactor: server.number('default.replication.factor'),
       };
-      const isCreatable = (name: string) => topicNameRefusal(name) === undefined && !isInternalTopic(name);
+      const isCreatable = (name: string) => topicNameError(name) === undefined && !isInternalTopic(name);
       const wanted = [...new Set(names)].filter(isCreatable);
       const topics = wanted.map((name) => ({ name, ...numbers, configs: [] }));
       begin(topics, client);
@@ -93,7 +93,7 @@ export function createTopicAutoCreation(broker: BrokerContext, throttle: ClientT
         return why === undefined ? [] : [`${name} (${why})`];
       });
       begin(topics, client);
-      return failures.slice(0, FAILURES_TOLD_MAX);
+      return failures.slice(0, FAILURES_REPORTED_MAX);
     },
   };
 }

@@ -31,14 +31,14 @@ const producer = { transactionalId: 'orders', producerId: 7, producerEpoch: 2 };
 describe('AddPartitionsToTxn', () => {
   it('adds the requested partitions', async () => {
     const { fake, asked } = broker();
-    const answer = await fake.answer(addPartitionsToTxn, 3, old([EVENTS.name]));
+    const answer = await fake.call(addPartitionsToTxn, 3, old([EVENTS.name]));
     expect(answer.resultsByTopicV3AndBelow).toEqual([outcome(EVENTS.name, 'NONE')]);
     expect(asked).toEqual([{ ...producer, verifyOnly: false, partitions: [{ topic: EVENTS.name, partitions: [0] }] }]);
   });
 
   it('adds nothing when one of the partitions does not exist', async () => {
     const { fake, asked } = broker();
-    const answer = await fake.answer(addPartitionsToTxn, 3, old([EVENTS.name, 'none']));
+    const answer = await fake.call(addPartitionsToTxn, 3, old([EVENTS.name, 'none']));
     const expected = [outcome(EVENTS.name, 'OPERATION_NOT_ATTEMPTED'), outcome('none', 'UNKNOWN_TOPIC_OR_PARTITION')];
     expect(answer.resultsByTopicV3AndBelow).toEqual(expected);
     expect(asked).toEqual([]);
@@ -47,11 +47,11 @@ describe('AddPartitionsToTxn', () => {
   it('responds to brokers per transaction, and to clients with errors of their version', async () => {
     const { fake } = broker('PRODUCER_FENCED');
     const transactions = [{ ...producer, verifyOnly: true, topics: topics(AUDIT.name) }];
-    const answer = await fake.answer(addPartitionsToTxn, 5, { transactions });
+    const answer = await fake.call(addPartitionsToTxn, 5, { transactions });
     expect(answer.resultsByTransaction).toEqual([
       { transactionalId: 'orders', topicResults: [outcome(AUDIT.name, 'PRODUCER_FENCED')] },
     ]);
-    const older = await fake.answer(addPartitionsToTxn, 1, old([AUDIT.name]));
+    const older = await fake.call(addPartitionsToTxn, 1, old([AUDIT.name]));
     expect(older.resultsByTopicV3AndBelow).toEqual([outcome(AUDIT.name, 'INVALID_PRODUCER_EPOCH')]);
   });
 });
@@ -63,16 +63,16 @@ describe('AddOffsetsToTxn', () => {
       partitionFor: () => 11,
       locate: () => Promise.resolve(success({ nodeId: 1 })),
     };
-    expect(await fake.answer(addOffsetsToTxn, 3, { ...producer, groupId: 'g' })).toMatchObject({ errorCode: 0 });
+    expect(await fake.call(addOffsetsToTxn, 3, { ...producer, groupId: 'g' })).toMatchObject({ errorCode: 0 });
     expect(asked[0]?.partitions).toEqual([{ topic: '__consumer_offsets', partitions: [11] }]);
-    const refused = await fake.answer(addOffsetsToTxn, 3, { ...producer, producerId: -1, groupId: 'g' });
+    const refused = await fake.call(addOffsetsToTxn, 3, { ...producer, producerId: -1, groupId: 'g' });
     expect(refused.errorCode).toBe(errorCode('INVALID_REQUEST'));
   });
 
   it('returns COORDINATOR_NOT_AVAILABLE while __consumer_offsets cannot be created', async () => {
     const { fake, asked } = broker();
     fake.groups = { locate: () => Promise.resolve(failure('COORDINATOR_NOT_AVAILABLE', 'too few brokers')) };
-    const response = await fake.answer(addOffsetsToTxn, 3, { ...producer, groupId: 'g' });
+    const response = await fake.call(addOffsetsToTxn, 3, { ...producer, groupId: 'g' });
     expect([response.errorCode, asked]).toEqual([errorCode('COORDINATOR_NOT_AVAILABLE'), []]);
   });
 });

@@ -19,7 +19,7 @@ describe('DescribeProducers', () => {
     broker.onProducers = () => success([producer, { ...producer, producerId: producerId(1001), batches: [] }]);
     const topics = [{ name: EVENTS.name, partitionIndexes: [0, 0] }];
     const known = { producerEpoch: 2, lastTimestamp: 70, coordinatorEpoch: -1, currentTxnStartOffset: -1 };
-    expect((await broker.answer(describeProducers, 0, { topics })).topics).toEqual([
+    expect((await broker.call(describeProducers, 0, { topics })).topics).toEqual([
       {
         name: EVENTS.name,
         partitions: [
@@ -43,7 +43,7 @@ describe('DescribeProducers', () => {
   ] as const)('returns the error for %s', async (name, error) => {
     const broker = new FakeBroker();
     broker.onProducers = () => failure('NOT_LEADER_OR_FOLLOWER', 'elsewhere');
-    const { topics } = await broker.answer(describeProducers, 0, { topics: [{ name, partitionIndexes: [1] }] });
+    const { topics } = await broker.call(describeProducers, 0, { topics: [{ name, partitionIndexes: [1] }] });
     expect(topics[0]?.partitions).toMatchObject([{ errorCode: errorCode(error), activeProducers: [] }]);
   });
 });

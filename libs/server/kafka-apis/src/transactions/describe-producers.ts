@@ -1,4 +1,4 @@
-import { topicNameRefusal } from '@milena/controller';
+import { topicNameError } from '@milena/controller';
 import { describeProducers, type ResponseInputOf } from '@milena/kafka-protocol';
 import type { Result, TopicPartition } from '@milena/model';
 import type { ReplicaManager } from '@milena/replica-manager';
@@ -30,7 +30,7 @@ export const describeProducersApi: ApiHandler<typeof describeProducers> = {
 };
 
 function describe(topicPartition: TopicPartition, replicas: ReplicaManager): PartitionResponse {
-  const refusal = topicNameRefusal(topicPartition.topic);
+  const refusal = topicNameError(topicPartition.topic);
   const known: Result<readonly ProducerEntry[]> =
     refusal === undefined ? replicas.producers(topicPartition) : { ok: false, error: refusal };
   return {

@@ -15,8 +15,8 @@ describe('EndTxn', () => {
         return Promise.resolve({ error: 'NONE', producerId: producerId(7), producerEpoch: 3 });
       },
     };
-    expect(await fake.answer(endTxn, 5, request)).toMatchObject({ errorCode: 0, producerId: 7, producerEpoch: 3 });
-    expect(await fake.answer(endTxn, 4, { ...request, committed: false })).toMatchObject({ errorCode: 0 });
+    expect(await fake.call(endTxn, 5, request)).toMatchObject({ errorCode: 0, producerId: 7, producerEpoch: 3 });
+    expect(await fake.call(endTxn, 4, { ...request, committed: false })).toMatchObject({ errorCode: 0 });
     const producer = { transactionalId: 'orders', producerId: 7, producerEpoch: 2 };
     expect(asked).toEqual([
       { ...producer, outcome: 'commit', version: 2 },
@@ -31,11 +31,11 @@ describe('EndTxn', () => {
     const fake = new FakeBroker();
     const nobody = { producerId: producerId(-1), producerEpoch: -1 };
     fake.transactions = { endTransaction: () => Promise.resolve({ error: 'PRODUCER_FENCED', ...nobody }) };
-    expect((await fake.answer(endTxn, version, request)).errorCode).toBe(errorCode(error));
+    expect((await fake.call(endTxn, version, request)).errorCode).toBe(errorCode(error));
   });
 
   it('rejects an empty transactional id', async () => {
-    const answer = await new FakeBroker().answer(endTxn, 3, { ...request, transactionalId: '' });
+    const answer = await new FakeBroker().call(endTxn, 3, { ...request, transactionalId: '' });
     expect(answer.errorCode).toBe(errorCode('INVALID_REQUEST'));
   });
 });

@@ -10,9 +10,9 @@ describe('InitProducerId', () => {
     const broker = new FakeBroker();
     let next = 1000;
     broker.nextProducerId = () => Promise.resolve(success(producerId(next++)));
-    const first = await broker.answer(initProducerId, version, idempotent);
+    const first = await broker.call(initProducerId, version, idempotent);
     expect(first).toMatchObject({ errorCode: 0, producerId: 1000, producerEpoch: 0 });
-    const again = await broker.answer(initProducerId, version, { ...idempotent, producerId: 1000, producerEpoch: 3 });
+    const again = await broker.call(initProducerId, version, { ...idempotent, producerId: 1000, producerEpoch: 3 });
     expect(again).toMatchObject({ producerId: 1001, producerEpoch: 0 });
   });
 
@@ -27,8 +27,8 @@ describe('InitProducerId', () => {
       },
     };
     const request = { transactionalId: 'orders', transactionTimeoutMs: 60_000 };
-    expect(await broker.answer(initProducerId, 4, request)).toMatchObject({ producerId: 7, producerEpoch: 3 });
-    await broker.answer(initProducerId, 4, { ...request, producerId: 7, producerEpoch: 2 });
+    expect(await broker.call(initProducerId, 4, request)).toMatchObject({ producerId: 7, producerEpoch: 3 });
+    await broker.call(initProducerId, 4, { ...request, producerId: 7, producerEpoch: 2 });
     expect(asked).toEqual([
       { transactionalId: 'orders', timeoutMs: 60_000 },
       { transactionalId: 'orders', timeoutMs: 60_000, expected: { producerId: 7, producerEpoch: 2 } },
@@ -37,7 +37,7 @@ describe('InitProducerId', () => {
       [3, 'INVALID_PRODUCER_EPOCH'],
       [4, 'PRODUCER_FENCED'],
     ] as const) {
-      const answer = await broker.answer(initProducerId, version, { ...request, transactionalId: 'fenced' });
+      const answer = await broker.call(initProducerId, version, { ...request, transactionalId: 'fenced' });
       expect(answer).toMatchObject({ errorCode: errorCode(error), producerId: -1, producerEpoch: -1 });
     }
   });
@@ -49,14 +49,14 @@ describe('InitProducerId', () => {
     ['an epoch of nobody', { producerEpoch: 3 }, 'INVALID_REQUEST'],
   ] as const)('rejects %s', async (_name, difference, error) => {
     const request = { transactionalId: 'orders', transactionTimeoutMs: 60_000, ...difference };
-    const answer = await new FakeBroker().answer(initProducerId, 4, request);
+    const answer = await new FakeBroker().call(initProducerId, 4, request);
     expect(answer).toMatchObject({ errorCode: errorCode(error), producerId: -1, producerEpoch: -1 });
   });
 
   it('returns an error that every client retries while no controller can allocate ids', async () => {
     const broker = new FakeBroker();
     broker.nextProducerId = () => Promise.resolve(failure('REQUEST_TIMED_OUT', 'no controller'));
-    expect(await broker.answer(initProducerId, 1, idempotent)).toMatchObject({
+    expect(await broker.call(initProducerId, 1, idempotent)).toMatchObject({
       errorCode: errorCode('COORDINATOR_LOAD_IN_PROGRESS'),
     });
   });

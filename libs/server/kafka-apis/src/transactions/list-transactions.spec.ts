@@ -33,7 +33,7 @@ describe('transactional ids', () => {
       durationFilter?: number;
     }) => {
       const request = { stateFilters: [], producerIdFilters: [], ...filters };
-      const { transactionStates } = await fake.answer(listTransactions, 1, request);
+      const { transactionStates } = await fake.call(listTransactions, 1, request);
       return transactionStates.map(({ transactionalId }) => transactionalId);
     };
     expect(await listed({})).toEqual(['busy', 'idle']);
@@ -41,7 +41,7 @@ describe('transactional ids', () => {
     expect(await listed({ producerIdFilters: [8] })).toEqual(['idle']);
     expect(await listed({ durationFilter: 1000, producerIdFilters: [7] })).toEqual([]);
     expect(await listed({ durationFilter: 999, producerIdFilters: [7] })).toEqual(['busy']);
-    const unknown = await fake.answer(listTransactions, 0, { stateFilters: ['Asleep', 'Dead'], producerIdFilters: [] });
+    const unknown = await fake.call(listTransactions, 0, { stateFilters: ['Asleep', 'Dead'], producerIdFilters: [] });
     expect(unknown.unknownStateFilters).toEqual(['Asleep']);
   });
 
@@ -53,7 +53,7 @@ describe('transactional ids', () => {
     const listed = async (transactionalIdPattern: string | null) => {
       const request = { stateFilters: [], producerIdFilters: [], transactionalIdPattern };
       let isAnswered = false;
-      const answer = fake.answer(listTransactions, 2, request).finally(() => (isAnswered = true));
+      const answer = fake.call(listTransactions, 2, request).finally(() => (isAnswered = true));
       while (!isAnswered) await fake.passTime(1);
       const { errorCode: code, transactionStates } = await answer;
       return code === 0 ? transactionStates.map(({ transactionalId }) => transactionalId) : code;
@@ -70,7 +70,7 @@ describe('transactional ids', () => {
     const transactions = [{ transactionalId: 'a'.repeat(30_000), transaction }];
     fake.transactions = { list: () => ({ error: 'NONE', transactions }) };
     const request = { stateFilters: [], producerIdFilters: [], transactionalIdPattern: 'b{0,500}' };
-    expect((await fake.answer(listTransactions, 2, request)).errorCode).toBe(errorCode('INVALID_REGULAR_EXPRESSION'));
+    expect((await fake.call(listTransactions, 2, request)).errorCode).toBe(errorCode('INVALID_REGULAR_EXPRESSION'));
   });
 
   it('are not matched, nor listed, for a client that may not describe them', async () => {
@@ -78,14 +78,14 @@ describe('transactional ids', () => {
     const transactions = ['busy', 'a'.repeat(30_000)].map((transactionalId) => ({ transactionalId, transaction }));
     fake.transactions = { list: () => ({ error: 'NONE', transactions }) };
     const request = { stateFilters: [], producerIdFilters: [], transactionalIdPattern: 'busy|b{0,500}' };
-    expect(await fake.answer(listTransactions, 2, request)).toMatchObject({ errorCode: 0, transactionStates: [] });
+    expect(await fake.call(listTransactions, 2, request)).toMatchObject({ errorCode: 0, transactionStates: [] });
   });
 
   it('are not listed while the coordinator is loading', async () => {
     const fake = new FakeBroker();
     const transactions = [{ transactionalId: 'busy', transaction }];
     fake.transactions = { list: () => ({ error: 'COORDINATOR_LOAD_IN_PROGRESS', transactions }) };
-    const answer = await fake.answer(listTransactions, 0, { stateFilters: [], producerIdFilters: [] });
+    const answer = await fake.call(listTransactions, 0, { stateFilters: [], producerIdFilters: [] });
     expect(answer).toMatchObject({ errorCode: errorCode('COORDINATOR_LOAD_IN_PROGRESS'), transactionStates: [] });
   });
 
@@ -95,7 +95,7 @@ describe('transactional ids', () => {
       describe: (id) => (id === 'busy' ? success(transaction) : failure('TRANSACTIONAL_ID_NOT_FOUND', 'nothing')),
     };
     const transactionalIds = ['busy', 'none', '', 'busy'];
-    const { transactionStates } = await fake.answer(describeTransactions, 0, { transactionalIds });
+    const { transactionStates } = await fake.call(describeTransactions, 0, { transactionalIds });
     expect(transactionStates).toMatchObject([
       { transactionalId: 'busy', transactionState: 'Ongoing', topics: [{ topic: 'events', partitions: [0, 2] }] },
       { transactionalId: 'none', errorCode: errorCode('TRANSACTIONAL_ID_NOT_FOUND') },

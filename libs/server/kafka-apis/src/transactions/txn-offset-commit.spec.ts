@@ -45,7 +45,7 @@ const request = (version: number, index = 0) => ({
 describe('TxnOffsetCommit', () => {
   it.each([3, 5, 6])('commits for the transaction, version %i', async (version) => {
     const { fake, admitted, committed } = broker();
-    const { topics } = await fake.answer(txnOffsetCommit, version, request(version));
+    const { topics } = await fake.call(txnOffsetCommit, version, request(version));
     expect(topics[0]?.partitions).toEqual([{ partitionIndex: 0, errorCode: 0 }]);
     const transaction = { producerId: 7, producerEpoch: 2 };
     expect(committed[0]).toMatchObject({ groupId: 'g', generationId: -1, transaction });
@@ -65,12 +65,12 @@ describe('TxnOffsetCommit', () => {
     ['STALE_MEMBER_EPOCH', 5, 'ILLEGAL_GENERATION'],
     ['STALE_MEMBER_EPOCH', 6, 'STALE_MEMBER_EPOCH'],
   ])('returns %s to clients of version %i as %s', async (error, version, told) => {
-    const { topics } = await broker(error).fake.answer(txnOffsetCommit, version, request(version));
+    const { topics } = await broker(error).fake.call(txnOffsetCommit, version, request(version));
     expect(topics[0]?.partitions[0]?.errorCode).toBe(errorCode(told));
   });
 
   it('rejects partitions that do not exist', async () => {
-    const { topics } = await broker().fake.answer(txnOffsetCommit, 3, request(3, 9));
+    const { topics } = await broker().fake.call(txnOffsetCommit, 3, request(3, 9));
     expect(topics[0]?.partitions[0]?.errorCode).toBe(errorCode('UNKNOWN_TOPIC_OR_PARTITION'));
   });
 });

@@ -3,7 +3,7 @@ import { errorCode, producerId, type ErrorName } from '@milena/model';
 import type { ApiHandler } from '../api-handler';
 import { offsetsToCommit } from '../groups/offsets-to-commit';
 import { outcomesByPartition } from '../records/outcomes-by-partition';
-import { producerError, unlessAskedLater } from './producer-errors';
+import { producerError, mapRetriableCoordinatorError } from './producer-errors';
 
 /** TxnOffsetCommit never returns PRODUCER_FENCED: it returns INVALID_PRODUCER_EPOCH, which makes the client abort. */
 const KNOWN_ERRORS = { fencedSince: Infinity, abortableSince: 4 };
@@ -37,7 +37,7 @@ export const txnOffsetCommitApi: ApiHandler<typeof txnOffsetCommit> = {
     const committed = await broker.groups.commitTransactionOffsets(commit, async ({ topic, partition }) => {
       const partitions = [{ topic, partitions: [partition] }];
       const error = await broker.transactions.admit({ transactionalId, ...transaction, verifyOnly, partitions });
-      return unlessAskedLater(error, 'COORDINATOR_LOAD_IN_PROGRESS');
+      return mapRetriableCoordinatorError(error, 'COORDINATOR_LOAD_IN_PROGRESS');
     });
     const outcomeOf = outcomesByPartition(committed.topics);
     return {

@@ -1,4 +1,4 @@
-import type { TransactionEnd } from '@milena/cluster-protocol';
+import type { TxnMarkerEntry } from '@milena/cluster-protocol';
 import { writeTxnMarkers } from '@milena/kafka-protocol';
 import { errorCode } from '@milena/model';
 import { FakeBroker } from '../testing/fake-broker';
@@ -17,14 +17,14 @@ const marker = {
 describe('WriteTxnMarkers', () => {
   it('writes every marker and returns a result for each', async () => {
     const fake = new FakeBroker();
-    const written: TransactionEnd[] = [];
+    const written: TxnMarkerEntry[] = [];
     fake.transactions = {
       writeEnds: (ends) => {
         written.push(...ends);
         return Promise.resolve(['NONE', 'NOT_LEADER_OR_FOLLOWER', 'NONE']);
       },
     };
-    const { markers } = await fake.answer(writeTxnMarkers, 2, { markers: [{ ...marker, transactionVersion: 2 }] });
+    const { markers } = await fake.call(writeTxnMarkers, 2, { markers: [{ ...marker, transactionVersion: 2 }] });
     expect(markers[0]?.topics.flatMap(({ partitions }) => partitions.map((each) => each.errorCode))).toEqual([
       0,
       errorCode('NOT_LEADER_OR_FOLLOWER'),
@@ -39,7 +39,7 @@ describe('WriteTxnMarkers', () => {
   });
 
   it('rejects an invalid producer id', async () => {
-    const { markers } = await new FakeBroker().answer(writeTxnMarkers, 1, { markers: [{ ...marker, producerId: -1 }] });
+    const { markers } = await new FakeBroker().call(writeTxnMarkers, 1, { markers: [{ ...marker, producerId: -1 }] });
     const refused = errorCode('INVALID_REQUEST');
     expect(markers[0]?.topics[1]?.partitions).toEqual([{ partitionIndex: 2, errorCode: refused }]);
   });

@@ -1,4 +1,4 @@
-import type { TransactionEnd } from '@milena/cluster-protocol';
+import type { TxnMarkerEntry } from '@milena/cluster-protocol';
 import { writeTxnMarkers } from '@milena/kafka-protocol';
 import { errorCode, producerId, type Int64 } from '@milena/model';
 import type { ApiHandler } from '../api-handler';
@@ -18,7 +18,7 @@ export const writeTxnMarkersApi: ApiHandler<typeof writeTxnMarkers> = {
   api: writeTxnMarkers,
   async handle({ markers }, { broker }) {
     const isPossible = markers.every((marker) => isProducerId(marker.producerId) && marker.producerEpoch >= 0);
-    const ends = markers.map(({ topics, ...marker }): TransactionEnd => ({
+    const ends = markers.map(({ topics, ...marker }): TxnMarkerEntry => ({
       producerId: producerId(isProducerId(marker.producerId) ? marker.producerId : 0),
       producerEpoch: marker.producerEpoch,
       coordinatorEpoch: marker.coordinatorEpoch,

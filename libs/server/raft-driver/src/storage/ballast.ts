@@ -80,7 +80,7 @@ export class Ballast {
     try {
       return call();
     } catch (error) {
-      if (!(error instanceof DiskError) || !error.isForWantOfRoom || !this.#release(error)) throw error;
+      if (!(error instanceof DiskError) || !error.isOutOfSpace || !this.#release(error)) throw error;
       return call();
     }
   }
@@ -90,16 +90,16 @@ export class Ballast {
       open: (path, options) => this.#relievedFile(this.#withRoom(() => disk.open(path, options))),
       exists: (path) => disk.exists(path),
       list: (folder) => disk.list(folder),
-      isFolder: (path) => disk.isFolder(path),
+      isDirectory: (path) => disk.isDirectory(path),
       space: (path) => disk.space(path),
       bootId: () => disk.bootId(),
-      makeFolder: (path) => this.#withRoom(() => disk.makeFolder(path)),
+      makeDirectory: (path) => this.#withRoom(() => disk.makeDirectory(path)),
       rename: (from, to) => this.#withRoom(() => disk.rename(from, to)),
       modifiedMs: (path) => disk.modifiedMs(path),
       setModifiedMs: (path, wallMs) => disk.setModifiedMs(path, wallMs),
       makeReadOnly: (path) => disk.makeReadOnly(path),
       removeFile: (path) => disk.removeFile(path),
-      removeFolder: (path) => disk.removeFolder(path),
+      removeDirectory: (path) => disk.removeDirectory(path),
       lock: (path) => disk.lock(path),
       lockHolder: (path) => disk.lockHolder(path),
       fsyncDirectory: (folder, options) => disk.fsyncDirectory(folder, options),

@@ -83,7 +83,7 @@ it('writes no voters for a broker', async () => {
 
 it('survives a power cut once it has resolved', async () => {
   const { disk, format } = setUp();
-  disk.makeFolder('/data');
+  disk.makeDirectory('/data');
   await disk.fsyncDirectory('/');
   await format({ kind: 'standalone', endpoint });
   disk.crash();

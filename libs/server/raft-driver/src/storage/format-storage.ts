@@ -78,7 +78,7 @@ export async function formatStorage(options: FormatStorageOptions): Promise<read
     const holdsMetadata = logFolder === metadataLogFolder;
     const directoryId = (holdsMetadata ? ownDirectoryId : undefined) ?? randomUuid((count) => random.bytes(count));
     const properties = { clusterId, nodeId, directoryId };
-    disk.makeFolder(logFolder);
+    disk.makeDirectory(logFolder);
     if (holdsMetadata) await writeFirstVoters(options, directoryId);
     await writeMetaProperties(disk, logFolder, properties);
     await disk.fsyncDirectory(dirname(logFolder));
@@ -108,7 +108,7 @@ async function writeFirstVoters(options: FormatStorageOptions, directoryId: Uuid
     voters.kind === 'initial' ? voters.voters : [{ voterId: nodeId, directoryId, endpoints: [voters.endpoint] }];
   const entries: Voters['voters'] = first.map((voter) => ({ ...voter, ...KRAFT_VERSION_RANGE }));
   const folder = metadataFolder(metadataLogFolder);
-  platform.disk.makeFolder(folder);
+  platform.disk.makeDirectory(folder);
   const checkpoint = { kraftVersion: 1, voters: entries, records: bootstrapRecords };
   await writeBootstrapCheckpoint(platform.disk, folder, checkpoint, platform.clock.wallMs());
   await platform.disk.fsyncDirectory(metadataLogFolder);

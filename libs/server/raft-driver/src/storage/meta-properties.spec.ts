@@ -12,7 +12,7 @@ const properties = { clusterId: 'Some-Cluster_Id0000000', nodeId: 101, directory
 
 it('reads what it writes, and what Kafka writes', async () => {
   const disk = createMemoryDisk();
-  disk.makeFolder('/logs');
+  disk.makeDirectory('/logs');
   await writeMetaProperties(disk, '/logs', properties);
   expect(readMetaProperties(disk, '/logs')).toEqual(properties);
   const kafkas = `#\n#Sun Nov 22 00:00:00 UTC 2026\nnode.id=101\ndirectory.id=${properties.directoryId}\nversion=1\ncluster.id=${properties.clusterId}\n`;

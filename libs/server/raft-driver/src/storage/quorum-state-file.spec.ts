@@ -61,7 +61,7 @@ it('knows no state before the first election', () => {
 
 it('KAFKA-14273: keeps the new state over a power cut once the write has resolved', async () => {
   const disk = createMemoryDisk();
-  disk.makeFolder(FOLDER);
+  disk.makeDirectory(FOLDER);
   await disk.fsyncDirectory('/');
   await disk.fsyncDirectory('/logs');
   await writeQuorumState(disk, FOLDER, state, { dataVersion: 1 });
@@ -73,7 +73,7 @@ it('KAFKA-14273: keeps the new state over a power cut once the write has resolve
 
 it('keeps the old state when power fails before the write has resolved', async () => {
   const disk = createMemoryDisk();
-  disk.makeFolder(FOLDER);
+  disk.makeDirectory(FOLDER);
   await disk.fsyncDirectory('/');
   await disk.fsyncDirectory('/logs');
   await writeQuorumState(disk, FOLDER, state, { dataVersion: 1 });
@@ -85,7 +85,7 @@ it('keeps the old state when power fails before the write has resolved', async (
 
 it('rejects when the sync fails', async () => {
   const disk = createMemoryDisk();
-  disk.makeFolder(FOLDER);
+  disk.makeDirectory(FOLDER);
   disk.fail({ operation: 'fdatasync', code: 'EIO' });
   await expect(writeQuorumState(disk, FOLDER, state, { dataVersion: 1 })).rejects.toThrow(/EIO/);
 });

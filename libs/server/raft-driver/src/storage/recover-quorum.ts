@@ -58,7 +58,7 @@ function lockFolder({ disk }: Platform, logFolder: string): DiskLock {
 
 async function writeAudit({ disk, clock }: Platform, plan: RecoveryPlan, traceId: string): Promise<string> {
   const folder = `${plan.folder}/recovery-${plan.newEpoch}`;
-  disk.makeFolder(folder);
+  disk.makeDirectory(folder);
   const before = readWholeFile(disk, `${plan.folder}/${QUORUM_STATE_FILE}`, STATE_BYTES_MAX);
   if (before !== undefined) await replaceFile(disk, `${folder}/${QUORUM_STATE_FILE}`, before);
   const audit = { recoveredAtMs: clock.wallMs(), traceId, ...plan };

@@ -15,7 +15,7 @@ const data = (baseOffset: number, ...values: string[]): Buffer =>
 
 function folderWith(files: Readonly<Record<string, Buffer>>) {
   const disk = createMemoryDisk();
-  disk.makeFolder(FOLDER);
+  disk.makeDirectory(FOLDER);
   for (const [name, content] of Object.entries(files))
     disk.open(`${FOLDER}/${name}`, { create: true }).pwrite(content, 0);
   return disk;

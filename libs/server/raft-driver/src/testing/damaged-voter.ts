@@ -96,7 +96,7 @@ export class DamagedVoter {
 
   #copy(): MemoryDisk {
     const to = createMemoryDisk();
-    to.makeFolder(FOLDER);
+    to.makeDirectory(FOLDER);
     for (const path of this.files()) {
       const file = to.open(path, { create: true });
       file.pwrite(this.content(path), 0);

@@ -27,7 +27,7 @@ export function registerCleanerMetrics(meter: Meter, cleaner: LogCleaner, direct
   meter.gauge(
     `${manager}_time_since_last_run_ms`,
     'Milliseconds since the log cleaner last checked for logs to compact.',
-    () => Math.floor(cleaner.sinceLookMs),
+    () => Math.floor(cleaner.timeSinceLastRunMs),
   );
 
   const last = (name: string, help: string, read: (last: NonNullable<LogCleaner['last']>) => number): void =>

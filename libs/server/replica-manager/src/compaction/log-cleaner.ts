@@ -10,7 +10,7 @@ import {
   type Timer,
   type Timers,
 } from '@milena/platform';
-import { IoPace } from '../log-dirs/io-pace';
+import { Throttler } from '../log-dirs/throttler';
 import type { HostedPartitions } from '../partition/hosted-partitions';
 import type { Partition } from '../partition/partition';
 import { chooseLog, cleanableLog, type CleanableLog } from './choose-log';
@@ -42,19 +42,19 @@ export interface LastCompaction extends Compaction {
  * skipped from then on, but stays writable.
  */
 export class LogCleaner {
-  readonly #pace: IoPace;
+  readonly #throttler: Throttler;
   readonly #running = new Map<Partition, Promise<void>>();
   readonly #uncleanable = new WeakSet<Partition>();
   #timer: Timer | undefined;
   #last: LastCompaction | undefined;
-  #lastLookMs: number;
+  #lastRunMs: number;
   #isClosed = false;
 
   constructor(private readonly options: LogCleanerOptions) {
     const { clock, timers, server } = options;
     const bytesPerSecondMax = (): number => server().number('log.cleaner.io.max.bytes.per.second');
-    this.#pace = new IoPace({ clock, timers, bytesPerSecondMax });
-    this.#lastLookMs = clock.monotonicMs();
+    this.#throttler = new Throttler({ clock, timers, bytesPerSecondMax });
+    this.#lastRunMs = clock.monotonicMs();
   }
 
   get last(): LastCompaction | undefined {
@@ -62,8 +62,8 @@ export class LogCleaner {
   }
 
   /** Time since the cleaner last checked for logs to compact. */
-  get sinceLookMs(): number {
-    return this.options.clock.monotonicMs() - this.#lastLookMs;
+  get timeSinceLastRunMs(): number {
+    return this.options.clock.monotonicMs() - this.#lastRunMs;
   }
 
   /** Returns the hosted partitions that are marked uncleanable after a compaction failure. */
@@ -96,14 +96,14 @@ export class LogCleaner {
   start(): void {
     const backoffMs = this.options.server().number('log.cleaner.backoff.ms');
     this.#timer = this.options.timers.after(Math.max(1, backoffMs), () => {
-      this.#look();
+      this.#startCompactions();
       this.start();
     });
   }
 
   /** Compacts what is due without waiting for the backoff; resolves when no compaction is running any more. */
   async compactNow(): Promise<void> {
-    this.#look();
+    this.#startCompactions();
     while (this.#running.size > 0) await Promise.all(this.#running.values());
   }
 
@@ -111,13 +111,13 @@ export class LogCleaner {
   async close(): Promise<void> {
     this.#isClosed = true;
     this.#timer?.cancel();
-    this.#pace.close();
+    this.#throttler.close();
     await Promise.all(this.#running.values());
   }
 
-  #look(): void {
+  #startCompactions(): void {
     const { clock, server } = this.options;
-    this.#lastLookMs = clock.monotonicMs();
+    this.#lastRunMs = clock.monotonicMs();
     const config = server();
     if (this.#isClosed || !config.boolean('log.cleaner.enable')) return;
     const idle = config.number('log.cleaner.threads') - this.#running.size;
@@ -149,7 +149,7 @@ export class LogCleaner {
         hashSeed: random.uint32(),
         recordsBytesMax: settings.recordsBytesMax,
         compressor,
-        pause: (bytes) => (directory.room.allowsCompaction() ? this.#pace.pause(bytes) : Promise.resolve(false)),
+        pause: (bytes) => (directory.room.allowsCompaction() ? this.#throttler.pause(bytes) : Promise.resolve(false)),
       });
       if (!outcome.ok) this.#failed(partition, outcome.error);
       else {
@@ -167,13 +167,13 @@ export class LogCleaner {
     this.#running.delete(partition);
     if (log.firstDirtyOffset === before) return;
     directory.logs.checkpointSoon();
-    this.#look();
+    this.#startCompactions();
   }
 
   /** Handles a compaction error. A full disk is temporary; other errors would recur, so the log becomes uncleanable. */
   #failed(partition: Partition, error: unknown): void {
     const { logger } = this.options;
-    if (error instanceof DiskError && error.isForWantOfRoom) {
+    if (error instanceof DiskError && error.isOutOfSpace) {
       logger.warn('failed to compact log: disk is full', { ...partition.topicPartition, error });
       return;
     }

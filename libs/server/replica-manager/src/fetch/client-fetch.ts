@@ -2,7 +2,7 @@ import type { BrokerTraffic } from '../traffic/broker-traffic';
 import type { FetchOutcome, FetchRequest } from './fetch-request';
 import type { HostedPartitions } from '../partition/hosted-partitions';
 import type { Isolation } from '../partition/isolation';
-import type { ParkedFetches } from './parked-fetches';
+import type { FetchPurgatory } from './fetch-purgatory';
 import type { Partition } from '../partition/partition';
 import { failedFetch, readForClient } from './read-for-client';
 
@@ -16,7 +16,7 @@ const READ_NOW_BYTES_MAX = 64 * 1024;
 export interface ClientFetchContext {
   readonly hosted: HostedPartitions;
   /** Delayed consumer fetches, by isolation level. */
-  readonly parked: Readonly<Record<Isolation, ParkedFetches>>;
+  readonly parked: Readonly<Record<Isolation, FetchPurgatory>>;
   readonly traffic: BrokerTraffic;
 }
 

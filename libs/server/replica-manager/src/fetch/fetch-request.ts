@@ -1,4 +1,4 @@
-import type { LateBytes } from '@milena/bytes';
+import type { LazyBytes } from '@milena/bytes';
 import type { ErrorName, Offset, TopicPartition, Uuid } from '@milena/model';
 import type { CurrentLeader } from '../partition/current-leader';
 import type { Isolation } from '../partition/isolation';
@@ -48,6 +48,6 @@ export interface FetchOutcome {
   readonly divergingEpoch?: { readonly epoch: number; readonly endOffset: number };
   readonly abortedTransactions: readonly AbortedTransactionRange[];
   /** Complete batches; the first may start before `fetchOffset`. Large results are read from the log only when sent. */
-  readonly records: Buffer | LateBytes;
+  readonly records: Buffer | LazyBytes;
   readonly currentLeader?: CurrentLeader;
 }

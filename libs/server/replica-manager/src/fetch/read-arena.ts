@@ -1,6 +1,6 @@
 const FIRST_BYTES = 64 * 1024;
 /** Largest buffer that is retained between responses. It fits a 10 MiB replica fetch plus one large batch. */
-const KEPT_BYTES_MAX = 16 * 1024 * 1024;
+const RETAINED_BYTES_MAX = 16 * 1024 * 1024;
 
 /**
  * Allocates buffers for records that are read from the log and then copied into a response. It reuses one buffer,
@@ -13,7 +13,7 @@ export class ReadArena {
   /** Starts a new response. Buffers allocated earlier may be overwritten. */
   reset(): void {
     this.#used = 0;
-    if (this.#buffer.length > KEPT_BYTES_MAX) this.#buffer = Buffer.allocUnsafeSlow(FIRST_BYTES);
+    if (this.#buffer.length > RETAINED_BYTES_MAX) this.#buffer = Buffer.allocUnsafeSlow(FIRST_BYTES);
   }
 
   /** Allocates a buffer of exactly `bytes` bytes. */

@@ -4,7 +4,7 @@ import type { FetchEntry, FetchOutcome } from './fetch-request';
 import type { Isolation } from '../partition/isolation';
 import { onDisk } from '../partition/on-disk';
 import type { Partition } from '../partition/partition';
-import { locateRecords, type LateBudget } from '../partition/read-records';
+import { locateRecords, type LazyReadBudget } from '../partition/read-records';
 
 const NO_RECORDS = Buffer.alloc(0);
 
@@ -12,7 +12,7 @@ const NO_RECORDS = Buffer.alloc(0);
 export function readForClient(
   partition: Partition,
   { isolation, ...entry }: FetchEntry & { readonly isolation: Isolation },
-  budget: LateBudget,
+  budget: LazyReadBudget,
 ): FetchOutcome {
   const error = partition.leaderError(entry.currentLeaderEpoch);
   if (error !== undefined) return failedFetch(entry, error, partition);

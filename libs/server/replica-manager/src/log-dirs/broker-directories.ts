@@ -3,10 +3,10 @@ import { topicPartitionName, ZERO_UUID, type TopicPartition, type Uuid } from '@
 import type { BrokerDirectory } from './broker-directory';
 
 /** Maximum number of preferred log directories remembered for replicas not yet hosted. The oldest is evicted first. */
-const WANTED_MAX = 10_000;
+const PREFERRED_DIRECTORIES_MAX = 10_000;
 
 /** A replica and the log directory that the metadata assigns to it. */
-export interface NotedPlace {
+export interface AssignedReplica {
   readonly topicPartition: TopicPartition;
   readonly topicId: Uuid;
   /** Id of the assigned log directory, or ZERO_UUID if the broker has not reported one yet. */
@@ -18,7 +18,7 @@ export interface NotedPlace {
 /** The log directories of a broker, and the placement of replicas in them. */
 export class BrokerDirectories {
   /** Log directories requested through AlterReplicaLogDirs for replicas that this broker does not host yet. */
-  readonly #wanted = new Map<string, BrokerDirectory>();
+  readonly #preferred = new Map<string, BrokerDirectory>();
 
   /** `unopened` lists the paths of the log directories that could not be opened at startup. */
   constructor(
@@ -37,17 +37,17 @@ export class BrokerDirectories {
   }
 
   /** Whether any online log directory is full and rejects produce requests. */
-  get isOneFull(): boolean {
+  get isAnyFull(): boolean {
     return this.online().some(({ room }) => room.isFull);
   }
 
   /** Records the preferred log directory for a replica that this broker does not host yet. */
-  want(topicPartition: TopicPartition, directory: BrokerDirectory): void {
+  setPreferredDirectory(topicPartition: TopicPartition, directory: BrokerDirectory): void {
     const name = topicPartitionName(topicPartition);
-    this.#wanted.delete(name);
-    this.#wanted.set(name, directory);
-    const [oldest] = this.#wanted.keys();
-    if (this.#wanted.size > WANTED_MAX && oldest !== undefined) this.#wanted.delete(oldest);
+    this.#preferred.delete(name);
+    this.#preferred.set(name, directory);
+    const [oldest] = this.#preferred.keys();
+    if (this.#preferred.size > PREFERRED_DIRECTORIES_MAX && oldest !== undefined) this.#preferred.delete(oldest);
   }
 
   /**
@@ -55,7 +55,7 @@ export class BrokerDirectories {
    * move or when a disk returns after the replica was re-created elsewhere. The log with the later epoch, then the
    * longer log, wins: it has all the required records. A log of a deleted topic with the same name is ignored.
    */
-  #holding({ topicPartition, topicId }: NotedPlace): BrokerDirectory | undefined {
+  #holding({ topicPartition, topicId }: AssignedReplica): BrokerDirectory | undefined {
     let best: { readonly directory: BrokerDirectory; readonly log: PartitionLog } | undefined;
     for (const directory of this.online()) {
       const log = directory.logs.get(topicPartition);
@@ -70,14 +70,14 @@ export class BrokerDirectories {
    * metadata, the preferred one, the one with the fewest partitions. Returns undefined if the log may be in an offline
    * directory: re-created elsewhere, it would lack its records and fill up the other disks.
    */
-  placeOf(replica: NotedPlace): BrokerDirectory | undefined {
+  chooseDirectory(replica: AssignedReplica): BrokerDirectory | undefined {
     const { topicPartition, directoryId, mayBeElsewhere } = replica;
     const online = this.online();
     const known = this.#holding(replica) ?? online.find(({ id }) => id === directoryId);
     if (known !== undefined) return known;
     if (this.offlineCount > 0 && (directoryId !== ZERO_UUID || mayBeElsewhere)) return undefined;
-    const wanted = this.#wanted.get(topicPartitionName(topicPartition));
-    this.#wanted.delete(topicPartitionName(topicPartition));
+    const wanted = this.#preferred.get(topicPartitionName(topicPartition));
+    this.#preferred.delete(topicPartitionName(topicPartition));
     if (wanted?.failure === undefined && wanted !== undefined) return wanted;
     return online.reduce<BrokerDirectory | undefined>(
       (least, each) => (least === undefined || each.logs.size < least.logs.size ? each : least),

@@ -1,6 +1,6 @@
 import type { Uuid } from '@milena/model';
 import type { LogDirectory } from '@milena/log-store';
-import { DiskRoom, type DiskRoomOptions } from './disk-room';
+import { DiskSpaceMonitor, type DiskSpaceMonitorOptions } from './disk-space-monitor';
 
 /** A `log.dirs` entry that was opened successfully. */
 export interface OpenedDirectory {
@@ -15,13 +15,13 @@ export interface OpenedDirectory {
 export class BrokerDirectory {
   readonly id: Uuid;
   readonly logs: LogDirectory;
-  readonly room: DiskRoom;
+  readonly room: DiskSpaceMonitor;
   #failure: Error | undefined;
 
-  constructor({ id, logs }: OpenedDirectory, room: Omit<DiskRoomOptions, 'path'>) {
+  constructor({ id, logs }: OpenedDirectory, room: Omit<DiskSpaceMonitorOptions, 'path'>) {
     this.id = id;
     this.logs = logs;
-    this.room = new DiskRoom({ ...room, path: logs.path });
+    this.room = new DiskSpaceMonitor({ ...room, path: logs.path });
   }
 
   get path(): string {
@@ -39,6 +39,6 @@ export class BrokerDirectory {
   fail(error: Error): void {
     this.#failure = error;
     this.room.close();
-    this.logs.distrust();
+    this.logs.deleteBootMarker();
   }
 }

@@ -1,10 +1,10 @@
 import type { Meter, MetricSample } from '@milena/platform';
 import type { BrokerDirectories } from './broker-directories';
-import type { DiskRoom } from './disk-room';
+import type { DiskSpaceMonitor } from './disk-space-monitor';
 
 /** Registers the disk space and offline count metrics of the log directories. */
 export function registerDiskMetrics(meter: Meter, directories: BrokerDirectories): void {
-  const register = (name: string, help: string, read: (room: DiskRoom) => number): void =>
+  const register = (name: string, help: string, read: (room: DiskSpaceMonitor) => number): void =>
     meter.gauge(`milena_disk_${name}`, help, () =>
       directories.online().flatMap(({ path, room }) => known(path, read(room))),
     );

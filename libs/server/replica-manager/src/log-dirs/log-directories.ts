@@ -32,7 +32,7 @@ export interface LogDirectories {
    * Moves a replica to the log directory at `path`. If the broker does not host the replica yet, returns
    * REPLICA_NOT_AVAILABLE and remembers the directory for when it does.
    */
-  place(topicPartition: TopicPartition, path: string): ErrorName;
+  alterReplicaLogDir(topicPartition: TopicPartition, path: string): ErrorName;
 }
 
 /** Creates the `LogDirectories` of a broker. */
@@ -63,7 +63,7 @@ export function createLogDirectories(
       });
       return [...opened, ...directories.unopened.map((path) => ({ path, space: undefined, replicas: [] }))];
     },
-    place(topicPartition, path) {
+    alterReplicaLogDir(topicPartition, path) {
       const directory = directories.all.find((each) => each.path === path);
       if (directory === undefined)
         return directories.unopened.includes(path) ? 'KAFKA_STORAGE_ERROR' : 'LOG_DIR_NOT_FOUND';
@@ -77,7 +77,7 @@ export function createLogDirectories(
       if (image().topicByName(topicPartition.topic)?.partition(topicPartition.partition) === undefined) {
         return 'UNKNOWN_TOPIC_OR_PARTITION';
       }
-      directories.want(topicPartition, directory);
+      directories.setPreferredDirectory(topicPartition, directory);
       return 'REPLICA_NOT_AVAILABLE';
     },
   };

@@ -3,7 +3,7 @@ import { success, type Result } from '@milena/model';
 import { DiskError, type Clock, type Logger, type Timers } from '@milena/platform';
 import type { BrokerDirectories } from './broker-directories';
 import type { BrokerDirectory } from './broker-directory';
-import { IoPace } from './io-pace';
+import { Throttler } from './throttler';
 import type { HostedPartitions } from '../partition/hosted-partitions';
 import { onDisk } from '../partition/on-disk';
 import type { Partition } from '../partition/partition';
@@ -14,7 +14,7 @@ const SLICE_BYTES = 1024 * 1024;
 /** Concurrent moves per target directory: moves that wait for free space in one must not block the moves out of it. */
 const RUNNING_MAX = 4;
 /** Retry delay while the target directory is full or the log is being compacted. */
-const HINDERED_MS = 500;
+const BLOCKED_RETRY_MS = 500;
 
 /** Dependencies and settings of `ReplicaMoves`. */
 export interface ReplicaMovesOptions {
@@ -45,11 +45,11 @@ export interface ReplicaMove {
 export class ReplicaMoves {
   readonly #moves = new Map<Partition, ReplicaMove>();
   readonly #running = new Map<ReplicaMove, Promise<void>>();
-  readonly #pace: IoPace;
+  readonly #throttler: Throttler;
   #isClosed = false;
 
   constructor(private readonly options: ReplicaMovesOptions) {
-    this.#pace = new IoPace(options);
+    this.#throttler = new Throttler(options);
   }
 
   /** Returns the moves that are running or queued. */
@@ -103,7 +103,7 @@ export class ReplicaMoves {
   /** Stops all moves until the next start. Resolves when their writes have finished. */
   async close(): Promise<void> {
     this.#isClosed = true;
-    this.#pace.close();
+    this.#throttler.close();
     await Promise.all(this.#running.values());
     for (const { copy } of this.#moves.values()) await copy.abandon();
   }
@@ -147,8 +147,8 @@ export class ReplicaMoves {
     await copy.flush();
     if (!(await this.#catchUp(move))) return false;
     await copy.close();
-    if (!this.#goesOn(move)) return false;
-    await this.#change(move);
+    if (!this.#isActive(move)) return false;
+    await this.#switchLogs(move);
     return true;
   }
 
@@ -157,18 +157,18 @@ export class ReplicaMoves {
    */
   async #catchUp(move: ReplicaMove): Promise<boolean> {
     const { partition, target, copy } = move;
-    while (this.#goesOn(move)) {
-      const hasRoom = copy.logEndOffset >= partition.log.logEndOffset || target.room.takesReplicated(SLICE_BYTES);
+    while (this.#isActive(move)) {
+      const hasRoom = copy.logEndOffset >= partition.log.logEndOffset || target.room.admitReplicated(SLICE_BYTES);
       const copied = hasRoom ? copySlice(partition.log, copy, SLICE_BYTES) : success(0);
       if (!copied.ok) throw new Error(copied.error.message);
       const isHindered = !hasRoom || this.options.isCompacting(partition);
       if (copied.value === 0 && !isHindered) return true;
-      await (copied.value === 0 ? this.#pace.rest(HINDERED_MS) : this.#pace.pause(copied.value));
+      await (copied.value === 0 ? this.#throttler.sleep(BLOCKED_RETRY_MS) : this.#throttler.pause(copied.value));
     }
     return false;
   }
 
-  #goesOn(move: ReplicaMove): boolean {
+  #isActive(move: ReplicaMove): boolean {
     const { partition, target } = move;
     const isWanted = !this.#isClosed && this.#moves.get(partition) === move && target.failure === undefined;
     const isHere = this.options.hosted.byId(partition.topicId, partition.topicPartition.partition) === partition;
@@ -178,9 +178,9 @@ export class ReplicaMoves {
   /**
    * Switches the partition to the future log in one turn of the event loop, and deletes the old log after the fsync.
    */
-  async #change({ partition, target, copy }: ReplicaMove): Promise<void> {
+  async #switchLogs({ partition, target, copy }: ReplicaMove): Promise<void> {
     const { topicPartition, topicId, settings, log: former, directory: source } = partition;
-    const log = target.logs.adopt(copy, { topicPartition, topicId, config: settings.log });
+    const log = target.logs.promoteFuture(copy, { topicPartition, topicId, config: settings.log });
     try {
       const completed = completeCopy(former, log, SLICE_BYTES);
       if (!completed.ok) throw new Error(completed.error.message);
@@ -205,7 +205,7 @@ export class ReplicaMoves {
    * Handles an error in the target directory. A full disk is temporary; any other error takes the directory offline.
    */
   #failed(target: BrokerDirectory, error: unknown): void {
-    if (error instanceof DiskError && error.isForWantOfRoom) target.room.ranOut(error);
+    if (error instanceof DiskError && error.isOutOfSpace) target.room.markFull(error);
     else this.options.onDirectoryFailed(target, error);
   }
 }

@@ -29,7 +29,7 @@ class FakeLog {
   }
 }
 
-function scene(flushMessages: number) {
+function setUp(flushMessages: number) {
   const log = new FakeLog();
   const seen: string[] = [];
   const end: AcknowledgedEnd = new AcknowledgedEnd(
@@ -48,14 +48,14 @@ function scene(flushMessages: number) {
 
 describe('acknowledged end', () => {
   test('is the log end offset while no fsync is required', () => {
-    const { log, end, append } = scene(Number.MAX_SAFE_INTEGER);
+    const { log, end, append } = setUp(Number.MAX_SAFE_INTEGER);
     append(10);
     expect(end.offset).toBe(10);
     expect(log.syncs).toBe(0);
   });
 
   test('with flush.messages=1 never passes the synced offset, and appends share an fsync', async () => {
-    const { log, end, seen, append } = scene(1);
+    const { log, end, seen, append } = setUp(1);
     append(10);
     append(20);
     append(30);
@@ -69,7 +69,7 @@ describe('acknowledged end', () => {
   });
 
   test('with a larger flush.messages, only the append that reaches it waits', async () => {
-    const { log, end, append } = scene(10);
+    const { log, end, append } = setUp(10);
     append(9);
     expect(end.offset).toBe(9);
     append(10);
@@ -79,7 +79,7 @@ describe('acknowledged end', () => {
   });
 
   test('a failed fsync is reported and does not advance the offset', async () => {
-    const { log, end, seen, append } = scene(1);
+    const { log, end, seen, append } = setUp(1);
     append(10);
     await log.syncDone(new Error('EIO'));
     expect(end.offset).toBe(0);
@@ -87,7 +87,7 @@ describe('acknowledged end', () => {
   });
 
   test('an fsync in progress reports nothing after close', async () => {
-    const { log, end, seen, append } = scene(1);
+    const { log, end, seen, append } = setUp(1);
     append(10);
     end.close();
     await log.syncDone();
@@ -97,7 +97,7 @@ describe('acknowledged end', () => {
   test.each([1, Number.MAX_SAFE_INTEGER])(
     'with flush.messages=%d moves back when the log is truncated, and settles when the truncation is synced',
     async (flushMessages) => {
-      const { log, end, append } = scene(flushMessages);
+      const { log, end, append } = setUp(flushMessages);
       append(10);
       await log.syncDone();
       log.logEndOffset = offset(4);
@@ -113,7 +113,7 @@ describe('acknowledged end', () => {
   );
 
   test('a truncation during an fsync requires another fsync', async () => {
-    const { log, end, append } = scene(1);
+    const { log, end, append } = setUp(1);
     append(10);
     log.logEndOffset = offset(4);
     end.truncated();

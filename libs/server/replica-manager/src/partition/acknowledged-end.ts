@@ -14,7 +14,7 @@ export class AcknowledgedEnd {
   #offset: Offset;
   #syncing: Promise<void> | undefined;
   /** Whether the log was truncated since the last fsync began. */
-  #isCut = false;
+  #isTruncated = false;
   #closed = false;
 
   constructor(
@@ -50,7 +50,7 @@ export class AcknowledgedEnd {
    */
   truncated(): void {
     this.#offset = minOffset(this.#offset, this.log.logEndOffset);
-    this.#isCut = true;
+    this.#isTruncated = true;
     this.#syncing ??= this.#sync();
   }
 
@@ -74,7 +74,7 @@ export class AcknowledgedEnd {
         return await this.log.flush();
       } catch (error) {
         const mayTryAgain = !this.#closed && this.log.failure === undefined;
-        if (!mayTryAgain || !(error instanceof DiskError) || !error.isForWantOfRoom) throw error;
+        if (!mayTryAgain || !(error instanceof DiskError) || !error.isOutOfSpace) throw error;
         await this.untilRoom(error);
       }
     }
@@ -83,14 +83,14 @@ export class AcknowledgedEnd {
   async #sync(): Promise<void> {
     try {
       do {
-        this.#isCut = false;
+        this.#isTruncated = false;
         const reached = await this.#flush();
         if (this.#closed) return;
         this.#offset = this.#isSyncDue()
           ? maxOffset(this.#offset, minOffset(reached, this.log.logEndOffset))
           : this.log.logEndOffset;
         this.onMoved();
-      } while (!this.#closed && (this.#isCut || this.#isSyncDue()));
+      } while (!this.#closed && (this.#isTruncated || this.#isSyncDue()));
     } catch (error) {
       if (!this.#closed) this.onFailed(error);
     } finally {

@@ -1,10 +1,10 @@
-import type { EpochEndAnswer, EpochEndQuery } from './offset-query';
+import type { EpochEndResult, EpochEndQuery } from './offset-query';
 import type { Partition } from './partition';
 
 /**
  * Handles OffsetForLeaderEpoch for one partition: returns the end offset of `query.leaderEpoch` in the leader's log.
  */
-export function epochEnd(partition: Partition, query: EpochEndQuery): EpochEndAnswer {
+export function epochEnd(partition: Partition, query: EpochEndQuery): EpochEndResult {
   const { topicPartition } = query;
   const error = partition.leaderError(query.currentLeaderEpoch);
   if (error !== undefined) {

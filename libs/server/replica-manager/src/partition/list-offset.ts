@@ -2,8 +2,8 @@ import { MalformedInput } from '@milena/bytes';
 import { timestampMs, type ErrorName, type Offset, type Result } from '@milena/model';
 import type { TimestampedOffset } from '@milena/log-store';
 import type { Compressor } from '@milena/platform';
-import { findRecord, readBatchHeader, type RecordPlace } from '@milena/record-batch';
-import type { OffsetAnswer, OffsetQuery } from './offset-query';
+import { findRecord, readBatchHeader, type RecordOffsetAndTimestamp } from '@milena/record-batch';
+import type { OffsetQueryResult, OffsetQuery } from './offset-query';
 import { openRecords } from './open-records';
 import type { Partition } from './partition';
 import { onDisk } from './on-disk';
@@ -15,9 +15,9 @@ export function listOffset(
   partition: Partition,
   query: OffsetQuery,
   compressor: Compressor,
-): OffsetAnswer | Promise<OffsetAnswer> {
+): OffsetQueryResult | Promise<OffsetQueryResult> {
   const { topicPartition } = query;
-  const failed = (error: ErrorName): OffsetAnswer => ({
+  const failed = (error: ErrorName): OffsetQueryResult => ({
     ...NOT_FOUND,
     topicPartition,
     error,
@@ -34,7 +34,7 @@ export function listOffset(
   // got.
   if (state === undefined || partition.highWatermark < state.epochStartOffset) return failed('OFFSET_NOT_AVAILABLE');
   if (query.spec === 'latest') return { ...NOT_FOUND, topicPartition, ...positionOf(partition, end) };
-  const answered = (found: Result<TimestampedOffset | undefined>): OffsetAnswer => {
+  const answered = (found: Result<TimestampedOffset | undefined>): OffsetQueryResult => {
     if (!found.ok) return failed(found.error.code);
     if (found.value === undefined || found.value.offset >= end) return { ...NOT_FOUND, topicPartition };
     const { offset, timestamp, leaderEpoch } = found.value;
@@ -42,7 +42,7 @@ export function listOffset(
   };
   const found = findByTime(partition, query.spec);
   if (!found.ok || found.value?.compressedBatch === undefined) return answered(found);
-  return lookInside(partition, query.spec, found.value, compressor).then(answered);
+  return searchCompressedBatches(partition, query.spec, found.value, compressor).then(answered);
 }
 
 function findByTime(
@@ -59,7 +59,7 @@ function findByTime(
 /**
  * Searches compressed batches for the record. If a batch cannot be decompressed, returns the log's batch-level result.
  */
-async function lookInside(
+async function searchCompressedBatches(
   partition: Partition,
   spec: 'max-timestamp' | number,
   first: TimestampedOffset,
@@ -75,7 +75,8 @@ async function lookInside(
     if (!records.ok) return { ok: true, value: found };
     const wanted = spec === 'max-timestamp' ? header.maxTimestamp : spec;
     const { logStartOffset } = partition.log;
-    const isWanted = ({ offset, timestamp }: RecordPlace) => timestamp >= wanted && offset >= logStartOffset;
+    const isWanted = ({ offset, timestamp }: RecordOffsetAndTimestamp) =>
+      timestamp >= wanted && offset >= logStartOffset;
     try {
       const place = findRecord(header, records.value, isWanted);
       if (place !== undefined) return { ok: true, value: { ...place, leaderEpoch: found.leaderEpoch } };

@@ -16,7 +16,7 @@ export interface OffsetQuery {
 }
 
 /** The ListOffsets result for one partition. */
-export interface OffsetAnswer {
+export interface OffsetQueryResult {
   readonly topicPartition: TopicPartition;
   readonly error: ErrorName;
   /** Timestamp of the record found, or -1 if none was found or the lookup was not by timestamp. */
@@ -38,7 +38,7 @@ export interface EpochEndQuery {
 /**
  * The OffsetForLeaderEpoch result: the log's largest epoch up to the requested one and its end offset, or -1 for none.
  */
-export interface EpochEndAnswer {
+export interface EpochEndResult {
   readonly topicPartition: TopicPartition;
   readonly error: ErrorName;
   readonly leaderEpoch: number;

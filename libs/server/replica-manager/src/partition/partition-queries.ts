@@ -6,7 +6,7 @@ import { deleteRecords } from './delete-records';
 import { epochEnd } from './epoch-end';
 import type { HostedPartitions, PartitionLookup } from './hosted-partitions';
 import { listOffset } from './list-offset';
-import type { EpochEndAnswer, EpochEndQuery, OffsetAnswer, OffsetQuery } from './offset-query';
+import type { EpochEndResult, EpochEndQuery, OffsetQueryResult, OffsetQuery } from './offset-query';
 import type { DeletedRecords, RecordDeletion } from './record-deletion';
 
 /** Implements the per-partition lookups and DeleteRecords of `ReplicaManager`, which documents each method. */
@@ -24,8 +24,8 @@ export class PartitionQueries {
     });
   }
 
-  listOffsets(queries: readonly OffsetQuery[], respond: (answers: readonly OffsetAnswer[]) => void): void {
-    const answers = queries.map((query): OffsetAnswer | Promise<OffsetAnswer> => {
+  listOffsets(queries: readonly OffsetQuery[], respond: (answers: readonly OffsetQueryResult[]) => void): void {
+    const answers = queries.map((query): OffsetQueryResult | Promise<OffsetQueryResult> => {
       const lookup = this.hosted.find(query.topicPartition, query.topicId);
       if (lookup.found) return listOffset(lookup.partition, query, this.compressor);
       return { ...notHere(query, lookup), timestamp: -1, offset: -1 };
@@ -41,7 +41,7 @@ export class PartitionQueries {
     return failure(lookup.error, `This broker has no replica of partition ${topicPartitionName(topicPartition)}.`);
   }
 
-  endOffsetForEpoch(queries: readonly EpochEndQuery[]): readonly EpochEndAnswer[] {
+  endOffsetForEpoch(queries: readonly EpochEndQuery[]): readonly EpochEndResult[] {
     return queries.map((query) => {
       const lookup = this.hosted.find(query.topicPartition, undefined);
       if (lookup.found) return epochEnd(lookup.partition, query);

@@ -45,7 +45,7 @@ export class Partition {
   readonly localAcks = new AckQueue();
   readonly #options: PartitionOptions<Partition>;
   /** The log end offset when the partition was opened, if records may have been lost before; otherwise undefined. */
-  readonly #doubtfulEnd: Offset | undefined;
+  readonly #unverifiedEndOffset: Offset | undefined;
   #directory: BrokerDirectory;
   #log: PartitionLog;
   #acknowledged: AcknowledgedEnd;
@@ -68,7 +68,7 @@ export class Partition {
     this.topicId = topicId;
     this.#directory = directory;
     this.#log = log;
-    this.#doubtfulEnd = directory.logs.lostNothing ? undefined : log.logEndOffset;
+    this.#unverifiedEndOffset = directory.logs.lostNothing ? undefined : log.logEndOffset;
     this.#settings = settings;
     this.#missingRecords = options.missingRecords;
     this.#highWatermark = maxOffset(log.logStartOffset, minOffset(options.highWatermark, log.logEndOffset));
@@ -85,8 +85,8 @@ export class Partition {
       () => this.#acknowledgedEndMoved(),
       (error) => this.diskFailed(error),
       (error) => {
-        room.ranOut(error);
-        return room.afterNextLook();
+        room.markFull(error);
+        return room.afterNextCheck();
       },
     );
   }
@@ -102,7 +102,7 @@ export class Partition {
 
   /** Whether the log is known to have been intact when the broker started, or its end offset has changed since. */
   get isWhole(): boolean {
-    return this.log.logEndOffset !== this.#doubtfulEnd;
+    return this.log.logEndOffset !== this.#unverifiedEndOffset;
   }
 
   /** Whether records that this replica used to have are missing from its log. */
@@ -175,14 +175,14 @@ export class Partition {
   /**
    * Applies the partition's state from the metadata log, becoming leader or follower. This broker must be a replica.
    */
-  follow(state: PartitionState): void {
+  applyState(state: PartitionState): void {
     if (this.#role.kind === 'offline' || state.leaderEpoch < this.#leader.leaderEpoch) return;
     const isSameEpoch = state.leaderEpoch === this.#leader.leaderEpoch;
     this.#leader = { leaderId: state.leader, leaderEpoch: state.leaderEpoch };
     if (isSameEpoch && this.#role.kind === 'leader') {
-      if (this.#role.state.update(state, this.#now())) this.#inSyncSetChanged(this.#role.state);
+      if (this.#role.state.update(state, this.#now())) this.#isrChanged(this.#role.state);
     } else if (state.leader === this.#options.nodeId) {
-      this.#lead(state);
+      this.#makeLeader(state);
     } else if (!isSameEpoch) {
       this.#stopLeading('NOT_LEADER_OR_FOLLOWER');
       this.#options.events.onRoleChanged(this);
@@ -193,7 +193,7 @@ export class Partition {
    * Becomes leader, or continues as leader in a new epoch, as after a reassignment that removed replicas. In that case
    * produce requests keep waiting for the high watermark, because their records are still in the leader's log.
    */
-  #lead(state: PartitionState): void {
+  #makeLeader(state: PartitionState): void {
     if (this.#role.kind === 'leader') this.#highWatermark = this.highWatermark;
     else this.#stopLeading('NOT_LEADER_OR_FOLLOWER');
     if (this.#missingRecords !== undefined) {
@@ -219,7 +219,7 @@ export class Partition {
     this.#stableEnd = this.readableEnd('committed');
     this.#acknowledged.appended();
     this.#acknowledgedEndMoved();
-    this.#inSyncSetChanged(leaderState);
+    this.#isrChanged(leaderState);
     this.#options.events.onRoleChanged(this);
   }
 
@@ -249,7 +249,7 @@ export class Partition {
    * which frees space.
    */
   appendAsFollower(records: Buffer, leader: { highWatermark: number; logStartOffset: number }): Result<void> {
-    const isTaken = this.directory.room.takesReplicated(records.length) || isInternalTopic(this.topicPartition.topic);
+    const isTaken = this.directory.room.admitReplicated(records.length) || isInternalTopic(this.topicPartition.topic);
     const committed = this.#highWatermark;
     const outcome = this.#onLog(() => {
       if (records.length > 0 && isTaken) {
@@ -258,7 +258,7 @@ export class Partition {
         this.#acknowledged.appended();
       }
       this.#highWatermark = followerHighWatermark(this.#highWatermark, leader.highWatermark, this.log.logEndOffset);
-      if (leader.highWatermark <= this.log.logEndOffset) this.#recordsAreBack();
+      if (leader.highWatermark <= this.log.logEndOffset) this.#clearMissingRecords();
       const logStart = minOffset(offset(Math.max(0, leader.logStartOffset)), this.#highWatermark);
       const deleted = logStart > this.log.logStartOffset ? this.log.deleteRecordsBefore(logStart) : undefined;
       return deleted?.ok === false ? deleted : { ok: true, value: undefined };
@@ -274,7 +274,7 @@ export class Partition {
   }
 
   /** Clears the missing-records state once the log has all committed records again. */
-  #recordsAreBack(): void {
+  #clearMissingRecords(): void {
     this.#missingRecords?.resolve();
     this.#missingRecords = undefined;
   }
@@ -334,7 +334,7 @@ export class Partition {
   }
 
   /** Proposes removing lagging followers from the ISR. */
-  shrinkInSyncSet(): void {
+  maybeShrinkIsr(): void {
     const proposal = this.leaderState?.proposeShrink(this.log.logEndOffset, this.#now());
     if (proposal !== undefined) this.#options.events.onProposal(this, proposal);
   }
@@ -342,7 +342,7 @@ export class Partition {
   /** Applies an ISR change that the controller accepted. */
   proposalAccepted(proposal: IsrProposal, decision: IsrDecision): void {
     const state = this.leaderState;
-    if (state?.proposalAccepted(proposal, decision) === true) this.#inSyncSetChanged(state);
+    if (state?.proposalAccepted(proposal, decision) === true) this.#isrChanged(state);
   }
 
   /** Handles an ISR change that the controller rejected or did not respond to. Returns true if it must be retried. */
@@ -364,7 +364,7 @@ export class Partition {
     state.setMinInsyncReplicas(settings.minInsyncReplicas);
     this.#acknowledged.appended();
     this.#acknowledgedEndMoved();
-    this.#inSyncSetChanged(state);
+    this.#isrChanged(state);
   }
 
   /** Fails waiting requests when the replica is removed or the broker stops. The log is closed by its log directory. */
@@ -374,7 +374,7 @@ export class Partition {
     this.#options.events.onRoleChanged(this);
   }
 
-  #inSyncSetChanged(state: LeaderState): void {
+  #isrChanged(state: LeaderState): void {
     if (!state.hasEnoughInSync) this.replicatedAcks.fail('NOT_ENOUGH_REPLICAS_AFTER_APPEND');
     this.#advance(state);
   }
@@ -417,8 +417,8 @@ export class Partition {
    */
   diskFailed(error: unknown): void {
     if (this.#role.kind === 'offline') return;
-    if (this.log.failure === undefined && error instanceof DiskError && error.isForWantOfRoom) {
-      this.directory.room.ranOut(error);
+    if (this.log.failure === undefined && error instanceof DiskError && error.isOutOfSpace) {
+      this.directory.room.markFull(error);
       return;
     }
     this.goOffline();

@@ -19,7 +19,7 @@ export interface CopyingBudget extends ReadBudget {
 }
 
 /** The read budget of a consumer's response. Records beyond `readNowMax` bytes are read only when they are sent. */
-export interface LateBudget extends ReadBudget {
+export interface LazyReadBudget extends ReadBudget {
   readonly readNowMax: number;
 }
 
@@ -40,7 +40,7 @@ export function readRecords(partition: Partition, range: ReadRange, budget: Copy
 }
 
 /** Finds complete batches in the log. Small results are read at once, large ones only when they are sent. */
-export function locateRecords(partition: Partition, range: ReadRange, budget: LateBudget): Result<LocatedRecords> {
+export function locateRecords(partition: Partition, range: ReadRange, budget: LazyReadBudget): Result<LocatedRecords> {
   const wanted = toRead(partition, range, budget);
   if (!wanted.ok) return wanted;
   if (wanted.value === undefined) return success({ records: NO_RECORDS, upTo: range.from });

@@ -53,7 +53,10 @@ const ATTEMPTS = 5;
  * Verifies partitions with the transaction coordinator and returns NONE on success. Retries if the producer's state
  * changed during the request, for example because the marker of its previous transaction arrived.
  */
-export async function agreed(guards: readonly TransactionGuard[], ask: () => Promise<ErrorName>): Promise<ErrorName> {
+export async function verifyWithCoordinator(
+  guards: readonly TransactionGuard[],
+  ask: () => Promise<ErrorName>,
+): Promise<ErrorName> {
   for (let attempt = 0; attempt < ATTEMPTS; attempt += 1) {
     for (const guard of guards) guard.renew();
     const error = await ask();

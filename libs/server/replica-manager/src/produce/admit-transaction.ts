@@ -2,18 +2,18 @@ import { MalformedInput } from '@milena/bytes';
 import type { ErrorName, ProducerId, TopicPartition } from '@milena/model';
 import { readBatchHeader, type BatchHeader } from '@milena/record-batch';
 import type { HostedPartitions } from '../partition/hosted-partitions';
-import { agreed, TransactionGuard } from '../partition/transaction-guard';
+import { verifyWithCoordinator, TransactionGuard } from '../partition/transaction-guard';
 import type { AppendEntry, AppendTransaction } from './append-request';
 
 /** A request to verify or add the partitions to which a producer is about to write its transaction's first records. */
-export interface TransactionBeginning extends AppendTransaction {
+export interface TransactionVerificationRequest extends AppendTransaction {
   readonly producerId: ProducerId;
   readonly producerEpoch: number;
   readonly partitions: readonly TopicPartition[];
 }
 
 /** Calls the transaction coordinator. Resolves to NONE if the partitions are part of the transaction. */
-export type AskCoordinator = (beginning: TransactionBeginning) => Promise<ErrorName>;
+export type VerifyTransaction = (beginning: TransactionVerificationRequest) => Promise<ErrorName>;
 
 /**
  * The verification state of a produce entry: its guard and the coordinator's error, if any. Undefined if not
@@ -29,7 +29,7 @@ export function admitTransaction(
   hosted: HostedPartitions,
   transaction: AppendTransaction,
   entries: readonly AppendEntry[],
-  ask: AskCoordinator,
+  ask: VerifyTransaction,
 ): { readonly admissions: readonly Admission[]; readonly asked: Promise<readonly Admission[]> | undefined } {
   const admissions: Admission[] = [];
   const beginnings: {
@@ -51,7 +51,7 @@ export function admitTransaction(
   const partitions = beginnings.map(({ partition }) => partition);
   const beginning = { ...transaction, producerId, producerEpoch, partitions };
   const guards = beginnings.map(({ guard }) => guard);
-  const asked = agreed(guards, () => ask(beginning)).then((error) => {
+  const asked = verifyWithCoordinator(guards, () => ask(beginning)).then((error) => {
     if (error === 'NONE') return admissions;
     return admissions.map((admission) => (admission?.guard.isOpen === false ? { ...admission, error } : admission));
   });

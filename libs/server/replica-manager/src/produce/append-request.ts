@@ -1,6 +1,6 @@
 import type { ErrorName, TopicPartition, Uuid } from '@milena/model';
 import type { TraceContext } from '@milena/platform';
-import type { RefusedRecord } from '@milena/record-batch';
+import type { RejectedRecord } from '@milena/record-batch';
 import type { CurrentLeader } from '../partition/current-leader';
 
 /**
@@ -62,7 +62,7 @@ export interface AppendOutcome {
   /** The partition's log start offset, or -1 for errors that do not report it. */
   readonly logStartOffset: number;
   /** The invalid records, if individual records caused the error. The entire batch is rejected. */
-  readonly refusedRecords?: readonly RefusedRecord[];
+  readonly refusedRecords?: readonly RejectedRecord[];
   /** The current leader, set with NOT_LEADER_OR_FOLLOWER and FENCED_LEADER_EPOCH. */
   readonly currentLeader?: CurrentLeader;
 }

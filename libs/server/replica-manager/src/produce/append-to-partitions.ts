@@ -1,7 +1,7 @@
 import { addOffset, errorInfo, type ErrorName } from '@milena/model';
 import type { LogAppend } from '@milena/log-store';
 import type { Tracer } from '@milena/platform';
-import type { BatchResult, RefusedBatch } from '@milena/record-batch';
+import type { BatchResult, RejectedBatch } from '@milena/record-batch';
 import { admissionError, type Admission } from './admit-transaction';
 import type { AppendEntry, AppendOutcome, AppendRequest, RequiredAcks } from './append-request';
 import { spanOfAppend, spanOfWait } from './append-spans';
@@ -9,12 +9,12 @@ import type { BrokerTraffic } from '../traffic/broker-traffic';
 import { failedAppend } from './failed-append';
 import type { HostedPartitions } from '../partition/hosted-partitions';
 import type { Partition } from '../partition/partition';
-import type { AckWait, PendingAcks } from './pending-acks';
+import type { AckWait, ProducePurgatory } from './produce-purgatory';
 
 /** Dependencies of `appendToPartitions`. */
 export interface AppendContext {
   readonly hosted: HostedPartitions;
-  readonly pendingAcks: PendingAcks;
+  readonly pendingAcks: ProducePurgatory;
   readonly traffic: BrokerTraffic;
   readonly tracer: Tracer;
 }
@@ -39,7 +39,7 @@ export function appendToPartitions(
   const { outcomes, waits } = spanOfAppend(context.tracer, request, () => appendAll(context, request, checked));
   if (waits.length === 0 || request.acks === 0) return respond(outcomes);
   context.pendingAcks.park(outcomes, waits, request.timeoutMs, spanOfWait(context.tracer, request, respond));
-  if (context.pendingAcks.hasRoomForMany) request.onWaiting?.();
+  if (context.pendingAcks.allowsPipelining) request.onWaiting?.();
 }
 
 interface Appended {
@@ -89,7 +89,7 @@ const WITHOUT_LOG_START: ReadonlySet<ErrorName> = new Set([
   'RECORD_LIST_TOO_LARGE',
 ]);
 
-function refusedByLeader(entry: AppendEntry, partition: Partition, { code, message, records }: RefusedBatch) {
+function rejectedByLeader(entry: AppendEntry, partition: Partition, { code, message, records }: RejectedBatch) {
   const facts = {
     message: message === '' ? errorInfo(code).text : message,
     ...(WITHOUT_LOG_START.has(code) ? {} : { logStartOffset: partition.log.logStartOffset }),
@@ -117,14 +117,14 @@ function appendEntry(
   }
   if (acks === -1 && !state.hasEnoughInSync) {
     const message = `The ISR size of ${state.isr.length} is below min.insync.replicas (${state.effectiveMinIsr}).`;
-    return refusedByLeader(entry, partition, { code: 'NOT_ENOUGH_REPLICAS', message });
+    return rejectedByLeader(entry, partition, { code: 'NOT_ENOUGH_REPLICAS', message });
   }
-  if (acks !== 0 && !context.pendingAcks.hasRoom) {
+  if (acks !== 0 && !context.pendingAcks.hasCapacity) {
     const message = 'Too many produce requests are waiting for acknowledgements on this broker. Retry later.';
-    return refusedByLeader(entry, partition, { code: 'NOT_ENOUGH_REPLICAS', message });
+    return rejectedByLeader(entry, partition, { code: 'NOT_ENOUGH_REPLICAS', message });
   }
-  if (!partition.directory.room.takesProduced(entry.batches.length)) {
-    return refusedByLeader(entry, partition, {
+  if (!partition.directory.room.admitProduced(entry.batches.length)) {
+    return rejectedByLeader(entry, partition, {
       code: 'KAFKA_STORAGE_ERROR',
       message: 'The disk of the log directory is full.',
     });
@@ -132,9 +132,9 @@ function appendEntry(
   if (admission?.error !== undefined) return { outcome: failedAppend(entry, admission.error), partition };
   const refusal =
     batch.ok && transaction !== undefined ? admissionError(admission, batch.value, transaction) : undefined;
-  if (refusal !== undefined) return refusedByLeader(entry, partition, { code: refusal, message: '' });
+  if (refusal !== undefined) return rejectedByLeader(entry, partition, { code: refusal, message: '' });
   const appended = batch.ok ? partition.appendAsLeader(batch.value) : batch;
-  if (!appended.ok) return refusedByLeader(entry, partition, appended.error);
+  if (!appended.ok) return rejectedByLeader(entry, partition, appended.error);
   const { firstOffset, lastOffset, isDuplicate } = appended.value;
   if (isDuplicate) context.traffic.produced(entry.topicPartition.topic, 0, 0);
   else context.traffic.produced(entry.topicPartition.topic, entry.batches.length, lastOffset - firstOffset + 1);

@@ -1,5 +1,5 @@
 import type { Clock, Compressor, Timers } from '@milena/platform';
-import { REFUSED_RECORDS_MAX, type BatchResult } from '@milena/record-batch';
+import { REJECTED_RECORDS_MAX, type BatchResult } from '@milena/record-batch';
 import type { AppendRequest } from './append-request';
 import type { HostedPartitions } from '../partition/hosted-partitions';
 import { prepareBatch } from './prepare-batch';
@@ -35,7 +35,7 @@ export function prepareEntries(context: PrepareContext, { entries, onWork }: App
   const batches: (BatchResult<Buffer> | undefined)[] = [];
   const lanes: Promise<void>[] = [];
   const inSlice = createSlices(context);
-  let refusedRecordsLeft = REFUSED_RECORDS_MAX;
+  let refusedRecordsLeft = REJECTED_RECORDS_MAX;
   for (const [index, { topicPartition, topicId, batches: bytes }] of entries.entries()) {
     const lookup = hosted.find(topicPartition, topicId);
     batches.push(undefined);

@@ -8,7 +8,7 @@ import type { Partition } from '../partition/partition';
 import type { AppendOutcome } from './append-request';
 import { appendedOutcome } from './append-to-partitions';
 import { failedAppend } from './failed-append';
-import type { AckWait, PendingAcks } from './pending-acks';
+import type { AckWait, ProducePurgatory } from './produce-purgatory';
 
 /** A transaction marker to write to one partition. */
 export interface MarkerEntry {
@@ -21,7 +21,7 @@ export interface MarkerEntry {
 /** Dependencies of `writeMarkers`. */
 export interface MarkerContext {
   readonly hosted: HostedPartitions;
-  readonly pendingAcks: PendingAcks;
+  readonly pendingAcks: ProducePurgatory;
   readonly clock: Clock;
 }
 

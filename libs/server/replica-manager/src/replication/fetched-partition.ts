@@ -11,13 +11,13 @@ import type { Partition } from '../partition/partition';
 const FIRST_BACKOFF_MS = 10;
 
 /** When a follower fetches a partition next: at once (`again`), after a backoff (`later`), or `never`. */
-export type AfterAnswer = 'again' | 'later' | 'never';
+export type NextFetch = 'again' | 'later' | 'never';
 
 /** The fetch state and backoff of one followed partition. Each leader epoch gets a new instance. */
 export class FetchedPartition {
   readonly leaderEpoch: number;
   /** The fetch position last sent to the leader, and the number of the first request that contained it. */
-  #asked = { since: Infinity, fetchOffset: -1, lastFetchedEpoch: -1 };
+  #sentPosition = { since: Infinity, fetchOffset: -1, lastFetchedEpoch: -1 };
   #failures = 0;
   #readyAtMs = Number.NEGATIVE_INFINITY;
 
@@ -34,10 +34,10 @@ export class FetchedPartition {
   }
 
   /** Builds this partition's entry for the fetch request with number `request`. */
-  ask(request: number, maxBytes: number): ReplicaFetchPartition {
+  buildRequest(request: number, maxBytes: number): ReplicaFetchPartition {
     const { log, topicId, topicPartition } = this.partition;
     const { logEndOffset: fetchOffset, latestEpoch: lastFetchedEpoch, logStartOffset } = log;
-    if (!this.#isWhereAsked()) this.#asked = { since: request, fetchOffset, lastFetchedEpoch };
+    if (!this.#isAtSentPosition()) this.#sentPosition = { since: request, fetchOffset, lastFetchedEpoch };
     return {
       topicId,
       partition: topicPartition.partition,
@@ -49,18 +49,18 @@ export class FetchedPartition {
     };
   }
 
-  #isWhereAsked(): boolean {
+  #isAtSentPosition(): boolean {
     const { logEndOffset, latestEpoch } = this.partition.log;
-    return this.#asked.fetchOffset === logEndOffset && this.#asked.lastFetchedEpoch === latestEpoch;
+    return this.#sentPosition.fetchOffset === logEndOffset && this.#sentPosition.lastFetchedEpoch === latestEpoch;
   }
 
   /**
    * Handles this partition's result for request number `request`. A result for an outdated fetch position is ignored.
    */
-  take(request: number, result: ReplicaFetchResult, nowMs: number): AfterAnswer {
+  handleResult(request: number, result: ReplicaFetchResult, nowMs: number): NextFetch {
     const { partition } = this;
     if (partition.role.kind !== 'follower' || partition.leader.leaderEpoch !== this.leaderEpoch) return 'never';
-    if (request < this.#asked.since || !this.#isWhereAsked()) return 'again';
+    if (request < this.#sentPosition.since || !this.#isAtSentPosition()) return 'again';
     const outcome = this.#apply(result);
     if (outcome.ok) {
       this.#failures = 0;

@@ -19,14 +19,14 @@ function following() {
   const [fetched, partitions] = [new FetchedPartitions({ maxBytes: 9, backoffMaxMs: 99 }), [0, 1, 2].map(followerOf)];
   for (const partition of partitions) fetched.add(partition);
   const ask = (request: number, nowMs = 0): string => {
-    const asked = fetched.ask(request, nowMs)!;
+    const asked = fetched.nextRequest(request, nowMs)!;
     return [
       asked.isIncremental ? 'also' : 'only',
       ...asked.partitions.map((each) => `${each.partition}@${each.fetchOffset}`),
     ].join(' ');
   };
   const take = (request: number, ...results: Partial<ReplicaFetchResult>[]): void =>
-    fetched.take(
+    fetched.handleResponse(
       request,
       results.map((facts, partition) => replicaResult({ topicId: 't', partition }, facts)),
       0,

@@ -56,7 +56,7 @@ export class FetchedPartitions {
   }
 
   /** Builds the partition list of request number `request`. Returns undefined if all partitions are backing off. */
-  ask(request: number, nowMs: number): Pick<ReplicaFetchRequest, 'isIncremental' | 'partitions'> | undefined {
+  nextRequest(request: number, nowMs: number): Pick<ReplicaFetchRequest, 'isIncremental' | 'partitions'> | undefined {
     const { due } = this;
     const delayed = due.filter(({ readyAtMs }) => readyAtMs > nowMs);
     if (delayed.length === this.#all.size) return undefined;
@@ -65,16 +65,16 @@ export class FetchedPartitions {
     this.#due.clear();
     for (const each of delayed) this.#due.add(each);
     const ready = due.filter((each) => !this.#due.has(each));
-    return { isIncremental, partitions: ready.map((each) => each.ask(request, this.limits.maxBytes)) };
+    return { isIncremental, partitions: ready.map((each) => each.buildRequest(request, this.limits.maxBytes)) };
   }
 
   /** Handles the response to request number `request`. Partitions that it omits have not changed. */
-  take(request: number, results: readonly ReplicaFetchResult[], nowMs: number): void {
+  handleResponse(request: number, results: readonly ReplicaFetchResult[], nowMs: number): void {
     const served: FetchedPartition[] = [];
     for (const result of results) {
       const fetched = this.#all.get(keyOf(result));
       if (fetched === undefined) continue;
-      if (fetched.take(request, result, nowMs) === 'never') this.remove(fetched.partition);
+      if (fetched.handleResult(request, result, nowMs) === 'never') this.remove(fetched.partition);
       else if (result.records.length > 0) served.push(fetched);
       else this.#due.add(fetched);
     }

@@ -2,8 +2,8 @@ import type { ReplicaFetchPartition, ReplicaFetchRequest, ReplicaFetchResult } f
 import type { ReadArena } from '../fetch/read-arena';
 import type { HostedPartitions } from '../partition/hosted-partitions';
 import type { Partition } from '../partition/partition';
-import { FollowerNews } from './follower-news';
-import { followerObjection, readForFollower, replicaResult } from './read-for-follower';
+import { IncrementalFetchState } from './incremental-fetch-state';
+import { validateFollowerPosition, readForFollower, replicaResult } from './read-for-follower';
 
 /** The result of reading one partition at a follower's fetch position. */
 export interface PositionRead {
@@ -20,47 +20,47 @@ export interface PositionRead {
 export class FollowerSession {
   readonly #positions = new Map<Partition, ReplicaFetchPartition>();
   /** The positions of the partitions that are not idle, in the order in which they are served. */
-  #awake = new Map<Partition, ReplicaFetchPartition>();
-  readonly #news = new FollowerNews();
+  #active = new Map<Partition, ReplicaFetchPartition>();
+  readonly #incremental = new IncrementalFetchState();
 
   constructor(private readonly hosted: HostedPartitions) {}
 
   /**
    * Stores the fetch positions of a request. Returns error results for the partitions that this broker does not host.
    */
-  take({ isIncremental, partitions }: ReplicaFetchRequest): readonly ReplicaFetchResult[] {
+  updatePositions({ isIncremental, partitions }: ReplicaFetchRequest): readonly ReplicaFetchResult[] {
     if (!isIncremental) this.clear();
     return partitions.flatMap((position) => {
       const partition = this.hosted.byId(position.topicId, position.partition);
       if (partition === undefined) return [replicaResult(position, { error: 'UNKNOWN_TOPIC_ID' })];
       this.#positions.set(partition, position);
-      this.#awake.set(partition, position);
+      this.#active.set(partition, position);
       return [];
     });
   }
 
   clear(): void {
     this.#positions.clear();
-    this.#awake.clear();
+    this.#active.clear();
   }
 
   /** Marks a partition as no longer idle. Returns false if the session has no position for it. */
   wake(partition: Partition): boolean {
     const position = this.#positions.get(partition);
-    if (position !== undefined) this.#awake.set(partition, position);
+    if (position !== undefined) this.#active.set(partition, position);
     return position !== undefined;
   }
 
   wakeAll(): void {
-    this.#awake = new Map(this.#positions);
+    this.#active = new Map(this.#positions);
   }
 
   /** Counts the fetch offsets as acknowledgements, unless the result is an error or a diverging epoch (KAFKA-13141). */
-  count({ replicaId, brokerEpoch }: ReplicaFetchRequest): void {
-    for (const [partition, position] of this.#awake) {
-      if (followerObjection(partition, replicaId, position) !== undefined) continue;
+  acknowledgePositions({ replicaId, brokerEpoch }: ReplicaFetchRequest): void {
+    for (const [partition, position] of this.#active) {
+      if (validateFollowerPosition(partition, replicaId, position) !== undefined) continue;
       partition.followerFetched({ replicaId, brokerEpoch, fetchOffset: position.fetchOffset });
-      if (this.#mayRest(partition, position, replicaId)) this.#awake.delete(partition);
+      if (this.#isIdle(partition, position, replicaId)) this.#active.delete(partition);
     }
   }
 
@@ -68,30 +68,33 @@ export class FollowerSession {
   read({ replicaId, maxBytes }: ReplicaFetchRequest, arena: ReadArena): readonly PositionRead[] {
     arena.reset();
     let bytes = 0;
-    return Array.from(this.#awake, ([partition, position]) => {
+    return Array.from(this.#active, ([partition, position]) => {
       const budget = { bytes: maxBytes - bytes, minOneBatch: bytes === 0, allocate: arena.take };
-      const result = followerObjection(partition, replicaId, position) ?? readForFollower(partition, position, budget);
+      const result =
+        validateFollowerPosition(partition, replicaId, position) ?? readForFollower(partition, position, budget);
       bytes += result.records.length;
       return { partition, position, result };
     });
   }
 
   /** Returns the results that the response must include, records them as sent, and drops their positions. */
-  tell(read: readonly PositionRead[]): readonly ReplicaFetchResult[] {
-    const news = read.filter(({ partition, position, result }) => this.#news.isNews(partition, position, result));
+  takeChangedResults(read: readonly PositionRead[]): readonly ReplicaFetchResult[] {
+    const news = read.filter(({ partition, position, result }) =>
+      this.#incremental.mustRespond(partition, position, result),
+    );
     for (const { partition } of news) {
       this.#positions.delete(partition);
-      this.#awake.delete(partition);
+      this.#active.delete(partition);
     }
     return news.map(({ result }) => result);
   }
 
   /** Whether a partition is idle: the follower is in the ISR, has all records, and knows that they are committed. */
-  #mayRest(partition: Partition, position: ReplicaFetchPartition, replicaId: number): boolean {
+  #isIdle(partition: Partition, position: ReplicaFetchPartition, replicaId: number): boolean {
     const { highWatermark, leaderState, log } = partition;
     const { logStartOffset, logEndOffset } = log;
     if (position.fetchOffset < logEndOffset || highWatermark < logEndOffset) return false;
-    const isKnown = this.#news.isKnown(partition, position, { highWatermark, logStartOffset, logEndOffset });
+    const isKnown = this.#incremental.wasSent(partition, position, { highWatermark, logStartOffset, logEndOffset });
     return isKnown && leaderState?.isr.includes(replicaId) === true;
   }
 }

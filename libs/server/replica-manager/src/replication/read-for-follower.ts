@@ -8,7 +8,7 @@ const NO_RECORDS = Buffer.alloc(0);
  * Validates a follower's fetch position. Returns undefined if its log is a prefix of the leader's, otherwise the error
  * or diverging epoch to respond with. Only a valid position may count as an acknowledgement.
  */
-export function followerObjection(
+export function validateFollowerPosition(
   partition: Partition,
   replicaId: number,
   fetch: ReplicaFetchPartition,
@@ -31,7 +31,7 @@ export function followerObjection(
   return replicaResult(fetch, { highWatermark, logStartOffset, logEndOffset, divergingEpoch: divergence });
 }
 
-/** Reads records for a follower whose fetch position has passed `followerObjection`. */
+/** Reads records for a follower whose fetch position has passed `validateFollowerPosition`. */
 export function readForFollower(
   partition: Partition,
   fetch: ReplicaFetchPartition,

@@ -88,7 +88,7 @@ export class ReplicaFetcher {
     this.#pause = undefined;
     const { limits, clusterId, nodeId, brokerEpoch, clock } = this.options;
     const request = (this.#requests += 1);
-    const positions = this.partitions.ask(request, clock.monotonicMs());
+    const positions = this.partitions.nextRequest(request, clock.monotonicMs());
     this.#fetchAgainFor(this.partitions.due);
     if (positions === undefined) return;
     this.#stream ??= this.#openStream();
@@ -104,7 +104,7 @@ export class ReplicaFetcher {
         ...positions,
       }),
     );
-    this.#expectAnswer();
+    this.#startResponseTimer();
   }
 
   /**
@@ -128,7 +128,7 @@ export class ReplicaFetcher {
     const stream: ChannelStream = this.#channel.openStream(replicaFetchRpc.method, {
       borrowsMessages: true,
       onMessage: (message) => {
-        if (this.#stream === stream) this.#answered(replicaFetchRpc.decodeResponse(message));
+        if (this.#stream === stream) this.#handleResponse(replicaFetchRpc.decodeResponse(message));
       },
       onClosed: (failure) => {
         if (this.#stream === stream) this.#closed(failure);
@@ -137,7 +137,7 @@ export class ReplicaFetcher {
     return stream;
   }
 
-  #expectAnswer(): void {
+  #startResponseTimer(): void {
     this.#responseTimer?.cancel();
     const timeoutMs = this.options.limits.waitMaxMs + RESPONSE_GRACE_MS;
     this.#responseTimer = this.options.timers.after(timeoutMs, () => {
@@ -164,7 +164,7 @@ export class ReplicaFetcher {
     this.#pauseFor(backoffMs, 0);
   }
 
-  #answered(response: ReplicaFetchResponse): void {
+  #handleResponse(response: ReplicaFetchResponse): void {
     const request = this.#sent.shift();
     invariant(request !== undefined, 'a fetch response must match a request in flight', {
       leaderId: this.options.leaderId,
@@ -183,7 +183,7 @@ export class ReplicaFetcher {
     }
     this.#failures = 0;
     const { together, clock } = this.options;
-    together(() => this.partitions.take(request, response.partitions, clock.monotonicMs()));
+    together(() => this.partitions.handleResponse(request, response.partitions, clock.monotonicMs()));
     this.#fetch(0);
   }
 

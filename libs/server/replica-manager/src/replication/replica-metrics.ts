@@ -1,19 +1,19 @@
 import type { Counter, Meter } from '@milena/platform';
 import type { HostedPartitions } from '../partition/hosted-partitions';
 import type { Partition } from '../partition/partition';
-import type { PendingAcks } from '../produce/pending-acks';
+import type { ProducePurgatory } from '../produce/produce-purgatory';
 
 /** The state from which the replica manager gauges are computed. */
 export interface ReplicaMetricsSource {
   readonly hosted: HostedPartitions;
-  readonly pendingAcks: PendingAcks;
+  readonly pendingAcks: ProducePurgatory;
 }
 
 /** Counters of proposed ISR shrinks and expansions. */
-export type InSyncSetChanges = Readonly<Record<'shrink' | 'expand', Counter>>;
+export type IsrChangeCounters = Readonly<Record<'shrink' | 'expand', Counter>>;
 
 /** Registers the replica manager metrics under Kafka's names, so that existing dashboards work. */
-export function registerReplicaMetrics(meter: Meter, { hosted, pendingAcks }: ReplicaMetricsSource): InSyncSetChanges {
+export function registerReplicaMetrics(meter: Meter, { hosted, pendingAcks }: ReplicaMetricsSource): IsrChangeCounters {
   const count = (matches: (partition: Partition) => boolean) => (): number => {
     let matching = 0;
     for (const partition of hosted.all()) if (matches(partition)) matching += 1;
@@ -25,7 +25,7 @@ export function registerReplicaMetrics(meter: Meter, { hosted, pendingAcks }: Re
   meter.gauge(
     name('underreplicatedpartitions'),
     'Number of partitions led by this broker that have a replica outside the ISR.',
-    count(isShort),
+    count(isUnderReplicated),
   );
   meter.gauge(
     name('underminisrpartitioncount'),
@@ -56,7 +56,7 @@ function isLed({ role }: Partition): boolean {
   return role.kind === 'leader';
 }
 
-function isShort({ leaderState }: Partition): boolean {
+function isUnderReplicated({ leaderState }: Partition): boolean {
   return leaderState !== undefined && leaderState.isr.length < leaderState.replicas.length;
 }
 

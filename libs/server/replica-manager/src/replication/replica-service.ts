@@ -13,10 +13,10 @@ import { epochEnd } from '../partition/epoch-end';
 import type { FollowerSessions } from './follower-sessions';
 import { FollowerSession } from './follower-session';
 import type { HostedPartitions } from '../partition/hosted-partitions';
-import type { ParkedFetch } from '../fetch/parked-fetches';
+import type { DelayedFetch } from '../fetch/fetch-purgatory';
 import { ReadArena } from '../fetch/read-arena';
 
-const REST_MS_MAX = 2_000;
+const IDLE_RECHECK_MS_MAX = 2_000;
 
 /** Dependencies and settings of `serveReplicas`. */
 export interface ReplicaServiceOptions {
@@ -39,7 +39,9 @@ export interface ReplicaServiceOptions {
 export function serveReplicas(serviceHost: ServiceHost, options: ReplicaServiceOptions): void {
   const arena = new ReadArena();
   serviceHost.stream(replicaFetchRpc.method, (stream) => new FollowerStream(stream, options, arena));
-  serviceHost.unary(offsetForLeaderEpochRpc.method, (bytes) => Promise.resolve(answerEpochEnds(bytes, options)));
+  serviceHost.unary(offsetForLeaderEpochRpc.method, (bytes) =>
+    Promise.resolve(handleOffsetForLeaderEpoch(bytes, options)),
+  );
 }
 
 /** Returns the error for a follower's entire request: a wrong cluster id, an unknown broker or a stale broker epoch. */
@@ -61,7 +63,7 @@ function requestError(
 
 /** The leader's side of one follower's fetch stream. At most one request is delayed; the next request completes it. */
 class FollowerStream implements StreamHandlers {
-  #parked: ParkedFetch | undefined;
+  #parked: DelayedFetch | undefined;
   #isOpen = true;
   readonly #session: FollowerSession;
   #wokenMs = -Infinity;
@@ -78,7 +80,7 @@ class FollowerStream implements StreamHandlers {
 
   onMessage(message: Uint8Array): void {
     const request = replicaFetchRpc.decodeRequest(message);
-    this.#parked?.answerNow();
+    this.#parked?.forceComplete();
     const error = requestError(this.options, request);
     if (error !== undefined) {
       this.#session.clear();
@@ -91,25 +93,25 @@ class FollowerStream implements StreamHandlers {
   onClosed(): void {
     this.#isOpen = false;
     this.options.followers.open.delete(this.#session);
-    this.#parked?.answerNow();
+    this.#parked?.forceComplete();
     this.stream.end();
   }
 
   #fetch(request: ReplicaFetchRequest): void {
     const session = this.#session;
-    const notHosted = session.take(request);
+    const notHosted = session.updatePositions(request);
     this.#wakeAllIfDue();
-    session.count(request);
+    session.acknowledgePositions(request);
     const read = session.read(request, this.arena);
     const missingBytes = request.minBytes - read.reduce((sum, { result }) => sum + result.records.length, 0);
     const isDecided = read.some(({ result }) => result.error !== 'NONE' || result.divergingEpoch !== undefined);
     if (request.maxWaitMs === 0 || missingBytes <= 0 || isDecided || notHosted.length > 0) {
-      this.#send(request, [...session.tell(read), ...notHosted]);
+      this.#send(request, [...session.takeChangedResults(read), ...notHosted]);
       return;
     }
     this.#parked = this.options.followers.parked.park([session], { missingBytes, waitMs: request.maxWaitMs }, () => {
       this.#parked = undefined;
-      if (this.#isOpen) this.#send(request, session.tell(session.read(request, this.arena)));
+      if (this.#isOpen) this.#send(request, session.takeChangedResults(session.read(request, this.arena)));
     });
   }
 
@@ -120,7 +122,7 @@ class FollowerStream implements StreamHandlers {
   #wakeAllIfDue(): void {
     const { clock, lagTimeMaxMs } = this.options;
     const nowMs = clock.monotonicMs();
-    if (nowMs - this.#wokenMs < Math.min(REST_MS_MAX, lagTimeMaxMs / 4)) return;
+    if (nowMs - this.#wokenMs < Math.min(IDLE_RECHECK_MS_MAX, lagTimeMaxMs / 4)) return;
     this.#wokenMs = nowMs;
     this.#session.wakeAll();
   }
@@ -141,7 +143,7 @@ class FollowerStream implements StreamHandlers {
   }
 }
 
-function answerEpochEnds(bytes: Uint8Array, options: ReplicaServiceOptions): Result<Uint8Array> {
+function handleOffsetForLeaderEpoch(bytes: Uint8Array, options: ReplicaServiceOptions): Result<Uint8Array> {
   let request: ReplicaEpochEndRequest;
   try {
     request = offsetForLeaderEpochRpc.decodeRequest(bytes);

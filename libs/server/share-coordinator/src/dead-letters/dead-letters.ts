@@ -5,34 +5,34 @@ import {
   type BrokerPeers,
   type ControllerCaller,
 } from '@milena/broker-lifecycle';
-import { createTopicsRpc, writeLettersRpc, type LetterBatch } from '@milena/cluster-protocol';
+import { createTopicsRpc, writeLettersRpc, type DeadLetterBatch } from '@milena/cluster-protocol';
 import { layeredServerConfig } from '@milena/config-schema';
 import type { GroupConfigs } from '@milena/coordinator-runtime';
 import { SHARE_VERSION_FEATURE, type MetadataImage } from '@milena/metadata';
 import { NO_EPOCH, NO_NODE, timestampMs, ZERO_OFFSET, type ErrorName } from '@milena/model';
 import { encodeBatch, type NewRecord } from '@milena/record-batch';
 import type { Partition } from '@milena/replica-manager';
-import type { GivenUpRecords } from '@milena/share-partitions';
-import { letterRecords, type LetterSource } from './letter-records';
+import type { UndeliverableRecords } from '@milena/share-partitions';
+import { deadLetterRecords, type DeadLetterSource } from './dead-letter-records';
 
 /** The `share.version` feature level that introduces dead-letter queues. */
-const LETTERS_SINCE = 2;
+const DLQ_FEATURE_LEVEL = 2;
 /**
  * How long a dead-letter write is retried. The share partition's other acknowledgements wait to be persisted meanwhile.
  */
 const WRITE_MS = 5_000;
 const RETRY_MS = 100;
 /** The topic config that allows a topic to be used as a dead-letter queue. */
-const TAKES_LETTERS = 'errors.deadletterqueue.group.enable';
+const DLQ_ENABLE_CONFIG = 'errors.deadletterqueue.group.enable';
 
 /** The dependencies of `DeadLetters`. */
 export interface DeadLettersOptions extends ControllerCaller {
   readonly config: BrokerConfig;
   readonly image: () => MetadataImage;
   readonly configs: GroupConfigs;
-  readonly peers: Pick<BrokerPeers, 'ask'>;
+  readonly peers: Pick<BrokerPeers, 'call'>;
   /** Writes to a partition that this broker leads. */
-  readonly writeHere: (letters: LetterBatch, timeoutMs: number) => Promise<ErrorName>;
+  readonly writeHere: (letters: DeadLetterBatch, timeoutMs: number) => Promise<ErrorName>;
 }
 
 /**
@@ -43,10 +43,10 @@ export interface DeadLettersOptions extends ControllerCaller {
 export class DeadLetters {
   constructor(private readonly options: DeadLettersOptions) {}
 
-  async write(groupId: string, partition: Partition, givenUp: readonly GivenUpRecords[]): Promise<void> {
+  async write(groupId: string, partition: Partition, givenUp: readonly UndeliverableRecords[]): Promise<void> {
     const { configs, image, platform } = this.options;
     const topic = configs.own(groupId, 'errors.deadletterqueue.topic.name') ?? '';
-    if (givenUp.length === 0 || topic === '' || image().featureLevel(SHARE_VERSION_FEATURE) < LETTERS_SINCE) return;
+    if (givenUp.length === 0 || topic === '' || image().featureLevel(SHARE_VERSION_FEATURE) < DLQ_FEATURE_LEVEL) return;
     const untilMs = platform.clock.monotonicMs() + WRITE_MS;
     const copies = configs.own(groupId, 'errors.deadletterqueue.copy.record.enable') === 'true';
     const source = { groupId, partition, copies, compressor: platform.compressor };
@@ -61,12 +61,12 @@ export class DeadLetters {
   }
 
   async #writeAll(
-    place: LetterPlace,
-    source: LetterSource,
-    givenUp: readonly GivenUpRecords[],
+    place: DeadLetterTarget,
+    source: DeadLetterSource,
+    givenUp: readonly UndeliverableRecords[],
   ): Promise<string | undefined> {
     for (const range of givenUp)
-      for await (const letters of letterRecords(source, range)) {
+      for await (const letters of deadLetterRecords(source, range)) {
         const error = await this.#send(place, letters);
         if (error !== undefined) return error;
       }
@@ -86,12 +86,12 @@ export class DeadLetters {
       const error = await this.#create(topic);
       if (error !== undefined) return error;
     }
-    const takesLetters = image().configValue({ type: 'TOPIC', name: topic }, TAKES_LETTERS) === 'true';
-    return takesLetters ? undefined : `${TAKES_LETTERS} is not true for the topic`;
+    const takesLetters = image().configValue({ type: 'TOPIC', name: topic }, DLQ_ENABLE_CONFIG) === 'true';
+    return takesLetters ? undefined : `${DLQ_ENABLE_CONFIG} is not true for the topic`;
   }
 
   async #create(name: string): Promise<string | undefined> {
-    const configs = [{ name: TAKES_LETTERS, value: 'true' }];
+    const configs = [{ name: DLQ_ENABLE_CONFIG, value: 'true' }];
     const topic = { name, partitions: -1, replicationFactor: -1, assignments: [], configs };
     const principal = `User:broker-${this.options.config.nodeId}`;
     const request = { principal, topics: [topic], validateOnly: false, timeoutMs: WRITE_MS };
@@ -105,7 +105,7 @@ export class DeadLetters {
   /**
    * Sends dead-letter records, splitting an oversized batch. A single oversized record is sent without key and value.
    */
-  async #send(place: LetterPlace, letters: readonly NewRecord[]): Promise<ErrorName | undefined> {
+  async #send(place: DeadLetterTarget, letters: readonly NewRecord[]): Promise<ErrorName | undefined> {
     const error = await this.#append(place, letters);
     if (error !== 'MESSAGE_TOO_LARGE') return error === 'NONE' ? undefined : error;
     const [first, half] = [letters[0], letters.length >> 1];
@@ -114,14 +114,14 @@ export class DeadLetters {
     return isEmpty ? error : this.#send(place, [{ ...first, key: null, value: null }]);
   }
 
-  async #append({ topic, index, untilMs }: LetterPlace, records: readonly NewRecord[]): Promise<ErrorName> {
+  async #append({ topic, index, untilMs }: DeadLetterTarget, records: readonly NewRecord[]): Promise<ErrorName> {
     const { clock, timers } = this.options.platform;
     const timestamp = timestampMs(clock.wallMs());
     const batch = { baseOffset: ZERO_OFFSET, partitionLeaderEpoch: NO_EPOCH, timestamp, records };
     for (;;) {
       const leftMs = Math.max(1, untilMs - clock.monotonicMs());
       const error = await this.#appendOnce(topic, index, { batch: encodeBatch(batch), leftMs });
-      if (!isPassing(error) || clock.monotonicMs() + RETRY_MS > untilMs) return error;
+      if (!isRetriable(error) || clock.monotonicMs() + RETRY_MS > untilMs) return error;
       await new Promise<void>((resolve) => timers.after(RETRY_MS, resolve));
     }
   }
@@ -140,12 +140,12 @@ export class DeadLetters {
     if (leader === NO_NODE) return 'LEADER_NOT_AVAILABLE';
     const letters = { topic: name, topicId: topic.id, partition, batch };
     if (leader === config.nodeId) return writeHere(letters, leftMs);
-    const answered = await peers.ask(leader, writeLettersRpc, letters, leftMs);
+    const answered = await peers.call(leader, writeLettersRpc, letters, leftMs);
     return answered.ok ? answered.value : answered.error.code;
   }
 }
 
-interface LetterPlace {
+interface DeadLetterTarget {
   readonly topic: string;
   /** The source partition of the records. */
   readonly index: number;
@@ -153,7 +153,7 @@ interface LetterPlace {
 }
 
 /** Whether a write error is retriable, such as a leader change or too few in-sync replicas. */
-function isPassing(error: ErrorName): boolean {
+function isRetriable(error: ErrorName): boolean {
   return (
     error === 'NOT_LEADER_OR_FOLLOWER' ||
     error === 'LEADER_NOT_AVAILABLE' ||

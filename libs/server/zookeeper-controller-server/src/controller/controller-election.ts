@@ -11,14 +11,14 @@ import {
   type FormerEpoch,
   type ZnodeAcl,
 } from '@milena/zookeeper-controller';
-import { isFinal } from '../session/final-errors';
+import { isPermanentError } from '../session/permanent-errors';
 import type { NodeSession } from '../session/node-session';
-import type { Reign, WonEpoch } from './reign';
+import type { ControllerLeadership, WonEpoch } from './controller-leadership';
 
 /** Maximum interval between reads of /controller, even if its watch does not fire. */
-const LOOK_AGAIN_MS = 2_000;
+const RECHECK_MS = 2_000;
 /** Delay before a resigned controller deletes /controller, so that other brokers get a chance to be elected. */
-const AFTER_REIGN_MS = 500;
+const RESIGN_DELAY_MS = 500;
 
 /** Options of `ControllerElection`. */
 export interface ControllerElectionOptions {
@@ -29,11 +29,11 @@ export interface ControllerElectionOptions {
   readonly acl: ZnodeAcl;
   readonly onLeader: (leader: LeaderInfo) => void;
   /** Activates the controller after this broker has won the election. Resolves to undefined if activation fails. */
-  readonly begin: (session: NodeSession, won: WonEpoch) => Promise<Reign | undefined>;
+  readonly begin: (session: NodeSession, won: WonEpoch) => Promise<ControllerLeadership | undefined>;
 }
 
 /** The controller epoch and the holder of /controller, as read from ZooKeeper. */
-interface Seen {
+interface ElectionState {
   readonly former: FormerEpoch;
   readonly holder: { readonly id: number; readonly session: bigint } | undefined;
 }
@@ -43,16 +43,16 @@ interface Seen {
  * watches it.
  */
 export class ControllerElection {
-  #told: LeaderInfo | undefined;
+  #reportedLeader: LeaderInfo | undefined;
 
   constructor(private readonly options: ControllerElectionOptions) {}
 
   /** Takes part in elections until the session ends. */
   async run(session: NodeSession): Promise<void> {
-    let leadership: Reign | undefined;
+    let leadership: ControllerLeadership | undefined;
     while (!session.isOver) {
-      const changed = session.changed(CONTROLLER_PATH, LOOK_AGAIN_MS);
-      const seen = await this.#look(session);
+      const changed = session.changed(CONTROLLER_PATH, RECHECK_MS);
+      const seen = await this.#readState(session);
       const isOwn = seen?.holder?.session === session.id;
       if (seen !== undefined && !isOwn) leadership?.end('this session no longer owns /controller');
       if (seen !== undefined && seen.holder === undefined) {
@@ -60,8 +60,8 @@ export class ControllerElection {
         if (leadership === undefined) await changed;
       } else if (isOwn && leadership?.isOver !== false) {
         // This session still owns /controller after its leadership ended, or after a claim whose response was lost.
-        await session.changed(CONTROLLER_PATH, AFTER_REIGN_MS);
-        const released = await session.ask(callTo.delete(CONTROLLER_PATH));
+        await session.changed(CONTROLLER_PATH, RESIGN_DELAY_MS);
+        const released = await session.request(callTo.delete(CONTROLLER_PATH));
         if (!released.ok) this.options.platform.logger.debug('failed to delete /controller', { why: released.error });
       } else {
         if (seen?.holder !== undefined) await this.#follow(session, seen.holder.id, seen.former.epoch);
@@ -71,12 +71,13 @@ export class ControllerElection {
     leadership?.end('zookeeper session ended');
   }
 
-  async #claim(session: NodeSession, former: FormerEpoch): Promise<Reign | undefined> {
+  async #claim(session: NodeSession, former: FormerEpoch): Promise<ControllerLeadership | undefined> {
     const { platform, nodeId, acl, begin } = this.options;
     const claimant = { brokerId: nodeId, timestampMs: platform.clock.wallMs(), acl };
-    const claimed = await session.ask(callTo.transaction(controllerClaim(former, claimant)));
+    const claimed = await session.request(callTo.transaction(controllerClaim(former, claimant)));
     if (!claimed.ok) {
-      if (isFinal(claimed.error)) platform.logger.warn('failed to become the controller', { zookeeper: claimed.error });
+      if (isPermanentError(claimed.error))
+        platform.logger.warn('failed to become the controller', { zookeeper: claimed.error });
       return undefined;
     }
     const won = { epoch: former.epoch + 1, version: former.version + 1 };
@@ -87,28 +88,33 @@ export class ControllerElection {
 
   /** Reports the active controller and its endpoint to `onLeader`. */
   async #follow(session: NodeSession, leaderId: number, epoch: number): Promise<void> {
-    if (this.#told?.epoch === epoch && this.#told.leaderId === leaderId && this.#told.endpoint !== undefined) return;
-    const found = await session.ask(callTo.getData(`${BROKERS_PATH}/${leaderId}`));
+    if (
+      this.#reportedLeader?.epoch === epoch &&
+      this.#reportedLeader.leaderId === leaderId &&
+      this.#reportedLeader.endpoint !== undefined
+    )
+      return;
+    const found = await session.request(callTo.getData(`${BROKERS_PATH}/${leaderId}`));
     const endpoint = found.ok ? this.#endpointIn(found.value.data) : undefined;
-    this.#told = { leaderId, epoch, ...(endpoint === undefined ? {} : { endpoint }) };
-    this.options.onLeader(this.#told);
+    this.#reportedLeader = { leaderId, epoch, ...(endpoint === undefined ? {} : { endpoint }) };
+    this.options.onLeader(this.#reportedLeader);
   }
 
   #endpointIn(data: Buffer | undefined): Endpoint | undefined {
-    const body = orDamage(() => readBrokerBody(data));
+    const body = tryParse(() => readBrokerBody(data));
     if (body instanceof MalformedInput) return undefined;
     const listener = body.listeners.find(({ name }) => name === this.options.listenerName);
     return listener && { host: listener.host, port: listener.port };
   }
 
-  async #look(session: NodeSession): Promise<Seen | undefined> {
+  async #readState(session: NodeSession): Promise<ElectionState | undefined> {
     const [exists, controller, epoch] = await Promise.all([
-      session.ask(callTo.exists(CONTROLLER_PATH, { watch: true })),
-      session.ask(callTo.getData(CONTROLLER_PATH)),
-      session.ask(callTo.getData(CONTROLLER_EPOCH_PATH)),
+      session.request(callTo.exists(CONTROLLER_PATH, { watch: true })),
+      session.request(callTo.getData(CONTROLLER_PATH)),
+      session.request(callTo.getData(CONTROLLER_EPOCH_PATH)),
     ]);
     if (!exists.ok || !epoch.ok || (!controller.ok && controller.error !== 'NoNode')) return undefined;
-    const seen = orDamage(() => {
+    const seen = tryParse(() => {
       const former = { epoch: readControllerEpochBody(epoch.value.data), version: epoch.value.stat.version };
       if (!controller.ok) return { former, holder: undefined };
       const { data, stat } = controller.value;
@@ -121,7 +127,7 @@ export class ControllerElection {
 }
 
 /** Returns the result of `read`, or the MalformedInput that it throws. For znodes written by other processes. */
-function orDamage<T>(read: () => T): T | MalformedInput {
+function tryParse<T>(read: () => T): T | MalformedInput {
   try {
     return read();
   } catch (thrown) {

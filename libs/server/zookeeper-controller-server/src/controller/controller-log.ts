@@ -3,8 +3,8 @@ import { addOffset, failure, randomUuid, type Offset, type Result } from '@milen
 import type { CallOrigin, Platform, TraceContext } from '@milena/platform';
 import type { MetadataLog } from '@milena/raft-driver';
 import {
-  completingWrites,
-  DamagedZnode,
+  recoveryWrites,
+  CorruptZnode,
   loadCluster,
   type LoadedCluster,
   type ZnodeAcl,
@@ -13,10 +13,10 @@ import { LogWithoutQuorum } from '../log-without-quorum';
 import { firstOffset } from '../metadata-offsets';
 import type { NodeSession } from '../session/node-session';
 import { readCluster } from '../session/read-cluster';
-import { Reign, type WonEpoch, type WrittenChange } from './reign';
+import { ControllerLeadership, type WonEpoch, type WrittenChange } from './controller-leadership';
 
 /** Arguments of `ControllerLog.begin`. */
-export interface ReignStart {
+export interface LeadershipStart {
   readonly session: NodeSession;
   readonly won: WonEpoch;
   /** Trace context of the controller failover. */
@@ -30,7 +30,7 @@ export interface ReignStart {
  * each controller failover.
  */
 export class ControllerLog extends LogWithoutQuorum implements MetadataLog {
-  #leadership: Reign | undefined;
+  #leadership: ControllerLeadership | undefined;
 
   constructor(
     nodeId: number,
@@ -65,7 +65,9 @@ export class ControllerLog extends LogWithoutQuorum implements MetadataLog {
     won,
     trace,
     onWritten,
-  }: ReignStart): Promise<{ readonly leadership: Reign; readonly image: MetadataImage } | undefined> {
+  }: LeadershipStart): Promise<
+    { readonly leadership: ControllerLeadership; readonly image: MetadataImage } | undefined
+  > {
     const { logger, random, clock, timers, tracer } = this.platform;
     const reading = tracer.startSpan('read the cluster', trace === undefined ? {} : { parent: trace });
     const found = await readCluster(session);
@@ -82,7 +84,7 @@ export class ControllerLog extends LogWithoutQuorum implements MetadataLog {
     for (const record of loaded.records) delta.load(record);
     const image = delta.apply();
     const context = { controllerId: this.nodeId, controllerEpoch: won.epoch, acl: this.acl };
-    const leadership = new Reign({
+    const leadership = new ControllerLeadership({
       platform: this.platform,
       session,
       won,
@@ -95,7 +97,7 @@ export class ControllerLog extends LogWithoutQuorum implements MetadataLog {
         onWritten(written);
       },
     });
-    if (!(await leadership.write(completingWrites(image, found, context), trace === undefined ? [] : [trace])))
+    if (!(await leadership.write(recoveryWrites(image, found, context), trace === undefined ? [] : [trace])))
       return undefined;
     this.end = addOffset(place.offset, 1);
     const records = loaded.records.map((record) => Buffer.from(encodeMetadataRecord(record)));
@@ -112,7 +114,7 @@ export class ControllerLog extends LogWithoutQuorum implements MetadataLog {
     try {
       return load();
     } catch (thrown) {
-      if (!(thrown instanceof DamagedZnode)) throw thrown;
+      if (!(thrown instanceof CorruptZnode)) throw thrown;
       this.platform.logger.error('failed to load cluster metadata: corrupt znode', { message: thrown.message });
       return undefined;
     }

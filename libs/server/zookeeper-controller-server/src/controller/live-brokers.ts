@@ -5,15 +5,15 @@ import type { Logger } from '@milena/platform';
 import { BROKERS_PATH } from '@milena/zookeeper-controller';
 import type { NodeSession } from '../session/node-session';
 import { readBrokers } from '../session/read-cluster';
-import type { Reign } from './reign';
+import type { ControllerLeadership } from './controller-leadership';
 
 /** Maximum interval between reads of /brokers/ids, even if its watch does not fire. */
-const LOOK_AGAIN_MS = 2_000;
+const RECHECK_MS = 2_000;
 
 /** Options of `followLiveBrokers`. */
 export interface LiveBrokersOptions {
   readonly session: NodeSession;
-  readonly leadership: Reign;
+  readonly leadership: ControllerLeadership;
   readonly controller: Pick<ControllerServer, 'latestImage' | 'submitInBackground'>;
   readonly defaults: ControllerDefaults;
   readonly logger: Logger;
@@ -23,12 +23,12 @@ export interface LiveBrokersOptions {
 export async function followLiveBrokers(options: LiveBrokersOptions): Promise<void> {
   const { session, leadership, logger } = options;
   while (!leadership.isOver) {
-    const changed = session.changed(BROKERS_PATH, LOOK_AGAIN_MS);
+    const changed = session.changed(BROKERS_PATH, RECHECK_MS);
     const alive = await readBrokers(session, ({ message }) =>
       logger.warn('treating broker with corrupt registration as offline', { message }),
     );
     if (alive === undefined) leadership.end('failed to read broker registrations');
-    else if (!leadership.isOver) settle(alive, options);
+    else if (!leadership.isOver) reconcileBrokers(alive, options);
     await changed;
   }
 }
@@ -37,7 +37,7 @@ export async function followLiveBrokers(options: LiveBrokersOptions): Promise<vo
  * Reconciles the image with the live brokers. A restarted broker is unregistered first, so that its old incarnation has
  * left all ISRs. The new one stays fenced until it reports that it has the metadata.
  */
-function settle(alive: readonly RegisterBrokerRecord[], { controller, defaults }: LiveBrokersOptions): void {
+function reconcileBrokers(alive: readonly RegisterBrokerRecord[], { controller, defaults }: LiveBrokersOptions): void {
   const epochs = new Set(alive.map(({ brokerEpoch }) => brokerEpoch));
   for (const { id: brokerId, epoch } of controller.latestImage().brokers()) {
     if (epochs.has(epoch)) continue;

@@ -69,10 +69,10 @@ export class BrokerPusher {
     this.#isSending = true;
     for (let change = this.#waiting.shift(); change !== undefined; change = this.#waiting.shift()) {
       for (const request of this.#pushes.requests(change)) {
-        const answer = await this.#answerTo(channel, request, change.trace);
+        const answer = await this.#sendWithRetry(channel, request, change.trace);
         if (this.#isClosed || answer === undefined) return;
         if (answer.ok) continue;
-        if (answer.error.code !== 'INVALID_RECORD' || request.isFull) return this.#refused(answer.error);
+        if (answer.error.code !== 'INVALID_RECORD' || request.isFull) return this.#handleRejection(answer.error);
         this.options.platform.logger.warn('broker rejected a metadata delta; pushing the full image', {
           broker: this.broker.id,
           ...answer.error,
@@ -84,7 +84,7 @@ export class BrokerPusher {
     this.#isSending = false;
   }
 
-  async #answerTo(
+  async #sendWithRetry(
     channel: Channel,
     request: PushRequest,
     trace: TraceContext | undefined,
@@ -106,7 +106,7 @@ export class BrokerPusher {
   }
 
   /** STALE_BROKER_EPOCH is not reported: the broker's new incarnation gets its own pusher once its znode is seen. */
-  #refused(failure: Failure): void {
+  #handleRejection(failure: Failure): void {
     this.options.platform.logger.warn('broker rejected metadata push', { broker: this.broker.id, ...failure });
     if (failure.code !== 'STALE_BROKER_EPOCH') this.options.onRefused(failure);
   }

@@ -18,7 +18,7 @@ export class PushedMetadataLog extends LogWithoutQuorum implements MetadataLog {
   readonly #isRegistered: Promise<void>;
   #onRegistered: () => void = () => undefined;
   /** Broker epoch of the last applied push. `#waiting` holds the callers that wait for a newer one. */
-  #toldEpoch: Offset = NO_OFFSET;
+  #pushedEpoch: Offset = NO_OFFSET;
   #waiting: (() => void)[] = [];
 
   /** Registers the ReplicaControlService handlers on `serviceHost`. */
@@ -39,7 +39,7 @@ export class PushedMetadataLog extends LogWithoutQuorum implements MetadataLog {
         const { value: change } = taken;
         if (change !== undefined) this.#taken = this.#taken.then(() => this.#deliver(change, trace));
         await this.#taken;
-        if (change !== undefined) this.#told(request.brokerEpoch);
+        if (change !== undefined) this.#markPushed(request.brokerEpoch);
         return success(rpc.encodeResponse(success(null)));
       });
     }
@@ -52,7 +52,7 @@ export class PushedMetadataLog extends LogWithoutQuorum implements MetadataLog {
   async registered(brokerEpoch: Offset): Promise<void> {
     this.#inbox.registered(brokerEpoch);
     this.#onRegistered();
-    while (this.#toldEpoch < brokerEpoch) await new Promise<void>((resolve) => this.#waiting.push(resolve));
+    while (this.#pushedEpoch < brokerEpoch) await new Promise<void>((resolve) => this.#waiting.push(resolve));
   }
 
   append(): Result<never> {
@@ -63,8 +63,8 @@ export class PushedMetadataLog extends LogWithoutQuorum implements MetadataLog {
     // A broker never leads the metadata log.
   }
 
-  #told(brokerEpoch: Offset): void {
-    this.#toldEpoch = brokerEpoch;
+  #markPushed(brokerEpoch: Offset): void {
+    this.#pushedEpoch = brokerEpoch;
     for (const resolve of this.#waiting.splice(0)) resolve();
   }
 

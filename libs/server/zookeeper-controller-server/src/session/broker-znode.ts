@@ -9,11 +9,11 @@ import {
   type ZookeeperError,
 } from '@milena/zookeeper';
 import { BROKERS_PATH, type ZnodeAcl } from '@milena/zookeeper-controller';
-import { isFinal } from './final-errors';
+import { isPermanentError } from './permanent-errors';
 import type { NodeSession } from './node-session';
 
 /** Maximum interval between checks of the broker's znode, even if its watch does not fire. */
-const LOOK_AGAIN_MS = 1_000;
+const RECHECK_MS = 1_000;
 /** Delay before returning a broker epoch that the caller already has, to give the controller time to see it. */
 const SAME_AGAIN_MS = 50;
 
@@ -58,8 +58,8 @@ export class BrokerZnode {
   /** Resolves when the session no longer owns the znode: the session ended, or the znode was deleted. */
   async gone(session: NodeSession): Promise<void> {
     while (!session.isOver) {
-      const changed = session.changed(this.#path, LOOK_AGAIN_MS);
-      const found = await session.ask(callTo.exists(this.#path, { watch: true }));
+      const changed = session.changed(this.#path, RECHECK_MS);
+      const found = await session.request(callTo.exists(this.#path, { watch: true }));
       if (found.ok && found.value?.ephemeralOwner !== session.id) return;
       await changed;
     }
@@ -69,31 +69,31 @@ export class BrokerZnode {
    * Creates the znode, first waiting for a stale one to expire. Returns false if the session ends, a live broker holds
    * the id, or ZooKeeper rejects the create permanently.
    */
-  async make(session: NodeSession): Promise<boolean> {
+  async create(session: NodeSession): Promise<boolean> {
     const { platform, body, acl, holderTimeoutMs } = this.options;
     const { clock, logger } = platform;
     const sinceMs = clock.monotonicMs();
     this.#outcome = undefined;
-    this.#tell();
+    this.#notifyWaiters();
     while (!session.isOver) {
-      const changed = session.changed(this.#path, LOOK_AGAIN_MS);
+      const changed = session.changed(this.#path, RECHECK_MS);
       const data = brokerBody(body, clock.wallMs());
-      const made = await session.ask(callTo.create(this.#path, data, { isEphemeral: true, acl: acl(this.#path) }));
+      const made = await session.request(callTo.create(this.#path, data, { isEphemeral: true, acl: acl(this.#path) }));
       if (made.ok) return this.#settle(success(made.value.stat.czxid));
-      if (isFinal(made.error)) {
-        this.#settle(this.#refusedBy(made.error));
+      if (isPermanentError(made.error)) {
+        this.#settle(this.#createError(made.error));
         // Back off: an immediate retry would fail the same way.
-        await this.#pause(LOOK_AGAIN_MS);
+        await this.#pause(RECHECK_MS);
         return false;
       }
       // Check the time before the read, because a delayed response describes an earlier state.
       const isOverdue = clock.monotonicMs() - sinceMs > holderTimeoutMs;
-      const found = await session.ask(callTo.getData(this.#path, { watch: true }));
+      const found = await session.request(callTo.getData(this.#path, { watch: true }));
       // The create may have succeeded although its response was lost.
       if (found.ok && found.value.stat.ephemeralOwner === session.id)
         return this.#settle(success(found.value.stat.czxid));
-      if (found.ok && isOverdue && !this.#isFormerLife(found.value.data)) {
-        return this.#settle(this.#refusal(found.value.data));
+      if (found.ok && isOverdue && !this.#isPreviousIncarnation(found.value.data)) {
+        return this.#settle(this.#duplicateIdError(found.value.data));
       }
       logger.info('failed to create broker znode; waiting to retry', { path: this.#path, why: made.error });
       await changed;
@@ -103,18 +103,18 @@ export class BrokerZnode {
 
   close(): void {
     this.#isClosed = true;
-    this.#tell();
+    this.#notifyWaiters();
   }
 
   /**
    * Whether the znode has this broker's addresses, so that its owner must be dead. It may outlast the session timeout,
    * because a ZooKeeper leader election extends every session.
    */
-  #isFormerLife(data: Buffer | undefined): boolean {
+  #isPreviousIncarnation(data: Buffer | undefined): boolean {
     return addressIn(data) === addressesOf(this.options.body);
   }
 
-  #refusal(data: Buffer | undefined): Result<number> {
+  #duplicateIdError(data: Buffer | undefined): Result<number> {
     const { nodeId } = this.options;
     return failure(
       'DUPLICATE_BROKER_REGISTRATION',
@@ -122,14 +122,14 @@ export class BrokerZnode {
     );
   }
 
-  #refusedBy(error: ZookeeperError): Result<number> {
+  #createError(error: ZookeeperError): Result<number> {
     return failure('CLUSTER_AUTHORIZATION_FAILED', `failed to create ${this.#path} in zookeeper: ${error}`);
   }
 
   #settle(outcome: Result<number>): boolean {
     this.#outcome = outcome;
     this.#epoch = outcome.ok ? outcome.value : undefined;
-    this.#tell();
+    this.#notifyWaiters();
     return outcome.ok;
   }
 
@@ -141,7 +141,7 @@ export class BrokerZnode {
     return new Promise((resolve) => this.#waiting.push(resolve));
   }
 
-  #tell(): void {
+  #notifyWaiters(): void {
     for (const resolve of this.#waiting.splice(0)) resolve();
   }
 }

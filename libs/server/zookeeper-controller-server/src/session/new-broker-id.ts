@@ -1,6 +1,6 @@
 import { callTo } from '@milena/zookeeper';
 import { BROKER_SEQUENCE_PATH } from '@milena/zookeeper-controller';
-import { isFinal } from './final-errors';
+import { isPermanentError } from './permanent-errors';
 import type { NodeSession } from './node-session';
 
 const RETRY_MS = 1_000;
@@ -17,9 +17,9 @@ export async function newBrokerId(
 ): Promise<number | undefined> {
   const path = `${chroot}${BROKER_SEQUENCE_PATH}`;
   while (!session.isOver) {
-    const written = await session.ask(callTo.setData(path, Buffer.alloc(0)));
+    const written = await session.request(callTo.setData(path, Buffer.alloc(0)));
     if (written.ok) return reservedMax + written.value.version;
-    if (isFinal(written.error)) throw new Error(`failed to write ${path} in zookeeper: ${written.error}`);
+    if (isPermanentError(written.error)) throw new Error(`failed to write ${path} in zookeeper: ${written.error}`);
     await session.changed(path, RETRY_MS);
   }
   return undefined;

@@ -27,7 +27,7 @@ export class NodeSession {
     this.#metrics = new ZookeeperMetrics(meter, clock);
     this.#session = openZookeeperSession({
       ...options,
-      onWatchEvent: (event) => this.#tell(({ path }) => path === event.path),
+      onWatchEvent: (event) => this.#notifyWaiters(({ path }) => path === event.path),
       onEnded: () => this.#end(),
     });
   }
@@ -40,8 +40,8 @@ export class NodeSession {
     return this.#isOver;
   }
 
-  ask<Answer>(call: ZookeeperCall<Answer>): Promise<ZookeeperResult<Answer>> {
-    return this.#metrics.observe(call, () => this.#session.ask(call));
+  request<Answer>(call: ZookeeperCall<Answer>): Promise<ZookeeperResult<Answer>> {
+    return this.#metrics.observe(call, () => this.#session.request(call));
   }
 
   /**
@@ -70,10 +70,10 @@ export class NodeSession {
 
   #end(): void {
     this.#isOver = true;
-    this.#tell(() => true);
+    this.#notifyWaiters(() => true);
   }
 
-  #tell(isMeant: (waiting: Waiting) => boolean): void {
+  #notifyWaiters(isMeant: (waiting: Waiting) => boolean): void {
     for (const waiting of [...this.#waiting]) if (isMeant(waiting)) waiting.done();
   }
 }

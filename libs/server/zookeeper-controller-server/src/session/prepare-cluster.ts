@@ -1,8 +1,8 @@
 import { randomUuid, type Uuid } from '@milena/model';
 import { silentLogger, type Logger, type Random } from '@milena/platform';
 import { callTo, clusterIdBody, controllerEpochBody, readClusterIdBody, type ZookeeperError } from '@milena/zookeeper';
-import { CONTROLLER_EPOCH_PATH, DIRECTORIES, openZnodes, type ZnodeAcl } from '@milena/zookeeper-controller';
-import { isFinal } from './final-errors';
+import { CONTROLLER_EPOCH_PATH, PERSISTENT_PATHS, openZnodes, type ZnodeAcl } from '@milena/zookeeper-controller';
+import { isPermanentError } from './permanent-errors';
 import type { NodeSession } from './node-session';
 
 const CLUSTER_ID_PATH = '/cluster/id';
@@ -34,18 +34,19 @@ export async function prepareCluster(
   const below = (path: string, data?: Buffer): Wanted => [`${chroot}${path}`, data, () => acl(path)];
   const znodes: readonly Wanted[] = [
     ...parentsOf(`${chroot}/`).map((path) => [path, undefined, acl] as const),
-    ...DIRECTORIES.map((path) => below(path)),
+    ...PERSISTENT_PATHS.map((path) => below(path)),
     below('/cluster'),
     below(CLUSTER_ID_PATH, clusterIdBody(newId)),
     below(CONTROLLER_EPOCH_PATH, controllerEpochBody(0)),
   ];
   while (!session.isOver) {
-    const refusals = await Promise.all(znodes.map((znode) => refusalOf(session, znode)));
-    const found = await session.ask(callTo.getData(`${chroot}${CLUSTER_ID_PATH}`));
+    const refusals = await Promise.all(znodes.map((znode) => ensureZnode(session, znode)));
+    const found = await session.request(callTo.getData(`${chroot}${CLUSTER_ID_PATH}`));
     if (found.ok && refusals.every((each) => each === undefined)) return readClusterIdBody(found.value.data);
     const index = refusals.findIndex((each) => each !== undefined);
     const [error, path] = [refusals[index], znodes[index]?.[0]];
-    if (error !== undefined && isFinal(error)) throw new Error(`failed to create ${path} in zookeeper: ${error}`);
+    if (error !== undefined && isPermanentError(error))
+      throw new Error(`failed to create ${path} in zookeeper: ${error}`);
     logger.warn('failed to create the base znodes of the cluster; retrying', { path, zookeeper: error });
     await session.changed(CLUSTER_ID_PATH, RETRY_MS);
   }
@@ -56,10 +57,10 @@ export async function prepareCluster(
  * Creates a znode unless it exists, and returns the error otherwise. NoAuth hides NodeExists, so a failed create is
  * followed by an exists check.
  */
-async function refusalOf(session: NodeSession, [path, data, acl]: Wanted): Promise<ZookeeperError | undefined> {
-  const made = await session.ask(callTo.create(path, data, { acl: acl(path) }));
+async function ensureZnode(session: NodeSession, [path, data, acl]: Wanted): Promise<ZookeeperError | undefined> {
+  const made = await session.request(callTo.create(path, data, { acl: acl(path) }));
   if (made.ok || made.error === 'NodeExists') return undefined;
-  const found = await session.ask(callTo.exists(path));
+  const found = await session.request(callTo.exists(path));
   return found.ok && found.value !== undefined ? undefined : made.error;
 }
 

@@ -2,13 +2,13 @@ import type { RegisterBrokerRecord } from '@milena/metadata';
 import { callTo, type ZookeeperCall } from '@milena/zookeeper';
 import {
   BROKERS_PATH,
-  CLUSTER_BRANCHES,
+  CLUSTER_SUBTREES,
   ClusterZnodes,
-  DamagedZnode,
+  CorruptZnode,
   registeredBroker,
   type FoundZnode,
 } from '@milena/zookeeper-controller';
-import { answersTo } from '@milena/zookeeper-driver';
+import { pipelineCalls } from '@milena/zookeeper-driver';
 import type { NodeSession } from './node-session';
 
 /** Matches /brokers/topics/T/partitions/P, which has no data and only the child `state`. */
@@ -19,7 +19,7 @@ const UNREAD = { data: undefined, stat: { czxid: 0, mzxid: 0, version: 0 } } as 
 /** Reads all znodes that a controller needs, with one request per partition. Resolves to undefined if a read fails. */
 export async function readCluster(session: NodeSession): Promise<ClusterZnodes | undefined> {
   const found: FoundZnode[] = [];
-  for (let paths = CLUSTER_BRANCHES; paths.length > 0;) {
+  for (let paths = CLUSTER_SUBTREES; paths.length > 0;) {
     const partitions = paths.filter((path) => PARTITION.test(path));
     const others = paths.filter((path) => !PARTITION.test(path));
     const read = await readAll(session, others);
@@ -27,7 +27,7 @@ export async function readCluster(session: NodeSession): Promise<ClusterZnodes |
     for (const [path, { data, stat }] of read) found.push({ path, data, stat });
     for (const path of partitions) found.push({ path, ...UNREAD });
     const parents = read.flatMap(([path, { stat }]) => (stat.numChildren > 0 ? [path] : []));
-    const children = await answersOf(session, parents, (path) => callTo.getChildren(path));
+    const children = await callForEachPath(session, parents, (path) => callTo.getChildren(path));
     if (children === undefined) return undefined;
     const below = children.flatMap(([path, { names }]) => names.map((name) => `${path}/${name}`));
     paths = [...below, ...partitions.map((path) => `${path}/state`)];
@@ -38,9 +38,9 @@ export async function readCluster(session: NodeSession): Promise<ClusterZnodes |
 /** Reads the live brokers and sets a child watch on /brokers/ids. Resolves to undefined if a read fails. */
 export async function readBrokers(
   session: NodeSession,
-  onDamaged: (znode: DamagedZnode) => void,
+  onDamaged: (znode: CorruptZnode) => void,
 ): Promise<readonly RegisterBrokerRecord[] | undefined> {
-  const children = await session.ask(callTo.getChildren(BROKERS_PATH, { watch: true }));
+  const children = await session.request(callTo.getChildren(BROKERS_PATH, { watch: true }));
   if (!children.ok) return undefined;
   const paths = children.value.names.map((name) => `${BROKERS_PATH}/${name}`);
   const brokers = await readAll(session, paths);
@@ -48,7 +48,7 @@ export async function readBrokers(
     try {
       return [registeredBroker({ path, data, stat })];
     } catch (thrown) {
-      if (!(thrown instanceof DamagedZnode)) throw thrown;
+      if (!(thrown instanceof CorruptZnode)) throw thrown;
       onDamaged(thrown);
       return [];
     }
@@ -56,18 +56,18 @@ export async function readBrokers(
 }
 
 function readAll(session: NodeSession, paths: readonly string[]) {
-  return answersOf(session, paths, (path) => callTo.getData(path));
+  return callForEachPath(session, paths, (path) => callTo.getData(path));
 }
 
 /** Runs one call per path, skipping znodes that have been deleted. Resolves to undefined on any other error. */
-async function answersOf<Answer>(
+async function callForEachPath<Answer>(
   session: NodeSession,
   paths: readonly string[],
   callOf: (path: string) => ZookeeperCall<Answer>,
 ): Promise<readonly (readonly [string, Answer])[] | undefined> {
   const answers: (readonly [string, Answer])[] = [];
   const asked = paths.values();
-  for await (const answer of answersTo(session, paths.map(callOf))) {
+  for await (const answer of pipelineCalls(session, paths.map(callOf))) {
     const path = asked.next().value ?? '';
     if (answer.ok) answers.push([path, answer.value]);
     else if (answer.error !== 'NoNode') return undefined;

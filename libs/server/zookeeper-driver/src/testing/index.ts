@@ -1,1 +1,1 @@
-export { SceneConnector } from './scene-connector';
+export { ShimConnector } from './shim-connector';

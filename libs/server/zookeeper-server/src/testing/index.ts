@@ -1,2 +1,2 @@
-export { SceneCluster } from './scene-cluster';
-export { ShimScene } from './shim-scene';
+export { ShimTestCluster } from './shim-test-cluster';
+export { ShimFixture } from './shim-fixture';

@@ -57,7 +57,7 @@ test('a delay: the producer times out although the record is written', async (t)
 test('a dropped response: the record is duplicated, unless the producer is idempotent', async (t) => {
   const kafka = await start();
   for (const idempotent of [false, true]) {
-    await kafka.faults.dropAnswer('Produce', { times: 1 });
+    await kafka.faults.dropResponse('Produce', { times: 1 });
     await (await producerOf(t, kafka, { idempotent })).write(`${idempotent}`);
   }
   assert.deepEqual(await written(kafka), ['false', 'false', 'true']);

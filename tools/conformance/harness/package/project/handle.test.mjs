@@ -216,7 +216,7 @@ describe('a Kafka', () => {
     [() => kafka.faults.error('produce', 'NONE'), /unknown Kafka API produce; try Produce/],
     // @ts-expect-error unknown error, on purpose
     [() => kafka.faults.error('Produce', 'OOPS'), /unknown Kafka error OOPS/],
-    [() => kafka.faults.dropAnswer('Produce', { times: 0 }), /times must be an integer/],
+    [() => kafka.faults.dropResponse('Produce', { times: 0 }), /times must be an integer/],
     [() => kafka.faults.killBroker(2), /broker 2 does not exist/],
     [() => kafka.faults.moveLeader('orders'), /no other matching broker is in the ISR/],
     // @ts-expect-error not a duration, on purpose

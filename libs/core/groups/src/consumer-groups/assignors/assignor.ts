@@ -21,7 +21,7 @@ export interface AssignorInput {
 export type Assignment = ReadonlyMap<string, Partitions>;
 
 /** Returns the subscribers of each topic, in member order. */
-export function readersByTopic({ members }: AssignorInput): ReadonlyMap<Uuid, readonly AssignedMember[]> {
+export function subscribersByTopic({ members }: AssignorInput): ReadonlyMap<Uuid, readonly AssignedMember[]> {
   const readers = new Map<Uuid, AssignedMember[]>();
   for (const member of members) {
     for (const topicId of member.topicIds) {

@@ -1,5 +1,5 @@
-import { PartitionsEdit } from '@milena/group-metadata';
-import { readersByTopic, type AssignedMember, type Assignment, type AssignorInput } from './assignor';
+import { PartitionsBuilder } from '@milena/group-metadata';
+import { subscribersByTopic, type AssignedMember, type Assignment, type AssignorInput } from './assignor';
 
 /**
  * The range assignor: spreads each topic evenly over its subscribers. Members keep their partitions where possible,
@@ -7,11 +7,11 @@ import { readersByTopic, type AssignedMember, type Assignment, type AssignorInpu
  * copartitioned, as joins require. Not rack-aware.
  */
 export function rangeAssignment(input: AssignorInput): Assignment {
-  const shares = new Map(input.members.map(({ memberId }) => [memberId, new PartitionsEdit<true>()]));
-  for (const [topicId, readers] of readersByTopic(input)) {
-    const shared = shareTopic(
+  const shares = new Map(input.members.map(({ memberId }) => [memberId, new PartitionsBuilder<true>()]));
+  for (const [topicId, readers] of subscribersByTopic(input)) {
+    const shared = assignTopic(
       input.partitionCount(topicId),
-      readers.map((reader) => keptOf(reader, topicId, input.partitionCount(topicId))),
+      readers.map((reader) => previousPartitionsOf(reader, topicId, input.partitionCount(topicId))),
     );
     for (const [index, { memberId }] of readers.entries()) {
       for (const partition of shared[index] ?? []) shares.get(memberId)?.set(topicId, partition, true);
@@ -20,7 +20,7 @@ export function rangeAssignment(input: AssignorInput): Assignment {
   return new Map([...shares].map(([memberId, share]) => [memberId, setsOf(share)]));
 }
 
-function keptOf({ before }: AssignedMember, topicId: string, partitionCount: number): number[] {
+function previousPartitionsOf({ before }: AssignedMember, topicId: string, partitionCount: number): number[] {
   return [...(before.get(topicId) ?? [])]
     .filter((partition) => partition < partitionCount)
     .sort((left, right) => left - right);
@@ -30,7 +30,7 @@ function keptOf({ before }: AssignedMember, topicId: string, partitionCount: num
  * Assigns one topic's partitions to its subscribers. Extra partitions go first, in order, to those that already have
  * more.
  */
-function shareTopic(partitionCount: number, before: readonly (readonly number[])[]): readonly (readonly number[])[] {
+function assignTopic(partitionCount: number, before: readonly (readonly number[])[]): readonly (readonly number[])[] {
   const least = Math.floor(partitionCount / before.length);
   let extra = partitionCount % before.length;
   const quotas = before.map((kept) => {
@@ -52,6 +52,6 @@ function shareTopic(partitionCount: number, before: readonly (readonly number[])
   return shares.map((share, index) => [...share, ...free.splice(0, (quotas[index] ?? 0) - share.length)]);
 }
 
-function setsOf(share: PartitionsEdit<true>): ReadonlyMap<string, ReadonlySet<number>> {
+function setsOf(share: PartitionsBuilder<true>): ReadonlyMap<string, ReadonlySet<number>> {
   return new Map([...share.finish()].map(([topicId, partitions]) => [topicId, new Set(partitions.keys())]));
 }

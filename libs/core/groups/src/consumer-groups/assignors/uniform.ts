@@ -1,12 +1,12 @@
 import type { Partitions } from '@milena/group-metadata';
 import type { Uuid } from '@milena/model';
-import { readersByTopic, type Assignment, type AssignorInput } from './assignor';
+import { subscribersByTopic, type Assignment, type AssignorInput } from './assignor';
 
 /** Maximum number of balancing rounds. With overlapping subscriptions, one round can enable moves in the next. */
 const ROUNDS_MAX = 100;
 
 /** One member's assignment while it is being computed. */
-interface Share {
+interface MemberLoad {
   readonly memberId: string;
   /** Partitions retained from the previous assignment. */
   readonly kept: Map<Uuid, Set<number>>;
@@ -18,7 +18,7 @@ interface Share {
 /** Topics that have the same subscribers, so that any of their partitions may go to any of those members. */
 interface Pool {
   readonly topicIds: readonly Uuid[];
-  readonly readers: readonly Share[];
+  readonly readers: readonly MemberLoad[];
 }
 
 /**
@@ -26,19 +26,24 @@ interface Pool {
  * their partitions where possible. Not rack-aware.
  */
 export function uniformAssignment(input: AssignorInput): Assignment {
-  const shares = input.members.map(({ memberId }): Share => ({ memberId, kept: new Map(), given: new Map(), load: 0 }));
-  const taken = keepShares(input, shares);
+  const shares = input.members.map(({ memberId }): MemberLoad => ({
+    memberId,
+    kept: new Map(),
+    given: new Map(),
+    load: 0,
+  }));
+  const taken = retainPreviousAssignments(input, shares);
   const pools = poolsOf(input, shares);
-  for (const pool of pools) giveFree(pool, input, taken);
+  for (const pool of pools) assignUnassigned(pool, input, taken);
   for (let round = 0; round < ROUNDS_MAX; round += 1) {
     let hasMoved = false;
-    for (const pool of pools) hasMoved = level(pool) || hasMoved;
+    for (const pool of pools) hasMoved = balancePool(pool) || hasMoved;
     if (!hasMoved) break;
   }
   return new Map(shares.map((share) => [share.memberId, partitionsOf(share)]));
 }
 
-function partitionsOf({ kept, given }: Share): Partitions {
+function partitionsOf({ kept, given }: MemberLoad): Partitions {
   const all = new Map<Uuid, ReadonlySet<number>>(kept);
   for (const [topicId, partitions] of given) {
     all.set(topicId, new Set([...(kept.get(topicId) ?? []), ...partitions]));
@@ -47,7 +52,10 @@ function partitionsOf({ kept, given }: Share): Partitions {
 }
 
 /** Retains each member's previous partitions of topics it still subscribes to. Returns all retained partitions. */
-function keepShares({ members, partitionCount }: AssignorInput, shares: readonly Share[]): Map<Uuid, Set<number>> {
+function retainPreviousAssignments(
+  { members, partitionCount }: AssignorInput,
+  shares: readonly MemberLoad[],
+): Map<Uuid, Set<number>> {
   const taken = new Map<Uuid, Set<number>>();
   for (const [index, { before, topicIds }] of members.entries()) {
     for (const [topicId, partitions] of before) {
@@ -67,11 +75,11 @@ function keepShares({ members, partitionCount }: AssignorInput, shares: readonly
 }
 
 /** Groups topics into pools, fewest subscribers first, so that the most constrained topics are assigned first. */
-function poolsOf(input: AssignorInput, shares: readonly Share[]): readonly Pool[] {
+function poolsOf(input: AssignorInput, shares: readonly MemberLoad[]): readonly Pool[] {
   const byMember = new Map(shares.map((share) => [share.memberId, share]));
-  const pools = new Map<string, { readonly topicIds: Uuid[]; readonly readers: readonly Share[] }>();
+  const pools = new Map<string, { readonly topicIds: Uuid[]; readonly readers: readonly MemberLoad[] }>();
   const sameForAll = haveAllTheSame(input);
-  for (const [topicId, members] of readersByTopic(input)) {
+  for (const [topicId, members] of subscribersByTopic(input)) {
     const key = sameForAll ? '' : members.map(({ memberId }) => memberId).join('\n');
     const pool = pools.get(key);
     if (pool !== undefined) pool.topicIds.push(topicId);
@@ -88,7 +96,11 @@ function haveAllTheSame({ members: [first, ...others] }: AssignorInput): boolean
   );
 }
 
-function giveFree({ topicIds, readers }: Pool, { partitionCount }: AssignorInput, taken: Map<Uuid, Set<number>>): void {
+function assignUnassigned(
+  { topicIds, readers }: Pool,
+  { partitionCount }: AssignorInput,
+  taken: Map<Uuid, Set<number>>,
+): void {
   const takers = new ByLoad(readers);
   for (const topicId of topicIds) {
     for (let partition = 0; partition < partitionCount(topicId); partition += 1) {
@@ -102,7 +114,7 @@ function giveFree({ topicIds, readers }: Pool, { partitionCount }: AssignorInput
 }
 
 /** Moves partitions from the most to the least loaded member until the pool is balanced. Returns whether any moved. */
-function level({ topicIds, readers }: Pool): boolean {
+function balancePool({ topicIds, readers }: Pool): boolean {
   const takers = new ByLoad(readers);
   const givers = new ByLoad(readers);
   let hasMoved = false;
@@ -123,7 +135,7 @@ function level({ topicIds, readers }: Pool): boolean {
   }
 }
 
-function takeAny(share: Share, topicIds: readonly Uuid[]): readonly [Uuid, number] | undefined {
+function takeAny(share: MemberLoad, topicIds: readonly Uuid[]): readonly [Uuid, number] | undefined {
   for (const part of [share.given, share.kept]) {
     for (const topicId of topicIds) {
       const partitions = part.get(topicId);
@@ -138,7 +150,7 @@ function takeAny(share: Share, topicIds: readonly Uuid[]): readonly [Uuid, numbe
   return undefined;
 }
 
-function put(share: Share, part: 'kept' | 'given', topicId: Uuid, partition: number): void {
+function put(share: MemberLoad, part: 'kept' | 'given', topicId: Uuid, partition: number): void {
   const partitions = share[part].get(topicId);
   if (partitions === undefined) share[part].set(topicId, new Set([partition]));
   else partitions.add(partition);
@@ -149,20 +161,20 @@ function put(share: Share, part: 'kept' | 'given', topicId: Uuid, partition: num
  * A bucket queue of members by partition count. A member whose count changed is moved to its bucket when it is reached.
  */
 class ByLoad {
-  readonly #levels: Share[][] = [];
+  readonly #levels: MemberLoad[][] = [];
   #least = 0;
 
-  constructor(shares: readonly Share[]) {
+  constructor(shares: readonly MemberLoad[]) {
     for (const share of shares) this.add(share);
   }
 
-  add(share: Share): void {
+  add(share: MemberLoad): void {
     while (this.#levels.length <= share.load) this.#levels.push([]);
     this.#levels[share.load]?.push(share);
     this.#least = Math.min(this.#least, share.load);
   }
 
-  takeLeast(): Share | undefined {
+  takeLeast(): MemberLoad | undefined {
     for (; this.#least < this.#levels.length; this.#least += 1) {
       const share = this.#takeAt(this.#least);
       if (share !== undefined) return share;
@@ -170,7 +182,7 @@ class ByLoad {
     return undefined;
   }
 
-  takeMost(): Share | undefined {
+  takeMost(): MemberLoad | undefined {
     while (this.#levels.length > 0) {
       const share = this.#takeAt(this.#levels.length - 1);
       if (share !== undefined) return share;
@@ -179,7 +191,7 @@ class ByLoad {
     return undefined;
   }
 
-  #takeAt(load: number): Share | undefined {
+  #takeAt(load: number): MemberLoad | undefined {
     const level = this.#levels[load] ?? [];
     for (let share = level.shift(); share !== undefined; share = level.shift()) {
       if (share.load === load) return share;

@@ -1,10 +1,10 @@
-import type { MemberPosition } from '@milena/group-metadata';
+import type { CurrentAssignment } from '@milena/group-metadata';
 import { consumerAssignment } from '@milena/kafka-protocol';
 import type { TopicsView } from '../../topics-view';
 
 /** Serializes a member's assignment as a ConsumerProtocolAssignment, in the version of the member's subscription. */
 export function assignmentBytes(
-  position: MemberPosition | undefined,
+  position: CurrentAssignment | undefined,
   subscription: Buffer,
   topics: TopicsView,
 ): Buffer {

@@ -1,25 +1,25 @@
 import {
   eachPartition,
   includesPartition,
-  NEW_POSITION,
+  INITIAL_ASSIGNMENT,
   NO_PARTITIONS,
   ownerKey,
   type ConsumerGroup,
   type ConsumerMember,
-  type MemberPosition,
+  type CurrentAssignment,
 } from '@milena/group-metadata';
 import { failure, success, type Result } from '@milena/model';
 import type { HeartbeatRequest, SyncGroupRequest, SyncGroupResponse } from '../../membership-requests';
 import { CONSUMER_PROTOCOL_TYPE } from '../../classic-groups/subscribed-topics';
-import { instanceProblem } from '../admit-member';
+import { validateInstanceId } from '../admit-member';
 import type { GroupEdit } from '../group-edit';
-import { sharePartitionsIfDue } from '../share-partitions';
+import { maybeUpdateTargetAssignment } from '../target-assignment';
 import { assignmentBytes } from './assignment-bytes';
 
 /** A consumer group member that uses the classic protocol. */
 export interface ClassicMember {
   readonly member: ConsumerMember & Required<Pick<ConsumerMember, 'classic'>>;
-  readonly position: MemberPosition;
+  readonly position: CurrentAssignment;
 }
 
 /**
@@ -29,7 +29,7 @@ export interface ClassicMember {
 export function classicMember(group: ConsumerGroup, claim: HeartbeatRequest): Result<ClassicMember> {
   const { memberId, groupInstanceId, generationId } = claim;
   if (groupInstanceId !== undefined) {
-    const problem = instanceProblem(groupInstanceId, group.staticMembers.get(groupInstanceId), memberId);
+    const problem = validateInstanceId(groupInstanceId, group.staticMembers.get(groupInstanceId), memberId);
     if (!problem.ok) return problem;
   }
   const member = group.members.get(memberId);
@@ -37,7 +37,7 @@ export function classicMember(group: ConsumerGroup, claim: HeartbeatRequest): Re
   if (member === undefined || classic === undefined) {
     return failure('UNKNOWN_MEMBER_ID', `Member ${memberId} is unknown or does not use the classic protocol.`);
   }
-  const position = group.positions.get(memberId) ?? NEW_POSITION;
+  const position = group.positions.get(memberId) ?? INITIAL_ASSIGNMENT;
   if (generationId !== position.epoch) {
     return failure(
       'ILLEGAL_GENERATION',
@@ -79,9 +79,9 @@ export function syncConsumerGroup(edit: GroupEdit, request: SyncGroupRequest): R
  */
 export function hasToRejoin(edit: GroupEdit, memberId: string): boolean {
   // No other member may be heartbeating to trigger the assignment.
-  sharePartitionsIfDue(edit);
+  maybeUpdateTargetAssignment(edit);
   const { positions, assignmentEpoch, targets, owners } = edit.group;
-  const position = positions.get(memberId) ?? NEW_POSITION;
+  const position = positions.get(memberId) ?? INITIAL_ASSIGNMENT;
   if (position.epoch < assignmentEpoch || position.state === 'unrevoked') return true;
   if (position.state !== 'unreleased') return false;
   for (const [topicId, partition] of eachPartition(targets.get(memberId) ?? NO_PARTITIONS)) {

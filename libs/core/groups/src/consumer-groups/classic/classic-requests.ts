@@ -35,51 +35,54 @@ export class ClassicRequests {
     const { groupId, groupInstanceId, clientId, requiresKnownMemberId, rebalanceTimeoutMs, sessionTimeoutMs } = request;
     const memberId = request.memberId === '' ? newMemberId(groupInstanceId ?? clientId) : request.memberId;
     if (subscriptionOf(edit.group, memberId, request) === undefined) {
-      return outbox.answer(respond, failedJoin(request.memberId, 'INCONSISTENT_GROUP_PROTOCOL'));
+      return outbox.addResponse(respond, failedJoin(request.memberId, 'INCONSISTENT_GROUP_PROTOCOL'));
     }
     if (request.memberId === '' && groupInstanceId === undefined && requiresKnownMemberId) {
-      return outbox.answer(respond, failedJoin(memberId, 'MEMBER_ID_REQUIRED'));
+      return outbox.addResponse(respond, failedJoin(memberId, 'MEMBER_ID_REQUIRED'));
     }
     const joined = joinConsumerGroup(edit, request, memberId);
-    if (!joined.ok) return outbox.answer(respond, failedJoin(request.memberId, joined.error.code));
+    if (!joined.ok) return outbox.addResponse(respond, failedJoin(request.memberId, joined.error.code));
     const { deadlines } = this.groups;
-    deadlines.isAlive(groupId, memberId, sessionTimeoutMs);
-    deadlines.hasToMove(groupId, memberId, { timeoutMs: rebalanceTimeoutMs, isNewStep: true });
-    this.groups.answerWhenKept(edit, respond, {
+    deadlines.resetSessionTimeout(groupId, memberId, sessionTimeoutMs);
+    deadlines.scheduleRebalanceTimeout(groupId, memberId, { timeoutMs: rebalanceTimeoutMs, isNewStep: true });
+    this.groups.respondWhenCommitted(edit, respond, {
       operation: 'classic member joins',
       response: joined.value,
-      refuse: (error) => failedJoin(request.memberId, error),
+      errorResponse: (error) => failedJoin(request.memberId, error),
     });
   }
 
   syncGroup(edit: GroupEdit, request: SyncGroupRequest, respond: Respond<SyncGroupResponse>): void {
     const { groupId, memberId } = request;
     const synced = syncConsumerGroup(edit, request);
-    if (!synced.ok) return this.context.outbox.answer(respond, failedSync(synced.error.code));
+    if (!synced.ok) return this.context.outbox.addResponse(respond, failedSync(synced.error.code));
     const classic = edit.group.members.get(memberId)?.classic;
-    if (classic !== undefined) this.groups.deadlines.isAlive(groupId, memberId, classic.sessionTimeoutMs);
-    this.groups.deadlines.hasMoved(groupId, memberId);
-    this.groups.answerWhenKept(edit, respond, {
+    if (classic !== undefined) this.groups.deadlines.resetSessionTimeout(groupId, memberId, classic.sessionTimeoutMs);
+    this.groups.deadlines.cancelRebalanceTimeout(groupId, memberId);
+    this.groups.respondWhenCommitted(edit, respond, {
       operation: 'classic member syncs',
       response: synced.value,
-      refuse: failedSync,
+      errorResponse: failedSync,
     });
   }
 
   heartbeat(edit: GroupEdit, request: HeartbeatRequest, respond: Respond<HeartbeatResponse>): void {
     const { groupId, memberId } = request;
     const found = classicMember(edit.group, request);
-    if (!found.ok) return this.context.outbox.answer(respond, { error: found.error.code });
+    if (!found.ok) return this.context.outbox.addResponse(respond, { error: found.error.code });
     const { classic, rebalanceTimeoutMs } = found.value.member;
-    this.groups.deadlines.isAlive(groupId, memberId, classic.sessionTimeoutMs);
+    this.groups.deadlines.resetSessionTimeout(groupId, memberId, classic.sessionTimeoutMs);
     const mustRejoin = hasToRejoin(edit, memberId);
     if (mustRejoin) {
-      this.groups.deadlines.hasToMove(groupId, memberId, { timeoutMs: rebalanceTimeoutMs, isNewStep: false });
+      this.groups.deadlines.scheduleRebalanceTimeout(groupId, memberId, {
+        timeoutMs: rebalanceTimeoutMs,
+        isNewStep: false,
+      });
     }
-    this.groups.answerWhenKept(edit, respond, {
+    this.groups.respondWhenCommitted(edit, respond, {
       operation: 'classic heartbeat',
       response: { error: mustRejoin ? 'REBALANCE_IN_PROGRESS' : 'NONE' },
-      refuse: (error) => ({ error }),
+      errorResponse: (error) => ({ error }),
     });
   }
 
@@ -97,10 +100,10 @@ export class ClassicRequests {
       return { memberId, ...instance, error };
     });
     if (gone.size > 0) this.groups.remove(edit, [...gone]);
-    this.groups.answerWhenKept<LeaveGroupResponse>(edit, respond, {
+    this.groups.respondWhenCommitted<LeaveGroupResponse>(edit, respond, {
       operation: 'members leave',
       response: { error: 'NONE', members: left },
-      refuse: (error) => ({ error, members: [] }),
+      errorResponse: (error) => ({ error, members: [] }),
     });
   }
 }

@@ -1,11 +1,11 @@
 import type { ConsumerGroup, PersistedGroup, PersistedMember } from '@milena/group-metadata';
 import { CONSUMER_PROTOCOL_TYPE } from '../../classic-groups/subscribed-topics';
 import type { GroupEdit } from '../group-edit';
-import { forgettingOf } from '../forget-group';
+import { consumerGroupTombstones } from '../consumer-group-tombstones';
 import { assignmentBytes } from './assignment-bytes';
 
 /** Whether a consumer group can be downgraded: only classic members remain, and the policy and size limit allow it. */
-export function isClassicAgain(
+export function shouldDowngrade(
   { members }: ConsumerGroup,
   { canDowngrade, membersMax }: { readonly canDowngrade: boolean; readonly membersMax: number },
 ): boolean {
@@ -20,7 +20,7 @@ export function isClassicAgain(
 export function downgradeGroup(edit: GroupEdit): void {
   const { groupId, around, group } = edit;
   const value = persistedGroup(edit);
-  for (const change of forgettingOf(group)) edit.write(change);
+  for (const change of consumerGroupTombstones(group)) edit.write(change);
   around.hashes.forget(groupId);
   edit.records.push({ type: 'GroupMetadata', groupId, value: { ...value, generation: group.epoch } });
 }

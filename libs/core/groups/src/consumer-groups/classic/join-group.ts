@@ -4,11 +4,11 @@ import { consumerSubscription } from '@milena/kafka-protocol';
 import { failure, success, type Result } from '@milena/model';
 import { CONSUMER_PROTOCOL_TYPE } from '../../classic-groups/subscribed-topics';
 import type { JoinGroupRequest, JoinGroupResponse } from '../../membership-requests';
-import { instanceProblem, replaceMember } from '../admit-member';
+import { validateInstanceId, replaceMember } from '../admit-member';
 import { changeMember } from '../change-member';
-import { advance } from '../follow-group';
+import { reconcileMember } from '../handle-heartbeat';
 import type { GroupEdit } from '../group-edit';
-import { sharePartitionsIfDue } from '../share-partitions';
+import { maybeUpdateTargetAssignment } from '../target-assignment';
 import { partitionsByName } from './upgrade';
 
 type Subscription = ReturnType<typeof consumerSubscription.decode>;
@@ -31,9 +31,9 @@ export function joinConsumerGroup(
   const admitted = admit(edit, request, memberId);
   if (!admitted.ok) return admitted;
   changeMember(edit, memberId, memberOf(request, subscription));
-  sharePartitionsIfDue(edit);
+  maybeUpdateTargetAssignment(edit);
   const owned = partitionsByName(subscription.ownedPartitions, edit.around.topics);
-  const { epoch } = advance(edit, memberId, owned);
+  const { epoch } = reconcileMember(edit, memberId, owned);
   return success({
     error: 'NONE',
     generationId: epoch,
@@ -77,7 +77,7 @@ function admit(
 ): Result<void> {
   const { members, staticMembers } = edit.group;
   const holder = groupInstanceId === undefined ? undefined : staticMembers.get(groupInstanceId);
-  if (groupInstanceId !== undefined && claimed !== '') return instanceProblem(groupInstanceId, holder, claimed);
+  if (groupInstanceId !== undefined && claimed !== '') return validateInstanceId(groupInstanceId, holder, claimed);
   if (holder !== undefined) {
     replaceMember(edit, holder, memberId);
     return success(undefined);

@@ -1,6 +1,6 @@
 import { MalformedInput } from '@milena/bytes';
 import { addToSet } from '@milena/coordinator';
-import { PartitionsEdit, type ConsumerMember, type HeldPartitions, type Partitions } from '@milena/group-metadata';
+import { PartitionsBuilder, type ConsumerMember, type OwnedPartitions, type Partitions } from '@milena/group-metadata';
 import { consumerAssignment, consumerSubscription } from '@milena/kafka-protocol';
 import { failure, success, type Result } from '@milena/model';
 import type { ClassicGroup } from '../../classic-groups/classic-group';
@@ -29,10 +29,10 @@ export function upgradeGroup(edit: GroupEdit, classic: ClassicGroup): Result<voi
   const protocolName = classic.protocolName ?? classic.selectProtocol();
   const taken = new Set<string>();
   try {
-    const kept = [...members.values()].map((member) => keptMember(member, protocolName, edit.around.topics));
+    const kept = [...members.values()].map((member) => convertMember(member, protocolName, edit.around.topics));
     edit.write({ type: 'ConsumerGroupMetadata', value: { epoch: generationId, topicsHash: 0 } });
     for (const { memberId, member, partitions } of kept) {
-      const assigned = new PartitionsEdit<number>();
+      const assigned = new PartitionsBuilder<number>();
       for (const [topicId, ofTopic] of partitions) {
         for (const partition of ofTopic) {
           // During a rebalance, two members may both claim a partition that one of them has lost.
@@ -60,7 +60,7 @@ function writeMember(
   kept: {
     readonly memberId: string;
     readonly member: ConsumerMember;
-    readonly assigned: HeldPartitions;
+    readonly assigned: OwnedPartitions;
     readonly epoch: number;
   },
 ): void {
@@ -68,10 +68,16 @@ function writeMember(
   const target = new Map([...assigned].map(([topicId, ofTopic]) => [topicId, new Set(ofTopic.keys())]));
   edit.writeMember(memberId, member);
   edit.write({ type: 'ConsumerGroupTargetMember', memberId, value: target });
-  edit.writePosition(memberId, { epoch, previousEpoch: epoch, state: 'stable', assigned, revoking: new Map() });
+  edit.writeCurrentAssignment(memberId, {
+    epoch,
+    previousEpoch: epoch,
+    state: 'stable',
+    assigned,
+    revoking: new Map(),
+  });
 }
 
-function keptMember(member: GroupMember, protocolName: string | undefined, topics: TopicsView) {
+function convertMember(member: GroupMember, protocolName: string | undefined, topics: TopicsView) {
   const { memberId, groupInstanceId, traits, assignment } = member;
   const { clientId, clientHost, rebalanceTimeoutMs, sessionTimeoutMs, protocols } = traits;
   const subscription = consumerSubscription.decode(member.metadataFor(protocolName));

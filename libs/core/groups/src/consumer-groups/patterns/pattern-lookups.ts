@@ -16,7 +16,7 @@ interface Waiting {
 /** The queue of pattern lookups. Runs one group at a time, in steps, so that requests are served in between. */
 export class PatternLookups {
   readonly #waiting = new Map<string, Waiting>();
-  readonly #step = new Deadline(() => this.#goOn());
+  readonly #step = new Deadline(() => this.#runStep());
   #lookup: PatternLookup | undefined;
 
   constructor(
@@ -45,7 +45,7 @@ export class PatternLookups {
     if (!this.#step.isSet) this.context.deadlines.set(this.#step, this.context.now().monotonicMs);
   }
 
-  #goOn(): void {
+  #runStep(): void {
     this.#lookup ??= this.#next();
     if (this.#lookup === undefined) return;
     if (this.#lookup.step()) {

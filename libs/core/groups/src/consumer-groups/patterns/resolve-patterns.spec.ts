@@ -1,5 +1,5 @@
 import { NEW_GROUP } from '@milena/group-metadata';
-import { CONSUMER_GROUPS, CONSUMER_TIMES, topicsView } from '../../testing/surroundings';
+import { CONSUMER_GROUPS, CONSUMER_TIMES, topicsView } from '../../testing/fixtures';
 import { GroupEdit } from '../group-edit';
 import { TopicsHashes } from '../subscriptions';
 import { needsLookup } from './resolve-patterns';

@@ -24,18 +24,18 @@ export function stickyAssignment(input: TaskAssignorInput): ReadonlyMap<string, 
     Array.from({ length: taskCount }, (_, partition) => ({ subtopologyId, partition })),
   );
   const stateful = all.filter(({ subtopologyId }) => subtopologies.get(subtopologyId)?.isStateful === true);
-  const sharing: Sharing = {
+  const sharing: AssignorState = {
     load: new TaskLoad(members),
     before: holdersBefore(members),
     actives: new TaskQuota(all.length, members.length),
     everything: new TaskQuota(all.length + stateful.length * standbyReplicas, members.length),
   };
-  shareActive(sharing, all.sort(byPartition));
-  if (standbyReplicas > 0) shareStandby(sharing, stateful.sort(byPartition).reverse(), standbyReplicas);
+  assignActive(sharing, all.sort(byPartition));
+  if (standbyReplicas > 0) assignStandby(sharing, stateful.sort(byPartition).reverse(), standbyReplicas);
   return sharing.load.finish();
 }
 
-interface Sharing {
+interface AssignorState {
   readonly load: TaskLoad;
   readonly before: ReadonlyMap<string, Holders>;
   readonly actives: TaskQuota;
@@ -79,12 +79,12 @@ function holdersBefore(members: readonly TaskMember[]): ReadonlyMap<string, Hold
   return holders;
 }
 
-function shareActive({ load, before, actives, everything }: Sharing, tasks: readonly Task[]): void {
+function assignActive({ load, before, actives, everything }: AssignorState, tasks: readonly Task[]): void {
   const give = (member: TaskMember | undefined, task: Task, isFair: boolean): boolean => {
     if (member === undefined || (isFair && load.countOf(member) >= actives.perMember)) return false;
-    const count = load.give(member, 'active', task);
-    actives.has(count);
-    everything.has(count);
+    const count = load.assign(member, 'active', task);
+    actives.recordCount(count);
+    everything.recordCount(count);
     return true;
   };
   const holders = ({ subtopologyId, partition }: Task): Holders | undefined =>
@@ -97,7 +97,7 @@ function shareActive({ load, before, actives, everything }: Sharing, tasks: read
   for (const task of unknown.sort(bySubtopology)) give(load.leastLoaded(task), task, false);
 }
 
-function shareStandby({ load, before, everything }: Sharing, tasks: readonly Task[], replicas: number): void {
+function assignStandby({ load, before, everything }: AssignorState, tasks: readonly Task[], replicas: number): void {
   const hasRoom = (member: TaskMember, task: Task): boolean =>
     !load.isInProcessOf(member, task) && load.countOf(member) < everything.perMember;
   const left: Task[] = [];
@@ -107,12 +107,12 @@ function shareStandby({ load, before, everything }: Sharing, tasks: readonly Tas
       const candidates = copies.map(({ member }) => member).filter((member) => hasRoom(member, task));
       const member = active !== undefined && hasRoom(active, task) ? active : load.leastOf(candidates);
       if (member === undefined) left.push(task);
-      else everything.has(load.give(member, 'standby', task));
+      else everything.recordCount(load.assign(member, 'standby', task));
     }
   }
   for (const task of left.sort(bySubtopology).reverse()) {
     const member = load.leastLoaded(task);
-    if (member !== undefined) everything.has(load.give(member, 'standby', task));
+    if (member !== undefined) everything.recordCount(load.assign(member, 'standby', task));
   }
 }
 

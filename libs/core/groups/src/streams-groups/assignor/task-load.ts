@@ -1,4 +1,4 @@
-import { taskKey, TasksEdit, type Partitions, type TaskRole, type Tasks } from '@milena/group-metadata';
+import { taskKey, TasksBuilder, type Partitions, type TaskRole, type Tasks } from '@milena/group-metadata';
 import type { Int64 } from '@milena/model';
 
 /** A task: one partition of a subtopology. */
@@ -27,14 +27,14 @@ interface Process {
 /** Tracks the tasks assigned so far, and finds the least loaded member. */
 export class TaskLoad {
   readonly #processes = new Map<string, Process>();
-  readonly #given = new Map<string, { count: number; readonly tasks: TasksEdit }>();
+  readonly #given = new Map<string, { count: number; readonly tasks: TasksBuilder }>();
 
   constructor(members: readonly TaskMember[]) {
     for (const member of members) {
       const process = this.#processes.get(member.processId) ?? { members: [], tasks: new Set() };
       process.members.push(member);
       this.#processes.set(member.processId, process);
-      this.#given.set(member.memberId, { count: 0, tasks: new TasksEdit() });
+      this.#given.set(member.memberId, { count: 0, tasks: new TasksBuilder() });
     }
   }
 
@@ -49,7 +49,7 @@ export class TaskLoad {
   }
 
   /** Assigns a task to a member and returns the member's new task count. */
-  give(member: TaskMember, role: TaskRole, { subtopologyId, partition }: Task): number {
+  assign(member: TaskMember, role: TaskRole, { subtopologyId, partition }: Task): number {
     const given = this.#given.get(member.memberId);
     if (given === undefined) return 0;
     given.tasks.add(role, subtopologyId, partition);
@@ -115,7 +115,7 @@ export class TaskQuota {
   /**
    * Records a member's new task count. Once it reaches the quota, the quota is recomputed for the remaining members.
    */
-  has(count: number): void {
+  recordCount(count: number): void {
     if (count !== this.perMember) return;
     this.members -= 1;
     this.tasks -= count;

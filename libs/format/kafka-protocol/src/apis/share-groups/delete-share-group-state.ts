@@ -1,5 +1,5 @@
 import { defineApi } from '../../api';
-import { answeredOfPartitions, askedOfPartitions } from './state-fields';
+import { shareStateResponseFields, shareStateRequestFields } from './state-fields';
 
 /** DeleteShareGroupState (86): deletes share-partition state at the share coordinator (KIP-932). */
 export const deleteShareGroupState = defineApi({
@@ -7,6 +7,6 @@ export const deleteShareGroupState = defineApi({
   name: 'DeleteShareGroupState',
   versions: { min: 0, max: 0 },
   flexibleSince: 0,
-  request: askedOfPartitions({}),
-  response: answeredOfPartitions({}),
+  request: shareStateRequestFields({}),
+  response: shareStateResponseFields({}),
 });

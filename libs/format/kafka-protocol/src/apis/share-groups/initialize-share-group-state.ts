@@ -1,6 +1,6 @@
 import { defineApi } from '../../api';
 import { int32, int64Clamped } from '../../field';
-import { answeredOfPartitions, askedOfPartitions } from './state-fields';
+import { shareStateResponseFields, shareStateRequestFields } from './state-fields';
 
 /** InitializeShareGroupState (83): a broker has the share coordinator initialize share-partition state (KIP-932). */
 export const initializeShareGroupState = defineApi({
@@ -8,6 +8,6 @@ export const initializeShareGroupState = defineApi({
   name: 'InitializeShareGroupState',
   versions: { min: 0, max: 0 },
   flexibleSince: 0,
-  request: askedOfPartitions({ stateEpoch: int32('0+'), startOffset: int64Clamped('0+') }),
-  response: answeredOfPartitions({}),
+  request: shareStateRequestFields({ stateEpoch: int32('0+'), startOffset: int64Clamped('0+') }),
+  response: shareStateResponseFields({}),
 });

@@ -1,6 +1,6 @@
 import { defineApi } from '../../api';
 import { int32, int64 } from '../../field';
-import { answeredOfPartitions, askedOfPartitions } from './state-fields';
+import { shareStateResponseFields, shareStateRequestFields } from './state-fields';
 
 /**
  * ReadShareGroupStateSummary (87): returns the start offset and epochs of share partitions (KIP-932). v1 the number of
@@ -11,8 +11,8 @@ export const readShareGroupStateSummary = defineApi({
   name: 'ReadShareGroupStateSummary',
   versions: { min: 0, max: 1 },
   flexibleSince: 0,
-  request: askedOfPartitions({ leaderEpoch: int32('0+') }),
-  response: answeredOfPartitions({
+  request: shareStateRequestFields({ leaderEpoch: int32('0+') }),
+  response: shareStateResponseFields({
     stateEpoch: int32('0+'),
     leaderEpoch: int32('0+'),
     startOffset: int64('0+'),

@@ -9,13 +9,13 @@ export const stateBatches = array('0+', {
 });
 
 /** Builds the fields of a share group state request, with `fields` added to each partition. */
-export const askedOfPartitions = <F extends Fields>(fields: F) => ({
+export const shareStateRequestFields = <F extends Fields>(fields: F) => ({
   groupId: string('0+'),
   topics: array('0+', { topicId: uuid('0+'), partitions: array('0+', { partition: int32('0+'), ...fields }) }),
 });
 
 /** Builds the fields of a share group state response, with `fields` added to each partition. */
-export const answeredOfPartitions = <F extends Fields>(fields: F) => ({
+export const shareStateResponseFields = <F extends Fields>(fields: F) => ({
   results: array('0+', {
     topicId: uuid('0+'),
     partitions: array('0+', {

@@ -1,6 +1,6 @@
 import { defineApi } from '../../api';
 import { int32, int64Clamped } from '../../field';
-import { answeredOfPartitions, askedOfPartitions, stateBatches } from './state-fields';
+import { shareStateResponseFields, shareStateRequestFields, stateBatches } from './state-fields';
 
 /**
  * WriteShareGroupState (85): a partition leader persists share-partition state at the share coordinator (KIP-932). v1
@@ -11,12 +11,12 @@ export const writeShareGroupState = defineApi({
   name: 'WriteShareGroupState',
   versions: { min: 0, max: 1 },
   flexibleSince: 0,
-  request: askedOfPartitions({
+  request: shareStateRequestFields({
     stateEpoch: int32('0+'),
     leaderEpoch: int32('0+'),
     startOffset: int64Clamped('0+'),
     deliveryCompleteCount: int32('1+', { default: -1 }),
     stateBatches,
   }),
-  response: answeredOfPartitions({}),
+  response: shareStateResponseFields({}),
 });

@@ -4,7 +4,7 @@ const CODECS = ['gzip', 'snappy', 'lz4', 'zstd'];
 /** Length of the prefix: one byte for the codec and four for the content length. */
 const PREFIX_BYTES = 5;
 /** Longer inputs are returned asynchronously, as by a real compressor. */
-const AT_ONCE_BYTES = 100;
+const SYNCHRONOUS_BYTES_MAX = 100;
 
 function contentOf(codec: CompressionCodec, bytes: Buffer, bytesMax: number): Buffer | DecompressionFailure {
   const isWhole = bytes.length >= PREFIX_BYTES && bytes.readUInt32BE(1) === bytes.length - PREFIX_BYTES;
@@ -16,7 +16,7 @@ function contentOf(codec: CompressionCodec, bytes: Buffer, bytesMax: number): Bu
 export const memoryCompressor: Compressor = {
   decompress(codec, bytes, bytesMax) {
     const content = contentOf(codec, bytes, bytesMax);
-    return bytes.length <= AT_ONCE_BYTES ? content : Promise.resolve(content);
+    return bytes.length <= SYNCHRONOUS_BYTES_MAX ? content : Promise.resolve(content);
   },
   compress(codec, bytes) {
     const prefix = Buffer.alloc(PREFIX_BYTES);

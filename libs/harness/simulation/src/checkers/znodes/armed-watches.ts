@@ -62,7 +62,7 @@ export class ArmedWatches {
   }
 
   /** Checks a watch event that the client received. */
-  told({ type, path }: WatchEvent): void {
+  checkEvent({ type, path }: WatchEvent): void {
     const lists = (LISTS[type] ?? []).filter((list) => this.#armed[list].has(path));
     const isTrue = lists.some((list) => this.#missed(list, path) !== undefined);
     for (const list of lists) this.#armed[list].delete(path);
@@ -73,7 +73,7 @@ export class ArmedWatches {
   }
 
   /** Checks that the client has received the watch events of all changes up to `zxid`, which it has now seen. */
-  checkTold(zxid: number): void {
+  checkNoneMissed(zxid: number): void {
     for (const list of ['data', 'exist', 'child'] as const) {
       for (const [path, since] of this.#armed[list]) {
         const missed = this.#missed(list, path);

@@ -47,7 +47,7 @@ export class ClientView {
   sees({ zxid }: Pick<ZookeeperReply, 'zxid'>): void {
     if (zxid < this.zxid) this.#report('Z3 reads', `got a response with zxid ${zxid} after ${this.zxid}`);
     this.zxid = zxid;
-    this.watches.checkTold(zxid);
+    this.watches.checkNoneMissed(zxid);
   }
 
   /** Checks the response to a write. `committed` is the latest zxid at the time of the request. */
@@ -55,7 +55,7 @@ export class ClientView {
     this.sees(reply);
     const { zxid, error } = reply;
     const isDone = error === 0;
-    const isRight = isDone ? this.#isCarriedOut(write, reply) : this.#isRefusable(write, reply);
+    const isRight = isDone ? this.#isApplied(write, reply) : this.#isValidRejection(write, reply);
     if (isRight && (isDone ? zxid > committed : zxid >= committed)) return;
     const outcome = isDone ? 'done' : errorName(error);
     const was = JSON.stringify(this.history.at(write.path, zxid));
@@ -70,7 +70,7 @@ export class ClientView {
     const state = this.history.at(path, zxid);
     const children = of === 'children' && state !== undefined ? this.history.childrenAt(path, zxid).join() : undefined;
     const expected = state === undefined ? 'NoNode' : (children ?? stateText(state, of === 'data' ? state.data : ''));
-    const found = error === 0 ? answerText(of, reply) : errorName(error);
+    const found = error === 0 ? replyText(of, reply) : errorName(error);
     if (found !== expected)
       this.#report('Z3 reads', `read ${found} from ${path} at zxid ${zxid}, expected ${expected}`);
     if (zxid < committed) this.#report('Z3 reads', `read at zxid ${zxid} after a sync, but ${committed} was committed`);
@@ -79,7 +79,7 @@ export class ClientView {
     else if (of === 'existence') this.watches.arm('exist', path, zxid);
   }
 
-  #isCarriedOut(write: ZnodeWrite, { zxid, body }: ZookeeperReply): boolean {
+  #isApplied(write: ZnodeWrite, { zxid, body }: ZookeeperReply): boolean {
     const path = write.kind === 'create' ? readPath(body) : write.path;
     const [before, after] = [this.history.at(path, zxid - 1), this.history.at(path, zxid)];
     if (write.kind === 'delete') return before !== undefined && after === undefined;
@@ -89,7 +89,7 @@ export class ClientView {
     return before === undefined && isNamed;
   }
 
-  #isRefusable(write: ZnodeWrite, { zxid, error }: ZookeeperReply): boolean {
+  #isValidRejection(write: ZnodeWrite, { zxid, error }: ZookeeperReply): boolean {
     const { kind, path } = write;
     const state = this.history.at(path, zxid);
     const parent = this.history.at(parentOf(path), zxid);
@@ -114,7 +114,7 @@ export class ClientView {
   }
 }
 
-function answerText(of: ZnodeRead['of'], { body }: ZookeeperReply): string {
+function replyText(of: ZnodeRead['of'], { body }: ZookeeperReply): string {
   if (of === 'children') return [...readChildren(body)].sort().join();
   if (of === 'existence') return statText(readStat(body), '');
   const { data, stat } = readData(body);

@@ -19,11 +19,11 @@ export class SequenceNumbers {
     if (record.type !== 'ZnodeTransactionRecord') return;
     for (const { kind, path } of record.changes) {
       if (kind === 'delete') this.#last.delete(path);
-      if (kind === 'create') this.#made(path);
+      if (kind === 'create') this.#checkCreated(path);
     }
   }
 
-  #made(path: string): void {
+  #checkCreated(path: string): void {
     const [text] = NUMBER.exec(path) ?? [];
     if (text === undefined) return;
     const parent = parentOf(path);

@@ -3,7 +3,7 @@ import { encodeReply, type Reply, type ZnodeStat } from '@milena/zookeeper';
 import { readServerPacket } from '@milena/zookeeper/testing';
 import type { ZookeeperReply } from '../../clients/zookeeper-connection';
 import { createWorld, type World } from '../../world';
-import type { CommittedObserver } from '../metadata-truth';
+import type { CommittedObserver } from '../reference-metadata';
 import { ClientView } from './client-view';
 import { createZnodeCheckers, type ZnodeCheckers } from './znode-checkers';
 
@@ -16,7 +16,7 @@ const NO_STAT: ZnodeStat = {
 };
 
 /** A fixture: a log whose first record opens a client's session, and the checkers of that client. */
-class Scene {
+class Fixture {
   readonly world: World = createWorld(1);
   readonly checkers: ZnodeCheckers;
   readonly ann: ClientView;
@@ -67,7 +67,7 @@ const create = { kind: 'create', path: '/a', data: 'ann:1', isNumbered: false } 
 const exists = { of: 'existence', path: '/a', watch: true } as const;
 
 /** Test scenarios, each with the invariant that it violates, if any. */
-const STORIES: readonly (readonly [name: string, verdict: string | undefined, story: (scene: Scene) => void])[] = [
+const SCENARIOS: readonly (readonly [name: string, verdict: string | undefined, story: (scene: Fixture) => void])[] = [
   [
     'a write is acknowledged after it took effect',
     undefined,
@@ -135,7 +135,7 @@ const STORIES: readonly (readonly [name: string, verdict: string | undefined, st
     'a session ends while its client is connected',
     'Z4',
     (scene) => {
-      scene.checkers.lives.heard(SESSION, 0, 3_000);
+      scene.checkers.lives.packetReceived(SESSION, 0, 3_000);
       scene.end();
     },
   ],
@@ -143,19 +143,19 @@ const STORIES: readonly (readonly [name: string, verdict: string | undefined, st
     'a session ends that its client closed',
     undefined,
     (scene) => {
-      scene.checkers.lives.heard(SESSION, 0, 3_000);
+      scene.checkers.lives.packetReceived(SESSION, 0, 3_000);
       scene.checkers.lives.leaves(SESSION);
       scene.end();
     },
   ],
-  ['a live session is reported as expired', 'Z4', (scene) => scene.checkers.lives.toldExpired(SESSION)],
+  ['a live session is reported as expired', 'Z4', (scene) => scene.checkers.lives.checkReportedExpiry(SESSION)],
   [
     'a watch fires once, before the change is seen',
     undefined,
     (scene) => {
       scene.ann.read(exists, 0, reply(1, NO_NODE));
       const zxid = scene.make('/a');
-      scene.ann.watches.told({ type: 'NodeCreated', path: '/a' });
+      scene.ann.watches.checkEvent({ type: 'NodeCreated', path: '/a' });
       scene.ann.read({ ...exists, watch: false }, 0, reply(zxid, stat(zxid)));
     },
   ],
@@ -173,8 +173,8 @@ const STORIES: readonly (readonly [name: string, verdict: string | undefined, st
     (scene) => {
       scene.ann.read(exists, 0, reply(1, NO_NODE));
       scene.make('/a');
-      scene.ann.watches.told({ type: 'NodeCreated', path: '/a' });
-      scene.ann.watches.told({ type: 'NodeCreated', path: '/a' });
+      scene.ann.watches.checkEvent({ type: 'NodeCreated', path: '/a' });
+      scene.ann.watches.checkEvent({ type: 'NodeCreated', path: '/a' });
     },
   ],
   [
@@ -220,8 +220,8 @@ const STORIES: readonly (readonly [name: string, verdict: string | undefined, st
   ],
 ];
 
-it.each(STORIES)('%s: %s', (_name, verdict, story) => {
-  const scene = new Scene();
+it.each(SCENARIOS)('%s: %s', (_name, verdict, story) => {
+  const scene = new Fixture();
   story(scene);
   expect(scene.verdict).toBe(verdict);
 });

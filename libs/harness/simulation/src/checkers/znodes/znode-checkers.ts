@@ -1,20 +1,20 @@
 import type { World } from '../../world';
-import type { MetadataTruth } from '../metadata-truth';
+import type { ReferenceMetadata } from '../reference-metadata';
 import { SentOrder } from './sent-order';
 import { SequenceNumbers } from './sequence-numbers';
-import { SessionLives } from './session-lives';
+import { SessionExpiryChecker } from './session-expiry-checker';
 import { ZnodeHistory } from './znode-history';
 
 /** The checkers that all ZooKeeper clients of a run share. */
 export interface ZnodeCheckers {
   readonly history: ZnodeHistory;
-  readonly lives: SessionLives;
+  readonly lives: SessionExpiryChecker;
 }
 
 /** Creates the ZooKeeper checkers and subscribes them to every committed record. */
-export function createZnodeCheckers(world: World, truth: Pick<MetadataTruth, 'watch'>): ZnodeCheckers {
+export function createZnodeCheckers(world: World, truth: Pick<ReferenceMetadata, 'watch'>): ZnodeCheckers {
   const history = new ZnodeHistory(world);
-  const lives = new SessionLives(world);
+  const lives = new SessionExpiryChecker(world);
   const checkers = [history, lives, new SentOrder(world), new SequenceNumbers(world)];
   truth.watch((records, { provenance }) => {
     const baseOffset = provenance.offset + 1 - records.length;

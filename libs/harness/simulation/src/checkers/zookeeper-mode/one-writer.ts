@@ -2,7 +2,7 @@ import type { ZnodeChange } from '@milena/metadata';
 import { readControllerEpochBody } from '@milena/zookeeper';
 import { CONTROLLER_EPOCH_PATH } from '@milena/zookeeper-controller';
 import type { World } from '../../world';
-import { isControllers } from './znode-place';
+import { isControllerOwned } from './znode-paths';
 
 /**
  * Checks K1: /controller_epoch increases by one each time, and only the session that last increased it writes
@@ -29,7 +29,7 @@ export class OneWriter {
     if (session !== undefined && this.#operators.has(session)) return;
     for (const change of changes) {
       if (change.path === CONTROLLER_EPOCH_PATH && change.kind === 'data') this.#raised(change.data, session);
-      else if (this.#active !== undefined && this.#active.session !== session && isControllers(change.path)) {
+      else if (this.#active !== undefined && this.#active.session !== session && isControllerOwned(change.path)) {
         const { epoch } = this.#active;
         this.world.report(
           'K1 one controller writes',

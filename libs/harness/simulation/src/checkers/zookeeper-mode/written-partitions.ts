@@ -2,7 +2,7 @@ import type { ZnodeChange } from '@milena/metadata';
 import { NO_NODE, type Uuid } from '@milena/model';
 import { readPartitionStateBody, readTopicBody, type PartitionStateBody } from '@milena/zookeeper';
 import type { World } from '../../world';
-import { partitionAt, topicAt } from './znode-place';
+import { partitionAt, topicAt } from './znode-paths';
 
 /** A topic as stored in ZooKeeper. */
 interface WrittenTopic {
@@ -42,7 +42,7 @@ export class WrittenPartitions {
   }
 
   /** Whether the topic exists, and the broker has a replica of the partition that was never reassigned away. */
-  isKept(broker: number, name: string, topicId: Uuid, partition: number): boolean {
+  isStillAssigned(broker: number, name: string, topicId: Uuid, partition: number): boolean {
     const topic = this.#topics.get(name);
     if (topic?.id !== topicId || this.#moved.has(`${broker} ${topicId} ${partition}`)) return false;
     return topic.replicas[partition]?.includes(broker) === true;

@@ -10,9 +10,9 @@ import { addOffset, offset, uuidFromBytes, ZERO_UUID } from '@milena/model';
 import { createMemoryDisk } from '@milena/platform/testing';
 import { controllerEpochBody, OPEN_ACL, partitionStateBody, topicBody } from '@milena/zookeeper';
 import { createWorld } from '../../world';
-import { KeptReplicas } from './kept-replicas';
+import { ReplicaDeletionChecker } from './replica-deletion-checker';
 import { OneWriter } from './one-writer';
-import { ToldBrokers } from './told-brokers';
+import { BrokerMetadataChecker } from './broker-metadata-checker';
 import { WrittenPartitions } from './written-partitions';
 
 const [ID, OTHER_ID] = [uuidFromBytes(Buffer.alloc(16, 1)), uuidFromBytes(Buffer.alloc(16, 2))];
@@ -95,8 +95,8 @@ describe('K3, brokers know what was written', () => {
 
   function verdict(...images: readonly (readonly [life: number, image: MetadataImage])[]): string | undefined {
     const { world, partitions } = written();
-    const brokers = new ToldBrokers(world, partitions);
-    for (const [life, image] of images) brokers.look(3, life, image);
+    const brokers = new BrokerMetadataChecker(world, partitions);
+    for (const [life, image] of images) brokers.check(3, life, image);
     return world.violation?.invariant;
   }
 
@@ -120,10 +120,10 @@ describe('K4, replicas of live topics stay', () => {
   function verdict(broker: number, topicId: string): string | undefined {
     const { world, partitions } = written();
     const disk = createMemoryDisk();
-    disk.makeFolder('/data/events-0');
+    disk.makeDirectory('/data/events-0');
     const file = disk.open('/data/events-0/partition.metadata', { create: true });
     file.pwrite(Buffer.from(`version: 0\ntopic_id: ${topicId}`), 0);
-    new KeptReplicas(world, partitions).renames(broker, disk, '/data/events-0');
+    new ReplicaDeletionChecker(world, partitions).renames(broker, disk, '/data/events-0');
     return world.violation?.invariant;
   }
 

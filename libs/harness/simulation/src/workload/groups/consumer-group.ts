@@ -5,7 +5,7 @@ import { KafkaClient } from '../../clients/kafka-client';
 import { GROUP_SESSION_MS } from '../../nodes/broker-node';
 import { ClassicMember } from './classic-member';
 import type { CommittedOffsets } from './committed-offsets';
-import { fetchOffsetAtLast } from './fetch-offset';
+import { fetchOffsetWithRetries } from './fetch-offset';
 import { Generations } from './generations';
 import { GroupMember, type GroupMemberOptions } from './group-member';
 import { PartitionOwners } from './partition-owners';
@@ -89,7 +89,7 @@ export class ConsumerGroup {
     const lookup = new CoordinatorLookup({ client, bootstrap, key: GROUP, keyType: 'group' });
     for (let partition = 0; partition < partitions; partition += 1) {
       const place = { group: GROUP, partition: { topic, partition } };
-      commits.concludes(`${GROUP}-${partition}`, await fetchOffsetAtLast(client, lookup, place));
+      commits.concludes(`${GROUP}-${partition}`, await fetchOffsetWithRetries(client, lookup, place));
     }
   }
 

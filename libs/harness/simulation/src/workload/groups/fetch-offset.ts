@@ -4,7 +4,7 @@ import type { CoordinatorLookup } from '../../clients/coordinator-lookup';
 import type { KafkaClient } from '../../clients/kafka-client';
 
 /** A group and the partition whose committed offset is fetched. */
-export interface GroupPlace {
+export interface GroupAndPartition {
   readonly group: string;
   readonly partition: TopicPartition;
 }
@@ -15,7 +15,7 @@ export interface GroupPlace {
 export async function fetchOffset(
   client: KafkaClient,
   lookup: CoordinatorLookup,
-  { group, partition }: GroupPlace,
+  { group, partition }: GroupAndPartition,
 ): Promise<{ readonly offset: number; readonly nodeId: number } | undefined> {
   const coordinator = await lookup.find();
   if (coordinator === undefined) return undefined;
@@ -31,7 +31,7 @@ export async function fetchOffset(
 }
 
 /** Fetches a group's committed offset, retrying until that succeeds. */
-export async function fetchOffsetAtLast(...where: Parameters<typeof fetchOffset>): Promise<number> {
+export async function fetchOffsetWithRetries(...where: Parameters<typeof fetchOffset>): Promise<number> {
   for (;;) {
     const found = await fetchOffset(...where);
     if (found !== undefined) return found.offset;

@@ -7,8 +7,8 @@ import type { World } from '../../world';
 import type { CommittedOffsets } from './committed-offsets';
 import type { PartitionOwners } from './partition-owners';
 
-const BEAT_MS = 150;
-const LET_GO_MS = 200;
+const HEARTBEAT_MS = 150;
+const REVOKE_MS = 200;
 /** Longer than a run, so that no member is fenced for revoking a partition slowly. */
 const REBALANCE_TIMEOUT_MS = 60_000;
 
@@ -36,7 +36,7 @@ export interface GroupMemberOptions {
 const FENCED: ReadonlySet<ErrorName> = new Set<ErrorName>(['UNKNOWN_MEMBER_ID', 'FENCED_MEMBER_EPOCH']);
 
 /** One incarnation of a member, with a member id of its own. */
-interface Life {
+interface MemberIncarnation {
   readonly memberId: string;
   epoch: number;
   partitions: ReadonlySet<number>;
@@ -49,26 +49,28 @@ interface Life {
 /** A KIP-848 consumer that commits increasing offsets for its assigned partitions. */
 export class GroupMember {
   readonly #lookup: CoordinatorLookup;
-  #lives = 0;
-  #life: Life;
+  #incarnations = 0;
+  #incarnation: MemberIncarnation;
   #isStopped = false;
   #silentUntilMs = 0;
 
   constructor(private readonly options: GroupMemberOptions) {
     this.#lookup = new CoordinatorLookup({ ...options, key: options.group, keyType: 'group' });
-    this.#life = this.#nextLife();
+    this.#incarnation = this.#nextIncarnation();
   }
 
   /** The member epoch; 0 while the member is not in the group. */
   get epoch(): number {
-    return this.#life.epoch;
+    return this.#incarnation.epoch;
   }
 
   async run(): Promise<void> {
     while (!this.#isStopped) {
-      if (this.options.world.time.nowMs() >= this.#silentUntilMs) await this.#beat(this.#life);
-      await Promise.all([...this.#life.partitions].map((partition) => this.#commit(this.#life, partition)));
-      await this.options.client.pause(BEAT_MS);
+      if (this.options.world.time.nowMs() >= this.#silentUntilMs) await this.#heartbeat(this.#incarnation);
+      await Promise.all(
+        [...this.#incarnation.partitions].map((partition) => this.#commit(this.#incarnation, partition)),
+      );
+      await this.options.client.pause(HEARTBEAT_MS);
     }
   }
 
@@ -78,8 +80,8 @@ export class GroupMember {
 
   /** Simulates killing the process and starting a new one. */
   die(): void {
-    this.#letGo(this.#life, new Set());
-    this.#life = this.#nextLife();
+    this.#setOwned(this.#incarnation, new Set());
+    this.#incarnation = this.#nextIncarnation();
   }
 
   /** Sends no heartbeats for `forMs` but keeps committing, while its partitions are reassigned to other members. */
@@ -89,7 +91,7 @@ export class GroupMember {
 
   /** Leaves the group, and later rejoins with a new member id. */
   async leave(): Promise<void> {
-    const { memberId, epoch } = this.#life;
+    const { memberId, epoch } = this.#incarnation;
     this.die();
     const coordinator = epoch === 0 ? undefined : await this.#lookup.find();
     if (coordinator === undefined) return;
@@ -97,12 +99,12 @@ export class GroupMember {
     await client.call(coordinator.endpoint, consumerGroupHeartbeat, 1, { groupId, memberId, memberEpoch: -1 });
   }
 
-  #nextLife(): Life {
-    const memberId = `${this.options.name}-${(this.#lives += 1)}`;
+  #nextIncarnation(): MemberIncarnation {
+    const memberId = `${this.options.name}-${(this.#incarnations += 1)}`;
     return { memberId, epoch: 0, partitions: new Set(), hasNews: true };
   }
 
-  async #beat(life: Life): Promise<void> {
+  async #heartbeat(life: MemberIncarnation): Promise<void> {
     const { client, world, group: groupId, topic } = this.options;
     const coordinator = await this.#lookup.find();
     if (coordinator === undefined) return;
@@ -117,7 +119,7 @@ export class GroupMember {
       ...{ groupId, memberId, memberEpoch },
       ...(hasNews ? everything : {}),
     });
-    if (life !== this.#life) return;
+    if (life !== this.#incarnation) return;
     const error = answer === undefined ? undefined : errorName(answer.errorCode);
     const assigned = answer?.assignment?.topicPartitions[0]?.partitions;
     world.logger.debug('heartbeat response', {
@@ -131,17 +133,17 @@ export class GroupMember {
       if (hasNews && answer.assignment !== null && memberEpoch > 0 && answer.memberEpoch > memberEpoch) {
         void this.#commitAsZombie(life, assigned ?? [], coordinator);
       }
-      return this.#goOn(life, answer, { coordinator, askedMs });
+      return this.#handleHeartbeatResponse(life, answer, { coordinator, askedMs });
     }
     life.hasNews = true;
     if (error !== undefined && FENCED.has(error)) {
-      this.#letGo(life, new Set());
+      this.#setOwned(life, new Set());
       life.epoch = 0;
     } else this.#lookup.forget();
   }
 
-  async #goOn(
-    life: Life,
+  async #handleHeartbeatResponse(
+    life: MemberIncarnation,
     { memberEpoch, assignment }: ResponseOf<typeof consumerGroupHeartbeat>,
     { coordinator, askedMs }: { readonly coordinator: Coordinator; readonly askedMs: number },
   ): Promise<void> {
@@ -151,8 +153,8 @@ export class GroupMember {
       world.report('G8 epochs grow', `${life.memberId} goes from epoch ${life.epoch} to ${memberEpoch}`);
     }
     life.epoch = memberEpoch;
-    if (assignment !== null) await this.#takeIn(life, assignment.topicPartitions);
-    if (life !== this.#life) return;
+    if (assignment !== null) await this.#applyAssignment(life, assignment.topicPartitions);
+    if (life !== this.#incarnation) return;
     if (!isTrue) return;
     for (const partition of life.partitions) {
       if (owners.has(life.memberId, partition, askedMs + GROUP_SESSION_MS)) commits.takenOver(`${group}-${partition}`);
@@ -165,7 +167,7 @@ export class GroupMember {
    * partition that is being revoked, so the heartbeat must have reported the owned partitions, and the member must keep them all.
    */
   async #commitAsZombie(
-    { memberId, epoch, partitions: owned }: Life,
+    { memberId, epoch, partitions: owned }: MemberIncarnation,
     assigned: readonly number[],
     { endpoint }: Coordinator,
   ): Promise<void> {
@@ -187,22 +189,25 @@ export class GroupMember {
   }
 
   /** Applies a new assignment. Revoking partitions takes a moment, during which the member still owns them. */
-  async #takeIn(life: Life, assigned: readonly { readonly partitions: readonly number[] }[]): Promise<void> {
+  async #applyAssignment(
+    life: MemberIncarnation,
+    assigned: readonly { readonly partitions: readonly number[] }[],
+  ): Promise<void> {
     const partitions = new Set(assigned.flatMap((ofTopic) => ofTopic.partitions));
     if ([...life.partitions].some((partition) => !partitions.has(partition)))
-      await this.options.client.pause(LET_GO_MS);
-    this.#letGo(life, partitions);
+      await this.options.client.pause(REVOKE_MS);
+    this.#setOwned(life, partitions);
   }
 
   /** Sets the owned partitions to `kept` and revokes the others. */
-  #letGo(life: Life, kept: ReadonlySet<number>): void {
+  #setOwned(life: MemberIncarnation, kept: ReadonlySet<number>): void {
     const gone = [...life.partitions].filter((partition) => !kept.has(partition));
-    for (const partition of gone) this.options.owners.letsGo(life.memberId, partition);
+    for (const partition of gone) this.options.owners.revoked(life.memberId, partition);
     life.hasNews ||= gone.length > 0 || kept.size > life.partitions.size;
     life.partitions = kept;
   }
 
-  async #commit({ memberId, epoch }: Life, partition: number): Promise<void> {
+  async #commit({ memberId, epoch }: MemberIncarnation, partition: number): Promise<void> {
     const { client, world, owners, commits, group, topic, nextOffset } = this.options;
     const coordinator = await this.#lookup.find();
     if (coordinator === undefined) return;

@@ -5,7 +5,7 @@ import { CoordinatorLookup } from '../../clients/coordinator-lookup';
 import type { KafkaClient } from '../../clients/kafka-client';
 import type { World } from '../../world';
 import type { CommittedOffsets } from './committed-offsets';
-import { fetchOffset, fetchOffsetAtLast } from './fetch-offset';
+import { fetchOffset, fetchOffsetWithRetries } from './fetch-offset';
 
 /** Options of `OffsetCommitter`: a group with one consumer that assigns its partition manually. */
 export interface OffsetCommitterOptions {
@@ -50,7 +50,7 @@ export class OffsetCommitter {
       );
       if (action === undefined) return;
       if (action.do === 'commit') await this.#commit();
-      else await this.#look();
+      else await this.#fetch();
     }
   }
 
@@ -62,7 +62,7 @@ export class OffsetCommitter {
   async conclude(): Promise<void> {
     const { client, commits, group } = this.options;
     await this.#running;
-    commits.concludes(group, await fetchOffsetAtLast(client, this.#lookup, this.options));
+    commits.concludes(group, await fetchOffsetWithRetries(client, this.#lookup, this.options));
     while (!(await this.#commit())) await client.pause(50);
   }
 
@@ -86,7 +86,7 @@ export class OffsetCommitter {
     return isDone;
   }
 
-  async #look(): Promise<void> {
+  async #fetch(): Promise<void> {
     const { client, commits, group } = this.options;
     const found = await fetchOffset(client, this.#lookup, this.options);
     if (found !== undefined) commits.fetched(group, found.offset, found.nodeId);

@@ -42,7 +42,7 @@ export class PartitionOwners {
   }
 
   /** Records that a member has revoked a partition or has crashed. */
-  letsGo(memberId: string, partition: number): void {
+  revoked(memberId: string, partition: number): void {
     if (this.#owners.get(partition)?.memberId === memberId) this.#owners.delete(partition);
   }
 

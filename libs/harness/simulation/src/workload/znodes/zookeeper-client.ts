@@ -64,7 +64,7 @@ export class ZookeeperClient {
 
   /** Runs until stopped. */
   async run(): Promise<void> {
-    void this.#session.keep();
+    void this.#session.maintain();
     for (;;) {
       const action = await this.#stream.next(
         () => this.#random.below(2 * this.options.meanPauseMs),
@@ -158,7 +158,7 @@ export class ZookeeperClient {
 
   async #write(operation: Operation, body: WriteBody, write: ZnodeWrite): Promise<void> {
     const committed = this.#view.history.lastZxid;
-    await this.#session.ask(operation, body, (reply) => {
+    await this.#session.request(operation, body, (reply) => {
       this.acknowledged += 1;
       this.#view.written(write, committed, reply);
     });
@@ -170,11 +170,11 @@ export class ZookeeperClient {
     let isReady = !isSynced;
     if (isSynced) {
       const sync = bodyOf.path(read.path);
-      await this.#session.ask('sync', sync, ({ error }) => (isReady = error === 0));
+      await this.#session.request('sync', sync, ({ error }) => (isReady = error === 0));
     }
     if (!isReady) return false;
     const operation = { existence: 'exists', data: 'getData', children: 'getChildren' } as const;
-    return this.#session.ask(operation[read.of], bodyOf.watchable(read.path, read.watch), (reply) => {
+    return this.#session.request(operation[read.of], bodyOf.watchable(read.path, read.watch), (reply) => {
       this.acknowledged += 1;
       this.#view.read(read, committed, reply);
     });

@@ -7,7 +7,7 @@ import { ZookeeperClient } from './zookeeper-client';
 const TIMEOUT_MS = [1_500, 2_000, 3_000] as const;
 const TIMEOUT_MS_MAX = 3_000;
 /** Time limit after healing for every client to get its responses. */
-const ANSWERED_MS = 2_000;
+const RESPONSE_TIMEOUT_MS = 2_000;
 /**
  * Time limit for a session's end to be committed. Shims renew a session for a third of its timeout after the last
  * packet.
@@ -58,9 +58,9 @@ export class ZookeeperClients {
     const { world, checkers } = this.options;
     let answered = 0;
     for (const client of this.#clients) void client.conclude().then((isDone) => (answered += isDone ? 1 : 0));
-    await run(ANSWERED_MS);
+    await run(RESPONSE_TIMEOUT_MS);
     if (answered < this.#clients.length) {
-      const text = `${answered} of ${this.#clients.length} ZooKeeper clients got responses within ${ANSWERED_MS} ms`;
+      const text = `${answered} of ${this.#clients.length} ZooKeeper clients got responses within ${RESPONSE_TIMEOUT_MS} ms`;
       world.report('L1 progress after healing', text);
     }
     for (const client of this.#clients) client.vanish();

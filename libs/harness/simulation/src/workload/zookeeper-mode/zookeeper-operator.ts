@@ -57,7 +57,7 @@ export class ZookeeperOperator {
   /** Deletes /controller, retrying until that succeeds. */
   async depose(): Promise<void> {
     for (;;) {
-      const deleted = await (await this.connected()).ask(callTo.delete(CONTROLLER_PATH));
+      const deleted = await (await this.connected()).request(callTo.delete(CONTROLLER_PATH));
       if (deleted.ok || deleted.error === 'NoNode') return;
       await this.#pause(RETRY_MS);
     }
@@ -84,11 +84,11 @@ export class ZookeeperOperator {
   /** Raises the leader epoch in a partition state znode, keeping the leader. */
   async #edit(path: string): Promise<void> {
     const session = await this.connected();
-    const found = await session.ask(callTo.getData(path));
+    const found = await session.request(callTo.getData(path));
     if (!found.ok) return;
     const { leaderEpoch, ...state } = readPartitionStateBody(found.value.data);
     const data = partitionStateBody({ ...state, leaderEpoch: leaderEpoch + 2 }, this.options.writer.epoch);
-    const written = await session.ask(callTo.setData(path, data, found.value.stat.version));
+    const written = await session.request(callTo.setData(path, data, found.value.stat.version));
     if (!written.ok) this.options.world.logger.debug('failed to edit partition state', { path, why: written.error });
   }
 
@@ -97,7 +97,7 @@ export class ZookeeperOperator {
     for (;;) {
       if (this.#session?.isOver !== false) this.#session = this.options.openSession();
       const session = this.#session;
-      const found = await session.ask(callTo.exists(CONTROLLER_PATH));
+      const found = await session.request(callTo.exists(CONTROLLER_PATH));
       const id = loggedSessionId(session.id);
       if (id !== undefined) this.options.writer.permit(id);
       if (found.ok) return session;

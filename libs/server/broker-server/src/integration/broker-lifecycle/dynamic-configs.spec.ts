@@ -1,5 +1,5 @@
 import type { ConfigResource } from '@milena/metadata';
-import { BrokerScene, TOPIC } from '../../testing/broker-scene';
+import { BrokerFixture, TOPIC } from '../../testing/broker-fixture';
 
 const ALL: ConfigResource = { type: 'BROKER', name: '' };
 const ONE: ConfigResource = { type: 'BROKER', name: '1' };
@@ -8,7 +8,7 @@ const OWN: ConfigResource = { type: 'TOPIC', name: TOPIC.name };
 const LARGE = 'x'.repeat(2000);
 
 async function broker() {
-  const scene = new BrokerScene();
+  const scene = new BrokerFixture();
   await scene.start(1);
   scene.createTopic([1]);
   await scene.time.advance(100);

@@ -1,11 +1,11 @@
-import { BrokerScene } from '../../testing/broker-scene';
+import { BrokerFixture } from '../../testing/broker-fixture';
 
 /**
  * Starts two live brokers with id 1 and the same directory id; the older one is ready before the newer one starts. Only
  * the newer one receives metadata, so the older one learns of the takeover from heartbeat responses.
  */
 async function twoCopies() {
-  const scene = new BrokerScene();
+  const scene = new BrokerFixture();
   await scene.start(1);
   const older = scene.broker(1);
   scene.controller.alive.add(1);

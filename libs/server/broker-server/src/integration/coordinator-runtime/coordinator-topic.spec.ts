@@ -1,5 +1,5 @@
 import { OFFSETS_TOPIC, SHARE_STATE_TOPIC, TRANSACTION_TOPIC } from '@milena/metadata';
-import { BrokerScene } from '../../testing/broker-scene';
+import { BrokerFixture } from '../../testing/broker-fixture';
 
 const NOT_AVAILABLE = { ok: false, error: { code: 'COORDINATOR_NOT_AVAILABLE' } };
 const LOWERED = 'created internal topic with a lower replication factor than the default';
@@ -12,7 +12,7 @@ describe.each([
   const key = `${prefix}.replication.factor`;
 
   async function cluster(ids: readonly number[], config: Record<string, string> = {}) {
-    const scene = new BrokerScene({ config: { [`${prefix}.num.partitions`]: '1', ...config } });
+    const scene = new BrokerFixture({ config: { [`${prefix}.num.partitions`]: '1', ...config } });
     await scene.start(...ids);
     const { server, logger } = scene.broker(1);
     const { groups, transactions, shares } = server.context;

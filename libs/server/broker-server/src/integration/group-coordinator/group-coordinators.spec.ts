@@ -1,24 +1,32 @@
 import { OFFSETS_TOPIC } from '@milena/metadata';
 import { noMeter } from '@milena/platform';
-import { committing, GroupScene, joining, pending, STORE_FOLDER } from '../../testing/group-scene';
+import {
+  committing,
+  GroupCoordinatorFixture,
+  joining,
+  pending,
+  STATE_STORE_DIR,
+} from '../../testing/group-coordinator-fixture';
 
 const GROUP = { groupId: 'g' };
 
 /** Starts three brokers and waits for the group coordinator. */
-async function threeBrokers(options: ConstructorParameters<typeof GroupScene>[0] = {}): Promise<GroupScene> {
-  const scene = new GroupScene(options);
+async function threeBrokers(
+  options: ConstructorParameters<typeof GroupCoordinatorFixture>[0] = {},
+): Promise<GroupCoordinatorFixture> {
+  const scene = new GroupCoordinatorFixture(options);
   await scene.startGroups(1, 2, 3);
   return scene;
 }
 
 /** Returns a broker that is a follower of the coordinator's partition. */
-function other(scene: GroupScene): number {
+function other(scene: GroupCoordinatorFixture): number {
   return [1, 2, 3].find((id) => id !== scene.coordinatorId) ?? 0;
 }
 
 describe('coordinator lookup', () => {
   test('creates the offsets topic as configured on first use, once for concurrent lookups', async () => {
-    const scene = new GroupScene({ config: { 'offsets.topic.num.partitions': '5' } });
+    const scene = new GroupCoordinatorFixture({ config: { 'offsets.topic.num.partitions': '5' } });
     await scene.start(1, 2);
     const looking = [scene.groups(1).locate('g'), scene.groups(1).locate('h'), scene.groups(2).locate('g')] as const;
     const [first, second] = await scene.time.resolve(Promise.all(looking));
@@ -33,7 +41,7 @@ describe('coordinator lookup', () => {
   });
 
   test('fails while no controller responds, and other requests report that there is no coordinator', async () => {
-    const scene = new GroupScene();
+    const scene = new GroupCoordinatorFixture();
     await scene.start(1);
     scene.controller.isDown = true;
     const located = await scene.time.resolve(scene.groups(1).locate('g'), 60_000);
@@ -74,7 +82,7 @@ describe('a coordinator', () => {
   });
 
   test('responds at once in a single-broker cluster', async () => {
-    const scene = new GroupScene();
+    const scene = new GroupCoordinatorFixture();
     await scene.startGroups(1);
     await scene.joinAlone(1, 'g');
     expect(await scene.commit(1, { groupId: 'simple', offset: 7 })).toBe('NONE');
@@ -112,10 +120,10 @@ describe('when leadership moves', () => {
     const { memberId, generationId } = await scene.joinAlone(scene.coordinatorId, 'g');
     const member = { ...GROUP, memberId, generationId };
     expect(await scene.commit(scene.coordinatorId, { ...member, offset: 5 })).toBe('NONE');
-    const before = await scene.told(scene.coordinatorId);
+    const before = await scene.describeAllGroups(scene.coordinatorId);
     scene.change({ leader: other(scene) });
     await scene.awaitCoordinator();
-    expect(await scene.told(scene.coordinatorId)).toEqual(before);
+    expect(await scene.describeAllGroups(scene.coordinatorId)).toEqual(before);
     const heartbeat = await scene.time.resolve(scene.groups(scene.coordinatorId).heartbeat(member));
     expect(heartbeat.error).toBe('NONE');
     expect(await scene.commit(scene.coordinatorId, { ...member, offset: 6 })).toBe('NONE');
@@ -218,7 +226,7 @@ describe('when leadership moves', () => {
 });
 
 /** Sets up a coordinator with some groups and offsets, applied on every replica. */
-async function withHistory(): Promise<GroupScene> {
+async function withHistory(): Promise<GroupCoordinatorFixture> {
   const scene = await threeBrokers();
   const id = scene.coordinatorId;
   await scene.joinAlone(id, 'g');
@@ -229,7 +237,7 @@ async function withHistory(): Promise<GroupScene> {
 }
 
 /** Returns the offset from which a broker replayed the log when it last became coordinator. */
-function readFrom(scene: GroupScene, id: number): unknown {
+function readFrom(scene: GroupCoordinatorFixture, id: number): unknown {
   const lines = scene.broker(id).logger.lines.filter(({ message }) => message === 'started coordinating groups');
   return lines.at(-1)?.facts.readFrom;
 }
@@ -238,19 +246,19 @@ describe('a follower', () => {
   test('keeps up with committed records and replays only the rest when elected, as does a former leader', async () => {
     const scene = await withHistory();
     const first = scene.coordinatorId;
-    const before = await scene.told(first);
+    const before = await scene.describeAllGroups(first);
     // Make the state stores unusable, so that the state can only come from memory.
     for (const id of [1, 2, 3]) scene.stateStores(id).failWrites();
     for (const leader of [other(scene), first]) {
       scene.change({ leader });
       await scene.awaitCoordinator();
-      expect(await scene.told(leader)).toEqual(before);
+      expect(await scene.describeAllGroups(leader)).toEqual(before);
       expect(readFrom(scene, leader)).toBeGreaterThan(20);
     }
   });
 
   test('discards its standby state when its log is truncated below it', async () => {
-    const scene = new GroupScene();
+    const scene = new GroupCoordinatorFixture();
     await scene.startGroups(1, 2);
     const [first, second] = scene.coordinatorId === 1 ? [1, 2] : [2, 1];
     scene.network.block(`host${second}`, `host${first}`);
@@ -272,7 +280,7 @@ describe('a follower', () => {
 
 describe('the state store', () => {
   /** Kills all brokers, runs `meanwhile`, and restarts them. */
-  async function restartAll(scene: GroupScene, meanwhile = () => {}): Promise<void> {
+  async function restartAll(scene: GroupCoordinatorFixture, meanwhile = () => {}): Promise<void> {
     for (const id of [1, 2, 3]) scene.kill(id);
     meanwhile();
     await scene.start(1, 2, 3);
@@ -281,11 +289,11 @@ describe('the state store', () => {
 
   test.each(['kept', 'lost'])('yields the same groups after a restart when it is %s', async (what) => {
     const scene = await withHistory();
-    const before = await scene.told(scene.coordinatorId);
+    const before = await scene.describeAllGroups(scene.coordinatorId);
     await restartAll(scene, () => {
-      if (what === 'lost') for (const id of [1, 2, 3]) scene.stateStores(id).lose(STORE_FOLDER);
+      if (what === 'lost') for (const id of [1, 2, 3]) scene.stateStores(id).lose(STATE_STORE_DIR);
     });
-    expect(await scene.told(scene.coordinatorId)).toEqual(before);
+    expect(await scene.describeAllGroups(scene.coordinatorId)).toEqual(before);
     const expectation = expect(readFrom(scene, scene.coordinatorId));
     if (what === 'lost') expectation.toBe(0);
     else expectation.toBeGreaterThan(20);
@@ -309,7 +317,7 @@ describe('the state store', () => {
   });
 
   test('is ignored when it is ahead of the log', async () => {
-    const scene = new GroupScene();
+    const scene = new GroupCoordinatorFixture();
     await scene.startGroups(1);
     expect(await scene.commit(1, { ...GROUP, offset: 5 })).toBe('NONE');
     await scene.time.advance(1000);
@@ -342,7 +350,7 @@ describe('the state store', () => {
       if (when === 'down') await scene.start(follower);
       await scene.time.advance(1000);
       await scene.time.resolve(scene.broker(follower).server.stop());
-      const store = await scene.time.resolve(scene.stateStores(follower).open(STORE_FOLDER));
+      const store = await scene.time.resolve(scene.stateStores(follower).open(STATE_STORE_DIR));
       const range = { gte: Buffer.alloc(0), lt: Buffer.alloc(8, 0xff) };
       expect(await scene.time.resolve(store.range(range))).toEqual([]);
     },
@@ -353,14 +361,17 @@ describe('metrics', () => {
   type Gauge = (name: string) => unknown;
 
   /** Creates a fixture whose gauges are read from the broker that starts last. */
-  function measured(): { scene: GroupScene; gauge: Gauge } {
+  function measured(): { scene: GroupCoordinatorFixture; gauge: Gauge } {
     const read = new Map<string, () => unknown>();
     const gauge = (name: string, _help: string, value: () => unknown) => void read.set(name, value);
-    return { scene: new GroupScene({ meter: { ...noMeter, gauge } }), gauge: (name) => read.get(name)?.() };
+    return {
+      scene: new GroupCoordinatorFixture({ meter: { ...noMeter, gauge } }),
+      gauge: (name) => read.get(name)?.(),
+    };
   }
 
   /** Produces three records to partition 0 of a topic, of which a group has consumed one. */
-  async function withLag(scene: GroupScene, replicas: readonly number[]): Promise<void> {
+  async function withLag(scene: GroupCoordinatorFixture, replicas: readonly number[]): Promise<void> {
     scene.createTopic(replicas);
     await scene.time.advance(50);
     for (const value of ['a', 'b', 'c']) await scene.produced(replicas[0] ?? 0, [value]);

@@ -1,11 +1,11 @@
 import { addOffsetsToTxnApi, type RequestContext } from '@milena/kafka-apis/testing';
 import { addOffsetsToTxn } from '@milena/kafka-protocol';
 import { OFFSETS_TOPIC } from '@milena/metadata';
-import { ID, TransactionScene } from '../../testing/transaction-scene';
+import { ID, TransactionCoordinatorFixture } from '../../testing/transaction-coordinator-fixture';
 
 describe(`${addOffsetsToTxn.name} on a new cluster`, () => {
   it('creates __consumer_offsets and adds the partition of the group to the transaction', async () => {
-    const scene = new TransactionScene();
+    const scene = new TransactionCoordinatorFixture();
     await scene.start(1);
     await scene.time.resolve(scene.transactions(1).locate(ID), 60_000);
     const { producerId, producerEpoch } = await scene.initialize();

@@ -14,8 +14,8 @@ import {
   type ResponseOf,
 } from '@milena/kafka-protocol';
 import { errorCode } from '@milena/model';
-import { TOPIC } from '../../testing/broker-scene';
-import { ID, TransactionScene } from '../../testing/transaction-scene';
+import { TOPIC } from '../../testing/broker-fixture';
+import { ID, TransactionCoordinatorFixture } from '../../testing/transaction-coordinator-fixture';
 
 const LONG_MAX = 2n ** 63n - 1n;
 const EXTREMES = [LONG_MAX, -LONG_MAX - 1n, 2n ** 53n + 1n, 2n ** 53n - 1n, -(2n ** 53n), -2n];
@@ -31,7 +31,7 @@ const int64Bytes = (value: bigint): Buffer => {
 
 /** Starts a broker with real coordinators and one partition. */
 async function startBroker() {
-  const scene = new TransactionScene({ config: { 'share.coordinator.state.topic.num.partitions': '1' } });
+  const scene = new TransactionCoordinatorFixture({ config: { 'share.coordinator.state.topic.num.partitions': '1' } });
   await scene.startTransactions(1);
   scene.log.append(FEATURES.map((name) => ({ type: 'FeatureLevelRecord', name, featureLevel: 1 })));
   await scene.produced(1, ['a', 'b']);

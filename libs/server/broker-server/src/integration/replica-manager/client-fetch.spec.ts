@@ -1,9 +1,9 @@
-import { bytesNow } from '@milena/bytes';
-import { BrokerScene, valuesOf } from '../../testing/broker-scene';
+import { materializeBytes } from '@milena/bytes';
+import { BrokerFixture, valuesOf } from '../../testing/broker-fixture';
 
 describe('a consumer fetch', () => {
   test('defers reading a large response from the log until it is sent', async () => {
-    const scene = new BrokerScene();
+    const scene = new BrokerFixture();
     await scene.start(1);
     scene.createTopic([1]);
     await scene.time.advance(100);
@@ -11,6 +11,6 @@ describe('a consumer fetch', () => {
     for (const value of values) await scene.produced(1, [value]);
     const records = scene.fetch(1, 0).outcome?.records ?? Buffer.alloc(0);
     expect(Buffer.isBuffer(records)).toBe(false);
-    expect(valuesOf(bytesNow(records))).toEqual(values);
+    expect(valuesOf(materializeBytes(records))).toEqual(values);
   });
 });

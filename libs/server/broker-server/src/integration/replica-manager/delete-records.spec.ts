@@ -1,8 +1,8 @@
 import type { RecordDeletion } from '@milena/replica-manager';
-import { BrokerScene, TOPIC } from '../../testing/broker-scene';
+import { BrokerFixture, TOPIC } from '../../testing/broker-fixture';
 
-async function scene() {
-  const brokers = new BrokerScene();
+async function setUp() {
+  const brokers = new BrokerFixture();
   await brokers.start(1, 2);
   brokers.createTopic([1, 2]);
   await brokers.time.advance(100);
@@ -16,7 +16,7 @@ async function scene() {
 
 describe('deleting records', () => {
   it('advances the log start offset on the leader at once, and on followers with their next fetch', async () => {
-    const { brokers, remove } = await scene();
+    const { brokers, remove } = await setUp();
     expect(remove(2)).toMatchObject({ error: 'NONE', lowWatermark: 2 });
     expect(remove(1)).toMatchObject({ error: 'NONE', lowWatermark: 2 });
     await brokers.time.advance(1000);
@@ -27,7 +27,7 @@ describe('deleting records', () => {
   });
 
   it('is rejected above the high watermark and on a follower', async () => {
-    const { brokers, remove } = await scene();
+    const { brokers, remove } = await setUp();
     brokers.network.block('host2', 'host1');
     brokers.produce(1, ['d']);
     expect(remove(4)).toMatchObject({ error: 'OFFSET_OUT_OF_RANGE', lowWatermark: -1 });

@@ -1,10 +1,10 @@
-import { BrokerScene } from '../../testing/broker-scene';
+import { BrokerFixture } from '../../testing/broker-fixture';
 
 const LOOK_MS = 1_000;
 const RESERVE = 10_000;
 
-async function scene(brokers: readonly number[], topicConfig: Record<string, string> = {}): Promise<BrokerScene> {
-  const made = new BrokerScene({ config: { 'log.dir.reserve.bytes': `${RESERVE}` } });
+async function setUp(brokers: readonly number[], topicConfig: Record<string, string> = {}): Promise<BrokerFixture> {
+  const made = new BrokerFixture({ config: { 'log.dir.reserve.bytes': `${RESERVE}` } });
   await made.start(...brokers);
   made.createTopic(brokers, {}, topicConfig);
   await made.time.advance(100);
@@ -13,14 +13,14 @@ async function scene(brokers: readonly number[], topicConfig: Record<string, str
 }
 
 /** Fills a broker's disk until `freeBytes` remain. */
-function leave(scene: BrokerScene, id: number, freeBytes: number): void {
+function leave(scene: BrokerFixture, id: number, freeBytes: number): void {
   const disk = scene.disk(id);
   disk.setCapacity(disk.usedBytes() + freeBytes);
 }
 
 describe('a broker whose disk fills up', () => {
   it('rejects produce requests at the reserve, serves fetches, and accepts records again when space is freed', async () => {
-    const full = await scene([1]);
+    const full = await setUp([1]);
     leave(full, 1, RESERVE - 1);
     await full.time.advance(LOOK_MS);
     expect(await full.produced(1, ['refused'])).toMatchObject({
@@ -28,17 +28,17 @@ describe('a broker whose disk fills up', () => {
       message: 'The disk of the log directory is full.',
     });
     const { server, fatal } = full.broker(1);
-    expect([server.ready, server.takesRecords]).toEqual([true, false]);
+    expect([server.ready, server.acceptsProduce]).toEqual([true, false]);
     expect(full.readable(1)).toEqual(['before']);
     leave(full, 1, 2 * RESERVE);
     await full.time.advance(LOOK_MS);
     expect((await full.produced(1, ['after'])).error).toBe('NONE');
     expect(full.readable(1)).toEqual(['before', 'after']);
-    expect([server.takesRecords, fatal]).toEqual([true, []]);
+    expect([server.acceptsProduce, fatal]).toEqual([true, []]);
   });
 
   it('keeps running with intact logs when a write fails with ENOSPC', async () => {
-    const full = await scene([1]);
+    const full = await setUp([1]);
     full.disk(1).fail({ operation: 'pwrite', code: 'ENOSPC', pathIncludes: '.log', times: 1 });
     expect((await full.produced(1, ['refused'])).error).toBe('KAFKA_STORAGE_ERROR');
     expect(full.readable(1)).toEqual(['before']);
@@ -49,7 +49,7 @@ describe('a broker whose disk fills up', () => {
   });
 
   it('stops with the rollback error, not ENOSPC, when a failed write cannot be rolled back', async () => {
-    const full = await scene([1], { 'index.interval.bytes': '1' });
+    const full = await setUp([1], { 'index.interval.bytes': '1' });
     full.disk(1).fail({ operation: 'pwrite', code: 'ENOSPC', pathIncludes: '.index', times: 1 });
     full.disk(1).fail({ operation: 'truncate', code: 'EIO', pathIncludes: '.log', times: 1 });
     expect((await full.produced(1, ['refused'])).error).toBe('KAFKA_STORAGE_ERROR');
@@ -57,7 +57,7 @@ describe('a broker whose disk fills up', () => {
   });
 
   it('acknowledges a write that needs an fsync as soon as there is enough free space to complete it', async () => {
-    const full = await scene([1], { 'flush.messages': '1' });
+    const full = await setUp([1], { 'flush.messages': '1' });
     full.changePartition({ leader: 1 });
     await full.time.advance(100);
     full.disk(1).fail({ operation: 'pwrite', code: 'ENOSPC', pathIncludes: 'leader-epoch-checkpoint' });
@@ -71,7 +71,7 @@ describe('a broker whose disk fills up', () => {
   });
 
   it('stops replicating, leaves the ISR, and rejoins with all records', async () => {
-    const full = await scene([1, 2]);
+    const full = await setUp([1, 2]);
     leave(full, 2, 100);
     await full.time.advance(LOOK_MS);
     const answer = full.produce(1, ['more'], { timeoutMs: 60_000 });
@@ -88,7 +88,7 @@ describe('a broker whose disk fills up', () => {
   });
 
   it('deletes the records that the leader has deleted, although it cannot append as a follower', async () => {
-    const full = await scene([1, 2], { 'segment.ms': '1000' });
+    const full = await setUp([1, 2], { 'segment.ms': '1000' });
     await full.time.advance(2_000);
     expect((await full.produced(1, ['in the second segment'])).error).toBe('NONE');
     const segments = () =>
@@ -107,9 +107,9 @@ describe('a broker whose disk fills up', () => {
   });
 
   it('accepts the first records of a new partition once space is freed', async () => {
-    const full = new BrokerScene();
+    const full = new BrokerFixture();
     await full.start(1);
-    full.disk(1).fail({ operation: 'makeFolder', code: 'ENOSPC', pathIncludes: 'events-0' });
+    full.disk(1).fail({ operation: 'makeDirectory', code: 'ENOSPC', pathIncludes: 'events-0' });
     full.createTopic([1]);
     await full.time.advance(3 * LOOK_MS);
     expect((await full.produced(1, ['early'])).error).toBe('KAFKA_STORAGE_ERROR');
@@ -122,7 +122,7 @@ describe('a broker whose disk fills up', () => {
 
 describe('a log directory that fails in a process with other roles', () => {
   it('goes offline, and other brokers take over its leaderships', async () => {
-    const failing = new BrokerScene({ staysWithoutLogs: true });
+    const failing = new BrokerFixture({ staysWithoutLogs: true });
     await failing.start(1, 2);
     failing.createTopic([1, 2]);
     await failing.time.advance(100);

@@ -1,8 +1,8 @@
-import { bytesNow } from '@milena/bytes';
+import { materializeBytes } from '@milena/bytes';
 import { NO_EPOCH, offset } from '@milena/model';
 import { batchesOf, decodeRecords, encodeBatch } from '@milena/record-batch';
 import type { AppendOutcome } from '@milena/replica-manager';
-import { BrokerScene, TOPIC } from '../../testing/broker-scene';
+import { BrokerFixture, TOPIC } from '../../testing/broker-fixture';
 
 const PARTITION = { topic: TOPIC.name, partition: 0 };
 /** A value of which ten fill a segment. */
@@ -17,15 +17,15 @@ async function compactedOn(
   ids: readonly number[],
   topic: Record<string, string> = {},
   server: Record<string, string> = {},
-): Promise<BrokerScene> {
-  const scene = new BrokerScene({ config: server });
+): Promise<BrokerFixture> {
+  const scene = new BrokerFixture({ config: server });
   await scene.start(...ids);
   scene.createTopic(ids, {}, { 'segment.bytes': String(1 << 20), 'cleanup.policy': 'compact', ...topic });
   await scene.time.advance(100);
   return scene;
 }
 
-async function write(scene: BrokerScene, rows: Rows, id = 1): Promise<void> {
+async function write(scene: BrokerFixture, rows: Rows, id = 1): Promise<void> {
   for (const [key, value] of rows) {
     const batches = encodeBatch({
       baseOffset: offset(0),
@@ -43,18 +43,18 @@ async function write(scene: BrokerScene, rows: Rows, id = 1): Promise<void> {
 }
 
 /** Produces `count` records, cycling through `keys`. */
-async function fill(scene: BrokerScene, keys: readonly string[], count: number, id = 1): Promise<void> {
+async function fill(scene: BrokerFixture, keys: readonly string[], count: number, id = 1): Promise<void> {
   const rows = Array.from({ length: count }, (_, index) => [keys[index % keys.length]!, FILLING] as const);
   await write(scene, rows, id);
 }
 
 /** Consumes from the beginning and returns `offset key` per record, with a minus sign for a tombstone. */
-function read(scene: BrokerScene, id: number): readonly string[] {
+function read(scene: BrokerFixture, id: number): readonly string[] {
   const found: string[] = [];
   for (let from = 0; ;) {
     const { outcome } = scene.fetch(id, from);
     expect(outcome?.error).toBe('NONE');
-    const batches = [...batchesOf(bytesNow(outcome!.records))];
+    const batches = [...batchesOf(materializeBytes(outcome!.records))];
     const last = batches.at(-1);
     if (last === undefined) return found;
     for (const { bytes } of batches) {
@@ -67,7 +67,7 @@ function read(scene: BrokerScene, id: number): readonly string[] {
   }
 }
 
-function lead(scene: BrokerScene, id: number): Promise<void> {
+function lead(scene: BrokerFixture, id: number): Promise<void> {
   scene.changePartition({ leader: id });
   return scene.time.advance(100);
 }
@@ -189,9 +189,9 @@ describe('a compacted topic', () => {
     await fill(scene, ['a'], 45);
     scene.disk(1).setCapacity(scene.disk(1).usedBytes() + freeBytes);
     await scene.time.advance(1_000);
-    expect(scene.broker(1).server.takesRecords).toBe(false);
+    expect(scene.broker(1).server.acceptsProduce).toBe(false);
     await scene.time.advance(BACKOFF_MS + 2 * MINUTE);
-    expect([read(scene, 1).length < 45, scene.broker(1).server.takesRecords]).toEqual([isCompacted, isCompacted]);
+    expect([read(scene, 1).length < 45, scene.broker(1).server.acceptsProduce]).toEqual([isCompacted, isCompacted]);
   });
 
   it('stays writable when compaction fails, and the failure is logged once', async () => {

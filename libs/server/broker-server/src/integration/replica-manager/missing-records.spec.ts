@@ -1,10 +1,10 @@
-import { BrokerScene, TOPIC } from '../../testing/broker-scene';
+import { BrokerFixture, TOPIC } from '../../testing/broker-fixture';
 
 const FOLDER = `/data/${TOPIC.name}-0`;
 
 /** Starts brokers, produces records, and then shuts broker 1 down cleanly or kills it. */
-async function written(replicas: readonly number[], how: 'stopped' | 'killed'): Promise<BrokerScene> {
-  const scene = new BrokerScene();
+async function written(replicas: readonly number[], how: 'stopped' | 'killed'): Promise<BrokerFixture> {
+  const scene = new BrokerFixture();
   await scene.start(...replicas);
   scene.createTopic(replicas);
   await scene.time.advance(100);
@@ -18,7 +18,7 @@ async function written(replicas: readonly number[], how: 'stopped' | 'killed'): 
 describe('a replica whose records are missing at startup', () => {
   it('does not lead with an empty log, and logs which partition directory to restore', async () => {
     const scene = await written([1], 'stopped');
-    scene.disk(1).removeFolder(FOLDER);
+    scene.disk(1).removeDirectory(FOLDER);
     for (let start = 0; start < 2; start += 1) {
       await scene.start(1);
       await scene.time.advance(1_000);
@@ -35,7 +35,7 @@ describe('a replica whose records are missing at startup', () => {
 
   it('replicates the records from the leader, and may then lead again', async () => {
     const scene = await written([1, 2], 'stopped');
-    scene.disk(1).removeFolder(FOLDER);
+    scene.disk(1).removeDirectory(FOLDER);
     scene.changePartition({ leader: 2, isr: [2] });
     await scene.start(1);
     await scene.time.advance(5_000);

@@ -1,4 +1,4 @@
-import { bytesNow } from '@milena/bytes';
+import { materializeBytes } from '@milena/bytes';
 import { NO_EPOCH, offset, producerId, timestampMs } from '@milena/model';
 import type { Compressor } from '@milena/platform';
 import { memoryCompressor } from '@milena/platform/testing';
@@ -11,15 +11,15 @@ import {
   type Compression,
   type NewBatch,
 } from '@milena/record-batch';
-import type { AppendOutcome, OffsetAnswer } from '@milena/replica-manager';
-import { BrokerScene, TOPIC } from '../../testing/broker-scene';
+import type { AppendOutcome, OffsetQueryResult } from '@milena/replica-manager';
+import { BrokerFixture, TOPIC } from '../../testing/broker-fixture';
 
 const PARTITION = { topic: TOPIC.name, partition: 0 };
 /** A value long enough to be decompressed asynchronously. */
 const LONG = Buffer.alloc(500);
 
-async function sceneWith(config: Readonly<Record<string, string>> = {}, compressor = memoryCompressor) {
-  const scene = new BrokerScene();
+async function setUp(config: Readonly<Record<string, string>> = {}, compressor = memoryCompressor) {
+  const scene = new BrokerFixture();
   scene.compressor = compressor;
   await scene.start(1);
   scene.createTopic([1], {}, config);
@@ -39,7 +39,7 @@ async function sceneWith(config: Readonly<Record<string, string>> = {}, compress
   };
   const offsetAt = async (spec: 'max-timestamp' | number) => {
     const query = { topicPartition: PARTITION, spec, currentLeaderEpoch: NO_EPOCH, isolation: 'uncommitted' } as const;
-    let answer: OffsetAnswer | undefined;
+    let answer: OffsetQueryResult | undefined;
     replicaManager.listOffsets([query], ([only]) => (answer = only));
     await scene.time.runUntil(() => answer !== undefined, 10_000);
     return answer;
@@ -53,7 +53,7 @@ async function compressed(batch: Buffer, codec: Exclude<Compression, 'none'> = '
 
 describe('produced records', () => {
   it('are appended in the order of the requests, though some are decompressed first', async () => {
-    const { make, produceAll } = await sceneWith();
+    const { make, produceAll } = await setUp();
     const idempotent = (baseSequence: number) =>
       make({ records: [{ value: LONG }], producerId: producerId(7), producerEpoch: 0, baseSequence });
     const outcomes = await produceAll(
@@ -73,7 +73,7 @@ describe('produced records', () => {
       decompress: (...call) => (onWork(7), memoryCompressor.decompress(...call)),
     });
     const config = { 'cleanup.policy': 'compact', 'max.decompressed.message.bytes': '2000' };
-    const { scene, make } = await sceneWith(config, { ...memoryCompressor, timed });
+    const { scene, make } = await setUp(config, { ...memoryCompressor, timed });
     const key = Buffer.from('k');
     const sound = make({ records: [{ key, value: LONG }] });
     const batches = [
@@ -93,7 +93,7 @@ describe('produced records', () => {
 
   it("of a large request delay the next request's decompression by at most two batches", async () => {
     const asked: string[] = [];
-    const { scene, make, produceAll } = await sceneWith(
+    const { scene, make, produceAll } = await setUp(
       {},
       {
         ...memoryCompressor,
@@ -109,7 +109,7 @@ describe('produced records', () => {
   });
 
   it('are rejected when they cannot be decoded', async () => {
-    const { make, produceAll } = await sceneWith();
+    const { make, produceAll } = await setUp();
     const good = make({ records: [{ value: LONG }] });
     const flagged = replaceRecords(good, 'zstd', good.subarray(BATCH_HEADER_BYTES));
     const inside = Buffer.concat([good.subarray(BATCH_HEADER_BYTES), Buffer.from('more')]);
@@ -123,7 +123,7 @@ describe('produced records', () => {
   });
 
   it("are rejected when they decompress to more than the topic's limit", async () => {
-    const { make, produceAll } = await sceneWith({ 'max.decompressed.message.bytes': '600' });
+    const { make, produceAll } = await setUp({ 'max.decompressed.message.bytes': '600' });
     const [enough, tooMany] = [1, 2].map((count) => make({ records: Array(count).fill({ value: LONG }) }));
     expect(await produceAll(await compressed(tooMany!), await compressed(enough!), tooMany!)).toMatchObject([
       { error: 'INVALID_RECORD', logStartOffset: 0 },
@@ -133,7 +133,7 @@ describe('produced records', () => {
   });
 
   it('need a key on a compacted topic, and the error gives their index in the batch', async () => {
-    const { make, produceAll } = await sceneWith({ 'cleanup.policy': 'compact' });
+    const { make, produceAll } = await setUp({ 'cleanup.policy': 'compact' });
     const batch = make({
       records: ['a', null, 'b'].map((key) => ({ key: key && Buffer.from(key), value: LONG }) as never),
     });
@@ -147,11 +147,11 @@ describe('produced records', () => {
     ['uncompressed', 'gzip', 'none'],
     ['producer', 'lz4', 'lz4'],
   ])('are stored according to compression.type=%s when produced with %s', async (type, from, to) => {
-    const { scene, make, produceAll } = await sceneWith({ 'compression.type': type });
+    const { scene, make, produceAll } = await setUp({ 'compression.type': type });
     const plain = make({ records: [{ value: LONG }, { value: null }] });
     const [outcome] = await produceAll(from === 'none' ? plain : await compressed(plain, from));
     expect(outcome).toMatchObject({ error: 'NONE' });
-    const stored = bytesNow(scene.fetch(1, 0).outcome!.records);
+    const stored = materializeBytes(scene.fetch(1, 0).outcome!.records);
     const header = readBatchHeader(stored);
     expect(header).toMatchObject({ compression: to, recordCount: 2, sizeInBytes: stored.length });
     const bytes = stored.subarray(BATCH_HEADER_BYTES);
@@ -160,7 +160,7 @@ describe('produced records', () => {
   });
 
   it('are found by timestamp inside a compressed batch, whose max timestamp is corrected', async () => {
-    const { scene, now, make, produceAll, offsetAt } = await sceneWith();
+    const { scene, now, make, produceAll, offsetAt } = await setUp();
     const at = (ms: number) => timestampMs(now + ms);
     const batch = make({ records: [0, 9, 1].map((ms) => ({ value: LONG, timestamp: at(ms) })) });
     batch.writeBigInt64BE(BigInt(now + 1000), 35);
@@ -174,7 +174,7 @@ describe('produced records', () => {
   });
 
   it('return the original append time for a duplicate batch', async () => {
-    const { now, make, produceAll } = await sceneWith();
+    const { now, make, produceAll } = await setUp();
     const twice = () =>
       make({ records: [{ value: LONG }], producerId: producerId(7), producerEpoch: 0, baseSequence: 0 });
     expect(await produceAll(twice(), twice())).toMatchObject([
@@ -190,7 +190,7 @@ describe('timestamps beyond 2^53', () => {
   const FAR_RECORD = Buffer.from([30, 0, 0xfe, ...Array<number>(8).fill(0xff), 1, 0, 1, 1, 0]);
 
   async function produceExtremes(config: Readonly<Record<string, string>>) {
-    const made = await sceneWith(config);
+    const made = await setUp(config);
     const plain = () => made.make({ records: [{ value: LONG }] });
     const inNanoseconds = () => {
       const batch = plain();

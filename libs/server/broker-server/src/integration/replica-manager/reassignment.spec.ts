@@ -1,8 +1,8 @@
-import { BrokerScene, TOPIC } from '../../testing/broker-scene';
+import { BrokerFixture, TOPIC } from '../../testing/broker-fixture';
 
 /** Starts four brokers with a non-empty topic on the first three, led by broker 1. */
-async function scene(): Promise<BrokerScene> {
-  const made = new BrokerScene({ config: { 'replica.lag.time.max.ms': '2000' } });
+async function setUp(): Promise<BrokerFixture> {
+  const made = new BrokerFixture({ config: { 'replica.lag.time.max.ms': '2000' } });
   await made.start(1, 2, 3, 4);
   made.createTopic([1, 2, 3]);
   await made.time.advance(100);
@@ -11,14 +11,14 @@ async function scene(): Promise<BrokerScene> {
 }
 
 /** Whether the broker has a log of the partition. */
-function hasLog(from: BrokerScene, id: number): boolean {
+function hasLog(from: BrokerFixture, id: number): boolean {
   const partition = { topic: TOPIC.name, partition: 0 };
   return from.broker(id).server.context.replicaLogs.find(partition) !== undefined;
 }
 
 describe('a reassignment', () => {
   test('copies the log to the new replica, adds it to the ISR, moves the leader, and only then deletes the old log', async () => {
-    const brokers = await scene();
+    const brokers = await setUp();
     brokers.network.block('host4', 'host1');
     brokers.controller.reassign(TOPIC.name, [4, 2, 3]);
     await brokers.time.advance(1000);
@@ -37,7 +37,7 @@ describe('a reassignment', () => {
   });
 
   test('deletes the new replica when it is cancelled', async () => {
-    const brokers = await scene();
+    const brokers = await setUp();
     brokers.network.block('host4', 'host1');
     brokers.controller.reassign(TOPIC.name, [4, 2, 3]);
     await brokers.time.advance(100);
@@ -50,7 +50,7 @@ describe('a reassignment', () => {
   });
 
   test('gives a re-added replica an empty log', async () => {
-    const brokers = await scene();
+    const brokers = await setUp();
     brokers.controller.reassign(TOPIC.name, [1, 2]);
     await brokers.time.advance(100);
     expect(hasLog(brokers, 3)).toBe(false);
@@ -66,7 +66,7 @@ describe('a reassignment', () => {
   });
 
   test('that removes a follower does not fail requests waiting at the leader, despite the leader epoch bump', async () => {
-    const brokers = await scene();
+    const brokers = await setUp();
     brokers.network.block('host2', 'host1');
     const answer = brokers.produce(1, ['c']);
     await brokers.time.advance(10);

@@ -1,7 +1,7 @@
-import { BrokerScene, TOPIC } from '../../testing/broker-scene';
+import { BrokerFixture, TOPIC } from '../../testing/broker-fixture';
 
 it('a replica reports the epoch of its last record, not a later epoch without records', async () => {
-  const scene = new BrokerScene();
+  const scene = new BrokerFixture();
   await scene.start(1);
   scene.createTopic([1]);
   await scene.time.advance(100);

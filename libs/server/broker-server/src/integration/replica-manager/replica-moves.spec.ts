@@ -1,12 +1,12 @@
 import { NO_TIMESTAMP, ZERO_OFFSET } from '@milena/model';
 import { encodeBatch } from '@milena/record-batch';
-import { BrokerScene, TOPIC } from '../../testing/broker-scene';
+import { BrokerFixture, TOPIC } from '../../testing/broker-fixture';
 
 const PARTITION = { topic: TOPIC.name, partition: 0 };
 
 /** Starts one broker with two log directories and a non-empty topic in the first. */
-async function scene(config: Readonly<Record<string, string>> = {}): Promise<BrokerScene> {
-  const made = new BrokerScene({ directories: ['/data', '/b'], config });
+async function setUp(config: Readonly<Record<string, string>> = {}): Promise<BrokerFixture> {
+  const made = new BrokerFixture({ directories: ['/data', '/b'], config });
   await made.start(1);
   made.createTopic([1]);
   await made.time.advance(100);
@@ -14,12 +14,12 @@ async function scene(config: Readonly<Record<string, string>> = {}): Promise<Bro
   return made;
 }
 
-function place(from: BrokerScene, path: string): string {
-  return from.broker(1).server.context.logDirectories.place(PARTITION, path);
+function place(from: BrokerFixture, path: string): string {
+  return from.broker(1).server.context.logDirectories.alterReplicaLogDir(PARTITION, path);
 }
 
 /** Returns the partition's directories, with the ids removed from their names. */
-function folders(from: BrokerScene): readonly string[] {
+function folders(from: BrokerFixture): readonly string[] {
   const names = ['/data', '/b'].flatMap((path) =>
     from
       .disk(1)
@@ -31,7 +31,7 @@ function folders(from: BrokerScene): readonly string[] {
 
 describe('a replica move between log directories', () => {
   it('completes while the replica is written to, and is reported to the controller', async () => {
-    const broker = await scene({ 'replica.alter.log.dirs.io.max.bytes.per.second': '100' });
+    const broker = await setUp({ 'replica.alter.log.dirs.io.max.bytes.per.second': '100' });
     expect(place(broker, '/b')).toBe('NONE');
     const [, target] = broker.broker(1).server.context.logDirectories.describe();
     expect(target?.replicas).toEqual([
@@ -52,7 +52,7 @@ describe('a replica move between log directories', () => {
   });
 
   it('is cancelled when the original directory is requested before it completes', async () => {
-    const broker = await scene({ 'replica.alter.log.dirs.io.max.bytes.per.second': '10' });
+    const broker = await setUp({ 'replica.alter.log.dirs.io.max.bytes.per.second': '10' });
     place(broker, '/b');
     expect(place(broker, '/data')).toBe('NONE');
     await broker.time.advance(30_000);
@@ -61,7 +61,7 @@ describe('a replica move between log directories', () => {
   });
 
   it('out of a full directory proceeds while moves into it wait for free space', async () => {
-    const broker = await scene();
+    const broker = await setUp();
     const others = [1, 2, 3, 4].map((partition) => ({ topic: TOPIC.name, partition }));
     const state = { ...broker.partition, directories: [broker.directoryIds(1)[1]!] };
     broker.log.append(
@@ -80,14 +80,15 @@ describe('a replica move between log directories', () => {
     replicaManager.append({ acks: 1, timeoutMs: 1_000, entries }, () => undefined);
     broker.disk(1).space = (path) => ({ totalBytes: 2 ** 30, freeBytes: path === '/data' ? 0 : 2 ** 30 });
     await broker.time.advance(1_000);
-    for (const topicPartition of others) expect(logDirectories.place(topicPartition, '/data')).toBe('NONE');
+    for (const topicPartition of others)
+      expect(logDirectories.alterReplicaLogDir(topicPartition, '/data')).toBe('NONE');
     expect(place(broker, '/b')).toBe('NONE');
     await broker.time.advance(5_000);
     expect(folders(broker)).toEqual(expect.arrayContaining(['/b/events-0', '/data/events-4-future']));
   });
 
   it('is aborted when the target directory fails', async () => {
-    const broker = await scene();
+    const broker = await setUp();
     broker.disk(1).fail({ operation: 'pwrite', code: 'EIO', pathIncludes: '/b/' });
     place(broker, '/b');
     await broker.time.advance(1_000);
@@ -99,7 +100,7 @@ describe('a replica move between log directories', () => {
 
   it.each(['process', 'power'] as const)("loses no records, whenever the broker's %s fails", async (mode) => {
     for (let moment = 0; moment < 40; moment += 1) {
-      const broker = await scene({ 'log.flush.interval.messages': '1' });
+      const broker = await setUp({ 'log.flush.interval.messages': '1' });
       place(broker, '/b');
       const steps = { count: 0 };
       while (steps.count < moment) {

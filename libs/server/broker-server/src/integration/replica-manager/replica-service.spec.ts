@@ -2,11 +2,11 @@ import { replicaFetchRpc } from '@milena/cluster-protocol';
 import fc from 'fast-check';
 import { NO_EPOCH, offset } from '@milena/model';
 import type { ReplicaFetchPartition, ReplicaFetchRequest, ReplicaFetchResponse } from '@milena/replication';
-import { BrokerScene, testUuid, TOPIC } from '../../testing/broker-scene';
+import { BrokerFixture, testUuid, TOPIC } from '../../testing/broker-fixture';
 
 /** Starts broker 1 as the leader. The spec acts as its follower. */
 async function followed() {
-  const scene = new BrokerScene();
+  const scene = new BrokerFixture();
   await scene.start(1, 2);
   scene.createTopic([1, 2]);
   await scene.time.advance(100);
@@ -112,7 +112,7 @@ describe('an idle partition in a fetch session', () => {
 
 describe('a follower with nothing to fetch for a long time', () => {
   async function idle() {
-    const scene = new BrokerScene({ config: { 'replica.lag.time.max.ms': '4000' } });
+    const scene = new BrokerFixture({ config: { 'replica.lag.time.max.ms': '4000' } });
     await scene.start(1, 2);
     scene.createTopic([1, 2]);
     await scene.time.advance(20_000);

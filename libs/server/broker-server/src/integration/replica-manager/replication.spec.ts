@@ -1,11 +1,11 @@
-import { BrokerScene, TOPIC } from '../../testing/broker-scene';
+import { BrokerFixture, TOPIC } from '../../testing/broker-fixture';
 
 /** Starts three brokers that all replicate one topic, led by broker 1. */
 async function threeReplicas(
-  options: ConstructorParameters<typeof BrokerScene>[0] = {},
+  options: ConstructorParameters<typeof BrokerFixture>[0] = {},
   config: Record<string, string> = {},
 ) {
-  const scene = new BrokerScene(options);
+  const scene = new BrokerFixture(options);
   await scene.start(1, 2, 3);
   scene.createTopic([1, 2, 3], {}, config);
   await scene.time.advance(100);

@@ -1,5 +1,5 @@
 import { NO_EPOCH } from '@milena/model';
-import { BrokerScene, TOPIC } from '../../testing/broker-scene';
+import { BrokerFixture, TOPIC } from '../../testing/broker-fixture';
 
 const SEGMENT_BYTES = 1 << 20;
 /** A value of which ten fill a segment. */
@@ -10,24 +10,24 @@ const PARTITION = { topic: TOPIC.name, partition: 0 };
 const RETENTION_MS = 40_000;
 
 /** Starts two brokers that replicate one topic with small segments, led by broker 1. */
-async function twoReplicas(config: Record<string, string>): Promise<BrokerScene> {
-  const scene = new BrokerScene({ config: { 'log.retention.check.interval.ms': String(CHECK_MS) } });
+async function twoReplicas(config: Record<string, string>): Promise<BrokerFixture> {
+  const scene = new BrokerFixture({ config: { 'log.retention.check.interval.ms': String(CHECK_MS) } });
   await scene.start(1, 2);
   scene.createTopic([1, 2], {}, { 'segment.bytes': String(SEGMENT_BYTES), ...config });
   await scene.time.advance(100);
   return scene;
 }
 
-async function produce(scene: BrokerScene, count: number): Promise<void> {
+async function produce(scene: BrokerFixture, count: number): Promise<void> {
   for (let index = 0; index < count; index += 1) await scene.produced(1, [VALUE]);
 }
 
-function setRetentionBytes(scene: BrokerScene, value?: string): void {
+function setRetentionBytes(scene: BrokerFixture, value?: string): void {
   const key = { resourceType: 'TOPIC', resourceName: TOPIC.name, name: 'retention.bytes' } as const;
   scene.log.append([{ type: 'ConfigRecord', ...key, ...(value === undefined ? {} : { value }) }]);
 }
 
-function earliest(scene: BrokerScene, id: number): number | undefined {
+function earliest(scene: BrokerFixture, id: number): number | undefined {
   const query = { topicPartition: PARTITION, currentLeaderEpoch: NO_EPOCH, isolation: 'uncommitted' } as const;
   let offset: number | undefined;
   const { replicaManager } = scene.broker(id).server.context;

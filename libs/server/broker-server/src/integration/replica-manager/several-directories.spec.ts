@@ -1,11 +1,11 @@
 import type { Uuid } from '@milena/model';
-import { BrokerScene, testUuid, TOPIC } from '../../testing/broker-scene';
+import { BrokerFixture, testUuid, TOPIC } from '../../testing/broker-fixture';
 
 const DIRECTORIES = ['/data', '/b', '/c'];
 
 /** Starts brokers with three log directories. The first already holds a topic, so the next one goes to the second. */
-async function scene(brokers: readonly number[]): Promise<BrokerScene> {
-  const made = new BrokerScene({ directories: DIRECTORIES });
+async function setUp(brokers: readonly number[]): Promise<BrokerFixture> {
+  const made = new BrokerFixture({ directories: DIRECTORIES });
   await made.start(...brokers);
   createTopic(made, 'first', testUuid(60), brokers);
   made.createTopic(brokers);
@@ -13,7 +13,7 @@ async function scene(brokers: readonly number[]): Promise<BrokerScene> {
   return made;
 }
 
-function createTopic(into: BrokerScene, name: string, topicId: Uuid, replicas: readonly number[]): void {
+function createTopic(into: BrokerFixture, name: string, topicId: Uuid, replicas: readonly number[]): void {
   into.log.append([
     { type: 'TopicRecord', name, topicId },
     {
@@ -26,7 +26,7 @@ function createTopic(into: BrokerScene, name: string, topicId: Uuid, replicas: r
 }
 
 /** Returns the path and the topics of each log directory. A failed directory has no topics. */
-function described(from: BrokerScene, id: number) {
+function described(from: BrokerFixture, id: number) {
   const states = from.broker(id).server.context.logDirectories.describe();
   return states.map(({ path, space, replicas }) =>
     [path, ...(space === undefined ? ['failed'] : replicas.map(({ topicPartition }) => topicPartition.topic))].join(
@@ -37,7 +37,7 @@ function described(from: BrokerScene, id: number) {
 
 describe('a broker with several log directories', () => {
   it('places each replica in the directory with the fewest partitions, and notifies the controller', async () => {
-    const brokers = await scene([1]);
+    const brokers = await setUp([1]);
     createTopic(brokers, 'third', testUuid(61), [1]);
     createTopic(brokers, 'fourth', testUuid(62), [1]);
     await brokers.time.advance(1_000);
@@ -46,7 +46,7 @@ describe('a broker with several log directories', () => {
   });
 
   it('finds its replicas after a restart, and registers all its directories', async () => {
-    const brokers = await scene([1]);
+    const brokers = await setUp([1]);
     await brokers.produced(1, ['a']);
     await brokers.time.resolve(brokers.broker(1).server.stop(), 60_000);
     brokers.kill(1);
@@ -58,12 +58,12 @@ describe('a broker with several log directories', () => {
   });
 
   it('creates a new replica in the directory that an administrator requested in advance', async () => {
-    const brokers = await scene([1, 2]);
+    const brokers = await setUp([1, 2]);
     createTopic(brokers, 'moving', testUuid(61), [1]);
     await brokers.time.advance(100);
     const { logDirectories } = brokers.broker(2).server.context;
     const moving = { topic: 'moving', partition: 0 };
-    expect(logDirectories.place(moving, '/b')).toBe('REPLICA_NOT_AVAILABLE');
+    expect(logDirectories.alterReplicaLogDir(moving, '/b')).toBe('REPLICA_NOT_AVAILABLE');
     brokers.controller.reassign('moving', [2]);
     await brokers.time.advance(100);
     expect(described(brokers, 2)).toEqual(['/data first', '/b events moving', '/c']);
@@ -71,8 +71,8 @@ describe('a broker with several log directories', () => {
 });
 
 describe('a failed log directory on a broker with several', () => {
-  async function failing(): Promise<BrokerScene> {
-    const brokers = await scene([1, 2]);
+  async function failing(): Promise<BrokerFixture> {
+    const brokers = await setUp([1, 2]);
     expect((await brokers.produced(1, ['before'])).error).toBe('NONE');
     brokers.disk(1).fail({ operation: 'pwrite', code: 'EIO', pathIncludes: '/b/' });
     expect((await brokers.produced(1, ['refused'])).error).toBe('KAFKA_STORAGE_ERROR');
@@ -127,7 +127,7 @@ describe('a failed log directory on a broker with several', () => {
   });
 
   it("stops the broker if it holds the coordinators' state", async () => {
-    const brokers = new BrokerScene({ directories: DIRECTORIES });
+    const brokers = new BrokerFixture({ directories: DIRECTORIES });
     await brokers.start(1);
     brokers.createTopic([1]);
     await brokers.time.advance(100);

@@ -1,12 +1,12 @@
-import { bytesNow } from '@milena/bytes';
+import { materializeBytes } from '@milena/bytes';
 import { topicRecords } from '@milena/kafka-apis/testing';
 import { SHARE_VERSION_FEATURE, type MetadataRecord } from '@milena/metadata';
 import { failure, offset } from '@milena/model';
 import { batchesOf, decodeRecords } from '@milena/record-batch';
-import type { SharerFetch } from '@milena/share-coordinator';
+import type { ShareMemberFetch } from '@milena/share-coordinator';
 import type { AcknowledgementBatch } from '@milena/share-partitions';
-import { GroupScene } from '../../testing/group-scene';
-import { TOPIC, testUuid } from '../../testing/broker-scene';
+import { GroupCoordinatorFixture } from '../../testing/group-coordinator-fixture';
+import { TOPIC, testUuid } from '../../testing/broker-fixture';
 
 const PLACE = { topicId: TOPIC.id, partition: 0 };
 const CLIENT = { groupId: 'g', clientId: 'spec', clientHost: '/127.0.0.1' };
@@ -14,7 +14,7 @@ const OPEN = new AbortController().signal;
 const WANTED = { maxWaitMs: 500, minBytes: 1, maxBytes: 1_000_000, recordsMax: 2, batchSize: 2, isStrict: true };
 
 /** Three brokers, the first of which leads a topic with five records. */
-class ShareScene extends GroupScene {
+class ShareFixture extends GroupCoordinatorFixture {
   constructor() {
     super({ config: { 'share.coordinator.state.topic.num.partitions': '1' } });
   }
@@ -46,7 +46,7 @@ class ShareScene extends GroupScene {
   }
 
   /** Fetches as a member. Returns the acquired offset ranges with their delivery counts, or the error. */
-  async take(id: number, memberId: string, epoch: number, more: Partial<SharerFetch> = {}) {
+  async take(id: number, memberId: string, epoch: number, more: Partial<ShareMemberFetch> = {}) {
     const request = {
       ...WANTED,
       groupId: 'g',
@@ -76,7 +76,7 @@ class ShareScene extends GroupScene {
 const DLQ = { name: 'dlq.g', id: testUuid(60) };
 
 /** Adds a dead-letter topic with two partitions, led by brokers 2 and 3. */
-class LetterScene extends ShareScene {
+class DeadLetterFixture extends ShareFixture {
   async startLetters(config: Record<string, string> = {}): Promise<void> {
     await this.startShares();
     const resource = (type: 'GROUP' | 'TOPIC', name: string, configs: Record<string, string>): MetadataRecord[] =>
@@ -103,7 +103,7 @@ class LetterScene extends ShareScene {
     let records: Buffer = Buffer.alloc(0);
     this.broker(2).server.context.replicaManager.fetch(
       { maxWaitMs: 0, minBytes: 0, maxBytes: 1 << 20, isolation: 'uncommitted', entries },
-      ([outcome]) => (records = bytesNow(outcome?.records ?? records)),
+      ([outcome]) => (records = materializeBytes(outcome?.records ?? records)),
     );
     return [...batchesOf(records)].flatMap(({ bytes }) =>
       decodeRecords(bytes).map(({ key, value, headers }) => ({
@@ -118,7 +118,7 @@ const accept = (firstOffset: number, lastOffset: number) => ({ firstOffset, last
 
 describe('a share group', () => {
   test('resumes from the accepted records after a leader change, and never gives a record to two members at once', async () => {
-    const brokers = new ShareScene();
+    const brokers = new ShareFixture();
     await brokers.startShares();
     expect(await brokers.join('m')).toMatchObject({ error: 'NONE', assigned: new Map([[TOPIC.id, new Set([0])]]) });
     await brokers.join('n');
@@ -140,7 +140,7 @@ describe('a share group', () => {
   });
 
   test('reloads its state when the leader learns in one step that another broker has led in between', async () => {
-    const brokers = new ShareScene();
+    const brokers = new ShareFixture();
     await brokers.startShares();
     await brokers.join('m');
     expect(await brokers.take(1, 'm', 0)).toEqual([[0, 1, 1]]);
@@ -155,7 +155,7 @@ describe('a share group', () => {
   });
 
   test('delivers no record before its first start offset is persisted', async () => {
-    const brokers = new ShareScene();
+    const brokers = new ShareFixture();
     await brokers.startShares();
     await brokers.join('m');
     const persister = brokers.shares(1).states.anywhere;
@@ -172,7 +172,7 @@ describe('a share group', () => {
   });
 
   test('backs off when the share coordinator rejects the read of its state', async () => {
-    const brokers = new ShareScene();
+    const brokers = new ShareFixture();
     await brokers.startShares();
     await brokers.join('m');
     const persister = brokers.shares(1).states.anywhere;
@@ -186,7 +186,7 @@ describe('a share group', () => {
   });
 
   test('acquires no records for a member that is no longer authorized to read a partition in its session', async () => {
-    const brokers = new ShareScene();
+    const brokers = new ShareFixture();
     await brokers.startShares();
     await brokers.join('m');
     expect(await brokers.take(1, 'm', 0)).toEqual([[0, 1, 1]]);
@@ -195,7 +195,7 @@ describe('a share group', () => {
   });
 
   test('redelivers records to another member when a session is closed or the acquisition locks expire', async () => {
-    const brokers = new ShareScene();
+    const brokers = new ShareFixture();
     await brokers.startShares();
     await brokers.join('m');
     expect(await brokers.take(1, 'm', 0)).toEqual([[0, 1, 1]]);
@@ -210,7 +210,7 @@ describe('a share group', () => {
   });
 
   test('redelivers at the record lock limit, after a lock timeout and after a leader change', async () => {
-    const brokers = new ShareScene();
+    const brokers = new ShareFixture();
     await brokers.startShares();
     const name = 'share.partition.max.record.locks';
     brokers.log.append([{ type: 'ConfigRecord', resourceType: 'GROUP', resourceName: 'g', name, value: '100' }]);
@@ -229,7 +229,7 @@ describe('a share group', () => {
   });
 
   test('acquires no records for a fetch with MaxBytes 0', async () => {
-    const brokers = new ShareScene();
+    const brokers = new ShareFixture();
     await brokers.startShares();
     await brokers.join('m');
     expect(await brokers.take(1, 'm', 0)).toEqual([[0, 1, 1]]);
@@ -238,7 +238,7 @@ describe('a share group', () => {
   });
 
   test("redelivers records to another member at once when a member's connection closes", async () => {
-    const brokers = new ShareScene();
+    const brokers = new ShareFixture();
     await brokers.startShares();
     await brokers.join('m');
     const connection = new AbortController();
@@ -260,7 +260,7 @@ describe('records that a share group cannot deliver', () => {
   ];
 
   test('are written to the dead-letter topic with their contents if copying is enabled', async () => {
-    const brokers = new LetterScene();
+    const brokers = new DeadLetterFixture();
     await brokers.startLetters({ 'errors.deadletterqueue.copy.record.enable': 'true' });
     expect(await brokers.take(1, 'm', 0)).toEqual([[0, 1, 1]]);
     expect(await brokers.say(1, 'm', 1, accept(0, 0), reject(1, 1))).toBe('NONE');
@@ -268,7 +268,7 @@ describe('records that a share group cannot deliver', () => {
   });
 
   test('are written to the dead-letter topic with only their position by default', async () => {
-    const brokers = new LetterScene();
+    const brokers = new DeadLetterFixture();
     await brokers.startLetters();
     await brokers.take(1, 'm', 0);
     await brokers.say(1, 'm', 1, reject(0, 1));
@@ -276,7 +276,7 @@ describe('records that a share group cannot deliver', () => {
   });
 
   test('are archived without a dead-letter record if the topic does not accept dead letters', async () => {
-    const brokers = new LetterScene();
+    const brokers = new DeadLetterFixture();
     await brokers.startLetters({ 'errors.deadletterqueue.topic.name': TOPIC.name });
     await brokers.take(1, 'm', 0);
     expect(await brokers.say(1, 'm', 1, reject(0, 1))).toBe('NONE');

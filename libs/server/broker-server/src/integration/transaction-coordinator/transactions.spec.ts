@@ -1,14 +1,14 @@
-import { ID, TransactionScene } from '../../testing/transaction-scene';
+import { ID, TransactionCoordinatorFixture } from '../../testing/transaction-coordinator-fixture';
 
-async function scene(...ids: readonly number[]): Promise<TransactionScene> {
-  const made = new TransactionScene();
+async function setUp(...ids: readonly number[]): Promise<TransactionCoordinatorFixture> {
+  const made = new TransactionCoordinatorFixture();
   await made.startTransactions(...ids);
   return made;
 }
 
 /** Starts three brokers and a producer. The partition leader is not the transaction coordinator. */
 async function ledElsewhere() {
-  const brokers = await scene(1, 2, 3);
+  const brokers = await setUp(1, 2, 3);
   const coordinator = brokers.transactionCoordinatorId;
   const [leader = 0] = [1, 2, 3].filter((id) => id !== coordinator);
   brokers.changePartition({ leader });
@@ -19,7 +19,7 @@ async function ledElsewhere() {
 
 describe('a transaction', () => {
   test('is read completely once it is committed, and never when it is aborted', async () => {
-    const brokers = await scene(1);
+    const brokers = await setUp(1);
     const first = await brokers.initialize();
     expect(await brokers.write(1, 'a', first)).toMatchObject({ error: 'NONE', baseOffset: 0 });
     await brokers.write(1, 'b', { ...first, sequence: 1 });
@@ -39,7 +39,7 @@ describe('a transaction', () => {
   });
 
   test('commits the offsets of a group atomically', async () => {
-    const brokers = await scene(1, 2, 3);
+    const brokers = await setUp(1, 2, 3);
     await brokers.commit(brokers.coordinatorId, { groupId: 'g', offset: 1 });
     const producer = await brokers.initialize();
     expect(await brokers.commitInTransaction(5, producer)).toBe('NONE');
@@ -59,7 +59,7 @@ describe('a transaction', () => {
   });
 
   test('may begin while the markers of the previous one are in flight', async () => {
-    const brokers = await scene(1, 2, 3);
+    const brokers = await setUp(1, 2, 3);
     const [leader = 0] = [1, 2, 3].filter((id) => id !== brokers.transactionCoordinatorId);
     brokers.changePartition({ leader });
     await brokers.time.advance(1_000);
@@ -106,7 +106,7 @@ describe('a transaction', () => {
   });
 
   test('is aborted when another producer takes over, and the previous producer is fenced', async () => {
-    const brokers = await scene(1);
+    const brokers = await setUp(1);
     const former = await brokers.initialize();
     await brokers.write(1, 'a', former);
     const latter = await brokers.initialize();
@@ -118,7 +118,7 @@ describe('a transaction', () => {
   });
 
   test('does not hang: late records do not open one, and one that times out is aborted', async () => {
-    const brokers = await scene(1);
+    const brokers = await setUp(1);
     const old = await brokers.initialize();
     const add = { transactionalId: ID, partitions: [{ topic: 'events', partitions: [0] }], verifyOnly: false };
     await brokers.time.resolve(brokers.transactions(1).addPartitions({ ...add, ...old }));
@@ -140,7 +140,7 @@ describe('a transaction', () => {
   });
 
   test('cannot write to a partition that was not added to it, where no marker would ever end it', async () => {
-    const brokers = await scene(1);
+    const brokers = await setUp(1);
     const producer = await brokers.initialize();
     const partitions = [{ topic: 'events', partitions: [0, 99] }];
     const add = { transactionalId: ID, partitions, verifyOnly: false, ...producer };

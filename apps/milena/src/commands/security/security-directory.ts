@@ -1,0 +1,127 @@
+import { chmodSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { propertiesText, STANDARD_AUTHORIZER } from '@milena/config';
+import { roleUri, type ServiceRole } from '@milena/security';
+import { issueCertificate, makeAuthority } from '@milena/tls';
+import { clientSecurity } from '../../kafka/client-security';
+import { DEFAULT_MECHANISM, bootstrapScramRecord, newPassword, salted, SCRAM_MECHANISMS } from './credentials';
+
+const CA_VALIDITY_DAYS = 3_650;
+/**
+ * Maximum SASL session lifetime (`connections.max.reauth.ms`): a deleted user loses its open connections within this
+ * time.
+ */
+const SASL_SESSION_LIFETIME_MS = 3_600_000;
+
+/** Loopback names that are added to every node certificate. */
+export const LOOPBACK_HOSTS = ['localhost', '127.0.0.1'];
+
+/**
+ * A directory with a cluster's CA, the certificates it has issued and the admin client configs. Only the owner can read
+ * it.
+ */
+export class SecurityDirectory {
+  constructor(private readonly folder: string) {}
+
+  get isMade(): boolean {
+    return existsSync(this.path('admin.properties'));
+  }
+
+  path(name: string): string {
+    return resolve(this.folder, name);
+  }
+
+  /** Replaces a file atomically, because a running server reloads it. */
+  write(name: string, content: string | Readonly<Record<string, string>>): void {
+    const temporary = this.path(`${name}.new`);
+    // The mode applies only to a file that is created.
+    rmSync(temporary, { force: true });
+    writeFileSync(temporary, typeof content === 'string' ? content : propertiesText(content), {
+      mode: 0o600,
+      flag: 'wx',
+    });
+    renameSync(temporary, this.path(name));
+  }
+
+  /** Creates the CA, the operator certificate and the client configs. Resolves to the generated password of `admin`. */
+  async make(): Promise<string> {
+    mkdirSync(this.folder, { recursive: true });
+    chmodSync(this.folder, 0o700);
+    const { key, certificate } = await makeAuthority({
+      name: `Milena ${newPassword().slice(0, 8)}`,
+      days: CA_VALIDITY_DAYS,
+    });
+    this.write('ca.key', key);
+    this.write('ca.crt', certificate);
+    await this.issue('operator', { roles: ['operator'] });
+    this.write('operator.properties', { 'security.protocol': 'SSL', ...this.#trust(), ...this.#own('operator') });
+    const password = newPassword();
+    const login = { 'security.protocol': 'SASL_SSL', 'sasl.mechanism': DEFAULT_MECHANISM };
+    const jaas = `org.apache.kafka.common.security.scram.ScramLoginModule required username="admin" password="${password}";`;
+    const librdkafka = {
+      ...login,
+      'ssl.ca.location': this.path('ca.crt'),
+      'sasl.username': 'admin',
+      'sasl.password': password,
+    };
+    this.write(
+      'admin.kcat.conf',
+      Object.entries(librdkafka)
+        .map((entry) => `${entry.join('=')}\n`)
+        .join(''),
+    );
+    this.write('admin.properties', { ...login, ...this.#trust(), 'sasl.jaas.config': jaas });
+    return password;
+  }
+
+  /** Issues a certificate and writes it, with its private key, to `<name>.pem`. */
+  async issue(
+    name: string,
+    { roles, hosts = [], days = 365 }: { roles: readonly ServiceRole[]; hosts?: readonly string[]; days?: number },
+  ): Promise<void> {
+    const authority = {
+      key: readFileSync(this.path('ca.key'), 'utf8'),
+      certificate: readFileSync(this.path('ca.crt'), 'utf8'),
+    };
+    const { key, certificate } = await issueCertificate(authority, { name, days, hosts, uris: roles.map(roleUri) });
+    this.write(`${name}.pem`, `${key}${certificate}`);
+  }
+
+  /** Returns the bootstrap metadata records that create the admin user in a new cluster. */
+  adminRecords(): readonly Buffer[] {
+    const { sasl } = clientSecurity({ commandConfig: this.path('admin.properties') });
+    if (sasl === undefined) return [];
+    const mechanism = SCRAM_MECHANISMS.find((each) => each === sasl.mechanism) ?? DEFAULT_MECHANISM;
+    return [bootstrapScramRecord(sasl.username, mechanism, salted(mechanism, sasl.password))];
+  }
+
+  /**
+   * Returns the config that secures all listeners of the node that uses `<name>.pem`. `clients` is its client
+   * listener's name.
+   */
+  serverKeys({ name, clients }: { readonly name: string; readonly clients: string }): Record<string, string> {
+    const listeners = `${clients}:SASL_SSL,INTERNAL:SSL,CONTROLLER:SSL,GRPC:SASL_SSL,HTTP:SASL_SSL,ZOOKEEPER:SSL,MONITOR:SSL`;
+    return {
+      'listener.security.protocol.map': listeners,
+      ...this.#own(name),
+      ...this.#trust(),
+      'ssl.principal.mapping.rules': 'RULE:^CN=([^,]*)$/$1/,DEFAULT',
+      'listener.name.grpc.ssl.client.auth': 'requested',
+      'listener.name.http.ssl.client.auth': 'requested',
+      'listener.name.zookeeper.ssl.client.auth': 'required',
+      'sasl.enabled.mechanisms': [...SCRAM_MECHANISMS, 'PLAIN'].join(),
+      'connections.max.reauth.ms': `${SASL_SESSION_LIFETIME_MS}`,
+      'authorizer.class.name': STANDARD_AUTHORIZER,
+      'super.users': 'User:admin',
+      'audit.log.file': this.path(`${name}.audit`),
+    };
+  }
+
+  #own(name: string): Record<string, string> {
+    return { 'ssl.keystore.type': 'PEM', 'ssl.keystore.location': this.path(`${name}.pem`) };
+  }
+
+  #trust(): Record<string, string> {
+    return { 'ssl.truststore.type': 'PEM', 'ssl.truststore.location': this.path('ca.crt') };
+  }
+}

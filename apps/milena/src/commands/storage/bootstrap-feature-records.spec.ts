@@ -1,0 +1,29 @@
+import { decodeMetadataRecord } from '@milena/metadata';
+import { bootstrapFeatureRecords } from './bootstrap-feature-records';
+
+const records = (features: readonly string[], release?: string) =>
+  bootstrapFeatureRecords(features, release).map((value) => decodeMetadataRecord(value));
+
+describe('the features of a new cluster', () => {
+  it('are not written if none is given, so the first controller uses the highest levels', () => {
+    expect(records([])).toEqual([]);
+  });
+
+  it('are all written if one is given, so the levels do not depend on the version that reads the log', () => {
+    const level = { type: 'FeatureLevelRecord', name: 'metadata.version', featureLevel: 27 };
+    expect(records(['metadata.version=27'])).toContainEqual(level);
+    expect(records([], '4.1')).toContainEqual(level);
+    expect(records([], '4.1')).toHaveLength(records(['metadata.version=27']).length);
+  });
+
+  it.each([
+    [['metadata.version=1'], undefined, /level 1 of metadata\.version is not supported/],
+    [['nothing=1'], undefined, /unknown feature; supported features are metadata\.version/],
+    [['kraft.version=0'], undefined, /level 0 of kraft\.version/],
+    [['metadata.version=27'], '4.1', /cannot be combined with --release-version/],
+    [[], '2.8', /must be one of .*4\.1/],
+    [[], '4.0-IV0', /level 22 of metadata\.version/],
+  ])('%p with release %p are rejected', (features, release, problem) => {
+    expect(() => records(features, release)).toThrow(problem);
+  });
+});

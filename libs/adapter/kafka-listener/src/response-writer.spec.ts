@@ -1,0 +1,135 @@
+import type { Socket } from 'node:net';
+import type { LazyBytes } from '@milena/bytes';
+import { ScriptedPeer } from '@milena/platform/testing';
+import { ResponseWriter } from './response-writer';
+import { FrameBufferPool } from './frame-buffer-pool';
+import { SendScheduler } from './send-scheduler';
+
+const MIB = 1024 * 1024;
+
+/** Lazily read text whose letters vary by position. Counts the bytes that were read. */
+class LateText implements LazyBytes {
+  readBytes = 0;
+
+  constructor(readonly length: number) {}
+
+  read(target: Buffer, position: number): void {
+    this.readBytes += target.length;
+    for (let at = 0; at < target.length; at += 1) target[at] = 97 + ((position + at) % 23);
+  }
+
+  get text(): string {
+    const bytes = Buffer.alloc(this.length);
+    this.read(bytes, 0);
+    return bytes.toString();
+  }
+}
+
+class HastyBuffers extends FrameBufferPool {
+  override lend(size: number): Buffer {
+    const buffer = super.lend(size);
+    super.recycle(buffer);
+    return buffer;
+  }
+
+  override recycle(): void {}
+}
+
+function scene(buffers = new FrameBufferPool(), turns = new SendScheduler(() => 0)) {
+  const events = { sent: 0, taken: 0, broken: [] as unknown[] };
+  const peer = new ScriptedPeer({ requests: [], reads: [0], highWaterMarkBytes: 1 });
+  const output = new ResponseWriter(
+    peer.socket as unknown as Socket,
+    { buffers, turns },
+    {
+      onSent: (bytes) => (events.sent += bytes),
+      onDrained: () => (events.taken += 1),
+      onReadFailed: (error) => events.broken.push(error),
+    },
+  );
+  return { buffers, events, peer, output };
+}
+
+const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
+
+describe('the response writer', () => {
+  it('reads lazy parts as the client reads, so a client that does not read holds one chunk', async () => {
+    const { buffers, peer, output } = scene();
+    const late = new LateText(50 * MIB);
+    output.send([Buffer.from('<'), late, Buffer.from('>')]);
+    await turn();
+    expect(late.readBytes).toBeLessThan(MIB);
+    expect(buffers.lentBytes).toBeLessThan(MIB);
+    peer.takeNext();
+    await turn();
+    expect(late.readBytes).toBeLessThan(MIB);
+  });
+
+  it('delivers lazy and plain parts complete and in order, and returns all buffers', async () => {
+    const { buffers, events, peer, output } = scene();
+    const late = [300_000, 1, 131_072].map((length) => new LateText(length));
+    output.send([Buffer.from('first '), ...late, Buffer.from(' last')]);
+    output.send(Buffer.from('small'));
+    output.send([Buffer.alloc(0), Buffer.alloc(200_000, 'x')]);
+    do await turn();
+    while (peer.takeNext());
+    expect(peer.responses()).toEqual([
+      `first ${late.map(({ text }) => text).join('')} last`,
+      'small',
+      'x'.repeat(200_000),
+    ]);
+    expect(buffers.lentBytes).toBe(0);
+    expect(events.taken).toBe(1);
+  });
+
+  it.each([
+    ['are not mixed with those of another who reads at the same time', new FrameBufferPool(), true],
+    ['planted: are, when a buffer is given back too early', new HastyBuffers(), false],
+  ])('%s', async (_, buffers, areWhole) => {
+    const clients = ['a', 'b'].map((letter) => ({ ...scene(buffers), text: letter.repeat(MIB) }));
+    for (const { output, text } of clients) output.send(Buffer.from(text));
+    do await turn();
+    while (clients.filter(({ peer }) => peer.takeNext()).length > 0);
+    expect(clients.every(({ peer, text }) => peer.responses()[0] === text)).toBe(areWhole);
+  });
+
+  it('uses small chunks when many clients do not read', async () => {
+    const buffers = new FrameBufferPool();
+    for (let client = 0; client < 2000; client += 1) scene(buffers).output.send([new LateText(MIB)]);
+    await turn();
+    expect(buffers.lentBytes).toBeLessThan(100 * MIB);
+  });
+
+  it('sends in time slices, so hundreds of large responses do not delay a small one', async () => {
+    const buffers = new FrameBufferPool();
+    const large: ReturnType<typeof scene>[] = [];
+    const sentBytes = (): number => large.reduce((sum, { events }) => sum + events.sent, 0);
+    // Sending 1 MiB takes 1 ms on this clock.
+    const turns = new SendScheduler(() => sentBytes() / MIB);
+    for (let client = 0; client < 100; client += 1) large.push(scene(buffers, turns));
+    for (const { output } of large) output.send([new LateText(200_000)]);
+    const small = scene(buffers, turns);
+    small.output.send(Buffer.from('little'));
+    await new Promise<void>((resolve) => process.nextTick(resolve));
+    expect(small.events.sent).toBe(10);
+    for (let before = 0; sentBytes() > before; await turn()) {
+      expect(sentBytes() - before).toBeLessThan(3 * MIB);
+      before = sentBytes();
+    }
+    expect(Math.min(...large.map(({ events }) => events.sent))).toBeGreaterThan(0);
+  });
+
+  it('fails at the first lazy part that can no longer be read', async () => {
+    const { buffers, events, output } = scene();
+    const gone: LazyBytes = {
+      length: 10,
+      read() {
+        throw new Error('deleted');
+      },
+    };
+    output.send([Buffer.from('half'), gone]);
+    await turn();
+    expect(events).toMatchObject({ sent: 0, broken: [new Error('deleted')] });
+    expect([buffers.lentBytes, output.backlogBytes]).toEqual([0, 0]);
+  });
+});

@@ -1,0 +1,172 @@
+import type { Socket } from 'node:net';
+import type { LazyBytes } from '@milena/bytes';
+import { invariant } from '@milena/model';
+import type { FrameBufferPool } from './frame-buffer-pool';
+import type { ResponseFrame } from './kafka-connection';
+import type { SendScheduler } from './send-scheduler';
+
+/** Bytes written to a socket at a time. This is all the memory that a client which does not read can hold. */
+const CHUNK_BYTES = 128 * 1024;
+/**
+ * Chunks grow to `bytes` for a client that keeps reading, which saves 25 % CPU, while all chunks total less than
+ * `bytesMax`.
+ */
+const LARGE_CHUNKS = { bytes: 1024 * 1024, bytesMax: 8 * 1024 * 1024 } as const;
+/** Once the chunks of all connections total this many bytes, further chunks are small. */
+const CHUNKS_BYTES_MAX = 64 * 1024 * 1024;
+const SMALL_CHUNK_BYTES = 16 * 1024;
+
+/** The buffer pool and send scheduler that all connections of a listener share for their responses. */
+export interface SharedResponseResources {
+  readonly buffers: FrameBufferPool;
+  readonly turns: SendScheduler;
+}
+
+/** Events that an `ResponseWriter` reports to its connection. */
+export interface ResponseWriterEvents {
+  /** Called after `bytes` bytes have been written to the socket. */
+  onSent(bytes: number): void;
+  /** Called when all queued responses have been passed to the operating system. */
+  onDrained(): void;
+  /** Called when a lazily read part of a response can no longer be read. The connection must then be closed. */
+  onReadFailed(error: unknown): void;
+}
+
+/**
+ * The ordered queue of responses to one client. Responses are copied into chunks, and the socket holds one chunk at a
+ * time. Lazy parts (`LazyBytes`) are read only when their chunk is written. Responses queued in the same tick share one
+ * chunk if they fit.
+ */
+export class ResponseWriter {
+  readonly #socket: Socket;
+  readonly #buffers: FrameBufferPool;
+  readonly #turns: SendScheduler;
+  readonly #events: ResponseWriterEvents;
+  readonly #waiting: (Buffer | LazyBytes)[] = [];
+  #waitingBytes = 0;
+  /** Bytes of the first queued part that have already been sent. */
+  #sentOfFirst = 0;
+  #writtenBytes = 0;
+  #isScheduled = false;
+  /** The chunk that the socket has not yet passed to the operating system. */
+  #inFlight: { readonly buffer: Buffer } | undefined;
+  #isEnding = false;
+
+  constructor(socket: Socket, { buffers, turns }: SharedResponseResources, events: ResponseWriterEvents) {
+    this.#socket = socket;
+    this.#buffers = buffers;
+    this.#turns = turns;
+    this.#events = events;
+  }
+
+  /** Response bytes that are queued here or buffered in the socket. */
+  get backlogBytes(): number {
+    return this.#waitingBytes + this.#socket.writableLength;
+  }
+
+  send(answer: ResponseFrame): void {
+    const parts = Buffer.isBuffer(answer) ? [answer] : answer;
+    let length = 0;
+    for (const part of parts) length += part.length;
+    const prefix = Buffer.allocUnsafe(4);
+    prefix.writeInt32BE(length);
+    this.#waiting.push(prefix, ...parts);
+    this.#waitingBytes += length + 4;
+    this.#flushSoon();
+  }
+
+  /**
+   * Writes as much as the socket accepts now. Small responses are written immediately, large ones when `SendScheduler`
+   * allows.
+   */
+  flush(): void {
+    while (this.#waitingBytes > 0 && this.#inFlight === undefined && this.#socket.writable) {
+      const isSmall = this.#waitingBytes <= SMALL_CHUNK_BYTES;
+      if (!isSmall && !this.#turns.maySend(this)) return;
+      const piece = this.#nextChunk();
+      if (piece === undefined) return;
+      this.#write(piece);
+    }
+    if (this.#waitingBytes > 0) return;
+    if (this.#isEnding) this.#socket.destroySoon();
+    if (this.#inFlight === undefined) this.#events.onDrained();
+  }
+
+  /** Closes the socket after all queued responses have been sent. */
+  end(): void {
+    this.#isEnding = true;
+    this.flush();
+  }
+
+  /** Discards the unsent responses after the socket has closed. */
+  abandon(): void {
+    this.#waiting.length = 0;
+    this.#waitingBytes = 0;
+    this.#release();
+  }
+
+  #flushSoon(): void {
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    process.nextTick(() => {
+      this.#isScheduled = false;
+      this.flush();
+    });
+  }
+
+  #chunkBytesMax(): number {
+    const { lentBytes } = this.#buffers;
+    if (lentBytes < LARGE_CHUNKS.bytesMax && this.#writtenBytes >= LARGE_CHUNKS.bytes) return LARGE_CHUNKS.bytes;
+    return lentBytes < CHUNKS_BYTES_MAX ? CHUNK_BYTES : SMALL_CHUNK_BYTES;
+  }
+
+  #nextChunk(): Buffer | undefined {
+    const length = Math.min(this.#chunkBytesMax(), this.#waitingBytes);
+    this.#writtenBytes += length;
+    const buffer = this.#buffers.lend(length);
+    this.#inFlight = { buffer };
+    const piece = buffer.subarray(0, length);
+    try {
+      this.#fill(piece);
+      return piece;
+    } catch (error) {
+      this.abandon();
+      this.#events.onReadFailed(error);
+      return undefined;
+    }
+  }
+
+  #fill(piece: Buffer): void {
+    for (let at = 0; at < piece.length;) {
+      const first = this.#waiting[0];
+      invariant(first !== undefined, 'the queued parts contain as many bytes as were counted');
+      const from = this.#sentOfFirst;
+      const count = Math.min(first.length - from, piece.length - at);
+      if (Buffer.isBuffer(first)) first.copy(piece, at, from, from + count);
+      else first.read(piece.subarray(at, at + count), from);
+      at += count;
+      this.#sentOfFirst += count;
+      if (this.#sentOfFirst < first.length) break;
+      this.#waiting.shift();
+      this.#sentOfFirst = 0;
+    }
+    this.#waitingBytes -= piece.length;
+  }
+
+  #write(piece: Buffer): void {
+    const written = this.#inFlight;
+    this.#socket.write(piece, () => {
+      if (this.#inFlight !== written) return;
+      this.#release();
+      this.flush();
+    });
+    this.#events.onSent(piece.length);
+    // The kernel accepted the entire chunk, so the next chunk can reuse the buffer while it is still in the CPU cache.
+    if (this.#socket.writableLength === 0) this.#release();
+  }
+
+  #release(): void {
+    if (this.#inFlight !== undefined) this.#buffers.recycle(this.#inFlight.buffer);
+    this.#inFlight = undefined;
+  }
+}

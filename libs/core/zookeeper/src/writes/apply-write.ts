@@ -1,0 +1,87 @@
+import { ByteReader, MalformedInput } from '@milena/bytes';
+import { operationOf } from '../protocol/operation';
+import type { Reply, StepResult } from '../protocol/reply';
+import type { RequestOf, ZookeeperRequest } from '../protocol/request';
+import { readRequest, readRequestHeader } from '../protocol/request-reader';
+import { decideSetAcl, decideStep, type StepContext } from './decide-step';
+import type { ZnodeDraft } from './znode-draft';
+
+/** A parsed write request. `request` is undefined if the body is malformed. */
+export interface ParsedWrite {
+  readonly xid: number;
+  readonly request: ZookeeperRequest | undefined;
+}
+
+/** Parses a write packet. Its header has already been validated. */
+export function parseWrite(packet: Buffer): ParsedWrite {
+  const reader = new ByteReader(packet);
+  const { xid, operationId } = readRequestHeader(reader);
+  const operation = operationOf(operationId);
+  try {
+    return { xid, request: operation === undefined ? undefined : readRequest(operation, reader) };
+  } catch (error) {
+    if (error instanceof MalformedInput) return { xid, request: undefined };
+    throw error;
+  }
+}
+
+/** Applies a write request to the draft and returns the reply. A failed request changes nothing. */
+export function applyWrite(draft: ZnodeDraft, request: ParsedWrite['request'], context: StepContext): Reply {
+  if (request === undefined) return { kind: 'error', error: 'MarshallingError' };
+  switch (request.operation) {
+    case 'create':
+    case 'create2':
+    case 'createContainer':
+    case 'createTtl':
+    case 'delete':
+    case 'setData':
+      return replyOf(draft, decideStep(draft, request, context));
+    case 'setAcl':
+      return replyOf(draft, decideSetAcl(draft, request, context));
+    case 'multi':
+      return applyMulti(draft, request, context);
+    default:
+      return { kind: 'error', error: 'Unimplemented' };
+  }
+}
+
+function replyOf(draft: ZnodeDraft, result: ReturnType<typeof decideStep> | ReturnType<typeof decideSetAcl>): Reply {
+  switch (result.step) {
+    case 'create':
+      return { kind: 'path', path: result.path };
+    case 'create2':
+      return { kind: 'created', path: result.path, stat: result.stat };
+    case 'setData':
+    case 'setAcl':
+      return { kind: 'stat', stat: result.stat };
+    case 'error':
+      draft.abort();
+      return { kind: 'error', error: result.error === 'none' ? 'SystemError' : result.error };
+    default:
+      return { kind: 'nothing' };
+  }
+}
+
+/**
+ * Applies a multi atomically. The first failed step reports its error, earlier steps report "no error", and later ones
+ * RuntimeInconsistency. The reply header reports success either way.
+ */
+function applyMulti(draft: ZnodeDraft, { steps }: RequestOf<'multi'>, context: StepContext): Reply {
+  const results: StepResult[] = [];
+  for (const step of steps) {
+    const result = decideStep(draft, step, context);
+    results.push(result);
+    if (result.step !== 'error') continue;
+    draft.abort();
+    return { kind: 'results', results: failedSteps(steps.length, results) };
+  }
+  return { kind: 'results', results };
+}
+
+function failedSteps(count: number, decided: readonly StepResult[]): readonly StepResult[] {
+  const culprit = decided.length - 1;
+  return Array.from({ length: count }, (_, index): StepResult => {
+    if (index < culprit) return { step: 'error', error: 'none' };
+    return index === culprit ? (decided[index] as StepResult) : { step: 'error', error: 'RuntimeInconsistency' };
+  });
+}

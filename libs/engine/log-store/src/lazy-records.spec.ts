@@ -1,0 +1,64 @@
+import { materializeBytes } from '@milena/bytes';
+import fc from 'fast-check';
+import { at, batch, fill, open, valueOf } from './testing/log-fixture';
+import type { PartitionLog } from './partition-log';
+
+const whole = { maxBytes: 10_000, minOneBatch: true };
+
+function filled(): PartitionLog {
+  const log = open();
+  for (let index = 0; index < 60; index += 1) valueOf(log.appendAsLeader(batch(1 + (index % 7)), 0));
+  return log;
+}
+
+describe('records that are read lazily', () => {
+  it('equal the result of an immediate read, for any range', () => {
+    const log = filled();
+    const anyOffset = fc.integer({ min: 0, max: log.logEndOffset }).map(at);
+    fc.assert(
+      fc.property(
+        anyOffset,
+        anyOffset,
+        fc.integer({ max: 2000, min: 0 }),
+        fc.boolean(),
+        (from, upTo, maxBytes, one) => {
+          const read = { from, upTo, maxBytes, minOneBatch: one };
+          const { records, upTo: end } = valueOf(log.locate(read, 0));
+          const expected = valueOf(log.read(read));
+          expect(materializeBytes(records).equals(expected.records)).toBe(true);
+          expect(end).toBeGreaterThanOrEqual(expected.nextOffset);
+        },
+      ),
+      { seed: 22, numRuns: 500 },
+    );
+  });
+
+  it('are read immediately when they are small', () => {
+    const log = filled();
+    const read = { from: at(0), upTo: log.logEndOffset, ...whole };
+    expect([0, 1000].map((readNowMax) => Buffer.isBuffer(valueOf(log.locate(read, readNowMax)).records))).toEqual([
+      false,
+      true,
+    ]);
+  });
+
+  it('remain readable while the log grows and rolls', () => {
+    const log = filled();
+    const read = { from: log.logStartOffset, upTo: log.logEndOffset, ...whole };
+    const [located, expected] = [valueOf(log.locate(read, 0)).records, valueOf(log.read(read)).records];
+    fill(log, 100);
+    expect(materializeBytes(located).equals(expected)).toBe(true);
+  });
+
+  it.each([
+    ['truncated', (log: PartitionLog) => void log.truncateTo(at(2))],
+    ['deleted', (log: PartitionLog) => void log.deleteRecordsBefore(log.logEndOffset)],
+    ['replaced', (log: PartitionLog) => log.truncateFullyAndStartAt(at(0))],
+  ])('never return other records after the log was %s', (_, change) => {
+    const log = filled();
+    const { records: located } = valueOf(log.locate({ from: at(0), upTo: log.logEndOffset, ...whole }, 0));
+    change(log);
+    fill(log, 60);
+    expect(() => materializeBytes(located)).toThrow('ESTALE');
+  });
+});

@@ -1,0 +1,14 @@
+/** Bytes of known length that are read only when needed, such as records that are still in the log. */
+export interface LazyBytes {
+  readonly length: number;
+  /** Fills `target` with the bytes from `position` on. Throws if they no longer exist or cannot be read. */
+  read(target: Buffer, position: number): void;
+}
+
+/** Returns the bytes as a Buffer, reading them now if they are `LazyBytes`. */
+export function materializeBytes(bytes: Buffer | LazyBytes): Buffer {
+  if (Buffer.isBuffer(bytes)) return bytes;
+  const read = Buffer.allocUnsafe(bytes.length);
+  bytes.read(read, 0);
+  return read;
+}

@@ -1,0 +1,32 @@
+import type { ConfigEntry, ConfigProblem } from '../config-value';
+import { ZOOKEEPER_MODE_KEYS } from '../keys/zookeeper-mode-keys';
+
+/** The ID of a broker in ZooKeeper mode that will generate its ID. */
+const NO_ID = -1;
+
+/**
+ * Adds the configs that ZooKeeper mode implies: the broker role and `node.id`. In KRaft mode, `broker.id` is used if
+ * `node.id` is missing, and the other ZooKeeper mode configs are removed with one warning each.
+ */
+export function applyMetadataMode(written: Map<string, ConfigEntry>): readonly ConfigProblem[] {
+  const zookeeper = written.get('zookeeper.connect');
+  const imply = (key: string, text: string, { origin }: ConfigEntry): void => {
+    if (!written.has(key)) written.set(key, { key, text, origin });
+  };
+  const id = written.get('broker.id');
+  if (zookeeper !== undefined && !written.has('process.roles')) {
+    imply('process.roles', 'broker', zookeeper);
+    imply('node.id', id?.text ?? `${NO_ID}`, id ?? zookeeper);
+    imply('controller.listener.names', 'CONTROLLER', zookeeper);
+    return [];
+  }
+  if (id !== undefined && !written.has('node.id')) {
+    imply('node.id', id.text, id);
+    written.delete('broker.id');
+  }
+  const message = 'has no effect, because it applies only to ZooKeeper mode and process.roles is set';
+  return Object.keys(ZOOKEEPER_MODE_KEYS).flatMap((key) => {
+    const entry = written.get(key);
+    return entry !== undefined && written.delete(key) ? [{ origin: entry.origin, key, message, omitsValue: true }] : [];
+  });
+}

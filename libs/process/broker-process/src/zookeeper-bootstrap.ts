@@ -1,0 +1,48 @@
+import type { Uuid } from '@milena/model';
+import type { Platform } from '@milena/platform';
+import { openZnodes } from '@milena/zookeeper-controller';
+import { NodeSession, newBrokerId, prepareCluster, type ZookeeperAccess } from '@milena/zookeeper-controller-server';
+
+/** The ZooKeeper requests that a broker makes before it registers: for the cluster id and for a generated broker id. */
+export class ZookeeperBootstrap {
+  #session: NodeSession | undefined;
+  #isClosed = false;
+
+  constructor(
+    private readonly zookeeper: ZookeeperAccess,
+    private readonly platform: Platform,
+  ) {}
+
+  /**
+   * Reads the cluster id, creating the znodes of a new cluster if necessary. Retries indefinitely; resolves to
+   * undefined if `close` is called first.
+   */
+  clusterId(): Promise<Uuid | undefined> {
+    const { address, acl = openZnodes } = this.zookeeper;
+    const { random, logger } = this.platform;
+    return this.#withSession((session) => prepareCluster(session, address.chroot, random, { acl, logger }));
+  }
+
+  /** Generates a unique broker id. Call `clusterId` first, which creates the znodes. */
+  newBrokerId(reservedMax: number): Promise<number | undefined> {
+    const { chroot } = this.zookeeper.address;
+    return this.#withSession((session) => newBrokerId(session, chroot, reservedMax));
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await this.#session?.close();
+  }
+
+  /** Runs a request in its own ZooKeeper session, and retries in a new session if that one ends before the response. */
+  async #withSession<Answer>(ask: (session: NodeSession) => Promise<Answer | undefined>): Promise<Answer | undefined> {
+    const { zookeeper, platform } = this;
+    const address = { ...zookeeper.address, chroot: '' };
+    while (!this.#isClosed) {
+      this.#session = new NodeSession({ ...zookeeper, platform, address });
+      const answer = await ask(this.#session).finally(() => this.#session?.close());
+      if (answer !== undefined) return answer;
+    }
+    return undefined;
+  }
+}

@@ -1,0 +1,82 @@
+import { MalformedInput } from '@milena/bytes';
+import { describeQuorumRpc } from '@milena/cluster-protocol';
+import { endpointText, isClusterId, type Endpoint } from '@milena/model';
+import type { Channel, Connector, Platform, Timer } from '@milena/platform';
+
+const REQUEST_TIMEOUT_MS = 2_000;
+/** Backoff after every controller has been tried without success. */
+const RETRY_BACKOFF_MS = 250;
+
+/** A request for the cluster id that is retried until a controller responds. */
+export interface ClusterIdRequest {
+  /** Resolves to the cluster id, or to undefined if the request was cancelled. Never rejects. */
+  readonly answer: Promise<string | undefined>;
+  /** Cancels the request. */
+  cancelRequest(): void;
+}
+
+/** Options of `requestClusterId`. */
+export interface ClusterIdRequestOptions {
+  readonly platform: Pick<Platform, 'timers' | 'logger'>;
+  readonly connector: Connector;
+  /** The controllers to query. Any controller can respond, not only the leader. */
+  readonly bootstrap: readonly Endpoint[];
+}
+
+/**
+ * Requests the cluster id from each controller in turn. Retries indefinitely, because the quorum may start long after
+ * this node.
+ */
+export function requestClusterId(options: ClusterIdRequestOptions): ClusterIdRequest {
+  const { platform, connector, bootstrap } = options;
+  let isWithdrawn = false;
+  let channel: Channel | undefined;
+  let pausing: { readonly timer: Timer; readonly end: () => void } | undefined;
+
+  async function ask(endpoint: Endpoint): Promise<string | undefined> {
+    channel = connector.connect(endpoint, 'cluster id');
+    // Controllers accept a request that has no cluster id.
+    const request = describeQuorumRpc.encodeRequest({ type: 'describeQuorum' });
+    const outcome = await channel.unary(describeQuorumRpc.method, request, { timeoutMs: REQUEST_TIMEOUT_MS });
+    channel.close();
+    return outcome.ok ? clusterIdIn(outcome.value) : undefined;
+  }
+
+  function pause(): Promise<void> {
+    return new Promise((end) => (pausing = { timer: platform.timers.after(RETRY_BACKOFF_MS, end), end }));
+  }
+
+  async function untilAnswered(): Promise<string | undefined> {
+    const controllers = bootstrap.map(endpointText);
+    platform.logger.info('metadata log directory is not formatted: requesting the cluster id from the quorum', {
+      controllers,
+    });
+    for (;;) {
+      for (const endpoint of bootstrap) {
+        const clusterId = isWithdrawn ? undefined : await ask(endpoint);
+        if (isWithdrawn || clusterId !== undefined) return isWithdrawn ? undefined : clusterId;
+      }
+      await pause();
+    }
+  }
+
+  return {
+    answer: untilAnswered(),
+    cancelRequest() {
+      isWithdrawn = true;
+      channel?.close();
+      pausing?.timer.cancel();
+      pausing?.end();
+    },
+  };
+}
+
+function clusterIdIn(bytes: Uint8Array): string | undefined {
+  try {
+    const { clusterId } = describeQuorumRpc.decodeResponse(bytes);
+    return isClusterId(clusterId) ? clusterId : undefined;
+  } catch (error) {
+    if (error instanceof MalformedInput) return undefined;
+    throw error;
+  }
+}

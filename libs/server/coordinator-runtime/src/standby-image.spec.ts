@@ -1,0 +1,109 @@
+import type { LogEntry } from '@milena/coordinator';
+import { DEFAULT_LOG_CONFIG, openPartitionLog, replaceFile, type PartitionLog } from '@milena/log-store';
+import { NO_EPOCH, timestampMs, ZERO_OFFSET } from '@milena/model';
+import { silentLogger } from '@milena/platform';
+import { createMemoryDisk, createVirtualTime, type VirtualTime } from '@milena/platform/testing';
+import { encodeBatch } from '@milena/record-batch';
+import { StandbyImage, type ImageAt } from './standby-image';
+import { LOG_BEGINNING } from './log-position';
+
+const TOPIC_PARTITION = { topic: '__consumer_offsets', partition: 0 };
+const FOLDER = '/data/__consumer_offsets-0';
+/** Large enough that each chunk holds one record. */
+const VALUE = Buffer.alloc(300_000);
+
+const EMPTY: ImageAt<string> = { image: '', ...LOG_BEGINNING };
+
+function openLog(time: VirtualTime, disk = createMemoryDisk(), cleanShutdown = false): PartitionLog {
+  return openPartitionLog({
+    disk,
+    clock: time.clock,
+    logger: silentLogger,
+    folder: FOLDER,
+    topicPartition: TOPIC_PARTITION,
+    config: DEFAULT_LOG_CONFIG,
+    recoveryPoint: ZERO_OFFSET,
+    cleanShutdown,
+  });
+}
+
+function append(log: PartitionLog, keys: string, epoch: number): void {
+  for (const key of keys) {
+    const records = [{ key: Buffer.from(key), value: VALUE }];
+    const timestamp = timestampMs(0);
+    log.appendAsLeader(
+      encodeBatch({ baseOffset: ZERO_OFFSET, partitionLeaderEpoch: NO_EPOCH, timestamp, records }),
+      epoch,
+    );
+  }
+}
+
+/** Creates a standby image of a fully committed log. Its state is the keys that it has read. */
+function followed(time: VirtualTime, log: PartitionLog, load = () => Promise.resolve(EMPTY)): StandbyImage<string> {
+  const partition = {
+    topicPartition: TOPIC_PARTITION,
+    log,
+    get highWatermark() {
+      return log.logEndOffset;
+    },
+    readableEnd: () => log.logEndOffset,
+  };
+  const keyOf = (entry: LogEntry): string => ('key' in entry ? entry.key.toString() : '');
+  const replay = (image: string, entries: readonly LogEntry[]): string => image + entries.map(keyOf).join('');
+  return new StandbyImage({ partition, replay, load, timers: time.timers, logger: silentLogger });
+}
+
+test('a follower has replayed the committed records before it becomes leader', async () => {
+  const time = createVirtualTime();
+  const log = openLog(time);
+  const kept = followed(time, log);
+  append(log, 'abc', 0);
+  kept.follow();
+  await time.advance(1000);
+  append(log, 'd', 0);
+  const read = await time.resolve(kept.readUpTo(log.logEndOffset));
+  expect(read).toMatchObject({ image: 'abcd', readFrom: 3, nextOffset: 4 });
+});
+
+test('a log that is truncated and rewritten during a read is read again from the start', async () => {
+  const time = createVirtualTime();
+  const log = openLog(time);
+  const kept = followed(time, log);
+  append(log, 'abc', 0);
+  kept.follow();
+  await time.advance(55); // the read has started and is paused
+  log.truncateTo(ZERO_OFFSET);
+  append(log, 'xyz', 1);
+  await time.advance(1000);
+  expect(await time.resolve(kept.readUpTo(log.logEndOffset))).toMatchObject({ image: 'xyz', readFrom: 3 });
+});
+
+test('a log whose epoch history differs from its batches is read once, not endlessly', async () => {
+  const time = createVirtualTime();
+  const disk = createMemoryDisk();
+  const log = openLog(time, disk);
+  append(log, 'ab', 0);
+  append(log, 'c', 1);
+  await log.close();
+  await replaceFile(disk, `${FOLDER}/leader-epoch-checkpoint`, '0\n1\n0 0\n');
+  const reopened = openLog(time, disk, true);
+  expect(reopened.latestEpoch).toBe(0);
+  const kept = followed(time, reopened);
+  expect(await time.resolve(kept.readUpTo(reopened.logEndOffset))).toMatchObject({ image: 'abc', readFrom: 0 });
+});
+
+test('a replica that becomes leader while loading does not load again', async () => {
+  const time = createVirtualTime();
+  const log = openLog(time);
+  let loads = 0;
+  const kept = followed(time, log, async () => {
+    loads += 1;
+    await new Promise<void>((resolve) => time.timers.after(500, resolve));
+    return EMPTY;
+  });
+  append(log, 'ab', 0);
+  kept.follow();
+  await time.advance(100);
+  expect(await time.resolve(kept.readUpTo(log.logEndOffset))).toMatchObject({ image: 'ab', readFrom: 0 });
+  expect(loads).toBe(1);
+});

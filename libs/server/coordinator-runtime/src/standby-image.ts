@@ -1,0 +1,118 @@
+import type { LogEntry } from '@milena/coordinator';
+import { ZERO_OFFSET, type Offset } from '@milena/model';
+import type { Logger, Timer, Timers } from '@milena/platform';
+import type { Partition } from '@milena/replica-manager';
+import { isPrefixOfLog, positionBefore, type LogPosition } from './log-position';
+import { readRecordChunk } from './record-chunk';
+
+/** Delay for batching committed records before they are replayed. */
+const REPLAY_DELAY_MS = 50;
+/** Pause between chunks, so that a follower that is catching up does not block other work. */
+const FOLLOWER_PAUSE_MS = 10;
+
+/** The dependencies of a `StandbyImage`. */
+export interface StandbyImageOptions<Image> {
+  readonly partition: Pick<Partition, 'topicPartition' | 'log' | 'highWatermark' | 'readableEnd'>;
+  readonly replay: (image: Image, entries: readonly LogEntry[]) => Image;
+  /** Loads the initial image from the local store. */
+  readonly load: () => Promise<ImageAt<Image>>;
+  readonly timers: Timers;
+  readonly logger: Logger;
+}
+
+/** An image and the log position that it reflects. */
+export interface ImageAt<Image> extends LogPosition {
+  readonly image: Image;
+}
+
+/** The image that a new leader has loaded, and the offset from which it had to read the log. */
+export interface ReadImage<Image> extends ImageAt<Image> {
+  readonly readFrom: Offset;
+}
+
+/**
+ * A follower's in-memory image of a coordinator partition, so that on election it only has to read the tail of the log.
+ * Retains committed records only, since the rest may be truncated.
+ */
+export class StandbyImage<Image> {
+  #current: ImageAt<Image> | undefined;
+  #loading: Promise<ImageAt<Image>> | undefined;
+  #timer: Timer | undefined;
+  /** Identifies the current read. A new read supersedes it and continues from its position. */
+  #currentRead: object | undefined;
+
+  constructor(private readonly options: StandbyImageOptions<Image>) {}
+
+  /** Schedules a replay of newly committed records. */
+  follow(): void {
+    this.#timer ??= this.options.timers.after(REPLAY_DELAY_MS, () => {
+      this.#timer = undefined;
+      void this.#read(() => this.options.partition.readableEnd('uncommitted'), FOLLOWER_PAUSE_MS);
+    });
+  }
+
+  /**
+   * Reads up to the start offset of a new leader epoch, including uncommitted records. Returns undefined if it fails or
+   * is cancelled.
+   */
+  readUpTo(offset: Offset): Promise<ReadImage<Image> | undefined> {
+    this.#cancel();
+    return this.#read(() => offset, 0);
+  }
+
+  /** Continues from the committed image of a coordinator that has resigned. */
+  resume(image: ImageAt<Image>): void {
+    this.#cancel();
+    this.#current = image;
+  }
+
+  /** Drops the image, because a coordinator has taken it over or the replica is being removed. */
+  release(): void {
+    this.#cancel();
+    this.#current = undefined;
+  }
+
+  #cancel(): void {
+    this.#currentRead = undefined;
+    this.#timer?.cancel();
+    this.#timer = undefined;
+  }
+
+  /** Returns the image to continue from: the current one if it still matches the log, or else the stored one. */
+  #position(): ImageAt<Image> | Promise<ImageAt<Image>> {
+    if (this.#current !== undefined && isPrefixOfLog(this.options.partition.log, this.#current)) return this.#current;
+    // The broker may be elected while it is still loading as a follower, so share that load.
+    this.#loading ??= this.options.load().finally(() => (this.#loading = undefined));
+    return this.#loading;
+  }
+
+  async #read(upTo: () => Offset, pauseMs: number): Promise<ReadImage<Image> | undefined> {
+    const { partition, replay, timers, logger } = this.options;
+    const turn = {};
+    this.#currentRead = turn;
+    let at: ImageAt<Image> | undefined;
+    let readFrom = ZERO_OFFSET;
+    while (this.#currentRead === turn) {
+      // The log may also have been truncated during a pause.
+      if (at === undefined || !isPrefixOfLog(partition.log, at)) {
+        at = await this.#position();
+        readFrom = at.nextOffset;
+        if (this.#currentRead === turn) this.#current = at;
+        continue;
+      }
+      if (at.nextOffset >= upTo()) return { ...at, readFrom };
+      const chunk = readRecordChunk(partition.log, { from: at.nextOffset, upTo: upTo() });
+      if (!chunk.ok || chunk.value.nextOffset <= at.nextOffset) {
+        const error = chunk.ok ? 'unexpected end of log' : chunk.error.message;
+        logger.error('failed to read coordinator partition', { ...partition.topicPartition, error });
+        return undefined;
+      }
+      const { entries, nextOffset } = chunk.value;
+      at = { image: replay(at.image, entries), ...positionBefore(partition.log, nextOffset) };
+      if (nextOffset <= partition.highWatermark) this.#current = at;
+      // Yield, so that a long log does not block other work.
+      if (nextOffset < upTo()) await new Promise<void>((resolve) => timers.after(pauseMs, resolve));
+    }
+    return undefined;
+  }
+}

@@ -1,0 +1,72 @@
+import type { Rpc } from '@milena/cluster-protocol';
+import { groupPartition } from '@milena/coordinator';
+import { OFFSETS_TOPIC, type MetadataImage } from '@milena/metadata';
+import { failure, NO_NODE, success, type ErrorName, type Failure, type Result } from '@milena/model';
+import type { Timers } from '@milena/platform';
+import type { AdminCall } from '../admin-method';
+import type { GatewayContext } from '../gateway-context';
+import { groupName } from '../resource-name';
+
+/** How long to retry while a group coordinator is moving or loading. */
+const RETRY_TIMEOUT_MS = 3_000;
+const RETRY_BACKOFF_MS = 100;
+/** The errors that are transient while a group coordinator moves. */
+const RETRIABLE_ERRORS: ReadonlySet<ErrorName> = new Set<ErrorName>([
+  'NOT_COORDINATOR',
+  'COORDINATOR_NOT_AVAILABLE',
+  'COORDINATOR_LOAD_IN_PROGRESS',
+  'BROKER_NOT_AVAILABLE',
+]);
+
+/** A response, with the id of the group coordinator that sent it. */
+export interface GroupCoordinatorReply<Response> {
+  readonly coordinatorId: number;
+  readonly response: Response;
+}
+
+/**
+ * Sends a request to a group's coordinator, and retries while the coordinator is moving or loading. Fails with
+ * GROUP_ID_NOT_FOUND if `__consumer_offsets` does not exist yet.
+ */
+export async function callCoordinator<Request, Response>(
+  context: GatewayContext,
+  groupId: string,
+  rpc: Rpc<Request, Response>,
+  request: Request,
+  call: AdminCall,
+): Promise<Result<GroupCoordinatorReply<Response>>> {
+  const { clock, timers } = context.platform;
+  const deadline = clock.monotonicMs() + RETRY_TIMEOUT_MS;
+  const askBroker = async (coordinatorId: number): Promise<Result<GroupCoordinatorReply<Response>>> => {
+    const answer = await context.callBroker(coordinatorId, rpc, request, call);
+    return answer.ok ? success({ coordinatorId, response: answer.value }) : answer;
+  };
+  for (;;) {
+    const metadata = context.metadata();
+    if (!metadata.ok) return metadata;
+    const coordinator = coordinatorOf(metadata.value.image, groupId);
+    const answer = coordinator.ok ? await askBroker(coordinator.value) : coordinator;
+    if (answer.ok) return answer;
+    if (!RETRIABLE_ERRORS.has(answer.error.code) || clock.monotonicMs() >= deadline)
+      return ofGroup(answer.error, groupId);
+    await pause(timers);
+  }
+}
+
+/** Returns the coordinator of a group: the leader of the group's `__consumer_offsets` partition. */
+function coordinatorOf(image: MetadataImage, groupId: string): Result<number> {
+  const topic = image.topicByName(OFFSETS_TOPIC);
+  if (topic === undefined) return failure('GROUP_ID_NOT_FOUND', `group '${groupId}' does not exist`);
+  const partition = groupPartition(groupId, topic.partitionCount);
+  const leader = topic.partition(partition)?.leader ?? NO_NODE;
+  if (leader !== NO_NODE) return success(leader);
+  return failure('COORDINATOR_NOT_AVAILABLE', `partition ${partition} of ${OFFSETS_TOPIC} has no leader`);
+}
+
+function ofGroup(failed: Failure, groupId: string): { readonly ok: false; readonly error: Failure } {
+  return { ok: false, error: { ...failed, about: { group: groupName(groupId), ...failed.about } } };
+}
+
+function pause(timers: Timers): Promise<void> {
+  return new Promise((resolve) => void timers.after(RETRY_BACKOFF_MS, resolve));
+}

@@ -1,0 +1,122 @@
+import type { Clock, Timers } from '@milena/platform';
+import { DeadlineWheel, NOT_WAITING, type Waiting } from '../deadline-wheel';
+import type { Partition } from '../partition/partition';
+
+/** A delayed (long-polling) fetch that waits for data. */
+export interface DelayedFetch {
+  /** Completes the fetch now with the available data. Does nothing if it has already completed. */
+  forceComplete(): void;
+}
+
+class DelayedFetchEntry<Source> implements DelayedFetch, Waiting {
+  slot = NOT_WAITING;
+  isAnswered = false;
+
+  constructor(
+    readonly sources: readonly Source[],
+    public missingBytes: number,
+    readonly answer: () => void,
+    private readonly done: (parked: DelayedFetchEntry<Source>) => void,
+  ) {}
+
+  forceComplete(): void {
+    if (this.isAnswered) return;
+    this.isAnswered = true;
+    this.done(this);
+    this.answer();
+  }
+}
+
+/**
+ * The purgatory for delayed follower or consumer fetches. Each fetch waits for data in any of its sources (a consumer's
+ * partitions or a follower's session), for a leader change, or for its deadline. The size is bounded: a fetch beyond
+ * the limit completes at once.
+ */
+export class FetchPurgatory<Source = Partition> {
+  readonly #bySource = new Map<Source, Set<DelayedFetchEntry<Source>>>();
+  readonly #wheel: DeadlineWheel<DelayedFetchEntry<Source>>;
+  #due: DelayedFetchEntry<Source>[] = [];
+  #depth = 0;
+  #size = 0;
+
+  constructor(
+    time: { readonly clock: Clock; readonly timers: Timers },
+    private readonly max: number,
+  ) {
+    this.#wheel = new DeadlineWheel(time, (parked) => parked.forceComplete());
+  }
+
+  get size(): number {
+    return this.#size;
+  }
+
+  /** Delays a fetch until `missingBytes` have arrived or `waitMs` have passed, then calls `answer` once. */
+  park(
+    sources: readonly Source[],
+    wait: { readonly missingBytes: number; readonly waitMs: number },
+    answer: () => void,
+  ): DelayedFetch {
+    const parked = new DelayedFetchEntry<Source>(sources, wait.missingBytes, answer, (answered) =>
+      this.#forget(answered),
+    );
+    this.#size += 1;
+    for (const source of sources) {
+      const waiting = this.#bySource.get(source);
+      if (waiting === undefined) this.#bySource.set(source, new Set([parked]));
+      else waiting.add(parked);
+    }
+    this.#wheel.add(parked, wait.waitMs);
+    if (this.#size > this.max) parked.forceComplete();
+    return parked;
+  }
+
+  /** Reports that about `bytes` more can be read from `source`, and completes the fetches that now have enough. */
+  grew(source: Source, bytes: number): void {
+    for (const parked of this.#bySource.get(source) ?? []) {
+      parked.missingBytes -= bytes;
+      if (parked.missingBytes <= 0) this.#due.push(parked);
+    }
+    this.#completeDue();
+  }
+
+  /** Completes all fetches that wait for `source`, because its state has changed. */
+  changed(source: Source): void {
+    for (const parked of this.#bySource.get(source) ?? []) this.#due.push(parked);
+    this.#completeDue();
+  }
+
+  /** Runs `work` and completes fetches only afterwards, so that one response carries all that `work` appended. */
+  deferCompletion<T>(work: () => T): T {
+    this.#depth += 1;
+    try {
+      return work();
+    } finally {
+      this.#depth -= 1;
+      this.#completeDue();
+    }
+  }
+
+  /** Completes all delayed fetches and stops the timer. */
+  close(): void {
+    const waiting = new Set([...this.#bySource.values()].flatMap((parked) => [...parked]));
+    for (const parked of waiting) parked.forceComplete();
+    this.#wheel.close();
+  }
+
+  #completeDue(): void {
+    if (this.#depth > 0 || this.#due.length === 0) return;
+    const due = this.#due;
+    this.#due = [];
+    for (const parked of due) parked.forceComplete();
+  }
+
+  #forget(parked: DelayedFetchEntry<Source>): void {
+    this.#size -= 1;
+    this.#wheel.remove(parked);
+    for (const source of parked.sources) {
+      const waiting = this.#bySource.get(source);
+      waiting?.delete(parked);
+      if (waiting?.size === 0) this.#bySource.delete(source);
+    }
+  }
+}

@@ -1,0 +1,121 @@
+import { DISK_RESERVE_RESUME_FACTOR, diskReserveBytes } from '@milena/config-schema';
+import { DiskError, type Disk, type DiskSpace, type Logger, type Timer, type Timers } from '@milena/platform';
+
+/** Interval between periodic checks of the free space. */
+const CHECK_INTERVAL_MS = 1_000;
+/** Used if the file system does not report its size. A full disk is then detected only by a failing write. */
+const UNKNOWN: DiskSpace = { totalBytes: Infinity, freeBytes: Infinity };
+
+/** Dependencies and settings of `DiskSpaceMonitor`. */
+export interface DiskSpaceMonitorOptions {
+  readonly disk: Disk;
+  /** Path of the log directory. */
+  readonly path: string;
+  /** `log.dir.reserve.bytes`. */
+  readonly reserveBytes: number;
+  readonly timers: Timers;
+  readonly logger: Logger;
+  /** Called after each check that finds the disk full, so that retention can free space. */
+  readonly onFull: () => void;
+}
+
+/**
+ * Monitors the free space on a log directory's disk. Produce requests are rejected once only the reserve is left.
+ * Replication may use half of the reserve, for records that other leaders have already accepted. The rest keeps the
+ * broker running and lets it free space: offsets, metadata, checkpoints and compaction.
+ */
+export class DiskSpaceMonitor {
+  #space = UNKNOWN;
+  /** Free space at the last check, minus the bytes written since. */
+  #freeBytes = Infinity;
+  #isFull = false;
+  #timer: Timer | undefined;
+  #waiting: (() => void)[] = [];
+
+  constructor(private readonly options: DiskSpaceMonitorOptions) {}
+
+  /** Whether the disk counts as full, so that produce requests are rejected. */
+  get isFull(): boolean {
+    return this.#isFull;
+  }
+
+  /** Total and free space at the last check, at most one second ago. */
+  get space(): DiskSpace {
+    return this.#space;
+  }
+
+  get reserveBytes(): number {
+    return diskReserveBytes(this.options.reserveBytes, this.#space.totalBytes);
+  }
+
+  start(): void {
+    this.check();
+    this.#timer = this.options.timers.after(CHECK_INTERVAL_MS, () => this.start());
+  }
+
+  close(): void {
+    this.#timer?.cancel();
+  }
+
+  /** Whether `bytes` of produced records may be written. If so, they are deducted from the free space. */
+  admitProduced(bytes: number): boolean {
+    // Check again near the reserve: a fast producer can write a lot between two periodic checks.
+    if (!this.#isFull && this.#freeBytes - bytes < this.reserveBytes) this.check();
+    return !this.#isFull && this.admitReplicated(bytes);
+  }
+
+  /** Whether `bytes` of replicated records may be written. If so, they are deducted from the free space. */
+  admitReplicated(bytes: number): boolean {
+    if (this.#freeBytes - bytes < this.reserveBytes / 2) return false;
+    this.#freeBytes -= bytes;
+    return true;
+  }
+
+  /**
+   * Whether the log cleaner may write. Only compaction frees the space of a compacted topic, so it continues on a full disk,
+   * until a quarter of the reserve is left.
+   */
+  allowsCompaction(): boolean {
+    return !this.#isFull || this.#readSpace().freeBytes >= this.reserveBytes / 4;
+  }
+
+  /** Marks the disk full after a write ran out of space. It may still report free bytes, at a quota or inode limit. */
+  markFull(error: DiskError): void {
+    this.#freeBytes = 0;
+    this.#setFull(true, { error });
+  }
+
+  /** Resolves after the next free space check, when a failed write can be retried. Never resolves after `close`. */
+  afterNextCheck(): Promise<void> {
+    return new Promise((resolve) => this.#waiting.push(resolve));
+  }
+
+  check(): void {
+    this.#space = this.#readSpace();
+    const { freeBytes } = this.#space;
+    this.#freeBytes = freeBytes;
+    this.#setFull(freeBytes < this.reserveBytes * (this.#isFull ? DISK_RESERVE_RESUME_FACTOR : 1));
+    if (this.#isFull) this.options.onFull();
+    for (const tryAgain of this.#waiting.splice(0)) tryAgain();
+  }
+
+  #readSpace(): DiskSpace {
+    const { disk, path } = this.options;
+    try {
+      return disk.space(path);
+    } catch (error) {
+      if (error instanceof DiskError) return UNKNOWN;
+      throw error;
+    }
+  }
+
+  #setFull(isFull: boolean, facts: { readonly error?: DiskError } = {}): void {
+    if (isFull === this.#isFull) return;
+    this.#isFull = isFull;
+    const { logger, path } = this.options;
+    const { freeBytes, totalBytes } = this.#space;
+    const found = { path, freeBytes, totalBytes, reserveBytes: this.reserveBytes, ...facts };
+    if (isFull) logger.error('disk is full, rejecting produce requests until space is freed', found);
+    else logger.info('disk has free space again, accepting produce requests', found);
+  }
+}

@@ -1,0 +1,44 @@
+import type { ReplicaFetchPartition, ReplicaFetchResult } from '@milena/replication';
+import type { Partition } from '../partition/partition';
+
+type Offsets = Pick<ReplicaFetchResult, 'highWatermark' | 'logStartOffset' | 'logEndOffset'>;
+
+/** The offsets last sent to a follower for a partition that had no records to return. */
+interface SentOffsets extends Offsets {
+  /**
+   * The follower's fetch position at that time. If it has changed since, the follower may have ignored the response.
+   */
+  readonly asked: ReplicaFetchPartition;
+}
+
+/**
+ * Tracks what was last sent to a follower for each partition on one stream, so that a response lists only the
+ * partitions that changed (KIP-227). Of thousands of partitions, most are usually idle.
+ */
+export class IncrementalFetchState {
+  readonly #sent = new WeakMap<Partition, SentOffsets>();
+
+  /** Whether the response must include this result. If so, the result is recorded as sent. */
+  mustRespond(partition: Partition, asked: ReplicaFetchPartition, result: ReplicaFetchResult): boolean {
+    const { error, divergingEpoch, records, highWatermark, logStartOffset, logEndOffset } = result;
+    if (error !== 'NONE' || divergingEpoch !== undefined || records.length > 0) {
+      this.#sent.delete(partition);
+      return true;
+    }
+    if (this.wasSent(partition, asked, result)) return false;
+    this.#sent.set(partition, { asked, highWatermark, logStartOffset, logEndOffset });
+    return true;
+  }
+
+  /** Whether these offsets were already sent to the follower at its current fetch position. */
+  wasSent(partition: Partition, asked: ReplicaFetchPartition, offsets: Offsets): boolean {
+    const told = this.#sent.get(partition);
+    return (
+      told?.asked.fetchOffset === asked.fetchOffset &&
+      told.asked.currentLeaderEpoch === asked.currentLeaderEpoch &&
+      told.highWatermark === offsets.highWatermark &&
+      told.logStartOffset === offsets.logStartOffset &&
+      told.logEndOffset === offsets.logEndOffset
+    );
+  }
+}

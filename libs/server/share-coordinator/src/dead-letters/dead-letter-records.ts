@@ -1,0 +1,96 @@
+import { MalformedInput } from '@milena/bytes';
+import type { Offset } from '@milena/model';
+import type { Compressor } from '@milena/platform';
+import { batchesOf, decodeRecords, replaceRecords, type NewRecord } from '@milena/record-batch';
+import { onDisk, openRecords, type Partition } from '@milena/replica-manager';
+import type { UndeliverableRecords } from '@milena/share-partitions';
+
+/** Maximum dead-letter records per batch when keys and values are not copied. */
+const LETTERS_MAX = 1_000;
+/** Bytes read from the log at a time to copy keys and values. At least one batch is always read. */
+const READ_BYTES = 256 * 1024;
+
+/** The group and partition that dead-letter records come from. */
+export interface DeadLetterSource {
+  readonly groupId: string;
+  readonly partition: Partition;
+  /** Whether to copy the original key and value. The headers always identify the original record. */
+  readonly copies: boolean;
+  readonly compressor: Compressor;
+}
+
+type Contents = Pick<NewRecord, 'key' | 'value'>;
+
+const NOTHING: Contents = { key: null, value: null };
+
+/** Yields the dead-letter records for an offset range in bounded batches, in Kafka's format. */
+export async function* deadLetterRecords(
+  source: DeadLetterSource,
+  givenUp: UndeliverableRecords,
+): AsyncGenerator<readonly NewRecord[]> {
+  let next = givenUp.firstOffset;
+  while (next <= givenUp.lastOffset) {
+    const { contents, upTo } = (await readContents(source, next)) ?? { upTo: next + LETTERS_MAX };
+    const end = Math.min(upTo, givenUp.lastOffset + 1);
+    const letters: NewRecord[] = [];
+    for (; next < end; next += 1)
+      letters.push({ ...(contents?.get(next) ?? NOTHING), headers: headers(source, givenUp, next) });
+    yield letters;
+  }
+}
+
+function headers(
+  { groupId, partition }: DeadLetterSource,
+  { deliveryCount, isRejected }: UndeliverableRecords,
+  offset: number,
+) {
+  const { topicPartition } = partition;
+  const said = {
+    topic: topicPartition.topic,
+    partition: topicPartition.partition,
+    offset,
+    group: groupId,
+    'delivery.count': deliveryCount,
+    message: isRejected ? 'Offset rejected by client.' : 'Offset delivery count exceeded the threshold.',
+  };
+  return Object.entries(said).map(([name, value]) => ({
+    key: `__dlq.errors.${name}`,
+    value: Buffer.from(String(value)),
+  }));
+}
+
+interface ReadContents {
+  readonly contents?: ReadonlyMap<number, Contents>;
+  /** The offset after the last one read. */
+  readonly upTo: number;
+}
+
+/** Reads keys and values from an offset on. Returns undefined if copying is disabled or the log is unreadable there. */
+async function readContents(source: DeadLetterSource, from: number): Promise<ReadContents | undefined> {
+  if (!source.copies) return undefined;
+  try {
+    return await readBatches(source, from);
+  } catch (error) {
+    if (error instanceof MalformedInput) return undefined;
+    throw error;
+  }
+}
+
+async function readBatches(
+  { partition, compressor }: DeadLetterSource,
+  from: number,
+): Promise<ReadContents | undefined> {
+  const contents = new Map<number, Contents>();
+  const range = { from: from as Offset, upTo: partition.log.logEndOffset, maxBytes: READ_BYTES, minOneBatch: true };
+  const read = onDisk(() => partition.log.read(range));
+  const batches = read.ok ? [...batchesOf(read.value.records)] : [];
+  for (const { bytes, header } of batches) {
+    const { recordsBytesMax } = partition.settings;
+    const opened = await openRecords(bytes, { compressor, compression: header.compression, recordsBytesMax });
+    if (!opened.ok) continue;
+    const records = decodeRecords(header.compression === 'none' ? bytes : replaceRecords(bytes, 'none', opened.value));
+    for (const { offset, key, value } of records) contents.set(offset, { key, value });
+  }
+  const last = batches.at(-1);
+  return last && { contents, upTo: last.header.nextOffset };
+}
