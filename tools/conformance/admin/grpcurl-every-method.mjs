@@ -9,7 +9,12 @@ export const title = 'grpcurl, buf curl and JSON over HTTP call every admin meth
 export const needs = ['kcat', 'python', 'grpcurl'];
 export const tier = 'rotation';
 export const timeoutMs = 420_000;
-export const covers = ['libs/server/gateway-server/', 'proto/milena/admin/', 'libs/process/gateway-process/'];
+export const covers = [
+  'libs/server/gateway-server/',
+  'proto/milena/admin/',
+  'libs/process/gateway-process/',
+  'libs/server/broker-server/src/admin/',
+];
 
 const visibleWithinMs = 1_000;
 const timestamp = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z$/;

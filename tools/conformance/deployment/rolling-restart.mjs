@@ -14,6 +14,7 @@ export const covers = [
   'libs/server/controller-server/',
   'libs/server/broker-lifecycle/src/',
   'libs/server/metadata-follower/',
+  'libs/server/broker-server/',
 ];
 
 /** A controlled shutdown hands over its work, so no write waits for a session or a request to time out. */

@@ -14,6 +14,7 @@ export const covers = [
   'libs/core/group-metadata/src/streams-groups/',
   'libs/core/transactions/src/',
   'libs/server/transaction-coordinator/src/',
+  'libs/server/group-coordinator/',
 ];
 
 const partitions = 2;

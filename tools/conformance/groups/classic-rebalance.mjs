@@ -18,6 +18,7 @@ export const covers = [
   'libs/core/groups/src/offsets/',
   'libs/server/coordinator-runtime/',
   'libs/server/group-coordinator/',
+  'libs/core/coordinator/',
 ];
 export const clusterKinds = ANY_KIND;
 export const gateClusterKinds = ['quorum', 'milena-zookeeper'];

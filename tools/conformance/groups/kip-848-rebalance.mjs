@@ -16,6 +16,7 @@ export const covers = [
   'libs/core/group-metadata/src/consumer-groups/',
   'libs/server/coordinator-runtime/',
   'libs/server/group-coordinator/',
+  'libs/core/coordinator/',
 ];
 
 const partitions = 6;

@@ -13,6 +13,8 @@ export const covers = [
   'libs/core/group-metadata/src/share-groups/',
   'libs/core/share-partitions/src/',
   'libs/server/share-coordinator/src/',
+  'libs/server/coordinator-runtime/',
+  'libs/server/group-coordinator/',
 ];
 
 const partitions = 2;

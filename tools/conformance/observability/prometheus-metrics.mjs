@@ -13,7 +13,11 @@ export const title =
 export const needs = ['kcat', 'python', 'grpcurl', 'metricsJudge'];
 export const tier = 'rotation';
 export const timeoutMs = 120_000;
-export const covers = ['libs/adapter/telemetry/', 'docs/reference/metrics.md'];
+export const covers = [
+  'libs/adapter/telemetry/',
+  'docs/reference/metrics.md',
+  'libs/server/replica-manager/src/traffic/',
+];
 
 const [topic, group, partitions, records] = ['measured', 'measurers', 12, 100];
 /** The process roles that each heading of docs/reference/metrics.md applies to. */

@@ -15,6 +15,8 @@ export const covers = [
   'libs/core/controller/src/partitions/',
   'libs/server/broker-lifecycle/src/',
   'libs/core/controller/src/cluster/',
+  'libs/core/cluster-protocol/',
+  'libs/server/replica-manager/src/partition-assignment.ts',
 ];
 export const clusterKinds = ANY_KIND;
 

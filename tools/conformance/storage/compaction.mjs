@@ -12,7 +12,11 @@ export const title =
 export const needs = ['kcat', 'python', 'kafkaTools'];
 export const tier = 'rotation';
 export const timeoutMs = 120_000;
-export const covers = ['libs/engine/log-store/src/compaction/', 'libs/server/replica-manager/src/compaction/'];
+export const covers = [
+  'libs/engine/log-store/src/compaction/',
+  'libs/server/replica-manager/src/compaction/',
+  'libs/server/replica-manager/src/log-maintenance.ts',
+];
 
 const topic = 'table';
 const producers = 8;

@@ -10,7 +10,12 @@ export const title =
 export const needs = ['kcat', 'python', 'kafkaTools'];
 export const tier = 'core';
 export const timeoutMs = 240_000;
-export const covers = ['libs/core/transactions/src/', 'libs/server/transaction-coordinator/src/'];
+export const covers = [
+  'libs/core/transactions/src/',
+  'libs/server/transaction-coordinator/src/',
+  'libs/core/coordinator/',
+  'libs/server/coordinator-runtime/',
+];
 
 const partitions = 4;
 const recordsPerRound = 2_000;
