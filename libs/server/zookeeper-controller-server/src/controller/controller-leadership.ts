@@ -23,7 +23,7 @@ export interface WrittenChange {
   readonly change: TracedChange;
 }
 
-/** Options of `Reign`. */
+/** Options of `ControllerLeadership`. */
 export interface ControllerLeadershipOptions {
   readonly platform: Pick<Platform, 'clock' | 'timers' | 'tracer'>;
   readonly session: NodeSession;
