@@ -67,7 +67,7 @@ async function measureAll({ meter, cluster, note }, apis, requests) {
 
 export async function run(note) {
   const { OPERATION_IDS } = await loadSource('libs/core/zookeeper/src/protocol/operation.ts');
-  const { ANSWERED } = await loadSource('libs/core/zookeeper/src/protocol/four-letter-word.ts');
+  const { SUPPORTED_WORDS } = await loadSource('libs/core/zookeeper/src/protocol/four-letter-word.ts');
   const methods = await adminMethods();
   const meter = createStallMeter();
   let cluster, zookeeper;
@@ -77,7 +77,7 @@ export async function run(note) {
     const context = { meter, cluster, note };
     zookeeper = await zookeeperRequests(cluster.listener('zookeeper', cluster.ids('zookeeper')[0], 'ZOOKEEPER'));
     const tooLong = [
-      ...(await measureAll(context, [...Object.keys(OPERATION_IDS), ...ANSWERED], zookeeper.requests)),
+      ...(await measureAll(context, [...Object.keys(OPERATION_IDS), ...SUPPORTED_WORDS], zookeeper.requests)),
       ...(await measureAll(context, [...methods.keys()], grpcRequests(cluster, methods))),
     ];
     expect(tooLong.length === 0, `requests hold an event loop for too long:\n${tooLong.join('\n')}`);

@@ -200,7 +200,7 @@ describe('a Kafka', () => {
   const mistakes = [
     [() => kafka.messages('prices', { until: 2, timeout: 20 }), /2 messages; prices has 1\n.*tea/],
     [() => kafka.messages('order', { until: 1, timeout: 20 }), /no topic order; existing topics: .*orders/],
-    [() => kafka.waitForGroup('nobody', { timeout: 20 }), /there is no group nobody/],
+    [() => kafka.waitForGroup('nobody', { timeout: 20 }), /group nobody does not exist/],
     [() => kafka.createTopics(['orders']), /TOPIC_ALREADY_EXISTS/],
     // @ts-expect-error misspelt option, on purpose
     [() => kafka.createTopics({ a: { partition: 2 } }), /did you mean partitions/],
@@ -209,7 +209,7 @@ describe('a Kafka', () => {
     // @ts-expect-error not a message object, on purpose
     [() => kafka.produce('orders', { id: 7 }), /unknown property id in a message/],
     [() => kafka.fresh({ brokers: 0 }), /brokers must be/],
-    [() => kafka.fresh({ port: Number(kafka.brokers[0].split(':')[1]) }), /taken|in use/],
+    [() => kafka.fresh({ port: Number(kafka.brokers[0].split(':')[1]) }), /in use/],
     [() => kafka.fresh({ config: { 'num.partition': 2 } }), /did you mean num.partitions/],
     [() => kafka.fresh({ config: { listeners: 'A://:1' } }), /listeners cannot be set/],
     // @ts-expect-error misspelt API, on purpose
