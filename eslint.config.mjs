@@ -3,7 +3,7 @@ import nx from '@nx/eslint-plugin';
 import prettier from 'eslint-config-prettier';
 import { builtinRules } from 'eslint/use-at-your-own-risk';
 import tseslint from 'typescript-eslint';
-import { ignoredRefusal } from './tools/lint/ignored-refusal.mjs';
+import { uncheckedResult } from './tools/lint/unchecked-result.mjs';
 
 const layers = ['foundation', 'format', 'core', 'engine', 'server'];
 const upTo = (layer) => layers.slice(0, layers.indexOf(layer) + 1).map((name) => `layer:${name}`);
@@ -117,7 +117,7 @@ export default tseslint.config(
   {
     files: ['libs/**/*.ts', 'apps/**/*.ts'],
     extends: [...tseslint.configs.recommended, prettier],
-    plugins: { '@nx': nx, house: { rules: { 'ignored-refusal': ignoredRefusal } } },
+    plugins: { '@nx': nx, house: { rules: { 'unchecked-result': uncheckedResult } } },
     languageOptions: { parserOptions: { projectService: true, tsconfigRootDir: import.meta.dirname } },
     rules: {
       '@nx/enforce-module-boundaries': ['error', { enforceBuildableLibDependency: false, allow: [], depConstraints }],
@@ -128,7 +128,7 @@ export default tseslint.config(
       '@typescript-eslint/switch-exhaustiveness-check': ['error', { considerDefaultExhaustiveForUnions: true }],
       '@typescript-eslint/no-unused-vars': ['error', { argsIgnorePattern: '^_', varsIgnorePattern: '^_' }],
       '@typescript-eslint/consistent-type-imports': ['error', { fixStyle: 'inline-type-imports' }],
-      'house/ignored-refusal': 'error',
+      'house/unchecked-result': 'error',
       'no-restricted-syntax': ['error', ...houseSyntax],
       eqeqeq: 'error',
       'max-lines-per-function': ['error', { max: 70, skipBlankLines: true, skipComments: true }],
@@ -160,7 +160,7 @@ export default tseslint.config(
   {
     // The values that a fixture is set up with also appear in the expectations of the spec.
     files: ['**/*.spec.ts', '**/test/**/*.ts', '**/testing/**/*.ts'],
-    rules: { 'house/ignored-refusal': 'off' },
+    rules: { 'house/unchecked-result': 'off' },
   },
   {
     // Specs read transcripts and golden files from testdata, and may print; a describe block is not a function to read.

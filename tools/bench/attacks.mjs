@@ -10,7 +10,7 @@ import { footprint } from '../conformance/harness/footprint.mjs';
 import { unmet } from '../conformance/harness/prerequisites.mjs';
 import { median } from '../conformance/harness/process.mjs';
 import { startSecuredNode } from '../conformance/harness/secured/secured-node.mjs';
-import { makeSecurityFolder } from '../conformance/harness/secured/security-folder.mjs';
+import { makeSecurityDirectory } from '../conformance/harness/secured/security-directory.mjs';
 import { produce } from './compare/loads.mjs';
 import { Peer } from './compare/peers.mjs';
 import { attacks } from './attacks/attacks.mjs';
@@ -67,7 +67,7 @@ async function measure(name, folder) {
 export async function run(print) {
   const missing = await unmet(['recordClient', 'kafkaTools']);
   if (missing !== undefined) return print(`skipped: ${missing}`);
-  const folder = await makeSecurityFolder();
+  const folder = await makeSecurityDirectory();
   const wanted = Object.keys(attacks).filter((name) => name === 'nobody' || name.includes(only));
   /** @type {Map<string, Awaited<ReturnType<typeof measure>>[]>} */
   const measured = new Map(wanted.map((name) => [name, []]));

@@ -9,11 +9,11 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { root } from '../conformance/harness/cluster.mjs';
 import { unmet } from '../conformance/harness/prerequisites.mjs';
 import { run as runCommand } from '../conformance/harness/process.mjs';
-import { crowded } from './compare/crowd.mjs';
+import { crowded } from './compare/many-connections.mjs';
 import { acknowledged, firstRecord, idle, replicated, single, synced } from './compare/loads.mjs';
 import { startKafka, startMilena } from './compare/peers.mjs';
 import { performancePage } from './compare/performance-page.mjs';
-import { inTurns, note, printFigures } from './compare/turns.mjs';
+import { runRounds, note, printFigures } from './compare/rounds.mjs';
 
 const rounds = Number(process.env.COMPARE_ROUNDS ?? '5');
 /** Warm-up runs that are not measured, so that the JVM reaches full speed. */
@@ -44,8 +44,8 @@ async function compare(starts, nodes, loads, figures) {
       });
     }
     if (nodes > 1) await measureIdle(peers, figures);
-    await inTurns(peers, loads[0], warmUps, {});
-    for (const load of loads) await inTurns(peers, load, rounds, figures);
+    await runRounds(peers, loads[0], warmUps, {});
+    for (const load of loads) await runRounds(peers, load, rounds, figures);
   } finally {
     for (const peer of peers) await peer.stop();
   }

@@ -13,7 +13,7 @@ import { startCluster } from '../conformance/harness/cluster.mjs';
 import { footprint } from '../conformance/harness/footprint.mjs';
 import { unmet } from '../conformance/harness/prerequisites.mjs';
 import { spread, until } from '../conformance/harness/process.mjs';
-import { AskedBroker } from '../conformance/harness/same-answers/asked-broker.mjs';
+import { RecordingKafkaClient } from '../conformance/harness/differential/kafka-protocol/recording-kafka-client.mjs';
 
 const rounds = Number(process.env.COORDINATOR_FAILOVER_ROUNDS ?? '5');
 const groups = Number(process.env.COORDINATOR_FAILOVER_GROUPS ?? '10000');
@@ -39,7 +39,7 @@ class Brokers {
 
   at(id) {
     if (!this.#asked.has(id))
-      this.#asked.set(id, new AskedBroker(this.cluster.listener('broker', id, 'PLAINTEXT'), ''));
+      this.#asked.set(id, new RecordingKafkaClient(this.cluster.listener('broker', id, 'PLAINTEXT'), ''));
     return this.#asked.get(id);
   }
 
@@ -75,7 +75,7 @@ class Brokers {
 async function fill(cluster, coordinator) {
   const address = cluster.listener('broker', coordinator, 'PLAINTEXT');
   const fillFrom = async (first) => {
-    const broker = new AskedBroker(address, '');
+    const broker = new RecordingKafkaClient(address, '');
     for (let commit = first; commit < groups * times; commit += callers) {
       const group = commit % groups;
       const committed = Array.from({ length: partitions }, (_, Partition) => {

@@ -5,7 +5,7 @@ import { startCluster } from '../conformance/harness/cluster.mjs';
 import { unmet } from '../conformance/harness/prerequisites.mjs';
 import { single } from './compare/loads.mjs';
 import { Peer, settings } from './compare/peers.mjs';
-import { inTurns, printFigures } from './compare/turns.mjs';
+import { runRounds, printFigures } from './compare/rounds.mjs';
 
 export const title = 'six partitions in one process, and in one for each processor';
 
@@ -23,8 +23,8 @@ export async function run(print) {
   const figures = {};
   try {
     for (const shards of [1, Math.min(6, availableParallelism())]) peers.push(await startShards(shards));
-    await inTurns(peers, single, 1, {});
-    await inTurns(peers, single, 5, figures);
+    await runRounds(peers, single, 1, {});
+    await runRounds(peers, single, 5, figures);
     printFigures(figures, print);
   } finally {
     for (const peer of peers) await peer.stop();

@@ -7,7 +7,7 @@ import { shareOfMemory } from '../conformance/harness/footprint.mjs';
 import { withPackage } from '../conformance/harness/package/install.mjs';
 import { unmet } from '../conformance/harness/prerequisites.mjs';
 import { run as runCommand } from '../conformance/harness/process.mjs';
-import { inTurns, printFigures } from './compare/turns.mjs';
+import { runRounds, printFigures } from './compare/rounds.mjs';
 
 export const title = 'from nothing to the first record that kafkajs has written and read';
 
@@ -37,9 +37,9 @@ export const run = (print) =>
   withPackage(async ({ project }) => {
     const figures = {};
     const ways = ['first after installing', 'alone', 'shared'].map((name) => ({ name }));
-    await inTurns(ways, ({ name }) => milena(project, name), 9, figures);
+    await runRounds(ways, ({ name }) => milena(project, name), 9, figures);
     const jars = await unmet(['kafkaTools']);
-    if (jars === undefined) await inTurns([{ name: 'Apache Kafka' }], () => apacheKafka(project), 3, figures);
+    if (jars === undefined) await runRounds([{ name: 'Apache Kafka' }], () => apacheKafka(project), 3, figures);
     else print(`without Apache Kafka: ${jars}`);
     printFigures(figures, print);
   });

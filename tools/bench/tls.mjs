@@ -1,11 +1,11 @@
 // What TLS costs: one broker of each kind with two listeners, the same load through both in turns, by librdkafka and by Java.
 import { unmet } from '../conformance/harness/prerequisites.mjs';
 import { reservePort, withListener } from '../conformance/harness/properties.mjs';
-import { makeSecurityFolder } from '../conformance/harness/secured/security-folder.mjs';
+import { makeSecurityDirectory } from '../conformance/harness/secured/security-directory.mjs';
 import { singleByJava } from './compare/java-loads.mjs';
 import { single } from './compare/loads.mjs';
 import { Peer, settings, startKafka, startMilena } from './compare/peers.mjs';
-import { inTurns, printFigures } from './compare/turns.mjs';
+import { runRounds, printFigures } from './compare/rounds.mjs';
 
 export const title = 'produce and consume with and without TLS, Apache Kafka beside Milena';
 
@@ -29,14 +29,14 @@ async function bothWays(start, folder) {
 export async function run(print) {
   const missing = await unmet(['recordClient', 'kafkaTools']);
   if (missing !== undefined) return print(`skipped: ${missing}`);
-  const folder = await makeSecurityFolder();
+  const folder = await makeSecurityDirectory();
   const peers = [];
   const figures = {};
   try {
     for (const start of [startKafka, startMilena]) peers.push(...(await bothWays(start, folder)));
-    await inTurns(peers, single, 2, {});
-    await inTurns(peers, singleByJava, 3, figures);
-    await inTurns(peers, single, 3, figures);
+    await runRounds(peers, single, 2, {});
+    await runRounds(peers, singleByJava, 3, figures);
+    await runRounds(peers, single, 3, figures);
     printFigures(figures, print);
   } finally {
     for (const peer of peers) await peer.stop();

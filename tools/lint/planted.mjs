@@ -6,7 +6,7 @@ import { ESLint } from 'eslint';
 const root = join(import.meta.dirname, '..', '..');
 const planted = [
   {
-    rule: 'house/ignored-refusal',
+    rule: 'house/unchecked-result',
     // The text stands in for this file, which gives it types and a layer.
     path: 'libs/foundation/platform/src/bounded-queue.ts',
     text: `

@@ -12,7 +12,7 @@ import { hash } from 'node:crypto';
 import { readFileSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { bundleJudges } from './bundle-judges.mjs';
+import { bundleTests } from './bundle-tests.mjs';
 
 const SCORE_MIN = 0.9;
 /** A mutant counts as hung when its tests exceed `msMin` plus `factor` times their normal duration. */
@@ -129,7 +129,7 @@ function select(mutants) {
 
 const workers = Array.from({ length: Number(flags.workers) }, () => new Worker());
 try {
-  const mutants = select(await bundleJudges(bundle, { simulationOnly: flags.simulation }));
+  const mutants = select(await bundleTests(bundle, { simulationOnly: flags.simulation }));
   const judged = await judgeAll(mutants, workers);
   if (flags.simulation) reportSimulation(judged);
   else process.exitCode = tell(judged) ? 0 : 1;

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, normalize } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { circlesIn } from './circles.mjs';
+import { findCycles } from './cycles.mjs';
 import { brokenLinks } from './links.mjs';
 import { vocabularyFindings } from './vocabulary.mjs';
 
@@ -147,9 +147,8 @@ const relativeImports = new Map(
 );
 
 /** Rejects import cycles, including type-only ones. Break a cycle with an interface in the lower file. */
-function checkCircles() {
-  for (const circle of circlesIn(relativeImports))
-    report(circle[0], `stands in a circle of imports: ${circle.join(' ')}`);
+function checkCycles() {
+  for (const cycle of findCycles(relativeImports)) report(cycle[0], `is part of an import cycle: ${cycle.join(' ')}`);
 }
 
 /** A directory with too many files needs subdirectories, unless its README says that the files are all of one kind. */
@@ -237,7 +236,7 @@ checkFiles();
 checkLibSizes();
 checkLibFolders();
 checkDependencies();
-checkCircles();
+checkCycles();
 checkCrowdedFolders();
 checkDocstrings();
 checkVocabulary();

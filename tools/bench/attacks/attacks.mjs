@@ -8,12 +8,17 @@ const wrongLogin = request(17, '\0\x05PLAIN') + request(36, sized('\0admin\0wron
 
 const crowd = (how, words, { atOnce = 0, perSecond = 0 }) => ({
   argv: ({ address }) => [
-    ...['python3', join(import.meta.dirname, 'crowd.py'), address.split(':')[1], how],
+    ...['python3', join(import.meta.dirname, 'connection-flood.py'), address.split(':')[1], how],
     ...[Buffer.from(words, 'latin1').toString('hex'), `${atOnce}`, `${perSecond}`],
   ],
 });
 const bomber = (...args) => ({
-  argv: (login) => [process.execPath, join(import.meta.dirname, 'bomber.mjs'), JSON.stringify(login), ...args],
+  argv: (login) => [
+    process.execPath,
+    join(import.meta.dirname, 'decompression-bombs.mjs'),
+    JSON.stringify(login),
+    ...args,
+  ],
 });
 
 /** The attacks by name. `argv` receives a user's credentials; `requestPercentage` is that user's quota. */

@@ -2,7 +2,7 @@ import { startApacheKafka } from '../harness/apache-kafka.mjs';
 import { startCombinedNodes } from '../harness/combined-nodes.mjs';
 import { expect } from '../harness/process.mjs';
 import { reservePort, withListener } from '../harness/properties.mjs';
-import { comparison } from '../harness/same-permissions/comparison.mjs';
+import { comparison } from '../harness/differential/kafka-acls/comparison.mjs';
 
 export const title =
   'with the same ACLs, Apache Kafka and Milena allow and deny the same requests, except for the listed differences';
@@ -12,7 +12,7 @@ export const timeoutMs = 300_000;
 export const covers = [
   'libs/core/security/',
   'libs/server/kafka-apis/src/permissions/',
-  'tools/conformance/harness/same-permissions/',
+  'tools/conformance/harness/differential/kafka-acls/',
 ];
 
 const guardedAt = (address) => (properties) => ({

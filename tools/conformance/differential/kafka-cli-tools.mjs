@@ -1,14 +1,14 @@
 import { startApacheKafka } from '../harness/apache-kafka.mjs';
 import { startCombinedNodes } from '../harness/combined-nodes.mjs';
 import { expect } from '../harness/process.mjs';
-import { comparison } from '../harness/same-output/comparison.mjs';
+import { comparison } from '../harness/differential/kafka-cli-tools/comparison.mjs';
 
 export const title =
   "Kafka's command-line tools give the same output and exit code against Milena, except for the listed differences";
 export const needs = ['kcat', 'kafkaTools'];
 export const tier = 'rotation';
 export const timeoutMs = 300_000;
-export const covers = ['libs/server/kafka-apis/src/', 'tools/conformance/harness/same-output/'];
+export const covers = ['libs/server/kafka-apis/src/', 'tools/conformance/harness/differential/kafka-cli-tools/'];
 
 const set = { 'group.initial.rebalance.delay.ms': '0', 'offsets.topic.replication.factor': '1' };
 

@@ -1,7 +1,7 @@
 import { startApacheKafka } from '../harness/apache-kafka.mjs';
 import { startCombinedNodes } from '../harness/combined-nodes.mjs';
 import { expect } from '../harness/process.mjs';
-import { comparison } from '../harness/same-answers/comparison.mjs';
+import { comparison } from '../harness/differential/kafka-protocol/comparison.mjs';
 
 export const title =
   'Apache Kafka and Milena respond alike to the same raw requests, except for the listed differences';
@@ -11,7 +11,7 @@ export const timeoutMs = 180_000;
 export const covers = [
   'libs/server/kafka-apis/src/',
   'libs/format/kafka-protocol/',
-  'tools/conformance/harness/same-answers/',
+  'tools/conformance/harness/differential/kafka-protocol/',
 ];
 
 const set = { 'group.initial.rebalance.delay.ms': '0', 'offsets.topic.replication.factor': '1' };

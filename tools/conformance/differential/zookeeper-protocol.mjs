@@ -1,7 +1,7 @@
 import { startApacheZookeeper } from '../harness/apache-zookeeper.mjs';
 import { startCluster } from '../harness/cluster.mjs';
 import { expect } from '../harness/process.mjs';
-import { comparison } from '../harness/same-znodes/comparison.mjs';
+import { comparison } from '../harness/differential/zookeeper-protocol/comparison.mjs';
 
 export const title = 'Apache ZooKeeper and Milena respond alike to the same packets, except for the listed differences';
 export const needs = ['zookeeperTools'];
@@ -11,7 +11,7 @@ export const covers = [
   'libs/core/zookeeper/',
   'libs/server/zookeeper-server/',
   'libs/adapter/zookeeper-listener/',
-  'tools/conformance/harness/same-znodes/',
+  'tools/conformance/harness/differential/zookeeper-protocol/',
 ];
 
 /** Enables ZooKeeper's optional features, and checks containers often so that the case does not wait long. */

@@ -6,8 +6,8 @@ import { startApacheZookeeper } from '../harness/apache-zookeeper.mjs';
 import { fourLetters, zookeeperMain } from '../harness/clients/zkcli.mjs';
 import { startCombinedNodes } from '../harness/combined-nodes.mjs';
 import { expect, run as runCommand } from '../harness/process.mjs';
-import { makeSecurityFolder } from '../harness/secured/security-folder.mjs';
-import { loginStories, users } from '../harness/secured/zookeeper-logins.mjs';
+import { makeSecurityDirectory } from '../harness/secured/security-directory.mjs';
+import { runSaslExchanges, users } from '../harness/secured/zookeeper-sasl-exchanges.mjs';
 
 export const title = 'SASL authentication on the ZooKeeper port, optional and required, behaves as in Apache ZooKeeper';
 export const needs = ['zookeeperTools'];
@@ -73,7 +73,7 @@ async function compare(folder, isRequired) {
     const milena = await startMilena(isRequired);
     started.push(milena);
     const address = milena.listener('zookeeper', 1, 'ZOOKEEPER');
-    const [theirs, ours] = [await loginStories(reference.address), await loginStories(address)];
+    const [theirs, ours] = [await runSaslExchanges(reference.address), await runSaslExchanges(address)];
     const differing = Object.keys(theirs).filter((name) => !isDeepStrictEqual(theirs[name], ours[name]));
     const both = (name) => `${name}:\n  theirs ${JSON.stringify(theirs[name])}\n  ours   ${JSON.stringify(ours[name])}`;
     expect(differing.length === 0, differing.map(both).join('\n'));
@@ -87,7 +87,7 @@ async function compare(folder, isRequired) {
 }
 
 async function checkOverTls(folder) {
-  const secured = await makeSecurityFolder();
+  const secured = await makeSecurityDirectory();
   const protocols = { 'listener.security.protocol.map': 'CONTROLLER:PLAINTEXT,ZOOKEEPER:SASL_SSL' };
   const keys = [
     ...['client.secure=true', 'clientCnxnSocket=org.apache.zookeeper.ClientCnxnSocketNetty'],

@@ -59,7 +59,7 @@ export const jaeger = () => goProgram('jaeger');
 /**
  * Path of a program that checks metrics on stdin with Prometheus' parser and linter, and prints one problem per line.
  */
-export const metricsJudge = () => goProgram('metrics-judge');
+export const metricsLinter = () => goProgram('metrics-linter');
 /** Path of a program that sends single Kafka requests, given as JSON, in any version. */
 export const rawClient = () => goProgram('raw-client');
 
@@ -140,7 +140,7 @@ const providers = {
       await run('go', ['install', ...goFlags, program], { env: { GOBIN: into }, timeoutMs: slowBuildMs });
     }),
   jaeger: () => goBuild('jaeger', 'github.com/jaegertracing/jaeger/cmd/all-in-one'),
-  metricsJudge: () => goBuild('metrics-judge', '.'),
+  metricsLinter: () => goBuild('metrics-linter', '.'),
   rawClient: () => goBuild('raw-client', '.'),
   goClients: () =>
     once(goClients(), async (into) => {

@@ -10,7 +10,7 @@ import { expect, until } from '../harness/process.mjs';
 
 export const title =
   '/metrics of every process passes the Prometheus linter and matches docs/reference/metrics.md; /healthz and /readyz succeed';
-export const needs = ['kcat', 'python', 'grpcurl', 'metricsJudge'];
+export const needs = ['kcat', 'python', 'grpcurl', 'metricsLinter'];
 export const tier = 'rotation';
 export const timeoutMs = 120_000;
 export const covers = [

@@ -14,7 +14,7 @@ import {
 import { betweenServices, gateway, zookeeper } from '../harness/secured/other-ports.mjs';
 import { nowhereTold, secretKeys, secretsByRequests } from '../harness/secured/secrets.mjs';
 import { startSecuredNode } from '../harness/secured/secured-node.mjs';
-import { makeSecurityFolder } from '../harness/secured/security-folder.mjs';
+import { makeSecurityDirectory } from '../harness/secured/security-directory.mjs';
 
 export const title = 'every authentication mechanism works on every port, failures give a reason, and no secret leaks';
 export const needs = ['kcat', 'python', 'kafkaTools', 'zookeeperTools', 'grpcurl'];
@@ -65,7 +65,7 @@ async function start(scene, collector) {
 }
 
 export async function run(note) {
-  const folder = await makeSecurityFolder();
+  const folder = await makeSecurityDirectory();
   const issuer = await startIssuer();
   const canaries = [];
   const seen = { traces: '' };

@@ -8,7 +8,7 @@ import { milena } from '../harness/cluster.mjs';
 import { startCombinedNodes } from '../harness/combined-nodes.mjs';
 import { expect, run as runCommand, until } from '../harness/process.mjs';
 import { amended, readProperties, reservePort, withListener, writeProperties } from '../harness/properties.mjs';
-import { makeSecurityFolder } from '../harness/secured/security-folder.mjs';
+import { makeSecurityDirectory } from '../harness/secured/security-directory.mjs';
 
 export const title =
   'TLS, SASL and ACLs are enabled and certificates rotated under load as in docs/security/, and no record fails';
@@ -106,7 +106,7 @@ async function secure(scene, begin) {
 }
 
 export async function run(note) {
-  const folder = await makeSecurityFolder();
+  const folder = await makeSecurityDirectory();
   const cluster = await startCombinedNodes();
   const addresses = [];
   const loads = [];

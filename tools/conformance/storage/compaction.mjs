@@ -1,7 +1,7 @@
 import { statSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { milenaJson, startCluster } from '../harness/cluster.mjs';
-import { judgeFolder } from '../harness/clients/dumped-folder.mjs';
+import { checkPartitionDirectory } from '../harness/clients/check-partition-directory.mjs';
 import { kafkaTool } from '../harness/clients/kafka-tools.mjs';
 import { readTable } from '../harness/clients/kcat.mjs';
 import { python } from '../harness/prerequisites.mjs';
@@ -122,7 +122,7 @@ export async function run(note, /** @type {{ rounds?: number }} */ { rounds } = 
       cluster.signal('broker', id, 'SIGTERM');
       await cluster.exited('broker', id, 20_000);
     }
-    for (const folder of folders) await judgeFolder(folder);
+    for (const folder of folders) await checkPartitionDirectory(folder);
   } catch (error) {
     error.message += `\n${cluster.recentLog()}`;
     throw error;

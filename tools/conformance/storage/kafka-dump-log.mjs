@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { milenaJson, startCluster } from '../harness/cluster.mjs';
-import { judgeFolder } from '../harness/clients/dumped-folder.mjs';
+import { checkPartitionDirectory } from '../harness/clients/check-partition-directory.mjs';
 import { metadataOf, produceLines } from '../harness/clients/kcat.mjs';
 import { expect } from '../harness/process.mjs';
 
@@ -39,7 +39,7 @@ export async function run(note) {
         cluster.signal('broker', 1, 'SIGTERM');
         await cluster.exited('broker', 1, 10_000);
       }
-      const { count, segments } = await judgeFolder(folder);
+      const { count, segments } = await checkPartitionDirectory(folder);
       expect(count === records, `${signal}: dump-log sees ${count} of ${records} records`);
       expect(segments > 2, `${signal}: only ${segments} segments`);
       note(`after ${signal}: ${count} records in ${segments} segments`);

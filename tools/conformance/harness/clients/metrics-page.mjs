@@ -1,5 +1,5 @@
 // A process's /metrics, read by Prometheus' own parser and linter.
-import { metricsJudge } from '../prerequisites.mjs';
+import { metricsLinter } from '../prerequisites.mjs';
 import { run } from '../process.mjs';
 
 /** Status and text of one of the monitor's pages of `address`. */
@@ -15,7 +15,7 @@ export async function scrape(address) {
   const { status, type, text } = await monitorPage(address, '/metrics');
   if (status !== 200 || !/^text\/plain; (charset=utf-8; )?version=0\.0\.4/.test(type ?? ''))
     throw new Error(`/metrics of ${address}: ${status} ${type}`);
-  const { stdout, stderr } = await run(metricsJudge(), [], { input: text, timeoutMs: 10_000 });
+  const { stdout, stderr } = await run(metricsLinter(), [], { input: text, timeoutMs: 10_000 });
   const families = stdout
     .split('\n')
     .filter((line) => line !== '')

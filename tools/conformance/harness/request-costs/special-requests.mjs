@@ -1,6 +1,6 @@
 // Expensive requests that a schema does not reveal: the cost is in one number, one pattern or opaque bytes.
 import { gzipSync } from 'node:zlib';
-import { recordBatch } from '../same-answers/record-batch.mjs';
+import { recordBatch } from '../differential/kafka-protocol/record-batch.mjs';
 import { CHANGES_MAX } from './valid-values.mjs';
 
 const GZIP = 1;

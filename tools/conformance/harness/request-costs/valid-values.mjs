@@ -1,6 +1,6 @@
 // Field values with which a generated request passes validation and reaches the expensive code of its API.
 import { randomUUID } from 'node:crypto';
-import { recordBatch } from '../same-answers/record-batch.mjs';
+import { recordBatch } from '../differential/kafka-protocol/record-batch.mjs';
 
 /** Kafka's limit for the partitions or metadata records of one change; a longer list is rejected before any work. */
 export const CHANGES_MAX = 10_000;

@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { loadSource } from '../../../generate/load-source.mjs';
 import { expect } from '../process.mjs';
 import { javaTool, kafkaClients, kafkajsClient } from './kafka-clients.mjs';
-import { expectRefusal } from './refusals.mjs';
+import { expectRejection } from './expect-rejection.mjs';
 
 const { issueCertificate, makeAuthority } = await loadSource('libs/adapter/tls/src/certificates.ts');
 const { kcat, kafkajs } = kafkaClients;
@@ -39,13 +39,13 @@ export async function wrongSecrets(scene) {
   const { ways, issuer, canary } = scene;
   const listTopics = (login) => javaTool(login, 'kafka-topics', '--list');
   for (const client of Object.values({ ...kafkaClients, Java: listTopics }))
-    await expectRefusal(scene, () => client({ ...ways['SCRAM-SHA-512'], password: canary() }), wrongPassword);
+    await expectRejection(scene, () => client({ ...ways['SCRAM-SHA-512'], password: canary() }), wrongPassword);
   for (const login of [
     { ...ways.PLAIN, password: canary() },
     { ...ways.PLAIN, user: 'x' },
     { ...ways['SCRAM-SHA-256'], user: 'x' },
   ])
-    await expectRefusal(scene, () => kafkajs(login), wrongPassword);
+    await expectRejection(scene, () => kafkajs(login), wrongPassword);
   const [, claims] = ways.OAUTHBEARER.token.split('.');
   const tokens = [
     [await issuer.token('alice', { exp: 1 }), /the token has expired/],
@@ -55,10 +55,10 @@ export async function wrongSecrets(scene) {
     [(await issuer.token('mallory')).replace(/\..*\./, `.${claims}.`), /not valid.*signature/],
     [canary(), /not valid/],
   ];
-  for (const [token, told] of tokens) await expectRefusal(scene, () => kafkajs({ ...ways.OAUTHBEARER, token }), told);
+  for (const [token, told] of tokens) await expectRejection(scene, () => kafkajs({ ...ways.OAUTHBEARER, token }), told);
   await issuer.rotate();
   await kafkajs({ ...ways.OAUTHBEARER, token: await issuer.token('alice') });
-  await expectRefusal(scene, () => kafkajs(ways.OAUTHBEARER), /not valid.*key/);
+  await expectRejection(scene, () => kafkajs(ways.OAUTHBEARER), /not valid.*key/);
 }
 
 export async function wrongCertificates(scene) {
@@ -71,11 +71,11 @@ export async function wrongCertificates(scene) {
   ];
   for (const [authority, days, noted] of wrong) {
     writeFileSync(pem, Object.values(await issueCertificate(authority, { name: 'alice', days })).join(''));
-    await expectRefusal(scene, () => kafkajs({ ...ways.mTLS, pem }), /connection/i, noted);
+    await expectRejection(scene, () => kafkajs({ ...ways.mTLS, pem }), /connection/i, noted);
   }
-  await expectRefusal(scene, () => kcat({ ...ways.mTLS, pem: undefined }), /certificate required/, /certificate/);
+  await expectRejection(scene, () => kcat({ ...ways.mTLS, pem: undefined }), /certificate required/, /certificate/);
   const address = ways.PLAIN.address.replace('127.0.0.1', '127.1');
-  await expectRefusal(scene, () => kcat({ ...ways.PLAIN, address }), /certificate verify failed/, /alert/);
+  await expectRejection(scene, () => kcat({ ...ways.PLAIN, address }), /certificate verify failed/, /alert/);
 }
 
 export async function aclsByBothTools(scene) {
@@ -83,7 +83,7 @@ export async function aclsByBothTools(scene) {
   const admin = { ...ways['SCRAM-SHA-512'], user: 'admin', password: folder.admin['sasl.password'] };
   const rule = '--deny-principal User:alice --operation Write --topic ord --resource-pattern-type prefixed';
   await javaTool(admin, 'kafka-acls', `--add ${rule}`);
-  await expectRefusal(scene, () => kcat(ways.mTLS), /Topic authorization failed/, /"denied".*User:alice.*WRITE/);
+  await expectRejection(scene, () => kcat(ways.mTLS), /Topic authorization failed/, /"denied".*User:alice.*WRITE/);
   const why = await node.admin('acl why alice WRITE topic orders');
   expect(why.includes('deny User:alice WRITE topic ord*'), why);
   await javaTool(admin, 'kafka-acls', `--remove --force ${rule}`);
@@ -100,8 +100,8 @@ export async function revoked(scene) {
     await client.listTopics();
     await node.admin('user delete alice');
     await delay(loginMs);
-    await expectRefusal(scene, () => client.listTopics(), wrongPassword);
-    await expectRefusal(scene, () => kcat(ways.PLAIN), wrongPassword);
+    await expectRejection(scene, () => client.listTopics(), wrongPassword);
+    await expectRejection(scene, () => kcat(ways.PLAIN), wrongPassword);
   } finally {
     await client.disconnect();
   }

@@ -7,7 +7,7 @@ import { zookeeperMain } from '../clients/zkcli.mjs';
 import { milenaJson } from '../cluster.mjs';
 import { grpcurl, python } from '../prerequisites.mjs';
 import { expect, run } from '../process.mjs';
-import { expectRefusal } from './refusals.mjs';
+import { expectRejection } from './expect-rejection.mjs';
 
 const showing = (pem) => ['-cert', pem, '-key', pem];
 const basic = (user, password) => ['-H', `authorization: Basic ${btoa(`${user}:${password}`)}`];
@@ -47,15 +47,15 @@ export async function gateway(scene) {
   for (const as of alice) {
     const { topics } = await call(as, 'TopicService/ListTopics');
     expect(topics.map(({ name }) => name).join() === 'topics/orders', `alice sees ${JSON.stringify(topics)}`);
-    await expectRefusal(
+    await expectRejection(
       scene,
       () => call(as, 'TopicService/DeleteTopic', hidden),
       /PermissionDenied/,
       /User:alice.*salaries/,
     );
   }
-  await expectRefusal(scene, () => call([], 'TopicService/ListTopics'), /Unauthenticated/, /authentication required/);
-  await expectRefusal(
+  await expectRejection(scene, () => call([], 'TopicService/ListTopics'), /Unauthenticated/, /authentication required/);
+  await expectRejection(
     scene,
     () => call(basic('alice', canary()), 'TopicService/ListTopics'),
     /wrong user name or password/,
@@ -64,7 +64,7 @@ export async function gateway(scene) {
   const resource = { resourceType: 'TOPIC', resourceName: 'salaries', patternType: 'LITERAL' };
   const acl = { ...resource, principal: 'User:alice', host: '*', operation: 'DESCRIBE', permissionType: 'ALLOW' };
   const admin = basic('admin', folder.admin['sasl.password']);
-  await expectRefusal(scene, () => call(alice[0], 'AclService/CreateAcl', { acl }), /PermissionDenied/, /CreateAcl/);
+  await expectRejection(scene, () => call(alice[0], 'AclService/CreateAcl', { acl }), /PermissionDenied/, /CreateAcl/);
   await call(admin, 'AclService/CreateAcl', { acl });
   expect(JSON.stringify(await call(admin, 'AclService/ListAcls')).includes('salaries'), 'the ACL is not listed');
   expect(
@@ -92,11 +92,16 @@ export async function betweenServices(scene) {
       [broker, 'replica.v1.ReplicaService/Fetch'],
     ];
     for (const [call, method] of calls)
-      await expectRefusal(scene, () => call(showing(pem), method), /PermissionDenied/, /the roles of its certificate/);
+      await expectRejection(
+        scene,
+        () => call(showing(pem), method),
+        /PermissionDenied/,
+        /the roles of its certificate/,
+      );
   }
   const describe = ['quorum', 'describe', '--bootstrap-controller', node.at.CONTROLLER];
   await milenaJson(...describe, '--command-config', folder.file('operator.properties'));
-  await expectRefusal(
+  await expectRejection(
     scene,
     () => run(grpcurl(), ['-plaintext', '-connect-timeout', '1', node.at.CONTROLLER, 'list']),
     /Failed/,

@@ -1,0 +1,13 @@
+import { RecordingKafkaClient } from '../kafka-protocol/recording-kafka-client.mjs';
+import { Comparison } from '../comparison.mjs';
+
+/**
+ * The comparison of case `differential/kafka-acls`. Each broker has two addresses: one where every client is a super
+ * user, and one with SASL.
+ */
+export const comparison = new Comparison({
+  folder: import.meta.dirname,
+  reference: 'Kafka',
+  open: ([open, guarded], run) =>
+    Object.assign(new RecordingKafkaClient(open, run), { saslClient: () => new RecordingKafkaClient(guarded, run) }),
+});

@@ -1,0 +1,26 @@
+// Runs `milena init` in a temporary directory.
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { milena } from '../cluster.mjs';
+import { run } from '../process.mjs';
+import { readProperties } from '../properties.mjs';
+
+export async function makeSecurityDirectory() {
+  const folder = mkdtempSync(join(tmpdir(), 'milena-secured-'));
+  const file = (name) => join(folder, name);
+  await run(process.execPath, [milena, 'init', folder]);
+  const keys = readProperties(file('server.properties'));
+  return {
+    file,
+    keys,
+    /** The node's keystore and truststore settings. */
+    stores: Object.fromEntries(Object.entries(keys).filter(([key]) => key.startsWith('ssl.'))),
+    /** librdkafka settings that authenticate as the administrator. */
+    admin: readProperties(file('admin.kcat.conf')),
+    /** Issues a certificate and returns the path of its file. */
+    certificate: async (...args) =>
+      (await run(process.execPath, [milena, 'certificate', folder, ...args])).stdout.trim(),
+    remove: () => rmSync(folder, { recursive: true, force: true }),
+  };
+}

@@ -1,0 +1,70 @@
+// ESLint rule: the result of a call that can be rejected must be checked. That applies to a function that returns a
+// Result (or any type with an `ok: false` variant), and to one named `offer*` or `try*` that returns a value. Dropping
+// the result, voiding it, or returning it from a void callback counts as ignoring it.
+const REFUSING_NAME = /^(offer|try)([A-Z]|$)/;
+
+/** The call behind `await`, `?.` and `void`, if that is what an expression is. */
+function callOf(node) {
+  if (node.type === 'CallExpression') return node;
+  if (node.type === 'ChainExpression') return callOf(node.expression);
+  if (node.type === 'AwaitExpression' || (node.type === 'UnaryExpression' && node.operator === 'void')) {
+    return callOf(node.argument);
+  }
+  return undefined;
+}
+
+function nameOf({ callee }) {
+  return (callee.type === 'MemberExpression' ? callee.property : callee).name ?? '';
+}
+
+function create(context) {
+  const { program, esTreeNodeToTSNodeMap: nodes } = context.sourceCode.parserServices;
+  const types = program.getTypeChecker();
+  const text = (type) => types.typeToString(type);
+  const shapesOf = (type) => (type.isUnion() ? type.types : [type]);
+  const isFailure = (type) => {
+    const ok = type.getProperty('ok');
+    return ok !== undefined && text(types.getTypeOfSymbol(ok)) === 'false';
+  };
+
+  function mayRefuse(call) {
+    const type = types.getTypeAtLocation(nodes.get(call));
+    const shapes = shapesOf(types.getAwaitedType(type) ?? type);
+    return (
+      shapes.some(isFailure) || (REFUSING_NAME.test(nameOf(call)) && !shapes.every((each) => text(each) === 'void'))
+    );
+  }
+
+  function judge(expression) {
+    const call = callOf(expression);
+    if (call !== undefined && mayRefuse(call)) {
+      context.report({ node: call, messageId: 'ignored', data: { name: nameOf(call) } });
+    }
+  }
+
+  /** Whether an arrow function is passed where its return value is discarded. */
+  function isAnswerUnused(arrow) {
+    const signatures = types.getContextualType(nodes.get(arrow))?.getCallSignatures() ?? [];
+    return signatures.length > 0 && signatures.every((each) => text(each.getReturnType()) === 'void');
+  }
+
+  return {
+    ExpressionStatement: ({ expression }) => judge(expression),
+    'UnaryExpression[operator="void"]'(node) {
+      if (node.parent.type !== 'ExpressionStatement') judge(node);
+    },
+    'ArrowFunctionExpression[body.type!="BlockStatement"]'(arrow) {
+      if (arrow.body.type !== 'UnaryExpression' && isAnswerUnused(arrow)) judge(arrow.body);
+    },
+  };
+}
+
+/** The rule, for the `house` plugin in eslint.config.mjs. */
+export const uncheckedResult = {
+  meta: {
+    type: 'problem',
+    schema: [],
+    messages: { ignored: '`{{name}}` may refuse: look at its answer.' },
+  },
+  create,
+};
