@@ -38,7 +38,7 @@ async function readyAfter(cluster, role, id) {
 /** Saves the nodes' log lines about snapshots before newer lines evict them. */
 function listen({ cluster, heard }) {
   const lines = Buffer.concat(cluster.errors).toString().split('\n');
-  for (const line of lines) if (/ (metadata snapshot|snapshot of the metadata)"}$/.test(line)) heard.add(line);
+  for (const line of lines) if (/ metadata snapshot"}$/.test(line)) heard.add(line);
 }
 
 /** Snapshot durations in ms by node, from the log messages that start with `verb`. */
