@@ -30,7 +30,7 @@ export interface QuorumSurroundings {
  * |-------------|-------------|----------------------------------------------------------------------------------|
  * | any         | unattached  | a higher epoch is seen whose leader is unknown or unreachable                    |
  * | any         | follower    | the leader of a higher epoch, or of this one if none was known, becomes known    |
- * | unattached  | unattached  | a vote is granted in this epoch (vote persisted, timer drawn anew)               |
+ * | unattached  | unattached  | a vote is granted in this epoch (vote persisted, timer restarted)                |
  * | unattached  | prospective | election timeout of a voter; at once for the only voter                          |
  * | follower    | prospective | fetch timeout of a voter, or it suspects its leader; leader and vote are kept    |
  * | prospective | candidate   | majority of pre-votes: epoch + 1, vote for itself                                |
@@ -38,12 +38,12 @@ export interface QuorumSurroundings {
  * | prospective | unattached  | lost or timed out without a leader, or a vote granted; epoch and vote are kept   |
  * | candidate   | leader      | majority of votes                                                                |
  * | candidate   | prospective | election timeout, also after the vote is lost                                    |
- * | prospective | unattached  | it is no voter any more; a candidate likewise                                    |
+ * | prospective | unattached  | the replica is no longer a voter (also a candidate)                              |
  * | leader      | resigned    | shutdown, resignation, no contact with a majority, its removal is committed      |
- * | resigned    | unattached  | election timeout: epoch + 1, for it may not follow itself nor lead this epoch    |
+ * | resigned    | unattached  | election timeout: epoch + 1, since it cannot follow itself or lead this epoch    |
  *
- * Epoch, leader and vote are persisted; prospective and resigned are not. After a restart a replica that led is resigned:
- * its unflushed tail may be gone, and an (offset, epoch) pair must never name two records (KAFKA-10527).
+ * Epoch, leader and vote are persisted; prospective and resigned are not. A leader restarts as resigned: its unflushed
+ * records may be lost, and the same offset and epoch must never identify two different records (KAFKA-10527).
  */
 export class Quorum {
   private current: Role;
@@ -154,10 +154,14 @@ export class Quorum {
 
   becomeUnattached(epoch: number, leaderId: number | undefined, nowMs: number): void {
     const from = this.current;
-    invariant(epoch > from.epoch || from.name === 'prospective' || from.name === 'unattached', 'transition to unattached must raise the epoch unless the replica is prospective or unattached', {
-      from: from.name,
-      epoch,
-    });
+    invariant(
+      epoch > from.epoch || from.name === 'prospective' || from.name === 'unattached',
+      'transition to unattached must raise the epoch unless the replica is prospective or unattached',
+      {
+        from: from.name,
+        epoch,
+      },
+    );
     if (epoch > from.epoch) this.voted = undefined;
     this.enter({ name: 'unattached', epoch, leaderId, electionDeadlineMs: this.unattachedDeadlineMs(epoch, nowMs) });
   }
@@ -165,7 +169,11 @@ export class Quorum {
   /** Grants a binding vote in this epoch. */
   grantVote(candidate: ReplicaKey, nowMs: number): void {
     const { name, epoch } = this.current;
-    invariant(name === 'unattached' || name === 'prospective', 'only an unattached or prospective replica may grant a vote', { name });
+    invariant(
+      name === 'unattached' || name === 'prospective',
+      'only an unattached or prospective replica may grant a vote',
+      { name },
+    );
     this.voted = replicaKey(candidate.id, candidate.directoryId);
     const electionDeadlineMs = this.mayStand ? nowMs + this.timing.electionTimeoutMs() : Infinity;
     this.enter({ name: 'unattached', epoch, leaderId: undefined, electionDeadlineMs });
@@ -196,7 +204,9 @@ export class Quorum {
   }
 
   becomeCandidate(nowMs: number): void {
-    invariant(this.current.name === 'prospective', 'only a prospective replica may become a candidate', { from: this.current.name });
+    invariant(this.current.name === 'prospective', 'only a prospective replica may become a candidate', {
+      from: this.current.name,
+    });
     this.voted = this.self;
     this.enter(this.candidate(this.epoch + 1, nowMs));
   }
@@ -210,10 +220,14 @@ export class Quorum {
   }
 
   becomeFollower(epoch: number, leader: KnownLeader, nowMs: number): void {
-    invariant(epoch > this.epoch || (epoch === this.epoch && this.current.name !== 'leader'), 'transition to follower must not lower the epoch, and a leader must raise it', {
-      from: this.current.name,
-      epoch,
-    });
+    invariant(
+      epoch > this.epoch || (epoch === this.epoch && this.current.name !== 'leader'),
+      'transition to follower must not lower the epoch, and a leader must raise it',
+      {
+        from: this.current.name,
+        epoch,
+      },
+    );
     if (epoch > this.epoch) this.voted = undefined;
     this.enter(this.follower(epoch, leader, nowMs));
   }

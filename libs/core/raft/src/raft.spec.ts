@@ -67,7 +67,7 @@ describe('request validation order', () => {
 
   test.each<[string, RaftRequest]>([
     ['vote', { ...vote, epoch: ABSURD }],
-    ['vote meant for another', { ...vote, voter: { id: 2 }, epoch: ABSURD, preVote: true }],
+    ['vote addressed to another voter', { ...vote, voter: { id: 2 }, epoch: ABSURD, preVote: true }],
     ['begin', { ...begin, epoch: ABSURD }],
     ['end', { ...end, epoch: ABSURD }],
   ])('rejects an implausibly high epoch: %s', (_, request) => {
@@ -162,8 +162,8 @@ describe('votes', () => {
 
 describe('a leader that crashed before it persisted its leadership', () => {
   it.each([
-    ['and after it appended, asks for no vote in that epoch', 0, 'unattached'],
-    ['and before it appended, is a candidate still', 1, 'candidate'],
+    ['requests no votes in that epoch if it had appended', 0, 'unattached'],
+    ['is still a candidate if it had not appended', 1, 'candidate'],
   ])('%s', (_when, epochsAhead, role) => {
     const cluster = quorum();
     const leader = cluster.node(3);

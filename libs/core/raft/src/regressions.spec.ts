@@ -308,7 +308,7 @@ describe('KAFKA-14240: startup validates the log against the snapshots', () => {
     node.log.cleanTo({ offset: offset(2), epoch: 1 });
     expect(() => {
       node.start();
-    }).toThrow('what is before the log start is in a snapshot');
+    }).toThrow('a log that starts above offset 0 must have a snapshot');
   });
 
   test('fails if the log does not continue the latest snapshot', () => {
@@ -319,6 +319,6 @@ describe('KAFKA-14240: startup validates the log against the snapshots', () => {
     node.log.recover = () => undefined;
     expect(() => {
       node.start();
-    }).toThrow('the log goes on from the newest snapshot');
+    }).toThrow('the log must continue from the latest snapshot');
   });
 });

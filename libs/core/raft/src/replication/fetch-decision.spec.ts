@@ -25,9 +25,9 @@ describe("the leader's decision on a fetch", () => {
 
   describe('without snapshots', () => {
     test.each([
-      ['nothing yet', 0, 0, records],
+      ['an empty log', 0, 0, records],
       ['a prefix', 3, 1, records],
-      ['all there is', 8, 5, records],
+      ['the complete log', 8, 5, records],
       ['more of an epoch than the leader', 5, 1, diverging(1, 3)],
       ['an epoch unknown to the leader', 7, 4, diverging(3, 6)],
     ])('%s', (_, fetchOffset, lastFetchedEpoch, decision) => {
@@ -37,8 +37,8 @@ describe("the leader's decision on a fetch", () => {
 
   describe('with snapshots 5-3 and 7-5 on a log that starts at 0', () => {
     test.each([
-      ['KAFKA-15078: an empty log is sent the snapshot, though the records are there', 0, 0, snapshot(7, 5)],
-      ['an epoch below the oldest snapshot: the newest one', 2, 1, snapshot(7, 5)],
+      ['KAFKA-15078: an empty log gets the snapshot, although the leader has the records', 0, 0, snapshot(7, 5)],
+      ['an epoch below the oldest snapshot gets the latest snapshot', 2, 1, snapshot(7, 5)],
       ['an epoch of the oldest snapshot is searched for in the log', 7, 4, diverging(3, 6)],
       ['a prefix of the epoch of the oldest snapshot', 4, 3, records],
     ])('%s', (_, fetchOffset, lastFetchedEpoch, decision) => {
@@ -51,10 +51,10 @@ describe("the leader's decision on a fetch", () => {
     test.each([
       ['below the log start', 4, 3, snapshot(7, 5)],
       ['below the log start, whatever the epoch', 4, 5, snapshot(7, 5)],
-      ['at the log start, as the snapshot there', 5, 3, records],
-      ['at the log start, but of another epoch', 5, 4, snapshot(7, 5)],
-      ['behind the log start, of an older epoch', 6, 2, snapshot(7, 5)],
-      ['an epoch that ends at the leader where it says', 6, 3, records],
+      ['at the log start, with the snapshot epoch', 5, 3, records],
+      ['at the log start, with another epoch', 5, 4, snapshot(7, 5)],
+      ['after the log start, with an older epoch', 6, 2, snapshot(7, 5)],
+      ['an epoch that ends at the fetch offset on the leader too', 6, 3, records],
       ['an unknown epoch', 7, 4, diverging(3, 6)],
     ])('%s', (_, fetchOffset, lastFetchedEpoch, decision) => {
       const log = logOf(epochs, [5, 7], 5);
@@ -86,14 +86,14 @@ describe('end offset of an epoch', () => {
 
 describe('whether a log continues a snapshot', () => {
   test.each<[string, boolean, MemoryRaftLog, number, number]>([
-    ['it holds the records it stands for', true, logOf([1, 1, 2, 2]), 3, 2],
-    ['it starts behind it', true, logOf([1, 1, 2, 2], [3], 3), 3, 2],
-    ['it ends with it', true, logOf([1, 1]), 2, 1],
-    ['it is shorter', false, logOf([1, 1]), 3, 1],
-    ['it is shorter and of a later epoch', false, logOf([1, 4]), 3, 3],
-    ['it is longer, but of an older epoch there', false, logOf([1, 1, 2, 2, 2]), 4, 3],
-    ['it is empty', false, logOf([]), 4, 3],
-    ['it starts behind another, newer one', false, logOf([1, 1, 2, 2], [3], 3), 2, 1],
+    ['the log has the records of the snapshot', true, logOf([1, 1, 2, 2]), 3, 2],
+    ['the log starts at the snapshot end', true, logOf([1, 1, 2, 2], [3], 3), 3, 2],
+    ['the log ends at the snapshot end', true, logOf([1, 1]), 2, 1],
+    ['the log is shorter', false, logOf([1, 1]), 3, 1],
+    ['the log is shorter and has a later epoch', false, logOf([1, 4]), 3, 3],
+    ['the log is longer, but has an older epoch at the snapshot end', false, logOf([1, 1, 2, 2, 2]), 4, 3],
+    ['the log is empty', false, logOf([]), 4, 3],
+    ['the log starts at a newer snapshot', false, logOf([1, 1, 2, 2], [3], 3), 2, 1],
   ])('%s: %s', (_, expected, log, end, epoch) => {
     expect(continuesSnapshot(log, { offset: offset(end), epoch })).toBe(expected);
   });

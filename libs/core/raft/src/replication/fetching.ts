@@ -116,7 +116,10 @@ function truncate(context: RaftContext, diverging: DivergingEpoch): void {
     highWatermark: context.highWatermark,
   });
   // If the leader diverges from records that are only in a local snapshot, the leader has lost committed records.
-  invariant(target < log.endOffset(), 'the truncation offset of a diverging log must be below its log end offset', { target, diverging });
+  invariant(target < log.endOffset(), 'the truncation offset of a diverging log must be below its log end offset', {
+    target,
+    diverging,
+  });
   log.truncateTo(target);
   context.durable.truncatedTo(target);
   if (context.history.truncateTo(target)) context.votersChanged();

@@ -67,7 +67,10 @@ export function appendAsLeader(
   }
   const baseOffset = log.endOffset();
   if (baseOffset - (role.highWatermark ?? role.epochStartOffset) >= settings.uncommittedRecordsMax) {
-    return failure('THROTTLING_QUOTA_EXCEEDED', 'the metadata log has too many uncommitted records; retry when a majority of voters has caught up');
+    return failure(
+      'THROTTLING_QUOTA_EXCEEDED',
+      'the metadata log has too many uncommitted records; retry when a majority of voters has caught up',
+    );
   }
   log.append(encode(baseOffset));
   const lastOffset = offset(log.endOffset() - 1);

@@ -41,13 +41,13 @@ test('KAFKA-14619: a snapshot that ends inside a batch is rejected, because the 
 });
 
 test('KAFKA-14618: the epoch is that of the last record contained, not of the next one', () => {
-  expect(check(4, 3)).toBe('the snapshot is of no record in the log');
+  expect(check(4, 3)).toBe('the snapshot id matches no record in the log');
   expect(check(4, 1)).toBe('ok');
 });
 
 test('a snapshot must match a record in the log and be newer than the latest snapshot', () => {
-  expect(check(6, 4)).toBe('the snapshot is of no record in the log');
-  expect(check(2, 1, 4)).toBe('the snapshot is of no record in the log');
-  expect(check(4, 1, 4)).toBe('the snapshot is not newer than 4');
+  expect(check(6, 4)).toBe('the snapshot id matches no record in the log');
+  expect(check(2, 1, 4)).toBe('the snapshot id matches no record in the log');
+  expect(check(4, 1, 4)).toBe('the snapshot is not newer than the latest snapshot, which ends at offset 4');
   expect(check(6, 3, 4)).toBe('ok');
 });

@@ -16,7 +16,8 @@ export function checkNewSnapshot(
   if (id.offset > highWatermark) return refuse(`ends above the high watermark ${highWatermark}`);
   if (id.offset < log.startOffset() || !continuesSnapshot(log, id)) return refuse('id matches no record in the log');
   const latest = log.latestSnapshot();
-  if (id.offset <= (latest?.offset ?? 0)) return refuse(`is not newer than the latest snapshot, which ends at offset ${latest?.offset ?? 0}`);
+  if (id.offset <= (latest?.offset ?? 0))
+    return refuse(`is not newer than the latest snapshot, which ends at offset ${latest?.offset ?? 0}`);
   const [next] = id.offset === log.endOffset() ? [] : batches.read(log.read(id.offset, 1));
   if (next !== undefined && next.baseOffset !== id.offset) return refuse('ends inside a batch');
   return success(undefined);

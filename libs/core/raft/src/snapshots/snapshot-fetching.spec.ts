@@ -104,11 +104,11 @@ test('resumes at the last received byte after a chunk is lost', () => {
 
 describe('a mismatched response abandons the download', () => {
   test.each<[string, Partial<FetchSnapshotResponse>]>([
-    ['of another position', { position: 10 }],
-    ['of another snapshot', { snapshotId: { ...id, epoch: 1 } }],
-    ['of a file that changed its size', { size: file.length + 1 }],
-    ['of more than there is', { bytes: Buffer.alloc(file.length) }],
-    ['of nothing', { bytes: Buffer.alloc(0) }],
+    ['with another position', { position: 10 }],
+    ['with another snapshot id', { snapshotId: { ...id, epoch: 1 } }],
+    ['with a changed snapshot size', { size: file.length + 1 }],
+    ['with bytes beyond the snapshot size', { bytes: Buffer.alloc(file.length) }],
+    ['with an empty chunk', { bytes: Buffer.alloc(0) }],
     ['SNAPSHOT_NOT_FOUND', { error: 'SNAPSHOT_NOT_FOUND' }],
     ['POSITION_OUT_OF_RANGE', { error: 'POSITION_OUT_OF_RANGE' }],
   ])('%s', (_, wrong) => {
@@ -176,7 +176,7 @@ describe('committed records are never removed', () => {
     );
     expect(() => {
       follower.cluster.run(60);
-    }).toThrow('committed records are never truncated');
+    }).toThrow('the truncation offset must not be below the high watermark');
   });
 
   test('a snapshot older than the high watermark is fatal', () => {
@@ -185,7 +185,7 @@ describe('committed records are never removed', () => {
     });
     expect(() => {
       follower.cluster.run(60);
-    }).toThrow('committed records are never replaced by an older snapshot');
+    }).toThrow("the leader's snapshot must end above the local high watermark");
   });
 
   test('a leader that diverges from the local snapshot is fatal instead of causing endless fetches', () => {
@@ -198,7 +198,7 @@ describe('committed records are never removed', () => {
     follower.node.start();
     expect(() => {
       follower.cluster.run(60);
-    }).toThrow('logs that part have something to cut');
+    }).toThrow('the truncation offset of a diverging log must be below its log end offset');
   });
 });
 

@@ -12,7 +12,10 @@ export function snapshotInstalled(context: RaftContext, id: OffsetAndEpoch): voi
   invariant(role.name !== 'leader', 'a leader must not install a snapshot', { snapshot: id });
   const ends = { start: log.startOffset(), end: log.endOffset(), lastEpoch: log.lastEpoch() };
   const isInPlace = ends.start === id.offset && ends.end === id.offset && ends.lastEpoch === id.epoch;
-  invariant(isInPlace, 'after a snapshot is installed, the log must be empty and start at its end offset', { snapshot: id, ...ends });
+  invariant(isInPlace, 'after a snapshot is installed, the log must be empty and start at its end offset', {
+    snapshot: id,
+    ...ends,
+  });
   context.history.restoreFromSnapshot(id, log.snapshotVoters(id));
   context.votersChanged();
   context.durable.restartAt(id.offset);
@@ -32,6 +35,10 @@ export function snapshotRefused(context: RaftContext, id: OffsetAndEpoch): void 
 
 function endInstall(context: RaftContext, id: OffsetAndEpoch): void {
   const { installing } = context;
-  invariant(installing?.offset === id.offset && installing.epoch === id.epoch, 'the snapshot must be the one whose installation was requested', { id });
+  invariant(
+    installing?.offset === id.offset && installing.epoch === id.epoch,
+    'the snapshot must be the one whose installation was requested',
+    { id },
+  );
   context.installing = undefined;
 }

@@ -55,7 +55,7 @@ export class ClusterInvariants {
    */
   checkAnswer(node: TestNode, response: RaftResponse): void {
     const { file } = node;
-    demand(response.epoch <= file.leaderEpoch, `${node.id} told of epoch ${response.epoch} before it was on disk`);
+    demand(response.epoch <= file.leaderEpoch, `${node.id} sent epoch ${response.epoch} before persisting it`);
   }
 
   /**
@@ -77,7 +77,7 @@ export class ClusterInvariants {
   private checkDisk(node: TestNode): void {
     const { leaderEpoch } = node.file;
     const disk = replicaKeyText(node.self);
-    demand(leaderEpoch >= (this.diskEpoch.get(disk) ?? 0), `the epoch on the disk of ${disk} went back`);
+    demand(leaderEpoch >= (this.diskEpoch.get(disk) ?? 0), `the persisted epoch of ${disk} decreased`);
     this.diskEpoch.set(disk, leaderEpoch);
   }
 
@@ -97,7 +97,7 @@ export class ClusterInvariants {
     const life = `${node.id}/${node.life()}`;
     const seen = this.seenHighWatermark.get(life) ?? 0;
     if (raft === undefined || highWatermark === undefined || highWatermark === seen) return;
-    demand(highWatermark > seen, `the high watermark of ${node.id} went back`);
+    demand(highWatermark > seen, `the high watermark of ${node.id} decreased`);
     this.seenHighWatermark.set(life, highWatermark);
     const log = node.log.history();
     for (let offset = this.committed.length; offset < highWatermark; offset += 1) {

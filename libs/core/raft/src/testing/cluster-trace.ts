@@ -36,7 +36,7 @@ export class ClusterTrace implements NodeObserver {
     const { leadership, highWatermark, persist, stopped, installSnapshot } = effects;
     if (installSnapshot !== undefined) {
       this.installing.set(life, installSnapshot.offset);
-      this.write('roles', node, `has all of snapshot ${installSnapshot.offset}-${installSnapshot.epoch}`);
+      this.write('roles', node, `has downloaded snapshot ${installSnapshot.offset}-${installSnapshot.epoch}`);
     }
     if (persist !== undefined) {
       const { leaderEpoch, leaderId, votedId } = persist;
@@ -46,7 +46,7 @@ export class ClusterTrace implements NodeObserver {
       const whom = leadership.role === 'follower' ? ` of ${leadership.leaderId}` : '';
       this.write('roles', node, `is ${leadership.role}${whom} in epoch ${leadership.epoch}`);
     }
-    if (highWatermark !== undefined) this.write('commits', node, `knows everything before ${highWatermark} committed`);
+    if (highWatermark !== undefined) this.write('commits', node, `has high watermark ${highWatermark}`);
     this.tellVoters(node, life);
     if (stopped) this.write('roles', node, 'stops');
   }
@@ -55,7 +55,7 @@ export class ClusterTrace implements NodeObserver {
     this.write(
       topicOf(message.type),
       node,
-      `hears${from === undefined ? '' : ` from ${from}`}: ${describeMessage(message)}`,
+      `receives${from === undefined ? '' : ` from ${from}`}: ${describeMessage(message)}`,
     );
   }
 

@@ -113,7 +113,7 @@ export class MemoryRaftLog implements RaftLog {
 
   append(bytes: Uint8Array): void {
     for (const batch of decodeTextBatches(bytes)) {
-      invariant(offset(batch.baseOffset) === this.endOffset(), 'batches follow each other', { batch });
+      invariant(offset(batch.baseOffset) === this.endOffset(), 'a batch must start at the log end offset', { batch });
       this.records = { ...this.records, batches: [...this.records.batches, batch] };
     }
   }
@@ -121,7 +121,7 @@ export class MemoryRaftLog implements RaftLog {
   truncateTo(end: Offset): void {
     const { start, batches } = this.records;
     this.records = { start, batches: batches.filter((batch) => nextOffset(batch) <= end) };
-    invariant(this.endOffset() === end, 'truncation is at a batch border', { end });
+    invariant(this.endOffset() === end, 'the truncation offset must be a batch boundary', { end });
   }
 
   latestSnapshot(): OffsetAndEpoch | undefined {
@@ -138,7 +138,7 @@ export class MemoryRaftLog implements RaftLog {
 
   readSnapshot(id: OffsetAndEpoch, position: number, maxBytes: number): Buffer {
     const stored = this.find(id);
-    invariant(stored !== undefined, 'only a snapshot that exists is read', { id });
+    invariant(stored !== undefined, 'the snapshot to read must exist', { id });
     return stored.bytes.subarray(position, position + maxBytes);
   }
 
@@ -152,7 +152,7 @@ export class MemoryRaftLog implements RaftLog {
   }
 
   appendSnapshot(bytes: Uint8Array): void {
-    invariant(this.part !== undefined, 'a snapshot was begun');
+    invariant(this.part !== undefined, 'a snapshot download must be in progress');
     this.part.bytes = Buffer.concat([this.part.bytes, bytes]);
   }
 
@@ -166,7 +166,7 @@ export class MemoryRaftLog implements RaftLog {
    */
   placeReceived(): boolean {
     const { part } = this;
-    invariant(part !== undefined, 'a snapshot was begun');
+    invariant(part !== undefined, 'a snapshot download must be in progress');
     this.part = undefined;
     const { isIntact, records, voters } = decodeTextSnapshot(part.bytes);
     if (isIntact) this.keep({ ...part, records, voters });

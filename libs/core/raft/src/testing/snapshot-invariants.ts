@@ -14,7 +14,10 @@ export class SnapshotInvariants {
   constructor(private readonly committed: readonly string[]) {}
 
   check({ id: nodeId, log, installsRefused }: TestNode): void {
-    demand(installsRefused === 0, `the snapshot that ${nodeId} received is damaged, though no byte was`);
+    demand(
+      installsRefused === 0,
+      `the snapshot that ${nodeId} received is corrupt, although no corruption was injected`,
+    );
     const start = log.startOffset();
     const ids = log.snapshotIds;
     const isKept = start === 0 || ids.some(({ offset }) => offset === start);
@@ -29,11 +32,11 @@ export class SnapshotInvariants {
       demand(records.length === offset, `snapshot ${name} holds ${records.length} records`);
       demand(
         offset <= this.committed.length,
-        `snapshot ${name} is of more than the ${this.committed.length} committed`,
+        `snapshot ${name} ends above the committed offset ${this.committed.length}`,
       );
-      demand(this.committed[offset - 1]?.startsWith(`${epoch}:`) === true, `snapshot ${name} is of another epoch`);
+      demand(this.committed[offset - 1]?.startsWith(`${epoch}:`) === true, `snapshot ${name} has the wrong epoch`);
       const isEqual = records.every((record, at) => record === this.committed[at]);
-      demand(isEqual, `snapshot ${name} differs from what is committed`);
+      demand(isEqual, `snapshot ${name} differs from the committed records`);
     }
   }
 }

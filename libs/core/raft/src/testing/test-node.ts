@@ -178,7 +178,7 @@ export class TestNode implements NetworkPeer {
   makeSnapshot(): string {
     const { raft, log } = this;
     const highWatermark = raft?.highWatermark;
-    if (raft === undefined || highWatermark === undefined) return 'knows nothing committed';
+    if (raft === undefined || highWatermark === undefined) return 'has no high watermark';
     const id = { offset: highWatermark, epoch: Number(log.history()[highWatermark - 1]?.split(':', 1)[0]) };
     const allowed = checkNewSnapshot({ log, batches: textBatches, highWatermark }, id);
     if (!allowed.ok) return allowed.error.message;

@@ -35,7 +35,7 @@ export class VoterInvariants {
     if (role === 'leader') this.ledBy.set(epoch, node.id);
     if (epoch <= this.highestEpoch) return;
     const isRaisedByElection = role === 'candidate' || role === 'leader' || this.ledBy.get(epoch - 1) === node.id;
-    demand(isRaisedByElection, `${node.id} is ${role} in epoch ${epoch}, which nobody has stood for`);
+    demand(isRaisedByElection, `${node.id} is ${role} in epoch ${epoch}, for which no election was started`);
     this.highestEpoch = epoch;
   }
 
@@ -45,7 +45,7 @@ export class VoterInvariants {
     const sets = votersInLog(node);
     const isUncommitted = (sets.at(-1)?.offset ?? -1) >= (node.raft?.highWatermark ?? 0);
     const mayStand = sets.slice(isUncommitted ? -2 : -1).some(({ voters }) => voters.includes(node.self));
-    demand(mayStand, `${replicaKeyText(node.self)} is ${role} and no voter`);
+    demand(mayStand, `${replicaKeyText(node.self)} is ${role} but not a voter`);
   }
 
   private checkSets(node: TestNode): void {
@@ -55,7 +55,7 @@ export class VoterInvariants {
     if (before?.ruling === ruling && before?.contents === contents) return;
     this.checked.set(node.id, { ruling, contents });
     const isLogs = ruling !== undefined && changedKeys(ruling, rulingVoters(node)) === 0;
-    demand(isLogs, `${node.id} is ruled by other voters than its log's`);
+    demand(isLogs, `the voter set of ${node.id} differs from the last one in its log`);
     this.checkHistory(node);
   }
 
@@ -71,10 +71,7 @@ export class VoterInvariants {
       if (difference > 0 && offset >= this.committedCount()) uncommitted += 1;
     }
     const leads = node.raft?.leadership.role === 'leader';
-    demand(
-      !leads || uncommitted <= 1,
-      `leader ${node.id} has ${uncommitted} changes of the voters that are not committed`,
-    );
+    demand(!leads || uncommitted <= 1, `leader ${node.id} has ${uncommitted} uncommitted voter set changes`);
   }
 }
 

@@ -44,7 +44,7 @@ describe('kraft.version is upgraded (KAFKA-16538)', () => {
     const old: UpdateVoterRequest = { ...updateVoter, kraftVersions: { min: 0, max: 0 } };
     expect(cluster.ask(3, old)).toMatchObject({ error: 'NONE' });
     expect(upgrade(cluster, 3)).toMatchObject({
-      error: { code: 'INVALID_UPDATE_VERSION', message: 'voter 1 supports kraft.version 0 to 0 only' },
+      error: { code: 'INVALID_UPDATE_VERSION', message: 'voter 1 supports only kraft.version 0 to 0' },
     });
     expect(cluster.ask(3, updateVoter)).toMatchObject({ error: 'NONE' });
     expect(upgrade(cluster, 3)).toMatchObject({ ok: true });

@@ -41,7 +41,10 @@ export function upgradeKraftVersion(
   const current = history.isWritten ? DYNAMIC_VOTERS : 0;
   if (version === current) return success(undefined);
   if (version < current) {
-    return failure('INVALID_UPDATE_VERSION', 'kraft.version cannot be downgraded: a dynamic quorum cannot become static');
+    return failure(
+      'INVALID_UPDATE_VERSION',
+      'kraft.version cannot be downgraded: a dynamic quorum cannot become static',
+    );
   }
   const { max } = SUPPORTED_KRAFT_VERSIONS;
   if (version > max) return failure('INVALID_UPDATE_VERSION', `the highest supported kraft.version is ${max}`);
@@ -68,7 +71,10 @@ function announcedVoters({ self, history }: RaftContext, leader: Leader): Result
     const own = { directoryId: self.directoryId, kraftVersions: SUPPORTED_KRAFT_VERSIONS };
     const { directoryId, kraftVersions } = (isSelf ? own : leader.announced.get(key.id)) ?? {};
     if (directoryId === undefined || kraftVersions === undefined) {
-      return failure('FEATURE_UPDATE_FAILED', `voter ${key.id} has not reported its directory id to the leader; check that it is running and retry`);
+      return failure(
+        'FEATURE_UPDATE_FAILED',
+        `voter ${key.id} has not reported its directory id to the leader; check that it is running and retry`,
+      );
     }
     if (!supportsDynamicVoters(kraftVersions)) {
       const { min, max } = kraftVersions;

@@ -10,9 +10,13 @@ export function updateRefusal(
   { epoch, voter, kraftVersions }: UpdateVoterRequest,
 ): RefusedChange | undefined {
   if (epoch < quorum.epoch) return refusedChange('FENCED_LEADER_EPOCH', "the voter's epoch is older than the leader's");
-  if (epoch > quorum.epoch) return refusedChange('UNKNOWN_LEADER_EPOCH', "the voter's epoch is newer than the leader's");
+  if (epoch > quorum.epoch)
+    return refusedChange('UNKNOWN_LEADER_EPOCH', "the voter's epoch is newer than the leader's");
   if (!history.latest.includes(voter)) {
-    return refusedChange('VOTER_NOT_FOUND', `the voter set has no voter with id ${voter.id} and the given directory id`);
+    return refusedChange(
+      'VOTER_NOT_FOUND',
+      `the voter set has no voter with id ${voter.id} and the given directory id`,
+    );
   }
   if (history.isWritten && !supportsDynamicVoters(kraftVersions)) {
     return refusedChange('INVALID_REQUEST', 'a voter must support kraft.version 1');

@@ -62,9 +62,13 @@ function refusal(context: RaftContext, request: VoterChangeRequest): RefusedChan
   if (request.clusterId !== undefined && request.clusterId !== clusterId) {
     return refusedChange('INCONSISTENT_CLUSTER_ID', "the request's cluster id does not match this cluster");
   }
-  if (quorum.role.name !== 'leader') return refusedChange('NOT_LEADER_OR_FOLLOWER', 'this node is not the quorum leader');
+  if (quorum.role.name !== 'leader')
+    return refusedChange('NOT_LEADER_OR_FOLLOWER', 'this node is not the quorum leader');
   if (!history.isWritten && request.type !== 'updateVoter') {
-    return refusedChange('UNSUPPORTED_VERSION', 'the voter set is static (kraft.version 0); upgrade kraft.version to 1 to change it');
+    return refusedChange(
+      'UNSUPPORTED_VERSION',
+      'the voter set is static (kraft.version 0); upgrade kraft.version to 1 to change it',
+    );
   }
   if (request.voter.directoryId === undefined) {
     return refusedChange('INVALID_REQUEST', "the request must include the voter's directory id");
@@ -160,7 +164,11 @@ function overdue({ stage, request }: VoterChange): string {
  * truncate it.
  */
 export function dismissVoterChange(context: RaftContext, leader: Leader): void {
-  endVoterChange(context, leader, refusedChange('NOT_LEADER_OR_FOLLOWER', 'this node lost the quorum leadership during the voter set change'));
+  endVoterChange(
+    context,
+    leader,
+    refusedChange('NOT_LEADER_OR_FOLLOWER', 'this node lost the quorum leadership during the voter set change'),
+  );
 }
 
 /** Whether the leader's own removal from the voter set is committed, so that it must resign. */

@@ -34,7 +34,7 @@ describe('voter set', () => {
   });
 
   test('rejects duplicate ids', () => {
-    expect(() => VoterSet.of([testVoter(1), testVoter(1)])).toThrow('voter ids are unique');
+    expect(() => VoterSet.of([testVoter(1), testVoter(1)])).toThrow('voter ids must be unique');
   });
 });
 

@@ -27,7 +27,9 @@ export class VoterSet {
 
   private constructor(readonly voters: readonly Voter[]) {
     this.byId = new Map(voters.map((voter) => [voter.key.id, voter]));
-    invariant(this.byId.size === voters.length, 'voter ids must be unique', { ids: voters.map((voter) => voter.key.id) });
+    invariant(this.byId.size === voters.length, 'voter ids must be unique', {
+      ids: voters.map((voter) => voter.key.id),
+    });
   }
 
   static of(voters: readonly Voter[]): VoterSet {

@@ -57,7 +57,10 @@ export class RandomReads {
     node.serve({ type: 'readIndex', timeoutMs: 50 + this.random.below(1000) }, (response) => {
       if (response.type !== 'readIndex' || response.readIndex === undefined) return;
       const { readIndex } = response;
-      demand(readIndex >= committed, `${node.id} lets a reader stop at ${readIndex}, ${committed} were committed`);
+      demand(
+        readIndex >= committed,
+        `${node.id} returned read index ${readIndex}, below the committed offset ${committed}`,
+      );
       this.answers += 1;
     });
   }

@@ -41,15 +41,15 @@ function describeResponse(response: RaftResponse): string {
   const error = response.error === 'NONE' ? '' : ` ${response.error}`;
   const leader = response.leaderId < 0 ? 'no leader' : `leader ${response.leaderId}`;
   const facts = `${error} (epoch ${response.epoch}, ${leader})`;
-  if (response.type === 'vote') return `${response.voteGranted ? 'granted' : 'refused'}${facts}`;
+  if (response.type === 'vote') return `${response.voteGranted ? 'granted' : 'rejected'}${facts}`;
   const isFetched = response.type === 'fetch' || response.type === 'fetchSnapshot';
   if (isFetched && response.error !== 'NONE') return `nothing,${facts}`;
   if (response.type === 'fetchSnapshot') {
     return `snapshot ${snapshotName(response.snapshotId)}, ${response.bytes.length} of ${response.size} bytes${facts}`;
   }
   if (response.type === 'describeReplica') return `i am ${replicaKeyText(response.replica)}${facts}`;
-  if ('message' in response) return `${response.type} refused: ${response.message}${facts}`;
-  if (response.type !== 'fetch') return `${response.type} answered${facts}`;
+  if ('message' in response) return `${response.type} rejected: ${response.message}${facts}`;
+  if (response.type !== 'fetch') return `${response.type} response${facts}`;
   if (response.snapshotId !== undefined) return `fetch snapshot ${snapshotName(response.snapshotId)} first${facts}`;
   if (response.divergingEpoch !== undefined) {
     return `logs diverge: epoch ${response.divergingEpoch.epoch} ends at ${response.divergingEpoch.endOffset}${facts}`;

@@ -19,7 +19,7 @@ export function readCommands({
       asked.serve({ type: 'readIndex', timeoutMs }, (response) => {
         if (response.type !== 'readIndex') return;
         const { error, readIndex } = response;
-        tell(`${asked.id} answers a reader: ${readIndex === undefined ? error : `read up to ${readIndex}`}`);
+        tell(`${asked.id} responds to ReadIndex: ${readIndex === undefined ? error : `read up to ${readIndex}`}`);
       });
     },
   };

@@ -11,24 +11,25 @@ import { encodeTextBatch } from './text-batches';
 type Run = (words: readonly string[]) => readonly string[] | void;
 
 /**
- * The language of the transcripts:
+ * Creates the interpreter of the transcript commands:
  *
  *   cluster voters=3 observers=1 seed=7 source=checkpoint flush=1 latency=1 piece=100
- *                                                  flush and each message in ms; bytes in a piece of a snapshot
+ *                                                  `flush` and `latency` in ms; `piece` is the snapshot chunk size in bytes
  *   disk ID epoch=3 leader=1 vote=2 log=1,1,2 snapshots=1,2 start=1
- *                                                  what is on a node's disk before it starts; one record per epoch listed
- *   start ID.. | kill ID | crash ID | stop ID      ID may be `leader`; kill keeps what was written, crash only what was flushed
- *   cut ID ID | isolate ID | heal                  in silence, without a reset
- *   break ID ID                                    resets the first one's connection to the second
+ *                                                  sets up a node's disk before it starts; one record per listed epoch
+ *   start ID.. | kill ID | crash ID | stop ID      ID may be `leader`; only `crash` loses unflushed records
+ *   cut ID ID | isolate ID | heal                  partitions the network without a connection reset, or heals it
+ *   break ID ID                                    resets the first node's connection to the second
  *   append ID value.. | append leader value..
- *   snapshot ID.. | clean ID.. | erase ID..        makes one of all that is committed; drops what it stands for; a new disk
+ *   snapshot ID.. | clean ID..                     creates a snapshot at the high watermark; deletes the records it covers
+ *   erase ID..                                     kills the node and empties its disk
  *   add | remove | upgrade | disk-replaced | moved | voters
  *                                                  see voter-commands.ts
- *   run MS | elect                                 elect runs until some node leads and all others follow it
- *   trace topic..                                  roles votes epochs fetches commits persists voters; none: nothing
- *   show                                           role, log and high watermark of every node
- *   describe ID                                    what the leader says of the replicas
- *   read ID timeout=MS                             asks for the read index and prints the answer when it comes
+ *   run MS | elect                                 `elect` runs until there is a leader and all other nodes follow it
+ *   trace topic..                                  roles votes epochs fetches commits persists voters; `none` for no topic
+ *   show                                           prints the role, log and high watermark of every node
+ *   describe ID                                    prints the node's DescribeQuorum response
+ *   read ID timeout=MS                             sends a ReadIndex request and prints the response when it arrives
  */
 export function createTranscriptRun(): (command: string) => readonly string[] {
   let cluster = new TestCluster({ voters: 1 });

@@ -15,31 +15,31 @@ export interface VoterCommandScene {
 type Run = (words: readonly string[]) => readonly string[] | void;
 
 /**
- * The commands of transcripts about dynamic voters; those that ask the leader print its answer when it comes.
+ * Creates the transcript commands for dynamic voters. The leader's response to a request is printed when it arrives.
  *
- *   add ID at=NODE timeout=MS ack=append           asks the leader to add that replica, at its own endpoint unless said
- *   remove ID                                      asks the leader to remove that voter
- *   upgrade LEVEL validate                         raises kraft.version, or with `validate` says whether it could be
- *   bootstrap ID PEER..                            the configuration of a node names where those peers are now
- *   disk-replaced ID | moved ID PORT               what happened to a node while it was down
- *   cluster joiners=1 joinerflush=1 autojoin=true  controllers that are no voters; how slow their disks are; whether
- *                                                  controllers ask to become voters by themselves
- *   cluster directories=true                       static voters have directory ids, which nobody was told
- *   voters                                         the voter set that rules on every node
+ *   add ID at=NODE timeout=MS ack=append           sends AddVoter, with the endpoint of NODE (default: of ID)
+ *   remove ID                                      sends RemoveVoter
+ *   upgrade LEVEL validate                         upgrades kraft.version, or with `validate` only validates the upgrade
+ *   bootstrap ID PEER..                            sets the node's bootstrap servers to the peers' current endpoints
+ *   disk-replaced ID | moved ID PORT               replaces the disk, or changes the port, of a stopped node
+ *   cluster joiners=1 joinerflush=1 autojoin=true  number of controllers that are not voters; their flush time in ms;
+ *                                                  whether controllers add themselves to the voter set
+ *   cluster directories=true                       static voters have directory ids, which are not in the configuration
+ *   voters                                         prints the voter set in effect on every running node
  */
 export function voterCommands(scene: VoterCommandScene): Readonly<Record<string, Run>> {
   const ask = (request: VoterChangeRequest): void => {
     scene.node('leader').serve(request, ({ error, ...response }) => {
       const why = 'message' in response ? `: ${response.message}` : '';
       const verb = request.type.slice(0, -'Voter'.length);
-      scene.tell(`asked to ${verb} ${replicaKeyText(request.voter)}: ${error}${why}`);
+      scene.tell(`request to ${verb} ${replicaKeyText(request.voter)}: ${error}${why}`);
     });
   };
   return {
     add: ([id, ...words]) => {
       const given = Object.fromEntries(words.map((word) => word.split('=', 2) as [string, string]));
       const { self, endpoint } = scene.node(given['at'] ?? id);
-      if (endpoint === undefined) throw new Error(`node ${self.id} serves nobody`);
+      if (endpoint === undefined) throw new Error(`node ${self.id} has no endpoint`);
       ask({
         type: 'addVoter',
         voter: scene.node(id).self,
@@ -60,7 +60,7 @@ export function voterCommands(scene: VoterCommandScene): Readonly<Record<string,
         outcome = raft.upgradeKraftVersion({ epoch, version: Number(level), validateOnly: how === 'validate' });
       });
       const end = outcome?.ok === false ? `${outcome.error.code}: ${outcome.error.message}` : 'NONE';
-      return [`asked to raise kraft.version to ${level}: ${end}`];
+      return [`request to raise kraft.version to ${level}: ${end}`];
     },
     'disk-replaced': ([id]) => {
       scene.node(id).replaceDisk();
