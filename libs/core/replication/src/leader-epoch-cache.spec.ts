@@ -16,10 +16,10 @@ describe('leader epoch cache', () => {
   it.each([
     ['the latest epoch ends at the log end', 7, { epoch: 7, endOffset: 42 }],
     ['a known epoch ends where the next begins', 2, { epoch: 2, endOffset: 20 }],
-    ['an unknown epoch in between answers with the one below', 5, { epoch: 4, endOffset: 30 }],
+    ['an unknown epoch in between returns the next lower epoch', 5, { epoch: 4, endOffset: 30 }],
     ['an epoch below all ends where the first begins', 1, { epoch: 1, endOffset: 10 }],
     ['a later epoch is unknown', 8, { epoch: -1, endOffset: -1 }],
-    ['no epoch is unknown', -1, { epoch: -1, endOffset: -1 }],
+    ['epoch -1 is unknown', -1, { epoch: -1, endOffset: -1 }],
   ])('%s', (_name, epoch, expected) => {
     expect(cache.endOffsetFor(epoch, at(42))).toEqual(expected);
   });

@@ -51,7 +51,10 @@ export class LeaderState {
   constructor(options: LeaderOptions) {
     const { localId, highWatermark, epochStartOffset, isr, leaderEpoch } = options;
     invariant(isr.includes(localId), 'the leader must be in the ISR', { localId, isr });
-    invariant(highWatermark <= epochStartOffset, "the high watermark must not exceed the new leader's log end offset", { highWatermark, epochStartOffset });
+    invariant(highWatermark <= epochStartOffset, "the high watermark must not exceed the new leader's log end offset", {
+      highWatermark,
+      epochStartOffset,
+    });
     this.#options = options;
     this.leaderEpoch = leaderEpoch;
     this.epochStartOffset = epochStartOffset;

@@ -108,7 +108,10 @@ export class ProducerState {
       );
     }
     if (entry.currentTxnFirstOffset !== NO_OFFSET && !header.isTransactional) {
-      return failure('INVALID_TXN_STATE', `producer ${header.producerId} cannot write a non-transactional batch while it has an open transaction`);
+      return failure(
+        'INVALID_TXN_STATE',
+        `producer ${header.producerId} cannot write a non-transactional batch while it has an open transaction`,
+      );
     }
     if (baseSequence === NO_SEQUENCE) return APPEND;
     if (producerEpoch > entry.epoch) {

@@ -21,7 +21,10 @@ export function refuseMarker(entry: ProducerEntry | undefined, marker: OfferedMa
   const { producerEpoch, coordinatorEpoch, endsEpoch } = marker;
   const isOpen = entry.currentTxnFirstOffset !== NO_OFFSET;
   if (producerEpoch < entry.epoch || (endsEpoch && isOpen && producerEpoch === entry.epoch)) {
-    return failure('INVALID_PRODUCER_EPOCH', `the transaction marker is stale: the producer has epoch ${entry.epoch}, the marker has epoch ${producerEpoch}`);
+    return failure(
+      'INVALID_PRODUCER_EPOCH',
+      `the transaction marker is stale: the producer has epoch ${entry.epoch}, the marker has epoch ${producerEpoch}`,
+    );
   }
   if (coordinatorEpoch < entry.coordinatorEpoch) {
     const message = `the transaction coordinator is fenced: the current coordinator epoch is ${entry.coordinatorEpoch}, the marker has ${coordinatorEpoch}`;

@@ -38,11 +38,11 @@ class Scene {
   settle(): void {
     const before = this.leader.highWatermark;
     this.leader.advanceHighWatermark(this.end, this.nowMs);
-    if (this.leader.highWatermark < before) throw new Error('the high watermark went back');
+    if (this.leader.highWatermark < before) throw new Error('the high watermark decreased');
     for (const id of this.controller.isr) {
       const holds = id === 1 ? this.end : this.held.get(id)!;
       // Any member of the controller's ISR may become leader, so it must have every record below the high watermark.
-      if (holds < this.leader.highWatermark) throw new Error(`${id} is in sync but lacks what was committed`);
+      if (holds < this.leader.highWatermark) throw new Error(`${id} is in the ISR but lacks committed records`);
     }
   }
 
