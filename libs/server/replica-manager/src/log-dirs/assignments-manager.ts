@@ -50,7 +50,7 @@ export class AssignmentsManager {
     });
   }
 
-  /** Queues a replica. The directory that it is in when the request is sent is reported. */
+  /** Queues a replica's directory assignment. The request reports the replica's log directory at the time of sending. */
   enqueue(partition: Partition): void {
     this.#sender.enqueue(partition, undefined);
   }
