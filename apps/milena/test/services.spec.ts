@@ -159,7 +159,7 @@ describe('the bundled CLI and services', () => {
     const file = join(folder, 'server.properties');
     const content = `process.roles=broker\nnode.id=1\ncontroller.listener.names=CONTROLLER\ncontroller.quorum.bootstrap.servers=localhost:1\nlog.dirs=${folder}/data\n`;
     writeFileSync(file, content);
-    const stderr = `broker: log folder ${folder}/data is not formatted; run milena storage format --cluster-id <id> --config ${file}\n`;
+    const stderr = `broker: log directory ${folder}/data is not formatted; run milena storage format --cluster-id <id> --config ${file}\n`;
     expect(await run('broker', '--config', file)).toEqual({ code: 1, stdout: '', stderr });
     const format = ['storage', 'format', '--config', file, '--cluster-id', '5L6g3nShT-eMCtK--X86sw'];
     expect(await run('milena', ...format)).toMatchObject({ code: 0 });

@@ -78,7 +78,7 @@ describe('a controller formatted from the command line', () => {
 
   it('reports in one line that it is already formatted', async () => {
     await format('--standalone');
-    const stderr = `milena: log folder ${folder}/data is already formatted for node.id 1\n`;
+    const stderr = `milena: log directory ${folder}/data is already formatted for node.id 1\n`;
     expect(await format('--standalone')).toEqual({ code: 1, stdout: '', stderr });
     expect(await format('--standalone', '--ignore-formatted')).toMatchObject({ code: 0, stderr: '' });
   });

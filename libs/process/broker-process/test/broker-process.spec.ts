@@ -96,7 +96,7 @@ describe('a broker process that cannot reach any controller', () => {
   });
 
   it('rejects a log directory that is not formatted or is in use', async () => {
-    expect(() => create(configOf())).toThrow(`log folder ${folder}/data is not formatted`);
+    expect(() => create(configOf())).toThrow(`log directory ${folder}/data is not formatted`);
     const config = await formatted();
     await create(config).open();
     const expected = `log directory ${folder}/data is in use by process ${process.pid}`;

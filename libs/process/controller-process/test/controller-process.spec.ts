@@ -89,12 +89,14 @@ describe('a controller process', () => {
   it('rejects a log directory that is not formatted, is in use, or belongs to another node', async () => {
     const config = configOf(`101@${HOST}:${port}`);
     const command = `run milena storage format --cluster-id <id> --config ${folder}/server.properties`;
-    expect(() => create(config)).toThrow(`log folder ${folder}/data is not formatted; ${command}`);
+    expect(() => create(config)).toThrow(`log directory ${folder}/data is not formatted; ${command}`);
     await format(config);
     await create(config).start();
     port = await reservePort();
     const twin = configOf(`101@${HOST}:${port}`);
-    await expect(create(twin).start()).rejects.toThrow(`log folder ${folder}/data is in use by process ${process.pid}`);
+    await expect(create(twin).start()).rejects.toThrow(
+      `log directory ${folder}/data is in use by process ${process.pid}`,
+    );
     const other = configOf(`102@${HOST}:${port}`, { 'node.id': '102' });
     expect(() => create(other)).toThrow('belongs to node.id 101, but this node is configured as node.id 102');
   });

@@ -2,7 +2,7 @@ import type { CommittedLeaderChange, MetadataLogListener } from './metadata-log'
 import type { RaftDriver } from './raft-driver';
 import { DriverCluster } from './testing/driver-cluster';
 
-/** Writes down batches and changes of leader as one story. */
+/** Records batches and leader changes in one sequence. */
 function storyOf(driver: RaftDriver): readonly (string | CommittedLeaderChange)[] {
   const story: (string | CommittedLeaderChange)[] = [];
   const listener: MetadataLogListener = {
@@ -17,8 +17,8 @@ function storyOf(driver: RaftDriver): readonly (string | CommittedLeaderChange)[
   return story;
 }
 
-describe('committed changes of leader', () => {
-  it('are told in their place among the batches, equally by every node, a restarted one too', async () => {
+describe('committed leader changes', () => {
+  it('are delivered in log order among the batches, identically on every node and after a restart', async () => {
     const cluster = await DriverCluster.start({ voters: [1, 2, 3] });
     const first = await cluster.activeWithin(1000);
     await cluster.commit('a');
@@ -67,7 +67,7 @@ describe('committed changes of leader', () => {
     ]);
   });
 
-  it('stand at the last offset of the batch that also holds the voters', async () => {
+  it('have the last offset of the batch that also contains the voters', async () => {
     const cluster = await DriverCluster.start({ voters: [1] });
     await cluster.activeWithin(1000);
     const story = storyOf(cluster.node(1).driver);
@@ -78,8 +78,8 @@ describe('committed changes of leader', () => {
   });
 });
 
-describe('what was delivered', () => {
-  it("is told up to the high watermark, although control batches are nobody's", async () => {
+describe('onDelivered', () => {
+  it('reports up to the high watermark, although control batches are not delivered', async () => {
     const cluster = await DriverCluster.start({ voters: [1, 2, 3] });
     await cluster.activeWithin(1000);
     const { driver } = await cluster.startObserver(10);

@@ -3,7 +3,7 @@ import { BATCH_HEADER_BYTES, batchesOf } from '@milena/record-batch';
 import { BOOTSTRAP_CHECKPOINT_FILE } from './storage/bootstrap-checkpoint';
 import { DamagedVoter, FOLDER } from './testing/damaged-voter';
 
-/** What a start on a damaged file comes to: with peers, and for the only voter. An error's name, or 'whole'. */
+/** The outcome of a startup on a corrupt file, with peers and as the only voter: an error name, or 'whole'. */
 interface Cell {
   readonly file: string;
   readonly damage: string;
@@ -51,7 +51,9 @@ function pathOf(voter: DamagedVoter, file: string): string {
   return paths[file] ?? `${FOLDER}/${file}`;
 }
 
-/** Bytes worth a flip: in batches each that says where and when, and one of the records; elsewhere a few that hold values. */
+/**
+ * Byte positions to flip: the header fields and one record byte of each batch; in other files, a few bytes of values.
+ */
 function flips(voter: DamagedVoter, file: string): readonly number[] {
   const content = voter.content(pathOf(voter, file));
   if (/^(active|closed) segment$/.test(file)) {
@@ -92,7 +94,7 @@ function damages(voter: DamagedVoter, { file, damage }: Cell): readonly ((disk: 
 }
 
 describe.each([{ voters: [1, 2, 3] }, { voters: [1] }])(
-  'of the voters $voters one finds damage at its start',
+  'one of the voters $voters finds corruption at startup',
   ({ voters }) => {
     let voter: DamagedVoter;
 
@@ -100,7 +102,7 @@ describe.each([{ voters: [1, 2, 3] }, { voters: [1] }])(
       voter = await DamagedVoter.stop(voters);
     });
 
-    it.each(MATRIX)('$file $damage: $withPeers, and $alone where it is the only one', async (cell) => {
+    it.each(MATRIX)('$file $damage: $withPeers with peers, $alone as the only voter', async (cell) => {
       const expected = voters.length > 1 ? cell.withPeers : cell.alone;
       for (const damage of damages(voter, cell)) {
         const outcome = await voter.start(damage);
@@ -113,7 +115,7 @@ describe.each([{ voters: [1, 2, 3] }, { voters: [1] }])(
       }
     });
 
-    it('and the others go on', async () => {
+    it('the other voters keep committing', async () => {
       if (voters.length > 1) await voter.cluster.commit('and on');
     });
   },

@@ -5,7 +5,7 @@ import { DriverCluster } from './testing/driver-cluster';
 
 const FOLDER = metadataFolder('/data');
 
-/** A write that fails while a voter works: what has it written, and whether the voter goes on. */
+/** A write that fails on a running voter, what triggers it, and whether the voter keeps running. */
 interface Cell {
   readonly file: string;
   readonly pathIncludes: string;
@@ -59,28 +59,33 @@ async function started(): Promise<{ readonly cluster: DriverCluster; readonly fa
 }
 
 describe('a voter that cannot write', () => {
-  it.each(MATRIX)('$file ($operation: $code): goes on is $goesOn, the quorum always does', async (cell) => {
-    const { cluster, failing } = await started();
-    const { operation, code, pathIncludes } = cell;
-    cluster.disk(failing).fail({ operation, code, pathIncludes });
-    await cell.written(cluster, failing);
-    const { fatal, driver } = cluster.node(failing);
-    expect(fatal).toEqual(
-      cell.goesOn
-        ? []
-        : [expect.objectContaining({ name: 'DiskError', code, path: expect.stringContaining(pathIncludes) })],
-    );
-    expect(driver.health()).toBe(cell.goesOn);
-    if (!cell.goesOn) cluster.kill(failing, 'tear');
-    await cluster.activeWithin(10_000);
-    await cluster.commit('and on');
-    cluster.disk(failing).clearFaults();
-    if (!cell.goesOn) await cluster.run(failing, 'voter');
-    await cluster.everywhere('and on', 10_000);
-    expect(cluster.node(failing).listener.values).toEqual(cluster.node(cluster.active()?.nodeId ?? 0).listener.values);
-  });
+  it.each(MATRIX)(
+    '$file ($operation: $code): the voter keeps running: $goesOn; the quorum always does',
+    async (cell) => {
+      const { cluster, failing } = await started();
+      const { operation, code, pathIncludes } = cell;
+      cluster.disk(failing).fail({ operation, code, pathIncludes });
+      await cell.written(cluster, failing);
+      const { fatal, driver } = cluster.node(failing);
+      expect(fatal).toEqual(
+        cell.goesOn
+          ? []
+          : [expect.objectContaining({ name: 'DiskError', code, path: expect.stringContaining(pathIncludes) })],
+      );
+      expect(driver.health()).toBe(cell.goesOn);
+      if (!cell.goesOn) cluster.kill(failing, 'tear');
+      await cluster.activeWithin(10_000);
+      await cluster.commit('and on');
+      cluster.disk(failing).clearFaults();
+      if (!cell.goesOn) await cluster.run(failing, 'voter');
+      await cluster.everywhere('and on', 10_000);
+      expect(cluster.node(failing).listener.values).toEqual(
+        cluster.node(cluster.active()?.nodeId ?? 0).listener.values,
+      );
+    },
+  );
 
-  it('a closed segment ends, though nobody waits for it', async () => {
+  it('a closed segment stops, although no caller waits for the sync', async () => {
     const cluster = await DriverCluster.start({ voters: [1], segmentBytes: 1024 });
     await cluster.run(101, 'observer', [1]);
     const { nodeId, epoch } = await cluster.activeWithin(5000);
@@ -91,14 +96,14 @@ describe('a voter that cannot write', () => {
     expect(cluster.node(101).driver.health()).toBe(false);
   });
 
-  it('or read its log for a snapshot ends', async () => {
+  it('or read its log for a snapshot stops', async () => {
     const { cluster, failing } = await started();
     cluster.disk(failing).fail({ operation: 'pread', code: 'EIO', pathIncludes: '.log' });
     expect((await cluster.snapshot(failing)).outcome).toMatchObject({ error: { code: 'KAFKA_STORAGE_ERROR' } });
     expect(cluster.node(failing).fatal).toHaveLength(1);
   });
 
-  it('a snapshot of the leader ends, and fetches it again at its next start', async () => {
+  it('a snapshot from the leader stops, and fetches it again at its next startup', async () => {
     const { cluster, failing } = await started();
     cluster.kill(failing);
     await cluster.replaceDisk(failing);
@@ -115,7 +120,7 @@ describe('a voter that cannot write', () => {
   });
 });
 
-describe('a start that cannot', () => {
+describe('a starting voter that cannot', () => {
   it.each([
     { operation: 'pread', code: 'EIO', pathIncludes: '.log' },
     { operation: 'open', code: 'EIO', pathIncludes: '.log' },
@@ -124,7 +129,7 @@ describe('a start that cannot', () => {
     { operation: 'list', code: 'EIO', pathIncludes: FOLDER },
     { operation: 'fsyncDirectory', code: 'EIO', pathIncludes: FOLDER },
     { operation: 'makeDirectory', code: 'EROFS', pathIncludes: FOLDER },
-  ] as const)('$operation $pathIncludes ($code) says so, and the next one is as if nothing had been', async (fault) => {
+  ] as const)('$operation $pathIncludes ($code) reports the error, and the next startup succeeds', async (fault) => {
     const { cluster, failing } = await started();
     cluster.kill(failing);
     cluster.disk(failing).fail(fault);
@@ -139,7 +144,7 @@ describe('a start that cannot', () => {
     await cluster.commit('d');
   });
 
-  it('write, on a disk that others have filled, goes on in the room that was kept for it', async () => {
+  it('write because others filled the disk continues in the reserved space', async () => {
     const cluster = await DriverCluster.start({ voters: [1], reserveBytes: 20_000 });
     await cluster.commit('a');
     const disk = cluster.disk(1);
@@ -158,7 +163,7 @@ describe('a start that cannot', () => {
     expect(cluster.node(1).listener.values).toEqual(['a', 'b', 'c', 'd', 'e']);
   });
 
-  it('write, on a full disk, ends with the path of what did not fit, and loses nothing', async () => {
+  it("write to a full disk fails with the file's path, and loses nothing", async () => {
     const { cluster, failing } = await started();
     cluster.kill(failing);
     const disk = cluster.disk(failing);
@@ -177,7 +182,7 @@ describe('a start that cannot', () => {
 
 describe('formatting', () => {
   it.each(['meta.properties', '.checkpoint'].flatMap((file) => FAILURES.map((failure) => ({ file, ...failure }))))(
-    'that cannot write $file ($operation: $code) leaves a folder that counts as not formatted',
+    'that cannot write $file ($operation: $code) leaves the log directory unformatted',
     async ({ file, operation, code }) => {
       const cluster = new DriverCluster({ voters: [1] });
       const disk = cluster.disk(1);

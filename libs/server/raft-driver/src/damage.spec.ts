@@ -3,7 +3,7 @@ import { DriverCluster } from './testing/driver-cluster';
 const FOLDER = '/data/__cluster_metadata-0';
 const VALUES = ['a', 'b', 'c', 'd', 'e', 'f'];
 
-/** A quorum that committed VALUES, long enough ago for that to be on record on every disk. */
+/** Starts a quorum that committed VALUES long enough ago for every committed mark to cover them. */
 async function committed(voters: readonly number[] = [1, 2, 3]): Promise<DriverCluster> {
   const cluster = await DriverCluster.start({ voters, segmentBytes: 256, retention: { bytes: 1, ms: 3_600_000 } });
   await cluster.activeWithin(5000);
@@ -17,7 +17,7 @@ function followerOf(cluster: DriverCluster): number {
   return [...cluster.running.keys()].find((id) => id !== active) ?? 0;
 }
 
-/** Flips a bit in the middle of the first file of the kind. */
+/** Flips a bit in the middle of the first file of the given kind. */
 function damage(cluster: DriverCluster, nodeId: number, kind: string): string {
   const disk = cluster.disk(nodeId);
   const name = disk.list(FOLDER).find((each) => each.endsWith(kind) && !each.startsWith(`${'0'.repeat(20)}-`));
@@ -29,8 +29,8 @@ function damage(cluster: DriverCluster, nodeId: number, kind: string): string {
   return path;
 }
 
-describe('a voter whose committed records are damaged', () => {
-  it('fetches them again before it votes, and is then a voter as before', async () => {
+describe('a voter whose committed records are corrupt', () => {
+  it('fetches them again before it votes, and then rejoins as a voter', async () => {
     const cluster = await committed();
     const damaged = followerOf(cluster);
     cluster.kill(damaged);
@@ -45,7 +45,7 @@ describe('a voter whose committed records are damaged', () => {
     expect(cluster.node(damaged).driver.health()).toBe(true);
   });
 
-  it('elects nobody meanwhile: records that only it and the dead leader had are not lost', async () => {
+  it('grants no vote meanwhile, so records that only it and the dead leader had are not lost', async () => {
     const cluster = await committed();
     const leader = cluster.active()?.nodeId ?? 0;
     const [damaged = 0, behind = 0] = [1, 2, 3].filter((id) => id !== leader);
@@ -65,7 +65,7 @@ describe('a voter whose committed records are damaged', () => {
     await cluster.commit('and on');
   });
 
-  it('is not taken for whole because a snapshot holds what the mark tells of: the tail behind it is gone too', async () => {
+  it('is not considered intact when a snapshot covers the committed mark, because the tail after it is lost too', async () => {
     const cluster = await committed();
     const leader = cluster.active()?.nodeId ?? 0;
     const [damaged = 0, behind = 0] = [1, 2, 3].filter((id) => id !== leader);
@@ -85,7 +85,7 @@ describe('a voter whose committed records are damaged', () => {
     await cluster.everywhere('on two disks', 20_000);
   });
 
-  it('is not taken for whole when its repair ends between what the mark tells of and what it may have acknowledged', async () => {
+  it('is not considered intact when its repair is interrupted between the mark and what it may have acknowledged', async () => {
     const cluster = await committed();
     const leader = cluster.active()?.nodeId ?? 0;
     const [damaged = 0, behind = 0] = [1, 2, 3].filter((id) => id !== leader);
@@ -109,7 +109,7 @@ describe('a voter whose committed records are damaged', () => {
     await cluster.everywhere('j', 20_000);
   });
 
-  it('goes on with its repair after a power cut in the middle of it', async () => {
+  it('resumes its repair after a power failure', async () => {
     const cluster = await committed();
     const damaged = followerOf(cluster);
     cluster.kill(damaged);
@@ -122,7 +122,7 @@ describe('a voter whose committed records are damaged', () => {
     expect(cluster.node(damaged).fatal).toEqual([]);
   });
 
-  it('ends its repair although what it had fetched by then was never committed', async () => {
+  it('completes its repair although the records it had fetched were never committed', async () => {
     const cluster = await committed([1, 2, 3, 4, 5]);
     const { nodeId: leader, epoch } = await cluster.activeWithin(5000);
     const [damaged = 0, ...others] = [1, 2, 3, 4, 5].filter((id) => id !== leader);
@@ -143,19 +143,19 @@ describe('a voter whose committed records are damaged', () => {
     expect(cluster.node(damaged).fatal).toEqual([]);
   });
 
-  it('refuses to start when there is nobody to fetch from, naming file and reason', async () => {
+  it('fails to start, with the file and reason, when there is no peer to fetch from', async () => {
     const cluster = await committed([1]);
     cluster.kill(1);
     damage(cluster, 1, '.log');
     await expect(cluster.run(1, 'voter')).rejects.toMatchObject({
       name: 'UnusableMetadataLog',
       message: expect.stringMatching(
-        /\/data\/__cluster_metadata-0\/\d{20}\.log .*can be read up to offset \d+, but records up to \d+/,
+        /\/data\/__cluster_metadata-0\/\d{20}\.log .*is readable only up to offset \d+, but records up to offset \d+/,
       ),
     });
   });
 
-  it('is not one whose last, never synced batch was torn by a power cut', async () => {
+  it('is distinguished from one whose last, unsynced batch was torn by a power failure', async () => {
     const cluster = await committed([1]);
     cluster.kill(1);
     const disk = cluster.disk(1);
@@ -169,7 +169,7 @@ describe('a voter whose committed records are damaged', () => {
   });
 });
 
-describe('a damaged snapshot', () => {
+describe('a corrupt snapshot', () => {
   async function withSnapshot(cluster: DriverCluster, nodeIds: readonly number[]): Promise<void> {
     for (const nodeId of nodeIds) expect((await cluster.snapshot(nodeId)).outcome.ok).toBe(true);
   }
@@ -191,7 +191,7 @@ describe('a damaged snapshot', () => {
     expect(cluster.node(damaged).fatal).toEqual([]);
   });
 
-  it('is dropped when the log still holds what it stands for', async () => {
+  it('is deleted when the log still contains the records it covers', async () => {
     const cluster = await committed([1]);
     await withSnapshot(cluster, [1]);
     cluster.kill(1);
@@ -201,7 +201,7 @@ describe('a damaged snapshot', () => {
     expect(cluster.snapshotFiles(1)).toEqual([]);
   });
 
-  it('is refused with its path and what is wrong where nobody can send another', async () => {
+  it('fails the startup, with its path and the reason, when no peer can send another', async () => {
     const cluster = await committed([1]);
     await withSnapshot(cluster, [1]);
     await cluster.commit('g');
@@ -214,7 +214,7 @@ describe('a damaged snapshot', () => {
   });
 });
 
-describe('damage to a snapshot of a running node', () => {
+describe('snapshot corruption on a running node', () => {
   async function withTwoSnapshots(): Promise<DriverCluster> {
     const cluster = await committed([1]);
     await cluster.snapshot(1);
@@ -224,7 +224,7 @@ describe('damage to a snapshot of a running node', () => {
     return cluster;
   }
 
-  it('leaves the log as it is when nothing else could stand for it', async () => {
+  it('prevents log deletion when no intact snapshot covers the records', async () => {
     const cluster = await withTwoSnapshots();
     const [older = '', newer = ''] = cluster.snapshotFiles(1);
     cluster.disk(1).flipBits(`${FOLDER}/${newer}`, 100, 0x10);
@@ -236,7 +236,7 @@ describe('damage to a snapshot of a running node', () => {
     expect(cluster.node(1).listener.values).toEqual([...VALUES, 'g', 'h']);
   });
 
-  it('does not keep an older one that is damaged from being cleaned away', async () => {
+  it('does not prevent retention from deleting an older, corrupt snapshot', async () => {
     const cluster = await withTwoSnapshots();
     const [older = '', newer = ''] = cluster.snapshotFiles(1);
     cluster.disk(1).flipBits(`${FOLDER}/${older}`, 100, 0x10);
@@ -247,7 +247,7 @@ describe('damage to a snapshot of a running node', () => {
 });
 
 describe('a failing disk', () => {
-  it.each(['quorum-state', 'meta.properties'])('%s that was torn is refused with its path', async (name) => {
+  it.each(['quorum-state', 'meta.properties'])('a torn %s is rejected with its path', async (name) => {
     const cluster = await committed([1]);
     cluster.kill(1);
     const path = name === 'quorum-state' ? `${FOLDER}/${name}` : `/data/${name}`;
@@ -257,7 +257,7 @@ describe('a failing disk', () => {
     await expect(cluster.run(1, 'voter')).rejects.toThrow(path);
   });
 
-  it.each(['quorum-state', 'meta.properties'])('%s with a flipped bit is refused with its path', async (name) => {
+  it.each(['quorum-state', 'meta.properties'])('%s with a flipped bit is rejected with its path', async (name) => {
     const cluster = await committed([1]);
     cluster.kill(1);
     const path = name === 'quorum-state' ? `${FOLDER}/${name}` : `/data/${name}`;
@@ -268,7 +268,7 @@ describe('a failing disk', () => {
   it.each([
     { operation: 'fdatasync', code: 'EIO' },
     { operation: 'pwrite', code: 'ENOSPC' },
-  ] as const)('stops one voter ($operation: $code), and the quorum goes on', async (fault) => {
+  ] as const)('stops one voter ($operation: $code), and the quorum keeps working', async (fault) => {
     const cluster = await committed();
     const failing = followerOf(cluster);
     cluster.disk(failing).fail({ ...fault, pathIncludes: '.log' });
@@ -285,18 +285,18 @@ describe('a failing disk', () => {
   });
 });
 
-it('a lone voter whose segments are gone is refused, and keeps its snapshot, however far that reaches', async () => {
+it('a single voter whose segments are missing fails to start and keeps its snapshot, whatever it covers', async () => {
   const cluster = await committed([1]);
   await cluster.snapshot(1);
   const kept = cluster.snapshotFiles(1);
   cluster.kill(1);
   const disk = cluster.disk(1);
   for (const name of disk.list(FOLDER)) if (name.endsWith('.log')) disk.removeFile(`${FOLDER}/${name}`);
-  await expect(cluster.run(1, 'voter')).rejects.toThrow(/cannot be used: it can be read up to offset 0/);
+  await expect(cluster.run(1, 'voter')).rejects.toThrow(/cannot be used: it is readable only up to offset 0/);
   expect(cluster.snapshotFiles(1)).toEqual(kept);
 });
 
-it('a quorum of which two of three are gone is not ready once the check-quorum timeout has passed', async () => {
+it('a quorum that lost two of three voters is not ready after the check-quorum timeout', async () => {
   const cluster = await committed();
   const leader = cluster.active()?.nodeId ?? 0;
   for (const nodeId of [1, 2, 3]) if (nodeId !== leader) cluster.kill(nodeId);

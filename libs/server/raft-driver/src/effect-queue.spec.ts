@@ -9,7 +9,7 @@ const state = (leaderEpoch: number): QuorumState => ({
   votedDirectoryId: ZERO_UUID,
 });
 
-/** Effects that are told apart by the id of their answer. */
+/** Builds effects that are identified by the request id of their response. */
 function effects(id: number, persist?: QuorumState): RaftEffects {
   const response = { type: 'vote' as const, error: 'NONE' as const, epoch: 1, leaderId: NO_NODE, voteGranted: true };
   return {
@@ -43,7 +43,7 @@ function setUp() {
   return { log, writes, queue, settle };
 }
 
-it('carries out at once what needs no write', () => {
+it('immediately carries out effects that need no write', () => {
   const { queue, log } = setUp();
   queue.push(effects(1));
   queue.push(effects(2));
@@ -61,7 +61,7 @@ it('holds back effects, and all later ones, until their state is durable', async
   expect(log).toEqual(['write 5', 'do 1', 'do 2']);
 });
 
-it('writes only the last of the states that gathered while a write ran', async () => {
+it('writes only the last of the states that accumulated during a write', async () => {
   const { queue, log, writes, settle } = setUp();
   queue.push(effects(1, state(5)));
   queue.push(effects(2, state(6)));
@@ -75,7 +75,7 @@ it('writes only the last of the states that gathered while a write ran', async (
   expect(log.slice(3)).toEqual(['do 2', 'do 3', 'do 4']);
 });
 
-it('does nothing any more after a write failed, and says so once', async () => {
+it('stops after a failed write, and reports it once', async () => {
   const { queue, log, writes, settle } = setUp();
   queue.push(effects(1, state(5)));
   queue.push(effects(2));
@@ -86,7 +86,7 @@ it('does nothing any more after a write failed, and says so once', async () => {
   expect(log).toEqual(['write 5', 'fatal Error: EIO']);
 });
 
-it('keeps the order when carrying out effects brings new ones', () => {
+it('preserves the order when carrying out effects produces new ones', () => {
   const log: number[] = [];
   const queue = createEffectQueue({
     persist: () => Promise.resolve(),

@@ -2,7 +2,7 @@ import type { Endpoint, Offset, OffsetAndEpoch, Result, TimestampMs, Uuid } from
 import type { CallOrigin, ChannelFailure, TraceContext } from '@milena/platform';
 import type { KraftUpgrade } from '@milena/raft';
 
-/** Who leads the metadata log, as far as this node knows. */
+/** The leader of the metadata log, as far as this node knows. */
 export interface LeaderInfo {
   /** Undefined while no leader of `epoch` is known. */
   readonly leaderId: number | undefined;
@@ -11,101 +11,109 @@ export interface LeaderInfo {
   readonly endpoint?: Endpoint;
 }
 
-/** A committed batch of metadata records. Records apply all together or not at all. */
+/** A committed batch of metadata records. Its records are applied atomically. */
 export interface CommittedBatch {
   readonly baseOffset: Offset;
   readonly lastOffset: Offset;
   /** Leader epoch in which the batch was written. */
   readonly epoch: number;
-  /** When the leader appended it. */
+  /** When the leader appended the batch. */
   readonly timestamp: TimestampMs;
-  /** Record values in offset order; never empty. Views that stay valid. */
+  /** Record values in offset order; never empty. The buffers stay valid after the callback returns. */
   readonly records: readonly Buffer[];
   /** The span that caused the batch, when it was traced. */
   readonly traceparent?: string;
-  /** The call that brought the batch about, when it had an id. */
+  /** The id of the RPC that caused the batch, if it had one. */
   readonly callId?: string;
 }
 
-/** All metadata as of one offset: what stands in place of the log before it. */
+/** A snapshot of all metadata at one offset. It replaces the log before that offset. */
 export interface MetadataSnapshot {
-  /** Offset behind the last record contained, and that record's leader epoch. */
+  /** The snapshot's end offset (exclusive) and the leader epoch of its last record. */
   readonly id: OffsetAndEpoch;
-  /** When the last record contained was appended to the log. */
+  /** When the snapshot's last record was appended to the log. */
   readonly timestamp: TimestampMs;
   /**
-   * The record values, batch by batch, read from disk as they are asked for; good only inside the call that gave the
-   * snapshot, each batch until the next is asked for. Throws UnusableSnapshot when the file turns out to be damaged.
+   * Reads the record values lazily from disk, batch by batch. Valid only during `onSnapshot`; each batch is valid until
+   * the next one is read. Throws UnusableSnapshot if the file is corrupt.
    */
   batches(): Iterable<{ readonly records: readonly Buffer[] }>;
 }
 
-/** A committed change of leader, as the log has it: the same on every node that reads it. */
+/** A committed leader change from the metadata log. It is identical on every node. */
 export interface CommittedLeaderChange {
   readonly leaderId: number;
   readonly epoch: number;
-  /** Last offset of the control batch that says so. */
+  /** Last offset of the control batch with the LeaderChange record. */
   readonly offset: Offset;
-  /** When the new leader appended it. */
+  /** When the new leader appended the LeaderChange record. */
   readonly timestamp: TimestampMs;
 }
 
 /**
- * What follows the metadata log. Calls come one at a time, never inside a call to the log. Throwing from one is fatal to
- * the node: a listener that missed a batch no longer has the state the log says.
+ * Receives the committed content of the metadata log (Kafka's RaftClient.Listener). Callbacks run one at a time and
+ * never inside a call to the log. An exception is fatal to the node, because a listener that missed a batch no longer
+ * matches the log.
  */
 export interface MetadataLogListener {
   /**
-   * Takes the place of everything before its end offset, whatever was delivered before; the batches behind it follow. It
-   * comes first when the log does not start at 0, and again when this node fell so far behind that it fetched a snapshot.
-   * A listener may take it in step by step, a batch at a time, as a generator does: then others have their turn in between,
-   * and it is told nothing else before its last step. The steps end early when the node stops.
+   * Delivers a snapshot, which replaces all state delivered so far; the batches after it follow. Called first if the
+   * log does not start at offset 0, and again if this node fell so far behind that it fetched a snapshot. To load it
+   * incrementally, return an iterable, such as a generator that yields after each batch. Other work then runs between
+   * the steps, and the listener gets no other callback until the last step. The iteration ends early if the node stops.
    */
   onSnapshot(snapshot: MetadataSnapshot): Iterable<void> | void;
-  /** Every committed batch in offset order, each once, from offset 0 or a snapshot on. Control batches are left out. */
+  /**
+   * Delivers each committed data batch once, in offset order, from offset 0 or a snapshot on. Control batches are
+   * skipped.
+   */
   onCommitted(batch: CommittedBatch): void;
   /**
-   * A leader took over; told in its place among the batches, for those who show the history of leaders. Behind a snapshot
-   * the leader of the snapshot's epoch is told, unless another epoch has begun: then that one's follows in the log.
+   * Reports a committed leader change, in log order among the batches, for listeners that show the leader history.
+   * After a snapshot it reports the leader of the snapshot's epoch, unless a later epoch has begun, whose leader change
+   * follows in the log.
    */
   onCommittedLeaderChange?(change: CommittedLeaderChange): void;
   /**
-   * Everything before `end` was delivered, control batches included: the way to learn of those that no other call tells of.
-   * Told after the batches themselves, of several at once as a rule.
+   * Reports that everything before `end` was delivered, including control batches, which may cause no other callback.
+   * Called after the batches, usually once for several of them.
    */
   onDelivered?(end: Offset): void;
   /**
-   * A listener with this method does not wait for a leader after a restart: it is given the records that this node's disk
-   * marks as committed, and then this call, once. There is no call if the disk has no such records.
+   * A listener with this method does not wait for a leader after a restart: it receives the records that this node's
+   * disk marks as committed, and then this call, once. There is no call if the disk has no such records.
    */
   onLocalReplayDone?(): void;
   /**
-   * This node leads `epoch`, its epoch's first record is committed, and everything before `startOffset`, the first offset
-   * of the epoch, has been delivered (KAFKA-15345). From here on `append` may be called with this epoch. What a former
-   * leader left undone is done in `trace`.
+   * Reports that this node is the leader of `epoch`, the epoch's first record is committed, and everything before its
+   * offset, `startOffset`, has been delivered (KAFKA-15345). From now on `append` may be called with this epoch. Work
+   * that the previous leader left unfinished is traced under `trace`.
    */
   onLeader(epoch: number, startOffset: Offset, trace?: TraceContext): void;
   onLeaderChange(leader: LeaderInfo): void;
   /**
-   * Whether it is open for this voter who leads: it stands for election or waits for the outcome of one, gave up leading and
-   * has not heard who follows, or leads an epoch whose first record is not committed. True is followed by false, behind the
-   * `onLeader` or `onLeaderChange` that settles it.
+   * Reports whether an election is in progress for this voter: it is a candidate or awaits the result, it resigned and
+   * knows no successor, or it leads an epoch whose first record is not committed yet. True is always followed by false,
+   * after the `onLeader` or `onLeaderChange` that ends the election.
    */
   onElection?(isOpen: boolean): void;
-  /** Follows an `onLeader` of the same epoch: what was appended but not delivered may never be committed. */
+  /**
+   * Reports the loss of leadership after an `onLeader` of the same epoch. Appended but undelivered records may never
+   * commit.
+   */
   onResigned(epoch: number): void;
-  /** The stream on which a replica fetched from this node broke. `reset` is what the death of a process looks like. */
+  /** Reports that a replica's Fetch stream to this node broke. The reason `reset` suggests that its process died. */
   onReplicaLost?(replicaId: number, failure: ChannelFailure): void;
 }
 
-/** How far one replica of the metadata log has come, as the leader saw it last. */
+/** The replication progress of one replica of the metadata log, as last seen by the leader. */
 export interface ReplicaProgress {
   readonly id: number;
   readonly directoryId?: Uuid;
-  /** Undefined before its first fetch. */
+  /** Undefined before the replica's first fetch. */
   readonly logEndOffset: Offset | undefined;
   readonly lastFetchTimestamp: TimestampMs | undefined;
-  /** When it was last level with the leader's log end. */
+  /** When the replica was last caught up to the leader's log end offset. */
   readonly lastCaughtUpTimestamp: TimestampMs | undefined;
 }
 
@@ -122,12 +130,13 @@ export interface QuorumDescription {
 export interface MetadataLog {
   readonly nodeId: number;
   leader(): LeaderInfo;
-  /** Undefined until this node learned it after its start. */
+  /** Undefined until this node has learned the high watermark since startup. */
   highWatermark(): Offset | undefined;
   logEndOffset(): Offset;
   /**
-   * Appends one atomic batch of record values. Success says only where it stands: it is committed when it is delivered.
-   * NOT_CONTROLLER when this node does not lead `epoch`; MESSAGE_TOO_LARGE when the batch exceeds the log's limit.
+   * Appends record values as one atomic batch and returns its offsets. The batch is known to be committed only when it
+   * is delivered. Fails with NOT_CONTROLLER if this node is not the leader of `epoch`, or with MESSAGE_TOO_LARGE if the
+   * batch exceeds the log's limit.
    */
   append(
     epoch: number,
@@ -135,24 +144,30 @@ export interface MetadataLog {
     origin?: CallOrigin,
   ): Result<{ readonly baseOffset: Offset; readonly lastOffset: Offset }>;
   /**
-   * Writes a snapshot of what was delivered before `id.offset`, on which the log may be cleaned later. `records` are made
-   * as they are written, some milliseconds' worth at a time, so they must come from a value that does not change.
-   * Failures, after which nothing is left behind: INVALID_REQUEST when `id` is no batch border at or below the high
-   * watermark, or is not newer than the latest snapshot; OPERATION_NOT_ATTEMPTED while another one is being written, when
-   * this node stops, or when a snapshot of the leader's took its place; KAFKA_STORAGE_ERROR when the disk is full or fails.
+   * Writes a snapshot of the state delivered before `id.offset`, so that retention can later delete that part of the
+   * log. `records` is consumed lazily, a few milliseconds at a time, so it must come from an immutable value. A failure
+   * leaves no file behind:
+   * - INVALID_REQUEST: `id` is not a batch boundary at or below the high watermark, or not newer than the latest
+   * snapshot.
+   * - OPERATION_NOT_ATTEMPTED: another snapshot is being written, the node stops, or the leader's snapshot superseded
+   * it.
+   * - KAFKA_STORAGE_ERROR: the disk is full or failed.
    */
   createSnapshot(id: OffsetAndEpoch, records: Iterable<Uint8Array>): Promise<Result<void>>;
-  /** Delivers to `listener` from the newest snapshot, or offset 0 without one, and who leads if that is known. */
+  /**
+   * Registers `listener`. It receives the log from the latest snapshot (or offset 0) on, and the leader if one is
+   * known.
+   */
   subscribe(listener: MetadataLogListener): void;
-  /** Finalized kraft.version: 1 when the voters are in this node's copy of the log, 0 while they are static or not known. */
+  /** The finalized kraft.version: 1 if the voter set is in this node's log, 0 if it is static or unknown. */
   kraftVersion(): number;
   /**
-   * Raises kraft.version in `epoch`, or with `validateOnly` says whether it could be done. It rules from its append on, and
-   * is committed before what is appended after it. Failures as for `upgradeKraftVersion` of raft.
+   * Upgrades kraft.version in `epoch`, or only validates the upgrade if `validateOnly` is set. The new version takes
+   * effect when it is appended, and commits before any later record. Fails like `upgradeKraftVersion` of the raft lib.
    */
   upgradeKraftVersion(upgrade: KraftUpgrade): Result<void>;
-  /** Gives up leading `epoch`; nothing happens when this node does not lead it. */
+  /** Resigns the leadership of `epoch`. Does nothing if this node is not its leader. */
   resign(epoch: number): void;
-  /** What this node knows of the quorum; replicas and their progress only while it leads. */
+  /** Describes the quorum as this node sees it. Only the leader reports replicas and their progress. */
   describe(): QuorumDescription;
 }

@@ -2,7 +2,7 @@ import { NO_NODE, NO_OFFSET, NO_TIMESTAMP } from '@milena/model';
 import type { DescribeQuorumResponse, ReplicaProgress as RaftReplicaProgress } from '@milena/raft';
 import type { QuorumDescription, ReplicaProgress } from './metadata-log';
 
-/** What the state machine says of the quorum, in the words of MetadataLog. */
+/** Converts the state machine's DescribeQuorum response to a QuorumDescription. */
 export function quorumDescription(description: DescribeQuorumResponse): QuorumDescription {
   const { leaderId, epoch, highWatermark, voters, observers } = description;
   return {

@@ -7,12 +7,12 @@ const METADATA_FOLDER = '/data/__cluster_metadata-0';
 const bytes = (value: string): Buffer => Buffer.from(value);
 
 describe('start and stop', () => {
-  it('refuses a folder that another process uses, naming it', async () => {
+  it('rejects a log directory that another process uses, and names it', async () => {
     const cluster = await DriverCluster.start({ voters: [1] });
-    await expect(cluster.run(1, 'observer')).rejects.toThrow(/log folder \/data is in use by this process/);
+    await expect(cluster.run(1, 'observer')).rejects.toThrow(/log directory \/data is in use by this process/);
   });
 
-  it('refuses to start on a quorum state it cannot read', async () => {
+  it('fails to start with an unreadable quorum state', async () => {
     const cluster = await DriverCluster.start({ voters: [1] });
     await cluster.activeWithin(100);
     cluster.kill(1);
@@ -21,11 +21,11 @@ describe('start and stop', () => {
     await expect(cluster.run(1, 'voter')).rejects.toThrow(/quorum-state/);
   });
 
-  it('makes what it finds in the quorum state durable before it acts on it', async () => {
+  it('makes the restored quorum state durable before acting on it', async () => {
     const cluster = await DriverCluster.start({ voters: [1, 2, 3] });
     await cluster.activeWithin(1000);
     cluster.kill(1);
-    // As a process leaves it that is killed between the rename and the sync of the folder.
+    // The state left by a process that was killed between the rename and the directory sync.
     const file = cluster.disk(1).open(`${METADATA_FOLDER}/quorum-state.tmp`, { create: true });
     const voted = { leaderId: -1, leaderEpoch: 9, votedId: 2, votedDirectoryId: 'AAAAAAAAAAAAAAAAAAAAAA' };
     file.pwrite(bytes(JSON.stringify({ ...voted, data_version: 1 })), 0);
@@ -37,7 +37,7 @@ describe('start and stop', () => {
     expect(readQuorumState(cluster.disk(1), METADATA_FOLDER)?.leaderEpoch).toBeGreaterThanOrEqual(9);
   });
 
-  it('stops a lone controller at once and starts it again on its log', async () => {
+  it('stops a single controller immediately and restarts it on its log', async () => {
     const cluster = await DriverCluster.start({ voters: [1] });
     await cluster.activeWithin(100);
     await cluster.commit('a');
@@ -48,7 +48,7 @@ describe('start and stop', () => {
     await cluster.everywhere('a', 100);
   });
 
-  it('stops within its bound when nobody can take over', async () => {
+  it('stops within its timeout when no voter can take over', async () => {
     const cluster = await DriverCluster.start({ voters: [1, 2, 3] });
     const { nodeId } = await cluster.activeWithin(1000);
     for (const id of [1, 2, 3]) if (id !== nodeId) cluster.kill(id);
@@ -57,7 +57,7 @@ describe('start and stop', () => {
     expect(cluster.time.nowMs() - begun).toBeLessThan(4000);
   });
 
-  it('stops once, however often it is asked to', async () => {
+  it('stops only once when stop is called repeatedly', async () => {
     const cluster = await DriverCluster.start({ voters: [1] });
     await cluster.activeWithin(100);
     const { driver } = cluster.node(1);
@@ -66,19 +66,19 @@ describe('start and stop', () => {
     expect(driver.append(1, [bytes('a')])).toMatchObject({ ok: false, error: { code: 'NOT_CONTROLLER' } });
   });
 
-  it('releases the folder when it stops', async () => {
+  it('unlocks the log directory when it stops', async () => {
     const cluster = await DriverCluster.start({ voters: [1] });
     await cluster.activeWithin(100);
     await cluster.time.resolve(cluster.node(1).driver.stop());
     await expect(cluster.run(1, 'observer')).resolves.toBeDefined();
   });
 
-  it('refuses to start when it knows neither voters nor anybody to ask', async () => {
+  it('fails to start with neither voters nor bootstrap servers', async () => {
     const cluster = await DriverCluster.start({ voters: [1] });
     await expect(cluster.startObserver(10, [])).rejects.toThrow(/without voters/);
   });
 
-  it('warns a controller whose directory is not the one among the voters, and does not let it vote', async () => {
+  it('warns a controller whose directory id is not in the voter set, and does not let it vote', async () => {
     const logger = createRecordingLogger();
     const cluster = await DriverCluster.start({ voters: [1, 2, 3], logger });
     await cluster.activeWithin(1000);
@@ -87,7 +87,7 @@ describe('start and stop', () => {
     await cluster.replaceDisk(3);
     await cluster.run(3, 'voter', [1, 2]);
     await cluster.everywhere('a');
-    expect(logger.lines.map(({ message }) => message)).toContain('this controller is not among the voters');
+    expect(logger.lines.map(({ message }) => message)).toContain('this controller is not in the voter set');
     expect(cluster.node(3).driver.describe().leaderId).not.toBe(3);
   });
 });
@@ -96,11 +96,11 @@ describe('the served RPCs', () => {
   const request = { type: 'describeQuorum' as const, clusterId: CLUSTER_ID };
 
   async function call(cluster: DriverCluster, method: string, message: Uint8Array) {
-    const channel = cluster.network.join('stranger').connector.connect(endpointOf(1), 'raft');
+    const channel = cluster.network.join('client').connector.connect(endpointOf(1), 'raft');
     return cluster.time.resolve(channel.unary(method, message, { timeoutMs: 1000 }), 2000);
   }
 
-  it('describe the quorum to whoever asks', async () => {
+  it('describe the quorum to any caller', async () => {
     const cluster = await DriverCluster.start({ voters: [1] });
     await cluster.activeWithin(100);
     await cluster.commit('a');
@@ -109,25 +109,25 @@ describe('the served RPCs', () => {
     expect(answer).toMatchObject({ error: 'NONE', leaderId: 1, highWatermark: cluster.node(1).driver.logEndOffset() });
   });
 
-  it('answer malformed requests INVALID_REQUEST', async () => {
+  it('reject malformed requests with INVALID_REQUEST', async () => {
     const cluster = await DriverCluster.start({ voters: [1] });
     const outcome = await call(cluster, voteRpc.method, new Uint8Array([255, 255, 255]));
     expect(outcome.ok ? undefined : outcome.error.failure?.code).toBe('INVALID_REQUEST');
   });
 
-  it('refuse while the node stops', async () => {
+  it('reject requests while the node is stopping', async () => {
     const cluster = await DriverCluster.start({ voters: [1] });
     await cluster.time.resolve(cluster.node(1).driver.stop());
     const outcome = await call(cluster, describeQuorumRpc.method, describeQuorumRpc.encodeRequest(request));
     expect(outcome.ok ? undefined : outcome.error.failure?.code).toBe('BROKER_NOT_AVAILABLE');
   });
 
-  it('break a Fetch stream that sends a second request before its answer, and serve the others on', async () => {
+  it('cancel a Fetch stream with two requests in flight, and keep serving the others', async () => {
     const cluster = await DriverCluster.start({ voters: [1] });
     await cluster.activeWithin(100);
     await cluster.startObserver(10);
     await cluster.commit('a');
-    const channel = cluster.network.join('stranger').connector.connect(endpointOf(1), 'raft');
+    const channel = cluster.network.join('client').connector.connect(endpointOf(1), 'raft');
     const closed: unknown[] = [];
     const stream = channel.openStream(raftFetchRpc.method, {
       onMessage() {},
@@ -153,11 +153,11 @@ describe('the served RPCs', () => {
 });
 
 describe('a voter that connects to another one', () => {
-  it('says when somebody else is at its address', async () => {
+  it("logs a warning when a different node is at the voter's endpoint", async () => {
     const logger = createRecordingLogger();
     const cluster = await DriverCluster.start({ voters: [1, 2, 3], logger });
     await cluster.activeWithin(1000);
-    const said = () => logger.lines.filter(({ message }) => message === 'not that voter is at its address');
+    const said = () => logger.lines.filter(({ message }) => message === 'voter identity mismatch at endpoint');
     await cluster.time.advance(2000);
     expect(said()).toEqual([]);
     cluster.kill(3);

@@ -16,7 +16,7 @@ describe('an observer', () => {
     expect(listener.values).toEqual(['a', 'b']);
   });
 
-  it('knows how far the leader has committed before it has all of it', async () => {
+  it("knows the leader's high watermark before it has caught up", async () => {
     const cluster = await DriverCluster.start({ voters: [1] });
     const { nodeId } = await cluster.activeWithin(100);
     for (const letter of ['a', 'b', 'c', 'd']) await cluster.commit(letter.repeat(700_000));
@@ -31,7 +31,7 @@ describe('an observer', () => {
     expect(driver.highWatermark()).toBe(committed);
   });
 
-  it('keeps trying until a controller is there', async () => {
+  it('keeps retrying until a controller is available', async () => {
     const cluster = await DriverCluster.start({ voters: [1] });
     await cluster.activeWithin(100);
     await cluster.commit('a');
@@ -42,7 +42,7 @@ describe('an observer', () => {
     await cluster.everywhere('a', 1000);
   });
 
-  it('follows to the next leader and never stands for election', async () => {
+  it('follows the next leader and never becomes a candidate', async () => {
     const cluster = await DriverCluster.start({ voters: [1, 2, 3] });
     const first = await cluster.activeWithin(1000);
     const { listener } = await cluster.startObserver(10);
@@ -54,7 +54,7 @@ describe('an observer', () => {
     expect(listener.events.some((event) => event.startsWith('leader'))).toBe(false);
   });
 
-  it('serves what it has on disk when restarted while every controller is down, once a leader is known again', async () => {
+  it('delivers the records on its disk once a leader is known, after a restart while all controllers were down', async () => {
     const cluster = await DriverCluster.start({ voters: [1] });
     await cluster.activeWithin(100);
     await cluster.startObserver(10);
@@ -70,7 +70,7 @@ describe('an observer', () => {
     expect(listener.values).toEqual(['a']);
   });
 
-  it('costs two messages a wait while nothing happens', async () => {
+  it('costs two messages per fetch wait when idle', async () => {
     let messages = 0;
     const cluster = await DriverCluster.start({ voters: [1], observe: () => messages++ });
     await cluster.activeWithin(100);
@@ -83,7 +83,7 @@ describe('an observer', () => {
     expect(messages).toBeGreaterThan(0);
   });
 
-  it('is reported lost at the leader with the reason: reset when its process dies, not when it stops', async () => {
+  it('is reported lost on the leader with the reason reset when its process dies, but not when it stops', async () => {
     const cluster = await DriverCluster.start({ voters: [1] });
     await cluster.activeWithin(100);
     await cluster.startObserver(10);
@@ -99,13 +99,15 @@ describe('an observer', () => {
   });
 });
 
-test('an observer of another cluster says so, once, and learns nothing', async () => {
+test('an observer of another cluster logs one warning and receives no records', async () => {
   const logger = createRecordingLogger();
   const cluster = await DriverCluster.start({ voters: [1, 2, 3], logger });
   await cluster.activeWithin(5000);
   const { driver } = await cluster.startObserver(10, [1, 2, 3], 'another-cluster');
   await cluster.time.advance(10_000);
-  const refusals = logger.lines.filter(({ message }) => message === 'the controllers are of another cluster');
+  const refusals = logger.lines.filter(
+    ({ message }) => message === 'cluster id mismatch: the controllers belong to another cluster',
+  );
   expect(refusals).toHaveLength(1);
   expect(refusals[0]).toMatchObject({ level: 'warn', facts: { clusterId: 'another-cluster' } });
   expect([driver.health(), driver.highWatermark()]).toEqual([false, undefined]);

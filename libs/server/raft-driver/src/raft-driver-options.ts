@@ -4,10 +4,10 @@ import type { CallContext, Connector, Platform, ServiceHost } from '@milena/plat
 import type { RaftSettings } from '@milena/raft';
 import type { MetadataRetention } from './log/clean-log';
 
-/** A voter of the static set, whose log directory nobody told us. */
+/** A voter from `controller.quorum.voters`. Its directory id is unknown. */
 export interface StaticVoter {
   readonly id: number;
-  /** Its CONTROLLER listener. */
+  /** The voter's CONTROLLER listener. */
   readonly endpoint: Endpoint;
 }
 
@@ -18,52 +18,52 @@ export interface VoterAccess {
   onDenied(method: string, caller: CallContext): void;
 }
 
-/** What `createRaftDriver` needs. */
+/** Options of `createRaftDriver`. */
 export interface RaftDriverOptions {
   readonly platform: Platform;
   readonly nodeId: number;
-  /** `directory.id` of the log folder. */
+  /** The `directory.id` of the metadata log directory. */
   readonly directoryId: Uuid;
   readonly clusterId: string;
-  /** A `voter` serves the quorum's RPCs and may lead; an `observer` (a broker) only follows. */
+  /** A `voter` serves the Raft RPCs and may become leader. An `observer` (a broker) only fetches. */
   readonly role: 'voter' | 'observer';
-  /** Log folder that holds `__cluster_metadata-0`; formatted before. */
+  /** The log directory that contains `__cluster_metadata-0`. It must already be formatted. */
   readonly logFolder: string;
-  /** Takes the folder's lock: set it when no LogDirectory of this process locks the same folder. */
+  /** Whether the driver locks the log directory. Set it unless a LogDirectory of this process locks the same one. */
   readonly locksLogFolder?: boolean;
   /** Makes an observer persist its committed offset as a voter does, for MetadataLogListener.onLocalReplayDone. */
   readonly persistsCommittedOffset?: boolean;
   readonly connector: Connector;
-  /** Where the quorum's RPCs are served; methods are registered when the driver is made. A voter needs it. */
+  /** The server for the Raft RPCs, which are registered when the driver is created. Required for a voter. */
   readonly serviceHost?: ServiceHost;
   /** Which callers of `serviceHost` may fetch as a voter; all of them by default, as on a listener without TLS. */
   readonly voterAccess?: VoterAccess | undefined;
-  /** This node's CONTROLLER listener. A voter needs it. */
+  /** This node's CONTROLLER listener. Required for a voter. */
   readonly endpoint?: Endpoint;
   /** `controller.quorum.voters`: the voters of a quorum formatted without a voter set (kraft.version 0). */
   readonly staticVoters?: readonly StaticVoter[];
-  /** `controller.quorum.bootstrap.servers`: whom to ask for the leader while none is known. */
+  /** `controller.quorum.bootstrap.servers`: the controllers used to discover the leader. */
   readonly bootstrapServers?: readonly Endpoint[];
-  /** Timers and limits, `controller.quorum.*`; Kafka's defaults for what is left out. */
+  /** Timeouts and limits (`controller.quorum.*`). Omitted ones have Kafka's defaults. */
   readonly settings?: Partial<RaftSettings>;
-  /** `controller.quorum.auto.join.enable`: a controller that is no voter asks to become one. */
+  /** `controller.quorum.auto.join.enable`: a controller that is not a voter requests to be added as one. */
   readonly autoJoin?: boolean;
   /** Milena version that this node reports to the leader. The simulation sets none, so that a release changes no seed. */
   readonly softwareVersion?: string;
-  /** Segment and index sizes; Kafka's defaults for what is left out. Retention is off whatever it says. */
+  /** Segment and index sizes; omitted ones have Kafka's defaults. Retention settings in it are ignored. */
   readonly logConfig?: Partial<LogConfig>;
   /**
-   * Room that is kept on the disk for this log alone, by a file that takes it and goes when others have left none; less on a
-   * very small disk, and none by default.
+   * Disk space reserved for the metadata log by a ballast file, which is deleted when the disk fills up. Less is
+   * reserved on a very small disk. Default: none.
    */
   readonly reserveBytes?: number;
   /** Largest batch that may be appended, in bytes of record values; 8 MiB by default. Keep it below 64 MiB. */
   readonly batchBytesMax?: number;
-  /** How much of log and snapshots is kept; Kafka's defaults for what is left out. */
+  /** Retention of the log and its snapshots. Omitted limits have Kafka's defaults. */
   readonly retention?: Partial<MetadataRetention>;
   /**
-   * Called once when the node must stop at once: a failed write or sync, a broken invariant, a listener that threw. The
-   * driver answers and sends nothing from then on; what it was asked is not to be believed done.
+   * Called once when the node must stop immediately: a write or sync failed, an invariant broke or a listener threw.
+   * The driver then sends no more requests or responses, and pending operations must not be assumed to have completed.
    */
   onFatal(error: unknown): void;
 }

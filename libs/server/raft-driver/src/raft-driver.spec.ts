@@ -4,7 +4,7 @@ import { DriverCluster, RecordingListener } from './testing/driver-cluster';
 const METADATA_FOLDER = '/data/__cluster_metadata-0';
 const bytes = (value: string): Buffer => Buffer.from(value);
 
-/** Distance of the nodes from each other: what every node was told must be a prefix of what the longest was told. */
+/** Checks that the values delivered on each node are a prefix of the longest delivered sequence. */
 function expectSamePrefixes(cluster: DriverCluster): void {
   const told = [...cluster.running.values()].map(({ listener }) => listener.values);
   const longest = told.reduce((left, right) => (right.length > left.length ? right : left), []);
@@ -12,7 +12,7 @@ function expectSamePrefixes(cluster: DriverCluster): void {
 }
 
 describe('one controller', () => {
-  it('leads, commits and delivers within a few syncs of its start', async () => {
+  it('becomes leader, commits and delivers within a few syncs of startup', async () => {
     const cluster = await DriverCluster.start({ voters: [1] });
     const begun = cluster.time.nowMs();
     const { epoch } = await cluster.activeWithin(50);
@@ -43,7 +43,7 @@ describe('one controller', () => {
     expect(listener.values).toEqual([]);
   });
 
-  it('covers what arrives while a flush runs with the next flush, and stays fast', async () => {
+  it('covers appends made during a flush with the next flush, and stays fast', async () => {
     const cluster = await DriverCluster.start({ voters: [1] });
     const { epoch } = await cluster.activeWithin(50);
     const { driver } = cluster.node(1);
@@ -53,21 +53,21 @@ describe('one controller', () => {
     expect(cluster.time.nowMs() - begun).toBeLessThan(10);
   });
 
-  it('refuses an append for an epoch it does not lead', async () => {
+  it('rejects an append for an epoch it does not lead', async () => {
     const cluster = await DriverCluster.start({ voters: [1] });
     const { epoch } = await cluster.activeWithin(50);
     const refused = cluster.node(1).driver.append(epoch + 1, [bytes('a')]);
     expect(refused).toMatchObject({ ok: false, error: { code: 'NOT_CONTROLLER' } });
   });
 
-  it('refuses a batch beyond the limit of the log', async () => {
+  it('rejects a batch above the size limit', async () => {
     const cluster = await DriverCluster.start({ voters: [1] });
     const { epoch } = await cluster.activeWithin(50);
     const refused = cluster.node(1).driver.append(epoch, [Buffer.alloc(9 * 1024 * 1024)]);
     expect(refused).toMatchObject({ ok: false, error: { code: 'MESSAGE_TOO_LARGE' } });
   });
 
-  it('has every committed batch after a power cut, leads anew in a higher epoch and tells all of it first', async () => {
+  it('keeps every committed batch after a power failure, and delivers them before it leads in a higher epoch', async () => {
     const cluster = await DriverCluster.start({ voters: [1] });
     const before = await cluster.activeWithin(50);
     await cluster.commit('a');
@@ -106,7 +106,7 @@ describe('one controller', () => {
     expect(String(fatal)).toMatch(/cannot replay/);
   });
 
-  it('gives a late listener everything, and then that this node leads', async () => {
+  it('delivers everything to a late listener, and then calls onLeader', async () => {
     const cluster = await DriverCluster.start({ voters: [1] });
     const { epoch } = await cluster.activeWithin(50);
     for (const value of ['a', 'b', 'c']) await cluster.commit(value);
@@ -165,7 +165,7 @@ describe('three controllers', () => {
     expectSamePrefixes(cluster);
   });
 
-  it('drop what a cut-off leader appended, and deliver none of it', async () => {
+  it('discard what a partitioned leader appended, and deliver none of it', async () => {
     const cluster = await DriverCluster.start({ voters: [1, 2, 3], seed: 4 });
     const first = await cluster.activeWithin(1000);
     await cluster.commit('a');
@@ -185,7 +185,7 @@ describe('three controllers', () => {
     for (const { listener } of cluster.running.values()) expect(listener.values).toEqual(['a', 'b']);
   });
 
-  it('hand over when the leader stops, without waiting for a timeout', async () => {
+  it('transfer leadership when the leader stops, without waiting for a timeout', async () => {
     const cluster = await DriverCluster.start({ voters: [1, 2, 3], seed: 2 });
     const first = await cluster.activeWithin(1000);
     await cluster.commit('a');
@@ -200,7 +200,7 @@ describe('three controllers', () => {
     await cluster.commit('b');
   });
 
-  it('tell when it is open who leads, and that it is settled once somebody serves', async () => {
+  it('report the start of an election, and its end once a leader is active', async () => {
     const cluster = await DriverCluster.start({ voters: [1, 2, 3], seed: 5 });
     const first = await cluster.activeWithin(1000);
     await cluster.commit('a');
@@ -218,7 +218,7 @@ describe('three controllers', () => {
     expect(cluster.node(loser).listener.elections.at(-1)).toBe('open');
   });
 
-  it('hand over when the leader resigns, and it follows', async () => {
+  it('transfer leadership when the leader resigns, which then becomes a follower', async () => {
     const cluster = await DriverCluster.start({ voters: [1, 2, 3], seed: 3 });
     const first = await cluster.activeWithin(1000);
     cluster.node(first.nodeId).driver.resign(first.epoch);
@@ -240,7 +240,7 @@ describe('three controllers', () => {
     expect(listener.events.some((event) => event.startsWith('leader'))).toBe(false);
   });
 
-  it('remember their votes on disk', async () => {
+  it('persist their votes', async () => {
     const cluster = await DriverCluster.start({ voters: [1, 2, 3] });
     const { nodeId, epoch } = await cluster.activeWithin(1000);
     await cluster.commit('a');
@@ -252,7 +252,7 @@ describe('three controllers', () => {
     }
   });
 
-  it('are unhealthy without a majority, and come back by themselves', async () => {
+  it('are unhealthy without a majority, and recover automatically', async () => {
     const cluster = await DriverCluster.start({ voters: [1, 2, 3] });
     await cluster.activeWithin(1000);
     cluster.kill(2);

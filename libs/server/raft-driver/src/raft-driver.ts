@@ -22,31 +22,31 @@ import { originHeaders } from './log/origin-headers';
 
 /** Default of the option `batchBytesMax` (Kafka's internal limit of the metadata log). */
 const APPEND_BYTES_MAX = 8 * 1024 * 1024;
-/** How long `stop` waits for a successor before it gives up leading anyway. */
+/** How long `stop` waits for a new leader before it stops anyway. */
 const HAND_OVER_TIMEOUT_MS = 3000;
-/** In the log's folder: takes the room of `reserveBytes`. */
+/** Name of the ballast file for `reserveBytes`, in the metadata log's directory. */
 const RESERVE_FILE = 'reserve';
 
-/** A node's part in the quorum: the metadata log, replicated. */
+/** Runs one node of the metadata quorum and exposes the replicated metadata log. */
 export interface RaftDriver extends MetadataLog {
   /**
-   * Opens or recovers the log and takes part. Rejects with UnusableLogFolder, UnusableQuorumState, UnusableMetadataLog,
-   * UnusableSnapshot or UnusableBootstrapCheckpoint when the folder cannot be used, and with DiskError. A voter whose log
-   * has lost committed records takes part without a vote until it has fetched them again.
+   * Opens or recovers the log and joins the quorum. Rejects with UnusableLogFolder, UnusableQuorumState,
+   * UnusableMetadataLog, UnusableSnapshot or UnusableBootstrapCheckpoint if the log directory is unusable, or with
+   * DiskError. A voter that has lost committed records does not vote until it has fetched them again.
    */
   start(): Promise<void>;
-  /** Hands over leadership, closes the log. Bounded. The driver cannot be started again. */
+  /** Transfers leadership, waiting a bounded time, and closes the log. The driver cannot be started again. */
   stop(): Promise<void>;
-  /** Whether this node leads a live quorum or fetched from its leader lately. */
+  /** Whether this node is the leader of a working quorum, or has recently fetched from the leader. */
   health(): boolean;
   /**
-   * How far the log was committed when the leader was last heard, this node's own while it leads: unlike `highWatermark` it
-   * does not end where this node's copy ends. Undefined while the leader has not said.
+   * The high watermark last reported by the leader, or this node's own if it is the leader. Unlike `highWatermark`, it
+   * is not capped at the local log end offset. Undefined until the leader has reported one.
    */
   leaderHighWatermark(): Offset | undefined;
 }
 
-/** Makes a driver and registers its RPCs; what comes in before `start` is refused. */
+/** Creates a RaftDriver and registers its RPCs. Requests that arrive before `start` are rejected. */
 export function createRaftDriver(options: RaftDriverOptions): RaftDriver {
   return new Driver(options);
 }
@@ -64,7 +64,9 @@ class Driver implements RaftDriver {
   #lock: DiskLock | undefined;
   #log: PartitionLog | undefined;
   #mark: CommittedMark | undefined;
-  /** Set while committed records that were lost are fetched again: there is no vote and nothing is delivered. */
+  /**
+   * Set while lost committed records are being fetched again. Meanwhile the node neither votes nor delivers records.
+   */
   #repair: LogRepair | undefined;
   #pump: RaftPump | undefined;
 
@@ -72,7 +74,7 @@ class Driver implements RaftDriver {
     const { role, endpoint, serviceHost } = options;
     invariant(
       role === 'observer' || (endpoint !== undefined && serviceHost !== undefined),
-      'a voter serves the quorum at an endpoint of its own',
+      'a voter must have an endpoint and a service host',
       { nodeId: options.nodeId },
     );
     const { platform, reserveBytes: sizeInBytes = 0 } = options;
@@ -84,7 +86,7 @@ class Driver implements RaftDriver {
   }
 
   start(): Promise<void> {
-    invariant(this.#phase === 'new', 'a driver starts once', { phase: this.#phase });
+    invariant(this.#phase === 'new', 'a Raft driver must be started only once', { phase: this.#phase });
     this.#phase = 'starting';
     this.#starting = this.#open();
     return this.#starting;
@@ -120,12 +122,15 @@ class Driver implements RaftDriver {
     records: readonly Uint8Array[],
     origin: CallOrigin = {},
   ): Result<{ readonly baseOffset: Offset; readonly lastOffset: Offset }> {
-    invariant(records.length > 0, 'a batch holds at least one record');
+    invariant(records.length > 0, 'a batch must contain at least one record');
     if (this.#pump === undefined) return failure('NOT_CONTROLLER', 'this node has not started');
     const sizeInBytes = records.reduce((sum, record) => sum + record.length, 0);
     const { batchBytesMax = APPEND_BYTES_MAX } = this.#options;
     if (sizeInBytes > batchBytesMax) {
-      return failure('MESSAGE_TOO_LARGE', `a metadata batch of ${sizeInBytes} bytes exceeds ${batchBytesMax}`);
+      return failure(
+        'MESSAGE_TOO_LARGE',
+        `the metadata batch of ${sizeInBytes} bytes exceeds the limit of ${batchBytesMax} bytes`,
+      );
     }
     const timestamp = this.#options.platform.clock.wallMs();
     return this.#pump.append(epoch, (baseOffset) =>
@@ -172,10 +177,10 @@ class Driver implements RaftDriver {
     platform.disk.makeDirectory(folder);
     await platform.disk.fsyncDirectory(logFolder);
     this.#ballast?.fill();
-    // A former process may have died between the rename of its quorum-state and the sync of the folder. What is acted on
-    // from here on, a vote above all, must not be forgotten in a power cut.
+    // The previous process may have died between renaming quorum-state and syncing the directory. State that this
+    // process acts on, above all a vote, must survive a power failure.
     await platform.disk.fsyncDirectory(folder);
-    // Refused before anything else is touched.
+    // Read first, so that an unusable file fails the startup before the log is modified.
     const restored = readQuorumState(platform.disk, folder);
     const bootstrap = bootstrapVoters(platform.disk, folder, this.#options);
     const mark = await this.#openMark(folder);
@@ -183,7 +188,7 @@ class Driver implements RaftDriver {
     if (mark !== undefined) refuseMissingVotes(folder, restored, mark);
     const mayFetchAgain = this.#mayFetchAgain(bootstrap);
     const { logConfig } = this.#options;
-    // Who opens or closes the log is told by its calls.
+    // During startup and shutdown, the failing call itself throws the error.
     const onFailed = (error: DiskError): void => {
       if (this.#phase === 'running') this.#fail(error);
     };
@@ -208,11 +213,11 @@ class Driver implements RaftDriver {
     pump.start();
   }
 
-  /** Takes part once what was lost is there again. */
+  /** Fetches the lost records again, then joins the quorum. */
   #fetchAgain(lost: LostRecords, parts: RaftParts): void {
     const { logger } = this.#options.platform;
     const { folder, log } = parts;
-    logger.error('committed records are missing from the metadata log; no vote until they are fetched again', {
+    logger.error('committed records are missing from the metadata log; not voting until they are fetched again', {
       folder,
       ...lost,
     });
@@ -222,7 +227,7 @@ class Driver implements RaftDriver {
       lost,
       onWhole: () => {
         if (this.#phase !== 'running') return;
-        logger.info('the metadata log is whole again', { logEndOffset: log.logEndOffset });
+        logger.info('repaired the metadata log', { logEndOffset: log.logEndOffset });
         this.#takePart(parts);
       },
     });
@@ -244,7 +249,7 @@ class Driver implements RaftDriver {
     };
   }
 
-  /** A node that never votes owes nobody its log. */
+  /** Opens a voter's committed mark. An observer needs none, because the quorum does not rely on its log. */
   async #openMark(folder: string): Promise<CommittedMark | undefined> {
     const { platform, role } = this.#options;
     if (role === 'observer') return undefined;
@@ -258,7 +263,10 @@ class Driver implements RaftDriver {
     return openObserverMark({ disk, timers, folder, onFatal, syncLog: () => log.flush() }, log.logEndOffset);
   }
 
-  /** Static voters are told apart by id alone: the quorum would count such a replica, and its vote would be asked for. */
+  /**
+   * Whether lost records can be fetched again from the quorum. A static voter cannot: it is identified by node id
+   * alone, so the quorum would still count it and request its vote during the repair.
+   */
   #mayFetchAgain({ source, voters }: BootstrapVoters): boolean {
     const { role, nodeId, bootstrapServers = [] } = this.#options;
     if (role === 'observer') return true;
@@ -281,7 +289,7 @@ class Driver implements RaftDriver {
   #serve(serviceHost: NonNullable<RaftDriverOptions['serviceHost']>): RaftService {
     return createRaftService(serviceHost, {
       voterAccess: this.#options.voterAccess,
-      // Between two pumps nobody would answer.
+      // No pump can respond between the end of a repair and the start of the regular pump.
       accepts: () => this.#phase === 'running' && this.#repair?.isEnding !== true,
       onRequest: (requestId, request) => this.#pump?.request(requestId, request),
       onRequestGone: (requestId) => this.#pump?.requestGone(requestId),
@@ -299,22 +307,22 @@ class Driver implements RaftDriver {
     const lock = platform.disk.lock(path);
     if (lock !== undefined) return lock;
     const holder = platform.disk.lockHolder(path) ?? 'another process';
-    throw new UnusableLogFolder(`log folder ${logFolder} is in use by ${holder}`);
+    throw new UnusableLogFolder(`log directory ${logFolder} is in use by ${holder}`);
   }
 
-  /** Nothing more is done: what this node has on its disk is not what it believes. */
+  /** Halts the driver after a fatal error, because the state on disk may no longer match the state in memory. */
   #fail(error: unknown): void {
     if (this.#hasFailed) return;
     this.#hasFailed = true;
     this.#phase = 'stopping';
     this.#ballast?.close();
     this.#pump?.halt();
-    this.#options.platform.logger.error('the metadata log cannot go on', { error });
+    this.#options.platform.logger.error('fatal error in the metadata log; stopping', { error });
     this.#options.onFatal(error);
   }
 }
 
-/** What a pump works on, whoever this node is for it. */
+/** The opened storage that a pump uses, both during a repair and in normal operation. */
 interface RaftParts extends Omit<OpenedMetadataLog, 'lost'> {
   readonly folder: string;
   readonly bootstrap: BootstrapVoters;

@@ -35,7 +35,7 @@ describe('RaftMetrics', () => {
     return { time, metrics, enter };
   }
 
-  it('names the state, an observer being no follower, and shows -1 for what is unknown', () => {
+  it('reports the state, distinguishes an observer from a follower, and reports -1 for unknown values', () => {
     const { enter } = metricsOf(true);
     expect([value('current_leader'), value('high_watermark')]).toEqual([-1, -1]);
     enter('follower', 101);
@@ -43,7 +43,7 @@ describe('RaftMetrics', () => {
     expect([value('current_leader'), value('current_epoch')]).toEqual([101, 3]);
   });
 
-  it('times appends until they are committed, and forgets those of a lost leadership', async () => {
+  it('measures commit latency, and discards pending appends when leadership is lost', async () => {
     const { time, metrics, enter } = metricsOf();
     enter('leader', 1);
     metrics.appended({ baseOffset: offset(0), lastOffset: offset(9) });

@@ -3,25 +3,25 @@ import type { Platform } from '@milena/platform';
 import type { Appended, Leadership, RoleName } from '@milena/raft';
 import { RecentValues } from './delivery/recent-values';
 
-/** Appends whose commitment is timed at once; more are not timed. */
+/** Maximum number of uncommitted appends tracked for commit latency. Further ones are not measured. */
 const TIMED_MAX = 10_000;
 const PREFIX = 'kafka_server_raftmetrics';
 const ELECTING: ReadonlySet<RoleName> = new Set(['prospective', 'candidate']);
 
-/** What the metrics look at. */
+/** The state that RaftMetrics reads. */
 export interface RaftMetricsSource {
-  /** Observers never vote; Kafka shows that as their state. */
+  /** Whether this node is an observer, which Kafka reports as a state of its own. */
   readonly isObserver: boolean;
   leadership(): Leadership;
   highWatermark(): Offset | undefined;
   logEndOffset(): Offset;
   logEndEpoch(): number;
-  /** Node id, NO_NODE when it voted for nobody in this epoch. */
+  /** The id of the node that this node voted for in the current epoch, or NO_NODE. */
   votedId(): number;
   voterCount(): number;
 }
 
-/** Kafka's raft-metrics (KIP-595): what an operator watches of the quorum. -1 stands for unknown. */
+/** Kafka's raft-metrics (KIP-595) for the metadata quorum. A value of -1 means unknown. */
 export class RaftMetrics {
   readonly #appended: RecentValues;
   readonly #fetched: RecentValues;
@@ -43,19 +43,19 @@ export class RaftMetrics {
     this.#registerRates();
   }
 
-  /** This node, the leader, appended a batch. */
+  /** Records a batch that this node appended as leader. */
   appended({ baseOffset, lastOffset }: Appended): void {
     this.#appended.record(0, lastOffset - baseOffset + 1);
     if (this.#uncommitted.length >= TIMED_MAX) return;
     this.#uncommitted.push({ lastOffset, atMs: this.platform.clock.monotonicMs() });
   }
 
-  /** Records came from the leader. */
+  /** Records the number of records fetched from the leader. */
   fetched(count: number): void {
     if (count > 0) this.#fetched.record(0, count);
   }
 
-  /** Everything before the offset is committed. */
+  /** Records the commit latency of the appends below the new high watermark. */
   committed(highWatermark: Offset): void {
     const nowMs = this.platform.clock.monotonicMs();
     let done = 0;
@@ -67,7 +67,7 @@ export class RaftMetrics {
     if (done > 0) this.#uncommitted.splice(0, done);
   }
 
-  /** The role or the leader changed. */
+  /** Records a change of role or leader. */
   entered({ role, leaderId }: Leadership): void {
     if (role !== 'leader') this.#uncommitted = [];
     const nowMs = this.platform.clock.monotonicMs();
@@ -88,23 +88,35 @@ export class RaftMetrics {
     gauge('high_watermark', 'High watermark of the metadata log.', () => highWatermark() ?? NO_OFFSET);
     gauge('log_end_offset', 'Log end offset of the metadata log.', logEndOffset);
     gauge('log_end_epoch', 'Epoch of the last record of the metadata log.', logEndEpoch);
-    gauge('number_of_voters', 'Voters of the metadata quorum.', voterCount);
-    this.platform.meter.gauge(`${PREFIX}_current_state`, '1 under the label of the current state.', () => {
-      const { role } = leadership();
-      return [{ labels: { current_state: isObserver && role === 'follower' ? 'observer' : role }, value: 1 }];
-    });
+    gauge('number_of_voters', 'Number of voters in the metadata quorum.', voterCount);
+    this.platform.meter.gauge(
+      `${PREFIX}_current_state`,
+      'Raft state of this node, in the label current_state. The value is always 1.',
+      () => {
+        const { role } = leadership();
+        return [{ labels: { current_state: isObserver && role === 'follower' ? 'observer' : role }, value: 1 }];
+      },
+    );
   }
 
   #registerRates(): void {
     const gauge = (name: string, help: string, read: () => number): void =>
       this.platform.meter.gauge(`${PREFIX}_${name}`, help, read);
-    gauge('append_records_rate', 'Records appended by this node as leader, a second.', () =>
+    gauge('append_records_rate', 'Records appended per second by this node as leader.', () =>
       this.#appended.perSecond(),
     );
-    gauge('fetch_records_rate', 'Records fetched from the leader, a second.', () => this.#fetched.perSecond());
-    gauge('commit_latency_avg', 'Mean time from append to commitment, ms.', () => this.#commitLatency.mean());
-    gauge('commit_latency_max', 'Longest time from append to commitment, ms.', () => this.#commitLatency.max());
-    gauge('election_latency_avg', 'Mean time to elect a new leader, ms.', () => this.#electionLatency.mean());
-    gauge('election_latency_max', 'Longest time to elect a new leader, ms.', () => this.#electionLatency.max());
+    gauge('fetch_records_rate', 'Records fetched per second from the leader.', () => this.#fetched.perSecond());
+    gauge('commit_latency_avg', 'Average time from append to commit, in milliseconds.', () =>
+      this.#commitLatency.mean(),
+    );
+    gauge('commit_latency_max', 'Maximum time from append to commit, in milliseconds.', () =>
+      this.#commitLatency.max(),
+    );
+    gauge('election_latency_avg', 'Average time to elect a new leader, in milliseconds.', () =>
+      this.#electionLatency.mean(),
+    );
+    gauge('election_latency_max', 'Maximum time to elect a new leader, in milliseconds.', () =>
+      this.#electionLatency.max(),
+    );
   }
 }

@@ -2,7 +2,7 @@ import { createRaft, type Raft, type RaftOptions } from '@milena/raft';
 import { createMetadataRaftBatches } from './log/metadata-raft-batches';
 import type { RaftDriverOptions } from './raft-driver-options';
 
-/** The raft state machine as a driver's options want it, over what its disk holds. */
+/** Creates the Raft state machine from the driver's options and the state restored from disk. */
 export function raftOfDriver(
   driver: RaftDriverOptions,
   stored: Pick<RaftOptions, 'log' | 'restored' | 'bootstrap'>,

@@ -5,21 +5,24 @@ import type { RaftDriverOptions } from './raft-driver-options';
 import type { RaftService } from './peers/raft-service';
 import type { SnapshotStore } from './snapshots/snapshot-store';
 
-/** What a pump works on besides the driver's options. */
+/** Options of `createRaftPump`. */
 export interface RaftPumpOptions {
   readonly driver: RaftDriverOptions;
   readonly log: PartitionLog;
   readonly snapshots: SnapshotStore;
-  /** Keeps what a voter must never lose; an observer has one only with `persistsCommittedOffset`. */
+  /**
+   * The committed mark, below which a voter must not lose records. An observer has one only with
+   * `persistsCommittedOffset`.
+   */
   readonly mark: CommittedMark | undefined;
-  /** See SnapshotVerification. */
+  /** Whether unreadable records can be fetched again from the quorum. */
   readonly mayFetchAgain: boolean;
   readonly restored: QuorumState;
   readonly bootstrap: BootstrapVoters;
   readonly service: RaftService | undefined;
-  /** Makes the state durable, in the form that `kraftVersion` asks for. */
+  /** Makes the quorum state durable, in the file format for `kraftVersion`. */
   persist(state: QuorumState, kraftVersion: number): Promise<void>;
-  /** Told of each sound answer to a fetch, after it was taken in. */
+  /** Called for each successful Fetch response, after the state machine has handled it. */
   onFetched?(response: FetchResponse): void;
   onFatal(error: unknown): void;
 }

@@ -28,14 +28,14 @@ import { createTickTimer } from './tick-timer';
 import { VoterConnections } from './peers/voter-connections';
 
 /**
- * The raft state machine at work: what happens goes in, what it wants done comes out and is done in the order that
- * RaftEffects states. After a fatal error or `close` it does nothing any more.
+ * Runs the Raft state machine: feeds it events and carries out its effects in the order that RaftEffects specifies. It
+ * does nothing after a fatal error or `close`.
  */
 export interface RaftPump {
   start(): void;
   request(requestId: number, request: RaftRequest): void;
   requestGone(requestId: number): void;
-  /** See MetadataLog.append; `encode` makes the batch for its base offset. */
+  /** See MetadataLog.append. `encode` builds the batch for the given base offset. */
   append(epoch: number, encode: (baseOffset: Offset) => Uint8Array): Result<Appended>;
   /** See MetadataLog.upgradeKraftVersion. */
   upgradeKraftVersion(upgrade: KraftUpgrade): Result<void>;
@@ -51,17 +51,19 @@ export interface RaftPump {
   /** See RaftDriver.leaderHighWatermark. */
   readonly leaderHighWatermark: Offset | undefined;
   describe(): QuorumDescription;
-  /** Whether this node leads with a committed epoch, or fetched from a leader within the fetch timeout. */
+  /**
+   * Whether this node is a leader that has committed a record in its epoch, or has fetched within the fetch timeout.
+   */
   isHealthy(): boolean;
-  /** Hands leadership over if there is any; resolves when that is done or `timeoutMs` passed. */
+  /** Transfers leadership if this node is the leader. Resolves when that is done or after `timeoutMs`. */
   shutdown(timeoutMs: number): Promise<void>;
-  /** Stops at once. */
+  /** Stops immediately, without waiting for I/O in progress. */
   halt(): void;
-  /** Stops at once; resolves when no write or flush is under way. */
+  /** Stops immediately, and resolves when no write or flush is in progress. */
   close(): Promise<void>;
 }
 
-/** Makes a pump; `start` comes next. */
+/** Creates a RaftPump. The caller must call `start`. */
 export function createRaftPump(options: RaftPumpOptions): RaftPump {
   return new Pump(options);
 }
@@ -79,12 +81,12 @@ class Pump implements RaftPump {
   readonly #contact: LeaderContact;
   readonly #metrics: RaftMetrics;
   #quorumState: QuorumState;
-  /** The state that was last to be written, and the kraft.version in whose form. */
+  /** The last quorum state queued for writing, and the kraft.version that determined its file format. */
   #wantedState: QuorumState;
   #writtenVersion = 0;
   #leadership: Leadership;
   #highWatermark: Offset | undefined;
-  /** Above 0 while a caller waits for a call to return: listeners must not run then. */
+  /** Above 0 during a call from a user of the log. Listeners must not run then. */
   #callDepth = 0;
   #closed = false;
   #onStopped: (() => void) | undefined;
@@ -147,7 +149,7 @@ class Pump implements RaftPump {
     const { nodeId, directoryId, role, platform } = this.#options.driver;
     const { voters } = this.#raft;
     if (role === 'observer' || voters.includes({ id: nodeId, directoryId })) return;
-    platform.logger.warn('this controller is not among the voters', { directoryId, voters: voters.ids });
+    platform.logger.warn('this controller is not in the voter set', { directoryId, voters: voters.ids });
   }
 
   request(requestId: number, request: RaftRequest): void {
@@ -308,7 +310,7 @@ class Pump implements RaftPump {
     });
   }
 
-  /** Everything that happens goes through here; undefined when the pump does nothing any more. */
+  /** Passes one event to the state machine and queues its effects. Returns undefined if the pump has stopped. */
   #input<T>(handle: () => T): T | undefined {
     if (this.#closed) return undefined;
     try {
@@ -323,7 +325,7 @@ class Pump implements RaftPump {
     }
   }
 
-  /** The file of a node with static voters takes another form with kraft.version, also when it says the same (KIP-853). */
+  /** With static voters, rewrites quorum-state when kraft.version changes, because its format changes too (KIP-853). */
   #inForm(effects: RaftEffects): RaftEffects {
     const { kraftVersion } = this.#raft;
     const isOtherForm = kraftVersion !== this.#writtenVersion && this.#options.bootstrap.source === 'static';
@@ -354,7 +356,7 @@ class Pump implements RaftPump {
     for (const request of effects.requests) this.#client.send(request);
   }
 
-  /** What is committed and on this disk must be found there again. */
+  /** Advances the committed mark to the offset that is both committed and on this disk. */
   #noteCommitted(): void {
     const { mark, log, driver } = this.#options;
     // An observer's mark syncs the log before it is written.

@@ -4,14 +4,14 @@ import { DriverCluster, type RecordingListener } from './testing/driver-cluster'
 const VOTERS = [1, 2, 3];
 const OBSERVER = 10;
 
-/** What a run has seen, over the lives of all processes. */
+/** The history of a run, across all process restarts. */
 class History {
   readonly listeners: RecordingListener[] = [];
   readonly leaderOf = new Map<string, number>();
 
   constructor(readonly cluster: DriverCluster) {}
 
-  /** Takes in processes started since, and checks that no epoch has two active controllers. */
+  /** Registers newly started processes, and checks that no epoch has two active controllers. */
   observe(): void {
     for (const [nodeId, { listener, fatal }] of this.cluster.running) {
       expect(fatal).toEqual([]);
@@ -24,7 +24,10 @@ class History {
     }
   }
 
-  /** Whatever any process was ever told is a prefix of what the longest was told: nothing committed changed or vanished. */
+  /**
+   * Checks that what any process received is a prefix of the longest sequence, so no committed record changed or
+   * vanished.
+   */
   checkPrefixes(): void {
     const longest = this.listeners.reduce<readonly string[]>(
       (most, { values }) => (values.length > most.length ? values : most),
@@ -72,7 +75,7 @@ async function restartAll(cluster: DriverCluster): Promise<void> {
 }
 
 it.each(Array.from({ length: 8 }, (_, index) => index + 1))(
-  'loses, changes and reorders nothing committed while nodes die and links break, seed %i',
+  'never loses, changes or reorders committed records while nodes die and links break, seed %i',
   async (seed) => {
     const random = createSeededRandom(seed);
     const cluster = await DriverCluster.start({ voters: VOTERS, seed, segmentBytes: 1024 });
@@ -93,7 +96,7 @@ it.each(Array.from({ length: 8 }, (_, index) => index + 1))(
     cluster.network.setLossRate(0);
     await restartAll(cluster);
     history.observe();
-    // A leader that was cut off a moment ago may still be about to resign.
+    // A leader that was just partitioned may still be about to resign.
     await cluster.time.advance(8000);
     await cluster.activeWithin(2000);
     await cluster.commit('last', 2000);

@@ -2,14 +2,14 @@ import { DriverCluster, RecordingListener } from './testing/driver-cluster';
 import type { CommittedBatch } from './metadata-log';
 
 /*
- * Bugs that Kafka had, as far as the driver keeps them out and no other spec tells it better; all of them are listed in
+ * Regression tests for Kafka bugs that the driver must avoid and no other spec covers. All of them are listed in
  * libs/core/raft/testdata/README.md.
  */
 
 const values = (count: number, prefix: string): readonly string[] =>
   Array.from({ length: count }, (_, index) => `${prefix}${index} ${'.'.repeat(60)}`);
 
-describe('KAFKA-14238: nothing but snapshots cleans the metadata log', () => {
+describe('KAFKA-14238: the metadata log is deleted only up to a snapshot', () => {
   const wanting = {
     voters: [1],
     segmentBytes: 256,
@@ -17,7 +17,7 @@ describe('KAFKA-14238: nothing but snapshots cleans the metadata log', () => {
     retention: { ms: 1, bytes: 1 },
   };
 
-  it('whatever the retention says, it starts at 0 while there is no snapshot', async () => {
+  it('starts at offset 0 while there is no snapshot, regardless of retention', async () => {
     const cluster = await DriverCluster.start(wanting);
     const all = values(20, 'v');
     for (const value of all) await cluster.commit(value);
@@ -29,7 +29,7 @@ describe('KAFKA-14238: nothing but snapshots cleans the metadata log', () => {
     expect(cluster.node(1).listener.events[0]).toBe(`committed ${all[0]}`);
   });
 
-  it('and afterwards never behind the newest one', async () => {
+  it('never starts after the latest snapshot', async () => {
     const cluster = await DriverCluster.start(wanting);
     for (const value of values(10, 'before')) await cluster.commit(value);
     const { id } = await cluster.snapshot(1);
@@ -44,8 +44,8 @@ describe('KAFKA-14238: nothing but snapshots cleans the metadata log', () => {
   });
 });
 
-describe('KAFKA-20726: buffers that were handed out are not used again', () => {
-  /** Keeps what it was given, and beside it a copy of how that looked then. */
+describe('KAFKA-20726: buffers that were handed out are not reused', () => {
+  /** Retains the delivered buffers, and a copy of their content at delivery time. */
   class Keeper extends RecordingListener {
     readonly copies: (readonly string[])[] = [];
 
@@ -55,7 +55,7 @@ describe('KAFKA-20726: buffers that were handed out are not used again', () => {
     }
   }
 
-  it('what a listener was given looks the same for ever, on leader and follower, over rolls, snapshots and restarts', async () => {
+  it('delivered buffers never change, on leader and follower, across segment rolls, snapshots and restarts', async () => {
     const cluster = await DriverCluster.start({ voters: [1, 2, 3], segmentBytes: 512, retention: { bytes: 1 } });
     const keepers = [1, 2, 3].map((nodeId) => {
       const keeper = new Keeper();
@@ -74,7 +74,7 @@ describe('KAFKA-20726: buffers that were handed out are not used again', () => {
     }
   });
 
-  it('what was appended is what the caller gave at that moment', async () => {
+  it('an append stores the content that the buffer had during the call', async () => {
     const cluster = await DriverCluster.start({ voters: [1, 2, 3] });
     const { nodeId, epoch } = await cluster.activeWithin(5000);
     const record = Buffer.from('as it was');

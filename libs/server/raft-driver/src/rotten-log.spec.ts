@@ -13,7 +13,7 @@ async function committed(segmentBytes = 256): Promise<{ readonly cluster: Driver
   return { cluster, leader: cluster.active()?.nodeId ?? 0 };
 }
 
-/** Flips bits of the last batch but `before` in a node's log, so far behind the batch's beginning. */
+/** Flips bits at position `byte` of the batch that is `before` batches from the end of a node's log. */
 function rot(cluster: DriverCluster, nodeId: number, { before = 0, byte = 0, mask = 0x40 }): void {
   const disk = cluster.disk(nodeId);
   const batches = disk
@@ -34,16 +34,16 @@ function rot(cluster: DriverCluster, nodeId: number, { before = 0, byte = 0, mas
 /** Base offset, length and epoch are not covered by a batch's CRC. */
 const HEADER_BYTES = Array.from({ length: 22 }, (_, byte) => byte);
 
-describe('a committed batch that rots under a running leader', () => {
+describe('a committed batch that is corrupted on a running leader', () => {
   it.each(HEADER_BYTES.flatMap((byte) => [0x01, 0x40].map((mask) => ({ byte, mask }))))(
-    'is sent to nobody: byte $byte, mask $mask. The leader ends, and fetches it again',
+    'is never replicated (byte $byte, mask $mask): the leader stops and fetches it again',
     async (where) => {
       const { cluster, leader } = await committed();
       rot(cluster, leader, { before: 2, ...where });
       await cluster.run(101, 'observer', [leader]);
       expect(await cluster.time.runUntil(() => cluster.node(leader).fatal.length > 0, 5000)).toBe(true);
       expect(cluster.node(leader).fatal).toMatchObject([
-        { name: 'UnusableMetadataLog', path: FOLDER, message: expect.stringContaining('is damaged') },
+        { name: 'UnusableMetadataLog', path: FOLDER, message: expect.stringContaining('is corrupt') },
       ]);
       cluster.kill(leader);
       await cluster.activeWithin(10_000);
@@ -53,7 +53,7 @@ describe('a committed batch that rots under a running leader', () => {
     },
   );
 
-  it.each([0, 16, 30])('stands for no snapshot: byte %i of the last batch before it', async (byte) => {
+  it.each([0, 16, 30])('prevents a snapshot that ends at it: byte %i', async (byte) => {
     const { cluster, leader } = await committed();
     rot(cluster, leader, { byte });
     expect((await cluster.snapshot(leader)).outcome).toMatchObject({ error: { code: 'KAFKA_STORAGE_ERROR' } });

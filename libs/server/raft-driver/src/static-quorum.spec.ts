@@ -39,7 +39,7 @@ async function addVoter(cluster: DriverCluster, nodeId: number): Promise<unknown
   return answer.ok ? addVoterRpc.decodeResponse(answer.value).error : answer.error;
 }
 
-/** Static voters 1 to 3, the leader of which has heard the others. */
+/** Starts static voters 1 to 3, and waits until the leader has heard from the others. */
 async function staticQuorum(): Promise<DriverCluster> {
   const cluster = await DriverCluster.start({ voters: [1, 2, 3], areStatic: true });
   await cluster.activeWithin(2000);
@@ -49,7 +49,7 @@ async function staticQuorum(): Promise<DriverCluster> {
 }
 
 describe('a static quorum', () => {
-  it('moves to kraft.version 1: one batch in the log, and quorum-state takes its new form', async () => {
+  it('upgrades to kraft.version 1 with one batch in the log, and rewrites quorum-state in the new format', async () => {
     const cluster = await staticQuorum();
     expect([1, 2, 3].map((id) => dataVersion(cluster, id))).toEqual([0, 0, 0]);
     expect(upgrade(cluster)).toMatchObject({ ok: true });
@@ -73,7 +73,7 @@ describe('a static quorum', () => {
     ]);
   });
 
-  it('names the voter that is missing, and has moved nowhere', async () => {
+  it('does not upgrade while a voter is missing, and names that voter', async () => {
     const cluster = await DriverCluster.start({ voters: [1, 2, 3], areStatic: true });
     cluster.kill(3);
     await cluster.activeWithin(5000);
@@ -85,7 +85,7 @@ describe('a static quorum', () => {
     expect(kraftVersions(cluster)).toEqual([0, 0]);
   });
 
-  it('takes a new controller in afterwards, and finds all its voters after a power cut', async () => {
+  it('accepts a new controller after the upgrade, and restores all voters after a power failure', async () => {
     const cluster = await staticQuorum();
     await cluster.replaceDisk(4);
     await cluster.run(4, 'voter', [1, 2, 3]);
@@ -106,7 +106,7 @@ describe('a static quorum', () => {
     expect(upgrade(cluster, 0)).toMatchObject({ error: { code: 'INVALID_UPDATE_VERSION' } });
   });
 
-  it('may forget its static voters afterwards, also behind a snapshot', async () => {
+  it('no longer needs its static voters after the upgrade, even when restarting from a snapshot', async () => {
     const cluster = await staticQuorum();
     expect(upgrade(cluster)).toMatchObject({ ok: true });
     await cluster.commit('after');
@@ -119,8 +119,8 @@ describe('a static quorum', () => {
   });
 });
 
-describe('KAFKA-19489: two quorums from two truths about who votes', () => {
-  it('a folder formatted with voters is not started with static ones', async () => {
+describe('KAFKA-19489: conflicting voter sets must not form two quorums', () => {
+  it('a node formatted with voters does not start with static voters', async () => {
     const cluster = new DriverCluster({ voters: [1, 2, 3], areStatic: true });
     await cluster.replaceDisk(1);
     cluster.disk(1).makeDirectory(FOLDER);
@@ -130,9 +130,9 @@ describe('KAFKA-19489: two quorums from two truths about who votes', () => {
     await expect(cluster.run(1, 'voter')).rejects.toThrow(/was formatted with voters/);
   });
 
-  it('nor one formatted without voters when nothing says whom to ask', async () => {
+  it('a node formatted without voters does not start without static voters or bootstrap servers', async () => {
     const cluster = new DriverCluster({ voters: [1] });
     await cluster.replaceDisk(1);
-    await expect(cluster.run(1, 'voter')).rejects.toThrow(/whom to ask/);
+    await expect(cluster.run(1, 'voter')).rejects.toThrow(/was formatted without voters/);
   });
 });

@@ -26,13 +26,13 @@ it('runs at the last deadline set, earlier or later than the one before', async 
   expect(firedAt).toEqual([80, 150]);
 });
 
-it('sets no second timer for a deadline that moves back', () => {
+it('arms no second timer for a postponed deadline', () => {
   const { time, timer } = setUp();
   for (let deadline = 50; deadline < 150; deadline++) timer.set(deadline);
   expect(time.pending()).toBe(1);
 });
 
-it('runs no more once cancelled or set to never', async () => {
+it('does not run after it is cancelled or cleared', async () => {
   const { time, timer, firedAt } = setUp();
   timer.set(50);
   timer.set(undefined);

@@ -1,15 +1,15 @@
 import type { Clock, Timer, Timers } from '@milena/platform';
 
-/** One timer for a deadline that moves often. */
+/** A single timer for a deadline that changes often. */
 export interface TickTimer {
-  /** Runs the function at `atMs` of the monotonic clock instead of whenever was set before; undefined: never. */
+  /** Sets the deadline to `atMs` on the monotonic clock, replacing the previous one. Undefined clears it. */
   set(atMs: number | undefined): void;
   cancel(): void;
 }
 
 /**
- * Makes one that is not set. A deadline that moves back leaves the armed timer alone, which then re-arms itself: a busy
- * log moves its deadline with every message and seldom reaches it.
+ * Creates a TickTimer without a deadline. Postponing the deadline does not touch the armed timer, which re-arms itself
+ * when it fires: a busy log postpones its deadline with every message and rarely reaches it.
  */
 export function createTickTimer(
   platform: { readonly clock: Clock; readonly timers: Timers },

@@ -139,7 +139,7 @@ describe('the metadata at command', () => {
   });
 
   it('exits with 3 if there is no log', async () => {
-    const message = '/nowhere/__cluster_metadata-0: no metadata log there';
+    const message = '/nowhere/__cluster_metadata-0: no metadata log found';
     expect(await at('0', 'table', '/nowhere')).toEqual({ code: 3, stdout: '', message });
   });
 });

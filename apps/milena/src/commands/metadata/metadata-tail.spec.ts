@@ -67,7 +67,7 @@ describe('metadata tail', () => {
     expect(await tail(10, 'table', '/nowhere')).toEqual({
       code: 3,
       stdout: '',
-      message: '/nowhere/__cluster_metadata-0: no metadata log there',
+      message: '/nowhere/__cluster_metadata-0: no metadata log found',
     });
   });
 });

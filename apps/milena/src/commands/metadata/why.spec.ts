@@ -101,6 +101,6 @@ describe('why', () => {
   it('exits with 3 if there is no log', async () => {
     const outcome = await commandOutcome(() => whyCommand('orders-3', '/nowhere', { output: 'table' }));
     expect(outcome).toMatchObject({ code: 3, stdout: '' });
-    expect(outcome.message).toBe('/nowhere/__cluster_metadata-0: no metadata log there');
+    expect(outcome.message).toBe('/nowhere/__cluster_metadata-0: no metadata log found');
   });
 });

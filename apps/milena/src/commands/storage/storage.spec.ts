@@ -158,7 +158,7 @@ describe('storage format', () => {
     const config = configured(...CONTROLLER, ASKING);
     await format(config, { standalone: true });
     const [before, bytes] = [await info(config), readFileSync(checkpoint())];
-    const message = `log folder ${data()} is already formatted for node.id 1`;
+    const message = `log directory ${data()} is already formatted for node.id 1`;
     expect(await format(config, { standalone: true })).toEqual({ code: 1, stdout: '', message });
     const initialControllers = `1@one.example:19093:${ID_1},2@two.example:19093:${ID_2}`;
     const ignored = await format(config, { initialControllers, ignoreFormatted: true });
@@ -176,12 +176,12 @@ describe('storage format', () => {
     expect(await format(config, { ...ignoring, clusterId: ID_3 })).toEqual({
       code: 1,
       stdout: '',
-      message: `log folder ${data()} belongs to cluster ${CLUSTER}, but this node is configured for cluster ${ID_3}`,
+      message: `log directory ${data()} belongs to cluster ${CLUSTER}, but this node is configured for cluster ${ID_3}`,
     });
     expect(await format(config, { ...ignoring, set: ['node.id=5'] })).toEqual({
       code: 1,
       stdout: '',
-      message: `log folder ${data()} belongs to node.id 1, but this node is configured as node.id 5`,
+      message: `log directory ${data()} belongs to node.id 1, but this node is configured as node.id 5`,
     });
   });
 

@@ -85,11 +85,11 @@ export async function openMetadataLog(options: OpenMetadataLogOptions): Promise<
     await mark?.write();
   }
   for (const error of damaged.values()) logger.error('deleting corrupt metadata snapshot', { error });
-  const beginsAnew = isPrefixLost || hidesLoss(log, mark, usable);
-  snapshots.removeWhere((id) => damaged.has(id) || beginsAnew);
+  const resetsLog = isPrefixLost || hidesLoss(log, mark, usable);
+  snapshots.removeWhere((id) => damaged.has(id) || resetsLog);
   const raftLog = createMetadataRaftLog(log, snapshots);
   const { latest } = snapshots;
-  const start = beginsAnew
+  const start = resetsLog
     ? ZERO_OFFSET
     : latest !== undefined && !continuesSnapshot(raftLog, latest)
       ? latest.offset
@@ -101,7 +101,9 @@ export async function openMetadataLog(options: OpenMetadataLogOptions): Promise<
   snapshots.removeBefore(log.logStartOffset);
   const { oldest } = snapshots;
   if (log.logStartOffset > 0 && oldest !== undefined) {
-    invariant(log.deleteRecordsBefore(oldest.offset).ok, "the snapshot's end offset must be within the log", { snapshot: oldest });
+    invariant(log.deleteRecordsBefore(oldest.offset).ok, "the snapshot's end offset must be within the log", {
+      snapshot: oldest,
+    });
   }
   return { log, snapshots, lost: lostRecords(log, mark, isInRepair) };
 }

@@ -57,7 +57,7 @@ function setUp(bootstrap: readonly number[]) {
 const text = (outcome: Awaited<ReturnType<ReturnType<typeof setUp>['call']>>): string =>
   outcome.ok ? Buffer.from(outcome.value).toString() : `${outcome.error.reason}: ${outcome.error.message}`;
 
-it('calls the leader that the metadata log names, and nobody else', async () => {
+it('calls only the leader that the metadata log reports', async () => {
   const { serve, activate, know, call, calls } = setUp([1, 2]);
   [1, 2, 3].forEach(serve);
   activate(3);
@@ -74,7 +74,7 @@ it('finds the active controller among the bootstrap servers while no leader is k
   expect(calls.length).toBeLessThanOrEqual(3);
 });
 
-it('lets no concurrent call take the turn of another: each asks every bootstrap server within one round', async () => {
+it('tries every bootstrap server within one round for each of several concurrent calls', async () => {
   const { serve, activate, time, channel, askedBy } = setUp([1, 2, 3, 4, 5]);
   [1, 2, 3, 4, 5].forEach(serve);
   activate(3);
@@ -83,7 +83,7 @@ it('lets no concurrent call take the turn of another: each asks every bootstrap 
   for (const nodeIds of askedBy.values()) expect(nodeIds).toEqual([...new Set(nodeIds)]);
 });
 
-it('asks first whoever answered the last call', async () => {
+it('starts with the controller that responded to the last call', async () => {
   const { serve, activate, call, calls } = setUp([1, 2, 3]);
   [1, 2, 3].forEach(serve);
   activate(2);
@@ -94,7 +94,7 @@ it('asks first whoever answered the last call', async () => {
   expect(calls).toEqual([2, 2]);
 });
 
-it('asks the others when the known leader is gone, and follows the metadata log as soon as it knows better', async () => {
+it('tries the others when the known leader is down, and switches as soon as the metadata log reports a new one', async () => {
   const { serve, activate, know, call, time, channel, calls } = setUp([1, 2]);
   serve(2);
   know(1);
@@ -109,7 +109,7 @@ it('asks the others when the known leader is gone, and follows the metadata log 
   expect(text(await call())).toBe('by 3');
 });
 
-describe('a controller that dies while it works for a caller', () => {
+describe('a controller that fails during a call', () => {
   function setUpDying(answer: () => Promise<Result<Uint8Array>> = () => new Promise(() => {})) {
     const scene = setUp([]);
     const ids: (string | undefined)[] = [];
@@ -128,7 +128,7 @@ describe('a controller that dies while it works for a caller', () => {
     return { ...scene, ids, dying, serveNoting };
   }
 
-  it('is followed by another, which is asked again under the same id', async () => {
+  it('causes a retry on the next controller with the same call id', async () => {
     const { time, channel, know, ids, dying, serveNoting } = setUpDying();
     const answer = channel.unary(METHOD, REQUEST, 2000);
     await time.advance(50);
@@ -142,7 +142,7 @@ describe('a controller that dies while it works for a caller', () => {
     expect(ids[2]).not.toBe(ids[0]);
   });
 
-  it('leaves the outcome unknown when nobody follows in time', async () => {
+  it('leaves the outcome unknown when no controller takes over in time', async () => {
     const { time, channel, dying } = setUpDying();
     const answer = channel.unary(METHOD, REQUEST, 2000);
     await time.advance(50);
@@ -152,7 +152,7 @@ describe('a controller that dies while it works for a caller', () => {
     expect(time.nowMs()).toBeGreaterThanOrEqual(2000);
   });
 
-  it('may lose its office only: what it began is asked of the next', async () => {
+  it('causes a retry on the next controller when it only loses leadership', async () => {
     const lost = failure('REQUEST_TIMED_OUT', 'leadership was lost before the commit');
     const { time, channel, know, ids, serveNoting } = setUpDying(() => Promise.resolve(lost));
     const answer = channel.unary(METHOD, REQUEST, 2000);
@@ -163,7 +163,7 @@ describe('a controller that dies while it works for a caller', () => {
     expect(new Set(ids).size).toBe(1);
   });
 
-  it('may say nothing at all: after a while the next is asked', async () => {
+  it('causes a retry on the next controller after the attempt timeout when it never responds', async () => {
     const { time, channel, know, serveNoting } = setUpDying();
     const answer = channel.unary(METHOD, REQUEST, 30_000);
     await time.advance(1000);
@@ -173,7 +173,7 @@ describe('a controller that dies while it works for a caller', () => {
   });
 });
 
-it("hands on a controller's refusal of the request itself", async () => {
+it("returns a controller's rejection of the request itself", async () => {
   const { network, time, channel, know } = setUp([]);
   const server = network.join('controller-1').server(9093);
   server.unary(METHOD, () => Promise.resolve(failure('INVALID_REQUEST', 'no such thing')));
@@ -183,7 +183,7 @@ it("hands on a controller's refusal of the request itself", async () => {
   expect(outcome.ok ? undefined : outcome.error.failure?.code).toBe('INVALID_REQUEST');
 });
 
-it('gives up within its time when nobody is the active controller', async () => {
+it('fails within its timeout when there is no active controller', async () => {
   const { serve, time, channel } = setUp([1]);
   serve(1);
   const start = time.nowMs();
@@ -206,7 +206,7 @@ it('reaches a controller that was restarted since the last call', async () => {
   expect(text(third)).toBe('by 1');
 });
 
-it('cancels what is under way when closed', async () => {
+it('cancels in-flight calls when closed', async () => {
   const { serve, time, channel } = setUp([1]);
   serve(1);
   const answer = channel.unary(METHOD, REQUEST, 5000);

@@ -11,36 +11,42 @@ import {
 import { createChannelCache } from './channel-cache';
 import type { MetadataLog } from '../metadata-log';
 
-/** How long one attempt waits: a machine that went down says nothing, and the next controller knows what came of the call. */
+/** Timeout of one attempt. A crashed machine never responds, and the next controller knows the outcome of the call. */
 const ATTEMPT_MS_MAX = 5_000;
-/** Pauses grow slowly: an election takes some tens of milliseconds, and the pause in which it ends is added to that. */
+/**
+ * The retry backoff grows slowly: an election takes tens of milliseconds, and the last backoff adds to the failover
+ * time.
+ */
 const BACKOFF = { initialMs: 6, multiplier: 1.25, maxMs: 250 };
 
-/** Calls of the active controller. */
+/** Sends RPCs to the active controller. */
 export interface ControllerCalls {
-  /** `timeoutMs` bounds the whole call, every attempt and pause included. */
+  /** `timeoutMs` bounds the entire call, including all retries and backoffs. */
   unary(method: string, request: Uint8Array, timeoutMs: number, trace?: TraceContext): Promise<UnaryOutcome>;
 }
 
 /**
- * Unary calls to whichever node is the active controller. Never rejects. A call is sent until a controller answers it or its
- * time is up, also when a former attempt may have been carried out: all attempts have one id, and by it a controller tells a
- * repetition of what changes the metadata; registrations, heartbeats and the like may be repeated by their nature.
- *
- * When the time is up, the failure is `refused` or NOT_CONTROLLER only if certainly no attempt was carried out.
+ * Sends unary calls to whichever node is the active controller. Never rejects. A call is retried until a controller
+ * responds or it times out, even if an earlier attempt may have been executed: all attempts share one call id, by which
+ * the controller deduplicates metadata changes. Registrations, heartbeats and the like are idempotent. After a timeout,
+ * the failure is `refused` or NOT_CONTROLLER only if it is certain that no attempt was executed.
  */
 export interface ActiveControllerChannel extends ControllerCalls {
-  /** Closes the connections; calls under way end as cancelled. */
+  /** Closes the connections. In-flight calls fail as cancelled. */
   close(): void;
 }
 
-/** Series of calls that are made one after the other, each when the one before has an outcome. */
+/** Creates series of sequential calls, in which each call starts only after the previous one has completed. */
 export interface CallSeries {
-  /** Begins one: controllers remember its last call only, and carry out no other that arrives late. */
+  /**
+   * Starts a series. Controllers remember only its latest call, and do not execute an earlier one that arrives late.
+   */
   series(): ControllerCalls;
 }
 
-/** What the channel is built from. `bootstrap` are controllers to ask while the metadata log knows no leader. */
+/**
+ * Options of an ActiveControllerChannel. The `bootstrap` controllers are tried while the metadata log knows no leader.
+ */
 export interface ActiveControllerChannelOptions {
   readonly platform: Pick<Platform, 'clock' | 'timers' | 'random' | 'logger'>;
   readonly connector: Connector;
@@ -48,7 +54,7 @@ export interface ActiveControllerChannelOptions {
   readonly bootstrap: readonly Endpoint[];
 }
 
-/** Makes the channel; it connects at the first call. */
+/** Creates an ActiveControllerChannel. It connects on the first call. */
 export function createActiveControllerChannel(
   options: ActiveControllerChannelOptions,
 ): ActiveControllerChannel & CallSeries {
@@ -59,8 +65,9 @@ export function createActiveControllerChannel(
   let closed = false;
 
   /**
-   * The endpoints of one call in the order of its attempts: the leader unless it was just tried in vain, then the others
-   * in turn, because what we know may be old. Each call has a turn of its own: calls that share one can starve each other.
+   * Chooses the endpoint for each attempt of one call: the known leader unless it just failed, otherwise the bootstrap
+   * controllers round-robin, because the known leader may be stale. Each call has its own round-robin position: calls
+   * that share one can starve each other.
    */
   function endpointChooser(): (triedInVain: string | undefined) => Endpoint | undefined {
     let turn = firstBootstrap;
@@ -71,7 +78,7 @@ export function createActiveControllerChannel(
     };
   }
 
-  /** The next call without a known leader begins where this one was answered. */
+  /** Remembers the endpoint that responded, so that the next call without a known leader starts there. */
   function answeredBy(endpoint: Endpoint): void {
     const index = bootstrap.findIndex((candidate) => endpointText(candidate) === endpointText(endpoint));
     if (index >= 0) firstBootstrap = index;
@@ -102,7 +109,7 @@ export function createActiveControllerChannel(
         if (wasNotCarriedOut(outcome.error)) last = outcome.error;
         else inDoubt = outcome.error;
         triedInVain = endpointText(endpoint);
-        logger.debug('controller call goes to another node', {
+        logger.debug('retrying controller request', {
           method,
           endpoint: triedInVain,
           failure: outcome.error.message,
@@ -140,13 +147,13 @@ function timedOut(method: string, why: ChannelFailure): ChannelFailure {
   return { ...why, message: `${method} timed out: ${why.message}` };
 }
 
-/** Whether another attempt may fare better: this one met nobody who could decide, or its outcome is not known. */
+/** Whether a call should be retried: the attempt did not reach the active controller, or its outcome is unknown. */
 function isWorthAnother(error: ChannelFailure): boolean {
   if (wasNotCarriedOut(error) || error.reason === 'reset' || error.reason === 'timeout') return true;
   return error.reason === 'status' && error.failure?.code === 'REQUEST_TIMED_OUT';
 }
 
-/** Whether it is certain that the peer did not carry the call out, whatever becomes of further attempts. */
+/** Whether it is certain that the peer did not execute this attempt. */
 function wasNotCarriedOut(error: ChannelFailure): boolean {
   if (error.reason === 'refused') return true;
   return error.reason === 'status' && error.failure?.code === 'NOT_CONTROLLER';

@@ -8,16 +8,16 @@ interface Connection {
 }
 
 /**
- * One connection per endpoint for unary calls of one purpose. A connection that failed is not used again: the next call
- * connects anew, so that a restarted peer or a changed address is found. It is closed when its last call has ended.
+ * Caches one connection per endpoint for unary calls of one purpose. A failed connection is never reused: the next call
+ * reconnects, which finds a restarted peer or a changed address. The failed one is closed when its last call completes.
  */
 export interface ChannelCache {
   unary(endpoint: Endpoint, method: string, request: Uint8Array, options: CallOptions): Promise<UnaryOutcome>;
-  /** Closes every connection; calls under way end as cancelled. */
+  /** Closes every connection. In-flight calls fail as cancelled. */
   close(): void;
 }
 
-/** Makes an empty cache. At most `maxConnections` endpoints are kept, the longest unused is dropped first. */
+/** Creates an empty ChannelCache. It holds at most `maxConnections` endpoints and evicts the least recently used. */
 export function createChannelCache(options: {
   readonly connector: Connector;
   readonly purpose: string;

@@ -4,26 +4,26 @@ import { invariant } from '@milena/model';
 import type { Channel, ChannelFailureReason, Timer, Timers } from '@milena/platform';
 import type { FetchResponse, OutgoingRequest } from '@milena/raft';
 
-/** The client's side of one Fetch stream: one request at a time, its answer, the next request. */
+/** The client side of a Fetch stream, with at most one request in flight. */
 export interface FetchStream {
-  /** Whether the last request is unanswered. */
+  /** Whether a request is in flight. */
   readonly awaitsAnswer: boolean;
   send(request: OutgoingRequest): void;
-  /** Gives it up: ends it in good order, or breaks it when an answer is awaited, whose request then fails as cancelled. */
+  /** Closes the stream gracefully, or cancels it if a request is in flight. That request then fails as cancelled. */
   end(): void;
 }
 
-/** What a stream is opened with. Nothing of it runs inside a call of the stream. */
+/** Options of a FetchStream. The callbacks never run synchronously inside a method of the stream. */
 export interface FetchStreamOptions {
   readonly channel: Channel;
   readonly timers: Timers;
   /** The records of the response are valid during the call only. */
   onResponse(request: OutgoingRequest, response: FetchResponse): void;
-  /** Called once unless `end` was called first; also then when a request is left unanswered. */
+  /** Called once when the stream closes. After `end`, it is called only if a request was in flight. */
   onClosed(unanswered: OutgoingRequest | undefined, reason: ChannelFailureReason, message: string): void;
 }
 
-/** Opens a stream. It stays open between requests; an idle long poll costs one message each way per wait. */
+/** Opens a Fetch stream. It stays open between requests; an idle long poll costs one message each way per wait. */
 export function createFetchStream({ channel, timers, onResponse, onClosed }: FetchStreamOptions): FetchStream {
   let awaited: { readonly request: OutgoingRequest; readonly timer: Timer } | undefined;
   let state: 'open' | 'ending' | 'closed' = 'open';
@@ -59,7 +59,7 @@ export function createFetchStream({ channel, timers, onResponse, onClosed }: Fet
       return abandon('status', error.message);
     }
     const request = takeAwaited();
-    if (request === undefined) return abandon('status', 'an answer that nobody asked for');
+    if (request === undefined) return abandon('status', 'received a response with no request in flight');
     onResponse(request, response);
   }
 
@@ -74,9 +74,11 @@ export function createFetchStream({ channel, timers, onResponse, onClosed }: Fet
       return awaited !== undefined;
     },
     send(request) {
-      invariant(request.request.type === 'fetch', 'only fetches go on a fetch stream', { type: request.request.type });
-      invariant(awaited === undefined, 'one fetch at a time goes on a stream');
-      const timer = timers.after(request.timeoutMs, () => abandon('timeout', 'no answer in time'));
+      invariant(request.request.type === 'fetch', 'a Fetch stream must carry only Fetch requests', {
+        type: request.request.type,
+      });
+      invariant(awaited === undefined, 'a Fetch stream must have at most one request in flight');
+      const timer = timers.after(request.timeoutMs, () => abandon('timeout', 'the Fetch request timed out'));
       awaited = { request, timer };
       stream.send(raftFetchRpc.encodeRequest(request.request));
     },

@@ -2,7 +2,7 @@ import type { Offset } from '@milena/model';
 import type { Clock, Logger } from '@milena/platform';
 import type { RaftResponse } from '@milena/raft';
 
-/** What a contact with the leader goes by. */
+/** Options of a LeaderContact. */
 export interface LeaderContactOptions {
   readonly clock: Clock;
   readonly logger: Logger;
@@ -10,7 +10,7 @@ export interface LeaderContactOptions {
   readonly fetchTimeoutMs: number;
 }
 
-/** What the answers of other controllers say of this node's touch with a leader. */
+/** Tracks this node's contact with the quorum leader, from the Raft responses that it receives. */
 export class LeaderContact {
   #lastFetchMs = -Infinity;
   #highWatermark: Offset | undefined;
@@ -18,18 +18,18 @@ export class LeaderContact {
 
   constructor(private readonly options: LeaderContactOptions) {}
 
-  /** The leader's high watermark, as its answer to the last fetch said. */
+  /** The leader's high watermark in the last successful Fetch response. */
   get highWatermark(): Offset | undefined {
     return this.#highWatermark;
   }
 
-  /** Whether a leader answered a fetch within the fetch timeout. */
+  /** Whether a successful Fetch response arrived within the fetch timeout. */
   get isRecent(): boolean {
     const { clock, fetchTimeoutMs } = this.options;
     return clock.monotonicMs() - this.#lastFetchMs <= fetchTimeoutMs;
   }
 
-  /** Takes in an answer. */
+  /** Records a Raft response. */
   answered(response: RaftResponse): void {
     this.#tellOfOtherCluster(response.error === 'INCONSISTENT_CLUSTER_ID');
     if (response.type !== 'fetch' || response.error !== 'NONE') return;
@@ -37,10 +37,14 @@ export class LeaderContact {
     this.#highWatermark = response.highWatermark;
   }
 
-  /** Controllers of another cluster answer like this without end: the first time is worth a line. */
+  /**
+   * Controllers of another cluster return INCONSISTENT_CLUSTER_ID to every request, so only the first in a row is
+   * logged.
+   */
   #tellOfOtherCluster(isOther: boolean): void {
     const { clusterId, logger } = this.options;
-    if (isOther && !this.#isOfOtherCluster) logger.warn('the controllers are of another cluster', { clusterId });
+    if (isOther && !this.#isOfOtherCluster)
+      logger.warn('cluster id mismatch: the controllers belong to another cluster', { clusterId });
     this.#isOfOtherCluster = isOther;
   }
 }

@@ -5,14 +5,14 @@ import { createFetchStream, type FetchStream } from './fetch-stream';
 import type { RaftClientHandlers } from './raft-client-handlers';
 import { decodeOrUndefined, unaryCall } from './unary-call';
 
-/** How long a greeting may take, milliseconds. */
+/** Timeout of the DescribeReplica request that `greet` sends, in milliseconds. */
 const GREETING_TIMEOUT_MS = 2000;
 
-/** How a call ended. */
+/** The response to a Raft request, or its transport failure. */
 type Answer =
   { readonly ok: true; readonly value: RaftResponse } | { readonly ok: false; readonly error: ChannelFailure };
 
-/** What a peer is called with. */
+/** Options of a PeerConnection. */
 export interface PeerConnectionOptions {
   readonly endpoint: Endpoint;
   readonly connector: Connector;
@@ -22,9 +22,9 @@ export interface PeerConnectionOptions {
 }
 
 /**
- * One node of the quorum as we call it: unary calls and one long-lived Fetch stream on a connection of its own, made at the
- * first request. A connection that was refused, broke or fell silent is closed and made anew by the next request, so that
- * the peer's name is resolved again and no backoff of a dead connection is waited for.
+ * The connection to one quorum node, opened on the first request. It carries unary calls and one long-lived Fetch
+ * stream. A connection that was refused, reset or timed out is closed and re-created by the next request, so that the
+ * peer's name is resolved again and the dead connection's reconnect backoff does not apply.
  */
 export class PeerConnection {
   /** NO_NODE while only the address is known. */
@@ -36,39 +36,40 @@ export class PeerConnection {
 
   constructor(private readonly options: PeerConnectionOptions) {}
 
-  /** Whether nothing is under way. */
+  /** Whether no call is in flight and no Fetch stream is open. */
   get isIdle(): boolean {
     return this.#calls === 0 && this.#stream === undefined;
   }
 
   /**
-   * Connects if there is no connection, and asks whether the voter is there: so that the next call finds a connection and
-   * code that has run before, and an address that leads to somebody else is told before it is needed.
+   * If not connected, connects and verifies the voter's identity with DescribeReplica. This warms up the connection and
+   * the code path for the next call, and logs an endpoint that leads to the wrong node before an election needs it.
    */
   greet(clusterId: Uuid, voter: ReplicaKey): void {
     if (this.#channel?.isConnected !== true) void this.#greet({ type: 'describeReplica', clusterId, replica: voter });
   }
 
-  /** Sends anything but a fetch. */
+  /** Sends a request other than Fetch. */
   call(request: OutgoingRequest): void {
     void this.#call(request);
   }
 
   /** Sends a fetch on the stream. */
   fetch(request: OutgoingRequest): void {
-    // The state machine asks again only after it forgot the former request, whose answer must not be taken for this one's.
+    // The state machine sends a new fetch only after abandoning the previous one, whose response must not be mistaken
+    // for the new one's.
     if (this.#stream?.awaitsAnswer === true) this.endFetching();
     this.#stream ??= this.#openFetchStream();
     this.#stream.send(request);
   }
 
-  /** Ends the Fetch stream; a fetch under way on it fails as cancelled. */
+  /** Ends the Fetch stream. An in-flight fetch fails as cancelled. */
   endFetching(): void {
     this.#stream?.end();
     this.#stream = undefined;
   }
 
-  /** Ends everything; no handler runs afterwards. */
+  /** Closes the connection. No handler runs afterwards. */
   close(): void {
     this.#closed = true;
     this.#channel?.close();
@@ -104,7 +105,7 @@ export class PeerConnection {
     if (this.#closed || !answer.ok || answer.value.error === 'NONE') return;
     const { endpoint, logger } = this.options;
     const facts = { voter: request.replica.id, endpoint: endpointText(endpoint), error: answer.value.error };
-    logger.warn('not that voter is at its address', facts);
+    logger.warn('voter identity mismatch at endpoint', facts);
   }
 
   async #unary(request: RaftRequest, timeoutMs: number): Promise<Answer> {
@@ -118,7 +119,7 @@ export class PeerConnection {
     }
     const value = decodeOrUndefined(decode, outcome.value);
     if (value !== undefined) return { ok: true, value };
-    return { ok: false, error: { reason: 'status', message: 'the answer is malformed' } };
+    return { ok: false, error: { reason: 'status', message: 'the response is malformed' } };
   }
 
   #openFetchStream(): FetchStream {
@@ -141,7 +142,7 @@ export class PeerConnection {
   }
 }
 
-/** Whether a call that ended so says that its connection is of no more use. */
+/** Whether a failure with this reason makes the connection unusable. */
 function breaksConnection(reason: ChannelFailureReason): boolean {
   return reason === 'refused' || reason === 'reset' || reason === 'timeout';
 }

@@ -6,7 +6,7 @@ import { createQuorumLeaderChannel, type LeaderCall } from './quorum-leader-chan
 
 const endpointOf = (nodeId: number): Endpoint => ({ host: `controller-${nodeId}`, port: 9093 });
 
-/** Controllers 1 to 3 of which `leaderId` leads; each tells what it is asked to tell. */
+/** Sets up controllers 1 to 3, of which `leaderId` is the leader. The test controls their responses. */
 function setUp() {
   const time = createVirtualTime();
   const random = createSeededRandom(5);
@@ -50,7 +50,7 @@ function setUp() {
   return { ...time, network, scene, serve, ask };
 }
 
-it('follows the hint of a controller that does not lead', async () => {
+it('follows the leader hint of a controller that is not the leader', async () => {
   const { scene, serve, ask } = setUp();
   [1, 3].forEach(serve);
   scene.leaderId = 3;
@@ -58,7 +58,7 @@ it('follows the hint of a controller that does not lead', async () => {
   expect(scene.calls).toEqual([1, 3]);
 });
 
-it("gives the leader's refusal as it is", async () => {
+it("returns the leader's error unchanged", async () => {
   const { scene, serve, ask } = setUp();
   serve(1);
   Object.assign(scene, { leaderId: 1, error: 'DUPLICATE_VOTER' });
@@ -66,7 +66,7 @@ it("gives the leader's refusal as it is", async () => {
   expect(scene.calls).toEqual([1]);
 });
 
-it('passes over controllers that are gone', async () => {
+it('skips controllers that are down', async () => {
   const { network, scene, serve, ask } = setUp();
   network.join('controller-1');
   serve(2);
@@ -74,7 +74,7 @@ it('passes over controllers that are gone', async () => {
   expect(await ask('question')).toBe('NONE');
 });
 
-it('asks a question once of everybody, and keeps at a change until somebody leads', async () => {
+it('sends a query to each controller once, and retries a change until there is a leader', async () => {
   const { scene, serve, ask, timers } = setUp();
   [1, 2].forEach(serve);
   expect(await ask('question')).toBe('LEADER_NOT_AVAILABLE');
@@ -85,7 +85,7 @@ it('asks a question once of everybody, and keeps at a change until somebody lead
   expect(await ask('change')).toBe('LEADER_NOT_AVAILABLE');
 });
 
-it('repeats a read until somebody leads, be a controller silent or not sure that it leads', async () => {
+it('retries a read until a leader responds, when a controller is unresponsive or cannot confirm its leadership', async () => {
   const { scene, serve, ask, timers } = setUp();
   [1, 2].forEach(serve);
   Object.assign(scene, { leaderId: 1, isSilent: true });
@@ -98,7 +98,7 @@ it('repeats a read until somebody leads, be a controller silent or not sure that
   expect(await ask('read')).toBe('LEADER_NOT_AVAILABLE');
 });
 
-it('asks a controller that said nothing once in a pass, whoever takes it for the leader', async () => {
+it('tries an unresponsive controller only once per pass, even if others name it as the leader', async () => {
   const { scene, serve, ask, network } = setUp();
   const silent = network.join('controller-1').server(9093);
   let asked = 0;
@@ -113,7 +113,7 @@ it('asks a controller that said nothing once in a pass, whoever takes it for the
   expect(asked).toBe(1);
 });
 
-it('does not repeat a change that may have been made', async () => {
+it('does not retry a change that may have been applied', async () => {
   const { scene, serve, ask } = setUp();
   [1, 2].forEach(serve);
   Object.assign(scene, { leaderId: 1, isSilent: true });
@@ -121,7 +121,7 @@ it('does not repeat a change that may have been made', async () => {
   expect(scene.calls).toEqual([1]);
 });
 
-it('repeats a change that may have been made when the refusal of a repetition is known, and takes that for success', async () => {
+it('retries a change that may have been applied if `alreadyMade` is set, and treats that error as success', async () => {
   const { network, scene, serve, ask } = setUp();
   const dying = network.join('controller-1');
   const server = dying.server(9093);
@@ -137,7 +137,7 @@ it('repeats a change that may have been made when the refusal of a repetition is
   expect(await ask('change', 2_000, 'DUPLICATE_VOTER')).toBe('DUPLICATE_VOTER');
 });
 
-it('goes on to the next controller when one does not serve at present', async () => {
+it('tries the next controller when one is not serving', async () => {
   const { network, scene, serve, ask } = setUp();
   const stopping = network.join('controller-1').server(9093);
   stopping.unary(describeQuorumRpc.method, () => Promise.resolve(failure('BROKER_NOT_AVAILABLE', 'stopping')));

@@ -15,14 +15,14 @@ import { createChannelCache } from './channel-cache';
 import type { MetadataLog } from '../metadata-log';
 import { decodeOrUndefined } from './unary-call';
 
-/** How long one controller may take to say how things are, and how far to read: the next one may know better. */
+/** Timeout of one attempt, by kind of call. After it, the next controller is tried. */
 const ATTEMPT_TIMEOUT_MS = { question: 2_000, read: 1_000 };
-/** Hints to other leaders that are followed in one pass: the leader may change while we ask. */
+/** Maximum number of leader hints followed in one pass. The leader may change during a pass. */
 const HINTS_MAX = 4;
-/** Pause between two passes of a change or read that found no leader. */
+/** Backoff between two passes of a change or read that found no leader. */
 const PAUSE_MS = { min: 20, max: 100 };
 
-/** Errors of nodes that do not lead: another one is to be asked. */
+/** Errors returned by nodes that are not the leader. The request is retried on another node. */
 const PASSED_ON: ReadonlySet<ErrorName> = new Set([
   'NOT_LEADER_OR_FOLLOWER',
   'LEADER_NOT_AVAILABLE',
@@ -30,55 +30,57 @@ const PASSED_ON: ReadonlySet<ErrorName> = new Set([
 ]);
 
 /**
- * What is asked of the leader. A `question` changes nothing: each controller is asked once, and who fails is passed over. So
- * is who fails at a `read`, which is repeated until somebody leads or the time is up; a leader that cannot make sure in time
- * that it still leads (REQUEST_TIMED_OUT) is passed over, too. A `change` is repeated while certainly nobody carried it out;
- * afterwards only if `alreadyMade` says by which refusal a repetition learns that the change stands, which then counts as done.
+ * The kind and timeout of a call to the quorum leader.
+ * - `question`: read-only. Makes one pass over the controllers and skips those that fail.
+ * - `read`: repeats the pass until a leader responds or the call times out. Also skips a leader that cannot confirm its
+ * leadership in time (REQUEST_TIMED_OUT).
+ * - `change`: retried while it is certain that no node executed it. Otherwise it is retried only if `alreadyMade` names
+ * the error that a retry gets when the change is already applied; that error then counts as success.
  */
 export interface LeaderCall {
   readonly kind: 'question' | 'read' | 'change';
-  /** Bounds the whole call, every attempt and pause included. */
+  /** Bounds the entire call, including all retries and backoffs. */
   readonly timeoutMs: number;
   readonly trace?: TraceContext;
   readonly alreadyMade?: ErrorName;
 }
 
 /**
- * Calls of the quorum's protocol to whichever node leads the metadata log, by those who are no voters: brokers for their
- * clients, gateways, the command line.
+ * Sends Raft RPCs to the current leader of the metadata log. Used by non-voters: brokers on behalf of their clients,
+ * gateways and the CLI.
  */
 export interface QuorumLeaderChannel {
   /**
-   * The leader's answer, whatever error it carries. Failures: LEADER_NOT_AVAILABLE when none was found in time,
-   * REQUEST_TIMED_OUT when a change may have been carried out and nobody said so.
+   * Resolves to the leader's response, which may carry an error code. Fails with LEADER_NOT_AVAILABLE if no leader was
+   * found in time, or with REQUEST_TIMED_OUT if the outcome of a change is unknown.
    */
   ask<Request, Response extends ResponseFacts>(
     rpc: Rpc<Request, Response>,
     request: Request,
     call: LeaderCall,
   ): Promise<Result<Response>>;
-  /** Closes the connections; calls under way fail. */
+  /** Closes the connections. In-flight calls fail. */
   close(): void;
 }
 
-/** What the channel is built from. */
+/** Options of a QuorumLeaderChannel. */
 export interface QuorumLeaderChannelOptions {
   readonly platform: Pick<Platform, 'clock' | 'timers' | 'random'>;
   readonly connector: Connector;
-  /** Says who leads, where the caller follows the log. */
+  /** Provides the current leader, if the caller replicates the metadata log. */
   readonly metadataLog?: Pick<MetadataLog, 'leader'>;
-  /** Controllers to ask while the log knows no leader. */
+  /** Controllers to try while the metadata log knows no leader. */
   readonly bootstrap: readonly Endpoint[];
 }
 
-/** Makes the channel; it connects at the first call. */
+/** Creates a QuorumLeaderChannel. It connects on the first call. */
 export function createQuorumLeaderChannel(options: QuorumLeaderChannelOptions): QuorumLeaderChannel {
   const { platform, connector, metadataLog, bootstrap } = options;
   const { clock, timers, random } = platform;
   const channels = createChannelCache({ connector, purpose: 'quorum' });
   let closed = false;
 
-  /** One pass over everybody who may know. */
+  /** Makes one pass over the known leader and the bootstrap controllers, following leader hints. */
   async function pass<Request, Response extends ResponseFacts>(
     rpc: Rpc<Request, Response>,
     request: Uint8Array,
@@ -136,14 +138,16 @@ export function createQuorumLeaderChannel(options: QuorumLeaderChannelOptions): 
   };
 }
 
-/** Whether a change may have been made, or be under way, though the answer does not say so, and may be asked for again. */
+/**
+ * Whether the change may be applied or in progress although the result does not confirm it, and can safely be retried.
+ */
 function mayStand(answer: Result<ResponseFacts>, { alreadyMade }: LeaderCall, wasInDoubt: boolean): boolean {
   if (alreadyMade === undefined) return false;
   if (!answer.ok) return answer.error.code === 'REQUEST_TIMED_OUT';
   return wasInDoubt && answer.value.error === 'REQUEST_TIMED_OUT';
 }
 
-/** What one node said, or one pass came to: the answer, or why another node or pass may do better. */
+/** The result of one attempt or pass: the final response, or a failure that another node or pass may not have. */
 type Outcome<Response> =
   { readonly answer: Result<Response> } | { readonly problem: Failure; readonly hint?: Endpoint };
 
@@ -154,7 +158,7 @@ function judged<Request, Response extends ResponseFacts>(
 ): Outcome<Response> {
   if (!outcome.ok) return judgedFailure(outcome.error, kind, peer);
   const response = decodeOrUndefined((bytes) => rpc.decodeResponse(bytes), outcome.value);
-  if (response === undefined) return { answer: failure('UNKNOWN_SERVER_ERROR', `${peer} sent what cannot be read`) };
+  if (response === undefined) return { answer: failure('UNKNOWN_SERVER_ERROR', `${peer} sent a malformed response`) };
   const { error, leaderEndpoint } = response;
   const isPassedOn = PASSED_ON.has(error) || (kind === 'read' && error === 'REQUEST_TIMED_OUT');
   if (!isPassedOn) return { answer: success(response) };

@@ -1,10 +1,10 @@
 import type { ChannelFailureReason } from '@milena/platform';
 import type { OutgoingRequest, RaftResponse } from '@milena/raft';
 
-/** What comes back for the requests sent: exactly one `onResponse` or `onFailure` for each. */
+/** Callbacks of a RaftClient. Each request gets exactly one `onResponse` or `onFailure`. */
 export interface RaftClientHandlers {
   onResponse(request: OutgoingRequest, response: RaftResponse): void;
   onFailure(request: OutgoingRequest, reason: ChannelFailureReason): void;
-  /** A connection broke while no request was under way on it. */
+  /** Called when the Fetch stream to a peer broke while no request was in flight. */
   onPeerSuspected(nodeId: number): void;
 }

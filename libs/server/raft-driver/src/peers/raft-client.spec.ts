@@ -3,7 +3,7 @@ import { createVirtualTime } from '@milena/platform/testing';
 import type { OutgoingRequest } from '@milena/raft';
 import { createRaftClient } from './raft-client';
 
-/** Endpoints that nobody listens at, and how many channels to them are open. */
+/** A connector whose endpoints have no server. It counts the open channels. */
 function nowhere(): { readonly connector: Connector; open(): number } {
   let open = 0;
   const connect = (): Channel => {
@@ -18,7 +18,7 @@ function nowhere(): { readonly connector: Connector; open(): number } {
   return { connector: { connect, refuses: () => Promise.resolve(false) }, open: () => open };
 }
 
-it('keeps connections to the endpoints used last only, and ends none that is in use', async () => {
+it('keeps only the most recently used connections, and never closes one that is in use', async () => {
   const { connector, open } = nowhere();
   const failed: number[] = [];
   const client = createRaftClient({

@@ -4,19 +4,19 @@ import type { OutgoingRequest, Voter } from '@milena/raft';
 import { PeerConnection } from './peer-connection';
 import type { RaftClientHandlers } from './raft-client-handlers';
 
-/** The sending side of the quorum's protocol. Handlers never run inside `send`. */
+/** The client side of the Raft RPCs. Handlers never run inside `send`. */
 export interface RaftClient {
   send(request: OutgoingRequest): void;
-  /** Connects to voters that may have to be called soon. */
+  /** Connects in advance to voters that may have to be called soon. */
   greet(clusterId: Uuid, voters: readonly Voter[]): void;
-  /** Cancels everything; no handler runs afterwards. */
+  /** Cancels all requests and closes all connections. No handler runs afterwards. */
   close(): void;
 }
 
-/** Most endpoints that connections are kept to: voters move, and are replaced, for as long as a process runs. */
+/** Maximum number of endpoints with a cached connection. Voters may move or be replaced any number of times. */
 const PEERS_MAX = 64;
 
-/** Makes a client without connections. One is kept per endpoint: the voters' and the bootstrap servers'. */
+/** Creates a RaftClient. It opens one connection per voter or bootstrap endpoint, on demand. */
 export function createRaftClient(options: {
   readonly connector: Connector;
   readonly timers: Timers;
@@ -32,7 +32,7 @@ export function createRaftClient(options: {
     const known = peers.get(key);
     if (known === undefined) makeRoom();
     const peer = known ?? new PeerConnection({ endpoint, connector, timers, logger, handlers });
-    // Those used last stand last.
+    // Re-insert, so that the map is ordered from least to most recently used.
     peers.delete(key);
     peers.set(key, peer);
     return peer;
@@ -57,7 +57,7 @@ export function createRaftClient(options: {
     send(request) {
       const peer = peerFor(request);
       if (request.request.type !== 'fetch') return peer.call(request);
-      // A replica fetches from one node at a time; the stream to the former one would only tell us of its death.
+      // A replica fetches from one node at a time. The stream to the previous node could only report that node's death.
       if (fetchesFrom !== peer) fetchesFrom?.endFetching();
       fetchesFrom = peer;
       peer.fetch(request);

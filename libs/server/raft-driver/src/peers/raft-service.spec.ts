@@ -18,10 +18,10 @@ function fetchOf(replicaId: number, position: Partial<FetchRequest> = {}): Uint8
   return raftFetchRpc.encodeRequest(request);
 }
 
-/** A fetch stream to the leader that a test writes itself, and what came back on it. */
+/** Opens a Fetch stream to the leader that the test drives directly, and records the responses. */
 function streamTo(cluster: DriverCluster) {
   const endpoint = cluster.node(1).driver.leader().endpoint!;
-  const channel = cluster.network.join('stranger').connector.connect(endpoint, 'raft');
+  const channel = cluster.network.join('client').connector.connect(endpoint, 'raft');
   const seen: string[] = [];
   const stream = channel.openStream(raftFetchRpc.method, {
     onMessage: (bytes) => void seen.push(raftFetchRpc.decodeResponse(bytes).error),
@@ -37,7 +37,7 @@ async function openStream() {
 }
 
 describe('a fetch stream', () => {
-  it('answers one fetch after the other of one replica', async () => {
+  it('responds to consecutive fetches of one replica', async () => {
     const { cluster, stream, seen } = await openStream();
     for (let round = 0; round < 2; round++) {
       stream.send(fetchOf(10));
@@ -46,7 +46,7 @@ describe('a fetch stream', () => {
     expect(seen).toEqual(['FENCED_LEADER_EPOCH', 'FENCED_LEADER_EPOCH']);
   });
 
-  it('answers every fetch once, or ends when one comes before the answer to the last: none is lost unseen', async () => {
+  it('responds to every fetch once, or closes if a fetch arrives while one is in flight, so none is silently lost', async () => {
     const { cluster } = await openStream();
     const { epoch } = await cluster.activeWithin(100);
     const fetch = fc.record({ maxWaitMs: fc.constantFrom(0, 20, 300), pauseMs: fc.constantFrom(5, 50, 400) });
@@ -73,7 +73,7 @@ describe('a fetch stream', () => {
     );
   });
 
-  it('belongs to one replica: a fetch in the name of another breaks it', async () => {
+  it('belongs to one replica: a fetch with another replica id cancels it', async () => {
     const { cluster, stream, seen } = await openStream();
     for (const replicaId of [10, 11]) {
       stream.send(fetchOf(replicaId));
@@ -85,7 +85,7 @@ describe('a fetch stream', () => {
   });
 });
 
-describe('a reader', () => {
+describe('ReadIndex', () => {
   const ask = async (cluster: DriverCluster, nodeId: number) => {
     const channel = cluster.network.join('reader').connector.connect(endpointOf(nodeId), 'raft');
     const request = readIndexRpc.encodeRequest({ type: 'readIndex', clusterId: CLUSTER_ID, timeoutMs: 500 });
@@ -96,7 +96,7 @@ describe('a reader', () => {
     return readIndex ?? error;
   };
 
-  it('is told how far to read by a leader of which a majority confirms that it leads, and by nobody else', async () => {
+  it('returns an offset only from a leader whose leadership a majority confirms', async () => {
     const cluster = await DriverCluster.start({ voters: [1, 2, 3] });
     const { nodeId } = await cluster.activeWithin(2000);
     await cluster.commit('a');

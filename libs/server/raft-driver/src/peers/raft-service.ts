@@ -17,23 +17,23 @@ import type { CallContext, ChannelFailure, ChannelStream, ServiceHost, StreamHan
 import type { OutgoingAnswer, RaftRequest, RaftResponse } from '@milena/raft';
 import type { VoterAccess } from '../raft-driver-options';
 
-/** Where requests go. */
+/** The callbacks to which a RaftService passes incoming requests. */
 export interface RaftServiceHandlers {
   readonly voterAccess: VoterAccess | undefined;
-  /** False while the node cannot serve: not started, or stopping. */
+  /** False while the node cannot serve requests: it has not started, or is stopping. */
   accepts(): boolean;
   onRequest(requestId: number, request: RaftRequest): void;
-  /** Nobody waits for the answer any more. */
+  /** Called when the caller no longer waits for the response. */
   onRequestGone(requestId: number): void;
-  /** The stream a replica fetched on broke, and it was the newest of that replica. */
+  /** Called when a replica's most recent Fetch stream broke. */
   onReplicaLost(replicaId: number, failure: ChannelFailure): void;
 }
 
-/** The serving side of the quorum's protocol. */
+/** The server side of the Raft RPCs. */
 export interface RaftService {
-  /** Sends an answer; one that nobody waits for is dropped. */
+  /** Sends a response, or drops it if the caller no longer waits for it. */
   answer(answer: OutgoingAnswer): void;
-  /** Refuses whoever waits and breaks the Fetch streams. */
+  /** Fails all pending requests and cancels the Fetch streams. */
   close(): void;
 }
 
@@ -48,7 +48,7 @@ function asObserver(request: RaftRequest): RaftRequest {
   return request.type === 'fetch' || request.type === 'fetchSnapshot' ? { ...request, isObserverOnly: true } : request;
 }
 
-/** Registers the methods of RaftService at `host`. */
+/** Registers the Raft RPCs on `host`. */
 export function createRaftService(host: ServiceHost, handlers: RaftServiceHandlers): RaftService {
   const waiting = new Map<number, Answer>();
   const streams = new Set<ChannelStream>();
@@ -87,9 +87,9 @@ export function createRaftService(host: ServiceHost, handlers: RaftServiceHandle
     return {
       onMessage(bytes) {
         const request = raftFetchRpc.decodeRequest(bytes);
-        // One fetch at a time: answers carry no number to match them by.
+        // Only one fetch may be in flight, because responses carry no correlation id.
         if (!handlers.accepts() || awaited !== undefined) return stream.cancel();
-        // A stream is one replica's, which is what its end is told of.
+        // A stream belongs to one replica, so that its failure can be attributed to that replica.
         if (replicaId !== undefined && replicaId !== request.replica.id) return stream.cancel();
         replicaId = request.replica.id;
         newestStreamOf.set(replicaId, stream);
@@ -138,5 +138,5 @@ function serveUnaryRpcs(serveUnary: ServeUnary): void {
 }
 
 function notServing(): Result<Uint8Array> {
-  return failure('BROKER_NOT_AVAILABLE', 'this node does not serve the quorum at present');
+  return failure('BROKER_NOT_AVAILABLE', 'this node is not serving Raft requests: it is starting or stopping');
 }

@@ -15,14 +15,14 @@ import {
 import { unreachable } from '@milena/model';
 import type { RaftRequest, RaftResponse } from '@milena/raft';
 
-/** The parts of a unary call. */
+/** The method, encoded request and response decoder of a unary call. */
 export interface UnaryCall {
   readonly method: string;
   readonly encoded: Uint8Array;
   decode(bytes: Uint8Array): RaftResponse;
 }
 
-/** What a request of the state machine becomes on the wire. */
+/** Encodes a request of the Raft state machine as a unary call. */
 export function unaryCall(request: RaftRequest): UnaryCall {
   switch (request.type) {
     case 'vote':
@@ -63,7 +63,7 @@ function callOf<Request>(
   return { method: rpc.method, encoded: rpc.encodeRequest(request), decode: (bytes) => rpc.decodeResponse(bytes) };
 }
 
-/** The decoded answer; undefined when the bytes are none. */
+/** Decodes a response; undefined if it is malformed. */
 export function decodeOrUndefined<Response>(
   decode: (bytes: Uint8Array) => Response,
   bytes: Uint8Array,

@@ -1,12 +1,12 @@
 import type { Timer, Timers } from '@milena/platform';
 import type { Voter } from '@milena/raft';
 
-/** How often connections to the other voters are looked after, milliseconds. */
+/** Interval between checks of the connections to the other voters, in milliseconds. */
 const PERIOD_MS = 1000;
 
 /**
- * Keeps a voter connected to the other voters, whom it does not talk to while it follows: an election or a hand-over must
- * not wait for connections to be made.
+ * Keeps a voter connected to the other voters. A follower sends them no requests, but an election or a leadership
+ * transfer must not wait for connection setup.
  */
 export class VoterConnections {
   #timer: Timer | undefined;
@@ -14,9 +14,9 @@ export class VoterConnections {
   constructor(
     private readonly options: {
       readonly timers: Timers;
-      /** The other voters; none when this node is not a voter. */
+      /** Returns the other voters; empty if this node is not a voter. */
       others(): readonly Voter[];
-      /** Connects to those to whom there is no connection. */
+      /** Connects to each of `voters` that has no connection. */
       greet(voters: readonly Voter[]): void;
     },
   ) {}

@@ -4,7 +4,7 @@ import { DriverCluster } from '../testing/driver-cluster';
 
 const FOLDER = metadataFolder('/data');
 
-/** The newest snapshot of a node loses a bit while the node runs. */
+/** Flips a bit in the latest snapshot of a running node. */
 function rot(cluster: DriverCluster, nodeId: number): void {
   const path = `${FOLDER}/${cluster.snapshotFiles(nodeId).at(-1) ?? ''}`;
   const file = cluster.disk(nodeId).open(path, { readOnly: true });
@@ -14,12 +14,15 @@ function rot(cluster: DriverCluster, nodeId: number): void {
 }
 
 function recordingLogger(refusals: string[]): Logger {
-  const warn = (message: string): void => void (message.includes('is damaged') && refusals.push(message));
+  const warn = (message: string): void => void (message.includes('is corrupt') && refusals.push(message));
   const logger: Logger = { ...silentLogger, warn, child: () => logger };
   return logger;
 }
 
-/** A quorum of `voters` whose log begins at a snapshot on all but the stopped one, which lacks what is before it. */
+/**
+ * Starts a quorum whose logs start at a snapshot, except on the stopped node `behindId`, which lacks the earlier
+ * records.
+ */
 async function behind(voters: readonly number[], behindId: number, logger?: Logger): Promise<DriverCluster> {
   const retention = { bytes: 1, ms: undefined };
   const cluster = await DriverCluster.start({ voters, segmentBytes: 256, retention, ...(logger && { logger }) });
@@ -39,8 +42,8 @@ async function behind(voters: readonly number[], behindId: number, logger?: Logg
   return cluster;
 }
 
-describe('a snapshot that rots under a running leader', () => {
-  it('is offered no more: the leader ends, another one has a whole one, and everybody gets all', async () => {
+describe('a snapshot that is corrupted on a running leader', () => {
+  it('is no longer served: the leader stops, and a new leader with an intact snapshot lets every node catch up', async () => {
     const cluster = await behind([1, 2, 3], 3);
     const leader = cluster.active()?.nodeId ?? 0;
     rot(cluster, leader);
@@ -56,7 +59,7 @@ describe('a snapshot that rots under a running leader', () => {
     expect(cluster.node(leader).driver.health()).toBe(true);
   });
 
-  it('is removed where an older one and the log say the same', async () => {
+  it('is deleted if an older snapshot and the log cover it', async () => {
     const cluster = await behind([1, 2, 3], 3);
     const leader = cluster.active()?.nodeId ?? 0;
     await cluster.snapshot(leader);
@@ -68,7 +71,7 @@ describe('a snapshot that rots under a running leader', () => {
     expect(cluster.snapshotFiles(leader)).toEqual(before.slice(0, -1));
   });
 
-  it('stops nobody who has nobody to fetch it from, and is not asked for without pause', async () => {
+  it('does not stop a node that has no peer to fetch it from, and is refetched only after a backoff', async () => {
     const refusals: string[] = [];
     const cluster = await behind([1], 101, recordingLogger(refusals));
     rot(cluster, 1);

@@ -2,32 +2,32 @@ import type { OffsetAndEpoch } from '@milena/model';
 import type { Clock, Logger, Timer, Timers } from '@milena/platform';
 import type { CommittedBatch, MetadataLog } from '../metadata-log';
 
-/** When a node writes a snapshot (KIP-630). */
+/** The thresholds at which a node writes a metadata snapshot (KIP-630). */
 export interface SnapshotTriggers {
-  /** `metadata.log.max.record.bytes.between.snapshots`: record bytes taken in since the last one. */
+  /** `metadata.log.max.record.bytes.between.snapshots`: record bytes applied since the last snapshot. */
   readonly recordBytesMax: number;
-  /** `metadata.log.max.snapshot.interval.ms`: time since the last one, if anything was taken in; 0 for never. */
+  /** `metadata.log.max.snapshot.interval.ms`: time since the last snapshot, if there are new records. 0 disables it. */
   readonly intervalMs: number;
 }
 
-/** What a generator works with. */
+/** Options of a SnapshotGenerator. */
 export interface SnapshotGeneratorOptions {
   readonly platform: { readonly clock: Clock; readonly timers: Timers; readonly logger: Logger };
   readonly metadataLog: Pick<MetadataLog, 'createSnapshot'>;
   readonly triggers: SnapshotTriggers;
-  /** What is to be written now; undefined while nothing can be, in the middle of a metadata transaction above all. */
+  /** Returns the snapshot to write now; undefined if none can be taken, for example during a metadata transaction. */
   readonly snapshot: () => NewSnapshot | undefined;
 }
 
 /** A snapshot to be written. */
 export interface NewSnapshot {
-  /** Offset behind the last record it stands for, and that record's epoch. */
+  /** The snapshot's end offset (exclusive) and the epoch of its last record. */
   readonly id: OffsetAndEpoch;
-  /** Record values, made as they are asked for, from a value that later batches do not change. */
+  /** Record values, generated lazily from a value that later batches do not modify. */
   readonly records: Iterable<Uint8Array>;
 }
 
-/** The triggers as a process is configured. */
+/** Reads the snapshot thresholds from the server configuration. */
 export function snapshotTriggers(server: { number(key: SnapshotKey): number }): SnapshotTriggers {
   return {
     recordBytesMax: server.number('metadata.log.max.record.bytes.between.snapshots'),
@@ -38,8 +38,9 @@ export function snapshotTriggers(server: { number(key: SnapshotKey): number }): 
 type SnapshotKey = 'metadata.log.max.record.bytes.between.snapshots' | 'metadata.log.max.snapshot.interval.ms';
 
 /**
- * Decides when this node writes a snapshot of its own, and has it written. Every node does so for itself, from its own
- * image; at most one is under way, and a failure waits for the next trigger. Tell it of each batch after taking it in.
+ * Decides when this node writes a snapshot of its own metadata image; every node does so independently. At most one
+ * snapshot is in progress, and a failed one is not retried until the next trigger. Call `onCommitted` after applying
+ * each batch.
  */
 export class SnapshotGenerator {
   #hasNews = false;
@@ -53,7 +54,7 @@ export class SnapshotGenerator {
     this.#lastMs = options.platform.clock.monotonicMs();
   }
 
-  /** A snapshot was loaded: what it stands for needs no other. */
+  /** Resets the triggers after a snapshot was loaded. */
   onSnapshot(): void {
     this.#restart();
   }
@@ -65,7 +66,7 @@ export class SnapshotGenerator {
     else this.#armTimer();
   }
 
-  /** Writes nothing more; what is under way is the log's to end. */
+  /** Starts no further snapshots. The metadata log aborts one that is in progress. */
   close(): void {
     this.#isClosed = true;
     this.#timer?.cancel();
@@ -103,10 +104,9 @@ export class SnapshotGenerator {
     const beganMs = clock.monotonicMs();
     const written = await this.options.metadataLog.createSnapshot(id, records);
     const facts = { offset: id.offset, epoch: id.epoch, why, tookMs: Math.round(clock.monotonicMs() - beganMs) };
-    if (written.ok) logger.info('wrote a snapshot of the metadata', facts);
-    else if (written.error.code === 'KAFKA_STORAGE_ERROR')
-      logger.warn('no snapshot of the metadata was written', facts);
-    // Another part of this process may have written it just before.
-    else logger.debug('no snapshot of the metadata was written', { ...facts, cause: written.error.message });
+    if (written.ok) logger.info('wrote metadata snapshot', facts);
+    else if (written.error.code === 'KAFKA_STORAGE_ERROR') logger.warn('failed to write metadata snapshot', facts);
+    // Another component of this process may have just written the same snapshot.
+    else logger.debug('skipped metadata snapshot', { ...facts, cause: written.error.message });
   }
 }

@@ -8,29 +8,29 @@ import type { SnapshotStore } from './snapshot-store';
 import { installSnapshot, makeSnapshot } from './snapshot-work';
 import { verifySnapshot } from './verify-snapshot';
 
-/** What a SnapshotKeeper works on. */
+/** Options of a SnapshotKeeper. */
 export interface SnapshotKeeperOptions {
   readonly platform: Pick<Platform, 'clock' | 'timers' | 'logger'>;
   readonly log: PartitionLog;
   readonly snapshots: SnapshotStore;
   readonly raft: Pick<Raft, 'highWatermark' | 'votersAt' | 'leadership'>;
   readonly retention: MetadataRetention;
-  /** See SnapshotVerification. */
+  /** Whether unreadable records can be fetched again from the quorum. */
   readonly mayFetchAgain: boolean;
-  /** A snapshot of the leader is in its place, or was refused as damaged. */
+  /** Called when a snapshot fetched from the leader was installed, or rejected as corrupt. */
   onInstalled(id: OffsetAndEpoch, isInstalled: boolean): void;
-  /** What is on disk cannot be relied on any more. */
+  /** Called when the state on disk can no longer be trusted. */
   onFatal(error: unknown): void;
 }
 
 /**
- * The snapshots of a running pump: makes one at a time of this node's own, waiting while a leader is elected, puts those of
- * the leader in their place, reads again those that others ask for, and cleans the log behind them at a period.
+ * Manages the snapshots of a running pump. It writes local snapshots one at a time, pausing during elections; installs
+ * snapshots fetched from the leader; verifies those that replicas fetch; and periodically enforces log retention.
  */
 export class SnapshotKeeper {
   readonly #options: SnapshotKeeperOptions;
   #cleaningTimer: Timer | undefined;
-  /** Everything under way. */
+  /** Settles when all work in progress has completed. */
   #work: Promise<unknown> = Promise.resolve();
   #isMaking = false;
   #isVerifying = false;
@@ -40,7 +40,7 @@ export class SnapshotKeeper {
     this.#options = options;
   }
 
-  /** Begins to clean the log at its period. */
+  /** Starts the periodic retention check. */
   start(): void {
     this.#cleanLater();
   }
@@ -48,7 +48,7 @@ export class SnapshotKeeper {
   /** See MetadataLog.createSnapshot. */
   async make(id: OffsetAndEpoch, records: Iterable<Uint8Array>): Promise<Result<void>> {
     if (this.#closed || this.#isMaking) {
-      return failure('OPERATION_NOT_ATTEMPTED', 'another snapshot is being written, or this node stops');
+      return failure('OPERATION_NOT_ATTEMPTED', 'another snapshot is being written, or this node is stopping');
     }
     this.#isMaking = true;
     const { onFatal, platform, raft } = this.#options;
@@ -59,9 +59,9 @@ export class SnapshotKeeper {
     try {
       return await made;
     } catch (error) {
-      // The log that was read to check it is broken.
+      // Reading the log to validate the snapshot id failed.
       onFatal(error);
-      return failure('KAFKA_STORAGE_ERROR', 'the metadata log cannot be read');
+      return failure('KAFKA_STORAGE_ERROR', 'failed to read the metadata log');
     } finally {
       this.#isMaking = false;
     }
@@ -77,7 +77,7 @@ export class SnapshotKeeper {
     this.#work = Promise.allSettled([this.#work, installing]);
   }
 
-  /** Somebody begins to fetch a snapshot: sees that it is still whole, unless another is being looked at. */
+  /** Verifies a snapshot that a replica has started to fetch, unless a verification is already in progress. */
   verify(id: OffsetAndEpoch): void {
     if (this.#closed || this.#isVerifying) return;
     this.#isVerifying = true;
@@ -88,13 +88,13 @@ export class SnapshotKeeper {
     this.#work = Promise.allSettled([this.#work, verifying]);
   }
 
-  /** Begins nothing new; a snapshot being made is given up. */
+  /** Starts no new work, and aborts a snapshot that is being written. */
   close(): void {
     this.#closed = true;
     this.#cleaningTimer?.cancel();
   }
 
-  /** Resolves when nothing is under way. */
+  /** Resolves when no work is in progress. */
   async idle(): Promise<void> {
     await this.#work;
   }

@@ -1,25 +1,29 @@
 import { offset, type OffsetAndEpoch } from '@milena/model';
 
-/** What a file of the metadata folder is, by its name. */
+/** The parsed name of a snapshot file. */
 export interface SnapshotFileName {
   readonly id: OffsetAndEpoch;
-  /** `complete`: it counts. `partial`: being written or received when the node died. `deleted`: Kafka was removing it. */
+  /**
+   * `complete`: usable. `partial`: was being written or fetched when the node died. `deleted`: Kafka was deleting it.
+   */
   readonly kind: 'complete' | 'partial' | 'deleted';
 }
 
 const NAME = /^(\d{20})-(\d{10})(?:-\d+)?\.checkpoint(\.part|\.deleted)?$/;
 
-/** Kafka's name of a complete snapshot: `<end offset>-<epoch>.checkpoint`, padded with zeros. */
+/** Returns Kafka's file name for a complete snapshot: `<end offset>-<epoch>.checkpoint`, zero-padded. */
 export function snapshotFileName(id: OffsetAndEpoch): string {
   return `${String(id.offset).padStart(20, '0')}-${String(id.epoch).padStart(10, '0')}.checkpoint`;
 }
 
-/** Name while a snapshot is being written by this node, or received from the leader: both may be under way for one id. */
+/**
+ * Returns a snapshot's temporary file name. It depends on `origin`, because one id may be written and fetched at once.
+ */
 export function partialSnapshotFileName(id: OffsetAndEpoch, origin: 'made' | 'received'): string {
   return snapshotFileName(id).replace('.', `-${origin === 'made' ? 1 : 2}.`) + '.part';
 }
 
-/** The reverse, for the names that Kafka makes too; undefined for any other file. */
+/** Parses a snapshot file name, including the names that Kafka creates; undefined for any other file. */
 export function parseSnapshotFileName(name: string): SnapshotFileName | undefined {
   const match = NAME.exec(name);
   if (match === null) return undefined;
@@ -29,7 +33,7 @@ export function parseSnapshotFileName(name: string): SnapshotFileName | undefine
   return { id: { offset: offset(endOffset), epoch }, kind };
 }
 
-/** Whether two ids name one snapshot. */
+/** Whether two snapshot ids are equal. */
 export function isSameSnapshot(left: OffsetAndEpoch | undefined, right: OffsetAndEpoch | undefined): boolean {
   return left?.offset === right?.offset && left?.epoch === right?.epoch;
 }

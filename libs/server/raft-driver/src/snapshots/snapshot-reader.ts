@@ -14,20 +14,21 @@ import {
 } from '@milena/record-batch';
 import { UnusableSnapshot } from './unusable-snapshot';
 
-/** What is read at once; batches that are longer are read whole. */
+/** Size of one read. A larger batch is read in one piece. */
 const WINDOW_BYTES = 1024 * 1024;
 
-/** What a snapshot says of itself in its first batch. */
+/** The content of a snapshot's first batch. */
 export interface SnapshotHead {
-  /** When the last record it stands for was appended to the log. */
+  /** When the snapshot's last record was appended to the log. */
   readonly timestamp: TimestampMs;
-  /** The quorum's own state; undefined when kraft.version is 0. */
+  /** The kraft.version and voter set; undefined if kraft.version is 0. */
   readonly quorum: { readonly kraftVersion: number; readonly voters: readonly VoterEntry[] } | undefined;
 }
 
 /**
- * The batches of a snapshot in Kafka's format, from the header's to the footer's, each checked: CRC, offsets from 0 without
- * a gap, the snapshot's epoch (which no CRC covers), header first, footer last. A batch is good until the next is asked for. Throws UnusableSnapshot.
+ * Reads the batches of a snapshot in Kafka's format. Validates the CRCs, that offsets start at 0 and have no gaps, the
+ * epoch (which no CRC covers), and that the header comes first and the footer last. A batch is valid until the next one
+ * is read. Throws UnusableSnapshot.
  */
 export function* snapshotBatches(
   disk: Disk,
@@ -41,9 +42,12 @@ export function* snapshotBatches(
     for (const view of storedBatches(file)) {
       const { header, bytes } = view;
       if (!verifyCrc(bytes)) throw new MalformedInput(`the batch at offset ${header.baseOffset} fails its CRC`);
-      if (header.baseOffset !== expected || isEnded) throw new MalformedInput('its batches do not follow one another');
+      if (header.baseOffset !== expected || isEnded)
+        throw new MalformedInput('its batch offsets are not consecutive, or a batch follows the footer');
       if (header.partitionLeaderEpoch !== epoch) {
-        throw new MalformedInput(`the batch at offset ${header.baseOffset} is of epoch ${header.partitionLeaderEpoch}`);
+        throw new MalformedInput(
+          `the batch at offset ${header.baseOffset} has the wrong epoch ${header.partitionLeaderEpoch}`,
+        );
       }
       if (expected === 0) headOf(view);
       expected = header.nextOffset;
@@ -59,7 +63,7 @@ export function* snapshotBatches(
   }
 }
 
-/** Reads the first batch only. Throws UnusableSnapshot. */
+/** Reads only the first batch of a snapshot. Throws UnusableSnapshot. */
 export function readSnapshotHead(disk: Disk, path: string, id: OffsetAndEpoch): SnapshotHead {
   for (const view of snapshotBatches(disk, path, id)) return headOf(view);
   throw new UnusableSnapshot(path, 'it is empty');
@@ -73,14 +77,18 @@ function* storedBatches(file: DiskFile): Generator<BatchView, void, undefined> {
     window = grow(file, window, { start, position, count: BATCH_HEADER_BYTES });
     start = position;
     const header = readBatchHeader(window);
-    if (position + header.sizeInBytes > size) throw new MalformedInput(`it is cut off in the batch at ${position}`);
+    if (position + header.sizeInBytes > size)
+      throw new MalformedInput(`it is truncated in the batch at position ${position}`);
     window = grow(file, window, { start, position, count: header.sizeInBytes });
     yield { header, bytes: window.subarray(0, header.sizeInBytes) };
     position += header.sizeInBytes;
   }
 }
 
-/** What follows `position`, at least `count` bytes of it where the file has them; `window` began at `start`. */
+/**
+ * Returns the bytes from `position` on, at least `count` if the file has them. Reuses `window`, which begins at
+ * `start`.
+ */
 function grow(
   file: DiskFile,
   window: Buffer,

@@ -6,25 +6,25 @@ import { isSameSnapshot, parseSnapshotFileName, partialSnapshotFileName, snapsho
 import { readSnapshotHead, snapshotBatches, type SnapshotHead } from './snapshot-reader';
 import { SnapshotWriter } from './snapshot-writer';
 
-/** Pause between two slices of work on a snapshot: nobody waits for one, and others may want the processor. Milliseconds. */
+/** Pause between two time slices of writing a snapshot, to leave the CPU to more urgent work. Milliseconds. */
 const REST_MS = 4;
-/** Pause between two looks whether it may go on. Milliseconds. */
+/** Interval at which a paused snapshot checks whether it may resume. Milliseconds. */
 const LOOK_AGAIN_MS = 50;
 
-/** Asked while a snapshot is being written. */
+/** Callbacks that abort or pause a snapshot while it is being written. */
 export interface SnapshotPace {
-  /** False ends it. */
+  /** Returns false to abort the snapshot. */
   mayGoOn(): boolean;
-  /** Whether there is something else that should not be delayed by it. */
+  /** Returns true to pause the snapshot for more urgent work. */
   shouldWait(): boolean;
 }
 
-/** What a store of snapshots works with. */
+/** Options of a SnapshotStore. */
 export interface SnapshotStoreOptions {
   readonly disk: Disk;
   readonly clock: Clock;
   readonly timers: Timers;
-  /** The metadata log's folder. */
+  /** The metadata log's directory. */
   readonly folder: string;
 }
 
@@ -36,14 +36,14 @@ interface Receiving {
 }
 
 /**
- * The snapshots in the metadata log's folder. A snapshot counts once it has its final name: until then its file is written
- * under another, made durable, and renamed; then the folder is made durable. The bootstrap checkpoint 0-0 is none of them.
+ * The snapshots in the metadata log's directory, excluding the bootstrap checkpoint 0-0. A snapshot exists only once it
+ * has its final name: it is written under a temporary name, synced and renamed, and then the directory is synced.
  */
 export class SnapshotStore {
   #ids: OffsetAndEpoch[];
   #receiving: Receiving | undefined;
 
-  /** Takes in what is in the folder, and removes what was never finished, or was being deleted. */
+  /** Lists the snapshots in the directory, and deletes partial files and files marked as deleted. */
   constructor(private readonly options: SnapshotStoreOptions) {
     const { disk, folder } = options;
     const found = disk.list(folder).map((name) => ({ name, parsed: parseSnapshotFileName(name) }));
@@ -55,7 +55,7 @@ export class SnapshotStore {
       .sort((left, right) => left.offset - right.offset || left.epoch - right.epoch);
   }
 
-  /** Oldest first. */
+  /** The ids of the complete snapshots, oldest first. */
   get ids(): readonly OffsetAndEpoch[] {
     return this.#ids;
   }
@@ -76,7 +76,7 @@ export class SnapshotStore {
     return this.#ids.some((each) => isSameSnapshot(each, id));
   }
 
-  /** Bytes; undefined when there is no such snapshot. */
+  /** Returns the snapshot's size in bytes; undefined if it does not exist. */
   size(id: OffsetAndEpoch): number | undefined {
     return this.has(id) ? this.#withFile(id, (file) => file.size()) : undefined;
   }
@@ -88,24 +88,24 @@ export class SnapshotStore {
     });
   }
 
-  /** What the snapshot says of itself. Throws UnusableSnapshot. */
+  /** Reads the snapshot's first batch. Throws UnusableSnapshot. */
   head(id: OffsetAndEpoch): SnapshotHead {
     return readSnapshotHead(this.options.disk, this.pathOf(id), id);
   }
 
-  /** The snapshot as listeners get it. Throws UnusableSnapshot, `batches` too. */
+  /** Opens the snapshot for delivery to a listener. Both this method and `batches` throw UnusableSnapshot. */
   load(id: OffsetAndEpoch): MetadataSnapshot {
     const { disk } = this.options;
     const path = this.pathOf(id);
     return { id, timestamp: this.head(id).timestamp, batches: () => recordValues(snapshotBatches(disk, path, id)) };
   }
 
-  /** Reads every byte of the snapshot, others having their turn now and then. Rejects with UnusableSnapshot. */
+  /** Verifies the entire snapshot, yielding to the event loop periodically. Rejects with UnusableSnapshot. */
   check(id: OffsetAndEpoch): Promise<void> {
     return this.#checkFile(id, this.pathOf(id));
   }
 
-  /** Begins to receive a snapshot in place of one begun before. */
+  /** Starts receiving a snapshot from the leader, discarding any partly received one. */
   begin(id: OffsetAndEpoch): void {
     this.abandon();
     const { disk, folder } = this.options;
@@ -117,7 +117,7 @@ export class SnapshotStore {
 
   append(bytes: Uint8Array): void {
     const receiving = this.#receiving;
-    invariant(receiving !== undefined, 'a snapshot is begun before bytes of it come');
+    invariant(receiving !== undefined, 'a snapshot must be started before bytes are appended to it');
     receiving.file.pwrite(bytes, receiving.position);
     receiving.position += bytes.length;
   }
@@ -129,10 +129,17 @@ export class SnapshotStore {
     this.#receiving = undefined;
   }
 
-  /** Gives the received snapshot its place, durably. Rejects with UnusableSnapshot when it is damaged: then it is gone. */
+  /**
+   * Verifies the received snapshot and durably renames it. If it is corrupt, deletes it and rejects with
+   * UnusableSnapshot.
+   */
   async install(id: OffsetAndEpoch): Promise<void> {
     const receiving = this.#receiving;
-    invariant(receiving !== undefined && isSameSnapshot(receiving.id, id), 'what is installed was received', { id });
+    invariant(
+      receiving !== undefined && isSameSnapshot(receiving.id, id),
+      'the snapshot to install must be the one that was received',
+      { id },
+    );
     try {
       await this.#checkFile(id, receiving.path);
       await receiving.file.fdatasync();
@@ -146,9 +153,9 @@ export class SnapshotStore {
   }
 
   /**
-   * Writes a snapshot from record values made as they are written, in a third of the time at most, the rest of which is for
-   * others. True when all of it is durable under a name that does not count yet: `adopt` comes next. False when `mayGoOn`
-   * said no meanwhile; then, and when it rejects, nothing is left behind.
+   * Writes a snapshot from lazily generated record values, using at most a third of the event loop's time. Resolves to
+   * true when the file is durable under its temporary name; call `adopt` next. Resolves to false if `mayGoOn` returned
+   * false. In that case, and on rejection, the file is deleted.
    */
   async make(
     snapshot: { readonly id: OffsetAndEpoch; readonly head: SnapshotHead; readonly records: Iterable<Uint8Array> },
@@ -180,7 +187,7 @@ export class SnapshotStore {
     }
   }
 
-  /** Gives a snapshot that `make` wrote its place, durably. */
+  /** Durably gives a snapshot that `make` wrote its final name. */
   adopt(id: OffsetAndEpoch): Promise<void> {
     return this.#adopt(id, this.#pathOfMade(id));
   }
@@ -226,7 +233,7 @@ export class SnapshotStore {
   }
 }
 
-/** The records of the data batches: the quorum's own are left out, as in the log. */
+/** Yields the record values of the data batches. Control batches are skipped, as in the log. */
 function* recordValues(batches: Iterable<BatchView>): Generator<{ readonly records: readonly Buffer[] }> {
   for (const { header, bytes } of batches) {
     if (!header.isControl) yield { records: decodeRecords(bytes).map(({ value }) => value ?? Buffer.alloc(0)) };

@@ -9,9 +9,9 @@ import type { SnapshotStore } from './snapshot-store';
 import { UnusableSnapshot } from './unusable-snapshot';
 
 /**
- * The effect `installSnapshot` of RaftEffects: the received file is checked, made durable and named; then the log is emptied
- * to start at the snapshot's end, durably; then older snapshots go. False when the file is damaged: it is dropped, and
- * nothing else has changed. Rejects with DiskError, which is fatal.
+ * Carries out the `installSnapshot` effect: verifies, syncs and renames the received file, durably truncates the log to
+ * start at the snapshot's end offset, then deletes older snapshots. Resolves to false if the file is corrupt; it is
+ * then deleted and nothing else changes. Rejects with DiskError, which is fatal.
  */
 export async function installSnapshot(
   {
@@ -25,17 +25,21 @@ export async function installSnapshot(
     await snapshots.install(id);
   } catch (error) {
     if (!(error instanceof UnusableSnapshot)) throw error;
-    logger.warn('the snapshot that the leader sent is damaged', { offset: id.offset, epoch: id.epoch, error });
+    logger.warn('the metadata snapshot fetched from the leader is corrupt', {
+      offset: id.offset,
+      epoch: id.epoch,
+      error,
+    });
     return false;
   }
   log.truncateFullyAndStartAt(id.offset);
   await log.flush();
   snapshots.removeBefore(id.offset);
-  logger.info('the metadata log starts at a snapshot of the leader', { offset: id.offset, epoch: id.epoch });
+  logger.info('installed metadata snapshot from the leader', { offset: id.offset, epoch: id.epoch });
   return true;
 }
 
-/** MetadataLog.createSnapshot, while no other one is being made. */
+/** Implements MetadataLog.createSnapshot. The caller ensures that no other snapshot is being written. */
 export async function makeSnapshot(
   on: {
     readonly log: PartitionLog;
@@ -66,29 +70,32 @@ export async function makeSnapshot(
   const isNewest = (): boolean => mayGoOn() && (snapshots.latest?.offset ?? 0) < id.offset;
   try {
     if (!(await snapshots.make(snapshot, { mayGoOn: isNewest, shouldWait }))) {
-      return failure('OPERATION_NOT_ATTEMPTED', 'the node stops, or a snapshot of the leader took its place');
+      return failure(
+        'OPERATION_NOT_ATTEMPTED',
+        'this node is stopping, or a snapshot from the leader superseded this one',
+      );
     }
   } catch (error) {
     if (error instanceof DiskError) {
-      platform.logger.error('a snapshot of the metadata could not be written', { offset: id.offset, error });
+      platform.logger.error('failed to write metadata snapshot file', { offset: id.offset, error });
       return failure('KAFKA_STORAGE_ERROR', error.message);
     }
-    // The records come from a state that cannot be written down: it cannot be trusted.
+    // A state that cannot be serialized to records cannot be trusted.
     onFatal(error);
-    return failure('UNKNOWN_SERVER_ERROR', 'the records of the snapshot could not be made');
+    return failure('UNKNOWN_SERVER_ERROR', 'failed to generate the records of the snapshot');
   }
   try {
     await snapshots.adopt(id);
   } catch (error) {
-    // Whether the name is durable is unknown, and so is what else the folder has lost.
+    // It is unknown whether the rename is durable, and what else the directory has lost.
     onFatal(error);
-    return failure('KAFKA_STORAGE_ERROR', 'the folder of the metadata log cannot be synced');
+    return failure('KAFKA_STORAGE_ERROR', 'failed to sync the metadata log directory');
   }
   snapshots.removeBefore(log.logStartOffset);
   return success(undefined);
 }
 
-/** When the last record that the snapshot stands for was appended. */
+/** Returns the append time of the snapshot's last record. */
 function timestampBefore(log: RaftLog, { offset }: OffsetAndEpoch): TimestampMs {
   return readBatchHeader(log.read(addOffset(offset, -1), 1)).maxTimestamp;
 }

@@ -9,14 +9,14 @@ import {
 } from '@milena/record-batch';
 import type { SnapshotHead } from './snapshot-reader';
 
-/** Record bytes at which a batch is closed: little enough to be encoded and written in a moment. */
+/** Record bytes at which a batch is closed: small enough to be encoded and written without a noticeable stall. */
 const BATCH_BYTES = 64 * 1024;
-/** Bytes written since the last sync at which one is due: file systems let the log's syncs wait for those of other files. */
+/** Unsynced bytes at which a sync is due. File systems make the log's syncs wait for those of other files. */
 const SYNC_BYTES = 8 * 1024 * 1024;
 
 /**
- * Writes the content of a snapshot, piece by piece: a control batch with header, KRaft version and voters,
- * data batches, a control batch with the footer (KIP-630, KIP-853). Offsets count from 0, the epoch is the snapshot's.
+ * Writes a snapshot file incrementally: a control batch with the header, kraft.version and voters, the data batches,
+ * and a control batch with the footer (KIP-630, KIP-853). Offsets start at 0, and every batch has the snapshot's epoch.
  */
 export class SnapshotWriter {
   readonly #file: DiskFile;
@@ -49,7 +49,7 @@ export class SnapshotWriter {
     if (this.#recordBytes >= BATCH_BYTES) this.#closeBatch();
   }
 
-  /** Whether so much was written that `sync` should come before more. */
+  /** Whether `sync` should be called before more is appended. */
   get isSyncDue(): boolean {
     return this.#position - this.#syncedTo >= SYNC_BYTES;
   }
@@ -60,7 +60,7 @@ export class SnapshotWriter {
     await this.#file.fdatasync();
   }
 
-  /** Writes what is left and the footer, and makes the content durable. */
+  /** Writes the remaining records and the footer, and syncs the file. */
   async finish(): Promise<void> {
     this.#closeBatch();
     this.#writeControl([{ type: 'snapshot-footer' }]);

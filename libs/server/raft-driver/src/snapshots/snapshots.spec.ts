@@ -1,10 +1,10 @@
 import { addOffset } from '@milena/model';
 import { CLUSTER_ID, DriverCluster } from '../testing/driver-cluster';
 
-/** Nothing but the newest snapshot and what follows it is kept. */
+/** Retains only the latest snapshot and the log after it. */
 const KEEP_LITTLE = { bytes: 1, ms: undefined };
 const CLEANING_MS = 61_000;
-/** More than are written at one go. */
+/** More records than are written in one time slice. */
 const RECORDS = 10_000;
 
 async function started(options: Partial<ConstructorParameters<typeof DriverCluster>[0]> = {}): Promise<DriverCluster> {
@@ -22,7 +22,7 @@ async function commitAll(cluster: DriverCluster, values: readonly string[]): Pro
   for (const value of values) await cluster.commit(value);
 }
 
-/** Two snapshots on each of the nodes, then the cleaning that makes the log begin at the second. */
+/** Writes two snapshots on each node, then waits for retention to advance the log start offset to the second. */
 async function cleaned(cluster: DriverCluster, nodeIds: readonly number[]): Promise<void> {
   for (const value of ['first', 'second']) {
     await commitAll(cluster, [`${value} a`, `${value} b`]);
@@ -38,7 +38,7 @@ function logStart(cluster: DriverCluster): number {
 }
 
 describe('snapshots that a node writes', () => {
-  it('stand in for the log before them: a restarted node loads the newest and then what follows', async () => {
+  it('replace the log before them: a restarted node loads the latest one and then the rest of the log', async () => {
     const cluster = await started({ voters: [1] });
     await commitAll(cluster, ['a', 'b']);
     const { id, outcome } = await cluster.snapshot(1);
@@ -52,7 +52,7 @@ describe('snapshots that a node writes', () => {
     expect(listener.events.slice(0, 2)).toEqual([`snapshot ${id.offset}-${id.epoch}`, 'committed c']);
   });
 
-  it('are refused when they are not newer, or end above the high watermark or inside a batch', async () => {
+  it('are rejected if they are not newer, or end above the high watermark or inside a batch', async () => {
     const cluster = await started({ voters: [1] });
     await cluster.commit('a');
     const { id } = await cluster.snapshot(1);
@@ -64,7 +64,7 @@ describe('snapshots that a node writes', () => {
     expect(cluster.snapshotFiles(1)).toHaveLength(1);
   });
 
-  it('KAFKA-15312: are whole after a power cut, once they are made', async () => {
+  it('KAFKA-15312: survive a power failure once they are written', async () => {
     const cluster = await started({ voters: [1] });
     await commitAll(cluster, ['a', 'b']);
     const { id } = await cluster.snapshot(1);
@@ -74,7 +74,7 @@ describe('snapshots that a node writes', () => {
     expect(cluster.node(1).listener.events[0]).toBe(`snapshot ${id.offset}-${id.epoch}`);
   });
 
-  it('KAFKA-12155: let the log be cleaned behind them, all but one', async () => {
+  it('KAFKA-12155: allow the log before them to be deleted, and the latest one is retained', async () => {
     const cluster = await started({ voters: [1] });
     await cleaned(cluster, [1]);
     expect(cluster.snapshotFiles(1)).toHaveLength(1);
@@ -86,7 +86,7 @@ describe('snapshots that a node writes', () => {
     await cluster.commit('after');
   });
 
-  it('are cleaned away by age alone, one after the other, and not before', async () => {
+  it('are deleted one by one when they exceed the retention time, and not earlier', async () => {
     const ageMs = 3_600_000;
     const cluster = await started({ voters: [1], retention: { bytes: 1e9, ms: ageMs } });
     const taken = async (value: string): Promise<number> => {
@@ -115,7 +115,7 @@ describe('snapshots that a node writes', () => {
     expect(cluster.snapshotFiles(1)).toEqual([third]);
   });
 
-  it('are not written while another is, and leave nothing behind when the disk is full', async () => {
+  it('are written one at a time, and leave no file behind when the disk is full', async () => {
     const cluster = await started({ voters: [1] });
     await cluster.commit('a');
     cluster.disk(1).fail({ operation: 'pwrite', code: 'ENOSPC', pathIncludes: '.checkpoint', times: 1 });
@@ -135,7 +135,7 @@ describe('snapshots that a node writes', () => {
     expect(cluster.node(1).fatal).toEqual([]);
   });
 
-  it('wait while a leader is elected', async () => {
+  it('pause during an election', async () => {
     const cluster = await started();
     await cluster.commit('a');
     const [first, second, third] = [1, 2, 3];
@@ -157,7 +157,7 @@ describe('snapshots that a node writes', () => {
     expect(made).toBe(RECORDS);
   });
 
-  it('are taken in step by step, and nothing else is told before the last', async () => {
+  it('are loaded incrementally, with no other callback before the last step', async () => {
     const cluster = await started({ voters: [1] });
     await cluster.commit('a');
     const { driver } = cluster.node(1);
@@ -186,8 +186,8 @@ describe('snapshots that a node writes', () => {
   });
 });
 
-describe('a node that is behind the log start', () => {
-  it('comes back through a snapshot', async () => {
+describe("a node that is behind the leader's log start offset", () => {
+  it('catches up from a snapshot', async () => {
     const cluster = await started();
     const { nodeId } = await cluster.activeWithin(5000);
     const behind = [1, 2, 3].find((id) => id !== nodeId) ?? 0;
@@ -203,7 +203,7 @@ describe('a node that is behind the log start', () => {
     expect(listener.values).toEqual(['before', 'first a', 'first b', 'second a', 'second b', 'after']);
   });
 
-  it('KAFKA-15312: has it whole after a power cut, once it was told of it', async () => {
+  it('KAFKA-15312: still has the snapshot after a power failure, once it was delivered', async () => {
     const cluster = await started();
     const { nodeId } = await cluster.activeWithin(5000);
     const behind = [1, 2, 3].find((id) => id !== nodeId) ?? 0;
@@ -212,13 +212,13 @@ describe('a node that is behind the log start', () => {
     await cluster.run(behind, 'voter');
     await cluster.everywhere('second b');
     for (const id of [1, 2, 3]) cluster.kill(id, 'lose-unsynced');
-    // Alone, so that nobody can send it again.
+    // Restart it alone, so that no peer can send the snapshot again.
     const { listener } = await cluster.run(behind, 'voter');
     await cluster.time.advance(1000);
     expect(listener.values).toEqual(['first a', 'first b', 'second a', 'second b']);
   });
 
-  it('is a new observer, too', async () => {
+  it('catches up from a snapshot as a new observer', async () => {
     const cluster = await started();
     await cleaned(cluster, [1, 2, 3]);
     const { listener } = await cluster.startObserver(9);
@@ -227,7 +227,7 @@ describe('a node that is behind the log start', () => {
     expect(listener.values).toEqual(['first a', 'first b', 'second a', 'second b']);
   });
 
-  it('is a voter whose disk was replaced: it comes back as another replica, through a snapshot', async () => {
+  it('catches up from a snapshot as a new replica after its disk was replaced', async () => {
     const cluster = await started();
     const { nodeId } = await cluster.activeWithin(5000);
     const wiped = [1, 2, 3].find((id) => id !== nodeId) ?? 0;
@@ -243,7 +243,7 @@ describe('a node that is behind the log start', () => {
     expect(observers.map(({ id }) => id)).toEqual([wiped]);
   });
 
-  it('gets the rest of a snapshot from the next leader when the first one dies on the way', async () => {
+  it('gets the rest of a snapshot from the next leader when the first one dies during the transfer', async () => {
     const cluster = await started({ voters: [1, 2, 3, 4, 5] });
     const active = await cluster.activeWithin(5000);
     const behind = [1, 2, 3, 4, 5].find((id) => id !== active.nodeId) ?? 0;
@@ -259,7 +259,7 @@ describe('a node that is behind the log start', () => {
   });
 
   it.each(['pwrite', 'fdatasync', 'rename', 'fsyncDirectory', 'truncate', 'removeFile'] as const)(
-    'KAFKA-13098: survives a power cut at the first %s of an install',
+    'KAFKA-13098: survives a power failure at the first %s of a snapshot installation',
     async (operation) => {
       const cluster = await started();
       const { nodeId } = await cluster.activeWithin(5000);
@@ -281,11 +281,11 @@ describe('a node that is behind the log start', () => {
     },
   );
 
-  it('is a voter of another cluster never', async () => {
+  it('never gets a snapshot if it belongs to another cluster', async () => {
     const cluster = await started();
     await cleaned(cluster, [1, 2, 3]);
-    const stranger = await cluster.startObserver(9, [1], `not-${CLUSTER_ID}`);
+    const outsider = await cluster.startObserver(9, [1], `not-${CLUSTER_ID}`);
     await cluster.time.advance(3000);
-    expect(stranger.listener.events).toEqual([]);
+    expect(outsider.listener.events).toEqual([]);
   });
 });

@@ -1,4 +1,4 @@
-/** A snapshot file that cannot be used: damaged, incomplete, or missing where the log needs it. Says which and why. */
+/** Thrown when a snapshot is corrupt, incomplete, or missing although the log needs it. Has the path and the reason. */
 export class UnusableSnapshot extends Error {
   override readonly name = 'UnusableSnapshot';
 

@@ -1,26 +1,26 @@
 import { DiskError, type Disk, type DiskFile, type Platform, type Timer } from '@milena/platform';
 
-/** Between two looks whether there is room for the ballast again. */
+/** Interval between attempts to re-create the ballast file. */
 const REFILL_MS = 60_000;
-/** Written at a time, and not zeros: file systems that compress would keep no room for those. */
+/** Size of one write. The data is random, because a compressing file system would reserve no space for zeros. */
 const CHUNK_BYTES = 256 * 1024;
-/** Of a small disk at most this part is taken. */
+/** The largest fraction of the disk that the ballast file may take. */
 const DISK_PART = 1 / 32;
 
-/** What a ballast is made from. */
+/** Options of a Ballast. */
 export interface BallastOptions {
   readonly platform: Pick<Platform, 'disk' | 'random' | 'timers' | 'logger'>;
-  /** The file. */
+  /** Path of the ballast file. */
   readonly path: string;
   readonly sizeInBytes: number;
 }
 
 /**
- * A file that only takes room, and goes when a call finds none: whoever works on `disk` then goes on for a while, although
- * others have filled the disk to the last byte.
+ * A file that reserves disk space and is deleted when an operation on `disk` runs out of space. The users of `disk` can
+ * then keep writing for a while, even if others have filled the disk completely.
  */
 export class Ballast {
-  /** The platform's disk, on which calls that find no room are made again without the ballast. */
+  /** Wraps the platform's disk: an operation that runs out of space deletes the ballast file and is retried. */
   readonly disk: Disk;
   #isThere = false;
   #timer: Timer | undefined;
@@ -29,14 +29,14 @@ export class Ballast {
     this.disk = this.#relieved(options.platform.disk);
   }
 
-  /** Takes the room when the disk has plenty, now or later. Its folder must exist. */
+  /** Creates the ballast file, now or once the disk has enough free space. Its directory must exist. */
   fill(): void {
     const { disk, timers, logger } = this.options.platform;
     try {
       this.#isThere = this.#write();
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
-      logger.warn('no room is kept for the metadata log', { error });
+      logger.warn('failed to reserve disk space for the metadata log', { error });
       disk.removeFile(this.options.path);
     }
     if (!this.#isThere) this.#timer = timers.after(REFILL_MS, () => this.fill());
@@ -46,7 +46,7 @@ export class Ballast {
     this.#timer?.cancel();
   }
 
-  /** Whether the file is there when this returns. */
+  /** Writes the ballast file if there is enough free space. Returns whether any space is reserved. */
   #write(): boolean {
     const { path, platform, sizeInBytes } = this.options;
     const { disk, random } = platform;
@@ -65,13 +65,13 @@ export class Ballast {
     }
   }
 
-  /** Gives the room away; false when there is none to give. */
+  /** Deletes the ballast file. Returns false if there is none. */
   #release(cause: DiskError): boolean {
     if (!this.#isThere) return false;
     this.#isThere = false;
     const { path, platform } = this.options;
     platform.disk.removeFile(path);
-    platform.logger.error('the disk is full: the metadata log goes on in the room that was kept for it', { cause });
+    platform.logger.error('the disk is full: released the space reserved for the metadata log', { cause });
     this.#timer = platform.timers.after(REFILL_MS, () => this.fill());
     return true;
   }

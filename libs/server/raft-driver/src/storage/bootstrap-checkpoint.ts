@@ -15,29 +15,29 @@ import {
 import { readWholeFile } from './read-whole-file';
 
 /**
- * Name of snapshot 0-0: what a formatted voter knows before the first record of the log (KIP-853). It is never
- * replicated; the first leader writes its content to the log.
+ * File name of snapshot 0-0, which holds a formatted voter's initial state (KIP-853). It is never replicated; the first
+ * leader writes its content to the log.
  */
 export const BOOTSTRAP_CHECKPOINT_FILE = '00000000000000000000-0000000000.checkpoint';
 
 const MAX_BYTES = 1024 * 1024;
 
-/** What the checkpoint says. */
+/** The content of the bootstrap checkpoint. */
 export interface BootstrapCheckpoint {
   readonly kraftVersion: number;
   readonly voters: Voters['voters'];
-  /** Values of the metadata records a new cluster starts with (KIP-1170); absent when format named none. */
+  /** Values of a new cluster's bootstrap metadata records (KIP-1170); absent if the format command wrote none. */
   readonly records?: readonly Buffer[];
 }
 
-/** A checkpoint that cannot be used: the node must not start, because it would not know who may vote. */
+/** Thrown when the bootstrap checkpoint is unusable. The node must not start, because it would not know the voters. */
 export class UnusableBootstrapCheckpoint extends Error {
   override readonly name = 'UnusableBootstrapCheckpoint';
 }
 
 /**
- * The file's bytes: a control batch with snapshot header, KRaft version and voters, a data batch when there are metadata
- * records, and a control batch with the snapshot footer.
+ * Encodes the checkpoint: a control batch with the snapshot header, kraft.version and voters, a data batch if there are
+ * metadata records, and a control batch with the snapshot footer.
  */
 function encodeBootstrapCheckpoint(checkpoint: BootstrapCheckpoint, timestamp: TimestampMs): Buffer {
   const head: readonly ControlRecord[] = [
@@ -61,7 +61,8 @@ function endOf(batches: readonly Buffer[]): Offset {
 }
 
 /**
- * Reads the file's bytes. UnusableBootstrapCheckpoint when it is damaged, incomplete or lacks KRaft version or voters.
+ * Decodes the checkpoint. Throws UnusableBootstrapCheckpoint if it is corrupt, incomplete, or lacks kraft.version or
+ * voters.
  */
 export function decodeBootstrapCheckpoint(content: Buffer): BootstrapCheckpoint {
   try {
@@ -72,13 +73,13 @@ export function decodeBootstrapCheckpoint(content: Buffer): BootstrapCheckpoint 
       throw new UnusableBootstrapCheckpoint('the bootstrap checkpoint has no header or no footer');
     }
     if (kraftVersion === undefined || voters === undefined) {
-      throw new UnusableBootstrapCheckpoint('the bootstrap checkpoint names no voters');
+      throw new UnusableBootstrapCheckpoint('the bootstrap checkpoint has no voters record or no kraft.version record');
     }
     const found = { kraftVersion: kraftVersion.kraftVersion, voters: voters.voters };
     return records.length === 0 ? found : { ...found, records };
   } catch (cause) {
     if (!(cause instanceof MalformedInput)) throw cause;
-    throw new UnusableBootstrapCheckpoint(`the bootstrap checkpoint is damaged: ${cause.message}`, { cause });
+    throw new UnusableBootstrapCheckpoint(`the bootstrap checkpoint is corrupt: ${cause.message}`, { cause });
   }
 }
 
@@ -103,8 +104,8 @@ function contentOf(content: Buffer): {
 }
 
 /**
- * Reads the checkpoint in the metadata log's folder; undefined when the node was formatted without voters.
- * UnusableBootstrapCheckpoint names the file.
+ * Reads the checkpoint in the metadata log's directory; undefined if the node was formatted without voters. Throws
+ * UnusableBootstrapCheckpoint with the file's path.
  */
 export function readBootstrapCheckpoint(disk: Disk, folder: string): BootstrapCheckpoint | undefined {
   const path = `${folder}/${BOOTSTRAP_CHECKPOINT_FILE}`;

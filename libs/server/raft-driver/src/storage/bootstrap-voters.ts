@@ -6,8 +6,8 @@ import type { QuorumStateFormat } from './quorum-state-file';
 import type { RaftDriverOptions, StaticVoter } from '../raft-driver-options';
 
 /**
- * The voters that a node knows before its log says anything: those of the bootstrap checkpoint, or those of the configuration.
- * UnusableBootstrapCheckpoint when there is neither anybody nor anybody to ask, or both.
+ * Returns the voters that apply until the log has a voter set: those of the bootstrap checkpoint, or the static voters.
+ * Throws UnusableBootstrapCheckpoint if both exist, or if there are neither voters nor bootstrap servers.
  */
 export function bootstrapVoters(
   disk: Disk,
@@ -18,14 +18,14 @@ export function bootstrapVoters(
   if (checkpoint === undefined) {
     if (staticVoters.length === 0 && bootstrapServers.length === 0) {
       throw new UnusableBootstrapCheckpoint(
-        `${folder} was formatted without voters, and neither controller.quorum.bootstrap.servers nor controller.quorum.voters says whom to ask`,
+        `${folder} was formatted without voters; set controller.quorum.bootstrap.servers or controller.quorum.voters`,
       );
     }
     const source = staticVoters.length > 0 ? 'static' : 'checkpoint';
     return { voters: staticVoterSet(staticVoters), source };
   }
   if (staticVoters.length > 0) {
-    // Two quorums could form from two truths about who votes (KAFKA-19489).
+    // Two conflicting voter sets could form two quorums (KAFKA-19489).
     throw new UnusableBootstrapCheckpoint(
       `${folder} was formatted with voters, so controller.quorum.voters must not be set`,
     );
@@ -33,12 +33,15 @@ export function bootstrapVoters(
   return { voters: voterSet(checkpoint.voters), source: 'checkpoint' };
 }
 
-/** Version 0 lists the static voters; a voter set of the log's own, or one that will be, needs version 1 (KIP-853). */
+/**
+ * Chooses the quorum-state format: version 0 for static voters, version 1 if the voter set is or will be in the log
+ * (KIP-853).
+ */
 export function quorumStateFormat({ source, voters }: BootstrapVoters, kraftVersion: number): QuorumStateFormat {
   return source === 'static' && kraftVersion === 0 ? { dataVersion: 0, voterIds: voters.ids } : { dataVersion: 1 };
 }
 
-/** What a static voter supports is not known before it is heard from: both versions, as a newly formatted one does. */
+/** Builds the static voter set. Until a voter reports otherwise, it is assumed to support kraft.version 0 and 1. */
 function staticVoterSet(voters: readonly StaticVoter[]): VoterSet {
   return VoterSet.of(voters.map(({ id, endpoint }) => ({ key: { id }, endpoint, kraftVersions: { min: 0, max: 1 } })));
 }

@@ -4,15 +4,17 @@ import type { QuorumState } from '@milena/raft';
 import type { CommittedMark } from '../log/committed-mark';
 import { QUORUM_STATE_FILE, UnusableQuorumState } from './quorum-state-file';
 
-/** Throws UnusableQuorumState when a voter that has committed records has no quorum-state: it does not know whom it voted for. */
+/**
+ * Throws UnusableQuorumState if a voter has committed records but no quorum-state file, and so has forgotten its vote.
+ */
 export function refuseMissingVotes(folder: string, restored: QuorumState | undefined, mark: CommittedMark): void {
   if (restored !== undefined || mark.offset === 0) return;
-  throw new UnusableQuorumState(`${folder}/${QUORUM_STATE_FILE} is missing, though records were committed here`);
+  throw new UnusableQuorumState(`${folder}/${QUORUM_STATE_FILE} is missing, although this node has committed records`);
 }
 
 /**
- * Throws UnusableQuorumState when committed records are of an epoch that quorum-state does not reach. It was durable before
- * they were, so it is an older copy, which has forgotten votes, or their epoch is damaged.
+ * Throws UnusableQuorumState if committed records have a later epoch than quorum-state. That file is written before the
+ * records, so either it is a stale copy that lacks votes, or the records' epoch is corrupt.
  */
 export function refuseForgottenVotes(
   folder: string,
@@ -23,6 +25,6 @@ export function refuseForgottenVotes(
   const [epoch, known] = [log.epochAt(addOffset(mark.offset, -1)), restored?.leaderEpoch ?? 0];
   if (epoch <= known) return;
   throw new UnusableQuorumState(
-    `${folder}/${QUORUM_STATE_FILE} cannot be used: it ends at epoch ${known}, but records of epoch ${epoch} were committed here`,
+    `${folder}/${QUORUM_STATE_FILE} cannot be used: it ends at epoch ${known}, but this node has committed records of epoch ${epoch}`,
   );
 }

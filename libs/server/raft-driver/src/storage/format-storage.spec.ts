@@ -30,7 +30,7 @@ function setUp(seed = 1) {
   return { disk, format, uuid };
 }
 
-it('names a standalone controller as the only voter, with the id of its metadata folder', async () => {
+it('makes a standalone controller the only voter, with the id of its metadata log directory', async () => {
   const { disk, format } = setUp();
   const [a, b] = await format({ kind: 'standalone', endpoint });
   expect(readBootstrapCheckpoint(disk, metadataFolder('/data/a'))).toEqual({
@@ -59,7 +59,7 @@ it('takes its directory id from the list of initial voters', async () => {
   expect(stored?.voters.map(({ voterId }) => voterId)).toEqual([101, 102, 103]);
 });
 
-it('keeps the metadata records a new cluster starts with beside its first voters', async () => {
+it('stores the bootstrap metadata records with the initial voters', async () => {
   const { disk, format } = setUp();
   const bootstrapRecords = [Buffer.from('first'), Buffer.from('second')];
   await format({ kind: 'standalone', endpoint }, { bootstrapRecords });
@@ -68,7 +68,7 @@ it('keeps the metadata records a new cluster starts with beside its first voters
   expect(stored?.voters).toHaveLength(1);
 });
 
-it('refuses initial voters that leave this node out', async () => {
+it('rejects initial voters that do not include this node', async () => {
   const { format, uuid } = setUp();
   const voters = [{ voterId: 102, directoryId: uuid(), endpoints: [endpoint] }];
   await expect(format({ kind: 'initial', voters })).rejects.toThrow(/node\.id 101 is not among/);
@@ -81,7 +81,7 @@ it('writes no voters for a broker', async () => {
   expect(readMetaProperties(disk, '/data/a')?.nodeId).toBe(101);
 });
 
-it('survives a power cut once it has resolved', async () => {
+it('survives a power failure once it has resolved', async () => {
   const { disk, format } = setUp();
   disk.makeDirectory('/data');
   await disk.fsyncDirectory('/');
@@ -91,7 +91,7 @@ it('survives a power cut once it has resolved', async () => {
   expect(readBootstrapCheckpoint(disk, metadataFolder('/data/a'))?.voters).toHaveLength(1);
 });
 
-it('refuses a formatted folder, and leaves it alone when told to ignore it', async () => {
+it('rejects a formatted log directory, and skips it with ignoreFormatted', async () => {
   const { format } = setUp();
   const first = await format({ kind: 'none' });
   await expect(format({ kind: 'none' })).rejects.toThrow(UnusableLogFolder);
@@ -100,7 +100,7 @@ it('refuses a formatted folder, and leaves it alone when told to ignore it', asy
   expect(again.every(({ written }) => !written)).toBe(true);
 });
 
-it("refuses another node's folder even when told to ignore formatted ones", async () => {
+it("rejects another node's log directory even with ignoreFormatted", async () => {
   const { format } = setUp();
   await format({ kind: 'none' });
   await expect(format({ kind: 'none' }, { ignoreFormatted: true, nodeId: 5 })).rejects.toThrow(/101.*5/);
@@ -131,7 +131,7 @@ describe('the bootstrap checkpoint', () => {
     expect(types).toEqual(['snapshot-header', 'kraft-version', 'voters', 'snapshot-footer']);
   });
 
-  it('is refused when it is cut off or damaged anywhere', async () => {
+  it('is rejected if it is truncated or corrupt at any position', async () => {
     const bytes = await content();
     for (let length = 0; length < bytes.length; length += 7) {
       expect(() => decodeBootstrapCheckpoint(bytes.subarray(0, length))).toThrow(UnusableBootstrapCheckpoint);
@@ -145,7 +145,7 @@ describe('the bootstrap checkpoint', () => {
   });
 });
 
-it('refuses a folder that holds a metadata log without saying whose, and so does a start', async () => {
+it('rejects a log directory with a metadata log but no meta.properties, as does startup', async () => {
   const { disk, format } = setUp();
   await format({ kind: 'standalone', endpoint });
   disk.open(`${metadataFolder('/data/a')}/00000000000000000000.log`, { create: true }).close();

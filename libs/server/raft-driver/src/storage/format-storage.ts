@@ -12,53 +12,55 @@ import {
   writeMetaProperties,
 } from './meta-properties';
 
-/** Voter entry of a node that supports kraft.version 0 and 1. */
+/** The kraft.version range that is written for each initial voter. */
 const KRAFT_VERSION_RANGE = { kraftVersionMin: 0, kraftVersionMax: 1 };
 
 /**
- * Who may vote in a new quorum. `none`: a broker, or a controller that joins an existing quorum. `standalone`: this node
- * alone. `initial`: all of these, this node among them, each formatted with the same list.
+ * The initial voters of a new quorum. `none`: for a broker, or a controller that joins an existing quorum.
+ * `standalone`: only this node. `initial`: the listed voters, which include this node and must all be formatted with
+ * the same list.
  */
 export type FirstVoters =
   | { readonly kind: 'none' }
   | { readonly kind: 'standalone'; readonly endpoint: VoterEndpoint }
   | { readonly kind: 'initial'; readonly voters: readonly FirstVoter[] };
 
-/** One of the first voters: `id@host:port:directoryId` on the command line. */
+/** An initial voter: `id@host:port:directoryId` on the command line. */
 export interface FirstVoter {
   readonly voterId: number;
   readonly directoryId: Uuid;
   readonly endpoints: readonly VoterEndpoint[];
 }
 
-/** What to format. */
+/** Options of `formatStorage`. */
 export interface FormatStorageOptions {
   readonly platform: Pick<Platform, 'disk' | 'clock' | 'random'>;
-  /** Every log folder of the node. */
+  /** All log directories of the node. */
   readonly logFolders: readonly string[];
-  /** The one of them that holds the metadata log. */
+  /** The log directory that holds the metadata log; one of `logFolders`. */
   readonly metadataLogFolder: string;
   readonly clusterId: string;
   readonly nodeId: number;
   readonly voters: FirstVoters;
-  /** Values of the metadata records a new cluster starts with; only first voters keep them. */
+  /** Values of a new cluster's bootstrap metadata records. Only initial voters store them. */
   readonly bootstrapRecords?: readonly Buffer[];
-  /** Leave folders that already carry this node's meta.properties as they are instead of refusing. */
+  /** Skips log directories that already have this node's meta.properties, instead of failing. */
   readonly ignoreFormatted?: boolean;
 }
 
-/** What a folder carries after formatting. */
+/** The result of formatting one log directory. */
 export interface FormattedFolder {
   readonly logFolder: string;
   readonly properties: MetaProperties;
-  /** False when the folder had been formatted before. */
+  /** False if the directory was already formatted. */
   readonly written: boolean;
 }
 
 /**
- * Prepares log folders for a node: the bootstrap checkpoint first, `meta.properties` last, so that a folder counts as
- * formatted only when it is complete. Throws UnusableLogFolder when a folder is formatted already (unless that is to be
- * ignored), belongs to another node or cluster, or holds a metadata log without saying whose, before anything is written.
+ * Formats a node's log directories. Writes the bootstrap checkpoint first and `meta.properties` last, so that only a
+ * complete directory counts as formatted. Before writing anything, throws UnusableLogFolder if a directory is already
+ * formatted (unless `ignoreFormatted` is set), belongs to another node or cluster, or has a metadata log but no
+ * `meta.properties`.
  */
 export async function formatStorage(options: FormatStorageOptions): Promise<readonly FormattedFolder[]> {
   const { platform, logFolders, metadataLogFolder, clusterId, nodeId } = options;
@@ -89,7 +91,7 @@ export async function formatStorage(options: FormatStorageOptions): Promise<read
 
 function refuseUnlessIgnored(logFolder: string, found: MetaProperties, options: FormatStorageOptions): void {
   if (options.ignoreFormatted !== true) {
-    throw new UnusableLogFolder(`log folder ${logFolder} is already formatted for node.id ${found.nodeId}`);
+    throw new UnusableLogFolder(`log directory ${logFolder} is already formatted for node.id ${found.nodeId}`);
   }
   checkMetaProperties(logFolder, found, options);
 }
@@ -114,7 +116,7 @@ async function writeFirstVoters(options: FormatStorageOptions, directoryId: Uuid
   await platform.disk.fsyncDirectory(metadataLogFolder);
 }
 
-/** Folder of the metadata log inside a log folder. */
+/** Returns the metadata log's directory, `__cluster_metadata-0`, inside a log directory. */
 export function metadataFolder(logFolder: string): string {
   return `${logFolder}/${topicPartitionName(METADATA_PARTITION)}`;
 }

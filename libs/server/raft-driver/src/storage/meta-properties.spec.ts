@@ -24,11 +24,11 @@ it('reads a cluster id that Java escaped', () => {
   expect(decodeMetaProperties(kafkas, 'meta.properties').clusterId).toBe(' a b:é\t== ');
 });
 
-it('knows nothing of a folder that was never formatted', () => {
+it('returns undefined for a log directory that was never formatted', () => {
   expect(readMetaProperties(createMemoryDisk(), '/logs')).toBeUndefined();
 });
 
-/** What is written, without the checksum, so that the rest can be told wrong. */
+/** The encoded file without its checksum, so that tests can make other parts invalid. */
 const WRITTEN = encodeMetaProperties(properties).replace(/^#.*\n/, '');
 
 it.each([
@@ -38,22 +38,22 @@ it.each([
   ['a node id that is no number', WRITTEN.replace('=101', '=one'), /node\.id=one/],
   ['a directory id that is no uuid', WRITTEN.replace('q0dW', 'q'), /directory\.id/],
   ['an empty file', '', /no version/],
-])('refuses %s and names the file', (_what, text, message) => {
+])('rejects %s and names the file', (_what, text, message) => {
   expect(() => decodeMetaProperties(text, '/logs/meta.properties')).toThrow(UnusableLogFolder);
   expect(() => decodeMetaProperties(text, '/logs/meta.properties')).toThrow(message);
   expect(() => decodeMetaProperties(text, '/logs/meta.properties')).toThrow('/logs/meta.properties');
 });
 
-it('refuses a folder of another node, naming both', () => {
+it('rejects a log directory of another node, and names both ids', () => {
   const check = (): void => checkMetaProperties('/logs', properties, { nodeId: 102, clusterId: properties.clusterId });
   expect(check).toThrow(/\/logs belongs to node\.id 101, but this node is configured as node\.id 102/);
 });
 
-it('refuses a folder of another cluster, naming both', () => {
+it('rejects a log directory of another cluster, and names both ids', () => {
   const check = (): void => checkMetaProperties('/logs', properties, { nodeId: 101, clusterId: 'Other' });
   expect(check).toThrow(/cluster Some-Cluster_Id0000000, .* cluster Other/);
 });
 
-it('takes the folder of this node, whatever the cluster when none is configured', () => {
+it("accepts this node's log directory with any cluster id if none is configured", () => {
   expect(() => checkMetaProperties('/logs', properties, { nodeId: 101 })).not.toThrow();
 });

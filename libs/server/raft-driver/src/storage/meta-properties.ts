@@ -4,29 +4,29 @@ import { isUuid, METADATA_PARTITION, topicPartitionName, type Uuid } from '@mile
 import type { Disk } from '@milena/platform';
 import { readWholeFile } from './read-whole-file';
 
-/** Name of the file in every log folder. */
+/** Name of the identity file in every log directory. */
 const META_PROPERTIES_FILE = 'meta.properties';
 
 const MAX_BYTES = 64 * 1024;
-/** What the comment begins with. Kafka's files have none. */
+/** Prefix of the checksum comment on the first line. Kafka's files have no checksum. */
 const CHECKSUM = '#crc32c=';
 const CONTROLS: Readonly<Record<string, string>> = { t: '\t', n: '\n', r: '\r', f: '\f' };
 
-/** Whose folder this is: one file per log folder, written by `format` only. */
+/** The content of `meta.properties`: the identity of a log directory, written only when it is formatted. */
 export interface MetaProperties {
   readonly clusterId: string;
   readonly nodeId: number;
   readonly directoryId: Uuid;
 }
 
-/** A folder that cannot be used by this node: not formatted, damaged, or another node's. */
+/** Thrown when a log directory is unusable: unformatted, corrupt, in use, or owned by another node. */
 export class UnusableLogFolder extends Error {
   override readonly name = 'UnusableLogFolder';
 }
 
 /**
- * The file's text: Java properties, version 1 (KIP-853 adds directory.id), below a comment with a CRC-32C of the rest: a
- * directory id of which one bit changed is that of a replica nobody knows.
+ * Encodes `meta.properties`: Java properties, version 1 (KIP-853 adds directory.id). The first line is a comment with a
+ * CRC-32C of the rest, because one flipped bit in the directory id would turn this node into an unknown replica.
  */
 export function encodeMetaProperties(properties: MetaProperties): string {
   const lines = [
@@ -39,12 +39,12 @@ export function encodeMetaProperties(properties: MetaProperties): string {
   return `${CHECKSUM}${checksumOf(lines)}\n${lines}`;
 }
 
-/** A value in the syntax of Java properties files, in printable ASCII without spaces. */
+/** Escapes a value for a Java properties file, as printable ASCII without spaces. */
 function escaped(value: string): string {
   return value.replace(/[^!-~]|\\/g, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }
 
-/** The value that a text in the syntax of Java properties files stands for. */
+/** Unescapes a value of a Java properties file. */
 function unescaped(text: string): string {
   return text.replace(/\\(u[\da-fA-F]{4}|.)/g, (_, escape: string) =>
     escape.length > 1 ? String.fromCharCode(Number.parseInt(escape.slice(1), 16)) : (CONTROLS[escape] ?? escape),
@@ -55,7 +55,9 @@ function checksumOf(lines: string): string {
   return crc32c(Buffer.from(lines, 'utf8')).toString(16).padStart(8, '0');
 }
 
-/** Parses the file's text; UnusableLogFolder names `path` and what is wrong. Comments and unknown keys are skipped. */
+/**
+ * Parses `meta.properties`, skipping comments and unknown keys. Throws UnusableLogFolder with `path` and the reason.
+ */
 export function decodeMetaProperties(text: string, path: string): MetaProperties {
   const [first = ''] = text.split('\n', 1);
   if (first.startsWith(CHECKSUM) && first.slice(CHECKSUM.length) !== checksumOf(text.slice(first.length + 1))) {
@@ -81,7 +83,7 @@ export function decodeMetaProperties(text: string, path: string): MetaProperties
   return { clusterId, nodeId: Number(value('node.id', /^\d{1,9}$/)), directoryId };
 }
 
-/** Reads the file of a log folder; undefined when the folder was never formatted. */
+/** Reads `meta.properties` of a log directory; undefined if the directory was never formatted. */
 export function readMetaProperties(disk: Disk, logFolder: string): MetaProperties | undefined {
   const path = `${logFolder}/${META_PROPERTIES_FILE}`;
   try {
@@ -93,12 +95,15 @@ export function readMetaProperties(disk: Disk, logFolder: string): MetaPropertie
   }
 }
 
-/** Replaces the file; resolves when it is durable. */
+/** Replaces `meta.properties`; resolves when it is durable. */
 export function writeMetaProperties(disk: Disk, logFolder: string, properties: MetaProperties): Promise<void> {
   return replaceFile(disk, `${logFolder}/${META_PROPERTIES_FILE}`, Buffer.from(encodeMetaProperties(properties)));
 }
 
-/** Throws UnusableLogFolder, naming both sides, unless the folder belongs to this node of this cluster. */
+/**
+ * Throws UnusableLogFolder, with the found and the expected id, unless the log directory belongs to this node and
+ * cluster.
+ */
 export function checkMetaProperties(
   logFolder: string,
   found: MetaProperties,
@@ -106,31 +111,31 @@ export function checkMetaProperties(
 ): void {
   if (found.nodeId !== expected.nodeId) {
     throw new UnusableLogFolder(
-      `log folder ${logFolder} belongs to node.id ${found.nodeId}, but this node is configured as node.id ${expected.nodeId}`,
+      `log directory ${logFolder} belongs to node.id ${found.nodeId}, but this node is configured as node.id ${expected.nodeId}`,
     );
   }
   if (expected.clusterId !== undefined && found.clusterId !== expected.clusterId) {
     throw new UnusableLogFolder(
-      `log folder ${logFolder} belongs to cluster ${found.clusterId}, but this node is configured for cluster ${expected.clusterId}`,
+      `log directory ${logFolder} belongs to cluster ${found.clusterId}, but this node is configured for cluster ${expected.clusterId}`,
     );
   }
 }
 
 /**
- * Throws UnusableLogFolder when the folder has no meta.properties and yet a metadata log that was in use: whose it is has been
- * lost, and formatting would make it another's.
+ * Throws UnusableLogFolder if a log directory without meta.properties contains a used metadata log. The log's owner is
+ * unknown, and formatting would give it a new identity.
  */
 export function refuseOrphanedLog(disk: Disk, logFolder: string): void {
   const names = disk.list(`${logFolder}/${topicPartitionName(METADATA_PARTITION)}`);
   if (!names.some((name) => name === 'quorum-state' || name.endsWith('.log'))) return;
   throw new UnusableLogFolder(
-    `${logFolder}/${META_PROPERTIES_FILE} is missing, though the folder holds a metadata log; put the file back, or use an empty folder`,
+    `${logFolder}/${META_PROPERTIES_FILE} is missing, although the directory contains a metadata log; restore the file, or use an empty directory`,
   );
 }
 
 /**
- * What a node's own log folder says of it. Throws UnusableLogFolder: with the command to run when the folder was never
- * formatted, naming both sides when it is another node's.
+ * Reads and validates `meta.properties` of this node's log directory. Throws UnusableLogFolder, with the format command
+ * if the directory is unformatted, or with both node ids if it belongs to another node.
  */
 export function ownMetaProperties(
   disk: Disk,
@@ -141,7 +146,7 @@ export function ownMetaProperties(
   if (found === undefined) {
     refuseOrphanedLog(disk, logFolder);
     const command = `milena storage format --cluster-id <id> --config ${own.configFile ?? '<file>'}`;
-    throw new UnusableLogFolder(`log folder ${logFolder} is not formatted; run ${command}`);
+    throw new UnusableLogFolder(`log directory ${logFolder} is not formatted; run ${command}`);
   }
   checkMetaProperties(logFolder, found, own);
   return found;

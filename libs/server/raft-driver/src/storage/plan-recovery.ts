@@ -9,48 +9,53 @@ import { readQuorumState } from './quorum-state-file';
 import { storedRecords, UnreadableMetadataLog } from './stored-records';
 
 /**
- * How far the recovered quorum's epoch is ahead of the last one this node knows: the lost voters may have elected leaders
- * of their own in epochs it never heard of, and no epoch may be led twice.
+ * How far the recovered quorum's epoch is ahead of the last one this node knows. The lost voters may have elected
+ * leaders in epochs that this node never saw, and no epoch may have two leaders.
  */
 const EPOCH_STEP = 1_000;
 
-/** Whose log is to become the truth, and where it is served. */
+/** The surviving controller whose log the quorum is recovered from, and its listener. */
 export interface RecoverySubject {
   readonly nodeId: number;
-  /** Log folder with `__cluster_metadata-0`. */
+  /** The log directory that contains `__cluster_metadata-0`. */
   readonly logFolder: string;
   readonly listenerName: string;
   readonly endpoint: Endpoint;
   readonly configFile: string | undefined;
 }
 
-/** What a recovery would do: this node becomes the only voter, with the log it has. */
+/** The plan of a quorum recovery, in which this node becomes the only voter with its current log. */
 export interface RecoveryPlan {
   readonly clusterId: string;
   readonly nodeId: number;
   readonly directoryId: Uuid;
-  /** The metadata log's folder. */
+  /** The metadata log's directory. */
   readonly folder: string;
-  /** Where the log ends: compare it among the survivors, the greatest epoch and then the greatest offset knows most. */
+  /**
+   * Epoch of the last record. The survivor with the highest epoch, then the highest log end offset, has the most
+   * complete log.
+   */
   readonly lastEpoch: number;
   readonly logEndOffset: Offset;
   readonly lastTimestamp: TimestampMs | undefined;
-  /** What stands behind that end and cannot be read, as a power cut leaves it; it is cut off. */
+  /**
+   * Describes unreadable data after the log end offset, such as a tail torn by a power failure. Recovery truncates it.
+   */
   readonly damage: string | undefined;
   readonly quorumState: QuorumState;
-  /** The epoch the new voter set is written in. */
+  /** The epoch in which the new voter set is written. */
   readonly newEpoch: number;
   readonly votersBefore: readonly VoterEntry[];
-  /** Those who will not vote any more. */
+  /** The voters that the recovery removes. */
   readonly dropped: readonly VoterEntry[];
-  /** The only voter afterwards. */
+  /** The only voter after the recovery. */
   readonly voter: VoterEntry;
 }
 
 /**
- * Reads what a recovery would do, and changes nothing. Throws UnusableLogFolder, UnreadableMetadataLog when there is no log,
- * UnusableQuorumState, UnusableBootstrapCheckpoint. Whether a damaged log has lost anything that was committed is for
- * recoverQuorum to say.
+ * Plans a quorum recovery without changing anything. Throws UnusableLogFolder, UnreadableMetadataLog if there is no
+ * log, UnusableQuorumState or UnusableBootstrapCheckpoint. Only `recoverQuorum` checks whether a corrupt log has lost
+ * committed records.
  */
 export function planRecovery(disk: Disk, subject: RecoverySubject): RecoveryPlan {
   const { nodeId, logFolder, listenerName, endpoint } = subject;

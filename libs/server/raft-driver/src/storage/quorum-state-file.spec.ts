@@ -13,14 +13,14 @@ const FOLDER = '/logs/__cluster_metadata-0';
 const DIRECTORY_ID = 'q0dWYbT3T0SVNzu4XMNe4w';
 const state = { leaderId: 2, leaderEpoch: 7, votedId: 3, votedDirectoryId: DIRECTORY_ID };
 
-/** As a Kafka 3.x node with static voters leaves it. */
+/** The file as written by a Kafka 3.x node with static voters. */
 const KAFKA_VERSION_0 =
   '{"clusterId":"","leaderId":2,"leaderEpoch":4,"votedId":-1,"appliedOffset":0,' +
   '"currentVoters":[{"voterId":1},{"voterId":2},{"voterId":3}],"data_version":0}';
 const KAFKA_VERSION_1 =
   '{"leaderId":2,"leaderEpoch":7,"votedId":3,"votedDirectoryId":"q0dWYbT3T0SVNzu4XMNe4w","data_version":1}';
 
-/** What is written is Kafka's line with a checksum as its last field. */
+/** Strips the checksum, the last field, which leaves the line that Kafka writes. */
 const withoutChecksum = (line: string): string => line.replace(/,"crc32c":"[0-9a-f]{8}"}$/, '}');
 
 it('writes the line that Kafka writes, in both versions, and a checksum', () => {
@@ -50,16 +50,16 @@ it.each([
   ['a negative epoch', KAFKA_VERSION_1.replace('"leaderEpoch":7', '"leaderEpoch":-1'), /leaderEpoch/],
   ['a vote that is text', KAFKA_VERSION_1.replace('"votedId":3', '"votedId":"3"'), /votedId/],
   ['a directory that is no uuid', KAFKA_VERSION_1.replace(DIRECTORY_ID, 'x'), /votedDirectoryId/],
-])('KAFKA-15412: refuses %s, because a forgotten vote could elect two leaders', (_what, text, message) => {
+])('KAFKA-15412: rejects %s, because a forgotten vote could elect two leaders', (_what, text, message) => {
   expect(() => decodeQuorumState(text)).toThrow(UnusableQuorumState);
   expect(() => decodeQuorumState(text)).toThrow(message);
 });
 
-it('knows no state before the first election', () => {
+it('returns undefined before the first election', () => {
   expect(readQuorumState(createMemoryDisk(), FOLDER)).toBeUndefined();
 });
 
-it('KAFKA-14273: keeps the new state over a power cut once the write has resolved', async () => {
+it('KAFKA-14273: keeps the new state across a power failure once the write has resolved', async () => {
   const disk = createMemoryDisk();
   disk.makeDirectory(FOLDER);
   await disk.fsyncDirectory('/');

@@ -5,25 +5,29 @@ import type { Disk } from '@milena/platform';
 import type { QuorumState } from '@milena/raft';
 import { readWholeFile } from './read-whole-file';
 
-/** Name of the file beside the metadata log's segments. */
+/** Name of the quorum state file, next to the metadata log's segments. */
 export const QUORUM_STATE_FILE = 'quorum-state';
 
 const MAX_BYTES = 64 * 1024;
-/** Name of the field that Kafka does not have. */
+/** Name of the checksum field, which Kafka does not have. */
 const CHECKSUM = 'crc32c';
 
-/** A quorum-state file that cannot be used. The node must not start: forgetting a vote could elect two leaders. */
+/** Thrown when the quorum-state file is unusable. The node must not start: a forgotten vote could elect two leaders. */
 export class UnusableQuorumState extends Error {
   override readonly name = 'UnusableQuorumState';
 }
 
-/** How the state is written. Version 0 (kraft.version 0, static voters) has no directory ids but lists the voters. */
+/**
+ * The format of the quorum-state file. Version 0 (kraft.version 0, static voters) lists the voters and has no directory
+ * ids.
+ */
 export type QuorumStateFormat =
   { readonly dataVersion: 0; readonly voterIds: readonly number[] } | { readonly dataVersion: 1 };
 
 /**
- * The one line of JSON that Kafka writes (FileBasedStateStore, schema QuorumStateData 0-1; fields in Kafka's order), with one
- * field more at its end: a CRC-32C of the rest, because a vote of which one digit changed is a forgotten vote.
+ * Encodes the quorum state as Kafka's single line of JSON (FileBasedStateStore, schema QuorumStateData 0-1, fields in
+ * Kafka's order). One extra last field holds a CRC-32C of the rest, because a vote with a corrupt digit is a forgotten
+ * vote.
  */
 export function encodeQuorumState(state: QuorumState, format: QuorumStateFormat): string {
   const fields = stateFields(state, format);
@@ -51,8 +55,8 @@ function checksumOf(fields: Readonly<Record<string, unknown>>): string {
 }
 
 /**
- * Parses the file's text, Kafka's own too, which has no checksum; UnusableQuorumState when it is damaged or of a version we
- * do not know (KAFKA-15412).
+ * Parses a quorum-state file, including Kafka's, which has no checksum. Throws UnusableQuorumState if it is corrupt or
+ * has an unknown version (KAFKA-15412).
  */
 export function decodeQuorumState(text: string): QuorumState {
   let parsed: unknown;
@@ -68,7 +72,9 @@ export function decodeQuorumState(text: string): QuorumState {
   }
   const version = fields['data_version'];
   if (version !== 0 && version !== 1) {
-    throw new UnusableQuorumState(`quorum-state has data_version ${JSON.stringify(version)}, known are 0 and 1`);
+    throw new UnusableQuorumState(
+      `quorum-state has data_version ${JSON.stringify(version)}, but only 0 and 1 are supported`,
+    );
   }
   return {
     leaderId: integer(fields, 'leaderId', NO_NODE),
@@ -95,8 +101,8 @@ function uuid(fields: Readonly<Record<string, unknown>>, name: string): Uuid {
 }
 
 /**
- * Reads the file in the metadata log's folder; undefined when this node never took part in an election. UnusableQuorumState
- * names the file.
+ * Reads quorum-state in the metadata log's directory; undefined if this node never took part in an election. Throws
+ * UnusableQuorumState with the file's path.
  */
 export function readQuorumState(disk: Disk, folder: string): QuorumState | undefined {
   const path = `${folder}/${QUORUM_STATE_FILE}`;
@@ -109,7 +115,7 @@ export function readQuorumState(disk: Disk, folder: string): QuorumState | undef
   }
 }
 
-/** Replaces the file; resolves when it is durable. An election waits for nothing else, so neither does this process. */
+/** Replaces quorum-state; resolves when it is durable. The sync is urgent, because an election waits for it. */
 export function writeQuorumState(
   disk: Disk,
   folder: string,

@@ -48,7 +48,7 @@ async function lostMajority(): Promise<DriverCluster> {
 const recover = (cluster: DriverCluster, nodeId: number) =>
   cluster.time.resolve(recoverQuorum(platformOf(cluster, nodeId), subjectOf(nodeId)));
 
-it('plans without a change: where the log ends, who is dropped, in which epoch it goes on', async () => {
+it('plans without changing anything: the log end offset, the removed voters and the new epoch', async () => {
   const cluster = await lostMajority();
   const files = cluster.disk(1).list(FOLDER);
   const plan = planRecovery(cluster.disk(1), subjectOf(1));
@@ -59,7 +59,7 @@ it('plans without a change: where the log ends, who is dropped, in which epoch i
   expect(cluster.disk(1).list(FOLDER)).toEqual(files);
 });
 
-it('lets the survivor lead alone, with everything it had', async () => {
+it('makes the survivor the only voter and leader, with all its records', async () => {
   const cluster = await lostMajority();
   const { plan } = await recover(cluster, 1);
   await cluster.run(1, 'voter');
@@ -69,7 +69,7 @@ it('lets the survivor lead alone, with everything it had', async () => {
   expect(cluster.node(1).listener.values).toEqual(['before', 'after']);
 });
 
-it('writes down what it did: a copy of quorum-state, an audit record, and its trace in the log', async () => {
+it('saves a copy of quorum-state and an audit record, and writes the trace id to the log', async () => {
   const cluster = await lostMajority();
   const before = readQuorumState(cluster.disk(1), FOLDER);
   const { auditFolder, recoveryOffset, traceId } = await recover(cluster, 1);
@@ -92,7 +92,7 @@ it('writes down what it did: a copy of quorum-state, an audit record, and its tr
   expect(written[0]?.traceparent).toContain(traceId);
 });
 
-it('takes former voters in as observers, whatever they had that the survivor had not', async () => {
+it('accepts former voters as observers, even if they have records that the survivor lacks', async () => {
   const cluster = await lostMajority();
   await cluster.run(2, 'voter');
   await cluster.run(3, 'voter');
@@ -118,7 +118,7 @@ it('takes former voters in as observers, whatever they had that the survivor had
   expect(cluster.active()!.epoch).toBeGreaterThanOrEqual(recovered.epoch);
 });
 
-it('survives a power cut once it has resolved, and can be done again after a crash in between', async () => {
+it('survives a power failure once it has resolved, and can be repeated after a crash', async () => {
   const cluster = await lostMajority();
   await recover(cluster, 1);
   cluster.disk(1).crash('lose-unsynced');
@@ -128,7 +128,7 @@ it('survives a power cut once it has resolved, and can be done again after a cra
   await cluster.commit('after');
 });
 
-it('goes on without the tail that a power cut has torn, and says what it cuts off', async () => {
+it('truncates and reports a tail that was torn by a power failure', async () => {
   const cluster = await lostMajority();
   const path = `${FOLDER}/00000000000000000000.log`;
   const file = cluster.disk(1).open(path);
@@ -144,7 +144,7 @@ it('goes on without the tail that a power cut has torn, and says what it cuts of
   expect(cluster.node(1).listener.values).toEqual(['before', 'after']);
 });
 
-it('refuses a log that lacks committed records, and writes nothing down', async () => {
+it('rejects a log that lacks committed records, and writes nothing', async () => {
   const cluster = await lostMajority();
   const disk = cluster.disk(1);
   const log = disk.open(`${FOLDER}/00000000000000000000.log`);
@@ -158,7 +158,7 @@ it('refuses a log that lacks committed records, and writes nothing down', async 
   expect(disk.list(FOLDER).filter((name) => name.startsWith('recovery'))).toEqual([]);
 });
 
-it('refuses a folder that a process uses', async () => {
+it('rejects a log directory that is in use', async () => {
   const cluster = await DriverCluster.start({ voters: [1] });
   await expect(recover(cluster, 1)).rejects.toThrow(UnusableLogFolder);
 });

@@ -12,25 +12,26 @@ import { traceHeader } from '../log/trace-header';
 
 const STATE_BYTES_MAX = 64 * 1024;
 
-/** What was done, and where it is written down. */
+/** The result of a quorum recovery. */
 export interface RecoveredQuorum {
   readonly plan: RecoveryPlan;
-  /** Folder with the copy of what was changed, and the audit record. */
+  /** The directory with the audit record and a copy of the previous quorum-state. */
   readonly auditFolder: string;
-  /** Offset of the batch that says who votes; everything from there on is what the recovery added. */
+  /** Offset of the batch with the new voter set. The recovery added everything from this offset on. */
   readonly recoveryOffset: number;
-  /** Trace under which that batch stands in the log. */
+  /** The trace id in that batch's header, which links it to the audit record. */
   readonly traceId: string;
 }
 
 /**
- * The way out of a lost majority: makes the node of this folder the only voter of its quorum, with the log it has. What
- * only the lost voters had is lost. In this order: the log is opened, or refused; a copy of quorum-state and the audit record
- * beside it; the new epoch in quorum-state, so that no vote of an older one can still be given; then the log's new truth, one
- * control batch of the new epoch with leader change, kraft.version and voters. A crash in between leaves a folder that can be
- * recovered again.
- * Throws what planRecovery throws, UnusableLogFolder while a process uses the folder, UnusableMetadataLog or UnusableSnapshot
- * when committed records are missing from this disk, and DiskError.
+ * Recovers from the loss of a majority by making this node the only voter, with its current log. Records that only the
+ * lost voters had are lost. The steps, in order:
+ * 1. Open and validate the log.
+ * 2. Save a copy of quorum-state and the audit record.
+ * 3. Write the new epoch to quorum-state, so that no vote can be granted in an older epoch.
+ * 4. Append one control batch in the new epoch, with the leader change, kraft.version and voters.
+ * After a crash between steps, the recovery can be run again. Throws the errors of `planRecovery`, UnusableLogFolder if
+ * a process uses the directory, UnusableMetadataLog or UnusableSnapshot if committed records are missing, or DiskError.
  */
 export async function recoverQuorum(platform: Platform, subject: RecoverySubject): Promise<RecoveredQuorum> {
   const lock = lockFolder(platform, subject.logFolder);
@@ -53,7 +54,7 @@ function lockFolder({ disk }: Platform, logFolder: string): DiskLock {
   const lock = disk.lock(`${logFolder}/.lock`);
   if (lock !== undefined) return lock;
   const holder = disk.lockHolder(`${logFolder}/.lock`) ?? 'another process';
-  throw new UnusableLogFolder(`log folder ${logFolder} is in use by ${holder}: stop the controller first`);
+  throw new UnusableLogFolder(`log directory ${logFolder} is in use by ${holder}: stop the controller first`);
 }
 
 async function writeAudit({ disk, clock }: Platform, plan: RecoveryPlan, traceId: string): Promise<string> {
@@ -67,7 +68,7 @@ async function writeAudit({ disk, clock }: Platform, plan: RecoveryPlan, traceId
   return folder;
 }
 
-/** Opens the log as a start does, before anything is written: what cannot be recovered is refused as it is. */
+/** Opens the log as at startup and calls `run`. An unrecoverable log is rejected before anything is written. */
 async function onLog<T>(platform: Platform, folder: string, run: (log: PartitionLog) => Promise<T>): Promise<T> {
   const { disk, timers } = platform;
   const mark = await CommittedMark.open({ disk, timers, folder, onFatal: () => undefined });
@@ -90,12 +91,12 @@ async function appendTruth(
 ): Promise<number> {
   const baseOffset = log.logEndOffset;
   const [first, ...others] = truth(voter).map(encodeControlRecord);
-  // The control record that says who leads names the audit record by its trace.
+  // The trace id on the LeaderChange record links it to the audit record.
   const headers = [traceHeader(`00-${traceId}-${traceId.slice(16)}-01`)];
   const records = first === undefined ? [] : [{ ...first, headers }, ...others];
   const batch = encodeBatch({ baseOffset, partitionLeaderEpoch: newEpoch, timestamp, isControl: true, records });
   const appended = log.appendAsFollower(batch);
-  if (!appended.ok) throw new Error(`the metadata log cannot be appended to: ${appended.error.message}`);
+  if (!appended.ok) throw new Error(`failed to append to the metadata log: ${appended.error.message}`);
   await log.flush();
   return baseOffset;
 }
@@ -109,7 +110,7 @@ function truth(voter: VoterEntry): readonly ControlRecord[] {
   ];
 }
 
-/** A trace id: 32 hexadecimal digits. */
+/** Generates a trace id of 32 hexadecimal digits. */
 function randomTraceId({ random }: Platform): string {
   return Buffer.from(random.bytes(16)).toString('hex');
 }

@@ -39,7 +39,7 @@ it('reads segments in their order, control records too, from an offset on', () =
   expect(said(storedRecords(disk, `${FOLDER}/${segment(3)}`))).toEqual(['3 c']);
 });
 
-it('begins a cleaned log with the oldest snapshot it continues, and tells nothing twice', () => {
+it('starts a cleaned log with the oldest snapshot it continues, and returns no record twice', () => {
   const files = { [segment(3)]: Buffer.concat([data(3, 'c', 'd'), data(5, 'e')]), [snapshot(5)]: data(0, 'abcd') };
   const disk = folderWith({ ...files, [snapshot(6)]: data(0, 'abcde'), [snapshot(2)]: data(0, 'old') });
   const records = [...storedRecords(disk, '/data')];
@@ -52,7 +52,7 @@ it('ignores snapshots while the log has everything', () => {
   expect(said(storedRecords(disk, '/data'))).toEqual(['0 a']);
 });
 
-it('ends before a batch that is being written, and goes on from where it ended', () => {
+it('stops before a partly written batch, and resumes from there', () => {
   const both = Buffer.concat([data(0, 'a'), data(1, 'b')]);
   const disk = folderWith({ [segment(0)]: both.subarray(0, both.length - 1) });
   const [file] = storedFiles(disk, '/data');
@@ -63,7 +63,7 @@ it('ends before a batch that is being written, and goes on from where it ended',
   expect(said(rest.flatMap(({ records }) => records))).toEqual(['1 b']);
 });
 
-it('says where it looked in vain, and which batch is damaged', () => {
+it('reports the path of a missing log, and which batch is corrupt', () => {
   const damaged = data(0, 'a');
   damaged.writeUInt8(damaged.readUInt8(damaged.length - 1) ^ 1, damaged.length - 1);
   const disk = folderWith({ [segment(0)]: damaged });

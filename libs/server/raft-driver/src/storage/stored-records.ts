@@ -20,12 +20,12 @@ import {
 } from '@milena/record-batch';
 import { traceOf } from '../log/trace-header';
 
-/** No batch of a metadata log is larger. */
+/** Upper bound on the size of a valid metadata batch. */
 const BATCH_BYTES_MAX = 64 * 1024 * 1024;
 const SEGMENT = /^(\d{20})\.log$/;
 const SNAPSHOT = /^(\d{20})-(\d{10})\.checkpoint$/;
 
-/** A metadata log on disk that cannot be read: it is not there, or a batch of it is damaged. */
+/** Thrown when a tool cannot read a metadata log on disk: the log is missing, or a batch is corrupt. */
 export class UnreadableMetadataLog extends Error {
   override readonly name = 'UnreadableMetadataLog';
 
@@ -38,15 +38,15 @@ export class UnreadableMetadataLog extends Error {
   }
 }
 
-/** One record of a metadata log on disk, and where it stands. */
+/** One record of a metadata log on disk, with its location. */
 export interface StoredRecord {
-  /** Inside a snapshot it counts from the start of the file. */
+  /** The record's offset. In a snapshot, offsets count from the start of the file. */
   readonly offset: Offset;
-  /** First offset of its batch: the records of one batch were written together. */
+  /** Base offset of the record's batch. The records of one batch were written atomically. */
   readonly batchOffset: Offset;
   readonly epoch: number;
   readonly timestamp: TimestampMs;
-  /** A record of the quorum itself, or the value of a metadata record. */
+  /** A Raft control record, or the value of a metadata record. */
   readonly content: ControlRecord | UnknownControlRecord | Buffer;
   /** The span that caused the record's batch. */
   readonly traceparent?: string;
@@ -54,7 +54,7 @@ export interface StoredRecord {
   readonly snapshot?: OffsetAndEpoch;
 }
 
-/** A file of a metadata log: a segment, or a snapshot when it has an id. */
+/** A file of a metadata log: a snapshot if `snapshot` is set, otherwise a segment. */
 export interface StoredFile {
   readonly path: string;
   /** First offset of a segment, end offset of a snapshot. */
@@ -63,8 +63,8 @@ export interface StoredFile {
 }
 
 /**
- * The files that tell the history of a metadata log, in their order: its segments, and before them the oldest snapshot that
- * they continue when the log was cleaned. `path` is a log folder, its `__cluster_metadata-0`, or one file of that.
+ * Lists the files of a metadata log in replay order: the segments, preceded by the oldest snapshot that they continue
+ * if the log does not start at offset 0. `path` is a log directory, its `__cluster_metadata-0`, or one file in that.
  */
 export function storedFiles(disk: Disk, path: string): readonly StoredFile[] {
   const single = storedFile(path);
@@ -74,7 +74,7 @@ export function storedFiles(disk: Disk, path: string): readonly StoredFile[] {
   const files = disk.list(folder).flatMap((each) => storedFile(`${folder}/${each}`) ?? []);
   const segments = files.filter(({ snapshot }) => snapshot === undefined);
   const [first] = segments;
-  if (first === undefined) throw new UnreadableMetadataLog('missing', `${folder}: no metadata log there`);
+  if (first === undefined) throw new UnreadableMetadataLog('missing', `${folder}: no metadata log found`);
   if (first.offset === 0) return segments;
   const base = files.find(({ snapshot, offset: end }) => snapshot !== undefined && end >= first.offset);
   return base === undefined ? segments : [base, ...segments];
@@ -91,9 +91,9 @@ function storedFile(path: string): StoredFile | undefined {
 }
 
 /**
- * Every record of a metadata log from offset `from` on, read without touching it, one batch in memory at a time. What the
- * snapshot before a cleaned log holds comes first; what the log still says of the time before that is passed over. Ends
- * before a batch that is being written. Throws UnreadableMetadataLog.
+ * Reads every record of a metadata log from offset `from` on, read-only and one batch at a time. If the log starts at a
+ * snapshot, the snapshot's records come first and log records that it covers are skipped. Stops before a partly written
+ * batch. Throws UnreadableMetadataLog.
  */
 export function* storedRecords(disk: Disk, path: string, from = 0): Generator<StoredRecord> {
   let start = from;
@@ -106,15 +106,15 @@ export function* storedRecords(disk: Disk, path: string, from = 0): Generator<St
   }
 }
 
-/** A batch of one file, and the position behind it. */
+/** The records of one batch, and the file position after it. */
 export interface StoredBatch {
   readonly records: readonly StoredRecord[];
   readonly position: number;
 }
 
 /**
- * The batches of one file that hold offsets from `from` on, beginning at a position where a batch begins. Ends before a
- * batch that is cut off, as the last one of a live log may be. Throws UnreadableMetadataLog.
+ * Reads the batches of one file that contain offsets from `from` on. `start` is the file position of a batch. Stops
+ * before an incomplete batch, such as the last one of a live log. Throws UnreadableMetadataLog.
  */
 export function* storedBatches(disk: Disk, file: StoredFile, from = 0, start = 0): Generator<StoredBatch> {
   const opened = disk.open(file.path, { readOnly: true });
@@ -124,7 +124,8 @@ export function* storedBatches(disk: Disk, file: StoredFile, from = 0, start = 0
     for (let position = start; position + BATCH_HEADER_BYTES <= size;) {
       if (opened.pread(head, position) < BATCH_HEADER_BYTES) return;
       const header = readBatchHeader(head, 0);
-      if (header.sizeInBytes > BATCH_BYTES_MAX) throw new MalformedInput(`a batch of ${header.sizeInBytes} bytes`);
+      if (header.sizeInBytes > BATCH_BYTES_MAX)
+        throw new MalformedInput(`a batch has the invalid size of ${header.sizeInBytes} bytes`);
       if (position + header.sizeInBytes > size) return;
       position += header.sizeInBytes;
       if (header.lastOffset < from) continue;

@@ -4,15 +4,15 @@ import { metadataFolder } from '../storage/format-storage';
 import { DriverCluster } from './driver-cluster';
 
 const LOG_FOLDER = '/data';
-/** Where a voter's metadata log lies. */
+/** The directory of a voter's metadata log. */
 export const FOLDER = metadataFolder(LOG_FOLDER);
-/** What is committed in the quorum of `DamagedVoter.stop`. */
+/** The values that `DamagedVoter.stop` commits. */
 const COMMITTED = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h', 'i', 'j', 'k'];
 
-/** How a start on a damaged disk ended: with an error and nothing changed, or with every record there and a part in the quorum. */
+/** The outcome of a startup on a corrupt disk: an error with no file changed, or a healthy node with every record. */
 export type StartOutcome = { readonly type: 'refused'; readonly error: Error } | { readonly type: 'whole' };
 
-/** A stopped voter of a quorum at work, to be started on damaged copies of its disk. */
+/** A stopped voter of a running quorum, which tests restart on corrupted copies of its disk. */
 export class DamagedVoter {
   private constructor(
     readonly cluster: DriverCluster,
@@ -20,8 +20,8 @@ export class DamagedVoter {
   ) {}
 
   /**
-   * Stops one of some voters, a follower if there is one, whose log begins at a snapshot and has closed segments, all of it
-   * known to be committed on every disk.
+   * Starts a quorum and kills one voter, a follower if there is one. Its log starts at a snapshot and has closed
+   * segments, and every disk marks all records as committed.
    */
   static async stop(voters: readonly number[]): Promise<DamagedVoter> {
     const cluster = await DriverCluster.start({ voters, segmentBytes: 256, retention: { bytes: 1, ms: undefined } });
@@ -39,7 +39,7 @@ export class DamagedVoter {
     return new DamagedVoter(cluster, nodeId);
   }
 
-  /** Paths of its files, the lock aside. */
+  /** Returns the paths of the voter's files, except the lock file. */
   files(): readonly string[] {
     const disk = this.cluster.disk(this.nodeId);
     return [`${LOG_FOLDER}/meta.properties`, ...disk.list(FOLDER).map((name) => `${FOLDER}/${name}`)].filter((path) =>
@@ -55,7 +55,9 @@ export class DamagedVoter {
     return bytes;
   }
 
-  /** Starts on a copy of the disk that `damage` has changed, and ends the process again; then the disk is as it was. */
+  /**
+   * Starts the voter on a copy of its disk that `damage` has modified, then kills it and restores the original disk.
+   */
   async start(damage: (disk: MemoryDisk) => void): Promise<StartOutcome> {
     const { cluster, nodeId } = this;
     const before = cluster.disk(nodeId);
@@ -88,7 +90,7 @@ export class DamagedVoter {
     return { type: 'whole' };
   }
 
-  /** What a node that refuses to start must leave as it is: all but what is made anew at every start. */
+  /** Checksums of the files that a failed startup must not change: all except those rebuilt at every startup. */
   #precious(): ReadonlyMap<string, number> {
     const files = this.files().filter((path) => !/index$|\.snapshot$/.test(path));
     return new Map(files.map((path) => [path, crc32c(this.content(path))]));

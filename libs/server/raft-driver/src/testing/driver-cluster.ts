@@ -33,21 +33,23 @@ import { createRaftDriver, type RaftDriver } from '../raft-driver';
 import type { StaticVoter, VoterAccess } from '../raft-driver-options';
 
 const LOG_FOLDER = '/data';
-/** Cluster id of every cluster made here. */
+/** The cluster id of every DriverCluster. */
 export const CLUSTER_ID = 'test-cluster';
 
 const LEADING = /^(leader|resigned)/;
 
-/** What one listener was told, in order. */
+/** A listener that records its callbacks in order. */
 export class RecordingListener implements MetadataLogListener {
   readonly batches: CommittedBatch[] = [];
   readonly leaders: LeaderInfo[] = [];
   readonly events: string[] = [];
-  /** `open`, and when it is settled the last event that tells whether this node leads, `follows` before any. */
+  /**
+   * `open` when an election starts. When it ends: the last `leader` or `resigned` event, or `follows` if there is none.
+   */
   readonly elections: string[] = [];
   readonly lost: { readonly replicaId: number; readonly failure: ChannelFailure }[] = [];
 
-  /** What a snapshot holds stands for every batch before its end. */
+  /** Replaces all recorded batches with the snapshot's content. */
   onSnapshot({ id, batches }: MetadataSnapshot): void {
     this.batches.length = 0;
     const [baseOffset, lastOffset] = [offset(0), addOffset(id.offset, -1)];
@@ -88,7 +90,7 @@ export class RecordingListener implements MetadataLogListener {
   }
 }
 
-/** One process of a node: it ends with a stop or a kill, the node's disk stays. */
+/** One process of a node. It ends with a stop or a kill; the node's disk outlives it. */
 export interface DriverProcess {
   readonly driver: RaftDriver;
   readonly listener: RecordingListener;
@@ -97,28 +99,28 @@ export interface DriverProcess {
   readonly fatal: unknown[];
 }
 
-/** Settings of a cluster. */
+/** Options of a DriverCluster. */
 export interface DriverClusterOptions {
   readonly voters: readonly number[];
-  /** Whether the voters are those of the configuration, and formatted without a voter set (kraft.version 0). */
+  /** Whether the voters are static: configured, and formatted without a voter set (kraft.version 0). */
   readonly areStatic?: boolean;
   readonly persistsCommittedOffset?: boolean;
   readonly voterAccess?: VoterAccess;
   readonly seed?: number;
   readonly logger?: Logger;
-  /** Size at which a segment of the log is rolled; 1 MiB. */
+  /** Size at which a log segment is rolled. Default: 1 MiB. */
   readonly segmentBytes?: number;
-  /** Retention of an ordinary log, which the metadata log must not heed. */
+  /** Retention settings of an ordinary log, which the metadata log must ignore. */
   readonly logRetention?: Pick<LogConfig, 'retentionMs' | 'retentionBytes'>;
-  /** What is kept of log and snapshots; Kafka's defaults. */
+  /** Retention of the log and snapshots. Default: Kafka's. */
   readonly retention?: Partial<MetadataRetention>;
-  /** Room kept for the log on each disk; none. */
+  /** Disk space reserved for the log on each disk. Default: none. */
   readonly reserveBytes?: number;
-  /** Sees every message as it is delivered. */
+  /** Called for every message that the network delivers. */
   readonly observe?: () => void;
 }
 
-/** Drivers in one process under virtual time, with disks and a network in memory. */
+/** A cluster of Raft drivers in one process, with virtual time and in-memory disks and network. */
 export class DriverCluster {
   readonly time: VirtualTime = createVirtualTime();
   readonly network: MemoryNetwork;
@@ -151,7 +153,7 @@ export class DriverCluster {
     return cluster;
   }
 
-  /** Formats a broker's disk, for another cluster when one is named, and starts it; it knows the bootstrap servers only. */
+  /** Formats a broker's disk, optionally for another cluster, and starts it. It knows only the bootstrap servers. */
   async startObserver(
     nodeId: number,
     bootstrapIds: readonly number[] = this.options.voters,
@@ -161,7 +163,7 @@ export class DriverCluster {
     return this.run(nodeId, 'observer', bootstrapIds);
   }
 
-  /** Starts a node on the disk it has. */
+  /** Starts a node on its existing disk. */
   async run(nodeId: number, role: 'voter' | 'observer', bootstrapIds: readonly number[] = []): Promise<DriverProcess> {
     const network = this.network.join(hostOf(nodeId));
     const time = createProcessTime(this.time);
@@ -200,7 +202,7 @@ export class DriverCluster {
     return running;
   }
 
-  /** kill -9, or with 'lose-unsynced' a power cut. */
+  /** Simulates kill -9, or a power failure with 'lose-unsynced'. */
   kill(nodeId: number, mode: CrashMode = 'keep'): void {
     const { network, time } = this.node(nodeId);
     network.crash();
@@ -209,7 +211,7 @@ export class DriverCluster {
     this.running.delete(nodeId);
   }
 
-  /** Graceful stop of the whole process. */
+  /** Shuts a node down gracefully. */
   async stop(nodeId: number): Promise<void> {
     const { driver, network, time } = this.node(nodeId);
     await this.time.resolve(driver.stop());
@@ -218,7 +220,7 @@ export class DriverCluster {
     this.running.delete(nodeId);
   }
 
-  /** Puts an empty disk, formatted without voters, in place of a node's. */
+  /** Replaces a node's disk with an empty one that is formatted without voters. */
   async replaceDisk(nodeId: number): Promise<void> {
     this.disks.delete(nodeId);
     await this.#format(nodeId, undefined);
@@ -236,7 +238,7 @@ export class DriverCluster {
     return disk;
   }
 
-  /** The node whose controller was told that it leads, with that epoch, if there is exactly one of the latest epoch. */
+  /** Returns the node, and its epoch, whose listener got `onLeader` for the highest epoch and has not resigned. */
   active(): { readonly nodeId: number; readonly epoch: number } | undefined {
     const active = [...this.running].flatMap(([nodeId, { listener }]) => {
       const last = listener.events.findLast((event) => /^(leader|resigned) /.test(event));
@@ -245,7 +247,7 @@ export class DriverCluster {
     return active.sort((left, right) => right.epoch - left.epoch)[0];
   }
 
-  /** Runs until some node is active; throws when none is in time. */
+  /** Runs until a node is active in a later epoch than `than`. Throws on timeout. */
   async activeWithin(
     withinMs: number,
     than: { readonly epoch: number } = { epoch: 0 },
@@ -256,7 +258,7 @@ export class DriverCluster {
     return active;
   }
 
-  /** Appends one batch on the active node and runs until every running node was told of it. */
+  /** Appends one batch on the active node and runs until it is delivered on every running node. */
   async commit(value: string, withinMs = 5000): Promise<void> {
     const { nodeId, epoch } = this.active() ?? (await this.activeWithin(withinMs));
     const appended = this.node(nodeId).driver.append(epoch, [Buffer.from(value)]);
@@ -264,13 +266,13 @@ export class DriverCluster {
     await this.everywhere(value, withinMs);
   }
 
-  /** Runs until every running node was told of `value`. */
+  /** Runs until `value` is delivered on every running node. */
   async everywhere(value: string, withinMs = 5000): Promise<void> {
     const told = (): boolean => [...this.running.values()].every(({ listener }) => listener.values.includes(value));
     if (!(await this.time.runUntil(told, withinMs))) throw new Error(`${value} is not everywhere in ${withinMs} ms`);
   }
 
-  /** Has a node write a snapshot of what its listener was told; gives the outcome and the snapshot's id. */
+  /** Makes a node write a snapshot of what its listener has received. Returns the snapshot's id and the outcome. */
   async snapshot(nodeId: number): Promise<{ readonly id: OffsetAndEpoch; readonly outcome: Result<void> }> {
     const { driver, listener } = this.node(nodeId);
     const last = listener.batches.at(-1);
@@ -280,7 +282,7 @@ export class DriverCluster {
     return { id, outcome: await this.time.resolve(driver.createSnapshot(id, records)) };
   }
 
-  /** Names of the node's snapshots, finished or not, the bootstrap checkpoint left out. */
+  /** Returns the names of the node's snapshot files, including partial ones, without the bootstrap checkpoint. */
   snapshotFiles(nodeId: number): readonly string[] {
     const names = this.disk(nodeId).list(metadataFolder(LOG_FOLDER));
     return names.filter((name) => name.includes('.checkpoint') && !name.startsWith(`${'0'.repeat(20)}-`));
@@ -322,7 +324,7 @@ function hostOf(nodeId: number): string {
   return `node-${nodeId}`;
 }
 
-/** Where a node's driver serves the quorum. */
+/** Returns the endpoint at which a node serves the Raft RPCs. */
 export function endpointOf(nodeId: number): Endpoint {
   return { host: hostOf(nodeId), port: 9093 };
 }
