@@ -8,10 +8,10 @@ import { buildSync } from 'esbuild';
  */
 const BURST = `
   import { silentLogger } from '@milena/platform';
-  import { tendHeap } from './tend-heap';
+  import { startHeapTuning } from './start-heap-tuning';
   const MIB = 2 ** 20;
   const heapMib = () => process.memoryUsage().heapTotal / MIB;
-  tendHeap(silentLogger, 50);
+  startHeapTuning(silentLogger, 50);
   const rest = heapMib();
   let kept = [];
   while (heapMib() < rest + 60) for (let index = 0; index < 100_000; index += 1) kept[index] = { index };
@@ -29,9 +29,9 @@ const BURST = `
 const BUSY = `
   import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
   import { silentLogger } from '@milena/platform';
-  import { tendHeap } from './tend-heap';
+  import { startHeapTuning } from './start-heap-tuning';
   setFlagsFromString('--semi-space-growth-factor=1');
-  tendHeap(silentLogger, 50);
+  startHeapTuning(silentLogger, 50);
   const [sizes, kept] = [new Set(), []];
   const work = (left) => {
     for (let index = 0; index < 100_000; index += 1) kept[index] = { index };
