@@ -15,7 +15,7 @@ export const SIMULATED_RULES = [
   'libs/core/groups/src/offsets/{commit-offsets,fetch-offsets,validate-offset-commit}.ts',
   'libs/core/group-metadata/src/image/pending-offsets.ts',
   'libs/core/groups/src/classic-groups/{heartbeat,member-checks,rebalance,sync-group}.ts',
-  'libs/core/groups/src/consumer-groups/{follow-group,offset-checks,reconcile}.ts',
+  'libs/core/groups/src/consumer-groups/{handle-heartbeat,offset-checks,reconcile}.ts',
   'libs/core/replication/src/{open-transactions,producer-state}.ts',
   'libs/engine/log-store/src/segments/transaction-index.ts',
   'libs/server/replica-manager/src/{fetch/read-for-client,partition/transaction-guard,produce/admit-transaction}.ts',

@@ -52,7 +52,7 @@ function printShrunk({ scenario, run, story, log, file, commit }) {
  * bundle. Writes the scenario to dist/sim-shrunk under `root`, for `--replay`.
  */
 export async function shrinkSeed({ simulation, startWorker, task, seeds, seconds, commit, root }) {
-  const { shrinkScenario, countChoices, storyOf, formatScenario } = simulation;
+  const { shrinkScenario, countChoices, formatActions, formatScenario } = simulation;
   const player = createPlayer(startWorker);
   try {
     const failed = await firstFailure(player, task, seeds);
@@ -71,7 +71,7 @@ export async function shrinkSeed({ simulation, startWorker, task, seeds, seconds
     const name = `${task.profile}-${failed.seed}-${task.plantedBug ?? 'found'}`.replaceAll(/[^a-z0-9]+/gi, '-');
     const file = join(folder, `${name}.json`);
     writeFileSync(file, formatScenario(scenario));
-    printShrunk({ scenario, run, story: storyOf(script), log, file: relative(root, file), commit });
+    printShrunk({ scenario, run, story: formatActions(script), log, file: relative(root, file), commit });
     console.log(
       `  seed ${failed.seed}: ${countChoices(failed.choices)} choices before, ${countChoices(run.choices)} after, ` +
         `${runs} runs in ${took.toFixed(0)} s`,

@@ -48,6 +48,8 @@ function usageLine(text: string): string {
     .trim()
     .replace(/^error: /, '')
     .split('\n');
-  const said = [problem.replace(/\.$/, ''), ...rest.map((line) => line.replace(/^\(Did(.*)\)$/, 'did$1'))].join(', ');
-  return `milena: ${said}${said.endsWith('?') ? '' : ';'} see --help for usage\n`;
+  const message = [problem.replace(/\.$/, ''), ...rest.map((line) => line.replace(/^\(Did(.*)\)$/, 'did$1'))].join(
+    ', ',
+  );
+  return `milena: ${message}${message.endsWith('?') ? '' : ';'} see --help for usage\n`;
 }

@@ -19,13 +19,13 @@ function accepts(host: string, port: number): Promise<boolean> {
 }
 
 describe('every listener of a node with all roles', () => {
-  let folder: string;
+  let dir: string;
   let server: Running | undefined;
   beforeAll(buildBundles);
-  beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'milena-families-'))));
+  beforeEach(() => (dir = mkdtempSync(join(tmpdir(), 'milena-families-'))));
   afterEach(async () => {
     await server?.stop();
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(dir, { recursive: true, force: true });
   });
 
   // The expected addresses are those at which a ServerSocketChannel of Java 17 accepts connections.
@@ -36,7 +36,7 @@ describe('every listener of a node with all roles', () => {
     const ports = await reservePorts(8);
     const [client, peer, controller, grpc, http, zookeeper, health, monitor] = ports.map((port) => `${host}:${port}`);
     const [clientName, peerName, controllerName] = ports.map((port) => `localhost:${port}`);
-    const file = join(folder, 'server.properties');
+    const file = join(dir, 'server.properties');
     const lines = [
       'process.roles=broker,controller,gateway,zookeeper',
       'node.id=1',
@@ -48,12 +48,12 @@ describe('every listener of a node with all roles', () => {
       `zookeeper.listeners=ZOOKEEPER://${zookeeper},GRPC://${health}`,
       `monitor.listeners=HTTP://${monitor}`,
       'allow.unauthenticated.network.access=true',
-      `log.dirs=${folder}/data`,
+      `log.dirs=${dir}/data`,
     ];
     writeFileSync(file, lines.join('\n'));
     await run('milena', 'storage', 'format', '--config', file, '--cluster-id', CLUSTER_ID);
     const argv = [process.execPath, bundle('milena'), 'server', '--config', file];
-    server = Running.start(argv, dualStackHosts(folder, ['localhost']));
+    server = Running.start(argv, dualStackHosts(dir, ['localhost']));
     await server.logged('"broker started"');
 
     const accepting = async (port: number): Promise<readonly string[]> => {

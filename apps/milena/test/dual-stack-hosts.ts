@@ -16,10 +16,10 @@ dns.promises.lookup = async (host, options) =>
 
 /**
  * Returns environment variables under which a Node process resolves `names` to ::1 and then 127.0.0.1, as glibc resolves
- * `localhost` when the hosts file lists both. Writes one file into `folder`.
+ * `localhost` when the hosts file lists both. Writes one file into `dir`.
  */
-export function dualStackHosts(folder: string, names: readonly string[]): Readonly<Record<string, string>> {
-  const file = join(folder, 'dual-stack-hosts.cjs');
+export function dualStackHosts(dir: string, names: readonly string[]): Readonly<Record<string, string>> {
+  const file = join(dir, 'dual-stack-hosts.cjs');
   writeFileSync(file, `const names = ${JSON.stringify(names)};${PRELOAD}`);
   return { NODE_OPTIONS: `--require ${JSON.stringify(file)}` };
 }

@@ -21,7 +21,7 @@ type Keys = Readonly<Record<string, string>>;
 
 /** One controller and brokers with one listener each, with real sockets and disks, all in this process. */
 export class InProcessCluster {
-  readonly #folder = mkdtempSync(join(tmpdir(), 'milena-cluster-'));
+  readonly #dir = mkdtempSync(join(tmpdir(), 'milena-cluster-'));
   readonly #running: { stop(): Promise<void> }[] = [];
   readonly #fatal: unknown[] = [];
   readonly #options = { outputs, onFatal: (error: unknown) => void this.#fatal.push(error) };
@@ -53,14 +53,14 @@ export class InProcessCluster {
   /** Throws if a node reported a fatal error. */
   async stop(): Promise<void> {
     for (const node of this.#running.splice(0)) await node.stop();
-    rmSync(this.#folder, { recursive: true });
+    rmSync(this.#dir, { recursive: true });
     if (this.#fatal.length > 0) throw new AggregateError(this.#fatal, 'a node failed');
   }
 
   async #format(nodeId: number, own: Keys): Promise<NodeConfig> {
     const keys = {
       'node.id': `${nodeId}`,
-      'log.dirs': join(this.#folder, `${nodeId}`),
+      'log.dirs': join(this.#dir, `${nodeId}`),
       'controller.listener.names': 'CONTROLLER',
       'controller.quorum.voters': this.#voters,
       'controlled.shutdown.enable': 'false',
@@ -73,8 +73,8 @@ export class InProcessCluster {
     const { config } = loaded;
     await formatStorage({
       platform: createNodePlatform(outputs),
-      logFolders: config.dataFolders,
-      metadataLogFolder: config.metadataFolder,
+      logDirs: config.dataDirs,
+      metadataLogDir: config.metadataDir,
       clusterId: CLUSTER_ID,
       nodeId,
       voters: { kind: 'none' },

@@ -4,22 +4,22 @@ import { join } from 'node:path';
 import { buildBundles, bundle, Running } from './dev-process';
 
 describe('milena lab', () => {
-  let folder: string;
+  let dir: string;
   beforeAll(buildBundles);
-  beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'milena-lab-spec-'))));
+  beforeEach(() => (dir = mkdtempSync(join(tmpdir(), 'milena-lab-spec-'))));
   afterEach(async () => {
     await running.stop();
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(dir, { recursive: true, force: true });
   });
 
   let running: Running;
   const lab = (...args: readonly string[]) => {
-    const argv = [process.execPath, bundle('milena'), 'lab', '--data', folder, '--partitions', '3', ...args];
+    const argv = [process.execPath, bundle('milena'), 'lab', '--data', dir, '--partitions', '3', ...args];
     running = Running.start(argv);
   };
 
   it('measures both modes, writes the chart, and cleans up', async () => {
-    const plot = join(folder, 'lab.svg');
+    const plot = join(dir, 'lab.svg');
     lab('--experiment', 'topic-created', '-o', 'json', '--plot', plot);
     expect([await running.ended, running.stderr.match(/milena: .*/)]).toEqual([0, null]);
     const [zookeeper, kraft] = JSON.parse(running.stdout) as Record<string, unknown>[];
@@ -29,7 +29,7 @@ describe('milena lab', () => {
     expect(zookeeper?.['znodes']).toBe(2_003);
     expect(kraft).toMatchObject({ ...both, mode: 'kraft', znodes: 0 });
     expect(readFileSync(plot, 'utf8')).toMatch(/^<svg [^]*<circle class="kraft"[^]*<\/svg>\n$/);
-    expect(readdirSync(folder)).toEqual(['lab.svg']);
+    expect(readdirSync(dir)).toEqual(['lab.svg']);
   });
 
   it('kills its processes and removes their directories when it is interrupted', async () => {
@@ -40,6 +40,6 @@ describe('milena lab', () => {
     running.child.kill('SIGINT');
     expect(await running.ended).toBe(1);
     expect(running.stderr).toContain('milena: the lab was interrupted before it finished\n');
-    expect([readdirSync(folder), running.stdout]).toEqual([[], '']);
+    expect([readdirSync(dir), running.stdout]).toEqual([[], '']);
   });
 });

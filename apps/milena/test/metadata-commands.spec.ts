@@ -19,7 +19,7 @@ function tailing(path: string, ...args: readonly string[]): Running {
 }
 
 /** Returns the value of `key` in each complete JSON line of stdout. */
-function told(tail: Running, key: string): readonly unknown[] {
+function reported(tail: Running, key: string): readonly unknown[] {
   const lines = tail.stdout.split('\n').slice(0, -1);
   return lines.map((line) => (JSON.parse(line) as Readonly<Record<string, unknown>>)[key]);
 }
@@ -42,27 +42,27 @@ describe('metadata tail --follow on a log that is being written', () => {
     const halved = batch({ at: 3 }, topic('d'), topic('e'));
     log.append(0, batch({ at: 0 }, topic('a'), topic('b'), topic('c')), halved.subarray(0, 70));
     const tail = tailing(log.path, '-n', '2', '-o', 'json');
-    await until(() => told(tail, 'name').length === 2);
+    await until(() => reported(tail, 'name').length === 2);
     log.append(0, halved.subarray(70));
-    await until(() => told(tail, 'name').includes('e'));
+    await until(() => reported(tail, 'name').includes('e'));
     log.append(0, batch({ at: 5 }, topic('f')));
     log.append(6, batch({ at: 6 }, topic('g')));
-    await until(() => told(tail, 'name').includes('g'));
+    await until(() => reported(tail, 'name').includes('g'));
     await interrupt(tail);
-    expect(told(tail, 'name')).toEqual(['b', 'c', 'd', 'e', 'f', 'g']);
-    expect(told(tail, 'offset')).toEqual([1, 2, 3, 4, 5, 6]);
+    expect(reported(tail, 'name')).toEqual(['b', 'c', 'd', 'e', 'f', 'g']);
+    expect(reported(tail, 'offset')).toEqual([1, 2, 3, 4, 5, 6]);
   });
 
   it('starts at the initial snapshot and continues after the log is replaced by another snapshot', async () => {
     log.addSnapshot(100, snapshot(WRITTEN, topic('old')));
     log.append(100);
     const tail = tailing(log.path, '-o', 'json');
-    await until(() => told(tail, 'name').includes('old'));
+    await until(() => reported(tail, 'name').includes('old'));
     log.append(100, batch({ at: 100 }, topic('new')));
-    await until(() => told(tail, 'name').includes('new'));
+    await until(() => reported(tail, 'name').includes('new'));
     log.replace(200, snapshot(WRITTEN, topic('newer')));
     log.append(200, batch({ at: 200 }, topic('newest')));
-    await until(() => told(tail, 'name').includes('newest'));
+    await until(() => reported(tail, 'name').includes('newest'));
     tail.child.stdout?.destroy();
     log.append(200, batch({ at: 201 }, topic('unread')));
     await until(() => tail.child.exitCode === 0);
@@ -81,42 +81,42 @@ describe('metadata tail --follow on a log that is being written', () => {
       return tail.stdout.includes('\n');
     });
     await interrupt(tail);
-    expect(new Set(told(tail, 'name'))).toEqual(new Set(['new']));
+    expect(new Set(reported(tail, 'name'))).toEqual(new Set(['new']));
   });
 
   it('exits with 1 at a corrupt batch', async () => {
     log.append(0, batch({ at: 0 }, topic('a')));
     const tail = tailing(log.path, '-o', 'json');
-    await until(() => told(tail, 'name').length === 1);
-    const damaged = batch({ at: 1 }, topic('b'));
-    damaged.writeUInt8(damaged.readUInt8(damaged.length - 1) ^ 1, damaged.length - 1);
-    log.append(0, damaged);
+    await until(() => reported(tail, 'name').length === 1);
+    const corrupt = batch({ at: 1 }, topic('b'));
+    corrupt.writeUInt8(corrupt.readUInt8(corrupt.length - 1) ^ 1, corrupt.length - 1);
+    log.append(0, corrupt);
     await until(() => tail.child.exitCode !== null);
     expect(await tail.stop()).toBe(1);
     expect(tail.stderr).toMatch(/^milena: .*\/0{20}\.log: the batch at offset 1 fails its CRC\n$/);
-    expect(told(tail, 'name')).toEqual(['a']);
+    expect(reported(tail, 'name')).toEqual(['a']);
   });
 });
 
 describe('the metadata log of a running controller', () => {
-  let folder: string;
+  let dir: string;
   beforeAll(buildBundles);
-  beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'milena-metadata-'))));
-  afterEach(() => rmSync(folder, { recursive: true, force: true }));
+  beforeEach(() => (dir = mkdtempSync(join(tmpdir(), 'milena-metadata-'))));
+  afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
   it('can be read with tail, why and at while topics are created', async () => {
-    const { dev, ready } = await startDev(join(folder, '.milena', 'dev'), '--gateways', '0', '--shims', '0');
-    const path = join(folder, '.milena', 'dev', 'controller-101');
+    const { dev, ready } = await startDev(join(dir, '.milena', 'dev'), '--gateways', '0', '--shims', '0');
+    const path = join(dir, '.milena', 'dev', 'controller-101');
     const tail = tailing(path, '-n', '1', '-o', 'json');
-    await until(() => told(tail, 'offset').length > 0);
+    await until(() => reported(tail, 'offset').length > 0);
     for (const name of ['orders', 'bills']) await run('milena', 'topic', 'create', name, '-b', ready.bootstrap);
-    await until(() => told(tail, 'name').includes('bills'));
+    await until(() => reported(tail, 'name').includes('bills'));
     await interrupt(tail);
-    const made = Number(told(tail, 'offset')[told(tail, 'name').indexOf('bills')]);
+    const made = Number(reported(tail, 'offset')[reported(tail, 'name').indexOf('bills')]);
 
     const why = await run('milena', 'why', 'bills-0', path, '-o', 'ndjson');
     expect(JSON.parse(why.stdout.split('\n', 1)[0] ?? '')).toMatchObject({ role: 'change', offset: made });
-    expect(await runIn(folder, 'milena', 'why', 'bills-0', '-o', 'ndjson')).toEqual(why);
+    expect(await runIn(dir, 'milena', 'why', 'bills-0', '-o', 'ndjson')).toEqual(why);
     expect(await run('milena', 'why', 'nothing-0', path)).toEqual({
       code: 3,
       stdout: '',

@@ -52,15 +52,15 @@ const CONTROLLER = [
 ];
 
 describe('traces and metrics of separate processes', () => {
-  let folder: string;
+  let dir: string;
   let receiver: OtlpReceiver;
   let dev: Running;
   let ready: ReadyLine;
   beforeAll(async () => {
     buildBundles();
-    folder = mkdtempSync(join(tmpdir(), 'milena-observability-'));
+    dir = mkdtempSync(join(tmpdir(), 'milena-observability-'));
     receiver = await OtlpReceiver.start();
-    const argv = [bundle('milena'), 'dev', '--json', '--any-port', '--data', folder, '--brokers', '2'];
+    const argv = [bundle('milena'), 'dev', '--json', '--any-port', '--data', dir, '--brokers', '2'];
     const env = { ...process.env, ...receiver.environment };
     dev = new Running(spawn(process.execPath, argv, { cwd: ROOT, env, stdio: ['ignore', 'pipe', 'pipe'] }));
     ready = JSON.parse(await dev.firstLine()) as ReadyLine;
@@ -68,7 +68,7 @@ describe('traces and metrics of separate processes', () => {
   afterAll(async () => {
     expect(await dev.stop()).toBe(0);
     receiver.stop();
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(dir, { recursive: true, force: true });
   });
 
   type Role = ReadyLine['processes'][number]['role'];

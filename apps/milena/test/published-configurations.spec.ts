@@ -62,35 +62,35 @@ const EXAMPLES: readonly Example[] = [
 
 describe('a configuration in the shape of a published Kafka example', () => {
   const nodes: Running[] = [];
-  let folder: string;
+  let dir: string;
   let ports: ReadonlyMap<number, number | undefined>;
   beforeAll(buildBundles);
   beforeEach(async () => {
     const free = await reservePorts(PORTS.length);
     ports = new Map(PORTS.map((port, index) => [port, free[index]]));
     // The layout of the image.
-    folder = mkdtempSync(join(tmpdir(), 'milena-published-'));
-    copyFileSync(join(ROOT, 'docker', 'entrypoint.sh'), join(folder, 'entrypoint.sh'));
-    symlinkSync(join(ROOT, 'dist', 'apps'), join(folder, 'apps'));
+    dir = mkdtempSync(join(tmpdir(), 'milena-published-'));
+    copyFileSync(join(ROOT, 'docker', 'entrypoint.sh'), join(dir, 'entrypoint.sh'));
+    symlinkSync(join(ROOT, 'dist', 'apps'), join(dir, 'apps'));
   });
   afterEach(async () => {
     for (const node of nodes.splice(0).reverse()) await node.stop();
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(dir, { recursive: true, force: true });
   });
 
   /** Starts a node as the quickstart of Kafka does, or as a container engine does. */
   async function start(name: string): Promise<Running> {
     const text = readFileSync(join(FILES, name), 'utf8').replace(/(?<=:)\d+/g, (port) => `${ports.get(+port)}`);
-    const data = join(folder, `${name}.data`);
-    const shared = { ...dualStackHosts(folder, HOSTS), KAFKA_MONITOR_LISTENERS: '' };
+    const data = join(dir, `${name}.data`);
+    const shared = { ...dualStackHosts(dir, HOSTS), KAFKA_MONITOR_LISTENERS: '' };
     if (name.endsWith('.vars')) {
-      return Running.start(['sh', join(folder, 'entrypoint.sh')], {
+      return Running.start(['sh', join(dir, 'entrypoint.sh')], {
         ...{ ...shared, PATH: `${dirname(process.execPath)}:${process.env['PATH']}` },
         ...{ MILENA_APP: 'milena', KAFKA_LOG_DIRS: data, KAFKA_ALLOW_UNAUTHENTICATED_NETWORK_ACCESS: 'true' },
         ...Object.fromEntries([...text.matchAll(/^(\w+)=(.*)$/gm)].map(([, key = '', value = '']) => [key, value])),
       });
     }
-    const file = join(folder, name);
+    const file = join(dir, name);
     writeFileSync(file, `${text}log.dirs=${data}\nallow.unauthenticated.network.access=true\n`);
     const standalone = /^process.roles=.*controller/m.test(text) ? ['--standalone'] : [];
     const formatted = await run(

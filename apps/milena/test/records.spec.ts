@@ -6,13 +6,13 @@ import { buildBundles, run, runWithInput, startDev } from './dev-process';
 jest.setTimeout(60_000);
 
 describe('records and groups from the command line', () => {
-  let folder: string;
+  let dir: string;
   beforeAll(buildBundles);
-  beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'milena-records-'))));
-  afterEach(() => rmSync(folder, { recursive: true, force: true }));
+  beforeEach(() => (dir = mkdtempSync(join(tmpdir(), 'milena-records-'))));
+  afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
   it('produces and consumes by key, header, partition and position', async () => {
-    const { dev, ready } = await startDev(folder, '--gateways', '0', '--shims', '0');
+    const { dev, ready } = await startDev(dir, '--gateways', '0', '--shims', '0');
     const address = ['-b', ready.bootstrap];
     await run('milena', 'topic', 'create', 'orders', '--partitions', '3', ...address);
     const produce = (text: string, ...args: readonly string[]) =>
@@ -49,7 +49,7 @@ describe('records and groups from the command line', () => {
 
   it('consumes in a group, resumes from the committed offsets, and shows the lag', async () => {
     const { dev, ready } = await startDev(
-      folder,
+      dir,
       ...['--gateways', '0', '--shims', '0', '--set', 'group.initial.rebalance.delay.ms=0'],
     );
     const address = ['-b', ready.bootstrap];

@@ -8,10 +8,10 @@ import { until } from './until';
 jest.setTimeout(60_000);
 
 describe('the bundled CLI and services', () => {
-  let folder: string;
+  let dir: string;
   beforeAll(buildBundles);
-  beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'milena-services-'))));
-  afterEach(() => rmSync(folder, { recursive: true, force: true }));
+  beforeEach(() => (dir = mkdtempSync(join(tmpdir(), 'milena-services-'))));
+  afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
   it.each(['broker', 'controller-quorum', 'admin-gateway', 'zookeeper-shim', 'milena'])(
     '%s prints its version without a configuration',
@@ -31,7 +31,7 @@ describe('the bundled CLI and services', () => {
   });
 
   it('runs a single-process cluster that accepts a topic immediately, and exits with code 0', async () => {
-    const { dev, ready } = await startDev(folder);
+    const { dev, ready } = await startDev(dir);
     const [controller, broker, gateway, shim] = ready.processes;
     expect(ready).toMatchObject({
       ready: true,
@@ -77,7 +77,7 @@ describe('the bundled CLI and services', () => {
 
     expect(await dev.stop()).toBe(0);
     expect(dev.stdout.split('\n')).toHaveLength(2);
-    const dump = await run('milena', 'metadata', 'dump', join(folder, 'controller-101'), '-o', 'json');
+    const dump = await run('milena', 'metadata', 'dump', join(dir, 'controller-101'), '-o', 'json');
     const types = dump.stdout
       .trim()
       .split('\n')
@@ -86,7 +86,7 @@ describe('the bundled CLI and services', () => {
   });
 
   it('runs each service in its own process, which can be restarted with its argv', async () => {
-    const { dev, ready } = await startDev(folder, '--brokers', '2', '--set', 'default.replication.factor=2');
+    const { dev, ready } = await startDev(dir, '--brokers', '2', '--set', 'default.replication.factor=2');
     expect(new Set([dev.child.pid, ...ready.processes.map(({ pid }) => pid)]).size).toBe(6);
     const address = ['--bootstrap-server', ready.bootstrap, '-o', 'json'];
     const created = await run('milena', 'topic', 'create', 'orders', ...address);
@@ -108,7 +108,7 @@ describe('the bundled CLI and services', () => {
     '%s reports an invalid config key in one line and exits with code 2',
     async (app) => {
       const role = app === 'broker' ? 'broker' : 'controller';
-      const file = join(folder, 'server.properties');
+      const file = join(dir, 'server.properties');
       const good = `process.roles=${role}\nnode.id=1\ncontroller.listener.names=CONTROLLER\ncontroller.quorum.bootstrap.servers=localhost:1\n`;
       const outcomes = [];
       for (const content of [
@@ -150,16 +150,16 @@ describe('the bundled CLI and services', () => {
     expect(await outcome('topic', 'list', '-b', 'nowhere')).toBe(
       'milena: --bootstrap-server nowhere: must be host:port,...\n',
     );
-    const refused = await run('milena', 'topic', 'list', '-b', '127.0.0.1:1');
-    expect(refused).toMatchObject({ code: 1, stdout: '' });
-    expect(refused.stderr).toMatch(/^milena: cannot connect to broker .* start a local cluster with milena dev\n$/);
+    const rejected = await run('milena', 'topic', 'list', '-b', '127.0.0.1:1');
+    expect(rejected).toMatchObject({ code: 1, stdout: '' });
+    expect(rejected.stderr).toMatch(/^milena: cannot connect to broker .* start a local cluster with milena dev\n$/);
   });
 
   it('rejects an unformatted log directory and suggests the command to run', async () => {
-    const file = join(folder, 'server.properties');
-    const content = `process.roles=broker\nnode.id=1\ncontroller.listener.names=CONTROLLER\ncontroller.quorum.bootstrap.servers=localhost:1\nlog.dirs=${folder}/data\n`;
+    const file = join(dir, 'server.properties');
+    const content = `process.roles=broker\nnode.id=1\ncontroller.listener.names=CONTROLLER\ncontroller.quorum.bootstrap.servers=localhost:1\nlog.dirs=${dir}/data\n`;
     writeFileSync(file, content);
-    const stderr = `broker: log directory ${folder}/data is not formatted; run milena storage format --cluster-id <id> --config ${file}\n`;
+    const stderr = `broker: log directory ${dir}/data is not formatted; run milena storage format --cluster-id <id> --config ${file}\n`;
     expect(await run('broker', '--config', file)).toEqual({ code: 1, stdout: '', stderr });
     const format = ['storage', 'format', '--config', file, '--cluster-id', '5L6g3nShT-eMCtK--X86sw'];
     expect(await run('milena', ...format)).toMatchObject({ code: 0 });
@@ -169,10 +169,10 @@ describe('the bundled CLI and services', () => {
   });
 
   it('starts a node with all roles from one config file', async () => {
-    const { dev, ready } = await startDev(folder); // for free ports
+    const { dev, ready } = await startDev(dir); // for free ports
     await dev.stop();
     const [controller, broker] = ready.processes;
-    const file = join(folder, 'server.properties');
+    const file = join(dir, 'server.properties');
     const lines = [
       'process.roles=broker,controller,gateway,zookeeper',
       'node.id=7',
@@ -181,7 +181,7 @@ describe('the bundled CLI and services', () => {
       `listeners=PLAINTEXT://${ready.bootstrap},INTERNAL://${broker!.listeners['INTERNAL']},CONTROLLER://${controller!.listeners['CONTROLLER']}`,
       `admin.listeners=GRPC://${ready.admin},HTTP://${ready.http}`,
       `zookeeper.listeners=ZOOKEEPER://${ready.zookeeper},GRPC://${ready.processes[3]!.listeners['GRPC']}`,
-      `log.dirs=${folder}/combined`,
+      `log.dirs=${dir}/combined`,
     ];
     writeFileSync(file, lines.join('\n'));
     await run('milena', 'storage', 'format', '--config', file, '--cluster-id', '5L6g3nShT-eMCtK--X86sw');

@@ -33,16 +33,16 @@ const HEALTH = '/grpc.health.v1.Health/Check';
 const REPLICA_RPC = '/milena.replica.v1.ReplicaService/OffsetForLeaderEpoch';
 
 const path = mkdtempSync(join(tmpdir(), 'milena-certificates-'));
-const folder = new SecurityDirectory(path);
+const dir = new SecurityDirectory(path);
 const opened: { close(): void }[] = [];
 let cluster: InProcessCluster;
 
 const TLS_KEYS = {
   'listener.security.protocol.map': 'CONTROLLER:SSL',
   'ssl.keystore.type': 'PEM',
-  'ssl.keystore.location': folder.path('node.pem'),
+  'ssl.keystore.location': dir.path('node.pem'),
   'ssl.truststore.type': 'PEM',
-  'ssl.truststore.location': folder.path('ca.crt'),
+  'ssl.truststore.location': dir.path('ca.crt'),
   'ssl.principal.mapping.rules': 'RULE:^CN=([^,]*)$/$1/',
 };
 const ACL_KEYS = { 'authorizer.class.name': STANDARD_AUTHORIZER, 'super.users': 'User:admin' };
@@ -53,9 +53,9 @@ const PLAIN_KEYS = {
 const sasl = { mechanism: 'PLAIN', username: 'admin', password: 'secret' } as const;
 
 beforeAll(async () => {
-  await folder.make();
-  await folder.issue('node', { roles: ['broker', 'controller'], hosts: ['127.0.0.1'] });
-  await folder.issue('admin', { roles: [] });
+  await dir.make();
+  await dir.issue('node', { roles: ['broker', 'controller'], hosts: ['127.0.0.1'] });
+  await dir.issue('admin', { roles: [] });
 });
 afterEach(async () => {
   for (const each of opened.splice(0)) each.close();
@@ -66,8 +66,8 @@ afterAll(() => rmSync(path, { recursive: true }));
 /** TLS with the certificate of `name`, or with none. */
 function tlsAs(name?: string, more: ConnectionOptions = {}): Required<Pick<ClientSecurity, 'tls'>> {
   const options = (): ConnectionOptions => {
-    const pem = name === undefined ? undefined : readFileSync(folder.path(`${name}.pem`));
-    return { host: '127.0.0.1', ca: readFileSync(folder.path('ca.crt')), ...(pem && { key: pem, cert: pem }), ...more };
+    const pem = name === undefined ? undefined : readFileSync(dir.path(`${name}.pem`));
+    return { host: '127.0.0.1', ca: readFileSync(dir.path('ca.crt')), ...(pem && { key: pem, cert: pem }), ...more };
   };
   return { tls: { options } };
 }
@@ -150,7 +150,7 @@ describe('the only listener of a broker serves clients and replication', () => {
     cluster = new InProcessCluster({ ...TLS_KEYS, ...ACL_KEYS, ...PLAIN_KEYS });
     const broker = await replicate('SASL_SSL', { 'security.inter.broker.protocol': 'SASL_SSL' }, { ...tlsAs(), sasl });
     await expect(createTopic(await client(broker, tlsAs('admin')), [1])).rejects.toThrow('closed the connection');
-    const otherCa = new SecurityDirectory(folder.path('other'));
+    const otherCa = new SecurityDirectory(dir.path('other'));
     await otherCa.make();
     await otherCa.issue('node', { roles: ['broker'] });
     await client(broker, { ...tlsAs('other/node'), sasl });
@@ -173,7 +173,7 @@ describe('the only listener of a broker serves clients and replication', () => {
 
 it('the controller listener denies a Raft fetch as a voter to a certificate without the controller role', async () => {
   cluster = new InProcessCluster(TLS_KEYS);
-  await folder.issue('shim', { roles: ['zookeeper'] });
+  await dir.issue('shim', { roles: ['zookeeper'] });
   const channel = createGrpcConnector(tlsAs('shim')).connect(await cluster.startController(), 'spec');
   opened.push(channel);
   const errorAs = async (id: number): Promise<unknown> => {

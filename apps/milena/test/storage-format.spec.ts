@@ -11,13 +11,13 @@ const CLUSTER = '5L6g3nShT-eMCtK--X86sw';
 const DIRECTORY = 'JEXY6aqzQY-32P5TStzaFg';
 
 describe('a controller formatted from the command line', () => {
-  let folder: string;
+  let dir: string;
   let config: string;
   let address: string;
   beforeAll(buildBundles);
   beforeEach(async () => {
-    folder = mkdtempSync(join(tmpdir(), 'milena-formatted-'));
-    config = join(folder, 'server.properties');
+    dir = mkdtempSync(join(tmpdir(), 'milena-formatted-'));
+    config = join(dir, 'server.properties');
     const port = await reservePort();
     address = `127.0.0.1:${port}`;
     const lines = [
@@ -25,11 +25,11 @@ describe('a controller formatted from the command line', () => {
       'process.roles=controller',
       'controller.listener.names=CONTROLLER',
       `listeners=CONTROLLER://${address}`,
-      `log.dirs=${folder}/data`,
+      `log.dirs=${dir}/data`,
     ];
     writeFileSync(config, lines.join('\n'));
   });
-  afterEach(() => rmSync(folder, { recursive: true, force: true }));
+  afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
   const asking = () => ['--set', `controller.quorum.bootstrap.servers=${address}`];
   const format = (...args: readonly string[]) =>
@@ -60,7 +60,7 @@ describe('a controller formatted from the command line', () => {
     const server = await run('milena', 'server', '--config', config, '--set', `controller.quorum.voters=1@${address}`);
     expect(server).toMatchObject({ code: 1, stdout: '' });
     expect(server.stderr).toContain(
-      `${folder}/data/__cluster_metadata-0 was formatted with voters, so controller.quorum.voters must not be set`,
+      `${dir}/data/__cluster_metadata-0 was formatted with voters, so controller.quorum.voters must not be set`,
     );
   });
 
@@ -73,12 +73,12 @@ describe('a controller formatted from the command line', () => {
       stdout: '',
       stderr: `milena: option '--standalone' cannot be used with option ${named}; see --help for usage\n`,
     });
-    expect(existsSync(join(folder, 'data'))).toBe(false);
+    expect(existsSync(join(dir, 'data'))).toBe(false);
   });
 
   it('reports in one line that it is already formatted', async () => {
     await format('--standalone');
-    const stderr = `milena: log directory ${folder}/data is already formatted for node.id 1\n`;
+    const stderr = `milena: log directory ${dir}/data is already formatted for node.id 1\n`;
     expect(await format('--standalone')).toEqual({ code: 1, stdout: '', stderr });
     expect(await format('--standalone', '--ignore-formatted')).toMatchObject({ code: 0, stderr: '' });
   });

@@ -6,7 +6,7 @@ const nodeId = 999;
 /** Starts a metadata log observer that counts partitions and their leaders from each delta. */
 export async function startObserver({ platform, connector, clusterId, folder, endpoints }) {
   const voters = /** @type {const} */ ({ kind: 'none' });
-  await formatStorage({ platform, logFolders: [folder], metadataLogFolder: folder, clusterId, nodeId, voters });
+  await formatStorage({ platform, logDirs: [folder], metadataLogDir: folder, clusterId, nodeId, voters });
   const meta = readMetaProperties(platform.disk, folder);
   if (meta === undefined) throw new Error(`no meta.properties in ${folder}`);
   const metadataLog = createRaftDriver({
@@ -15,7 +15,7 @@ export async function startObserver({ platform, connector, clusterId, folder, en
     directoryId: meta.directoryId,
     clusterId,
     role: 'observer',
-    logFolder: folder,
+    logDir: folder,
     connector,
     bootstrapServers: endpoints,
     onFatal(error) {

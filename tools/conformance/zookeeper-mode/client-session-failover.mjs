@@ -54,7 +54,7 @@ async function fill({ callTo }, { ask }) {
 
 async function readAll({ open, callTo, pipelineCalls }, address, inFlightMax) {
   const { session } = open(address, { inFlightMax });
-  const { value } = await session.ask(callTo.getChildren('/partitions'));
+  const { value } = await session.request(callTo.getChildren('/partitions'));
   same('partitions', value.names.length, partitions);
   const started = performance.now();
   for await (const { value: read } of pipelineCalls(

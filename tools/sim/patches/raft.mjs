@@ -16,14 +16,14 @@ export const RAFT_BUGS = [
             ...effects, flush: undefined, installSnapshot: undefined, leadership: undefined, highWatermark: undefined,
             stopped: false,
           });
-          effects = { ...effects, requests: [], answers: [] };`,
+          effects = { ...effects, requests: [], responses: [] };`,
       },
       {
         file: 'test-node.ts',
         find: 'this.isPersisting = true;',
         insert: `
           this.carryOut(effects);
-          Object.assign(effects, { requests: [], answers: [] } satisfies Partial<typeof effects>);`,
+          Object.assign(effects, { requests: [], responses: [] } satisfies Partial<typeof effects>);`,
       },
     ],
   },
@@ -49,14 +49,14 @@ export const RAFT_BUGS = [
       {
         file: 'leadership.ts',
         after: 'records }));',
-        find: 'context.wantFlush();',
+        find: 'context.scheduleFlush();',
         insert: 'maybeAdvanceHighWatermark(context, leader);',
         imports: "import { maybeAdvanceHighWatermark } from './fetch-requests';",
       },
       {
         file: 'leadership.ts',
-        after: 'context.wantFlush();',
-        find: 'answerParkedFetches(context, role);',
+        after: 'context.scheduleFlush();',
+        find: 'completeDelayedFetches(context, role);',
         insert: 'maybeAdvanceHighWatermark(context, role);',
       },
     ],
@@ -71,7 +71,7 @@ export const RAFT_BUGS = [
     bug: 'vote not persisted',
     profile: 'quorum',
     patches: [
-      { file: 'raft-context.ts', after: 'wantPersisted(', find: 'state', replace: '{ ...state, votedId: NO_NODE }' },
+      { file: 'raft-context.ts', after: 'requestPersist(', find: 'state', replace: '{ ...state, votedId: NO_NODE }' },
     ],
   },
   {
@@ -128,7 +128,7 @@ export const RAFT_BUGS = [
     randomRunsFrom: 0,
     patches: [
       {
-        file: 'snapshot-keeper.ts',
+        file: 'snapshot-manager.ts',
         find: 'if (removed > 0)',
         insert: `
           const { highWatermark } = this.#options.raft;
@@ -145,7 +145,7 @@ export const RAFT_BUGS = [
   {
     bug: 'rotten batches believed',
     profile: 'quorum',
-    patches: [{ file: 'metadata-raft-log.ts', find: '!isSound(log, from, read.value.records)', replace: 'false' }],
+    patches: [{ file: 'metadata-raft-log.ts', find: '!isValid(log, from, read.value.records)', replace: 'false' }],
   },
   {
     // The flushed offset of the log that a snapshot replaced still counts for the new log.
@@ -177,7 +177,7 @@ export const RAFT_BUGS = [
       {
         file: 'voters/voter-changes.ts',
         find: 'if (quorum.role.change !== undefined)',
-        insert: 'return specificRefusal(context, request);',
+        insert: 'return validateByType(context, request);',
       },
     ],
   },

@@ -51,19 +51,19 @@ export class BrokerNode {
   async start(): Promise<void> {
     if (this.#end !== undefined) return;
     const { around, id: nodeId } = this;
-    const life = new NodeIncarnation();
-    this.#end = async () => life.end();
+    const incarnation = new NodeIncarnation();
+    this.#end = async () => incarnation.end();
     const server = serverConfig(around.options, nodeId);
     const start: NodeStart = {
       nodeId,
       server,
-      life,
-      disk: life.disk(this.disk, { space: (path) => this.#space(path, start) }),
+      incarnation,
+      disk: incarnation.disk(this.disk, { space: (path) => this.#space(path, start) }),
     };
     const base = await createNodeBase(around, start);
     const listener = this.#createListener(base.platform, start);
     this.#end = () => {
-      life.end();
+      incarnation.end();
       base.place.crash();
       listener.closeConnections(() => true);
       return listener.stop(0);
@@ -90,7 +90,7 @@ export class BrokerNode {
     return this.isDiskFull ? { ...space, freeBytes: Math.ceil(reserveBytes * FULL_DISK_RESERVE_RATIO) - 1 } : space;
   }
 
-  #createListener({ logger, meter }: Platform, { server, life }: NodeStart): KafkaListener {
+  #createListener({ logger, meter }: Platform, { server, incarnation }: NodeStart): KafkaListener {
     const { activity } = this.around;
     const name = clientListenerName(server);
     const limits = admissionLimits(server, CONNECTIONS_MAX);
@@ -100,7 +100,7 @@ export class BrokerNode {
       admission: new ConnectionAdmission({ listener: name, limits, logger, meter }),
       handle: async (frame, connection, turn) => {
         const broker = this.server ?? (await activity.until(() => this.server ?? 'the broker is not ready'));
-        if (life.isOver) return undefined;
+        if (incarnation.isOver) return undefined;
         const close = (): void => listener.closeConnections(({ id }) => id === connection.id);
         const request = { frame, closed: connection.closed, close, broker: broker.context };
         try {
@@ -113,12 +113,12 @@ export class BrokerNode {
     return listener;
   }
 
-  async #createServer(base: Base, { nodeId, server, life }: NodeStart): Promise<BrokerServer> {
+  async #createServer(base: Base, { nodeId, server, incarnation }: NodeStart): Promise<BrokerServer> {
     const { time, clusterId } = this.around;
-    const platform = { ...base.platform, clock: time, timers: life.timers(time) };
+    const platform = { ...base.platform, clock: time, timers: incarnation.timers(time) };
     // Disable retention until the topic's own configuration is known.
     const config = { ...DEFAULT_LOG_CONFIG, retentionMs: undefined, retentionBytes: undefined };
-    const logs = await openLogDirectory({ ...platform, path: base.folder, config });
+    const logs = await openLogDirectory({ ...platform, path: base.dir, config });
     if (!logs.ok) throw new Error(logs.error.message);
     this.logs = logs.value;
     const channel = () => createActiveControllerChannel({ ...base, bootstrap: [CONTROLLER] });
@@ -138,7 +138,7 @@ export class BrokerNode {
         ...(rack !== undefined && { rack }),
       },
       logDirectories: [{ ...base.directory, logs: logs.value }],
-      stateFolder: base.folder,
+      stateDir: base.dir,
       requestHandler: (context) =>
         createApiHandler(context, { deriveScramKeys, logins: (name) => (name === SASL_LISTENER ? logins : undefined) }),
     });

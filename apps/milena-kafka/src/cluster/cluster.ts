@@ -45,12 +45,12 @@ export class Cluster {
     const { brokers = 1, dataDir } = options;
     const server = serverConfig(options, CONTROLLER_ID);
     const root = dataDir === undefined ? '/data' : await this.#lockDataDirectory(dataDir, brokers);
-    const life = this.#controllerIncarnation;
-    const disk = life.disk(this.#newDisk(), {});
+    const incarnation = this.#controllerIncarnation;
+    const disk = incarnation.disk(this.#newDisk(), {});
     const clusterId = readMetaProperties(disk, `${root}/node-${CONTROLLER_ID}`)?.clusterId ?? randomUuid(randomBytes);
     const network = createMemoryNetwork({ clock: trueTime, timers: trueTime, latencyMs: { min: 0, max: 0 } });
     const around: ClusterEnvironment = { options, clusterId, network, time, trueTime, activity, root };
-    await startController(around, { nodeId: CONTROLLER_ID, server, life, disk });
+    await startController(around, { nodeId: CONTROLLER_ID, server, incarnation, disk });
     for (let id = 1; id <= brokers; id += 1) {
       this.brokers.push(new BrokerNode(id, this.#newDisk(), around, this.requestFaults));
       await this.broker(id).start();
@@ -108,10 +108,10 @@ export class Cluster {
   }
 
   async stop(): Promise<void> {
-    const kept = this.#claim === undefined ? [] : this.servers;
+    const retained = this.#claim === undefined ? [] : this.servers;
     for (const broker of this.brokers) broker.server = undefined;
     try {
-      await Promise.all(kept.map((server) => server.stop()));
+      await Promise.all(retained.map((server) => server.stop()));
     } finally {
       this.activity.end(new Error('this Kafka was stopped'));
       for (const each of [this.#controllerIncarnation, this.time, this.trueTime]) each.end();

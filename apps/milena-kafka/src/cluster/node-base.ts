@@ -37,7 +37,7 @@ export interface ClusterEnvironment {
 export interface NodeStart {
   readonly nodeId: number;
   readonly server: ServerConfig;
-  readonly life: NodeIncarnation;
+  readonly incarnation: NodeIncarnation;
   readonly disk: Disk;
 }
 
@@ -45,31 +45,31 @@ export interface NodeStart {
  * Creates what both controller and brokers need: platform, data directory, network endpoint and metadata log (not yet
  * started).
  */
-export async function createNodeBase(around: ClusterEnvironment, { nodeId, server, life, disk }: NodeStart) {
+export async function createNodeBase(around: ClusterEnvironment, { nodeId, server, incarnation, disk }: NodeStart) {
   const { options, clusterId, network, trueTime, activity, root } = around;
   const platform: Platform = {
-    ...{ clock: trueTime, timers: life.timers(trueTime), disk, tracer: noTracer, meter: noMeter },
+    ...{ clock: trueTime, timers: incarnation.timers(trueTime), disk, tracer: noTracer, meter: noMeter },
     random: createNodeRandom(),
     stateStores: createMemoryStateStores(),
     compressor: createNodeCompressor(PORTABLE_CODECS),
     logger: stderrLogger(options.log, { node: nodeId }),
   };
   const isVoter = nodeId === CONTROLLER_ID;
-  const folder = `${root}/node-${nodeId}`;
+  const dir = `${root}/node-${nodeId}`;
   const [formatted] = await formatStorage({
-    ...{ platform, clusterId, nodeId, logFolders: [folder], metadataLogFolder: folder, ignoreFormatted: true },
+    ...{ platform, clusterId, nodeId, logDirs: [dir], metadataLogDir: dir, ignoreFormatted: true },
     voters: isVoter ? { kind: 'standalone', endpoint: { name: 'CONTROLLER', ...CONTROLLER } } : { kind: 'none' },
   });
-  const storage = ownMetaProperties(disk, folder, { nodeId, configFile: undefined });
+  const storage = ownMetaProperties(disk, dir, { nodeId, configFile: undefined });
   const place = network.join(`node-${nodeId}`);
   const [connector, serviceHost] = [place.connector, place.server(CONTROLLER.port)];
   const onFatal = (cause: unknown): void => {
-    if (life.isOver) return;
+    if (incarnation.isOver) return;
     platform.logger.error('node failed with a fatal error', { cause });
     activity.end(new Error(`node ${nodeId} failed with a fatal error: ${String(cause)}`));
   };
   const metadataLog = createRaftDriver({
-    ...{ ...storage, platform, connector, onFatal, logFolder: folder, locksLogFolder: false },
+    ...{ ...storage, platform, connector, onFatal, logDir: dir, locksLogDir: false },
     ...(isVoter ? { role: 'voter', serviceHost, endpoint: CONTROLLER } : { role: 'observer' }),
     staticVoters: [],
     bootstrapServers: [CONTROLLER],
@@ -77,5 +77,5 @@ export async function createNodeBase(around: ClusterEnvironment, { nodeId, serve
     reserveBytes: 0,
   });
   const directory = { id: storage.directoryId, isNew: formatted?.written === true };
-  return { platform, folder, directory, place, connector, serviceHost, metadataLog, onFatal };
+  return { platform, dir, directory, place, connector, serviceHost, metadataLog, onFatal };
 }

@@ -115,10 +115,10 @@ export class RequestFaults {
         errorResponseOf(api, apiVersion, request, effect.error as ErrorName),
       );
     }
-    const answer = fetched ?? (await carryOut());
+    const response = fetched ?? (await carryOut());
     if ('dropsAnswer' in effect) return void from.close();
     if (this.#rules.has(rule)) await this.#hold(rule, effect.delayMs);
-    return answer;
+    return response;
   }
 
   #ruleFor(api: string, sender: Sender): Rule | undefined {

@@ -1,5 +1,5 @@
 import { createControllerServer } from '@milena/controller-server';
-import { metadataFolder, readBootstrapCheckpoint } from '@milena/raft-driver';
+import { metadataDir, readBootstrapCheckpoint } from '@milena/raft-driver';
 import { CONTROLLER, createNodeBase, type NodeStart, type ClusterEnvironment } from './node-base';
 
 /**
@@ -13,7 +13,7 @@ export async function startController(around: ClusterEnvironment, start: NodeSta
     nodeId: start.nodeId,
     config: { clusterId: around.clusterId, server: start.server },
     endpoint: CONTROLLER,
-    bootstrapRecords: readBootstrapCheckpoint(start.disk, metadataFolder(base.folder))?.records ?? [],
+    bootstrapRecords: readBootstrapCheckpoint(start.disk, metadataDir(base.dir))?.records ?? [],
   });
   base.serviceHost.start();
   controller.start();

@@ -21,8 +21,8 @@ async function configure(cluster: Cluster, name: string, config: TopicOptions['c
 async function deleteAllRecords(cluster: Cluster, name: string): Promise<boolean> {
   for (const at of partitionsOf(cluster, name)) {
     const topics = [{ name, partitions: [{ partitionIndex: at.partition, offset: -1 }] }];
-    const answer = await sendDirectRequest(cluster.leaderOf(at), deleteRecords, { topics, ...TIMEOUT });
-    if (answer.topics[0]?.partitions[0]?.errorCode !== 0) return false;
+    const response = await sendDirectRequest(cluster.leaderOf(at), deleteRecords, { topics, ...TIMEOUT });
+    if (response.topics[0]?.partitions[0]?.errorCode !== 0) return false;
   }
   return true;
 }

@@ -15,12 +15,12 @@ const TIMESTAMPS = { start: -2, end: -1 } as const;
 export function offsetAt(cluster: Cluster, at: TopicPartition, which: keyof typeof TIMESTAMPS): Promise<number> {
   const topics = [{ name: at.topic, partitions: [{ partitionIndex: at.partition, timestamp: TIMESTAMPS[which] }] }];
   return cluster.activity.until<number>(async () => {
-    const answer = (await sendDirectRequest(cluster.leaderOf(at), listOffsets, { replicaId: -1, topics })).topics[0]
+    const response = (await sendDirectRequest(cluster.leaderOf(at), listOffsets, { replicaId: -1, topics })).topics[0]
       ?.partitions[0];
-    const error = errorName(answer?.errorCode ?? -1);
+    const error = errorName(response?.errorCode ?? -1);
     return errorInfo(error).retriable
       ? `ListOffsets for ${at.topic} still fails with ${error}`
-      : requireSuccess(`read ${at.topic}`, answer).offset;
+      : requireSuccess(`read ${at.topic}`, response).offset;
   });
 }
 

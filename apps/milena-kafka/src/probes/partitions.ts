@@ -35,7 +35,7 @@ export async function createEmptyTopics(cluster: Cluster, entries: readonly (rea
     const configs = Object.entries(config).map(([key, value]) => ({ name: key, value: String(value) }));
     return { name, numPartitions: partitions, replicationFactor, assignments: [], configs };
   });
-  const answer = await sendDirectRequest(cluster.anyServer, createTopics, { topics, ...TIMEOUT });
+  const response = await sendDirectRequest(cluster.anyServer, createTopics, { topics, ...TIMEOUT });
   await cluster.untilSettled();
-  return answer.topics;
+  return response.topics;
 }

@@ -81,12 +81,12 @@ export async function reset(cluster: Cluster, first: Topics | undefined): Promis
  * Deletes the groups without members, optionally only among `only`. Returns the ids of the groups that are not empty.
  */
 export async function deleteEmptyGroups(cluster: Cluster, only?: readonly string[]): Promise<readonly string[]> {
-  const kept: string[] = [];
+  const retained: string[] = [];
   for (const { context } of cluster.servers) {
     const { groups } = await context.groups.listGroups({ states: [], types: [] });
     const meant = groups.filter(({ groupId }) => only?.includes(groupId) ?? true);
     await context.groups.deleteGroups(meant.filter(({ state }) => state === 'Empty').map(({ groupId }) => groupId));
-    kept.push(...meant.filter(({ state }) => state !== 'Empty').map(({ groupId }) => groupId));
+    retained.push(...meant.filter(({ state }) => state !== 'Empty').map(({ groupId }) => groupId));
   }
-  return kept;
+  return retained;
 }

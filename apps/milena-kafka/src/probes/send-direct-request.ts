@@ -17,8 +17,8 @@ export async function sendDirectRequest<A extends Api>(
   const apiVersion = VERSIONS[api.name] ?? api.versions.max;
   const request = api.encodeRequest({ apiVersion, correlationId: 0, clientId: 'milena-kafka' }, body);
   const from = { id: 0, listenerName: 'PLAINTEXT', remoteAddress: '127.0.0.1:0', principal: 'User:ANONYMOUS' };
-  const answer = await server.handleRequest(request, { ...from, closed: new AbortController().signal }, ONLY_TURN);
-  return api.decodeResponse(apiVersion, joinFrame(answer ?? [])).body as ResponseOf<A>;
+  const response = await server.handleRequest(request, { ...from, closed: new AbortController().signal }, ONLY_TURN);
+  return api.decodeResponse(apiVersion, joinFrame(response ?? [])).body as ResponseOf<A>;
 }
 
 /** Returns a response entry if its error code is NONE. Otherwise throws `cannot <what>: <error>`. */

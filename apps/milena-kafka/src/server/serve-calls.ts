@@ -10,10 +10,10 @@ import { startCommands, type Commands } from './commands';
 export function serveCalls(socket: Socket, token: string): void {
   socket.on('error', () => socket.destroy());
   socket.on('readable', function admit() {
-    const said = socket.read(token.length) as Buffer | null;
-    if (said === null) return;
+    const received = socket.read(token.length) as Buffer | null;
+    if (received === null) return;
     socket.off('readable', admit);
-    if (said.length === token.length && timingSafeEqual(said, Buffer.from(token))) serveAdmitted(socket);
+    if (received.length === token.length && timingSafeEqual(received, Buffer.from(token))) serveAdmitted(socket);
     else socket.destroy();
   });
 }

@@ -61,10 +61,10 @@ export async function describeBrokers(ids: readonly string[], options: ClusterOp
 async function describedBrokers(options: ClusterOptions): Promise<readonly DescribedBroker[]> {
   return withCluster(options, async (cluster) => {
     const brokers = await cluster.brokers();
-    const answer = await cluster.any.request(metadata, { topics: null, allowAutoTopicCreation: false });
-    throwOnError('topics', answer.errorCode);
+    const response = await cluster.any.request(metadata, { topics: null, allowAutoTopicCreation: false });
+    throwOnError('topics', response.errorCode);
     const disks = await disksOf(cluster, brokers);
-    const partitions = answer.topics.flatMap((topic) => topic.partitions);
+    const partitions = response.topics.flatMap((topic) => topic.partitions);
     return brokers.map(({ brokerId: id, host, port, rack, isFenced }) => ({
       id,
       host,
@@ -86,9 +86,9 @@ async function disksOf(
   brokers: readonly ClusterBroker[],
 ): Promise<ReadonlyMap<number, BrokerDisk>> {
   const disks = new Map<number, BrokerDisk>();
-  const ask = async ({ brokerId }: ClusterBroker): Promise<void> => {
+  const send = async ({ brokerId }: ClusterBroker): Promise<void> => {
     disks.set(brokerId, await brokerDisk(await cluster.broker(brokerId), brokerId));
   };
-  await Promise.allSettled(brokers.filter(({ isFenced }) => !isFenced).map(ask));
+  await Promise.allSettled(brokers.filter(({ isFenced }) => !isFenced).map(send));
   return disks;
 }

@@ -62,8 +62,8 @@ export async function changeFeatures(
 }
 
 async function printFeatures(client: KafkaClient, { output }: ClusterOptions): Promise<void> {
-  const asked = { clientSoftwareName: 'milena', clientSoftwareVersion: MILENA_VERSION };
-  const { errorCode, supportedFeatures, finalizedFeatures } = await client.request(apiVersions, asked);
+  const requested = { clientSoftwareName: 'milena', clientSoftwareVersion: MILENA_VERSION };
+  const { errorCode, supportedFeatures, finalizedFeatures } = await client.request(apiVersions, requested);
   throwOnError('features', errorCode);
   const names = new Set([...supportedFeatures, ...finalizedFeatures].map(({ name }) => name));
   const rows = [...names].sort().map((feature) => {

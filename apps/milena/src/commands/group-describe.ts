@@ -163,13 +163,13 @@ async function groupOffsets(
 }
 
 async function committedOffsets(cluster: ClusterClient, groupId: string): Promise<ReadonlyMap<string, Committed>> {
-  const answer = await cluster.callCoordinator(groupId, async (coordinator) => {
+  const reply = await cluster.callCoordinator(groupId, async (coordinator) => {
     const body = { groupId, topics: null, groups: [{ groupId, topics: null }], requireStable: false };
     const response = await coordinator.request(offsetFetch, body, { versionMax: OFFSETS_BY_NAME_VERSION });
     return response.groups[0] ?? response;
   });
   return new Map(
-    answer.topics.flatMap(({ name, partitions }) =>
+    reply.topics.flatMap(({ name, partitions }) =>
       partitions
         .filter(({ errorCode, committedOffset }) => errorCode === 0 && committedOffset >= 0)
         .map(({ partitionIndex, committedOffset, metadata }) => {

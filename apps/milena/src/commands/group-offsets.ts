@@ -104,8 +104,8 @@ export async function deleteOffsets(of: OffsetsOf, options: ClusterOptions): Pro
     const indexes = await partitionsOf(cluster, of);
     const topics = [{ name: topic, partitions: indexes.map((partitionIndex) => ({ partitionIndex })) }];
     await cluster.callCoordinator(groupId, async (coordinator) => {
-      const answer = await coordinator.request(offsetDelete, { groupId, topics });
-      return answer.errorCode === 0 ? firstError(answer.topics) : answer;
+      const response = await coordinator.request(offsetDelete, { groupId, topics });
+      return response.errorCode === 0 ? firstError(response.topics) : response;
     });
     await printRows(
       options.output,

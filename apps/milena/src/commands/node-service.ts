@@ -54,8 +54,8 @@ export function createNodeService(parts: ServiceParts): Service {
 function createNodeBase(parts: ServiceParts): NodeBase {
   const { config, outputs } = parts;
   if (config.roles.controller) {
-    const isFolderLocked = config.roles.broker && config.dataFolders.includes(config.metadataFolder);
-    const controller = createControllerProcess({ ...parts, isFolderLocked });
+    const isDirLocked = config.roles.broker && config.dataDirs.includes(config.metadataDir);
+    const controller = createControllerProcess({ ...parts, isDirLocked });
     return { node: controller.node, controller, start: () => controller.start(), stop: () => controller.stop() };
   }
   const node = createObserverNode({ ...parts, platform: createNodePlatform(outputs) });

@@ -48,18 +48,18 @@ export async function reassignTopic(topic: string, words: readonly string[], opt
       `topic ${topic}: specify the new replicas of each partition, such as 0=1,2,3, or --cancel`,
     );
   }
-  const asked = words.map((word) =>
+  const requested = words.map((word) =>
     options.cancel === true ? { partition: partitionNumber(word, 'partition') } : placement(word),
   );
   await withCluster(options, async ({ any: client }) => {
-    const named = asked.map(({ partition }) => partition);
+    const named = requested.map(({ partition }) => partition);
     const isAll = options.cancel === true && named.length === 0;
     const partitions = isAll
       ? (await ongoingReassignments(client, topic)).map(({ partition }) => ({
           partitionIndex: partition,
           replicas: null,
         }))
-      : asked.map((each) => ({
+      : requested.map((each) => ({
           partitionIndex: each.partition,
           replicas: 'brokerIds' in each ? each.brokerIds : null,
         }));

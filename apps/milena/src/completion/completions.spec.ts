@@ -4,16 +4,16 @@ import { completions, type NameKind } from './completions';
 const program = createProgram({ environment: {} });
 
 /** Returns the completions, and the name lookups that were made. */
-async function complete(...words: readonly string[]): Promise<{ words: string[]; asked: string[] }> {
-  const asked: string[] = [];
+async function complete(...words: readonly string[]): Promise<{ words: string[]; requested: string[] }> {
+  const requested: string[] = [];
   const source = {
     names(kind: NameKind, bootstrap: string) {
-      asked.push(`${kind}@${bootstrap}`);
+      requested.push(`${kind}@${bootstrap}`);
       return Promise.resolve([`${kind}-a`, `${kind}-b`]);
     },
   };
   const found = await completions(program, words, source);
-  return { words: found.map(({ word }) => word), asked };
+  return { words: found.map(({ word }) => word), requested };
 }
 
 describe('completion', () => {
@@ -35,23 +35,23 @@ describe('completion', () => {
     ]);
     expect((await complete('group', 'list', '-o', '')).words).toEqual(['table', 'json', 'yaml', 'ndjson']);
     expect((await complete('produce', '-z', 'z')).words).toEqual(['zstd']);
-    expect(await complete('produce', '--partition', '')).toEqual({ words: [], asked: [] });
+    expect(await complete('produce', '--partition', '')).toEqual({ words: [], requested: [] });
   });
 
   it('looks up names in the cluster given on the command line', async () => {
     expect(await complete('consume', 'topic-a', '-n', '1', '')).toEqual({
       words: ['topic-a', 'topic-b'],
-      asked: ['topic@127.0.0.1:9092'],
+      requested: ['topic@127.0.0.1:9092'],
     });
     expect(await complete('group', 'describe', '-b', 'a:1', 'group-b')).toEqual({
       words: ['group-b'],
-      asked: ['group@a:1'],
+      requested: ['group@a:1'],
     });
-    expect((await complete('consume', '-g', '')).asked).toEqual(['group@127.0.0.1:9092']);
-    expect((await complete('broker', 'describe', '--bootstrap-server=b:2', '')).asked).toEqual(['broker@b:2']);
-    expect((await complete('config', 'get', 'topic', '')).asked).toEqual(['topic@127.0.0.1:9092']);
-    expect((await complete('config', 'get', 'broker', '')).asked).toEqual(['broker@127.0.0.1:9092']);
-    expect(await complete('config', 'get', '')).toEqual({ words: ['topic', 'broker'], asked: [] });
-    expect(await complete('topic', 'create', '')).toEqual({ words: [], asked: [] });
+    expect((await complete('consume', '-g', '')).requested).toEqual(['group@127.0.0.1:9092']);
+    expect((await complete('broker', 'describe', '--bootstrap-server=b:2', '')).requested).toEqual(['broker@b:2']);
+    expect((await complete('config', 'get', 'topic', '')).requested).toEqual(['topic@127.0.0.1:9092']);
+    expect((await complete('config', 'get', 'broker', '')).requested).toEqual(['broker@127.0.0.1:9092']);
+    expect(await complete('config', 'get', '')).toEqual({ words: ['topic', 'broker'], requested: [] });
+    expect(await complete('topic', 'create', '')).toEqual({ words: [], requested: [] });
   });
 });

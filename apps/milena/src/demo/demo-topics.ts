@@ -18,8 +18,12 @@ export async function createDemoTopics(bootstrap: string): Promise<void> {
       assignments: [],
       configs: Object.entries(DEMO_TOPIC_CONFIG).map(([key, value]) => ({ name: key, value })),
     }));
-    const answer = await cluster.any.request(createTopics, { topics, timeoutMs: WITHIN_MS }, { timeoutMs: WITHIN_MS });
-    for (const { name, errorCode, errorMessage } of answer.topics) {
+    const response = await cluster.any.request(
+      createTopics,
+      { topics, timeoutMs: WITHIN_MS },
+      { timeoutMs: WITHIN_MS },
+    );
+    for (const { name, errorCode, errorMessage } of response.topics) {
       if (errorName(errorCode) !== 'TOPIC_ALREADY_EXISTS') throwOnError(`topic ${name}`, errorCode, errorMessage);
     }
   });

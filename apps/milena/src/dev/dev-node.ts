@@ -15,7 +15,7 @@ export interface DevNode {
   readonly role: DevRole;
   readonly id: number;
   /** The service's log directory. */
-  readonly folder: string;
+  readonly dir: string;
   /** Path of the service's server.properties. */
   readonly configFile: string;
   /** The loaded configuration: the file, overridden by the environment. */
@@ -44,9 +44,9 @@ export function writeNodeConfigs(
   mkdirSync(options.data, { recursive: true });
   return DEV_KINDS.flatMap(({ role, group }) =>
     state[group].map(({ id, listeners }: DevNodeState) => {
-      const folder = devNodeDirectory(options.data, role, id);
-      const configFile = `${folder}.properties`;
-      const own = { 'process.roles': role, 'node.id': `${id}`, ...listenerKeys(role, listeners), 'log.dirs': folder };
+      const dir = devNodeDirectory(options.data, role, id);
+      const configFile = `${dir}.properties`;
+      const own = { 'process.roles': role, 'node.id': `${id}`, ...listenerKeys(role, listeners), 'log.dirs': dir };
       const security = secured?.serverKeys({ name: `${role}-${id}`, clients: 'PLAINTEXT' });
       writeFileSync(
         configFile,
@@ -54,7 +54,7 @@ export function writeNodeConfigs(
       );
       const loaded = loadConfig({ file: configFile, environment, hostname: hostname() });
       if (!loaded.ok) throw new CommandFailure(2, loaded.problems.join('\n'));
-      return { role, id, folder, configFile, listeners, config: loaded.config };
+      return { role, id, dir, configFile, listeners, config: loaded.config };
     }),
   );
 }

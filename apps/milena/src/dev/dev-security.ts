@@ -16,18 +16,18 @@ export async function secureCluster(
   { secure, data }: DevOptions,
 ): Promise<SecurityDirectory | undefined> {
   if (secure !== true) return undefined;
-  const folder = new SecurityDirectory(join(data, 'security'));
-  if (!folder.isMade) {
+  const dir = new SecurityDirectory(join(data, 'security'));
+  if (!dir.isMade) {
     if (state.controllers.some(({ id }) => existsSync(devNodeDirectory(data, 'controller', id))))
       throw new CommandFailure(
         2,
         `${data} contains a cluster that was created without --secure: use another --data directory`,
       );
-    await folder.make();
+    await dir.make();
   }
   const issued = DEV_KINDS.flatMap(({ role, group }) =>
-    state[group].map(({ id }) => folder.issue(`${role}-${id}`, { roles: [role], hosts: LOOPBACK_HOSTS })),
+    state[group].map(({ id }) => dir.issue(`${role}-${id}`, { roles: [role], hosts: LOOPBACK_HOSTS })),
   );
   await Promise.all(issued);
-  return folder;
+  return dir;
 }

@@ -19,8 +19,8 @@ export async function formatNodes(
     nodes.map(({ id, config }) =>
       formatStorage({
         platform,
-        logFolders: [...new Set([config.metadataFolder, ...config.dataFolders])],
-        metadataLogFolder: config.metadataFolder,
+        logDirs: [...new Set([config.metadataDir, ...config.dataDirs])],
+        metadataLogDir: config.metadataDir,
         clusterId: state.clusterId,
         nodeId: id,
         voters: config.roles.controller ? voters : { kind: 'none' },

@@ -11,16 +11,16 @@ export interface WaitLimits {
 }
 
 /** Polls until the result is defined. At the timeout, throws a CommandFailure that names `what` was awaited. */
-export async function until<Answer>(
+export async function until<Response>(
   what: string,
   { withinMs, signal }: WaitLimits,
-  ask: () => Promise<Answer | undefined>,
-): Promise<Answer> {
+  send: () => Promise<Response | undefined>,
+): Promise<Response> {
   const deadline = performance.now() + withinMs;
   for (;;) {
     signal.throwIfAborted();
-    const answer = await ask();
-    if (answer !== undefined) return answer;
+    const response = await send();
+    if (response !== undefined) return response;
     if (performance.now() > deadline)
       throw new CommandFailure(124, `timed out after ${withinMs / 1000} s waiting for ${what}`);
     await delay(POLL_MS, undefined, { signal }).catch(() => signal.throwIfAborted());

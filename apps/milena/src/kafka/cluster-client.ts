@@ -23,10 +23,10 @@ export interface ClusterClient {
   /**
    * Sends a request to a group's coordinator, retrying on retriable errors. Throws a CommandFailure for other errors.
    */
-  callCoordinator<Answer extends ResponseWithErrorCode>(
+  callCoordinator<Response extends ResponseWithErrorCode>(
     groupId: string,
-    ask: (coordinator: KafkaClient) => Promise<Answer>,
-  ): Promise<Answer & { readonly coordinatorId: number }>;
+    send: (coordinator: KafkaClient) => Promise<Response>,
+  ): Promise<Response & { readonly coordinatorId: number }>;
 }
 
 /** Connects to the first reachable bootstrap server, calls `run`, then closes all connections. */
@@ -81,18 +81,18 @@ class ConnectedCluster implements ClusterClient {
     );
   }
 
-  callCoordinator<Answer extends ResponseWithErrorCode>(
+  callCoordinator<Response extends ResponseWithErrorCode>(
     groupId: string,
-    ask: (coordinator: KafkaClient) => Promise<Answer>,
-  ): Promise<Answer & { readonly coordinatorId: number }> {
+    send: (coordinator: KafkaClient) => Promise<Response>,
+  ): Promise<Response & { readonly coordinatorId: number }> {
     const body = { key: groupId, keyType: GROUP_KEY_TYPE, coordinatorKeys: [groupId] };
     return retryOnRetriableError(`group ${groupId}`, async () => {
-      const answer = await this.any.request(findCoordinator, body);
-      const found = answer.coordinators[0] ?? answer;
+      const response = await this.any.request(findCoordinator, body);
+      const found = response.coordinators[0] ?? response;
       // Use the FindCoordinator error in place of the response: it is retried or thrown, and never reaches the caller.
       if (found.errorCode !== 0)
-        return { ...found, coordinatorId: -1 } as unknown as Answer & { coordinatorId: number };
-      return { ...(await ask(await this.broker(found.nodeId))), coordinatorId: found.nodeId };
+        return { ...found, coordinatorId: -1 } as unknown as Response & { coordinatorId: number };
+      return { ...(await send(await this.broker(found.nodeId))), coordinatorId: found.nodeId };
     });
   }
 

@@ -11,9 +11,9 @@ function sized(frame: Buffer): Buffer {
   return Buffer.concat([size, frame]);
 }
 
-/** A fake broker that supports Metadata up to version 9. `answer` decides how each response is sent. */
+/** A fake broker that supports Metadata up to version 9. `reply` decides how each response is sent. */
 async function fakeBroker(
-  answer: (socket: Socket, response: Buffer) => void,
+  reply: (socket: Socket, response: Buffer) => void,
 ): Promise<{ server: Server; address: string }> {
   const server = createServer((socket) => {
     socket.on('data', (chunk: Buffer) => {
@@ -24,7 +24,7 @@ async function fakeBroker(
         socket.write(sized(joinFrame(apiVersions.encodeResponse(0, correlationId, body))));
       } else {
         const body = { brokers: [{ nodeId: 1, host: HOST, port: 9092 }], clusterId: `v${apiVersion}`, topics: [] };
-        answer(socket, sized(joinFrame(metadata.encodeResponse(apiVersion, correlationId, body))));
+        reply(socket, sized(joinFrame(metadata.encodeResponse(apiVersion, correlationId, body))));
       }
     });
   });
@@ -36,7 +36,7 @@ describe("the CLI's Kafka client", () => {
   let server: Server | undefined;
   afterEach(() => server?.close());
 
-  async function ask(bootstrap: string, timeoutMs: number): Promise<string | null> {
+  async function send(bootstrap: string, timeoutMs: number): Promise<string | null> {
     const client = await connectToCluster(bootstrap, 1_000);
     try {
       return (await client.request(metadata, { topics: null }, { timeoutMs })).clusterId;
@@ -50,36 +50,36 @@ describe("the CLI's Kafka client", () => {
       socket.write(response.subarray(0, 6), () => socket.write(response.subarray(6)));
     });
     server = broker.server;
-    expect(await ask(broker.address, 1_000)).toBe('v9');
+    expect(await send(broker.address, 1_000)).toBe('v9');
   });
 
   it('returns the responses to concurrent requests in order', async () => {
     const broker = await fakeBroker((socket, response) => void socket.write(response));
     server = broker.server;
     const client = await connectToCluster(broker.address, 1_000);
-    const ask = () => client.request(metadata, { topics: null }).then(({ clusterId }) => clusterId);
-    expect(await Promise.all([ask(), ask(), ask()])).toEqual(['v9', 'v9', 'v9']);
+    const send = () => client.request(metadata, { topics: null }).then(({ clusterId }) => clusterId);
+    expect(await Promise.all([send(), send(), send()])).toEqual(['v9', 'v9', 'v9']);
     client.close();
   });
 
   it('tries the next bootstrap server when a connection is refused', async () => {
     const broker = await fakeBroker((socket, response) => void socket.write(response));
     server = broker.server;
-    expect(await ask(`${HOST}:1,${broker.address}`, 1_000)).toBe('v9');
+    expect(await send(`${HOST}:1,${broker.address}`, 1_000)).toBe('v9');
   });
 
   it('times out when a broker does not respond', async () => {
     const broker = await fakeBroker(() => undefined);
     server = broker.server;
     const message = `broker ${broker.address}: no response within 50 ms`;
-    await expect(ask(broker.address, 50)).rejects.toMatchObject({ exitCode: 124, message });
+    await expect(send(broker.address, 50)).rejects.toMatchObject({ exitCode: 124, message });
   });
 
   it('names the broker that closes the connection or cannot be reached', async () => {
     const broker = await fakeBroker((socket) => void socket.destroy());
     server = broker.server;
-    await expect(ask(broker.address, 1_000)).rejects.toThrow(`broker ${broker.address}: closed the connection`);
-    await expect(ask(`${HOST}:1`, 1_000)).rejects.toThrow(`cannot connect to broker ${HOST}:1: ECONNREFUSED`);
-    await expect(ask('nonsense', 1_000)).rejects.toThrow('--bootstrap-server nonsense: must be host:port,...');
+    await expect(send(broker.address, 1_000)).rejects.toThrow(`broker ${broker.address}: closed the connection`);
+    await expect(send(`${HOST}:1`, 1_000)).rejects.toThrow(`cannot connect to broker ${HOST}:1: ECONNREFUSED`);
+    await expect(send('nonsense', 1_000)).rejects.toThrow('--bootstrap-server nonsense: must be host:port,...');
   });
 });

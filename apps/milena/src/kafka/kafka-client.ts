@@ -72,9 +72,9 @@ export async function connectToBroker(
   try {
     throwOnError(who, (await client.request(saslHandshake, sasl)).errorCode, null);
     await authenticateWithSasl(sasl, async (message) => {
-      const answer = await client.request(saslAuthenticate, { authBytes: Buffer.from(message) });
-      throwOnError(who, answer.errorCode, answer.errorMessage);
-      return answer.authBytes.toString();
+      const response = await client.request(saslAuthenticate, { authBytes: Buffer.from(message) });
+      throwOnError(who, response.errorCode, response.errorMessage);
+      return response.authBytes.toString();
     });
     return client;
   } catch (error) {
@@ -100,7 +100,7 @@ async function connectAndNegotiateVersions(
   let correlationId = 0;
   let turn: Promise<unknown> = Promise.resolve();
   return {
-    async request(api, body, { timeoutMs: answerWithinMs = 10_000, versionMax = Infinity } = {}) {
+    async request(api, body, { timeoutMs: responseTimeoutMs = 10_000, versionMax = Infinity } = {}) {
       const range = spoken.get(api.key);
       const apiVersion = Math.min(range?.max ?? -1, api.versions.max, versionMax);
       if (range === undefined || apiVersion < Math.max(range.min, api.versions.min)) {
@@ -108,9 +108,9 @@ async function connectAndNegotiateVersions(
       }
       correlationId += 1;
       const header = { apiVersion, correlationId, clientId: CLIENT_ID };
-      const answer = turn.then(() => exchange.send(api.encodeRequest(header, body), answerWithinMs));
-      turn = answer.catch(() => undefined);
-      const response = api.decodeResponse(apiVersion, await answer);
+      const reply = turn.then(() => exchange.send(api.encodeRequest(header, body), responseTimeoutMs));
+      turn = reply.catch(() => undefined);
+      const response = api.decodeResponse(apiVersion, await reply);
       if (response.correlationId === header.correlationId) return response.body;
       throw new CommandFailure(1, `broker ${broker} sent a response with an unexpected correlation id`);
     },

@@ -35,8 +35,8 @@ export function throwOnError(subject: string, code: number, message?: string | n
 export function kafkaFailure(subject: string, name: ErrorName, message?: string | null): CommandFailure {
   const text = message || errorInfo(name).text;
   const hint = HINTS[name];
-  const says = hint === undefined ? text : `${text.replace(/\.$/, '')}; ${hint}`;
-  return new CommandFailure(exitCodeOf(name), `${subject}: ${name}: ${says}`);
+  const description = hint === undefined ? text : `${text.replace(/\.$/, '')}; ${hint}`;
+  return new CommandFailure(exitCodeOf(name), `${subject}: ${name}: ${description}`);
 }
 
 function exitCodeOf(name: ErrorName): FailureExitCode {

@@ -29,7 +29,7 @@ export async function partitionEnds(
       const wanted = led.map(({ partitionIndex }) => ({ partitionIndex, timestamp }));
       return name === null || led.length === 0 ? [] : [{ name, partitions: wanted }];
     });
-  const ask = async (leader: number) => {
+  const send = async (leader: number) => {
     const client = await cluster.broker(leader);
     const request = { replicaId: CONSUMER, isolationLevel: READ_UNCOMMITTED, topics: wantedOf(leader) };
     for (const { name, partitions } of (await client.request(listOffsets, request)).topics) {
@@ -40,6 +40,6 @@ export async function partitionEnds(
       }
     }
   };
-  await Promise.all([...leaders].filter((leader) => leader >= 0).map(ask));
+  await Promise.all([...leaders].filter((leader) => leader >= 0).map(send));
   return ends;
 }

@@ -19,17 +19,17 @@ export interface ResponseWithErrorCode {
  * Repeats a request while it fails with a retriable error. Throws a CommandFailure for any other error, or at the
  * timeout.
  */
-export async function retryOnRetriableError<Answer extends ResponseWithErrorCode>(
+export async function retryOnRetriableError<Response extends ResponseWithErrorCode>(
   subject: string,
-  ask: () => Promise<Answer>,
-): Promise<Answer> {
+  send: () => Promise<Response>,
+): Promise<Response> {
   const deadline = performance.now() + WITHIN_MS;
   for (;;) {
-    const answer = await ask();
-    const passes = answer.errorCode !== 0 && errorInfo(errorName(answer.errorCode)).retriable;
+    const response = await send();
+    const passes = response.errorCode !== 0 && errorInfo(errorName(response.errorCode)).retriable;
     if (!passes || performance.now() > deadline) {
-      throwOnError(subject, answer.errorCode, answer.errorMessage);
-      return answer;
+      throwOnError(subject, response.errorCode, response.errorMessage);
+      return response;
     }
     await delay(PAUSE_MS);
   }

@@ -28,7 +28,7 @@ export class LabCluster {
   readonly brokers: readonly LabNode[];
   /** Timeout and signal for every wait on this cluster. The signal also aborts when a node exits unexpectedly. */
   readonly waitLimits: WaitLimits;
-  readonly #folder: string;
+  readonly #dir: string;
   readonly #zookeeper: readonly LabNode[];
 
   /** Writes the node configurations to a new directory, without starting any node. */
@@ -39,9 +39,9 @@ export class LabCluster {
   ) {
     const lost = new AbortController();
     this.waitLimits = { withinMs: WITHIN_MS, signal: AbortSignal.any([signal, lost.signal]) };
-    this.#folder = mkdtempSync(join(data, 'milena-lab-'));
+    this.#dir = mkdtempSync(join(data, 'milena-lab-'));
     const onLost = (failure: CommandFailure): void => lost.abort(failure);
-    const node = (plan: NodePlan) => new LabNode(plan, { folder: this.#folder, environment, onLost });
+    const node = (plan: NodePlan) => new LabNode(plan, { dir: this.#dir, environment, onLost });
     const free = ports.values();
     const own = mode === 'zookeeper' && zookeeper === undefined ? [zookeeperPlan(free)] : [];
     // Use a new chroot for every run: an external ZooKeeper retains the znodes of earlier runs.
@@ -70,21 +70,21 @@ export class LabCluster {
   controller(): Promise<LabNode> {
     return until('an active controller', this.waitLimits, async () => {
       const running = this.brokers.filter(({ isRunning }) => isRunning);
-      const answers = await Promise.all(running.map(isController));
-      return running.find((_, index) => answers[index]);
+      const responses = await Promise.all(running.map(isController));
+      return running.find((_, index) => responses[index]);
     });
   }
 
   /** Kills all nodes and removes the cluster's directory. */
   async end(): Promise<void> {
     await Promise.all([...this.brokers, ...this.#zookeeper].map((node) => node.stop('SIGKILL')));
-    await rm(this.#folder, { recursive: true, force: true });
+    await rm(this.#dir, { recursive: true, force: true });
   }
 
   /** Kills all nodes and removes the cluster's directory synchronously, for use while the process exits. */
   abandon(): void {
     for (const node of [...this.brokers, ...this.#zookeeper]) node.kill();
-    rmSync(this.#folder, { recursive: true, force: true, maxRetries: 3 });
+    rmSync(this.#dir, { recursive: true, force: true, maxRetries: 3 });
   }
 }
 
@@ -99,10 +99,10 @@ export interface LabEnvironment {
 export async function withLabCluster(
   mode: LabMode,
   options: Pick<LabOptions, 'data' | 'zookeeper'>,
-  surroundings: Omit<LabEnvironment, 'ports'>,
+  environment: Omit<LabEnvironment, 'ports'>,
   run: (cluster: LabCluster) => Promise<void>,
 ): Promise<void> {
-  const cluster = new LabCluster(mode, options, { ...surroundings, ports: await reservePorts(PORTS_MAX) });
+  const cluster = new LabCluster(mode, options, { ...environment, ports: await reservePorts(PORTS_MAX) });
   const abandon = (): void => cluster.abandon();
   process.once('exit', abandon);
   try {

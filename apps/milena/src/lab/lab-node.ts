@@ -13,7 +13,7 @@ const STOP_WITHIN_MS = 60_000;
 
 /** The directory and environment shared by the processes of a lab cluster. */
 export interface LabNodeContext {
-  readonly folder: string;
+  readonly dir: string;
   readonly environment: NodeJS.ProcessEnv;
   /** Called when a process exits unexpectedly. */
   readonly onLost: (failure: CommandFailure) => void;
@@ -33,10 +33,10 @@ export class LabNode {
     { role, id, listeners, settings }: NodePlan,
     private readonly place: LabNodeContext,
   ) {
-    const folder = join(place.folder, `${role}-${id}`);
-    mkdirSync(folder, { recursive: true });
-    const file = join(folder, 'server.properties');
-    writeFileSync(file, propertiesText({ ...settings, 'log.dirs': join(folder, 'data') }));
+    const dir = join(place.dir, `${role}-${id}`);
+    mkdirSync(dir, { recursive: true });
+    const file = join(dir, 'server.properties');
+    writeFileSync(file, propertiesText({ ...settings, 'log.dirs': join(dir, 'data') }));
     const loaded = loadConfig({ file, environment: place.environment, hostname: hostname() });
     if (!loaded.ok) throw new CommandFailure(2, loaded.problems.join('\n'));
     [this.role, this.id, this.listeners, this.config, this.#configFile] = [role, id, listeners, loaded.config, file];

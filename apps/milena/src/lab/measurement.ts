@@ -25,9 +25,9 @@ export interface Measurement extends Observed {
 }
 
 /** Computes `completeMs` and `disagreementMs` from the time at which each broker reported the outcome. */
-export function agreement(toldMs: readonly number[]): Pick<Observed, 'completeMs' | 'disagreementMs'> {
-  const completeMs = Math.max(...toldMs);
-  return { completeMs, disagreementMs: completeMs - Math.min(...toldMs) };
+export function agreement(reportedMs: readonly number[]): Pick<Observed, 'completeMs' | 'disagreementMs'> {
+  const completeMs = Math.max(...reportedMs);
+  return { completeMs, disagreementMs: completeMs - Math.min(...reportedMs) };
 }
 
 /** Computes the median of each field separately. `rounds` must not be empty. */

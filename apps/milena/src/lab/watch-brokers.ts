@@ -40,8 +40,8 @@ async function awaitMetadataOnBroker(
     for (const name of topics) {
       await until(`broker ${broker.id} to report ${what}`, waitLimits, async () => {
         const body = { topics: [{ name }], allowAutoTopicCreation: false };
-        const { topics: told } = await client.request(metadata, body, { timeoutMs: METADATA_TIMEOUT_MS });
-        return told[0] !== undefined && holds(told[0]) ? true : undefined;
+        const { topics: reported } = await client.request(metadata, body, { timeoutMs: METADATA_TIMEOUT_MS });
+        return reported[0] !== undefined && holds(reported[0]) ? true : undefined;
       });
     }
     return performance.now();

@@ -47,14 +47,14 @@ export async function consumePartitions(options: ConsumePartitionsOptions, sink:
     const leaderOf = ({ topic, partition }: Position) => known.get(topic)?.partitions[partition]?.leader ?? -1;
     const leaders = [...new Set(wanted.map(leaderOf))].filter((leader) => leader >= 0);
     if (leaders.length === 0) await delay(NO_LEADER_PAUSE_MS);
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       leaders.map((leader) => {
         const led = wanted.filter((position) => leaderOf(position) === leader);
         return consumer.fetch(fetchOptions(leader, led, (topic) => known.get(topic)?.id ?? ''));
       }),
     );
     const topicOf = new Map([...known].map(([name, { id }]) => [id, name]));
-    for (const answer of answers) await printFetchResult(answer, topicOf, { wanted, exitAtEnd }, sink);
+    for (const response of responses) await printFetchResult(response, topicOf, { wanted, exitAtEnd }, sink);
   }
 }
 

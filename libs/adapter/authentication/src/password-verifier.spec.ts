@@ -29,15 +29,15 @@ describe('passwords', () => {
     const guesses = flood('a');
     for (const outcome of await Promise.all([check('right', 'a'), check('set', 'a', 'set'), check('wrong', 'a')]))
       expect(outcome).toMatchObject({ isBusy: true });
-    for (const outcome of await Promise.all(guesses)) expect(outcome).toMatchObject({ refusal: WRONG_PASSWORD });
+    for (const outcome of await Promise.all(guesses)) expect(outcome).toMatchObject({ rejection: WRONG_PASSWORD });
     expect(await check('right', 'a')).toEqual({ user: 'alice' });
   });
 
   it('are checked for a new host after at most one guess from each flooding host', async () => {
-    let answered = 0;
-    const guesses = [...'abcdefghij'].flatMap(flood).map((guess) => guess.then(() => (answered += 1)));
+    let responded = 0;
+    const guesses = [...'abcdefghij'].flatMap(flood).map((guess) => guess.then(() => (responded += 1)));
     expect(await check('right', 'newcomer')).toEqual({ user: 'alice' });
-    expect(answered).toBe(10);
+    expect(responded).toBe(10);
     await Promise.all(guesses);
   });
 });
@@ -51,7 +51,7 @@ describe('after a password change', () => {
     const before = imageWith(MECHANISMS.map((mechanism) => credentialOf(mechanism, 'old')));
     expect(await passwords.check(before, sent('old'), undefined)).toEqual({ user: 'alice' });
     const after = imageWith([credentialOf(changed, 'new')], before);
-    expect(await passwords.check(after, sent('old'), undefined)).toMatchObject({ refusal: WRONG_PASSWORD });
+    expect(await passwords.check(after, sent('old'), undefined)).toMatchObject({ rejection: WRONG_PASSWORD });
     const complete = imageWith(
       MECHANISMS.map((mechanism) => credentialOf(mechanism, 'new')),
       after,
@@ -61,7 +61,7 @@ describe('after a password change', () => {
 
   it('in sasl.jaas.config, the password of a SCRAM credential is rejected', async () => {
     const passwords = new PasswordVerifier();
-    expect(await passwords.check(image, sent('right'), 'new')).toMatchObject({ refusal: WRONG_PASSWORD });
+    expect(await passwords.check(image, sent('right'), 'new')).toMatchObject({ rejection: WRONG_PASSWORD });
     expect(await passwords.check(image, sent('new'), 'new')).toEqual({ user: 'alice' });
   });
 });

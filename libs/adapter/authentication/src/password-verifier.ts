@@ -53,7 +53,7 @@ export class PasswordVerifier {
     // Must come first: if cached passwords bypassed the queue limit, a client with a full queue could test guesses at
     // full speed.
     if (!this.#queue.hasCapacity(host))
-      return { refusal: 'too many concurrent authentication attempts', claimed: user, isBusy: true };
+      return { rejection: 'too many concurrent authentication attempts', claimed: user, isBusy: true };
     if (configured && isSame(hash(configured), hash(password))) return { user };
     const stored = configured
       ? []
@@ -67,7 +67,7 @@ export class PasswordVerifier {
       return true;
     };
     const isRight = credentials.every(isCached) || (await this.#queue.run(host, matchesAll));
-    if (!isRight) return { refusal: WRONG_PASSWORD, claimed: user };
+    if (!isRight) return { rejection: WRONG_PASSWORD, claimed: user };
     for (const credential of credentials) this.#verified.set(credential, keyed);
     return { user };
   }

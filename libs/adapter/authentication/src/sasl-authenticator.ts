@@ -83,7 +83,7 @@ export class SaslAuthenticator {
     const chosen = offered.find((each) => each.toLowerCase() === scheme.toLowerCase());
     if (chosen === undefined)
       return this.#auditAndDelayFailure(
-        { refusal: `authentication required: send an authorization header with scheme ${offered.join(' or ')}` },
+        { rejection: `authentication required: send an authorization header with scheme ${offered.join(' or ')}` },
         scheme,
         from,
       );
@@ -104,22 +104,22 @@ export class SaslAuthenticator {
   #singleStep(mechanism: string, from: AuthenticatingClient) {
     return async (message: string): Promise<SaslStep> => {
       const outcome = await (mechanism === 'PLAIN' ? this.#plain(message, from) : this.#bearer(message));
-      return 'refusal' in outcome ? outcome : { reply: '', proven: outcome };
+      return 'rejection' in outcome ? outcome : { reply: '', proven: outcome };
     };
   }
 
   async #plain(message: string, { image, remoteAddress }: AuthenticatingClient): Promise<SaslSuccess | SaslFailure> {
     const sent = parsePlain(message);
-    if ('refusal' in sent) return sent;
+    if ('rejection' in sent) return sent;
     return this.shared.passwords.check(image(), { ...sent, remoteAddress }, this.#plainUsers.get(sent.user));
   }
 
   async #bearer(message: string): Promise<SaslSuccess | SaslFailure> {
     const sent = parseBearer(message);
-    if ('refusal' in sent) return sent;
+    if ('rejection' in sent) return sent;
     const outcome = await this.#token(sent.token);
     return 'user' in outcome && !['', outcome.user].includes(sent.actsAs)
-      ? { refusal: AUTHORIZATION_ID_MISMATCH, claimed: outcome.user }
+      ? { rejection: AUTHORIZATION_ID_MISMATCH, claimed: outcome.user }
       : outcome;
   }
 
@@ -133,7 +133,7 @@ export class SaslAuthenticator {
     mechanism: string,
     { remoteAddress }: Pick<AuthenticatingClient, 'remoteAddress'>,
   ): Promise<Outcome> {
-    if (!('refusal' in outcome)) return outcome;
+    if (!('rejection' in outcome)) return outcome;
     const { name: listener, keys } = this.listener;
     this.shared.audit({
       event: 'login failed',
@@ -141,7 +141,7 @@ export class SaslAuthenticator {
       remoteAddress,
       mechanism,
       user: outcome.claimed,
-      reason: outcome.refusal,
+      reason: outcome.rejection,
     });
     const delayMs = keys().number('connection.failed.authentication.delay.ms');
     return delayMs > 0 ? delay(delayMs, outcome) : outcome;

@@ -22,22 +22,22 @@ describe('SCRAM', () => {
     const last = step(final) as { reply: string };
     expect(last).toMatchObject({ proven: { user: 'a,b=c' } });
     expect(client.next(last.reply).value).toBe(true);
-    expect(step(final)).toHaveProperty('refusal');
+    expect(step(final)).toHaveProperty('rejection');
   });
 
   it('rejects a wrong password, and a server that does not know the password', () => {
     const { client, step, final } = begin('pen');
-    expect(step(final)).toMatchObject({ refusal: WRONG_PASSWORD });
+    expect(step(final)).toMatchObject({ rejection: WRONG_PASSWORD });
     expect(client.next('v=AAAA').value).toBe(false);
   });
 
   it('rejects a replayed exchange (CVE-2024-56128)', () => {
     const [{ first, final }, other] = [begin('pencil'), server('another')];
     other(first);
-    expect(other(final)).toHaveProperty('refusal');
+    expect(other(final)).toHaveProperty('rejection');
   });
 
   it('rejects an authorization id that differs from the user name', () => {
-    expect(server()('n,a=admin,n=alice,r=x')).toMatchObject({ refusal: AUTHORIZATION_ID_MISMATCH });
+    expect(server()('n,a=admin,n=alice,r=x')).toMatchObject({ rejection: AUTHORIZATION_ID_MISMATCH });
   });
 });

@@ -48,11 +48,12 @@ export async function createTokenCheck(keys: ServerConfig, logger: Logger): Prom
   return async (token) => {
     try {
       const { [claim]: user, exp = 0 } = (await jwtVerify(token, keySet, demands)).payload;
-      if (typeof user !== 'string' || user === '') return { refusal: `the token has no user name in claim "${claim}"` };
+      if (typeof user !== 'string' || user === '')
+        return { rejection: `the token has no user name in claim "${claim}"` };
       return { user, expiresAtMs: (exp + demands.clockTolerance) * 1_000 };
     } catch (error) {
-      if (error instanceof errors.JWTExpired) return { refusal: 'the token has expired' };
-      return { refusal: `the token is not valid: ${(error as Error).message.slice(0, 200)}` };
+      if (error instanceof errors.JWTExpired) return { rejection: 'the token has expired' };
+      return { rejection: `the token is not valid: ${(error as Error).message.slice(0, 200)}` };
     }
   };
 }

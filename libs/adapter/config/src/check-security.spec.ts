@@ -73,5 +73,5 @@ describe('security validation of a configuration', () => {
     [`${TWO_PORTS},ZOOKEEPER_SECURE:SASL_SSL ${USERS}`, /ZOOKEEPER_SECURE has no SASL users/],
     [`${SHIM} ${USERS} zookeeper.session.require.client.sasl.auth=false`, /ZOOKEEPER.*unauthenticated clients/],
     ['authorizer.class.name=com.example.Mine', /StandardAuthorizer/],
-  ])('rejects %s', (keys, told) => expect(problems(keys)).toMatch(told));
+  ])('rejects %s', (keys, reported) => expect(problems(keys)).toMatch(reported));
 });

@@ -36,7 +36,8 @@ export function listenerSecurity(server: ServerConfig, overrides: ListenerOverri
   const protocol = protocolMap(server).get(name) ?? 'PLAINTEXT';
   const keys = (mechanism?: string): ServerConfig => overrides.keys(server, name, mechanism);
   // KIP-684: on SASL_SSL, ssl.client.auth applies only if it has the listener prefix.
-  const asks = protocol === 'SSL' || (protocol === 'SASL_SSL' && overrides.of(name).has('ssl.client.auth'));
-  const clientAuth = asks ? keys().string('ssl.client.auth') : 'none';
+  const requestsCertificate =
+    protocol === 'SSL' || (protocol === 'SASL_SSL' && overrides.of(name).has('ssl.client.auth'));
+  const clientAuth = requestsCertificate ? keys().string('ssl.client.auth') : 'none';
   return { name, hasTls: protocol.endsWith('SSL'), hasSasl: protocol.startsWith('SASL'), clientAuth, keys };
 }

@@ -23,15 +23,15 @@ controller.quorum.bootstrap.servers=localhost:9093
 const OPEN = 'allow.unauthenticated.network.access=true\n';
 
 describe('loadConfig', () => {
-  let folder: string;
-  beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'milena-config-'))));
-  afterEach(() => rmSync(folder, { recursive: true }));
+  let dir: string;
+  beforeEach(() => (dir = mkdtempSync(join(tmpdir(), 'milena-config-'))));
+  afterEach(() => rmSync(dir, { recursive: true }));
 
   function load(content: string, more: Partial<ConfigSources> = {}) {
-    const file = join(folder, 'server.properties');
+    const file = join(dir, 'server.properties');
     writeFileSync(file, content);
     const loaded = loadConfig({ file, environment: {}, hostname: 'kafka-1', ...more });
-    return loaded.ok ? loaded : { ...loaded, problems: loaded.problems.map((line) => line.replace(`${folder}/`, '')) };
+    return loaded.ok ? loaded : { ...loaded, problems: loaded.problems.map((line) => line.replace(`${dir}/`, '')) };
   }
 
   function configOf(content: string, more: Partial<ConfigSources> = {}) {
@@ -68,14 +68,14 @@ describe('loadConfig', () => {
 
   it('prefers KAFKA_CFG_* variables to KAFKA_* variables, which an image may have set', () => {
     const environment = { KAFKA_CFG_LOG_DIRS: '/bitnami', KAFKA_LOG_DIRS: '/var/lib/milena' };
-    expect(configOf(BROKER, { environment }).dataFolders).toEqual(['/bitnami']);
+    expect(configOf(BROKER, { environment }).dataDirs).toEqual(['/bitnami']);
   });
 
   it('prefers the command line to the environment, and the environment to the file', () => {
     const file = `${BROKER}num.partitions=2\nlog.dirs=/a\nbroker.rack=file\n`;
     const environment = { KAFKA_NUM_PARTITIONS: '3', KAFKA_LOG_DIRS: '/b', PATH: '/bin' };
-    const { server, dataFolders, rack } = configOf(file, { environment, overrides: ['num.partitions=4'] });
-    expect([server.number('num.partitions'), dataFolders, rack]).toEqual([4, ['/b'], 'file']);
+    const { server, dataDirs, rack } = configOf(file, { environment, overrides: ['num.partitions=4'] });
+    expect([server.number('num.partitions'), dataDirs, rack]).toEqual([4, ['/b'], 'file']);
   });
 
   it('reads continuation lines and Java separators, and reports physical line numbers', () => {
@@ -96,7 +96,7 @@ describe('loadConfig', () => {
   it('warns about unknown variables and unsupported keys', () => {
     const loaded = load(`${BROKER}num.io.threads=8\n`, { environment: { KAFKA_OPTS: '-Xmx1G' } });
     expect(loaded).toMatchObject({ ok: true });
-    expect(loaded.ok && loaded.warnings.map((line) => line.replace(`${folder}/`, ''))).toEqual([
+    expect(loaded.ok && loaded.warnings.map((line) => line.replace(`${dir}/`, ''))).toEqual([
       'environment KAFKA_OPTS: opts: unknown key',
       "server.properties:6: num.io.threads: has no effect: this setting tunes Kafka's internals (such as threads, buffers, queues and timeouts), which Milena manages automatically.",
     ]);
@@ -134,7 +134,7 @@ listeners=PLAINTEXT://localhost:9092,INTERNAL://localhost:9094,CONTROLLER://loca
     expect([identified.nodeId, identified.server.number('node.id')]).toEqual([1001, 1001]);
     const problemsOf = (more: string) => {
       const loaded = load(`${file}${more}`);
-      return loaded.ok ? [] : loaded.problems.map((line) => line.replace(`${folder}/`, ''));
+      return loaded.ok ? [] : loaded.problems.map((line) => line.replace(`${dir}/`, ''));
     };
     expect(problemsOf('broker.id=1001\n')).toEqual([
       'server.properties:2: node.id: must not exceed reserved.broker.max.id, because higher IDs are reserved for generated broker IDs (got 1001)',
@@ -147,7 +147,7 @@ listeners=PLAINTEXT://localhost:9092,INTERNAL://localhost:9094,CONTROLLER://loca
   });
 
   it('reads the credentials and TLS settings for ZooKeeper, and rejects unsupported ones', () => {
-    const store = join(folder, 'store.pem');
+    const store = join(dir, 'store.pem');
     writeFileSync(store, 'no key');
     const tls = `zookeeper.connect=a\nzookeeper.ssl.client.enable=true\n`;
     const trusting = configOf(`${tls}zookeeper.ssl.truststore.location=${store}\n`);

@@ -27,12 +27,12 @@ export interface NodeConfig {
   readonly nodeId: number;
   readonly roles: NodeRoles;
   /** The log directories as absolute paths; at least one, without duplicates. */
-  readonly dataFolders: readonly string[];
+  readonly dataDirs: readonly string[];
   /**
    * Directory of the metadata log and of the meta.properties file that identifies the node. Defaults to the first of
-   * `dataFolders`.
+   * `dataDirs`.
    */
-  readonly metadataFolder: string;
+  readonly metadataDir: string;
   readonly rack: string | undefined;
   /** Kafka's `listeners`. The listeners of the gateway, the ZooKeeper shim and monitoring are in `endpoints`. */
   readonly listeners: ListenerConfig;
@@ -67,11 +67,11 @@ export function nodeConfig(
   problems: ConfigProblem[],
 ): NodeConfig {
   const roles = server.list('process.roles');
-  const dataFolders = (server.list('log.dirs') ?? server.list('log.dir')).map((folder) => resolve(folder));
-  const [firstFolder = ''] = dataFolders;
-  if (firstFolder === '' || new Set(dataFolders).size < dataFolders.length) {
+  const dataDirs = (server.list('log.dirs') ?? server.list('log.dir')).map((dir) => resolve(dir));
+  const [firstDir = ''] = dataDirs;
+  if (firstDir === '' || new Set(dataDirs).size < dataDirs.length) {
     const message =
-      firstFolder === '' ? 'must list at least one log directory' : 'lists the same log directory more than once';
+      firstDir === '' ? 'must list at least one log directory' : 'lists the same log directory more than once';
     problems.push({ origin: server.origin('log.dirs'), key: 'log.dirs', message });
   }
   checkNodeId(server, problems);
@@ -87,8 +87,8 @@ export function nodeConfig(
       gateway: roles.includes('gateway'),
       zookeeper: roles.includes('zookeeper'),
     },
-    dataFolders,
-    metadataFolder: resolve(server.string('metadata.log.dir') ?? firstFolder),
+    dataDirs,
+    metadataDir: resolve(server.string('metadata.log.dir') ?? firstDir),
     rack: server.string('broker.rack'),
     listeners,
     endpoints: serviceEndpoints(server, problems),

@@ -68,12 +68,12 @@ function storeContent(server: ServerConfig, store: StoreKey, problems: ConfigPro
   const key = `${store}.location` as const;
   const path = server.string(key);
   if (path === undefined) return undefined;
-  const refuse = (message: string): undefined => void problems.push({ origin: server.origin(key), key, message });
+  const reject = (message: string): undefined => void problems.push({ origin: server.origin(key), key, message });
   const type = server.string(`${store}.type`) ?? /\.(\w+)$/.exec(path)?.[1] ?? 'unknown';
-  if (type.toUpperCase() !== 'PEM') return refuse(`is a store of type ${type}; only PEM is supported`);
+  if (type.toUpperCase() !== 'PEM') return reject(`is a store of type ${type}; only PEM is supported`);
   try {
     return readFileSync(path);
   } catch (error) {
-    return refuse(`${path} cannot be read (${(error as NodeJS.ErrnoException).code ?? String(error)})`);
+    return reject(`${path} cannot be read (${(error as NodeJS.ErrnoException).code ?? String(error)})`);
   }
 }

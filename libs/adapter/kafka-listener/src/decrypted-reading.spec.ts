@@ -1,4 +1,4 @@
-import { makeAuthority } from '@milena/tls';
+import { createCertificateAuthority } from '@milena/tls';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import type { AddressInfo, Socket } from 'node:net';
@@ -6,7 +6,7 @@ import { connect, createServer } from 'node:tls';
 import { attachReader, READ_BYTES } from './socket-reader';
 
 it('reads TLS data in order into a reused buffer, and delivers nothing while paused', async () => {
-  const { key, certificate: cert } = await makeAuthority({ name: 'server', days: 1 });
+  const { key, certificate: cert } = await createCertificateAuthority({ name: 'server', days: 1 });
   const server = createServer({ key, cert }).listen(0, '127.0.0.1');
   await once(server, 'listening');
   const sent = randomBytes(8 * 2 ** 20);

@@ -19,7 +19,7 @@ export class FrameBufferPool {
   #pooledBytes = 0;
   #lentBytes = 0;
 
-  constructor(readonly keptBytesMax = 32 * 1024 * 1024) {}
+  constructor(readonly pooledBytesMax = 32 * 1024 * 1024) {}
 
   /** Bytes of the buffers that are in use. */
   get lentBytes(): number {
@@ -38,11 +38,11 @@ export class FrameBufferPool {
     if (size > POOLED_BYTES_MAX) return Buffer.allocUnsafeSlow(size);
     const rounded = 2 ** Math.ceil(Math.log2(size));
     const shelf = this.#pooled.get(rounded);
-    const kept = shelf?.buffers.pop();
-    if (shelf === undefined || kept === undefined) return Buffer.allocUnsafeSlow(rounded);
+    const pooled = shelf?.buffers.pop();
+    if (shelf === undefined || pooled === undefined) return Buffer.allocUnsafeSlow(rounded);
     shelf.fewest = Math.min(shelf.fewest, shelf.buffers.length);
     this.#pooledBytes -= rounded;
-    return kept;
+    return pooled;
   }
 
   /** Returns a buffer to the pool. The caller must not use it afterwards. */
@@ -50,7 +50,7 @@ export class FrameBufferPool {
     const size = buffer.length;
     this.#lentBytes -= size;
     if (size < POOLED_BYTES_MIN) return;
-    if (size > POOLED_BYTES_MAX || this.#pooledBytes + size > this.keptBytesMax) return freeBuffer(buffer);
+    if (size > POOLED_BYTES_MAX || this.#pooledBytes + size > this.pooledBytesMax) return freeBuffer(buffer);
     const shelf = this.#pooled.get(size);
     if (shelf === undefined) this.#pooled.set(size, { buffers: [buffer], fewest: 0 });
     else shelf.buffers.push(buffer);

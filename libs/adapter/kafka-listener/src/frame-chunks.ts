@@ -51,11 +51,11 @@ export class FrameChunks {
       this.#chunks = [];
       return first;
     }
-    const whole = this.buffers.lend(this.#filled);
+    const complete = this.buffers.lend(this.#filled);
     let at = 0;
-    for (const piece of this.#chunks) at += piece.copy(whole, at, 0, Math.min(piece.length, this.#filled - at));
+    for (const piece of this.#chunks) at += piece.copy(complete, at, 0, Math.min(piece.length, this.#filled - at));
     this.release();
-    return whole;
+    return complete;
   }
 
   /** Returns the buffers to the pool. */

@@ -7,14 +7,14 @@ const BYTES_MAX = 1_000;
 it('corrupt requests are either framed or rejected', () =>
   fuzzFraming({
     isAllowed: (length) => length > 0 && length <= BYTES_MAX,
-    open(onFrame, onRefused) {
+    open(onFrame, onRejected) {
       const assembler = new FrameAssembler(new FrameBufferPool(), BYTES_MAX);
       return (chunk) => {
         try {
           assembler.push(chunk, ({ bytes }) => (onFrame(bytes), true));
         } catch (error) {
           if (!(error instanceof BadFrameSize)) throw error;
-          onRefused();
+          onRejected();
         }
       };
     },

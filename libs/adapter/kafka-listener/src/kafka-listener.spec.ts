@@ -62,7 +62,7 @@ function admissionWith(limits: Partial<AdmissionLimits> = {}): ConnectionAdmissi
 
 /** Creates a handler whose requests the test completes, in any order. */
 function createManualHandler() {
-  const calls: { readonly body: string; readonly settle: (answer: ResponseFrame | undefined) => void }[] = [];
+  const calls: { readonly body: string; readonly settle: (response: ResponseFrame | undefined) => void }[] = [];
   let wake: () => void = () => {};
   const handle: FrameHandler = (frame) =>
     new Promise((resolve) => {
@@ -135,18 +135,18 @@ describe('a kafka listener', () => {
   });
 
   it('does not reuse the buffer of an in-flight request', async () => {
-    const kept: Buffer[] = [];
+    const retained: Buffer[] = [];
     const manual = createManualHandler();
     await listen((frame, connection, turn) => {
-      kept.push(frame);
+      retained.push(frame);
       return manual.handle(frame, connection, turn);
     });
     const bodies = ['a', 'b'].map((letter) => letter.repeat(100_000));
     for (const body of bodies) {
       new Client(endpoint).send(body);
-      await manual.nth(kept.length);
+      await manual.nth(retained.length);
     }
-    expect(kept.map((frame) => frame.toString())).toEqual(bodies);
+    expect(retained.map((frame) => frame.toString())).toEqual(bodies);
     manual.calls.forEach(({ settle }) => settle(undefined));
   });
 
@@ -206,7 +206,7 @@ describe('a kafka listener', () => {
     // The kernel's socket buffers add several megabytes to the listener's limit.
     expect(served).toBeLessThan(25);
     greedy.socket.resume();
-    for (let answer = 0; answer < 40; answer++) expect(await greedy.receive()).toHaveLength(large.length);
+    for (let response = 0; response < 40; response++) expect(await greedy.receive()).toHaveLength(large.length);
   });
 
   it('serves connections that had to wait for memory once it is free', async () => {
@@ -322,8 +322,8 @@ describe('a kafka listener', () => {
     const one = await manual.nth(0);
     const stopped = listener.stop(60_000);
     await idle.closed;
-    const [refused] = (await once(connect(endpoint), 'error')) as [NodeJS.ErrnoException];
-    expect(refused.code).toBe('ECONNREFUSED');
+    const [rejected] = (await once(connect(endpoint), 'error')) as [NodeJS.ErrnoException];
+    expect(rejected.code).toBe('ECONNREFUSED');
     one.settle(Buffer.from('first'));
     expect(await busy.receive()).toBe('first');
     await stopped;

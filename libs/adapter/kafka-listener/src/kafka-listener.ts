@@ -184,13 +184,13 @@ class Listener implements KafkaListener {
       limits: this.#limits,
       buffers: this.#buffers,
       unfinished: this.#partialRequests,
-      answers: this.#responses,
+      responses: this.#responses,
       logger: this.#options.logger,
       now: () => performance.now(),
       onTraffic: this.#countTraffic,
       onStarved: (starved) => this.#starved.add(starved),
       onReleased: () => this.#resumeStarved(),
-      onBadRequest: (refused, error) => this.#badRequestLog.logBadRequest(refused, error),
+      onBadRequest: (rejected, error) => this.#badRequestLog.logBadRequest(rejected, error),
     });
   }
 

@@ -41,10 +41,10 @@ describe('partly received requests', () => {
     const sizes = fc.array(fc.integer({ min: 1, max: 2_000 * KIB }), { minLength: 1, maxLength: 40 });
     const reads = fc.array(fc.tuple(fc.nat(), fc.integer({ min: 1, max: 500 * KIB })), { maxLength: 200 });
     fc.assert(
-      fc.property(sizes, reads, (asked, script) => {
+      fc.property(sizes, reads, (requested, script) => {
         const unfinished = new PartialRequestTracker<Sender>(LIMITS);
-        const senders = asked.map((size) => new Sender(unfinished, size));
-        const heldMax = LIMITS.unfinishedBytesMax + 3 * Math.max(...asked) + senders.length * 2 * SMALL;
+        const senders = requested.map((size) => new Sender(unfinished, size));
+        const heldMax = LIMITS.unfinishedBytesMax + 3 * Math.max(...requested) + senders.length * 2 * SMALL;
         for (const [index, bytes] of script) {
           senders[index % senders.length]!.send(bytes);
           expect(unfinished.heldBytes).toBeLessThanOrEqual(heldMax);

@@ -69,12 +69,12 @@ export class PartialRequestTracker<Sender extends RequestSender> {
       if (this.#first === undefined) this.#nearestToEnd()?.reconsider();
       return;
     }
-    let room = this.limits.unfinishedBytesMax - this.#heldBytes;
+    let capacity = this.limits.unfinishedBytesMax - this.#heldBytes;
     for (const [sender, { isWaiting, heldBytes }] of this.#requests) {
-      if (room < 0) return;
+      if (capacity < 0) return;
       if (!isWaiting) continue;
       // The next read may double the request's buffer.
-      room -= heldBytes;
+      capacity -= heldBytes;
       sender.reconsider();
     }
   }

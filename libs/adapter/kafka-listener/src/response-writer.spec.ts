@@ -35,7 +35,7 @@ class HastyBuffers extends FrameBufferPool {
   override recycle(): void {}
 }
 
-function scene(buffers = new FrameBufferPool(), turns = new SendScheduler(() => 0)) {
+function fixture(buffers = new FrameBufferPool(), turns = new SendScheduler(() => 0)) {
   const events = { sent: 0, taken: 0, broken: [] as unknown[] };
   const peer = new ScriptedPeer({ requests: [], reads: [0], highWaterMarkBytes: 1 });
   const output = new ResponseWriter(
@@ -54,7 +54,7 @@ const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve)
 
 describe('the response writer', () => {
   it('reads lazy parts as the client reads, so a client that does not read holds one chunk', async () => {
-    const { buffers, peer, output } = scene();
+    const { buffers, peer, output } = fixture();
     const late = new LateText(50 * MIB);
     output.send([Buffer.from('<'), late, Buffer.from('>')]);
     await turn();
@@ -66,7 +66,7 @@ describe('the response writer', () => {
   });
 
   it('delivers lazy and plain parts complete and in order, and returns all buffers', async () => {
-    const { buffers, events, peer, output } = scene();
+    const { buffers, events, peer, output } = fixture();
     const late = [300_000, 1, 131_072].map((length) => new LateText(length));
     output.send([Buffer.from('first '), ...late, Buffer.from(' last')]);
     output.send(Buffer.from('small'));
@@ -85,30 +85,30 @@ describe('the response writer', () => {
   it.each([
     ['are not mixed with those of another who reads at the same time', new FrameBufferPool(), true],
     ['planted: are, when a buffer is given back too early', new HastyBuffers(), false],
-  ])('%s', async (_, buffers, areWhole) => {
-    const clients = ['a', 'b'].map((letter) => ({ ...scene(buffers), text: letter.repeat(MIB) }));
+  ])('%s', async (_, buffers, areComplete) => {
+    const clients = ['a', 'b'].map((letter) => ({ ...fixture(buffers), text: letter.repeat(MIB) }));
     for (const { output, text } of clients) output.send(Buffer.from(text));
     do await turn();
     while (clients.filter(({ peer }) => peer.takeNext()).length > 0);
-    expect(clients.every(({ peer, text }) => peer.responses()[0] === text)).toBe(areWhole);
+    expect(clients.every(({ peer, text }) => peer.responses()[0] === text)).toBe(areComplete);
   });
 
   it('uses small chunks when many clients do not read', async () => {
     const buffers = new FrameBufferPool();
-    for (let client = 0; client < 2000; client += 1) scene(buffers).output.send([new LateText(MIB)]);
+    for (let client = 0; client < 2000; client += 1) fixture(buffers).output.send([new LateText(MIB)]);
     await turn();
     expect(buffers.lentBytes).toBeLessThan(100 * MIB);
   });
 
   it('sends in time slices, so hundreds of large responses do not delay a small one', async () => {
     const buffers = new FrameBufferPool();
-    const large: ReturnType<typeof scene>[] = [];
+    const large: ReturnType<typeof fixture>[] = [];
     const sentBytes = (): number => large.reduce((sum, { events }) => sum + events.sent, 0);
     // Sending 1 MiB takes 1 ms on this clock.
     const turns = new SendScheduler(() => sentBytes() / MIB);
-    for (let client = 0; client < 100; client += 1) large.push(scene(buffers, turns));
+    for (let client = 0; client < 100; client += 1) large.push(fixture(buffers, turns));
     for (const { output } of large) output.send([new LateText(200_000)]);
-    const small = scene(buffers, turns);
+    const small = fixture(buffers, turns);
     small.output.send(Buffer.from('little'));
     await new Promise<void>((resolve) => process.nextTick(resolve));
     expect(small.events.sent).toBe(10);
@@ -120,7 +120,7 @@ describe('the response writer', () => {
   });
 
   it('fails at the first lazy part that can no longer be read', async () => {
-    const { buffers, events, output } = scene();
+    const { buffers, events, output } = fixture();
     const gone: LazyBytes = {
       length: 10,
       read() {

@@ -64,8 +64,8 @@ export class ResponseWriter {
     return this.#waitingBytes + this.#socket.writableLength;
   }
 
-  send(answer: ResponseFrame): void {
-    const parts = Buffer.isBuffer(answer) ? [answer] : answer;
+  send(response: ResponseFrame): void {
+    const parts = Buffer.isBuffer(response) ? [response] : response;
     let length = 0;
     for (const part of parts) length += part.length;
     const prefix = Buffer.allocUnsafe(4);

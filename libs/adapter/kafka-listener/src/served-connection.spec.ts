@@ -20,7 +20,7 @@ function servedConnectionOptions(): Omit<ServedConnectionOptions, 'handle'> {
     limits: DEFAULT_CONNECTION_LIMITS,
     buffers: new FrameBufferPool(),
     unfinished: new PartialRequestTracker(DEFAULT_CONNECTION_LIMITS),
-    answers: { buffers: new FrameBufferPool(), turns: new SendScheduler(() => 0) },
+    responses: { buffers: new FrameBufferPool(), turns: new SendScheduler(() => 0) },
     logger: silentLogger,
     now: () => 0,
     onTraffic() {},
@@ -39,7 +39,7 @@ type Step = (typeof steps)[number];
 
 const scenario = fc.record({
   /** For each request: its size, and whether the next request may start before this one has completed. */
-  asked: fc.array(fc.tuple(fc.integer({ min: 2, max: 60 }), fc.boolean()), { minLength: 1, maxLength: 60 }),
+  requested: fc.array(fc.tuple(fc.integer({ min: 2, max: 60 }), fc.boolean()), { minLength: 1, maxLength: 60 }),
   reads: fc.array(fc.oneof(fc.constant(0), fc.integer({ min: 1, max: 300 })), { minLength: 1, maxLength: 8 }),
   queuedRequestsMax: fc.integer({ min: 1, max: 6 }),
   responseBacklogBytesMax: fc.constantFrom(10, 200, 100_000),
@@ -51,7 +51,7 @@ type Scenario = typeof scenario extends fc.Arbitrary<infer T> ? T : never;
 /**
  * A fixture with a connection whose requests the test completes, and a listener that resumes it when memory is free.
  */
-class Scene {
+class Fixture {
   readonly requests: readonly string[];
   readonly peer: ScriptedPeer;
   readonly #buffers = new FrameBufferPool();
@@ -59,17 +59,17 @@ class Scene {
   readonly #takenByOthers: Buffer[] = [];
   #isStarved = false;
 
-  constructor({ asked, reads, highWaterMarkBytes, ...limits }: Omit<Scenario, 'script'>) {
-    this.requests = asked.map(([size, overlaps], index) => `${overlaps ? 'o' : 's'}${index}`.padEnd(size, '.'));
+  constructor({ requested, reads, highWaterMarkBytes, ...limits }: Omit<Scenario, 'script'>) {
+    this.requests = requested.map(([size, overlaps], index) => `${overlaps ? 'o' : 's'}${index}`.padEnd(size, '.'));
     this.peer = new ScriptedPeer({ requests: this.requests, reads, highWaterMarkBytes });
     const connection = new ServedConnection({
       ...servedConnectionOptions(),
       handle: (frame, _, turn) => {
-        const answered = new Promise<Buffer>((resolve) =>
+        const responded = new Promise<Buffer>((resolve) =>
           this.#unanswered.push(() => resolve(Buffer.from(`answer to ${frame.toString()}`))),
         );
         if (frame.toString().startsWith('o')) turn.passOn();
-        return answered;
+        return responded;
       },
       limits: { ...DEFAULT_CONNECTION_LIMITS, ...limits, heldBytesMax: HELD_BYTES_MAX },
       buffers: this.#buffers,
@@ -101,9 +101,9 @@ class Scene {
         return this.peer.takeNext();
       case 'answer':
       case 'answer last': {
-        const answer = step === 'answer' ? this.#unanswered.shift() : this.#unanswered.pop();
-        answer?.();
-        return answer !== undefined;
+        const response = step === 'answer' ? this.#unanswered.shift() : this.#unanswered.pop();
+        response?.();
+        return response !== undefined;
       }
       case 'starve':
         return this.#takenByOthers.push(this.#buffers.lend(HELD_BYTES_MAX + 1)) > 0;
@@ -121,18 +121,18 @@ describe('a served connection', () => {
   it('responds to every request in order and keeps reading, for any interleaving of reads, responses and memory pressure', async () => {
     await fc.assert(
       fc.asyncProperty(scenario, async ({ script, ...setting }) => {
-        const scene = new Scene(setting);
+        const fixture = new Fixture(setting);
         for (const step of script) {
-          scene.step(step);
+          fixture.step(step);
           await turn();
         }
         const last = ['send', 'answer', 'take', 'feed'] as const;
         for (let idle = 0; idle < 3; idle++) {
-          for (const step of last) if (scene.step(step)) idle = 0;
+          for (const step of last) if (fixture.step(step)) idle = 0;
           await turn();
         }
-        expect(scene.peer.responses()).toEqual(scene.requests.map((request) => `answer to ${request}`));
-        expect(scene.peer.socket.isPaused()).toBe(false);
+        expect(fixture.peer.responses()).toEqual(fixture.requests.map((request) => `answer to ${request}`));
+        expect(fixture.peer.socket.isPaused()).toBe(false);
       }),
       { seed: 15, numRuns: 300 },
     );

@@ -25,7 +25,7 @@ export interface ServedConnectionOptions {
   readonly buffers: FrameBufferPool;
   /** The partly received requests of all connections. */
   readonly unfinished: PartialRequestTracker<ServedConnection>;
-  readonly answers: SharedResponseResources;
+  readonly responses: SharedResponseResources;
   readonly logger: Logger;
   /** Returns the monotonic time in milliseconds. */
   readonly now: () => number;
@@ -95,7 +95,7 @@ export class ServedConnection {
           ? options.handle(bytes, connection, turn)
           : Promise.resolve(undefined),
       onReleased: ({ buffer }) => this.#release(buffer),
-      onResponse: (answer) => this.#sendResponse(answer),
+      onResponse: (response) => this.#sendResponse(response),
       onRejected: (error) => this.#rejectRequest(error),
     });
     this.#lastTrafficMs = options.now();
@@ -112,7 +112,7 @@ export class ServedConnection {
   /** Starts serving a paused socket whose bytes arrive at `receive`; `onClosed` is called once. */
   attach(socket: Socket, onClosed: () => void): void {
     this.#socket = socket;
-    this.#output = new ResponseWriter(socket, this.#options.answers, {
+    this.#output = new ResponseWriter(socket, this.#options.responses, {
       onSent: (bytes) => {
         this.#lastSentMs = this.#options.now();
         this.#options.onTraffic(0, bytes);
@@ -232,8 +232,8 @@ export class ServedConnection {
   #enforceFrameRate(check: { readonly atMs: number; readonly receivedBytes: number }, nowMs: number): void {
     const elapsedMs = nowMs - check.atMs;
     if (elapsedMs <= this.#options.limits.frameTimeoutMs) return;
-    const pace = ((this.#receivedBytes - check.receivedBytes) * 1000) / elapsedMs;
-    if (pace < FRAME_RATE_MIN) this.closeWithReason('request too slow');
+    const bytesPerSecond = ((this.#receivedBytes - check.receivedBytes) * 1000) / elapsedMs;
+    if (bytesPerSecond < FRAME_RATE_MIN) this.closeWithReason('request too slow');
     else this.#frameCheck = { atMs: nowMs, receivedBytes: this.#receivedBytes };
   }
 
@@ -274,11 +274,11 @@ export class ServedConnection {
     this.#options.onReleased();
   }
 
-  #sendResponse(answer: ResponseFrame | undefined): void {
+  #sendResponse(response: ResponseFrame | undefined): void {
     this.#lastTrafficMs = this.#options.now();
     const output = this.#output;
-    if (answer !== undefined && output !== undefined && this.#endedAtMs === undefined) {
-      output.send(answer);
+    if (response !== undefined && output !== undefined && this.#endedAtMs === undefined) {
+      output.send(response);
       const { responseBacklogBytesMax } = this.#options.limits;
       if (output.backlogBytes > responseBacklogBytesMax) output.flush();
       if (output.backlogBytes > responseBacklogBytesMax) this.#awaitBacklog();

@@ -38,8 +38,8 @@ describe.each(paths)('a socket that reads through %s', (_name, attach) => {
     socket.pause();
     client.write('two');
     socket.write('answer');
-    const [answer] = (await once(client, 'data')) as [Buffer];
-    expect(answer.toString()).toBe('answer');
+    const [response] = (await once(client, 'data')) as [Buffer];
+    expect(response.toString()).toBe('answer');
     expect(read).toBe('one');
     socket.resume();
     await until(6);

@@ -7,42 +7,42 @@ import { DiskError } from '@milena/platform';
 import { describeDiskContract } from '@milena/platform/testing';
 import { nodeDisk } from './node-disk';
 
-const makeFolder = (): string => mkdtempSync(join(tmpdir(), 'milena-disk-'));
-const remove = (folder: string): void => rmSync(folder, { recursive: true, force: true });
+const makeDir = (): string => mkdtempSync(join(tmpdir(), 'milena-disk-'));
+const remove = (dir: string): void => rmSync(dir, { recursive: true, force: true });
 
 describeDiskContract('the disk of Node', () => {
-  const folder = makeFolder();
-  return { disk: nodeDisk, folder, settle: (promise) => promise, cleanUp: () => remove(folder) };
+  const dir = makeDir();
+  return { disk: nodeDisk, dir, settle: (promise) => promise, cleanUp: () => remove(dir) };
 });
 
 describe('nodeDisk', () => {
-  let folder: string;
+  let dir: string;
   beforeEach(() => {
-    folder = makeFolder();
+    dir = makeDir();
   });
-  afterEach(() => remove(folder));
+  afterEach(() => remove(dir));
 
   it('keeps the descriptor of a closed file open until its in-flight sync completes', async () => {
-    const file = nodeDisk.open(`${folder}/a`, { create: true });
+    const file = nodeDisk.open(`${dir}/a`, { create: true });
     file.pwrite(Buffer.from('x'), 0);
     const syncs = [file.fdatasync(), file.fdatasync()];
     file.close();
-    const other = nodeDisk.open(`${folder}/b`, { create: true });
+    const other = nodeDisk.open(`${dir}/b`, { create: true });
     await Promise.all(syncs);
     await expect(file.fdatasync()).rejects.toMatchObject({ code: 'EBADF' });
     other.close();
   });
 
   it('reports the path, operation and cause of an error', () => {
-    writeFileSync(`${folder}/file`, '');
+    writeFileSync(`${dir}/file`, '');
     try {
-      nodeDisk.makeDirectory(`${folder}/file/below`);
+      nodeDisk.makeDirectory(`${dir}/file/below`);
       throw new Error('it should have failed');
     } catch (error) {
       expect(error).toBeInstanceOf(DiskError);
       expect(error).toMatchObject({
         code: 'ENOTDIR',
-        path: `${folder}/file/below`,
+        path: `${dir}/file/below`,
         message: expect.stringContaining('makeDirectory'),
       });
       expect((error as DiskError).cause).toMatchObject({ syscall: 'mkdir' });
@@ -50,7 +50,7 @@ describe('nodeDisk', () => {
   });
 
   it('reads and writes past 4 GiB', () => {
-    const file = nodeDisk.open(`${folder}/large`, { create: true });
+    const file = nodeDisk.open(`${dir}/large`, { create: true });
     const far = 5 * 2 ** 30;
     file.pwrite(Buffer.from('far'), far);
     const target = Buffer.alloc(3);
@@ -73,8 +73,8 @@ const HOLDER = `
 
 describe('a lock between processes', () => {
   it('is denied while another process holds it, names that process, and is free once it is killed', async () => {
-    const folder = makeFolder();
-    const path = `${folder}/.lock`;
+    const dir = makeDir();
+    const path = `${dir}/.lock`;
     const child = spawn(process.execPath, ['-e', HOLDER, path], { stdio: ['ignore', 'pipe', 'inherit'] });
     try {
       await once(child.stdout, 'data');
@@ -87,23 +87,23 @@ describe('a lock between processes', () => {
       const lock = nodeDisk.lock(path);
       expect(lock).toBeDefined();
       expect(nodeDisk.lockHolder(path)).toBe(`process ${process.pid}`);
-      expect(readdirSync(folder)).toEqual(['.lock', '.lock.holder']);
+      expect(readdirSync(dir)).toEqual(['.lock', '.lock.holder']);
       lock?.release();
       lock?.release();
     } finally {
       child.kill('SIGKILL');
-      remove(folder);
+      remove(dir);
     }
   });
 
   it('is acquired on a corrupt lock file, which is truncated', () => {
-    const folder = makeFolder();
-    writeFileSync(`${folder}/.lock`, 'this is no lock file, and long enough for SQLite to notice that '.repeat(20));
-    const lock = nodeDisk.lock(`${folder}/.lock`);
+    const dir = makeDir();
+    writeFileSync(`${dir}/.lock`, 'this is no lock file, and long enough for SQLite to notice that '.repeat(20));
+    const lock = nodeDisk.lock(`${dir}/.lock`);
     expect(lock).toBeDefined();
-    expect(nodeDisk.lock(`${folder}/.lock`)).toBeUndefined();
-    expect(statSync(`${folder}/.lock`).size).toBe(0);
+    expect(nodeDisk.lock(`${dir}/.lock`)).toBeUndefined();
+    expect(statSync(`${dir}/.lock`).size).toBe(0);
     lock?.release();
-    remove(folder);
+    remove(dir);
   });
 });

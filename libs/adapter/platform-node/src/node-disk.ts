@@ -46,8 +46,8 @@ function openDescriptor(path: string, options: OpenOptions = {}): number {
 export const nodeDisk: Disk = {
   open: (path, options) => new NodeFile(path, openDescriptor(path, options)),
   exists: existsSync,
-  list(folder) {
-    return unlessMissing('list', folder, () => readdirSync(folder).sort(), []);
+  list(dir) {
+    return unlessMissing('list', dir, () => readdirSync(dir).sort(), []);
   },
   isDirectory(path) {
     return unlessMissing('isFolder', path, () => statSync(path).isDirectory(), false);
@@ -80,9 +80,9 @@ export const nodeDisk: Disk = {
   lock: takeFileLock,
   lockHolder: fileLockHolder,
   bootId: () => bootId(),
-  async fsyncDirectory(folder, { urgent = false } = {}) {
+  async fsyncDirectory(dir, { urgent = false } = {}) {
     try {
-      const descriptor = openSync(folder, constants.O_RDONLY | constants.O_DIRECTORY);
+      const descriptor = openSync(dir, constants.O_RDONLY | constants.O_DIRECTORY);
       try {
         if (urgent) fsyncSync(descriptor);
         else await fsyncInThread(descriptor);
@@ -90,7 +90,7 @@ export const nodeDisk: Disk = {
         closeSync(descriptor);
       }
     } catch (error) {
-      throw diskError(error, folder, 'fsyncDirectory');
+      throw diskError(error, dir, 'fsyncDirectory');
     }
   },
 };

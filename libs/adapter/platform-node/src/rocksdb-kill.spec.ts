@@ -53,16 +53,16 @@ function program(): string {
 }
 
 /** Runs the writer until it has printed `count` offsets, kills it, and returns the last printed offset. */
-async function killedWhileWriting(text: string, folder: string, count: number): Promise<number> {
-  const child = spawn(process.execPath, ['-e', text, folder], { cwd: root, stdio: ['ignore', 'pipe', 'inherit'] });
+async function killedWhileWriting(text: string, dir: string, count: number): Promise<number> {
+  const child = spawn(process.execPath, ['-e', text, dir], { cwd: root, stdio: ['ignore', 'pipe', 'inherit'] });
   const closed = once(child, 'close');
-  let said = '';
+  let message = '';
   child.stdout.on('data', (chunk: Buffer) => {
-    said += chunk.toString();
-    if (said.split('\n').length > count) child.kill('SIGKILL');
+    message += chunk.toString();
+    if (message.split('\n').length > count) child.kill('SIGKILL');
   });
   await closed;
-  return Math.max(...said.split('\n').slice(0, -1).map(Number));
+  return Math.max(...message.split('\n').slice(0, -1).map(Number));
 }
 
 async function countEntries(store: StateStore): Promise<Map<number, number>> {
@@ -80,12 +80,12 @@ async function countEntries(store: StateStore): Promise<Map<number, number>> {
 describe('a state store whose process is killed while it writes', () => {
   it('has every acknowledged batch, and complete batches up to its applied offset but none after it', async () => {
     const parent = mkdtempSync(join(tmpdir(), 'milena-state-'));
-    const folder = join(parent, '.state');
+    const dir = join(parent, '.state');
     try {
       const text = program();
       for (let round = 0; round < 3; round += 1) {
-        const acknowledged = await killedWhileWriting(text, folder, 300);
-        const store = await createRocksDbStateStores({ logger: silentLogger }).open(folder);
+        const acknowledged = await killedWhileWriting(text, dir, 300);
+        const store = await createRocksDbStateStores({ logger: silentLogger }).open(dir);
         const applied = (await store.get(offsetKey))?.readUInt32BE() ?? 0;
         expect(applied).toBeGreaterThanOrEqual(acknowledged);
         const counts = await countEntries(store);

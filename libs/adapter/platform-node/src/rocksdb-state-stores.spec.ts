@@ -9,7 +9,7 @@ describeStateStoreContract('a state store on RocksDB', () => {
   const parent = mkdtempSync(join(tmpdir(), 'milena-state-'));
   return {
     stateStores: createRocksDbStateStores({ logger: silentLogger }),
-    folder: join(parent, '.state'),
+    dir: join(parent, '.state'),
     settle: (promise) => promise,
     cleanUp: () => rmSync(parent, { recursive: true, force: true }),
   };
@@ -19,15 +19,15 @@ const KEY = Buffer.from('key');
 
 describe('a state store on RocksDB', () => {
   let parent: string;
-  let folder: string;
+  let dir: string;
   beforeEach(() => {
     parent = mkdtempSync(join(tmpdir(), 'milena-state-'));
-    folder = join(parent, '.state');
+    dir = join(parent, '.state');
   });
   afterEach(() => rmSync(parent, { recursive: true, force: true }));
 
   async function makeStore(): Promise<void> {
-    const store = await createRocksDbStateStores({ logger: silentLogger }).open(folder);
+    const store = await createRocksDbStateStores({ logger: silentLogger }).open(dir);
     await store.write([{ key: KEY, value: Buffer.from('old') }]);
     await store.flush();
     await store.close();
@@ -35,7 +35,7 @@ describe('a state store on RocksDB', () => {
 
   async function expectRecreated(): Promise<void> {
     const logger = createRecordingLogger();
-    const store = await createRocksDbStateStores({ logger }).open(folder);
+    const store = await createRocksDbStateStores({ logger }).open(dir);
     await expect(store.get(KEY)).resolves.toBeUndefined();
     await store.write([{ key: KEY, value: Buffer.from('new') }]);
     await expect(store.get(KEY)).resolves.toEqual(Buffer.from('new'));
@@ -47,25 +47,25 @@ describe('a state store on RocksDB', () => {
 
   it('is re-created with one warning if its manifest is corrupt', async () => {
     await makeStore();
-    for (const name of readdirSync(folder).filter((file) => file.startsWith('MANIFEST')))
-      writeFileSync(join(folder, name), 'no manifest');
+    for (const name of readdirSync(dir).filter((file) => file.startsWith('MANIFEST')))
+      writeFileSync(join(dir, name), 'no manifest');
     await expectRecreated();
   });
 
   it('is re-created if one of its SST files is missing', async () => {
     await makeStore();
-    for (const name of readdirSync(folder).filter((file) => file.endsWith('.sst'))) rmSync(join(folder, name));
+    for (const name of readdirSync(dir).filter((file) => file.endsWith('.sst'))) rmSync(join(dir, name));
     await expectRecreated();
   });
 
   it('is re-created if the directory holds the files of another program', async () => {
     await makeStore();
-    writeFileSync(join(folder, 'CURRENT'), 'what another program calls CURRENT\n');
+    writeFileSync(join(dir, 'CURRENT'), 'what another program calls CURRENT\n');
     await expectRecreated();
   });
 
   it('is re-created if a file exists at the path of its directory', async () => {
-    writeFileSync(folder, 'a file');
+    writeFileSync(dir, 'a file');
     await expectRecreated();
   });
 

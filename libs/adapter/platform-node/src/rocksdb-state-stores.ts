@@ -14,41 +14,41 @@ const LOCK_HELD = /lock hold by current process|While lock file/;
 const OPTIONS: RocksDB.Options = { writeBufferSize: 8 * 2 ** 20, maxBackgroundJobs: 2, maxOpenFiles: 256 };
 
 /** Loads RocksDB on first use, because most services never need it and all should start quickly. */
-async function loadEngine(folder: string): Promise<typeof RocksDB> {
+async function loadEngine(dir: string): Promise<typeof RocksDB> {
   try {
     return (await import('rocksdb-native')).default;
   } catch (cause) {
-    throw new StateStoreError('IO', folder, 'load rocksdb-native, which needs glibc 2.34 and libatomic1, for', {
+    throw new StateStoreError('IO', dir, 'load rocksdb-native, which needs glibc 2.34 and libatomic1, for', {
       cause,
     });
   }
 }
 
-async function openDatabase(Engine: typeof RocksDB, folder: string): Promise<RocksDB> {
-  await mkdir(folder, { recursive: true });
-  const database = new Engine(folder, OPTIONS);
+async function openDatabase(Engine: typeof RocksDB, dir: string): Promise<RocksDB> {
+  await mkdir(dir, { recursive: true });
+  const database = new Engine(dir, OPTIONS);
   await database.ready();
   return database;
 }
 
-function failure(error: unknown, folder: string): StateStoreError {
-  return new StateStoreError(LOCK_HELD.test(String(error)) ? 'LOCKED' : 'IO', folder, 'open', { cause: error });
+function failure(error: unknown, dir: string): StateStoreError {
+  return new StateStoreError(LOCK_HELD.test(String(error)) ? 'LOCKED' : 'IO', dir, 'open', { cause: error });
 }
 
-async function openOrRecreate(folder: string, logger: Logger): Promise<RocksDB> {
-  const engine = await loadEngine(folder);
+async function openOrRecreate(dir: string, logger: Logger): Promise<RocksDB> {
+  const engine = await loadEngine(dir);
   try {
-    return await openDatabase(engine, folder);
+    return await openDatabase(engine, dir);
   } catch (error) {
-    const reason = failure(error, folder);
+    const reason = failure(error, dir);
     if (reason.code === 'LOCKED') throw reason;
-    logger.warn('failed to open state store; deleting and re-creating it', { folder, error });
+    logger.warn('failed to open state store; deleting and re-creating it', { directory: dir, error });
   }
   try {
-    await rm(folder, { recursive: true, force: true });
-    return await openDatabase(engine, folder);
+    await rm(dir, { recursive: true, force: true });
+    return await openDatabase(engine, dir);
   } catch (error) {
-    throw failure(error, folder);
+    throw failure(error, dir);
   }
 }
 
@@ -59,8 +59,8 @@ async function openOrRecreate(folder: string, logger: Logger): Promise<RocksDB> 
 export function createRocksDbStateStores({ logger }: { readonly logger: Logger }): StateStores {
   return {
     has: existsSync,
-    async open(folder: string): Promise<StateStore> {
-      return createRocksDbStore(await openOrRecreate(folder, logger), folder);
+    async open(dir: string): Promise<StateStore> {
+      return createRocksDbStore(await openOrRecreate(dir, logger), dir);
     },
   };
 }

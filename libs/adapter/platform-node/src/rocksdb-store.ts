@@ -20,7 +20,7 @@ class RocksDbStore implements StateStore {
 
   constructor(
     private readonly database: RocksDB,
-    private readonly folder: string,
+    private readonly dir: string,
   ) {}
 
   get(key: Buffer): Promise<Buffer | undefined> {
@@ -60,9 +60,9 @@ class RocksDbStore implements StateStore {
   }
 
   #call<T>(operation: string, run: () => Promise<T>): Promise<T> {
-    if (this.#closed !== undefined) return Promise.reject(new StateStoreError('CLOSED', this.folder, operation));
+    if (this.#closed !== undefined) return Promise.reject(new StateStoreError('CLOSED', this.dir, operation));
     return run().catch((cause: unknown) => {
-      throw new StateStoreError('IO', this.folder, operation, { cause });
+      throw new StateStoreError('IO', this.dir, operation, { cause });
     });
   }
 
@@ -84,6 +84,6 @@ class RocksDbStore implements StateStore {
 }
 
 /** Creates a state store that takes ownership of an open RocksDB database. */
-export function createRocksDbStore(database: RocksDB, folder: string): StateStore {
-  return new RocksDbStore(database, folder);
+export function createRocksDbStore(database: RocksDB, dir: string): StateStore {
+  return new RocksDbStore(database, dir);
 }

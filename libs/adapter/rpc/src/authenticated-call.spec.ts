@@ -28,8 +28,8 @@ describe('a server that authenticates callers', () => {
     session.request({ ':method': 'POST', ':path': WHO, 'content-type': 'application/grpc', ...headers });
 
   it('passes the principal to the handler', async () => {
-    const answer = await call({ authorization: 'User:alice' }).end(Buffer.alloc(5)).toArray();
-    expect(Buffer.concat(answer).subarray(5).toString()).toBe('User:alice');
+    const response = await call({ authorization: 'User:alice' }).end(Buffer.alloc(5)).toArray();
+    expect(Buffer.concat(response).subarray(5).toString()).toBe('User:alice');
   });
 
   it('rejects an unauthenticated client without waiting for its message', async () => {

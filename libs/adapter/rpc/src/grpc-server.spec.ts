@@ -42,10 +42,10 @@ describe('a gRPC server', () => {
     });
     const channel = connect(port, { meter: { ...noMeter, counter } });
     await channel.unary(ECHO, Buffer.from('a'), { timeoutMs: 1000 });
-    let answers = 0;
-    const opened = channel.openStream(stream, { onMessage: () => void (answers += 1), onClosed: () => undefined });
+    let responses = 0;
+    const opened = channel.openStream(stream, { onMessage: () => void (responses += 1), onClosed: () => undefined });
     for (const text of ['a', 'b', 'c']) opened.send(Buffer.from(text));
-    await waitUntil(() => answers === 3);
+    await waitUntil(() => responses === 3);
     expect(sent).toEqual({
       'rpc_client_requests_total milena.test.v1.TestService/Echo': 1,
       'rpc_client_requests_total milena.test.v1.TestService/Stream': 3,
@@ -73,28 +73,28 @@ describe('a gRPC server', () => {
 
   it('completes in-flight calls within the grace period, and accepts no new ones', async () => {
     const server = create();
-    let answer: (() => void) | undefined;
-    server.unary(ECHO, (request) => new Promise((resolve) => void (answer = () => resolve(success(request)))));
+    let response: (() => void) | undefined;
+    server.unary(ECHO, (request) => new Promise((resolve) => void (response = () => resolve(success(request)))));
     const endpoint = await server.start();
     const inFlight = connect(endpoint.port).unary(ECHO, Buffer.from('late'), { timeoutMs: 5000 });
-    await waitUntil(() => answer !== undefined);
+    await waitUntil(() => response !== undefined);
     const stopped = server.stop(5000);
     expect(await createGrpcConnector().refuses(endpoint, 1000)).toBe(true);
-    answer?.();
+    response?.();
     expect(await inFlight).toMatchObject({ ok: true });
     await stopped;
   });
 
   it('aborts calls that outlast the grace period', async () => {
     const server = create();
-    let asked = false;
+    let requested = false;
     server.unary(ECHO, () => {
-      asked = true;
+      requested = true;
       return new Promise(() => {});
     });
     const { port } = await server.start();
     const inFlight = connect(port).unary(ECHO, Buffer.from(''), { timeoutMs: 5000 });
-    await waitUntil(() => asked);
+    await waitUntil(() => requested);
     await server.stop(20);
     expect(await inFlight).toMatchObject({ ok: false, error: { reason: 'reset' } });
   });

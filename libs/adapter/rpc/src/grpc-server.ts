@@ -297,12 +297,12 @@ class RegisteringServer implements GrpcServer {
   #acceptCalls(method: string, stream: ChannelStream, connection: PeerConnection): StreamHandlers | undefined {
     const handler = this.#unary.get(method);
     if (handler === undefined || this.options.identify !== undefined || this.#listening === undefined) return undefined;
-    const answer: FramedCallHandler = (request, origin) => {
+    const response: FramedCallHandler = (request, origin) => {
       const observed = this.#begin(method, connection, true, origin.trace);
       const context = { ...connection.context, ...origin, ...(observed.trace && { trace: observed.trace }) };
       return runUnaryHandler(() => handler(request, context, connection), observed);
     };
-    const callee: FramedCallee = new FramedCallee(stream, answer, () => this.#callees.delete(callee));
+    const callee: FramedCallee = new FramedCallee(stream, response, () => this.#callees.delete(callee));
     this.#callees.add(callee);
     return callee;
   }
@@ -333,7 +333,7 @@ class RegisteringServer implements GrpcServer {
 
   #registerUnary(grpc: Server, connections: PeerConnections, method: string, handler: ServedUnary): void {
     const { identify } = this.options;
-    const answer = (call: UnaryCall, respond: sendUnaryData<Uint8Array>): void => {
+    const response = (call: UnaryCall, respond: sendUnaryData<Uint8Array>): void => {
       const [traceparent] = call.metadata.get('traceparent');
       const parent = incomingTrace(traceparent);
       const connection = connections.find(call.getPeer());
@@ -363,18 +363,24 @@ class RegisteringServer implements GrpcServer {
       void runUnaryHandler(carryOut, observed).then((outcome) => respondWith(outcome, respond));
     };
     // A client stream is identical on the wire, but grpc-js does not read its message until the handler requests it.
-    grpc.register(method, answer, serializeBytes, deserializeBytes, identify === undefined ? 'unary' : 'clientStream');
+    grpc.register(
+      method,
+      response,
+      serializeBytes,
+      deserializeBytes,
+      identify === undefined ? 'unary' : 'clientStream',
+    );
   }
 
   #registerStream(grpc: Server, connections: PeerConnections, { method, accept, maxQueuedBytes }: ServedStream): void {
-    const answer = (call: ServerDuplexStream<Uint8Array, Uint8Array>): void => {
+    const response = (call: ServerDuplexStream<Uint8Array, Uint8Array>): void => {
       const connection = connections.find(call.getPeer());
       if (this.#streams.has(method) && !this.#admitsStream(method, connection))
         return void call.emit('error', failureStatus(notAdmitted(method)));
       const observed = this.#begin(method, connection, false);
       acceptServerStream(call, accept, { context: connection.context, connection, observed, maxQueuedBytes });
     };
-    grpc.register(method, answer, serializeBytes, deserializeBytes, 'bidi');
+    grpc.register(method, response, serializeBytes, deserializeBytes, 'bidi');
   }
 
   #begin(method: string, { context: { peer } }: PeerConnection, traced: boolean, parent?: TraceContext): ObservedCall {

@@ -216,8 +216,8 @@ describe('a server under hostile input', () => {
     stream.on('error', () => {});
     stream.pause();
     const messageRequest = { case: 'fileContainingSymbol' as const, value: 'milena.admin.v1.TopicService' };
-    const question = toBinary(ServerReflectionRequestSchema, create(ServerReflectionRequestSchema, { messageRequest }));
-    for (let count = 0; count < 100; count++) stream.write(prefixed(question));
+    const query = toBinary(ServerReflectionRequestSchema, create(ServerReflectionRequestSchema, { messageRequest }));
+    for (let count = 0; count < 100; count++) stream.write(prefixed(query));
     await closed;
     await expectAlive();
   });

@@ -46,15 +46,15 @@ describe('a peer whose name resolves to a new address after a restart', () => {
     return Object.assign(server, { port: endpoint.port });
   }
 
-  const ask = (channel: Channel, timeoutMs: number): Promise<UnaryOutcome> =>
+  const send = (channel: Channel, timeoutMs: number): Promise<UnaryOutcome> =>
     channel.unary(WHO, Buffer.alloc(0), { timeoutMs });
-  const answered = (outcome: UnaryOutcome): string =>
+  const responded = (outcome: UnaryOutcome): string =>
     outcome.ok ? Buffer.from(outcome.value).toString() : outcome.error.reason;
 
   async function connected(port: number, options?: GrpcConnectorOptions): Promise<Channel> {
     const channel = createGrpcConnector(options).connect({ host: NAME, port }, 'test');
     channels.push(channel);
-    expect(answered(await ask(channel, 5000))).toBe('127.0.0.2');
+    expect(responded(await send(channel, 5000))).toBe('127.0.0.2');
     return channel;
   }
 
@@ -66,7 +66,7 @@ describe('a peer whose name resolves to a new address after a restart', () => {
     address = '127.0.0.3';
     await serve(address, before.port);
     // The first call may only detect that the old connection is closed.
-    const outcomes = [await ask(channel, 5000), await ask(channel, 5000)].map(answered);
+    const outcomes = [await send(channel, 5000), await send(channel, 5000)].map(responded);
     expect(outcomes.at(-1)).toBe('127.0.0.3');
     expect(lookups).toBeGreaterThan(1);
   });
@@ -76,13 +76,13 @@ describe('a peer whose name resolves to a new address after a restart', () => {
     const before = await serve(address, 0);
     const channel = await connected(before.port);
     await before.stop();
-    for (let attempt = 0; attempt < 3; attempt += 1) expect(answered(await ask(channel, 5000))).not.toBe('127.0.0.2');
-    const asked = lookups;
-    expect(asked).toBeGreaterThan(2);
+    for (let attempt = 0; attempt < 3; attempt += 1) expect(responded(await send(channel, 5000))).not.toBe('127.0.0.2');
+    const requested = lookups;
+    expect(requested).toBeGreaterThan(2);
     address = '127.0.0.3';
     await serve(address, before.port);
-    expect(answered(await ask(channel, 5000))).toBe('127.0.0.3');
-    expect(lookups).toBe(asked + 1);
+    expect(responded(await send(channel, 5000))).toBe('127.0.0.3');
+    expect(lookups).toBe(requested + 1);
   });
 
   it('is reached by the next call if the idle connection was lost, even if another server has the old address', async () => {
@@ -94,7 +94,7 @@ describe('a peer whose name resolves to a new address after a restart', () => {
     await serve(address, before.port, 'somebody else');
     address = '127.0.0.3';
     await serve(address, before.port);
-    expect(answered(await ask(channel, 5000))).toBe('127.0.0.3');
+    expect(responded(await send(channel, 5000))).toBe('127.0.0.3');
     expect(lookups).toBe(2);
   });
 
@@ -103,25 +103,25 @@ describe('a peer whose name resolves to a new address after a restart', () => {
     const before = await serve(address, 0);
     const channel = createGrpcConnector().connect({ host: NAME, port: before.port }, 'test');
     channels.push(channel);
-    const told: string[] = [];
+    const reported: string[] = [];
     const askStream = (): void => {
       const stream = channel.openStream(WHO_STREAM, {
-        onMessage: (message) => void told.push(Buffer.from(message).toString()),
-        onClosed: (failure) => void told.push(failure?.reason ?? 'ended'),
+        onMessage: (message) => void reported.push(Buffer.from(message).toString()),
+        onClosed: (failure) => void reported.push(failure?.reason ?? 'ended'),
       });
       stream.send(Buffer.from('who'));
     };
     askStream();
-    await waitUntil(() => told.length === 1);
+    await waitUntil(() => reported.length === 1);
     await before.stop();
-    await waitUntil(() => told.length === 2);
+    await waitUntil(() => reported.length === 2);
     askStream();
-    await waitUntil(() => told.length === 3);
+    await waitUntil(() => reported.length === 3);
     address = '127.0.0.3';
     await serve(address, before.port);
     askStream();
-    await waitUntil(() => told.length === 4);
-    expect(told).toEqual(['127.0.0.2', 'reset', 'refused', '127.0.0.3']);
+    await waitUntil(() => reported.length === 4);
+    expect(reported).toEqual(['127.0.0.2', 'reset', 'refused', '127.0.0.3']);
     expect(lookups).toBe(3);
   });
 
@@ -141,7 +141,7 @@ describe('a peer whose name resolves to a new address after a restart', () => {
     address = '127.0.0.3';
     await serve(address, port);
     // Only the keep-alive timeout distinguishes this peer from a slow one.
-    const outcomes = [await ask(channel, 5000), await ask(channel, 5000)].map(answered);
+    const outcomes = [await send(channel, 5000), await send(channel, 5000)].map(responded);
     for (const socket of sockets) socket.destroy();
     relay.close();
     expect(outcomes).toEqual(['reset', '127.0.0.3']);

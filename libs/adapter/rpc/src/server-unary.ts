@@ -8,9 +8,9 @@ import { rethrowOutside } from './pass-through';
 
 type RunHandler = () => Promise<Result<Uint8Array>>;
 
-async function outcomeOf(answer: RunHandler): Promise<Result<Uint8Array> | undefined> {
+async function outcomeOf(response: RunHandler): Promise<Result<Uint8Array> | undefined> {
   try {
-    return await answer();
+    return await response();
   } catch (error) {
     if (error instanceof MalformedInput) return failed('INVALID_REQUEST', error.message);
     rethrowOutside(error);
@@ -22,10 +22,10 @@ async function outcomeOf(answer: RunHandler): Promise<Result<Uint8Array> | undef
  * Runs the handler of a unary call. Resolves to undefined if it violated an invariant, which terminates the process.
  */
 export async function runUnaryHandler(
-  answer: RunHandler,
+  response: RunHandler,
   observed: ObservedCall,
 ): Promise<Result<Uint8Array> | undefined> {
-  const outcome = await outcomeOf(answer);
+  const outcome = await outcomeOf(response);
   if (outcome !== undefined) observed.end(outcome.ok ? undefined : statusOf(outcome.error));
   return outcome;
 }

@@ -44,9 +44,9 @@ describe('streams between a client and a server', () => {
     server = createGrpcServer({ host: '127.0.0.1', port: 0, maxQueuedBytes: MAX_QUEUED_BYTES });
     server.stream(METHOD, (stream) => ({
       onMessage(bytes) {
-        const answer = (): void => stream.send(bytes);
-        if (isAnswering && unanswered.length === 0) answer();
-        else unanswered.push(answer);
+        const response = (): void => stream.send(bytes);
+        if (isAnswering && unanswered.length === 0) response();
+        else unanswered.push(response);
       },
       onClosed: () => stream.end(),
     }));
@@ -98,11 +98,11 @@ describe('streams between a client and a server', () => {
           isAnswering = answering[index] ?? true;
           stream.send(bytes);
           await turn();
-          if (isAnswering) for (const answer of unanswered.splice(0)) answer();
+          if (isAnswering) for (const response of unanswered.splice(0)) response();
         }
         isAnswering = true;
         await waitUntil(() => {
-          for (const answer of unanswered.splice(0)) answer();
+          for (const response of unanswered.splice(0)) response();
           return received.length >= sent.length || closed.length > 0;
         });
         expect(received).toEqual(sent);

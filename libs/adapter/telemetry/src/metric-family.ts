@@ -48,15 +48,15 @@ export class MetricFamily {
 
   /** Returns the samples of all series. If two callbacks return the same labels, the one registered last wins. */
   scrape(): readonly ScrapedValue[] {
-    const kept = [...this.#recorded.values()].flatMap(({ labels, series }) => series.scrape(this.name, labels));
-    if (this.#callbacks.length === 0) return kept;
-    const asked = new Map<string, ScrapedValue>();
+    const retained = [...this.#recorded.values()].flatMap(({ labels, series }) => series.scrape(this.name, labels));
+    if (this.#callbacks.length === 0) return retained;
+    const requested = new Map<string, ScrapedValue>();
     for (const read of this.#callbacks) {
-      const answer = read();
-      const samples = typeof answer === 'number' ? [{ labels: {}, value: answer }] : answer;
-      for (const sample of samples) if (asked.size < SERIES_MAX) asked.set(keyOf(sample.labels), sample);
+      const response = read();
+      const samples = typeof response === 'number' ? [{ labels: {}, value: response }] : response;
+      for (const sample of samples) if (requested.size < SERIES_MAX) requested.set(keyOf(sample.labels), sample);
     }
-    return [...kept, ...asked.values()];
+    return [...retained, ...requested.values()];
   }
 }
 

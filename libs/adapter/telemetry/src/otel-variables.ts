@@ -51,8 +51,8 @@ export function otelVariables(environment: Environment): OtelVariables | undefin
   const exporters = read('OTEL_TRACES_EXPORTER')
     ?.split(',')
     .map((name) => name.trim());
-  const asked = read('OTEL_EXPORTER_OTLP_TRACES_ENDPOINT') ?? read('OTEL_EXPORTER_OTLP_ENDPOINT') ?? exporters;
-  if (asked === undefined || read('OTEL_SDK_DISABLED')?.toLowerCase() === 'true') return undefined;
+  const requested = read('OTEL_EXPORTER_OTLP_TRACES_ENDPOINT') ?? read('OTEL_EXPORTER_OTLP_ENDPOINT') ?? exporters;
+  if (requested === undefined || read('OTEL_SDK_DISABLED')?.toLowerCase() === 'true') return undefined;
   if (exporters?.includes('none') === true) return undefined;
   const problems = (exporters ?? [])
     .filter((name) => name !== 'otlp')

@@ -44,8 +44,8 @@ describe('a limit on pipelined requests', () => {
   });
 
   it('counts pending requests, not completed ones', async () => {
-    const answers = await send(...Array.from({ length: 20 }, () => ONE), LAST);
-    expect(answers.match(/well/g)).toHaveLength(21);
+    const responses = await send(...Array.from({ length: 20 }, () => ONE), LAST);
+    expect(responses.match(/well/g)).toHaveLength(21);
     expect((await send(ONE.repeat(3) + LAST)).match(/200 OK/g)).toHaveLength(4);
   });
 });

@@ -58,7 +58,7 @@ async function make(
 }
 
 /** Creates a self-signed certificate authority (CA). */
-export function makeAuthority(request: CertificateRequest): Promise<KeyPair> {
+export function createCertificateAuthority(request: CertificateRequest): Promise<KeyPair> {
   return make(request, [
     { name: 'basicConstraints', cA: true, critical: true },
     { name: 'keyUsage', keyCertSign: true, cRLSign: true, critical: true },

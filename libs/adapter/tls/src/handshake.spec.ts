@@ -5,22 +5,22 @@ import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
-import { issueCertificate, makeAuthority, type KeyPair } from './certificates';
+import { issueCertificate, createCertificateAuthority, type KeyPair } from './certificates';
 import { clientOptions } from './client-options';
 import { createHandshake } from './handshake';
 import { KeyStores } from './key-stores';
 
 const host = '127.0.0.1';
-const folder = mkdtempSync(join(tmpdir(), 'milena-tls-'));
+const dir = mkdtempSync(join(tmpdir(), 'milena-tls-'));
 let authority: KeyPair;
 let node: KeyPair;
 let nowMs = 0;
 
 beforeAll(async () => {
-  authority = await makeAuthority({ name: 'authority', days: 1 });
+  authority = await createCertificateAuthority({ name: 'authority', days: 1 });
   node = await issueCertificate(authority, { name: 'node', days: 1, hosts: [host], uris: ['spiffe://milena/broker'] });
 }, 30_000);
-afterAll(() => rmSync(folder, { recursive: true }));
+afterAll(() => rmSync(dir, { recursive: true }));
 
 const storesBy = (keys: Readonly<Record<string, string | undefined>>) =>
   new KeyStores((key) => keys[key], silentLogger, { nowMs: () => nowMs });
@@ -41,7 +41,7 @@ async function meet(clientAuth: string, shown?: KeyPair, wallMs = Date.now) {
     clientAuth,
     principalOf: String,
     wallMs,
-    onRefused: ({ reason }) => reasons.push(reason),
+    onRejected: ({ reason }) => reasons.push(reason),
   });
   const server = createServer().listen(0, host);
   await once(server, 'listening');
@@ -86,7 +86,7 @@ describe('a handshake', () => {
 });
 
 describe('KeyStores', () => {
-  const path = join(folder, 'store');
+  const path = join(dir, 'store');
   const open = (type: string) =>
     storesBy({ 'ssl.keystore.location': path, 'ssl.keystore.type': type, 'ssl.keystore.password': 'secret' });
 
@@ -110,8 +110,8 @@ describe('KeyStores', () => {
     ['JCEKS', 'cececece', /keytool/],
     ['PKCS12', '3082ffff', /failed to load/],
     ['PEM', '00', /no certificate/],
-  ])('reports what is wrong with a %s file', (type, hex, told) => {
+  ])('reports what is wrong with a %s file', (type, hex, reported) => {
     writeFileSync(path, Buffer.from(hex, 'hex'));
-    expect(() => open(type)).toThrow(told);
+    expect(() => open(type)).toThrow(reported);
   });
 });

@@ -38,7 +38,7 @@ export interface HandshakeOptions {
   readonly protocols?: readonly string[];
   /** Maps the subject of a client certificate to a principal. Returning undefined rejects the certificate. */
   readonly principalOf: (subject: string) => string | undefined;
-  readonly onRefused: (facts: { readonly remoteAddress: string; readonly reason: string }) => void;
+  readonly onRejected: (facts: { readonly remoteAddress: string; readonly reason: string }) => void;
   /** Returns the wall clock time in milliseconds since the Unix epoch. Default: the system clock. */
   readonly wallMs?: () => number;
 }
@@ -68,13 +68,17 @@ function peerOf(socket: TLSSocket, { clientAuth, principalOf, wallMs = Date.now 
  * Creates the TLS handshake of a listener. Throws if the keystore, or a truststore for client certificates, is missing.
  */
 export function createHandshake(options: HandshakeOptions): Handshake {
-  const { stores, clientAuth, protocols, onRefused } = options;
+  const { stores, clientAuth, protocols, onRejected } = options;
   let loaded = stores.current();
   if (loaded.options.key === undefined) throw new Error('TLS needs ssl.keystore.location');
   if (clientAuth !== 'none' && loaded.options.ca === undefined)
     throw new Error('TLS client authentication needs ssl.truststore.location');
-  const asks = { requestCert: clientAuth !== 'none', rejectUnauthorized: clientAuth === 'required' };
-  const server = createServer({ ...loaded.options, ...asks, ...(protocols && { ALPNProtocols: [...protocols] }) });
+  const clientCertificate = { requestCert: clientAuth !== 'none', rejectUnauthorized: clientAuth === 'required' };
+  const server = createServer({
+    ...loaded.options,
+    ...clientCertificate,
+    ...(protocols && { ALPNProtocols: [...protocols] }),
+  });
   const waiting = new WeakMap<Socket, (secure: TLSSocket, outcome: TlsPeer | string | undefined) => void>();
   server.on('secureConnection', (secure) => waiting.get(plainOf(secure))?.(secure, peerOf(secure, options)));
   // An error without a reason means that the client just disconnected, as port probes do.
@@ -90,7 +94,7 @@ export function createHandshake(options: HandshakeOptions): Handshake {
       const { allowHalfOpen } = plain;
       plain.allowHalfOpen = false;
       const fail = (socket: Socket, reason: string | undefined): void => {
-        if (reason !== undefined) onRefused({ remoteAddress, reason });
+        if (reason !== undefined) onRejected({ remoteAddress, reason });
         socket.destroy();
         resolve(undefined);
       };

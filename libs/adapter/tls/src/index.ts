@@ -1,4 +1,4 @@
-export { issueCertificate, makeAuthority, type CertificateRequest, type KeyPair } from './certificates';
+export { issueCertificate, createCertificateAuthority, type CertificateRequest, type KeyPair } from './certificates';
 export { clientOptions } from './client-options';
 export { createHandshake, type Handshake, type TlsConnection, type TlsPeer } from './handshake';
 export { KeyStores, type SslKeys } from './key-stores';

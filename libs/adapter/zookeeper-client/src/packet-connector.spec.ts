@@ -49,18 +49,18 @@ describe('a connection', () => {
         socket.write(Buffer.concat([framed('one').subarray(5), framed('two'), framed('three')]));
       });
     };
-    const told = await recordEvents((connection, step) => {
+    const reported = await recordEvents((connection, step) => {
       if (step === 'open') for (const text of ['abc', 'def']) connection.send(Buffer.from(text));
       if (step === 'two') connection.close();
     });
-    expect(told).toEqual(['open', 'one', 'two', 'closed: closed']);
+    expect(reported).toEqual(['open', 'one', 'two', 'closed: closed']);
     expect(Buffer.concat(received)).toEqual(Buffer.concat([framed('abc'), framed('def')]));
   });
 
   it('closes on a packet that exceeds the size limit', async () => {
     serve = (socket) => void socket.write(Buffer.concat([framed('short'), framed('x'.repeat(21))]));
-    const told = await recordEvents(() => undefined);
-    expect(told).toEqual(['open', 'short', 'closed: invalid packet length 21: the limit is 20 bytes']);
+    const reported = await recordEvents(() => undefined);
+    expect(reported).toEqual(['open', 'short', 'closed: invalid packet length 21: the limit is 20 bytes']);
   });
 
   it('reports why it failed to connect', async () => {

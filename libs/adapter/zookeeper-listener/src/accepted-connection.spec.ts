@@ -49,11 +49,11 @@ class ConnectionFixture {
   }
 
   #receive(client: ClientSocket, packet: string): Promise<void> | undefined {
-    const answer = (): void => client.send(Buffer.from(`answer to ${packet}`));
-    if (!packet.startsWith('s')) return void answer();
+    const response = (): void => client.send(Buffer.from(`answer to ${packet}`));
+    if (!packet.startsWith('s')) return void response();
     return new Promise((resolve) => {
       this.#unanswered.push(() => {
-        answer();
+        response();
         resolve();
       });
     });
@@ -62,9 +62,9 @@ class ConnectionFixture {
   step(step: Step): boolean {
     if (step === 'send') return this.peer.sendNext();
     if (step === 'take') return this.peer.takeNext();
-    const answer = this.#unanswered.shift();
-    answer?.();
-    return answer !== undefined;
+    const response = this.#unanswered.shift();
+    response?.();
+    return response !== undefined;
   }
 }
 
@@ -72,37 +72,37 @@ describe('an accepted connection', () => {
   it('responds to every request in order and keeps reading, for any interleaving of reads and responses', async () => {
     await fc.assert(
       fc.asyncProperty(scenario, async ({ script, ...setting }) => {
-        const scene = new ConnectionFixture(setting);
+        const fixture = new ConnectionFixture(setting);
         for (const step of script) {
-          scene.step(step);
+          fixture.step(step);
           await turn();
         }
         for (let idle = 0; idle < 3; idle++) {
-          for (const step of ['send', 'answer', 'take'] as const) if (scene.step(step)) idle = 0;
+          for (const step of ['send', 'answer', 'take'] as const) if (fixture.step(step)) idle = 0;
           await turn();
         }
-        expect(scene.peer.responses()).toEqual(scene.requests.map((request) => `answer to ${request}`));
-        expect(scene.peer.socket.isPaused()).toBe(false);
+        expect(fixture.peer.responses()).toEqual(fixture.requests.map((request) => `answer to ${request}`));
+        expect(fixture.peer.socket.isPaused()).toBe(false);
       }),
       { seed: 15, numRuns: 300 },
     );
   });
 
   it('discards buffered input that follows an invalid length', async () => {
-    const scene = new ConnectionFixture({
+    const fixture = new ConnectionFixture({
       packets: [[4, true]],
       reads: [0],
       backlogBytesMax: 200,
       highWaterMarkBytes: 100,
     });
     const [lie, packet] = [Buffer.alloc(4, 0xff), Buffer.from('\0\0\0\x02s1')];
-    scene.step('send');
+    fixture.step('send');
     await turn();
     // The socket is paused while the first packet is pending, so it buffers these chunks.
-    for (const read of [lie, packet, packet]) scene.peer.socket.push(read);
-    scene.step('answer');
+    for (const read of [lie, packet, packet]) fixture.peer.socket.push(read);
+    fixture.step('answer');
     await turn();
-    expect(scene.peer.socket.destroyed).toBe(true);
-    expect(scene.step('answer')).toBe(false);
+    expect(fixture.peer.socket.destroyed).toBe(true);
+    expect(fixture.step('answer')).toBe(false);
   });
 });

@@ -206,8 +206,8 @@ export class AcceptedConnection implements ClientSocket {
   #enforceMinRate(begun: { readonly atMs: number; readonly receivedBytes: number }, nowMs: number): void {
     const elapsedMs = nowMs - begun.atMs;
     if (elapsedMs <= this.options.limits.packetTimeoutMs) return;
-    const pace = ((this.#receivedBytes - begun.receivedBytes) * 1000) / elapsedMs;
-    if (pace < PACKET_RATE_MIN) this.#disconnect('timed out receiving a packet');
+    const bytesPerSecond = ((this.#receivedBytes - begun.receivedBytes) * 1000) / elapsedMs;
+    if (bytesPerSecond < PACKET_RATE_MIN) this.#disconnect('timed out receiving a packet');
     else this.#packetBegun = { atMs: nowMs, receivedBytes: this.#receivedBytes };
   }
 

@@ -6,14 +6,14 @@ const BYTES_MAX = 1_000;
 it('corrupt input is either split into packets or rejected', () =>
   fuzzFraming({
     isAllowed: (length) => length <= BYTES_MAX,
-    open(onPacket, onRefused) {
+    open(onPacket, onRejected) {
       const assembler = new PacketAssembler(BYTES_MAX);
       return (chunk) => {
         try {
           assembler.push(chunk, (packet) => (onPacket(packet), true));
         } catch (error) {
           if (!(error instanceof BadPacketLength)) throw error;
-          onRefused();
+          onRejected();
         }
       };
     },

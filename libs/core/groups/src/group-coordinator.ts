@@ -173,21 +173,21 @@ export class GroupCoordinator {
     const { groupId, memberId, sessionTimeoutMs } = request;
     const { sessionTimeoutMinMs, sessionTimeoutMaxMs } = this.#context.settings;
     this.#step(now, () => {
-      const refuse = (error: ErrorName): void => this.#outbox.addResponse(respond, failedJoin(memberId, error));
-      if (groupId === '') return refuse('INVALID_GROUP_ID');
+      const reject = (error: ErrorName): void => this.#outbox.addResponse(respond, failedJoin(memberId, error));
+      if (groupId === '') return reject('INVALID_GROUP_ID');
       if (sessionTimeoutMs < sessionTimeoutMinMs || sessionTimeoutMs > sessionTimeoutMaxMs) {
-        return refuse('INVALID_SESSION_TIMEOUT');
+        return reject('INVALID_SESSION_TIMEOUT');
       }
-      if (this.#shareGroups.find(groupId) !== undefined) return refuse('INCONSISTENT_GROUP_PROTOCOL');
+      if (this.#shareGroups.find(groupId) !== undefined) return reject('INCONSISTENT_GROUP_PROTOCOL');
       const consumers = this.#consumersToJoin(request);
       if (consumers !== undefined) return this.#classicRequests.joinGroup(consumers, request, respond);
       const streams = this.#streamsGroups.find(groupId);
       if (streams?.members.isEmpty() === false)
-        return refuse(memberId === '' ? 'INCONSISTENT_GROUP_PROTOCOL' : 'UNKNOWN_MEMBER_ID');
+        return reject(memberId === '' ? 'INCONSISTENT_GROUP_PROTOCOL' : 'UNKNOWN_MEMBER_ID');
       if (streams !== undefined) this.#streamsGroups.removeEmptyGroup(groupId, streams);
       const found = this.#groups.find(groupId);
-      if (found === undefined && memberId !== '') return refuse('UNKNOWN_MEMBER_ID');
-      if (found === undefined && this.#groups.size >= GROUPS_MAX) return refuse('COORDINATOR_NOT_AVAILABLE');
+      if (found === undefined && memberId !== '') return reject('UNKNOWN_MEMBER_ID');
+      if (found === undefined && this.#groups.size >= GROUPS_MAX) return reject('COORDINATOR_NOT_AVAILABLE');
       const group = found ?? this.#groups.create(groupId);
       joinGroup(this.#context, group, request, respond);
       this.#groups.releaseIfVacant(group);
@@ -260,9 +260,9 @@ export class GroupCoordinator {
 
   deleteGroup(groupId: string, now: Moment, respond: Respond<DeletedGroup>): void {
     this.#step(now, () => {
-      const kept = this.#context.image().group(groupId);
-      if ((kept?.consumer ?? kept?.share ?? kept?.streams) !== undefined && kept !== undefined) {
-        return deleteModernGroup(this.#context, groupId, kept, (error) =>
+      const persisted = this.#context.image().group(groupId);
+      if ((persisted?.consumer ?? persisted?.share ?? persisted?.streams) !== undefined && persisted !== undefined) {
+        return deleteModernGroup(this.#context, groupId, persisted, (error) =>
           this.#outbox.addResponse(respond, { groupId, error }),
         );
       }

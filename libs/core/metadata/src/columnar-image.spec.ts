@@ -171,8 +171,8 @@ describe('the columns of an image', () => {
     fc.assert(
       fc.property(scripts, (script) => {
         const stages = play(script);
-        const kept = stages.filter((_stage, index) => index % 6 === 0 || index === stages.length - 1);
-        for (const stage of kept) expectToAgree(stage);
+        const retained = stages.filter((_stage, index) => index % 6 === 0 || index === stages.length - 1);
+        for (const stage of retained) expectToAgree(stage);
       }),
       { seed: 1, numRuns: 15 },
     );

@@ -1,8 +1,8 @@
 import { invariant, type Offset, type OffsetAndEpoch, type Result } from '@milena/model';
 import type { ChannelFailureReason } from '@milena/platform';
 import { describeQuorum } from './describe-quorum';
-import { receiveFailure, receiveRequest, receiveResponse } from './dispatch';
-import { dismissParkedFetches, maybeAdvanceHighWatermark } from './replication/fetch-requests';
+import { handleRequestFailure, handleRequest, handleResponse } from './dispatch';
+import { failDelayedFetches, maybeAdvanceHighWatermark } from './replication/fetch-requests';
 import { suspectDead } from './replication/following';
 import { appendAsLeader, resign } from './replication/leadership';
 import { upgradeKraftVersion, type KraftUpgrade } from './voters/kraft-upgrade';
@@ -14,11 +14,11 @@ import { RaftContext } from './raft-context';
 import type { Leadership, LogFlush, RaftEffects } from './raft-effects';
 import type { RaftOptions } from './raft-options';
 import { mayStop } from './elections/resigning';
-import { dismissReads } from './replication/read-index';
+import { failPendingReads } from './replication/read-index';
 import { restoreVoters } from './voters/restore-voters';
 import { dropSnapshotOfFormerLeader } from './snapshots/snapshot-fetching';
-import { snapshotInstalled, snapshotRefused } from './snapshots/snapshot-install';
-import { dismissVoterChange } from './voters/voter-changes';
+import { snapshotInstalled, snapshotRejected } from './snapshots/snapshot-install';
+import { abortVoterChange } from './voters/voter-changes';
 import type { VoterSet } from './voters/voter-set';
 
 /**
@@ -44,9 +44,9 @@ class Replica implements Raft {
     this.context = new RaftContext(options, (context, before) => {
       dropSnapshotOfFormerLeader(context);
       if (before.name !== 'leader') return;
-      dismissParkedFetches(context, before);
-      dismissReads(context, before);
-      dismissVoterChange(context, before);
+      failDelayedFetches(context, before);
+      failPendingReads(context, before);
+      abortVoterChange(context, before);
     });
   }
 
@@ -56,7 +56,7 @@ class Replica implements Raft {
     this.input((context) => {
       restoreVoters(context);
       context.quorum.restore(this.options.restored, context.log.lastEpoch(), context.nowMs);
-      if (context.log.endOffset() > context.log.startOffset()) context.wantFlush();
+      if (context.log.endOffset() > context.log.startOffset()) context.scheduleFlush();
     });
   }
 
@@ -66,11 +66,11 @@ class Replica implements Raft {
 
   request(requestId: number, request: RaftRequest): void {
     this.input((context) => {
-      receiveRequest(context, requestId, request);
+      handleRequest(context, requestId, request);
     });
   }
 
-  requestGone(requestId: number): void {
+  requestCancelled(requestId: number): void {
     const { role } = this.context.quorum;
     if (role.name !== 'leader') return;
     role.parked.delete(requestId);
@@ -79,13 +79,13 @@ class Replica implements Raft {
 
   response(correlationId: number, response: RaftResponse): void {
     this.input((context) => {
-      receiveResponse(context, correlationId, response);
+      handleResponse(context, correlationId, response);
     });
   }
 
   requestFailed(correlationId: number, reason: ChannelFailureReason): void {
     this.input((context) => {
-      receiveFailure(context, correlationId, reason);
+      handleRequestFailure(context, correlationId, reason);
     });
   }
 
@@ -121,9 +121,9 @@ class Replica implements Raft {
     });
   }
 
-  snapshotRefused(id: OffsetAndEpoch): void {
+  snapshotRejected(id: OffsetAndEpoch): void {
     this.input((context) => {
-      snapshotRefused(context, id);
+      snapshotRejected(context, id);
     });
   }
 

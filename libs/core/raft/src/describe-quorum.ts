@@ -9,38 +9,41 @@ import type { Leader, Progress } from './roles/leader';
  */
 export function describeQuorum(context: RaftContext): DescribeQuorumResponse {
   const { role } = context.quorum;
-  if (role.name !== 'leader') return refusal(context, 'NOT_LEADER_OR_FOLLOWER');
+  if (role.name !== 'leader') return errorResponse(context, 'NOT_LEADER_OR_FOLLOWER');
   role.forgetObservers(context.nowMs);
   const { latest } = context.history;
   return {
-    ...context.facts('NONE'),
+    ...context.responseBase('NONE'),
     type: 'describeQuorum',
     clusterId: context.clusterId,
     ...(role.highWatermark === undefined ? {} : { highWatermark: role.highWatermark }),
     voters: latest.voters.map(({ key, endpoint }) => {
       const progress = role.voter(key);
-      return { ...(progress === undefined ? ownProgress(context) : told(context, progress)), endpoint };
+      return { ...(progress === undefined ? ownProgress(context) : toReplicaProgress(context, progress)), endpoint };
     }),
     observers: observers(context, role),
   };
 }
 
 /** Handles a DescribeQuorum request. */
-export function answerDescribeQuorum(context: RaftContext, request: DescribeQuorumRequest): DescribeQuorumResponse {
+export function handleDescribeQuorumRequest(
+  context: RaftContext,
+  request: DescribeQuorumRequest,
+): DescribeQuorumResponse {
   const { clusterId } = request;
   return clusterId === undefined || clusterId === context.clusterId
     ? describeQuorum(context)
-    : refusal(context, 'INCONSISTENT_CLUSTER_ID');
+    : errorResponse(context, 'INCONSISTENT_CLUSTER_ID');
 }
 
-function refusal(context: RaftContext, error: ErrorName): DescribeQuorumResponse {
+function errorResponse(context: RaftContext, error: ErrorName): DescribeQuorumResponse {
   const { clusterId } = context;
-  return { ...context.facts(error), type: 'describeQuorum', clusterId, voters: [], observers: [] };
+  return { ...context.responseBase(error), type: 'describeQuorum', clusterId, voters: [], observers: [] };
 }
 
 /** Lists the observers, sorted by node id. Includes the leader itself if it was removed from the voter set. */
 function observers(context: RaftContext, leader: Leader): readonly ReplicaProgress[] {
-  const others = leader.observers.map((progress) => told(context, progress));
+  const others = leader.observers.map((progress) => toReplicaProgress(context, progress));
   const own = context.quorum.isVoter ? [] : [ownProgress(context)];
   return [...others, ...own].toSorted((left, right) => left.replica.id - right.replica.id);
 }
@@ -57,7 +60,7 @@ function ownProgress(context: RaftContext): ReplicaProgress {
   };
 }
 
-function told(context: RaftContext, progress: Progress): ReplicaProgress {
+function toReplicaProgress(context: RaftContext, progress: Progress): ReplicaProgress {
   return {
     replica: progress.key,
     logEndOffset: progress.logEndOffset ?? NO_OFFSET,

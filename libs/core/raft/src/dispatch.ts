@@ -1,55 +1,60 @@
 import { unreachable } from '@milena/model';
 import type { ChannelFailureReason } from '@milena/platform';
-import { answerDescribeQuorum } from './describe-quorum';
-import { failVote, receiveVote } from './elections/election';
-import { receiveFetch } from './replication/fetch-requests';
-import { failFetch } from './replication/fetch-outcome';
-import { receiveRecords } from './replication/fetching';
-import { answerBeginQuorumEpoch, answerEndQuorumEpoch, suspectDead, suspectResigned } from './replication/following';
-import { failAnnouncement } from './replication/leadership';
+import { handleDescribeQuorumRequest } from './describe-quorum';
+import { handleVoteFailure, handleVoteResponse } from './elections/election';
+import { handleFetchRequest } from './replication/fetch-requests';
+import { handleFetchFailure } from './replication/fetch-outcome';
+import { handleFetchResponse } from './replication/fetching';
+import {
+  handleBeginQuorumEpochRequest,
+  handleEndQuorumEpochRequest,
+  suspectDead,
+  suspectResigned,
+} from './replication/following';
+import { handleBeginQuorumEpochFailure } from './replication/leadership';
 import type { RaftRequest, RaftResponse } from './messages';
-import { receiveAnnouncement } from './voters/own-voter';
-import { answerDescribeReplica, failProbe, receiveProbe } from './voters/probe-voter';
+import { handleOwnVoterResponse } from './voters/own-voter';
+import { handleDescribeReplicaRequest, handleProbeFailure, handleProbeResponse } from './voters/probe-voter';
 import type { RaftContext } from './raft-context';
 import type { OutgoingRequest } from './raft-effects';
-import { receiveReadIndex } from './replication/read-index';
-import { failFarewell, receiveFarewell } from './elections/resigning';
-import { receivePiece } from './snapshots/snapshot-fetching';
-import { answerFetchSnapshot } from './snapshots/snapshot-requests';
-import { receiveVoterChange } from './voters/voter-changes';
-import { answerVote } from './elections/vote-requests';
+import { handleReadIndexRequest } from './replication/read-index';
+import { handleEndQuorumEpochFailure, handleEndQuorumEpochResponse } from './elections/resigning';
+import { handleFetchSnapshotResponse } from './snapshots/snapshot-fetching';
+import { handleFetchSnapshotRequest } from './snapshots/snapshot-requests';
+import { handleVoterChangeRequest } from './voters/voter-changes';
+import { handleVoteRequest } from './elections/vote-requests';
 
 /** Dispatches an inbound request to its handler. Fetch, ReadIndex and voter changes may be completed later. */
-export function receiveRequest(context: RaftContext, requestId: number, request: RaftRequest): void {
+export function handleRequest(context: RaftContext, requestId: number, request: RaftRequest): void {
   switch (request.type) {
     case 'vote':
-      context.effects.answer(requestId, answerVote(context, request));
+      context.effects.respond(requestId, handleVoteRequest(context, request));
       return;
     case 'beginQuorumEpoch':
-      context.effects.answer(requestId, answerBeginQuorumEpoch(context, request));
+      context.effects.respond(requestId, handleBeginQuorumEpochRequest(context, request));
       return;
     case 'endQuorumEpoch':
-      context.effects.answer(requestId, answerEndQuorumEpoch(context, request));
+      context.effects.respond(requestId, handleEndQuorumEpochRequest(context, request));
       return;
     case 'fetch':
-      receiveFetch(context, requestId, request);
+      handleFetchRequest(context, requestId, request);
       return;
     case 'fetchSnapshot':
-      context.effects.answer(requestId, answerFetchSnapshot(context, request));
+      context.effects.respond(requestId, handleFetchSnapshotRequest(context, request));
       return;
     case 'describeQuorum':
-      context.effects.answer(requestId, answerDescribeQuorum(context, request));
+      context.effects.respond(requestId, handleDescribeQuorumRequest(context, request));
       return;
     case 'readIndex':
-      receiveReadIndex(context, requestId, request);
+      handleReadIndexRequest(context, requestId, request);
       return;
     case 'describeReplica':
-      context.effects.answer(requestId, answerDescribeReplica(context, request));
+      context.effects.respond(requestId, handleDescribeReplicaRequest(context, request));
       return;
     case 'addVoter':
     case 'removeVoter':
     case 'updateVoter':
-      receiveVoterChange(context, requestId, request);
+      handleVoterChangeRequest(context, requestId, request);
       return;
     default:
       unreachable(request);
@@ -60,7 +65,7 @@ export function receiveRequest(context: RaftContext, requestId: number, request:
  * Dispatches a response to its handler. The epoch and leader in it are always applied; the rest only if the request is
  * still tracked as in flight.
  */
-export function receiveResponse(context: RaftContext, correlationId: number, response: RaftResponse): void {
+export function handleResponse(context: RaftContext, correlationId: number, response: RaftResponse): void {
   const sent = context.outbox.take(correlationId);
   if (response.error === 'INCONSISTENT_CLUSTER_ID' || !context.isPlausible(response.epoch)) {
     if (sent !== undefined) fail(context, sent, 'status');
@@ -72,27 +77,27 @@ export function receiveResponse(context: RaftContext, correlationId: number, res
   if (sent === undefined || context.quorum.role !== role) return;
   switch (response.type) {
     case 'vote':
-      receiveVote(context, sent, response);
+      handleVoteResponse(context, sent, response);
       return;
     case 'fetch':
-      receiveRecords(context, sent, response);
+      handleFetchResponse(context, sent, response);
       if (response.error === 'NOT_LEADER_OR_FOLLOWER') suspectResigned(context, sent.nodeId);
       return;
     case 'fetchSnapshot':
-      receivePiece(context, sent, response);
+      handleFetchSnapshotResponse(context, sent, response);
       if (response.error === 'NOT_LEADER_OR_FOLLOWER') suspectResigned(context, sent.nodeId);
       return;
     case 'beginQuorumEpoch':
       context.outbox.succeeded(sent);
       return;
     case 'endQuorumEpoch':
-      receiveFarewell(context, sent);
+      handleEndQuorumEpochResponse(context, sent);
       return;
     case 'describeReplica':
-      receiveProbe(context, sent, response);
+      handleProbeResponse(context, sent, response);
       return;
     case 'updateVoter':
-      receiveAnnouncement(context, response);
+      handleOwnVoterResponse(context, response);
       return;
     case 'addVoter':
     case 'removeVoter':
@@ -106,7 +111,7 @@ export function receiveResponse(context: RaftContext, correlationId: number, res
 }
 
 /** Handles an outbound request that failed without a response. */
-export function receiveFailure(context: RaftContext, correlationId: number, reason: ChannelFailureReason): void {
+export function handleRequestFailure(context: RaftContext, correlationId: number, reason: ChannelFailureReason): void {
   const sent = context.outbox.take(correlationId);
   if (sent !== undefined) fail(context, sent, reason);
 }
@@ -114,20 +119,20 @@ export function receiveFailure(context: RaftContext, correlationId: number, reas
 function fail(context: RaftContext, sent: OutgoingRequest, reason: ChannelFailureReason): void {
   switch (sent.request.type) {
     case 'vote':
-      failVote(context, sent);
+      handleVoteFailure(context, sent);
       break;
     case 'fetch':
     case 'fetchSnapshot':
-      failFetch(context, sent, 'silent');
+      handleFetchFailure(context, sent, 'silent');
       break;
     case 'beginQuorumEpoch':
-      failAnnouncement(context, sent);
+      handleBeginQuorumEpochFailure(context, sent);
       break;
     case 'endQuorumEpoch':
-      failFarewell(context, sent);
+      handleEndQuorumEpochFailure(context, sent);
       break;
     case 'describeReplica':
-      failProbe(context, sent);
+      handleProbeFailure(context, sent);
       break;
     case 'addVoter':
     case 'removeVoter':

@@ -22,7 +22,7 @@ export type {
   RemoveVoterRequest,
   RemoveVoterResponse,
   ReplicaProgress,
-  ResponseFacts,
+  RaftResponseBase,
   UpdateVoterRequest,
   UpdateVoterResponse,
   VoterChangeOutcome,
@@ -40,6 +40,6 @@ export { continuesSnapshot } from './replication/epoch-ends';
 export { checkNewSnapshot } from './snapshots/new-snapshot-check';
 export type { ControlRecord, RaftBatch, RaftBatches } from './raft-batches';
 export { DEFAULT_RAFT_SETTINGS, type BootstrapVoters, type RaftOptions, type RaftSettings } from './raft-options';
-export type { Leadership, LogFlush, OutgoingAnswer, OutgoingRequest, RaftEffects, RoleName } from './raft-effects';
+export type { Leadership, LogFlush, OutgoingResponse, OutgoingRequest, RaftEffects, RoleName } from './raft-effects';
 export type { Appended, Raft, WrittenVoterSet } from './raft';
 export { createRaft } from './create-raft';

@@ -18,7 +18,7 @@ export interface VoteRequest {
 }
 
 /** Fields common to all responses: the error code and the responding replica's view of epoch and leader. */
-export interface ResponseFacts {
+export interface RaftResponseBase {
   readonly error: ErrorName;
   /** The current epoch of the responding replica. */
   readonly epoch: number;
@@ -29,7 +29,7 @@ export interface ResponseFacts {
 }
 
 /** Response to a VoteRequest. */
-export interface VoteResponse extends ResponseFacts {
+export interface VoteResponse extends RaftResponseBase {
   readonly type: 'vote';
   readonly voteGranted: boolean;
 }
@@ -45,7 +45,7 @@ export interface BeginQuorumEpochRequest {
 }
 
 /** Response to a BeginQuorumEpochRequest. */
-export interface BeginQuorumEpochResponse extends ResponseFacts {
+export interface BeginQuorumEpochResponse extends RaftResponseBase {
   readonly type: 'beginQuorumEpoch';
 }
 
@@ -60,7 +60,7 @@ export interface EndQuorumEpochRequest {
 }
 
 /** Response to an EndQuorumEpochRequest. */
-export interface EndQuorumEpochResponse extends ResponseFacts {
+export interface EndQuorumEpochResponse extends RaftResponseBase {
   readonly type: 'endQuorumEpoch';
 }
 
@@ -102,7 +102,7 @@ export interface DivergingEpoch {
 }
 
 /** Response to a FetchRequest. */
-export interface FetchResponse extends ResponseFacts {
+export interface FetchResponse extends RaftResponseBase {
   readonly type: 'fetch';
   /** The leader's high watermark. Absent until the leader has committed a record of its own epoch. */
   readonly highWatermark?: Offset;
@@ -132,7 +132,7 @@ export interface FetchSnapshotRequest extends Fetcher {
  * Response to a FetchSnapshotRequest. SNAPSHOT_NOT_FOUND means that the leader has deleted the snapshot; the next Fetch
  * returns the id of a newer one.
  */
-export interface FetchSnapshotResponse extends ResponseFacts {
+export interface FetchSnapshotResponse extends RaftResponseBase {
   readonly type: 'fetchSnapshot';
   /** The snapshot id from the request. */
   readonly snapshotId: OffsetAndEpoch;
@@ -167,7 +167,7 @@ export interface ReplicaProgress {
 }
 
 /** Response to a DescribeQuorumRequest. The lists are empty unless the responding replica is the leader. */
-export interface DescribeQuorumResponse extends ResponseFacts {
+export interface DescribeQuorumResponse extends RaftResponseBase {
   readonly type: 'describeQuorum';
   /** Cluster id of the responding replica, also set on error. */
   readonly clusterId: string;
@@ -189,7 +189,7 @@ export interface ReadIndexRequest {
 }
 
 /** Response to a ReadIndexRequest. */
-export interface ReadIndexResponse extends ResponseFacts {
+export interface ReadIndexResponse extends RaftResponseBase {
   readonly type: 'readIndex';
   /**
    * Exclusive end offset of committed records, covering all that were committed before the request. Absent on error.
@@ -215,7 +215,7 @@ export interface DescribeReplicaRequest {
 }
 
 /** Response to a DescribeReplicaRequest. */
-export interface DescribeReplicaResponse extends ResponseFacts {
+export interface DescribeReplicaResponse extends RaftResponseBase {
   readonly type: 'describeReplica';
   /** The key of the responding replica, also set on error. */
   readonly replica: ReplicaKey;
@@ -267,7 +267,7 @@ export interface UpdateVoterRequest {
 }
 
 /** Fields common to the AddVoter, RemoveVoter and UpdateVoter responses. */
-export interface VoterChangeOutcome extends ResponseFacts {
+export interface VoterChangeOutcome extends RaftResponseBase {
   /** Human-readable reason for the error. */
   readonly message?: string;
 }

@@ -45,7 +45,7 @@ function pollUnattached(context: RaftContext, role: Unattached): number {
   if (context.installing !== undefined) return Infinity;
   // A removed voter keeps looking for the leader, because the voters that it knows may be gone.
   const fetchMs = context.quorum.isVoter ? Infinity : pollFetch(context);
-  if (!context.quorum.mayStand) return fetchMs;
+  if (!context.quorum.canBecomeCandidate) return fetchMs;
   if (context.nowMs < role.electionDeadlineMs) return Math.min(fetchMs, role.electionDeadlineMs);
   context.quorum.becomeProspective(context.nowMs);
   return context.nowMs;

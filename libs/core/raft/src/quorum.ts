@@ -1,5 +1,5 @@
 import { invariant, NO_NODE, ZERO_UUID, type Offset } from '@milena/model';
-import { Ballot } from './elections/ballot';
+import { EpochElection } from './elections/epoch-election';
 import type { ElectionTiming } from './elections/election-timing';
 import type { QuorumState } from './quorum-state';
 import type { RaftSettings } from './raft-options';
@@ -14,7 +14,7 @@ import type { Unattached } from './roles/unattached';
 import type { VoterSetHistory } from './voters/voter-set-history';
 
 /** The callbacks through which `Quorum` reports transitions and reads the high watermark. */
-export interface QuorumSurroundings {
+export interface QuorumEnvironment {
   /** Called after every role transition, with the previous role. */
   roleChanged(before: Role): void;
   /** Requests that the state be made durable before any further request or response is sent. */
@@ -57,7 +57,7 @@ export class Quorum {
     private readonly history: VoterSetHistory,
     private readonly settings: RaftSettings,
     private readonly timing: ElectionTiming,
-    private readonly surroundings: QuorumSurroundings,
+    private readonly environment: QuorumEnvironment,
   ) {
     this.current = { name: 'unattached', epoch: 0, leaderId: undefined, electionDeadlineMs: Infinity };
   }
@@ -79,12 +79,12 @@ export class Quorum {
    * committed: it may be the only replica with that record, and then no other can win (Raft dissertation, section
    * 4.2.2). Its own vote does not count in that case.
    */
-  get mayStand(): boolean {
+  get canBecomeCandidate(): boolean {
     const { latestOffset, previous } = this.history;
     if (this.isVoter) return true;
     return (
       latestOffset !== undefined &&
-      latestOffset >= (this.surroundings.highWatermark() ?? 0) &&
+      latestOffset >= (this.environment.highWatermark() ?? 0) &&
       previous.includes(this.self)
     );
   }
@@ -120,15 +120,16 @@ export class Quorum {
   /** Initializes the role at startup from the quorum-state file and the last epoch of the log. */
   restore(file: QuorumState, lastEpochOfLog: number, nowMs: number): void {
     const { leaderEpoch: epoch, leaderId, votedId } = file;
-    const startMs = this.mayStand ? nowMs + (this.isOnlyVoter ? 0 : this.timing.startJitterMs()) : Infinity;
-    if (this.mayStand) this.eagerAttemptsLeft = this.settings.eagerAttempts;
+    const startMs = this.canBecomeCandidate ? nowMs + (this.isOnlyVoter ? 0 : this.timing.startJitterMs()) : Infinity;
+    if (this.canBecomeCandidate) this.eagerAttemptsLeft = this.settings.eagerAttempts;
     const unattached = (inEpoch: number, leader?: number): Unattached => {
       return { name: 'unattached', epoch: inEpoch, leaderId: leader, electionDeadlineMs: startMs };
     };
     if (epoch < lastEpochOfLog) return this.enter(unattached(lastEpochOfLog));
     const votedDirectoryId = file.votedDirectoryId === ZERO_UUID ? undefined : file.votedDirectoryId;
     this.voted = votedId === NO_NODE ? undefined : replicaKey(votedId, votedDirectoryId);
-    if (!this.mayStand && (leaderId === this.self.id || leaderId === NO_NODE)) return this.enter(unattached(epoch));
+    if (!this.canBecomeCandidate && (leaderId === this.self.id || leaderId === NO_NODE))
+      return this.enter(unattached(epoch));
     if (this.isOnlyVoter) return this.enter(unattached(epoch));
     if (leaderId === this.self.id) return this.enter(this.resigned(epoch, startMs, [], []));
     if (leaderId !== NO_NODE) {
@@ -146,8 +147,8 @@ export class Quorum {
    * Starts eager election attempts because the leader is suspected dead. To bound their number, they restart within one
    * epoch only if the leader has responded since. Returns whether any attempts are left.
    */
-  beginEagerAttempts(wasHeardFrom: boolean): boolean {
-    if (wasHeardFrom || this.eagerEpoch !== this.epoch) this.eagerAttemptsLeft = this.settings.eagerAttempts;
+  beginEagerAttempts(hadLeaderContact: boolean): boolean {
+    if (hadLeaderContact || this.eagerEpoch !== this.epoch) this.eagerAttemptsLeft = this.settings.eagerAttempts;
     this.eagerEpoch = this.epoch;
     return this.eagerAttemptsLeft > 0;
   }
@@ -175,13 +176,13 @@ export class Quorum {
       { name },
     );
     this.voted = replicaKey(candidate.id, candidate.directoryId);
-    const electionDeadlineMs = this.mayStand ? nowMs + this.timing.electionTimeoutMs() : Infinity;
+    const electionDeadlineMs = this.canBecomeCandidate ? nowMs + this.timing.electionTimeoutMs() : Infinity;
     this.enter({ name: 'unattached', epoch, leaderId: undefined, electionDeadlineMs });
   }
 
   becomeProspective(nowMs: number): void {
     const from = this.current;
-    invariant(this.mayStand, 'only a voter may start an election', { id: this.self.id });
+    invariant(this.canBecomeCandidate, 'only a voter may start an election', { id: this.self.id });
     invariant(
       from.name === 'unattached' || from.name === 'follower' || from.name === 'candidate',
       'only an unattached replica, a follower or a candidate may become prospective',
@@ -194,7 +195,7 @@ export class Quorum {
       name: 'prospective',
       epoch: from.epoch,
       leader: from.name === 'follower' ? from.leader : undefined,
-      ballot: this.newBallot(),
+      ballot: this.newEpochElection(),
       sinceMs: nowMs,
       electionDeadlineMs: nowMs + this.timing.electionTimeoutMs(),
       outranked: false,
@@ -234,19 +235,19 @@ export class Quorum {
 
   becomeResigned(preferredCandidates: readonly ReplicaKey[], nowMs: number): void {
     invariant(this.current.name === 'leader', 'only a leader may resign', { from: this.current.name });
-    const untold = this.history.latest.ids.filter((id) => id !== this.self.id);
+    const unnotified = this.history.latest.ids.filter((id) => id !== this.self.id);
     const deadlineMs = this.isOnlyVoter ? nowMs : nowMs + this.timing.electionTimeoutMs();
-    this.enter(this.resigned(this.epoch, deadlineMs, preferredCandidates, untold));
+    this.enter(this.resigned(this.epoch, deadlineMs, preferredCandidates, unnotified));
   }
 
   /** Adjusts the role after a voter set change, which may have added or removed this replica. */
   votersChanged(nowMs: number): void {
     const role = this.current;
     if (role.name === 'unattached') {
-      if (Number.isFinite(role.electionDeadlineMs) === this.mayStand) return;
-      const electionDeadlineMs = this.mayStand ? nowMs + this.timing.electionTimeoutMs() : Infinity;
+      if (Number.isFinite(role.electionDeadlineMs) === this.canBecomeCandidate) return;
+      const electionDeadlineMs = this.canBecomeCandidate ? nowMs + this.timing.electionTimeoutMs() : Infinity;
       this.enter({ ...role, electionDeadlineMs });
-    } else if ((role.name === 'prospective' || role.name === 'candidate') && !this.mayStand) {
+    } else if ((role.name === 'prospective' || role.name === 'candidate') && !this.canBecomeCandidate) {
       const leaderId = role.name === 'prospective' ? role.leader?.id : undefined;
       this.enter({ name: 'unattached', epoch: role.epoch, leaderId, electionDeadlineMs: Infinity });
     }
@@ -256,8 +257,8 @@ export class Quorum {
     const before = this.current;
     invariant(role.epoch >= before.epoch, 'the epoch must not decrease', { from: before.epoch, to: role.epoch });
     this.current = role;
-    this.surroundings.persist(this.state);
-    this.surroundings.roleChanged(before);
+    this.environment.persist(this.state);
+    this.environment.roleChanged(before);
   }
 
   /**
@@ -265,7 +266,7 @@ export class Quorum {
    * candidates with stale logs cannot keep an up-to-date voter from starting an election.
    */
   private unattachedDeadlineMs(epoch: number, nowMs: number): number {
-    if (!this.mayStand) return Infinity;
+    if (!this.canBecomeCandidate) return Infinity;
     const from = this.current;
     if (epoch > from.epoch && from.name !== 'follower' && from.name !== 'leader') return from.electionDeadlineMs;
     return nowMs + (this.eagerAttemptsLeft > 0 ? this.timing.retryJitterMs() : this.timing.electionTimeoutMs());
@@ -275,16 +276,16 @@ export class Quorum {
    * Creates the ballot with the last known leader at the end: it may be dead, and connecting to it must not delay the
    * requests to the other voters.
    */
-  private newBallot(): Ballot {
+  private newEpochElection(): EpochElection {
     const { ids, majority } = this.history.latest;
     const { leaderId } = this;
     const inOrder = [...ids.filter((id) => id !== leaderId), ...ids.filter((id) => id === leaderId)];
-    return new Ballot(inOrder, this.self.id, majority);
+    return new EpochElection(inOrder, this.self.id, majority);
   }
 
   private candidate(epoch: number, nowMs: number): Candidate {
     const electionDeadlineMs = nowMs + this.timing.electionTimeoutMs();
-    return { name: 'candidate', epoch, ballot: this.newBallot(), electionDeadlineMs, isShortened: false };
+    return { name: 'candidate', epoch, ballot: this.newEpochElection(), electionDeadlineMs, isShortened: false };
   }
 
   private follower(epoch: number, leader: KnownLeader, nowMs: number): Follower {
@@ -297,7 +298,7 @@ export class Quorum {
       readRound: undefined,
       isLeaderSuspect: false,
       suspicionDeadlineMs: undefined,
-      asksElsewhere: false,
+      triesOtherNodes: false,
       isAnnounced: false,
       ownVoterDueMs: nowMs,
     };
@@ -307,14 +308,14 @@ export class Quorum {
     epoch: number,
     electionDeadlineMs: number,
     preferredCandidates: readonly ReplicaKey[],
-    untold: readonly number[],
+    unnotified: readonly number[],
   ): Resigned {
     return {
       name: 'resigned',
       epoch,
       electionDeadlineMs,
       preferredCandidates,
-      untold: new Set(untold),
+      unnotified: new Set(unnotified),
       unreachable: new Set(),
     };
   }

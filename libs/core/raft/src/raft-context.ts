@@ -1,10 +1,10 @@
 import { NO_NODE, type Endpoint, type ErrorName, type Offset, type OffsetAndEpoch, type Uuid } from '@milena/model';
 import type { Clock, Random } from '@milena/platform';
 import { DurableEnd } from './replication/durable-end';
-import { EffectsGatherer } from './effects-gatherer';
+import { EffectsCollector } from './effects-collector';
 import { ElectionTiming } from './elections/election-timing';
-import type { ResponseFacts } from './messages';
-import { Outbox } from './outbox';
+import type { RaftResponseBase } from './messages';
+import { RequestManager } from './request-manager';
 import { Quorum } from './quorum';
 import type { Leadership } from './raft-effects';
 import type { RaftBatches } from './raft-batches';
@@ -16,8 +16,8 @@ import type { SnapshotFetch } from './snapshots/snapshot-fetch';
 import { VoterSetHistory } from './voters/voter-set-history';
 
 /** Epochs up to this value are always accepted, so that a new replica can join a quorum of any age. */
-const EPOCH_ROOM = 2 ** 30;
-/** Above `EPOCH_ROOM`, how far a peer's epoch may be ahead of the local one. `milena quorum recover` jumps by 1000. */
+const EPOCH_HEADROOM = 2 ** 30;
+/** Above `EPOCH_HEADROOM`, how far a peer's epoch may be ahead of the local one. `milena quorum recover` jumps by 1000. */
 const EPOCH_JUMP_MAX = 2 ** 20;
 
 /** The state of a graceful shutdown in progress. */
@@ -43,9 +43,9 @@ export class RaftContext {
   readonly writesVoters: boolean;
   readonly history: VoterSetHistory;
   readonly quorum: Quorum;
-  readonly outbox: Outbox;
+  readonly outbox: RequestManager;
   readonly durable: DurableEnd;
-  readonly effects: EffectsGatherer;
+  readonly effects: EffectsCollector;
   /** The high watermark: all records before it are committed. Never decreases, even across role changes. */
   highWatermark: Offset | undefined;
   /** The snapshot that is being received from the leader. */
@@ -78,9 +78,9 @@ export class RaftContext {
     this.autoJoin = options.autoJoin ?? false;
     this.softwareVersion = options.softwareVersion;
     this.history = new VoterSetHistory(options.bootstrap.voters);
-    this.effects = new EffectsGatherer(options.restored);
+    this.effects = new EffectsCollector(options.restored);
     this.durable = new DurableEnd(options.log.startOffset());
-    this.outbox = new Outbox(this.settings.requestTimeoutMs, this.settings.retryBackoffMs, (request) => {
+    this.outbox = new RequestManager(this.settings.requestTimeoutMs, this.settings.retryBackoffMs, (request) => {
       this.effects.send(request);
     });
     this.quorum = new Quorum(options.self, this.history, this.settings, this.timing, {
@@ -89,7 +89,7 @@ export class RaftContext {
         roleEnded(this, before);
       },
       persist: (state) => {
-        this.effects.wantPersisted(state);
+        this.effects.requestPersist(state);
       },
       highWatermark: () => this.highWatermark,
     });
@@ -149,7 +149,7 @@ export class RaftContext {
   }
 
   /** Builds the fields common to all responses. Epoch and leader are hidden from a node of another cluster. */
-  facts(error: ErrorName): ResponseFacts {
+  responseBase(error: ErrorName): RaftResponseBase {
     if (error === 'INCONSISTENT_CLUSTER_ID') return { error, epoch: 0, leaderId: NO_NODE };
     const leaderEndpoint = this.leaderEndpoint;
     const known = { error, epoch: this.quorum.epoch, leaderId: this.quorum.leaderId ?? NO_NODE };
@@ -161,7 +161,7 @@ export class RaftContext {
    * the field would leave no epochs for future elections.
    */
   isPlausible(epoch: number): boolean {
-    return epoch <= Math.max(EPOCH_ROOM, this.quorum.epoch + EPOCH_JUMP_MAX);
+    return epoch <= Math.max(EPOCH_HEADROOM, this.quorum.epoch + EPOCH_JUMP_MAX);
   }
 
   /**
@@ -178,7 +178,7 @@ export class RaftContext {
       if (quorum.role.name === 'leader' || quorum.role.name === 'resigned') return false;
       if (quorum.leaderId !== undefined && quorum.leaderId !== known) return false;
       if (quorum.role.name === 'follower' || quorum.role.name === 'prospective')
-        return this.followAgain(known, endpoint);
+        return this.resumeFollowing(known, endpoint);
     }
     const reachable = known === undefined ? undefined : (endpoint ?? this.history.latest.endpoint(known));
     if (known !== undefined && reachable !== undefined) {
@@ -188,8 +188,8 @@ export class RaftContext {
   }
 
   /** Requests a flush up to the current log end offset. */
-  wantFlush(): void {
-    this.effects.wantFlushed(this.durable.flush(this.log.endOffset(), this.log.lastEpoch()));
+  scheduleFlush(): void {
+    this.effects.requestFlush(this.durable.flush(this.log.endOffset(), this.log.lastEpoch()));
   }
 
   raiseHighWatermark(to: Offset): void {
@@ -201,7 +201,7 @@ export class RaftContext {
   /**
    * Makes a prospective voter without a leader follow the reported one. Does nothing if the leader is already known.
    */
-  private followAgain(leaderId: number, endpoint: Endpoint | undefined): boolean {
+  private resumeFollowing(leaderId: number, endpoint: Endpoint | undefined): boolean {
     const { role } = this.quorum;
     if (role.name !== 'prospective' || role.leader !== undefined) return true;
     const reachable = endpoint ?? this.history.latest.endpoint(leaderId);

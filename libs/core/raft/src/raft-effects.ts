@@ -16,7 +16,7 @@ export interface OutgoingRequest {
 }
 
 /** The response to an inbound request. Each request gets exactly one; a Fetch response may be delayed. */
-export interface OutgoingAnswer {
+export interface OutgoingResponse {
   readonly requestId: number;
   readonly response: RaftResponse;
 }
@@ -49,7 +49,7 @@ export interface Leadership {
  * the ordering contract:
  *
  * 1. `persist` is made durable first. No other effect, of this set or a later one, is carried out before that.
- * 2. Then `requests`, `answers`, `leadership` and `highWatermark` are carried out, earlier sets first.
+ * 2. Then `requests`, `responses`, `leadership` and `highWatermark` are carried out, earlier sets first.
  * 3. `flush` may start at any time and runs concurrently. The driver delays no request or response for it: the state
  * machine itself holds back what depends on it (a voter's next fetch, the leader's own contribution to the high
  * watermark) until `flushed`. Flushes may be merged: one that starts after several were requested completes the last of
@@ -67,11 +67,11 @@ export interface RaftEffects {
   readonly persist: QuorumState | undefined;
   readonly flush: LogFlush | undefined;
   readonly requests: readonly OutgoingRequest[];
-  readonly answers: readonly OutgoingAnswer[];
+  readonly responses: readonly OutgoingResponse[];
   /** The new high watermark, if it advanced. Never decreases while the process runs. */
   readonly highWatermark: Offset | undefined;
   /**
-   * A fully downloaded snapshot to install (rule 5). The driver then calls `snapshotInstalled` or `snapshotRefused`.
+   * A fully downloaded snapshot to install (rule 5). The driver then calls `snapshotInstalled` or `snapshotRejected`.
    */
   readonly installSnapshot: OffsetAndEpoch | undefined;
   /** Set when role, epoch, leader or its endpoint changed. */

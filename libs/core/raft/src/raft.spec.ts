@@ -62,7 +62,7 @@ describe('request validation order', () => {
     ['INVALID_VOTER_KEY', { ...end, voter: { id: 1 } }],
   ])('%s', (error, request) => {
     const cluster = quorum();
-    expect(cluster.ask(3, request).error).toBe(error);
+    expect(cluster.send(3, request).error).toBe(error);
   });
 
   test.each<[string, RaftRequest]>([
@@ -73,24 +73,24 @@ describe('request validation order', () => {
   ])('rejects an implausibly high epoch: %s', (_, request) => {
     const cluster = quorum();
     const before = cluster.node(3).raft?.leadership;
-    expect(cluster.ask(3, request)).toMatchObject({ error: 'INVALID_REQUEST', epoch: 1 });
+    expect(cluster.send(3, request)).toMatchObject({ error: 'INVALID_REQUEST', epoch: 1 });
     expect(cluster.node(3).raft?.leadership).toEqual(before);
   });
 
   test('ignores an implausible epoch in a response, but a new replica accepts the high epoch of an old quorum', () => {
     const cluster = quorum();
-    const answer = (epoch: number): RaftResponse => {
+    const response = (epoch: number): RaftResponse => {
       return { type: 'vote', error: 'NONE', epoch, leaderId: -1, voteGranted: true };
     };
-    cluster.node(2).raft?.response(999, answer(ABSURD));
+    cluster.node(2).raft?.response(999, response(ABSURD));
     expect(cluster.node(2).raft?.leadership.epoch).toBe(1);
-    cluster.node(2).raft?.response(999, answer(2_000_000));
+    cluster.node(2).raft?.response(999, response(2_000_000));
     expect(cluster.node(2).raft?.leadership.epoch).toBe(2_000_000);
   });
 
   test('DescribeQuorum works without a cluster id', () => {
     const cluster = quorum();
-    expect(cluster.ask(3, { type: 'describeQuorum' }).error).toBe('NONE');
+    expect(cluster.send(3, { type: 'describeQuorum' }).error).toBe('NONE');
   });
 
   test.each<[string, RaftRequest]>([
@@ -100,8 +100,8 @@ describe('request validation order', () => {
   ])('%s from another cluster reveals nothing and changes nothing', (_, request) => {
     const cluster = quorum();
     const before = cluster.node(3).raft?.leadership;
-    const answer = cluster.ask(3, { ...request, clusterId: 'other' });
-    expect(answer).toEqual({
+    const response = cluster.send(3, { ...request, clusterId: 'other' });
+    expect(response).toEqual({
       type: request.type,
       error: 'INCONSISTENT_CLUSTER_ID',
       epoch: 0,
@@ -117,14 +117,14 @@ describe('request validation order', () => {
     ['end', end],
   ])('%s with the right cluster id is accepted', (_, request) => {
     const cluster = quorum();
-    expect(cluster.ask(3, request)).toMatchObject({ error: 'NONE' });
+    expect(cluster.send(3, request)).toMatchObject({ error: 'NONE' });
     expect(cluster.node(3).raft?.leadership.epoch).toBeGreaterThanOrEqual(5);
   });
 
   test('a non-leader returns the current leader', () => {
     const cluster = quorum();
-    const answer = cluster.ask(2, { ...fetch, replica: { id: 101 } });
-    expect(answer).toMatchObject({ error: 'NOT_LEADER_OR_FOLLOWER', leaderId: 3, leaderEndpoint: testEndpoint(3) });
+    const response = cluster.send(2, { ...fetch, replica: { id: 101 } });
+    expect(response).toMatchObject({ error: 'NOT_LEADER_OR_FOLLOWER', leaderId: 3, leaderEndpoint: testEndpoint(3) });
   });
 });
 
@@ -133,10 +133,10 @@ describe('votes', () => {
     const cluster = quorum();
     const node = cluster.node(2);
     const request = { ...vote, voter: { id: 2 }, epoch: 5 };
-    expect(cluster.ask(node.id, request)).toMatchObject({ voteGranted: true, epoch: 5 });
-    expect(cluster.ask(node.id, request)).toMatchObject({ voteGranted: true });
-    expect(cluster.ask(node.id, { ...request, candidate: { id: 3 } })).toMatchObject({ voteGranted: false });
-    expect(cluster.ask(node.id, { ...request, candidate: { id: 1, directoryId: 'x' } })).toMatchObject({
+    expect(cluster.send(node.id, request)).toMatchObject({ voteGranted: true, epoch: 5 });
+    expect(cluster.send(node.id, request)).toMatchObject({ voteGranted: true });
+    expect(cluster.send(node.id, { ...request, candidate: { id: 3 } })).toMatchObject({ voteGranted: false });
+    expect(cluster.send(node.id, { ...request, candidate: { id: 1, directoryId: 'x' } })).toMatchObject({
       voteGranted: true,
     });
     expect(node.file).toMatchObject({ leaderEpoch: 5, votedId: 1 });
@@ -146,16 +146,16 @@ describe('votes', () => {
     const cluster = quorum();
     const node = cluster.node(2);
     const request = { ...vote, voter: { id: 2 }, epoch: 5 };
-    expect(cluster.ask(node.id, request)).toMatchObject({ voteGranted: true, epoch: 5 });
-    expect(cluster.ask(node.id, { ...request, lastOffset: ZERO_OFFSET })).toMatchObject({ voteGranted: false });
-    expect(cluster.ask(node.id, request)).toMatchObject({ voteGranted: true });
+    expect(cluster.send(node.id, request)).toMatchObject({ voteGranted: true, epoch: 5 });
+    expect(cluster.send(node.id, { ...request, lastOffset: ZERO_OFFSET })).toMatchObject({ voteGranted: false });
+    expect(cluster.send(node.id, request)).toMatchObject({ voteGranted: true });
   });
 
   test('the leader and its fetching followers reject a pre-vote, which does not raise the epoch', () => {
     const cluster = quorum();
     for (const id of [2, 3]) {
       const request: VoteRequest = { ...vote, voter: { id }, epoch: 1, preVote: true };
-      expect(cluster.ask(id, request)).toMatchObject({ voteGranted: false, epoch: 1, leaderId: 3 });
+      expect(cluster.send(id, request)).toMatchObject({ voteGranted: false, epoch: 1, leaderId: 3 });
     }
   });
 });
@@ -184,36 +184,36 @@ describe('a pre-vote that fails with UNSUPPORTED_VERSION', () => {
   /** Voter 1 starts a pre-vote after leader 3 dies. Voter 2, which would otherwise grant it, responds with `error`. */
   function standing(error: 'UNSUPPORTED_VERSION' | 'INVALID_REQUEST') {
     const cluster = quorum();
-    const asked: VoteRequest[] = [];
+    const requested: VoteRequest[] = [];
     cluster.node(2).kill({ losesUnflushed: false });
     cluster.network.peers.set(2, {
       isUp: () => true,
-      life: () => 99,
+      incarnation: () => 99,
       serve: (request, reply) => {
         if (request.type !== 'vote') return;
-        asked.push(request);
+        requested.push(request);
         reply({ type: 'vote', error, epoch: 1, leaderId: -1, voteGranted: false });
       },
     });
     cluster.node(3).kill({ losesUnflushed: false });
-    cluster.runUntil(() => asked.length > 0);
+    cluster.runUntil(() => requested.length > 0);
     cluster.run(4);
-    return { cluster, asked };
+    return { cluster, requested };
   }
 
   test('makes the sender a candidate at once, because the peer cannot grant pre-votes', () => {
-    const { cluster, asked } = standing('UNSUPPORTED_VERSION');
-    expect(asked[0]).toMatchObject({ preVote: true, epoch: 1 });
-    expect(asked[1]).toMatchObject({ preVote: false, epoch: 2, candidate: { id: 1 } });
+    const { cluster, requested } = standing('UNSUPPORTED_VERSION');
+    expect(requested[0]).toMatchObject({ preVote: true, epoch: 1 });
+    expect(requested[1]).toMatchObject({ preVote: false, epoch: 2, candidate: { id: 1 } });
     expect(cluster.node(1).file).toMatchObject({ leaderEpoch: 2, votedId: 1, leaderId: -1 });
     expect(cluster.node(1).raft?.leadership).toMatchObject({ role: 'candidate', epoch: 2 });
   });
 
   test('is the only pre-vote error that makes the sender a candidate', () => {
-    const { cluster, asked } = standing('INVALID_REQUEST');
+    const { cluster, requested } = standing('INVALID_REQUEST');
     cluster.run(5000);
-    expect(asked.length).toBeGreaterThan(1);
-    expect(asked.every(({ preVote, epoch }) => preVote && epoch === 1)).toBe(true);
+    expect(requested.length).toBeGreaterThan(1);
+    expect(requested.every(({ preVote, epoch }) => preVote && epoch === 1)).toBe(true);
     expect(cluster.node(1).raft?.leadership.epoch).toBe(1);
   });
 });
@@ -223,41 +223,41 @@ describe('fetches', () => {
     const cluster = quorum();
     cluster.run(50);
     const leader = cluster.node(3);
-    const answers: RaftResponse[] = [];
+    const responses: RaftResponse[] = [];
     const park = () => {
       const request = { ...fetch, replica: { id: 101 }, fetchOffset: leader.log.endOffset(), maxWaitMs: 300 };
-      leader.serve({ ...request, highWatermark: leader.raft?.highWatermark ?? ZERO_OFFSET }, (answer) => {
-        answers.push(answer);
+      leader.serve({ ...request, highWatermark: leader.raft?.highWatermark ?? ZERO_OFFSET }, (response) => {
+        responses.push(response);
       });
     };
     park();
     leader.append(['b']);
-    expect(answers).toMatchObject([{ error: 'NONE', highWatermark: 2 }]);
+    expect(responses).toMatchObject([{ error: 'NONE', highWatermark: 2 }]);
     park();
     cluster.run(20);
-    expect(answers[1]).toMatchObject({ error: 'NONE', highWatermark: 3 });
+    expect(responses[1]).toMatchObject({ error: 'NONE', highWatermark: 3 });
     park();
     cluster.run(299);
-    expect(answers).toHaveLength(2);
+    expect(responses).toHaveLength(2);
     cluster.run(1);
-    expect(answers[2]).toMatchObject({ error: 'NONE', highWatermark: 3 });
+    expect(responses[2]).toMatchObject({ error: 'NONE', highWatermark: 3 });
   });
 
   test('a resigning leader fails its parked fetches', () => {
     const cluster = quorum();
     const leader = cluster.node(3);
-    let answer: RaftResponse | undefined;
+    let reply: RaftResponse | undefined;
     leader.serve({ ...fetch, replica: { id: 101 }, highWatermark: offset(2), maxWaitMs: 500 }, (response) => {
-      answer = response;
+      reply = response;
     });
     leader.input((raft) => {
       raft.resign(1);
     });
-    expect(answer).toMatchObject({ error: 'NOT_LEADER_OR_FOLLOWER', leaderId: -1 });
+    expect(reply).toMatchObject({ error: 'NOT_LEADER_OR_FOLLOWER', leaderId: -1 });
   });
 
   test.each([
-    ['damaged', { baseOffset: 2, epoch: 1, values: ['x'], isDamaged: true }],
+    ['damaged', { baseOffset: 2, epoch: 1, values: ['x'], isCorrupt: true }],
     ['of a later epoch', { baseOffset: 2, epoch: 2, values: ['x'] }],
     ['of an earlier epoch', { baseOffset: 2, epoch: 0, values: ['x'] }],
     ['at another offset', { baseOffset: 3, epoch: 1, values: ['x'] }],
@@ -268,17 +268,17 @@ describe('fetches', () => {
     const follower = cluster.node(1);
     cluster.node(3).kill({ losesUnflushed: false });
     const records = Buffer.concat([encodeTextBatch(good), encodeTextBatch(shifted)]);
-    answerNextFetch(cluster, records);
+    respondToNextFetch(cluster, records);
     cluster.run(6);
     expect(follower.log.contents.at(-1)).toEqual(good);
   });
 });
 
 /** Makes node 3 respond to fetches with these records, like a faulty leader of epoch 1. */
-function answerNextFetch(cluster: TestCluster, records: Buffer): void {
+function respondToNextFetch(cluster: TestCluster, records: Buffer): void {
   cluster.network.peers.set(3, {
     isUp: () => true,
-    life: () => 99,
+    incarnation: () => 99,
     serve: (request, reply) => {
       if (request.type !== 'fetch' || request.replica.id !== 1) return;
       reply({ type: 'fetch', error: 'NONE', epoch: 1, leaderId: 3, logStartOffset: ZERO_OFFSET, records });
@@ -314,22 +314,22 @@ describe('describe', () => {
     const leader = cluster.node(3);
     cluster.network.isolate(101, 3);
     cluster.run(1000);
-    const told = () => leader.raft?.describe().observers.find(({ replica }) => replica.id === 101);
-    const caughtUp = told()?.lastCaughtUpTimestamp;
+    const reported = () => leader.raft?.describe().observers.find(({ replica }) => replica.id === 101);
+    const caughtUp = reported()?.lastCaughtUpTimestamp;
     leader.append(['b']);
-    cluster.ask(leader.id, { ...fetch, replica: { id: 101 } });
-    const fetchedAt = told()?.lastFetchTimestamp ?? 0;
-    expect(told()).toMatchObject({ logEndOffset: 2, lastCaughtUpTimestamp: expect.any(Number) });
-    expect(told()?.lastCaughtUpTimestamp).toBeGreaterThanOrEqual(caughtUp ?? 0);
+    cluster.send(leader.id, { ...fetch, replica: { id: 101 } });
+    const fetchedAt = reported()?.lastFetchTimestamp ?? 0;
+    expect(reported()).toMatchObject({ logEndOffset: 2, lastCaughtUpTimestamp: expect.any(Number) });
+    expect(reported()?.lastCaughtUpTimestamp).toBeGreaterThanOrEqual(caughtUp ?? 0);
     leader.append(['c']);
-    cluster.ask(leader.id, { ...fetch, replica: { id: 101 }, fetchOffset: offset(3) });
-    expect(told()).toMatchObject({ logEndOffset: 3, lastCaughtUpTimestamp: fetchedAt });
+    cluster.send(leader.id, { ...fetch, replica: { id: 101 }, fetchOffset: offset(3) });
+    expect(reported()).toMatchObject({ logEndOffset: 3, lastCaughtUpTimestamp: fetchedAt });
   });
 
   test('DescribeQuorum shows the software version of the last fetch, and none after a rollback to a build that sends none', () => {
     const cluster = quorum();
     const versionAfterFetch = (reported: { softwareVersion?: string }) => {
-      cluster.ask(3, { ...fetch, ...reported });
+      cluster.send(3, { ...fetch, ...reported });
       return cluster
         .node(3)
         .raft?.describe()

@@ -30,7 +30,7 @@ export interface Raft {
   /** Handles a request from a peer. The driver chooses `requestId`, which is returned with the response. */
   request(requestId: number, request: RaftRequest): void;
   /** Cancels a pending inbound request whose stream has closed. */
-  requestGone(requestId: number): void;
+  requestCancelled(requestId: number): void;
   /** Handles the response to an outbound request. */
   response(correlationId: number, response: RaftResponse): void;
   /**
@@ -56,7 +56,7 @@ export interface Raft {
   /**
    * Reports that the snapshot of `installSnapshot` was corrupt and has been discarded. The replica fetches it again.
    */
-  snapshotRefused(id: OffsetAndEpoch): void;
+  snapshotRejected(id: OffsetAndEpoch): void;
   /** Upgrades kraft.version, which turns static voters into dynamic ones. Later appends commit after the upgrade. */
   upgradeKraftVersion(upgrade: KraftUpgrade): Result<void>;
   /** Resigns in favour of the most up-to-date voter. Does nothing unless this replica is the leader of `epoch`. */

@@ -26,19 +26,19 @@ function quorum(options: Partial<TestClusterOptions> = {}): TestCluster {
 function script(
   cluster: TestCluster,
   id: number,
-  answer: (request: RaftRequest) => RaftResponse | undefined = () => undefined,
+  result: (request: RaftRequest) => RaftResponse | undefined = () => undefined,
 ): RaftRequest[] {
-  const heard: RaftRequest[] = [];
+  const received: RaftRequest[] = [];
   cluster.network.peers.set(id, {
     isUp: () => true,
-    life: () => 1,
+    incarnation: () => 1,
     serve: (request, reply) => {
-      heard.push(request);
-      const response = answer(request);
+      received.push(request);
+      const response = result(request);
       if (response !== undefined) reply(response);
     },
   });
-  return heard;
+  return received;
 }
 
 describe('a leader that resigned', () => {
@@ -54,7 +54,7 @@ describe('a leader that resigned', () => {
 
   test('KAFKA-10661: stops serving its epoch and moves on to the next', () => {
     const cluster = resigned();
-    expect(cluster.ask(3, fetch)).toMatchObject({ error: 'NOT_LEADER_OR_FOLLOWER', leaderId: -1 });
+    expect(cluster.send(3, fetch)).toMatchObject({ error: 'NOT_LEADER_OR_FOLLOWER', leaderId: -1 });
     cluster.runUntil(() => cluster.node(3).raft?.leadership.role !== 'resigned');
     expect(cluster.node(3).raft?.leadership).toMatchObject({ epoch: 2, leaderId: undefined });
   });
@@ -62,8 +62,8 @@ describe('a leader that resigned', () => {
   test('KAFKA-12607: grants its vote in a later epoch, and a pre-vote in its own', () => {
     const cluster = resigned();
     const preVote = { ...vote, epoch: 1, preVote: true };
-    expect(cluster.ask(3, preVote)).toMatchObject({ error: 'NONE', voteGranted: true, epoch: 1 });
-    expect(cluster.ask(3, vote)).toMatchObject({ error: 'NONE', voteGranted: true, epoch: 2 });
+    expect(cluster.send(3, preVote)).toMatchObject({ error: 'NONE', voteGranted: true, epoch: 1 });
+    expect(cluster.send(3, vote)).toMatchObject({ error: 'NONE', voteGranted: true, epoch: 2 });
   });
 
   test('KAFKA-17333: is not reported as the leader', () => {
@@ -91,7 +91,7 @@ describe('which replicas flush', () => {
         if (node.id === id && effects.flush !== undefined) flushes.push(effects);
       },
       received: () => undefined,
-      answers: () => undefined,
+      responses: () => undefined,
     };
     return { cluster: quorum({ ...options, observer }), flushes };
   }
@@ -120,15 +120,15 @@ describe('which replicas flush', () => {
 test('KAFKA-15100: a parked fetch gets exactly one response when the leader resigns, and none when its wait expires', () => {
   const cluster = quorum();
   const leader = cluster.node(3);
-  const answers: RaftResponse[] = [];
+  const responses: RaftResponse[] = [];
   leader.serve({ ...fetch, replica: { id: 101 }, highWatermark: offset(2), maxWaitMs: 300 }, (response) => {
-    answers.push(response);
+    responses.push(response);
   });
   leader.input((raft) => {
     raft.resign(1);
   });
   cluster.run(1000);
-  expect(answers).toMatchObject([{ error: 'NOT_LEADER_OR_FOLLOWER' }]);
+  expect(responses).toMatchObject([{ error: 'NOT_LEADER_OR_FOLLOWER' }]);
 });
 
 describe('check-quorum', () => {
@@ -160,25 +160,25 @@ describe('check-quorum', () => {
 test('KAFKA-16926, KAFKA-16536: BeginQuorumEpoch is repeated indefinitely, but only to voters that do not fetch', () => {
   const cluster = quorum();
   cluster.node(2).kill({ losesUnflushed: false });
-  const heard = script(cluster, 2, ({ type }) =>
+  const received = script(cluster, 2, ({ type }) =>
     type === 'beginQuorumEpoch' ? { type, error: 'NONE', epoch: 1, leaderId: 3 } : undefined,
   );
-  let toldFetching = 0;
+  let reportedFetching = 0;
   const real = cluster.network.peers.get(1);
   if (real === undefined) throw new Error('no peer 1');
   cluster.network.peers.set(1, {
     isUp: () => real.isUp(),
-    life: () => real.life(),
+    incarnation: () => real.incarnation(),
     serve: (request, reply) => {
-      if (request.type === 'beginQuorumEpoch') toldFetching += 1;
+      if (request.type === 'beginQuorumEpoch') reportedFetching += 1;
       real.serve(request, reply);
     },
   });
   cluster.run(10_000);
-  expect(toldFetching).toBe(0);
-  const told = heard.filter(({ type }) => type === 'beginQuorumEpoch').length;
-  expect(told).toBeGreaterThanOrEqual(9);
-  expect(told).toBeLessThanOrEqual(11);
+  expect(reportedFetching).toBe(0);
+  const reported = received.filter(({ type }) => type === 'beginQuorumEpoch').length;
+  expect(reported).toBeGreaterThanOrEqual(9);
+  expect(reported).toBeLessThanOrEqual(11);
 });
 
 describe('KAFKA-17067: only a voter starts an election', () => {
@@ -203,12 +203,12 @@ describe('KAFKA-17426: a replica is identified by node id and directory id', () 
   test('a request addressed to the previous directory id is rejected', () => {
     const cluster = quorum({ source: 'checkpoint' });
     const voter = { id: 1, directoryId: 'another-directory' };
-    const answer = (request: RaftRequest) => cluster.ask(1, request).error;
+    const response = (request: RaftRequest) => cluster.send(1, request).error;
     const leaderEndpoint = testEndpoint(3);
     const begin = { clusterId: 'test-cluster', voter, leaderId: 3, epoch: 1 } as const;
-    expect(answer({ ...begin, type: 'beginQuorumEpoch', leaderEndpoint })).toBe('INVALID_VOTER_KEY');
-    expect(answer({ ...begin, type: 'endQuorumEpoch', preferredCandidates: [] })).toBe('INVALID_VOTER_KEY');
-    expect(answer({ ...vote, voter })).toBe('INVALID_VOTER_KEY');
+    expect(response({ ...begin, type: 'beginQuorumEpoch', leaderEndpoint })).toBe('INVALID_VOTER_KEY');
+    expect(response({ ...begin, type: 'endQuorumEpoch', preferredCandidates: [] })).toBe('INVALID_VOTER_KEY');
+    expect(response({ ...vote, voter })).toBe('INVALID_VOTER_KEY');
   });
 
   test("fetches with a voter's id but another directory id do not advance the high watermark", () => {
@@ -219,9 +219,9 @@ describe('KAFKA-17426: a replica is identified by node id and directory id', () 
     leader.append(['b']);
     cluster.run(50);
     const replica = { id: 1, directoryId: 'another-directory' };
-    cluster.ask(leader.id, { ...fetch, replica, fetchOffset: leader.log.endOffset() });
+    cluster.send(leader.id, { ...fetch, replica, fetchOffset: leader.log.endOffset() });
     expect(leader.raft?.highWatermark).toBe(before);
-    cluster.ask(leader.id, { ...fetch, replica: testVoter(1, 'checkpoint').key, fetchOffset: leader.log.endOffset() });
+    cluster.send(leader.id, { ...fetch, replica: testVoter(1, 'checkpoint').key, fetchOffset: leader.log.endOffset() });
     expect(leader.raft?.highWatermark).toBe(leader.log.endOffset());
   });
 });
@@ -249,22 +249,22 @@ describe('KAFKA-18723: records fetched in one epoch are not appended in another'
   test('records that arrive after their leader was replaced are dropped', () => {
     const cluster = quorum();
     const follower = cluster.node(1);
-    let answerFetch: ((response: RaftResponse) => void) | undefined;
+    let respondToFetch: ((response: RaftResponse) => void) | undefined;
     cluster.node(3).kill({ losesUnflushed: false });
     cluster.node(2).kill({ losesUnflushed: false });
     follower.kill({ losesUnflushed: false });
     cluster.network.peers.set(3, {
       isUp: () => true,
-      life: () => 1,
+      incarnation: () => 1,
       serve: (request, reply) => {
-        if (request.type === 'fetch') answerFetch = reply;
+        if (request.type === 'fetch') respondToFetch = reply;
       },
     });
     follower.start();
     cluster.run(5);
     const begin = { type: 'beginQuorumEpoch', clusterId: 'test-cluster', voter: { id: 1 } } as const;
-    cluster.ask(follower.id, { ...begin, leaderId: 2, epoch: 2, leaderEndpoint: testEndpoint(2) });
-    answerFetch?.({ type: 'fetch', error: 'NONE', epoch: 1, leaderId: 3, logStartOffset: offset(0), records });
+    cluster.send(follower.id, { ...begin, leaderId: 2, epoch: 2, leaderEndpoint: testEndpoint(2) });
+    respondToFetch?.({ type: 'fetch', error: 'NONE', epoch: 1, leaderId: 3, logStartOffset: offset(0), records });
     cluster.run(5);
     expect(follower.raft?.leadership).toMatchObject({ epoch: 2, leaderId: 2 });
     expect(follower.log.endOffset()).toBe(2);
@@ -272,18 +272,21 @@ describe('KAFKA-18723: records fetched in one epoch are not appended in another'
 });
 
 test('KAFKA-19354: an observer whose leader does not respond tries another node once, then the leader again', () => {
-  let askedElsewhere = 0;
+  let triedOtherNodes = 0;
   const received = (node: TestNode, message: RaftRequest | RaftResponse) => {
     if (node.id < 3 && message.type === 'fetch' && 'replica' in message && message.replica.id === 101)
-      askedElsewhere += 1;
+      triedOtherNodes += 1;
   };
-  const cluster = quorum({ observers: 1, observer: { effects: () => undefined, answers: () => undefined, received } });
-  askedElsewhere = 0;
+  const cluster = quorum({
+    observers: 1,
+    observer: { effects: () => undefined, responses: () => undefined, received },
+  });
+  triedOtherNodes = 0;
   cluster.network.isolate(101, 3);
   cluster.run(20_000);
   // Each fetch to the unresponsive leader takes 2 s to time out.
-  expect(askedElsewhere).toBeGreaterThanOrEqual(5);
-  expect(askedElsewhere).toBeLessThanOrEqual(10);
+  expect(triedOtherNodes).toBeGreaterThanOrEqual(5);
+  expect(triedOtherNodes).toBeLessThanOrEqual(10);
   cluster.leader?.append(['b']);
   cluster.network.heal();
   cluster.run(2500);
@@ -296,7 +299,7 @@ test('KAFKA-12181: the leader accepts a lower fetch offset from a voter', () => 
   for (const id of [1, 2]) cluster.node(id).kill({ losesUnflushed: false });
   const voter = () => leader.raft?.describe().voters.find(({ replica }) => replica.id === 1);
   expect(voter()?.logEndOffset).toBe(2);
-  cluster.ask(leader.id, { ...fetch, fetchOffset: offset(0), lastFetchedEpoch: 0 });
+  cluster.send(leader.id, { ...fetch, fetchOffset: offset(0), lastFetchedEpoch: 0 });
   expect(voter()?.logEndOffset).toBe(0);
   expect(leader.raft?.highWatermark).toBe(2);
 });

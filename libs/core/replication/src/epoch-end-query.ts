@@ -18,7 +18,7 @@ export interface ReplicaEpochEndRequest {
 }
 
 /** The leader's largest epoch at or below the requested one, and its end offset; both -1 if there is none. */
-export interface ReplicaEpochEndAnswer {
+export interface ReplicaEpochEndResult {
   readonly topicId: Uuid;
   readonly partition: number;
   readonly error: ErrorName;
@@ -28,5 +28,5 @@ export interface ReplicaEpochEndAnswer {
 
 /** Response to a ReplicaEpochEndRequest, with one result per query, in the same order. */
 export interface ReplicaEpochEndResponse {
-  readonly answers: readonly ReplicaEpochEndAnswer[];
+  readonly responses: readonly ReplicaEpochEndResult[];
 }

@@ -1,4 +1,4 @@
-export type { AfterFailure, IsrDecision, IsrProposal, ProposedMember } from './in-sync-set';
+export type { AfterFailure, IsrDecision, IsrProposal, ProposedMember } from './isr-state';
 export { LeaderState, type LeaderOptions, type PartitionUpdate } from './leader-state';
 export type { FollowerFetch } from './replica-progress';
 export { followerHighWatermark, highWatermarkAfterTruncation } from './follower-high-watermark';
@@ -17,12 +17,12 @@ export type {
   ReplicaFetchResult,
 } from './replica-fetch';
 export type {
-  ReplicaEpochEndAnswer,
+  ReplicaEpochEndResult,
   ReplicaEpochEndQuery,
   ReplicaEpochEndRequest,
   ReplicaEpochEndResponse,
 } from './epoch-end-query';
 export { LeaderEpochCache, type EpochEndOffset, type EpochEntry } from './leader-epoch-cache';
 export type { EndedTransaction } from './open-transactions';
-export { refuseMarker, type OfferedMarker } from './refuse-marker';
+export { validateMarker, type TransactionMarker } from './validate-marker';
 export { ProducerState, type ProducerBatch, type ProducerEntry, type ProducerVerdict } from './producer-state';

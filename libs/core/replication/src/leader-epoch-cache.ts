@@ -67,9 +67,9 @@ export class LeaderEpochCache {
 
   /** Drops the epochs that begin at or after `end`, the new end of the log. True when the cache changed. */
   truncateFromEnd(end: Offset): boolean {
-    const kept = this.#firstIndex((entry) => entry.startOffset >= end);
-    if (kept === this.#entries.length) return false;
-    this.#entries.length = kept;
+    const retainedCount = this.#firstIndex((entry) => entry.startOffset >= end);
+    if (retainedCount === this.#entries.length) return false;
+    this.#entries.length = retainedCount;
     return true;
   }
 
@@ -78,10 +78,10 @@ export class LeaderEpochCache {
    * to that offset. Returns whether the cache changed.
    */
   truncateFromStart(start: Offset): boolean {
-    const kept = this.#firstIndex((entry) => entry.startOffset > start);
-    const spanning = this.#entries[kept - 1];
-    if (spanning === undefined || (kept === 1 && spanning.startOffset === start)) return false;
-    this.#entries = [{ epoch: spanning.epoch, startOffset: start }, ...this.#entries.slice(kept)];
+    const retainedCount = this.#firstIndex((entry) => entry.startOffset > start);
+    const spanning = this.#entries[retainedCount - 1];
+    if (spanning === undefined || (retainedCount === 1 && spanning.startOffset === start)) return false;
+    this.#entries = [{ epoch: spanning.epoch, startOffset: start }, ...this.#entries.slice(retainedCount)];
     return true;
   }
 

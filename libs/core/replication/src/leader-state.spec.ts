@@ -19,7 +19,7 @@ function leader(overrides: Partial<LeaderOptions> = {}): LeaderState {
 }
 
 /** Wraps a leader with a log end offset and a clock, so that a test reads as a list of events. */
-function scene(overrides: Partial<LeaderOptions> = {}) {
+function fixture(overrides: Partial<LeaderOptions> = {}) {
   const state = leader(overrides);
   let end = state.epochStartOffset;
   let nowMs = 0;
@@ -49,7 +49,7 @@ function scene(overrides: Partial<LeaderOptions> = {}) {
 
 describe('high watermark', () => {
   test('does not advance until every ISR member has fetched in this epoch', () => {
-    const { state, fetch } = scene();
+    const { state, fetch } = fixture();
     fetch(2, 100);
     expect(state.highWatermark).toBe(90);
     fetch(3, 95);
@@ -59,13 +59,13 @@ describe('high watermark', () => {
   });
 
   test('a leader that is alone in the ISR commits what it appends', () => {
-    const { state, append } = scene({ isr: [1], replicas: [1] });
+    const { state, append } = fixture({ isr: [1], replicas: [1] });
     append(10);
     expect(state.highWatermark).toBe(110);
   });
 
   test("does not decrease when a follower's offset does", () => {
-    const { state, fetch } = scene();
+    const { state, fetch } = fixture();
     fetch(2, 100);
     fetch(3, 100);
     fetch(3, 40);
@@ -73,7 +73,7 @@ describe('high watermark', () => {
   });
 
   test('waits for a follower whose expansion is proposed but not decided', () => {
-    const { state, fetch, append } = scene({ isr: [1, 2] });
+    const { state, fetch, append } = fixture({ isr: [1, 2] });
     fetch(2, 100);
     fetch(3, 100);
     expect(state.proposeExpansion(3)).toBeDefined();
@@ -85,7 +85,7 @@ describe('high watermark', () => {
   });
 
   test('waits for a member whose removal is proposed but not decided', () => {
-    const { state, fetch, append, shrink, wait, decide } = scene({ isr: [1, 2] });
+    const { state, fetch, append, shrink, wait, decide } = fixture({ isr: [1, 2] });
     fetch(2, 100);
     append(5);
     wait(30_001);
@@ -98,7 +98,7 @@ describe('high watermark', () => {
 
   test('waits for a caught-up follower that is about to join, but not for one that may not join', () => {
     const eligible = new Set([3]);
-    const { state, fetch, append } = scene({ isr: [1], isEligible: (id) => eligible.has(id) });
+    const { state, fetch, append } = fixture({ isr: [1], isEligible: (id) => eligible.has(id) });
     fetch(3, 100);
     append(5);
     expect(state.highWatermark).toBe(100);
@@ -108,13 +108,13 @@ describe('high watermark', () => {
   });
 
   test('does not advance while the ISR is smaller than min.insync.replicas', () => {
-    const { state, fetch, append, decide } = scene({ isr: [1, 2], minInsyncReplicas: 2 });
+    const { state, fetch, append, decide } = fixture({ isr: [1, 2], minInsyncReplicas: 2 });
     fetch(2, 100);
     append(5);
     fetch(2, 105);
     decide([1]);
     append(5);
-    expect(state.hasEnoughInSync).toBe(false);
+    expect(state.hasMinIsr).toBe(false);
     expect(state.highWatermark).toBe(105);
     decide([1, 2]);
     fetch(2, 110);
@@ -122,7 +122,7 @@ describe('high watermark', () => {
   });
 
   test('min.insync.replicas is capped at the number of replicas', () => {
-    const { state, append } = scene({ isr: [1], replicas: [1], minInsyncReplicas: 2 });
+    const { state, append } = fixture({ isr: [1], replicas: [1], minInsyncReplicas: 2 });
     append(1);
     expect(state.highWatermark).toBe(101);
   });
@@ -130,7 +130,7 @@ describe('high watermark', () => {
 
 describe('expansion', () => {
   test('needs the start of the leader epoch, not only the high watermark', () => {
-    const { state, fetch } = scene({ isr: [1] });
+    const { state, fetch } = fixture({ isr: [1] });
     fetch(3, 95);
     expect(state.proposeExpansion(3)).toBeUndefined();
     fetch(3, 100);
@@ -144,14 +144,14 @@ describe('expansion', () => {
   });
 
   test('needs the high watermark, however small the time lag', () => {
-    const { state, fetch, append } = scene({ isr: [1], isEligible: () => false });
+    const { state, fetch, append } = fixture({ isr: [1], isEligible: () => false });
     fetch(3, 100);
     append(10);
     expect(state.proposeExpansion(3)).toBeUndefined();
   });
 
   test('is not proposed for an ineligible broker, a member or a non-replica, or while another proposal is pending', () => {
-    const { state, fetch } = scene({ isr: [1], isEligible: (id, epoch) => id !== 2 && epoch === 50 });
+    const { state, fetch } = fixture({ isr: [1], isEligible: (id, epoch) => id !== 2 && epoch === 50 });
     fetch(2, 100);
     fetch(3, 100, 49);
     expect([1, 2, 3, 4].map((id) => state.proposeExpansion(id))).toEqual([undefined, undefined, undefined, undefined]);
@@ -161,7 +161,7 @@ describe('expansion', () => {
   });
 
   test('a fetch with a stale broker epoch is ignored', () => {
-    const { state, fetch } = scene();
+    const { state, fetch } = fixture();
     fetch(2, 100, 51);
     expect(fetch(2, 60, 50)).toBe(false);
     expect(state.follower(2)?.logEndOffset).toBe(100);
@@ -170,14 +170,14 @@ describe('expansion', () => {
 
 describe('shrink', () => {
   test('a follower at the log end of an idle leader stays, however long ago it fetched', () => {
-    const { fetch, shrink, wait } = scene({ isr: [1, 2] });
+    const { fetch, shrink, wait } = fixture({ isr: [1, 2] });
     fetch(2, 100);
     wait(1_000_000);
     expect(shrink()).toBeUndefined();
   });
 
   test('a follower that keeps up with a busy leader stays, even if it never reaches the log end', () => {
-    const { fetch, shrink, wait, append } = scene({ isr: [1, 2] });
+    const { fetch, shrink, wait, append } = fixture({ isr: [1, 2] });
     fetch(2, 100);
     for (let round = 0; round < 5; round++) {
       append(10);
@@ -188,7 +188,7 @@ describe('shrink', () => {
   });
 
   test('a follower that falls behind is dropped after the allowed time, not before', () => {
-    const { fetch, shrink, wait, append } = scene({ isr: [1, 2] });
+    const { fetch, shrink, wait, append } = fixture({ isr: [1, 2] });
     fetch(2, 100);
     append(10);
     wait(30_000);
@@ -199,14 +199,14 @@ describe('shrink', () => {
   });
 
   test('a member that never fetched is dropped after the allowed time', () => {
-    const { shrink, wait } = scene({ isr: [1, 2] });
+    const { shrink, wait } = fixture({ isr: [1, 2] });
     wait(30_001);
     expect(shrink()?.kind).toBe('shrink');
   });
 });
 
 test('a reassignment within the epoch drops removed replicas and tracks added ones', () => {
-  const { state, fetch } = scene({ replicas: [1, 2] });
+  const { state, fetch } = fixture({ replicas: [1, 2] });
   state.update({ leaderEpoch: 5, isr: [1], partitionEpoch: 8, replicas: [1, 4] }, 0);
   expect(fetch(2, 100)).toBe(false);
   expect(fetch(4, 100)).toBe(true);
@@ -214,12 +214,12 @@ test('a reassignment within the epoch drops removed replicas and tracks added on
 
 describe('return values of LeaderState', () => {
   test('report a high watermark change only when it moved', () => {
-    const { append } = scene({ isr: [1] });
+    const { append } = fixture({ isr: [1] });
     expect([append(1), append(0)]).toEqual([true, false]);
   });
 
   test('report no advance below min.insync.replicas, even with no follower to wait for', () => {
-    const { state, append } = scene({ isr: [1], minInsyncReplicas: 2 });
+    const { state, append } = fixture({ isr: [1], minInsyncReplicas: 2 });
     expect([append(1), state.highWatermark]).toEqual([false, 90]);
   });
 
@@ -232,19 +232,19 @@ describe('return values of LeaderState', () => {
 
 describe('no ISR change is proposed', () => {
   test('for a follower that is a member already', () => {
-    const { state, fetch } = scene();
+    const { state, fetch } = fixture();
     fetch(2, 100);
     expect(state.proposeExpansion(2)).toBeUndefined();
   });
 
   test('for a follower at the high watermark that lacks what former leaders may have acknowledged', () => {
-    const { state, fetch } = scene({ isr: [1, 2] });
+    const { state, fetch } = fixture({ isr: [1, 2] });
     fetch(3, 99);
     expect([state.highWatermark, state.proposeExpansion(3)]).toEqual([90, undefined]);
   });
 
   test('to remove a member before the lag time has passed, which lagging fetches do not extend', () => {
-    const { fetch, wait, shrink } = scene({ isr: [1, 2] });
+    const { fetch, wait, shrink } = fixture({ isr: [1, 2] });
     wait(30_000);
     fetch(2, 91);
     fetch(2, 92);

@@ -1,5 +1,5 @@
 import { invariant, type Offset } from '@milena/model';
-import { InSyncSet, type IsrProposal, type IsrDecision } from './in-sync-set';
+import { IsrState, type IsrProposal, type IsrDecision } from './isr-state';
 import { ReplicaProgress, type FollowerFetch } from './replica-progress';
 
 /** The initial state of a partition when a broker becomes its leader. */
@@ -41,7 +41,7 @@ export class LeaderState {
   readonly leaderEpoch: number;
   readonly epochStartOffset: Offset;
   readonly #options: LeaderOptions;
-  readonly #isr: InSyncSet;
+  readonly #isr: IsrState;
   #minInsyncReplicas: number;
   #replicas: readonly number[];
   #followers = new Map<number, ReplicaProgress>();
@@ -58,7 +58,7 @@ export class LeaderState {
     this.#options = options;
     this.leaderEpoch = leaderEpoch;
     this.epochStartOffset = epochStartOffset;
-    this.#isr = new InSyncSet(leaderEpoch, isr, options.partitionEpoch);
+    this.#isr = new IsrState(leaderEpoch, isr, options.partitionEpoch);
     this.#minInsyncReplicas = options.minInsyncReplicas;
     this.#highWatermark = highWatermark;
     this.#localEndOffset = this.#highWatermark;
@@ -94,7 +94,7 @@ export class LeaderState {
   }
 
   /** Whether the committed ISR has at least the effective min.insync.replicas, as acks=all requires. */
-  get hasEnoughInSync(): boolean {
+  get hasMinIsr(): boolean {
     return this.isr.length >= this.effectiveMinIsr;
   }
 
@@ -130,7 +130,7 @@ export class LeaderState {
 
   /** Advances the high watermark as far as possible. Returns whether it moved. */
   advanceHighWatermark(leaderEndOffset: Offset, nowMs: number): boolean {
-    if (!this.hasEnoughInSync) return false;
+    if (!this.hasMinIsr) return false;
     let candidate = this.#localEndOffset;
     for (const follower of this.#followers.values()) {
       if (follower.logEndOffset < candidate && this.#counts(follower, leaderEndOffset, nowMs)) {
@@ -173,10 +173,10 @@ export class LeaderState {
   proposeShrink(leaderEndOffset: Offset, nowMs: number): IsrProposal | undefined {
     if (this.#isr.pending !== undefined) return undefined;
     const { localId, lagTimeMaxMs } = this.#options;
-    const kept = this.isr.filter(
+    const retained = this.isr.filter(
       (id) => id === localId || this.#followers.get(id)?.isCaughtUp(leaderEndOffset, nowMs, lagTimeMaxMs) === true,
     );
-    return kept.length === this.isr.length ? undefined : this.#isr.propose('shrink', this.#members(kept));
+    return retained.length === this.isr.length ? undefined : this.#isr.propose('shrink', this.#members(retained));
   }
 
   #members(ids: readonly number[]): { brokerId: number; brokerEpoch: number }[] {
@@ -188,8 +188,8 @@ export class LeaderState {
     return this.#isr.accepted(proposal, decision);
   }
 
-  /** Handles a `proposal` that the controller rejected or did not respond to. See `InSyncSet.failed`. */
-  proposalFailed(proposal: IsrProposal, error: Parameters<InSyncSet['failed']>[1]): ReturnType<InSyncSet['failed']> {
+  /** Handles a `proposal` that the controller rejected or did not respond to. See `IsrState.failed`. */
+  proposalFailed(proposal: IsrProposal, error: Parameters<IsrState['failed']>[1]): ReturnType<IsrState['failed']> {
     return this.#isr.failed(proposal, error);
   }
 

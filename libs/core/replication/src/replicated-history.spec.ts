@@ -1,13 +1,13 @@
 import fc from 'fast-check';
 import { offset, type ErrorName } from '@milena/model';
-import type { IsrProposal } from './in-sync-set';
+import type { IsrProposal } from './isr-state';
 import { LeaderState } from './leader-state';
 
 const REPLICAS = [1, 2, 3];
 const LAG_MS = 100;
 
 /** A model of a controller with compare-and-set ISR updates, a leader, and its followers' actual logs. */
-class Scene {
+class Fixture {
   nowMs = 0;
   eligible = true;
   end = offset(10);
@@ -64,15 +64,15 @@ class Scene {
   }
 
   /** Delivers the next proposal to the controller, which applies or rejects it. On a timeout the response is lost. */
-  decide(answer: 'outcome' | ErrorName): void {
+  decide(response: 'outcome' | ErrorName): void {
     const proposal = this.inFlight.shift();
     if (proposal === undefined) return;
     const isCurrent = proposal.partitionEpoch === this.controller.partitionEpoch;
-    if (isCurrent && (answer === 'outcome' || answer === 'REQUEST_TIMED_OUT')) {
+    if (isCurrent && (response === 'outcome' || response === 'REQUEST_TIMED_OUT')) {
       this.controller.isr = proposal.newIsr.map(({ brokerId }) => brokerId);
       this.controller.partitionEpoch += 1;
     }
-    const error = isCurrent || answer === 'REQUEST_TIMED_OUT' ? answer : 'INVALID_UPDATE_VERSION';
+    const error = isCurrent || response === 'REQUEST_TIMED_OUT' ? response : 'INVALID_UPDATE_VERSION';
     if (error === 'outcome') this.leader.proposalAccepted(proposal, { leaderEpoch: 1, ...this.controller });
     else if (this.leader.proposalFailed(proposal, error) === 'retry') this.inFlight.push(proposal);
   }
@@ -89,7 +89,7 @@ class Scene {
 }
 
 const follower = fc.constantFrom(2, 3);
-const answer = fc.constantFrom(
+const response = fc.constantFrom(
   'outcome' as const,
   'REQUEST_TIMED_OUT' as const,
   'INELIGIBLE_REPLICA' as const,
@@ -103,7 +103,7 @@ const step = fc.oneof(
   },
   { weight: 2, arbitrary: fc.record({ do: fc.constant('wait' as const), ms: fc.integer({ min: 1, max: 150 }) }) },
   { weight: 2, arbitrary: fc.record({ do: fc.constant('shrink' as const) }) },
-  { weight: 3, arbitrary: fc.record({ do: fc.constant('decide' as const), answer }) },
+  { weight: 3, arbitrary: fc.record({ do: fc.constant('decide' as const), response }) },
   { weight: 1, arbitrary: fc.record({ do: fc.constant('fence' as const), id: follower }) },
   { weight: 1, arbitrary: fc.record({ do: fc.constant('log' as const) }) },
   { weight: 1, arbitrary: fc.record({ do: fc.constant('eligible' as const), value: fc.boolean() }) },
@@ -111,17 +111,17 @@ const step = fc.oneof(
 
 test("every member of the controller's ISR has all records that were ever committed", () => {
   const run = fc.property(fc.array(step, { minLength: 60, maxLength: 100 }), (steps) => {
-    const scene = new Scene();
+    const fixture = new Fixture();
     for (const each of steps) {
-      if (each.do === 'append') scene.append(each.count);
-      else if (each.do === 'fetch') scene.fetch(each.id, each.gained);
-      else if (each.do === 'wait') scene.nowMs += each.ms;
-      else if (each.do === 'shrink') scene.propose(scene.leader.proposeShrink(scene.end, scene.nowMs));
-      else if (each.do === 'decide') scene.decide(each.answer);
-      else if (each.do === 'fence') scene.fence(each.id);
-      else if (each.do === 'log') scene.followLog();
-      else scene.eligible = each.value;
-      scene.settle();
+      if (each.do === 'append') fixture.append(each.count);
+      else if (each.do === 'fetch') fixture.fetch(each.id, each.gained);
+      else if (each.do === 'wait') fixture.nowMs += each.ms;
+      else if (each.do === 'shrink') fixture.propose(fixture.leader.proposeShrink(fixture.end, fixture.nowMs));
+      else if (each.do === 'decide') fixture.decide(each.response);
+      else if (each.do === 'fence') fixture.fence(each.id);
+      else if (each.do === 'log') fixture.followLog();
+      else fixture.eligible = each.value;
+      fixture.settle();
     }
   });
   fc.assert(run, { seed: 466, numRuns: 500 });

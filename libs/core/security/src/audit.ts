@@ -21,6 +21,6 @@ const OMITTED_FIELDS = /^(value|salt|saltedPassword|hmac|timeoutMs|\$typeName|\$
 export function withoutSecrets(request: unknown): unknown {
   if (Array.isArray(request)) return request.map(withoutSecrets);
   if (typeof request !== 'object' || request === null) return typeof request === 'bigint' ? String(request) : request;
-  const told = Object.entries(request).filter(([name]) => !OMITTED_FIELDS.test(name));
-  return Object.fromEntries(told.map(([name, value]) => [name, withoutSecrets(value)]));
+  const fields = Object.entries(request).filter(([name]) => !OMITTED_FIELDS.test(name));
+  return Object.fromEntries(fields.map(([name, value]) => [name, withoutSecrets(value)]));
 }

@@ -40,24 +40,24 @@ const rulesOf = (acls: readonly Acl[], allowsWithoutAcl = false) => ({
 });
 
 /** A reference implementation of the authorization rules in Kafka's documentation. */
-function model(acls: readonly Acl[], allowsWithoutAcl: boolean, asked: Action & Caller): boolean {
-  if (asked.principal === 'User:root') return true;
+function model(acls: readonly Acl[], allowsWithoutAcl: boolean, requested: Action & Caller): boolean {
+  if (requested.principal === 'User:root') return true;
   const about = acls.filter(({ resourceType, resourceName, patternType }) => {
-    if (resourceType !== asked.resourceType) return false;
+    if (resourceType !== requested.resourceType) return false;
     return patternType === 'LITERAL'
-      ? ['*', asked.resourceName].includes(resourceName)
-      : asked.resourceName.startsWith(resourceName);
+      ? ['*', requested.resourceName].includes(resourceName)
+      : requested.resourceName.startsWith(resourceName);
   });
   if (about.length === 0) return allowsWithoutAcl;
   const own = about.filter(
-    (acl) => ['User:*', asked.principal].includes(acl.principal) && ['*', asked.host].includes(acl.host),
+    (acl) => ['User:*', requested.principal].includes(acl.principal) && ['*', requested.host].includes(acl.host),
   );
   const has = (permission: string, ...operations: string[]) =>
     own.some((acl) => acl.permissionType === permission && operations.includes(acl.operation));
-  if (has('DENY', 'ALL', asked.operation)) return false;
-  if (asked.operation === 'DESCRIBE' && has('ALLOW', 'READ', 'WRITE', 'DELETE', 'ALTER')) return true;
-  if (asked.operation === 'DESCRIBE_CONFIGS' && has('ALLOW', 'ALTER_CONFIGS')) return true;
-  return has('ALLOW', 'ALL', asked.operation);
+  if (has('DENY', 'ALL', requested.operation)) return false;
+  if (requested.operation === 'DESCRIBE' && has('ALLOW', 'READ', 'WRITE', 'DELETE', 'ALTER')) return true;
+  if (requested.operation === 'DESCRIBE_CONFIGS' && has('ALLOW', 'ALTER_CONFIGS')) return true;
+  return has('ALLOW', 'ALL', requested.operation);
 }
 
 describe('decideAccess', () => {
@@ -66,8 +66,8 @@ describe('decideAccess', () => {
       someAcls,
       fc.boolean(),
       oneOf(QUESTIONS),
-      (acls, isOpen, asked) =>
-        decideAccess(rulesOf(acls, isOpen), asked, asked).isAllowed === model(acls, isOpen, asked),
+      (acls, isOpen, requested) =>
+        decideAccess(rulesOf(acls, isOpen), requested, requested).isAllowed === model(acls, isOpen, requested),
     );
     fc.assert(agrees, { numRuns: 100_000, unbiased: true });
   });

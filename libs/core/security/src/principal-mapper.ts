@@ -27,7 +27,7 @@ function ruleOf([, , pattern, replacement = '', letters]: RegExpExecArray): Prin
  */
 export function principalMapper(text: string): Result<PrincipalMapper> {
   const found = [...text.matchAll(RULE)];
-  const rest = text.slice(found.map(([whole]) => whole).join('').length);
+  const rest = text.slice(found.map(([match]) => match).join('').length);
   if (rest !== '')
     return failure('INVALID_CONFIG', `expected DEFAULT or RULE:pattern/replacement/[LU], but found: ${rest}`);
   const rules: PrincipalMapper[] = [];

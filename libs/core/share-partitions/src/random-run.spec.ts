@@ -14,8 +14,8 @@ function run(seed: number) {
   const random = createSeededRandom(seed);
   const upTo = (max: number): number => random.below(max);
   let nowMs = 0;
-  let kept: ShareProgress = { startOffset: 0, deliveryCompleteCount: 0, batches: [] };
-  let shared = new SharePartition(kept);
+  let retained: ShareProgress = { startOffset: 0, deliveryCompleteCount: 0, batches: [] };
+  let shared = new SharePartition(retained);
   let held = new Map<number, { memberId: string; untilMs: number }>();
   const wrong: string[] = [];
   const [accepted, rejected, given] = [new Set<number>(), new Set<number>(), new Map<number, number>()];
@@ -47,28 +47,28 @@ function run(seed: number) {
     }
   }
 
-  function write(isKept: boolean): void {
+  function write(isPersisted: boolean): void {
     const { write: number, progress } = shared.beginWrite();
-    if (isKept) kept = progress;
-    shared.endWrite(number, isKept);
+    if (isPersisted) retained = progress;
+    shared.endWrite(number, isPersisted);
   }
 
-  function acknowledge(memberId: string, isKept: boolean): void {
+  function acknowledge(memberId: string, isPersisted: boolean): void {
     const own = [...held]
       .filter(([, each]) => each.memberId === memberId && each.untilMs > nowMs)
       .map(([offset]) => offset);
-    const said = own
+    const text = own
       .sort((left, right) => left - right)
       .filter(() => upTo(3) > 0)
       .map((offset) => ({ firstOffset: offset, lastOffset: offset, type: TYPES[upTo(8)] ?? 'accept' }));
     const untilMs = nowMs + 100;
-    if (!shared.acknowledge({ memberId, untilMs }, said, LIMITS).ok) wrong.push(`${memberId} is not heard`);
-    write(isKept);
-    for (const { firstOffset, type } of said) {
+    if (!shared.acknowledge({ memberId, untilMs }, text, LIMITS).ok) wrong.push(`${memberId} is not heard`);
+    write(isPersisted);
+    for (const { firstOffset, type } of text) {
       if (type === 'renew') held.set(firstOffset, { memberId, untilMs });
-      else if (isKept) held.delete(firstOffset);
-      if (isKept && type === 'accept') accepted.add(firstOffset);
-      if (isKept && type === 'reject') rejected.add(firstOffset);
+      else if (isPersisted) held.delete(firstOffset);
+      if (isPersisted && type === 'accept') accepted.add(firstOffset);
+      if (isPersisted && type === 'reject') rejected.add(firstOffset);
     }
   }
 
@@ -81,7 +81,7 @@ function run(seed: number) {
       nowMs += upTo(80);
       shared.expire(nowMs, LIMITS);
     } else {
-      shared = new SharePartition(kept);
+      shared = new SharePartition(retained);
       held = new Map();
     }
   }

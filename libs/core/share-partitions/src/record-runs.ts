@@ -71,10 +71,10 @@ export class RecordRuns {
 
   /** Advances the start offset past leading acknowledged and archived records. */
   trim(): void {
-    const kept = this.#runs.findIndex((run) => !isDone(run));
-    const done = kept < 0 ? this.#runs.length : kept;
+    const firstRetained = this.#runs.findIndex((run) => !isDone(run));
+    const done = firstRetained < 0 ? this.#runs.length : firstRetained;
     if (done === 0) return;
-    this.startOffset = kept < 0 ? this.endOffset : (this.#runs[kept]?.first ?? this.startOffset);
+    this.startOffset = firstRetained < 0 ? this.endOffset : (this.#runs[firstRetained]?.first ?? this.startOffset);
     this.#runs.splice(0, done);
   }
 

@@ -4,7 +4,7 @@ import { SharePartition } from './share-partition';
 const LIMITS = { deliveriesMax: 2, locksMax: 100 };
 const ALL = { recordsMax: 500, batchSize: 500, isStrict: false, from: 0, untilMs: 1_000 };
 
-function said(type: Acknowledgement['type'], firstOffset: number, lastOffset = firstOffset): Acknowledgement {
+function text(type: Acknowledgement['type'], firstOffset: number, lastOffset = firstOffset): Acknowledgement {
   return { type, firstOffset, lastOffset };
 }
 
@@ -15,9 +15,9 @@ function given(memberId: string, count: number) {
   const acquired = shared.acquire(read, LIMITS);
   const acknowledge = (who: string, ...words: Acknowledgement[]) =>
     shared.acknowledge({ memberId: who, untilMs: 2_000 }, words, LIMITS);
-  const keep = (isKept = true) => {
+  const keep = (isPersisted = true) => {
     const { write, progress } = shared.beginWrite();
-    shared.endWrite(write, isKept);
+    shared.endWrite(write, isPersisted);
     return progress;
   };
   return { shared, acquired, acknowledge, keep };
@@ -36,16 +36,16 @@ describe('a share partition', () => {
 
   it('advances the start offset past completed records once they are persisted', () => {
     const { shared, acknowledge, keep } = given('a', 4);
-    expect(acknowledge('a', said('accept', 0, 1), said('reject', 2))).toEqual({ ok: true, value: true });
+    expect(acknowledge('a', text('accept', 0, 1), text('reject', 2))).toEqual({ ok: true, value: true });
     expect(shared.startOffset).toBe(0);
     expect(keep()).toMatchObject({ startOffset: 3 });
     expect(shared.startOffset).toBe(3);
-    expect(acknowledge('a', said('accept', 0, 1))).toMatchObject({ ok: true });
+    expect(acknowledge('a', text('accept', 0, 1))).toMatchObject({ ok: true });
   });
 
   it('reports each rejected or exhausted record once, with the reason', () => {
     const { shared, acknowledge } = given('a', 6);
-    acknowledge('a', said('reject', 0, 1), said('gap', 2), said('accept', 3), said('release', 4, 5));
+    acknowledge('a', text('reject', 0, 1), text('gap', 2), text('accept', 3), text('release', 4, 5));
     const rejected = { firstOffset: 0, lastOffset: 1, deliveryCount: 1, isRejected: true };
     const { write, givenUp } = shared.beginWrite();
     expect(givenUp).toEqual([rejected]);
@@ -60,10 +60,10 @@ describe('a share partition', () => {
 
   it('leaves records acquired when the write fails', () => {
     const { shared, acknowledge, keep } = given('a', 2);
-    acknowledge('a', said('accept', 0, 1));
-    expect(acknowledge('a', said('accept', 0))).toMatchObject({ ok: false });
+    acknowledge('a', text('accept', 0, 1));
+    expect(acknowledge('a', text('accept', 0))).toMatchObject({ ok: false });
     keep(false);
-    expect(acknowledge('a', said('accept', 0, 1))).toMatchObject({ ok: true });
+    expect(acknowledge('a', text('accept', 0, 1))).toMatchObject({ ok: true });
     keep();
     expect(shared.startOffset).toBe(2);
   });
@@ -71,21 +71,21 @@ describe('a share partition', () => {
   it('accepts acknowledgements only from the acquiring member, and all or none', () => {
     const { acknowledge } = given('a', 4);
     for (const [who, word] of [
-      ['b', said('accept', 0)],
-      ['a', said('accept', 3, 4)],
+      ['b', text('accept', 0)],
+      ['a', text('accept', 3, 4)],
     ] as const) {
       expect(acknowledge(who, word)).toMatchObject({ error: { code: 'INVALID_RECORD_STATE' } });
     }
-    expect(acknowledge('a', said('accept', 0), said('accept', 10))).toMatchObject({
+    expect(acknowledge('a', text('accept', 0), text('accept', 10))).toMatchObject({
       error: { code: 'INVALID_REQUEST' },
     });
-    expect(acknowledge('a', said('accept', 0))).toMatchObject({ ok: true });
+    expect(acknowledge('a', text('accept', 0))).toMatchObject({ ok: true });
   });
 
   it('redelivers a record when its lock expires, and archives it at the delivery count limit', () => {
     const { shared, acknowledge } = given('a', 1);
     expect(shared.nextDeadlineMs).toBe(1_000);
-    acknowledge('a', said('renew', 0));
+    acknowledge('a', text('renew', 0));
     expect(shared.expire(1_999, LIMITS)).toBe(false);
     expect(shared.expire(2_000, LIMITS)).toBe(true);
     const batches = [{ firstOffset: 0, lastOffset: 0 }];
@@ -96,7 +96,7 @@ describe('a share partition', () => {
 
   it('resumes from the persisted state, including delivery counts', () => {
     const { acknowledge, keep } = given('a', 6);
-    acknowledge('a', said('accept', 1), said('release', 2), said('gap', 4));
+    acknowledge('a', text('accept', 1), text('release', 2), text('gap', 4));
     const next = new SharePartition(keep());
     const batches = [{ firstOffset: 0, lastOffset: 9 }];
     expect(next.acquire({ ...ALL, memberId: 'b', batches }, LIMITS)).toEqual([
@@ -124,7 +124,7 @@ describe('a share partition', () => {
     shared.acquire({ ...ALL, memberId: 'b', batches: [{ firstOffset: 0, lastOffset: 0 }] }, LIMITS);
     shared.expire(1_000, LIMITS);
     keep(false);
-    expect(acknowledge('b', said('accept', 0))).toEqual({ ok: true, value: true });
+    expect(acknowledge('b', text('accept', 0))).toEqual({ ok: true, value: true });
   });
 
   it('respects the record lock limit, and skips gaps and aborted records', () => {
@@ -161,7 +161,7 @@ describe('a share partition', () => {
   it('drops records before the log start offset', () => {
     const { shared, acknowledge } = given('a', 4);
     shared.updateLogStartOffset(2);
-    expect([shared.startOffset, acknowledge('a', said('accept', 0, 3)).ok]).toEqual([2, true]);
+    expect([shared.startOffset, acknowledge('a', text('accept', 0, 3)).ok]).toEqual([2, true]);
     shared.updateLogStartOffset(50);
     expect([shared.startOffset, shared.nextOffset]).toEqual([50, 50]);
   });

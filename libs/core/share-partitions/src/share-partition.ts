@@ -99,11 +99,11 @@ export class SharePartition {
    */
   acknowledge(
     { memberId, untilMs }: { readonly memberId: string; readonly untilMs: number },
-    said: readonly Acknowledgement[],
+    text: readonly Acknowledgement[],
     limits: SharePartitionLimits,
   ): Result<boolean> {
     const { startOffset, endOffset } = this.#runs;
-    const acknowledgements = said
+    const acknowledgements = text
       .filter(({ lastOffset }) => lastOffset >= startOffset)
       .map((each) => ({ ...each, firstOffset: Math.max(each.firstOffset, startOffset) }));
     for (const { firstOffset, lastOffset } of acknowledgements) {
@@ -130,7 +130,7 @@ export class SharePartition {
       );
     }
     // Also for records before the start offset: the write that moved it past an expired record may have failed.
-    return success(said.some(({ type }) => type !== 'renew'));
+    return success(text.some(({ type }) => type !== 'renew'));
   }
 
   /** Releases the records that a member has acquired. Returns whether there were any. */
@@ -175,10 +175,10 @@ export class SharePartition {
   }
 
   /** Completes a write. If it failed, its acknowledgements are rolled back and the records stay acquired. */
-  endWrite(write: number, isKept: boolean): void {
+  endWrite(write: number, isPersisted: boolean): void {
     for (const run of [...this.#runs]) {
       if (run.settledBy === undefined || run.settledBy > write) continue;
-      this.#runs.change(run.first, run.last, (each) => (isKept ? settled(each) : stillHeld(each)));
+      this.#runs.change(run.first, run.last, (each) => (isPersisted ? settled(each) : stillHeld(each)));
     }
     this.#runs.trim();
   }

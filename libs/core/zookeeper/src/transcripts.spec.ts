@@ -12,10 +12,10 @@ const rewrite = process.env.REWRITE === '1';
 describe.each([
   ['the tree', '.', TreeScenario],
   ['a client', 'client', ClientScenario],
-])('transcripts of %s', (_, room, Story) => {
-  const folder = join(testdata, room);
-  it.each(readdirSync(folder).filter((name) => name.endsWith('.txt')))('%s', (file) => {
-    const path = join(folder, file);
+])('transcripts of %s', (_, capacity, Story) => {
+  const dir = join(testdata, capacity);
+  it.each(readdirSync(dir).filter((name) => name.endsWith('.txt')))('%s', (file) => {
+    const path = join(dir, file);
     const expected = readFileSync(path, 'utf8');
     const played = playTranscript(expected, new Story());
     if (rewrite) writeFileSync(path, played);

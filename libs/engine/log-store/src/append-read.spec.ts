@@ -46,9 +46,9 @@ describe('appending', () => {
   it('rejects a follower batch that is corrupt or below the log end offset, and writes nothing', () => {
     const log = open();
     fill(log, 2);
-    const damaged = batch(1, { baseOffset: at(4) });
-    damaged[66] = 0xee;
-    expect(log.appendAsFollower(damaged)).toMatchObject({ error: { code: 'CORRUPT_MESSAGE' } });
+    const corrupt = batch(1, { baseOffset: at(4) });
+    corrupt[66] = 0xee;
+    expect(log.appendAsFollower(corrupt)).toMatchObject({ error: { code: 'CORRUPT_MESSAGE' } });
     expect(log.appendAsFollower(batch(9, { baseOffset: at(2) }))).toMatchObject({
       error: { code: 'OFFSET_OUT_OF_RANGE' },
     });

@@ -3,13 +3,13 @@ import { DiskError } from '@milena/platform';
 import { createMemoryDisk, createVirtualTime, type MemoryDisk } from '@milena/platform/testing';
 import { batchesOf } from '@milena/record-batch';
 import type { PartitionLog } from './partition-log';
-import { at, batch, contents, fill, FOLDER, NOW, open, SMALL, TOPIC_ID, valueOf } from './testing/log-fixture';
+import { at, batch, contents, fill, DIR, NOW, open, SMALL, TOPIC_ID, valueOf } from './testing/log-fixture';
 
 /** Returns the log end offset that would survive a power failure. */
 function durableEnd(disk: MemoryDisk): number {
-  const logs = disk.listDurable(FOLDER).filter((name) => name.endsWith('.log'));
+  const logs = disk.listDurable(DIR).filter((name) => name.endsWith('.log'));
   const ends = logs.flatMap((name) =>
-    [...batchesOf(disk.readDurable(`${FOLDER}/${name}`) ?? Buffer.alloc(0))].map(({ header }) => header.lastOffset + 1),
+    [...batchesOf(disk.readDurable(`${DIR}/${name}`) ?? Buffer.alloc(0))].map(({ header }) => header.lastOffset + 1),
   );
   return ends.at(-1) ?? 0;
 }
@@ -50,11 +50,11 @@ describe('a failing disk', () => {
     expect(() => {
       for (let count = 0; count < 5; count += 1) valueOf(log.appendAsLeader(batch(5, later), 0));
     }).toThrow(DiskError);
-    const kept = contents(log);
+    const retained = contents(log);
     fill(log, 4);
     const after = contents(log);
-    expect(after.slice(0, kept.length)).toEqual(kept);
-    expect(after.length).toBe(kept.length + 4);
+    expect(after.slice(0, retained.length)).toEqual(retained);
+    expect(after.length).toBe(retained.length + 4);
     disk.crash('keep');
     expect(contents(open(disk))).toEqual(after);
   });
@@ -63,7 +63,7 @@ describe('a failing disk', () => {
     const disk = createMemoryDisk();
     const log = open(disk);
     fill(log, 8);
-    disk.open(`${FOLDER}/00000000000000000016.index`, { create: true }).close();
+    disk.open(`${DIR}/00000000000000000016.index`, { create: true }).close();
     disk.fail({ operation: 'open', code: 'EIO', pathIncludes: '16.index', times: 1 });
     expect(() => log.appendAsLeader(batch(100), 0)).toThrow(DiskError);
     fill(log, 40);
@@ -92,9 +92,9 @@ describe('a failing disk', () => {
     const disk = createMemoryDisk();
     const log = open(disk);
     fill(log, 4);
-    disk.flipBits(`${FOLDER}/00000000000000000000.log`, 16, 0x40);
+    disk.flipBits(`${DIR}/00000000000000000000.log`, 16, 0x40);
     expect(() => log.truncateTo(at(1))).toThrow('truncate /data/orders-0: EBADMSG');
-    expect(log.failure).toMatchObject({ code: 'EBADMSG', path: FOLDER });
+    expect(log.failure).toMatchObject({ code: 'EBADMSG', path: DIR });
     expect(log.appendAsLeader(batch(1), 0)).toMatchObject({ error: { code: 'KAFKA_STORAGE_ERROR' } });
   });
 
@@ -102,11 +102,11 @@ describe('a failing disk', () => {
     const disk = createMemoryDisk();
     const log = open(disk, { config: { ...SMALL, indexIntervalBytes: 4096 } });
     fill(log, 6);
-    const [path] = disk.list(FOLDER).filter((name) => name.endsWith('.log'));
+    const [path] = disk.list(DIR).filter((name) => name.endsWith('.log'));
     // Flip a bit in the highest usable byte of the base offset, which the CRC does not cover.
-    disk.flipBits(`${FOLDER}/${path}`, 2 * batch(2).length + 3, 8);
+    disk.flipBits(`${DIR}/${path}`, 2 * batch(2).length + 3, 8);
     expect(() => log.truncateTo(at(10))).toThrow('truncate /data/orders-0: EBADMSG');
-    expect(log.failure).toMatchObject({ code: 'EBADMSG', path: FOLDER });
+    expect(log.failure).toMatchObject({ code: 'EBADMSG', path: DIR });
   });
 
   it.each([
@@ -117,7 +117,7 @@ describe('a failing disk', () => {
     const log = open(disk);
     fill(log, 40);
     const written = contents(log);
-    const middle = disk.list(FOLDER).filter((name) => name.endsWith('.log'))[2] ?? '';
+    const middle = disk.list(DIR).filter((name) => name.endsWith('.log'))[2] ?? '';
     disk.fail({ operation: 'rename', code: 'EIO', pathIncludes: middle });
     expect(() => change(log)).toThrow(DiskError);
     disk.clearFaults();
@@ -150,8 +150,8 @@ describe('a failing disk', () => {
     expect(log.recoveryPoint).toBe(reached);
     expect(log.failure?.code).toBe('EIO');
     const read = { from: at(0), upTo: at(6), maxBytes: 100, minOneBatch: true };
-    for (const answer of [log.appendAsLeader(batch(1), 0), log.appendAsFollower(batch(1)), log.read(read)]) {
-      expect(answer).toMatchObject({ ok: false, error: { code: 'KAFKA_STORAGE_ERROR' } });
+    for (const response of [log.appendAsLeader(batch(1), 0), log.appendAsFollower(batch(1)), log.read(read)]) {
+      expect(response).toMatchObject({ ok: false, error: { code: 'KAFKA_STORAGE_ERROR' } });
     }
     expect(() => log.truncateTo(at(0))).toThrow(DiskError);
     await log.close();
@@ -164,7 +164,7 @@ describe('a failing disk', () => {
       const log = open(disk, { topicId: TOPIC_ID });
       fill(log, 3);
       disk.fail({ operation: 'pwrite', code: 'ENOSPC', pathIncludes: name });
-      await expect(log.flush()).rejects.toMatchObject({ code: 'ENOSPC', isForWantOfRoom: true });
+      await expect(log.flush()).rejects.toMatchObject({ code: 'ENOSPC', isDiskFull: true });
       expect([log.failure, log.recoveryPoint]).toEqual([undefined, 0]);
       fill(log, 1);
       disk.clearFaults();
@@ -179,25 +179,25 @@ describe('a failing disk', () => {
     const disk = createMemoryDisk();
     const log = open(disk);
     fill(log, 3);
-    const files = disk.list(FOLDER);
+    const files = disk.list(DIR);
     disk.fail({ operation: 'open', code: 'EIO', pathIncludes: '00040.log' });
     expect(() => {
       log.truncateFullyAndStartAt(at(40));
     }).toThrow(DiskError);
-    expect(disk.list(FOLDER)).toEqual(files);
+    expect(disk.list(DIR)).toEqual(files);
   });
 
   it('notifies the owner once when the background fsync of a rolled segment fails', async () => {
     const disk = createMemoryDisk();
-    const told: DiskError[] = [];
-    const log = open(disk, { onFailed: (error) => told.push(error) });
+    const reported: DiskError[] = [];
+    const log = open(disk, { onFailed: (error) => reported.push(error) });
     fill(log, 3);
     disk.fail({ operation: 'fdatasync', code: 'EIO', times: 1 });
     log.roll();
     await new Promise(setImmediate);
-    expect(told).toMatchObject([{ code: 'EIO' }]);
+    expect(reported).toMatchObject([{ code: 'EIO' }]);
     await expect(log.flush()).rejects.toThrow(DiskError);
-    expect(told).toHaveLength(1);
+    expect(reported).toHaveLength(1);
   });
 });
 
@@ -206,11 +206,11 @@ describe('flushing', () => {
     const time = createVirtualTime();
     const disk = createMemoryDisk({ timers: time.timers, syncLatencyMs: { min: 5, max: 5 } });
     const log = open(disk);
-    const told: { flushed: number; durable: number }[] = [];
+    const reported: { flushed: number; durable: number }[] = [];
     const flush = async (afterwards = (): Promise<unknown> => Promise.resolve()): Promise<void> => {
       const flushed = await log.flush();
       const more = afterwards();
-      told.push({ flushed, durable: durableEnd(disk) });
+      reported.push({ flushed, durable: durableEnd(disk) });
       await more;
     };
     fill(log, 1);
@@ -221,8 +221,8 @@ describe('flushing', () => {
     });
     const queued = flush(() => flush());
     await time.resolve(Promise.all([first, queued]), 1000);
-    expect(told).toHaveLength(5);
-    for (const { flushed, durable } of told) expect(durable).toBeGreaterThanOrEqual(flushed);
+    expect(reported).toHaveLength(5);
+    for (const { flushed, durable } of reported) expect(durable).toBeGreaterThanOrEqual(flushed);
   });
 
   it('shares one fsync among concurrent callers', async () => {

@@ -93,9 +93,9 @@ describe('files', () => {
   it('rejects a producer snapshot with any byte changed or missing', () => {
     const bytes = encodeProducerSnapshot([PRODUCER]);
     for (let position = 0; position < bytes.length; position += 1) {
-      const damaged = Buffer.from(bytes);
-      damaged[position] = damaged[position]! ^ 0x10;
-      expect(() => decodeProducerSnapshot(damaged)).toThrow(MalformedInput);
+      const corrupt = Buffer.from(bytes);
+      corrupt[position] = corrupt[position]! ^ 0x10;
+      expect(() => decodeProducerSnapshot(corrupt)).toThrow(MalformedInput);
       expect(() => decodeProducerSnapshot(bytes.subarray(0, position))).toThrow(MalformedInput);
     }
   });

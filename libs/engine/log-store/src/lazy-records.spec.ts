@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { at, batch, fill, open, valueOf } from './testing/log-fixture';
 import type { PartitionLog } from './partition-log';
 
-const whole = { maxBytes: 10_000, minOneBatch: true };
+const complete = { maxBytes: 10_000, minOneBatch: true };
 
 function filled(): PartitionLog {
   const log = open();
@@ -35,7 +35,7 @@ describe('records that are read lazily', () => {
 
   it('are read immediately when they are small', () => {
     const log = filled();
-    const read = { from: at(0), upTo: log.logEndOffset, ...whole };
+    const read = { from: at(0), upTo: log.logEndOffset, ...complete };
     expect([0, 1000].map((readNowMax) => Buffer.isBuffer(valueOf(log.locate(read, readNowMax)).records))).toEqual([
       false,
       true,
@@ -44,7 +44,7 @@ describe('records that are read lazily', () => {
 
   it('remain readable while the log grows and rolls', () => {
     const log = filled();
-    const read = { from: log.logStartOffset, upTo: log.logEndOffset, ...whole };
+    const read = { from: log.logStartOffset, upTo: log.logEndOffset, ...complete };
     const [located, expected] = [valueOf(log.locate(read, 0)).records, valueOf(log.read(read)).records];
     fill(log, 100);
     expect(materializeBytes(located).equals(expected)).toBe(true);
@@ -56,7 +56,7 @@ describe('records that are read lazily', () => {
     ['replaced', (log: PartitionLog) => log.truncateFullyAndStartAt(at(0))],
   ])('never return other records after the log was %s', (_, change) => {
     const log = filled();
-    const { records: located } = valueOf(log.locate({ from: at(0), upTo: log.logEndOffset, ...whole }, 0));
+    const { records: located } = valueOf(log.locate({ from: at(0), upTo: log.logEndOffset, ...complete }, 0));
     change(log);
     fill(log, 60);
     expect(() => materializeBytes(located)).toThrow('ESTALE');

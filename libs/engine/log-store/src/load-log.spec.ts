@@ -4,18 +4,18 @@ import { createMemoryDisk, createRecordingLogger, type MemoryDisk } from '@milen
 import { writeFile } from './checkpoints/small-file';
 import type { PartitionLog, PartitionLogOptions } from './partition-log';
 import { segmentFileName } from './segments/segment-files';
-import { at, batch, corruptFile, fill, FOLDER, idempotent, open, SMALL, valueOf } from './testing/log-fixture';
+import { at, batch, corruptFile, fill, DIR, idempotent, open, SMALL, valueOf } from './testing/log-fixture';
 
 const BATCH_BYTES = batch(2).length;
 const MAGIC_AT = 16;
-const EPOCHS = `${FOLDER}/leader-epoch-checkpoint`;
+const EPOCHS = `${DIR}/leader-epoch-checkpoint`;
 const STOPPED = { cleanShutdown: true, recoveryPoint: at(60) };
 const name = (base: number, kind: Parameters<typeof segmentFileName>[1] = 'log') => segmentFileName(at(base), kind);
-const path = (...file: Parameters<typeof name>) => `${FOLDER}/${name(...file)}`;
+const path = (...file: Parameters<typeof name>) => `${DIR}/${name(...file)}`;
 const epochsOf = (log: PartitionLog) => [0, 20, 40, 59].map((each) => log.epochAt(at(each)));
 const snapshotsOf = (disk: MemoryDisk) =>
   disk
-    .list(FOLDER)
+    .list(DIR)
     .filter((each) => each.endsWith('.snapshot'))
     .map((each) => parseInt(each));
 
@@ -32,9 +32,9 @@ async function written(disk = createMemoryDisk()): Promise<MemoryDisk> {
 }
 
 function reopened(disk: MemoryDisk, options: Partial<PartitionLogOptions> = {}) {
-  let isLossTold = false;
-  const log = open(disk, { ...options, beforeLoss: () => (isLossTold = true) });
-  return { log, end: log.logEndOffset, recoveryPoint: log.recoveryPoint, isLossTold, ...log.recovery };
+  let isLossReported = false;
+  const log = open(disk, { ...options, beforeLoss: () => (isLossReported = true) });
+  return { log, end: log.logEndOffset, recoveryPoint: log.recoveryPoint, isLossReported, ...log.recovery };
 }
 
 describe('recovery reports data loss', () => {
@@ -43,8 +43,8 @@ describe('recovery reports data loss', () => {
     for (const [byte, bit] of bytes.flatMap((each) => [0, 1, 2, 3, 4, 5, 6, 7].map((one) => [each, one] as const))) {
       const disk = await written();
       disk.flipBits(path(40), index * BATCH_BYTES + byte, 1 << bit);
-      const { end, isLossTold } = reopened(disk);
-      expect({ byte, bit, end, isLossTold }).toEqual({ byte, bit, end: 40 + 2 * index, isLossTold: true });
+      const { end, isLossReported } = reopened(disk);
+      expect({ byte, bit, end, isLossReported }).toEqual({ byte, bit, end: 40 + 2 * index, isLossReported: true });
     }
   });
 
@@ -52,7 +52,7 @@ describe('recovery reports data loss', () => {
     for (let missing = 1; missing < BATCH_BYTES; missing += 1) {
       const disk = await written();
       corruptFile(disk, name(40), (bytes) => bytes.subarray(0, -missing));
-      expect(reopened(disk)).toMatchObject({ end: 58, isLossTold: false });
+      expect(reopened(disk)).toMatchObject({ end: 58, isLossReported: false });
     }
   });
 
@@ -61,31 +61,31 @@ describe('recovery reports data loss', () => {
     empty.writeInt32BE(49 + 256, 8);
     empty.writeUInt32BE(crc32c(empty.subarray(21)), 17);
     corruptFile(disk, name(40), (bytes) => Buffer.concat([bytes, empty]));
-    expect(reopened(disk)).toMatchObject({ end: 60, isLossTold: true });
+    expect(reopened(disk)).toMatchObject({ end: 60, isLossReported: true });
   });
 
   it('for a complete but invalid header, and for a batch whose offset decreases', async () => {
     for (const tail of [Buffer.alloc(61), batch(2, { baseOffset: at(59), partitionLeaderEpoch: 2 })]) {
       const disk = await written();
       corruptFile(disk, name(40), (bytes) => Buffer.concat([bytes, tail]));
-      expect(reopened(disk)).toMatchObject({ end: 60, isLossTold: true });
+      expect(reopened(disk)).toMatchObject({ end: 60, isLossReported: true });
     }
   });
 
   it.each([
     [10, true],
     [0, false],
-  ])('for a segment of %i batches after a torn one: %s', async (batches, isLossTold) => {
+  ])('for a segment of %i batches after a torn one: %s', async (batches, isLossReported) => {
     const disk = await written();
     corruptFile(disk, name(20), (bytes) => Buffer.concat([bytes, Buffer.alloc(5)]));
     corruptFile(disk, name(40), (bytes) => bytes.subarray(0, batches * BATCH_BYTES));
-    expect(reopened(disk)).toMatchObject({ end: 40, isLossTold, truncatedBytes: 5 + batches * BATCH_BYTES });
+    expect(reopened(disk)).toMatchObject({ end: 40, isLossReported, truncatedBytes: 5 + batches * BATCH_BYTES });
   });
 
   it('for everything after a segment that overlaps the previous one', async () => {
     const disk = await written();
     writeFile(disk, path(30), Buffer.alloc(0));
-    expect(reopened(disk)).toMatchObject({ end: 40, isLossTold: true });
+    expect(reopened(disk)).toMatchObject({ end: 40, isLossReported: true });
   });
 });
 
@@ -156,13 +156,13 @@ describe('after a clean shutdown, corruption that the indexes do not reveal is t
   const large = () => batch(1, { records: [{ value: Buffer.alloc(600_000) }] });
 
   it('at the end of the log', async () => {
-    expect(reopened(await rotten(5), STOPPED)).toMatchObject({ end: 5, isLossTold: true });
+    expect(reopened(await rotten(5), STOPPED)).toMatchObject({ end: 5, isLossReported: true });
   });
 
   it('while rebuilding the leader epochs', async () => {
     const disk = await rotten(3);
     disk.removeFile(EPOCHS);
-    expect(reopened(disk, STOPPED)).toMatchObject({ end: 3, isLossTold: true });
+    expect(reopened(disk, STOPPED)).toMatchObject({ end: 3, isLossReported: true });
   });
 });
 
@@ -205,17 +205,17 @@ it.each<[string, Partial<PartitionLogOptions>, readonly string[], boolean]>([
 
 it('a first segment that is re-created after a clean shutdown is fsynced by the first flush', async () => {
   const disk = createMemoryDisk();
-  disk.makeDirectory(FOLDER);
+  disk.makeDirectory(DIR);
   await disk.fsyncDirectory('/');
   writeFile(disk, EPOCHS, Buffer.from('0\n0\n'));
   await open(disk, { cleanShutdown: true }).flush();
-  expect(disk.listDurable(FOLDER)).toContain(name(0));
+  expect(disk.listDurable(DIR)).toContain(name(0));
 });
 
 it('segments are loaded in offset order, regardless of the directory listing order', async () => {
   const disk = await written();
   const list = disk.list.bind(disk);
-  disk.list = (folder) => list(folder).toReversed();
+  disk.list = (dir) => list(dir).toReversed();
   expect(reopened(disk)).toMatchObject({ end: 60, truncatedBytes: 0 });
 });
 

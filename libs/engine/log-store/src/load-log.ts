@@ -41,29 +41,29 @@ export interface LoadedLog {
 }
 
 /** Deletes files left by interrupted operations and returns the base offsets of the segments, in ascending order. */
-function listSegments({ disk, folder, logger }: PartitionLogOptions): readonly Offset[] {
-  for (const name of disk.list(folder)) {
-    if (/\.(deleted|cleaned|tmp)$/.test(name)) disk.removeFile(`${folder}/${name}`);
+function listSegments({ disk, dir, logger }: PartitionLogOptions): readonly Offset[] {
+  for (const name of disk.list(dir)) {
+    if (/\.(deleted|cleaned|tmp)$/.test(name)) disk.removeFile(`${dir}/${name}`);
   }
-  finishSwaps(disk, folder, logger);
-  const names = disk.list(folder);
+  finishSwaps(disk, dir, logger);
+  const names = disk.list(dir);
   const files = names.map(parseSegmentFileName).filter((file) => file !== undefined);
   const bases = new Set(files.filter(({ kind }) => kind === 'log').map((file) => file.offset));
   for (const { offset: at, kind } of files) {
     const isOrphan = kind !== 'snapshot' && kind !== 'unsynced' && !bases.has(at);
     if (!isOrphan) continue;
     logger.warn('deleting index file of a missing log segment: the records of the segment are lost', {
-      folder,
+      directory: dir,
       baseOffset: at,
     });
-    disk.removeFile(`${folder}/${segmentFileName(at, kind)}`);
+    disk.removeFile(`${dir}/${segmentFileName(at, kind)}`);
   }
   return [...bases].sort((left, right) => left - right);
 }
 
 /** Loads leader-epoch-checkpoint. Returns undefined if the file is missing or corrupt. */
-function loadEpochs(disk: Disk, folder: string): LeaderEpochCache | undefined {
-  const text = readTextFile(disk, `${folder}/${LEADER_EPOCH_FILE}`);
+function loadEpochs(disk: Disk, dir: string): LeaderEpochCache | undefined {
+  const text = readTextFile(disk, `${dir}/${LEADER_EPOCH_FILE}`);
   if (text === undefined) return undefined;
   try {
     return new LeaderEpochCache(parseLeaderEpochCheckpoint(text));
@@ -119,20 +119,20 @@ class LogLoader {
   #isNew = false;
 
   constructor(private readonly options: PartitionLogOptions) {
-    const { disk, folder, recoveryRules, recoveryPoint } = options;
-    this.#marker = new UnsyncedMarker(options, disk.list(folder));
+    const { disk, dir, recoveryRules, recoveryPoint } = options;
+    this.#marker = new UnsyncedMarker(options, disk.list(dir));
     this.#recoveryPoint = minOffset(recoveryPoint, this.#marker.offset ?? recoveryPoint);
-    const epochs = recoveryRules === undefined ? loadEpochs(disk, folder) : undefined;
+    const epochs = recoveryRules === undefined ? loadEpochs(disk, dir) : undefined;
     this.#epochs = epochs ?? new LeaderEpochCache();
     this.#rebuildsEpochs = epochs === undefined;
   }
 
   load(): LoadedLog {
-    const { disk, folder, logger, cleanShutdown, clock } = this.options;
+    const { disk, dir, logger, cleanShutdown, clock } = this.options;
     const bases = listSegments(this.options);
-    const snapshots = new ProducerSnapshots(disk, folder, logger);
+    const snapshots = new ProducerSnapshots(disk, dir, logger);
     const firstUnsynced = bases.findLast((base) => base <= this.#recoveryPoint) ?? ZERO_OFFSET;
-    const all = bases.map((base) => new LogSegment(disk, folder, base, clock.wallMs()));
+    const all = bases.map((base) => new LogSegment(disk, dir, base, clock.wallMs()));
     this.#wasEmptied = all.every((segment) => segment.wasEmptied);
     try {
       for (const [index, segment] of all.entries()) {
@@ -216,7 +216,7 @@ class LogLoader {
    * Returns false if it truncated.
    */
   #recover(segment: LogSegment, takesEpochs: boolean): boolean {
-    const { config, cleanShutdown, recoveryPoint, recoveryRules, logger, folder } = this.options;
+    const { config, cleanShutdown, recoveryPoint, recoveryRules, logger, dir } = this.options;
     this.#lastIndexedOffset = segment.offsetIndex.last?.lastOffset ?? -1;
     segment.resetIndexes();
     if (takesEpochs) this.#epochs.truncateFromEnd(segment.baseOffset);
@@ -238,7 +238,12 @@ class LogLoader {
     if (invalidBytes === 0) return true;
     rejectUnsupportedFormat(segment, validBytes, cleanShutdown || end < this.#recoveryPoint);
     recoveryRules?.beforeCut(end, segment.path('log'));
-    logger.warn('truncating log at first invalid batch', { folder, offset: end, bytes: invalidBytes, recoveryPoint });
+    logger.warn('truncating log at first invalid batch', {
+      directory: dir,
+      offset: end,
+      bytes: invalidBytes,
+      recoveryPoint,
+    });
     if (!isTornAppend(segment.file, validBytes)) {
       this.options.beforeLoss?.();
       quarantine(this.options, segment, validBytes);
@@ -250,13 +255,13 @@ class LogLoader {
 
   /** Quarantines the segments that follow the point where recovery ended the log. */
   #dropFrom(dropped: readonly LogSegment[]): void {
-    const { logger, folder, recoveryRules } = this.options;
+    const { logger, dir, recoveryRules } = this.options;
     for (const segment of dropped.toReversed()) {
       recoveryRules?.beforeCut(this.#end, segment.path('log'));
       this.#truncatedBytes += segment.size;
       if (segment.size > 0) this.options.beforeLoss?.();
       logger.warn('removing segment beyond the recovered log end offset', {
-        folder,
+        directory: dir,
         baseOffset: segment.baseOffset,
         bytes: segment.size,
       });
@@ -267,20 +272,20 @@ class LogLoader {
 
   #createFirst(at: Offset): void {
     this.#isNew = true;
-    const { disk, folder, clock } = this.options;
-    this.#segments.push(new LogSegment(disk, folder, at, clock.wallMs()));
+    const { disk, dir, clock } = this.options;
+    this.#segments.push(new LogSegment(disk, dir, at, clock.wallMs()));
     this.#end = at;
   }
 
   #finish(snapshots: ProducerSnapshots): LoadedLog {
-    const { logStartOffset = ZERO_OFFSET, recoveryPoint, cleanShutdown, disk, folder, logger } = this.options;
+    const { logStartOffset = ZERO_OFFSET, recoveryPoint, cleanShutdown, disk, dir, logger } = this.options;
     // The checkpointed recovery point may predate a truncation, unless a clean shutdown wrote it.
     const isLoss = this.#truncatedBytes > 0 || this.#wasEmptied || cleanShutdown;
     const isShort = maxOffset(this.#end, logStartOffset) < recoveryPoint;
     const lostDurableData = isLoss && isShort;
     if (isShort)
       logger.warn('log end offset is below the checkpointed recovery point', {
-        folder,
+        directory: dir,
         logEndOffset: this.#end,
         recoveryPoint,
       });
@@ -298,7 +303,7 @@ class LogLoader {
     const unindexed = this.#scanned.filter((segment) => this.#segments.all.includes(segment));
     rewriteAfterFailedSync(
       disk,
-      folder,
+      dir,
       unindexed.map(({ file }) => file),
     );
     rebuildProducers({ producers, snapshots, segments: this.#segments, logStartOffset: start, unindexed });
@@ -319,9 +324,9 @@ class LogLoader {
   }
 
   #remove(segment: LogSegment): void {
-    const { logger, folder } = this.options;
+    const { logger, dir } = this.options;
     segment.markDeleted();
-    segment.remove().catch((error: unknown) => logger.error('failed to delete segment', { folder, error }));
+    segment.remove().catch((error: unknown) => logger.error('failed to delete segment', { directory: dir, error }));
   }
 }
 

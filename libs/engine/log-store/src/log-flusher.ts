@@ -14,7 +14,7 @@ export const LEADER_EPOCH_FILE = 'leader-epoch-checkpoint';
 /** The parts of a log that a `LogFlusher` makes durable. The log owns them. */
 export interface FlushedLog {
   readonly disk: Disk;
-  readonly folder: string;
+  readonly dir: string;
   readonly segments: SegmentList;
   readonly epochs: LeaderEpochCache;
   readonly metadata: PartitionMetadata;
@@ -179,7 +179,7 @@ export class LogFlusher {
       if (error.isOutOfSpace) {
         this.#restoreDirtyFlags(marks);
       } else {
-        markFailedSync(this.log.disk, this.log.folder);
+        markFailedSync(this.log.disk, this.log.dir);
         this.fail(error);
       }
       throw error;
@@ -202,17 +202,17 @@ export class LogFlusher {
   }
 
   async #syncMetadata(marks: DirtyFlags, options?: SyncOptions): Promise<void> {
-    const { disk, folder, epochs, metadata } = this.log;
+    const { disk, dir, epochs, metadata } = this.log;
     await metadata.save(options);
     if (this.#isStopped) return;
     if (marks.epochs) {
       const text = formatLeaderEpochCheckpoint(epochs.entries);
-      await replaceFile(disk, `${folder}/${LEADER_EPOCH_FILE}`, text, {
+      await replaceFile(disk, `${dir}/${LEADER_EPOCH_FILE}`, text, {
         writer: metadata.topicId ?? 'new',
         ...options,
       });
     } else if (marks.names) {
-      await disk.fsyncDirectory(folder, options);
+      await disk.fsyncDirectory(dir, options);
     }
     for (const parent of marks.parents) await disk.fsyncDirectory(parent, options);
   }

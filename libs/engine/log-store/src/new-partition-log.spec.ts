@@ -4,7 +4,7 @@ import { createMemoryDisk, createSeededRandom, createVirtualTime, type MemoryDis
 import type { LogDirectory } from './directory/log-directory';
 import { openLogDirectory } from './directory/open-log-directory';
 import type { PartitionLog } from './partition-log';
-import { at, batch, contents, fill, FOLDER, NOW, SMALL, TOPIC_ID, valueOf } from './testing/log-fixture';
+import { at, batch, contents, fill, DIR, NOW, SMALL, TOPIC_ID, valueOf } from './testing/log-fixture';
 
 const ORDERS: TopicPartition = { topic: 'orders', partition: 0 };
 const OTHER_ID = 'EBESExQVFhcYGRobHB0eHw';
@@ -35,7 +35,7 @@ describe('a partition that has never been written to', () => {
     expect(await log.flush()).toBe(0);
     expect([contents(log), log.latestEpoch, log.sizeInBytes]).toEqual([[], 3, 0]);
     await directory.close(1);
-    expect(disk.exists(FOLDER)).toBe(false);
+    expect(disk.exists(DIR)).toBe(false);
     const reopened = await openDirectory(disk);
     expect([reopened.wasCleanShutdown, reopened.get(ORDERS)]).toEqual([true, undefined]);
   });
@@ -69,7 +69,7 @@ describe('a partition that has never been written to', () => {
     async (operation) => {
       const disk = createMemoryDisk();
       const { log } = await created(disk);
-      disk.fail({ operation, code: 'ENOSPC', pathIncludes: FOLDER, times: 1 });
+      disk.fail({ operation, code: 'ENOSPC', pathIncludes: DIR, times: 1 });
       expect(() => log.appendAsLeader(batch(1), 0)).toThrow(DiskError);
       expect([log.failure, log.logEndOffset]).toEqual([undefined, 0]);
       fill(log, 1);

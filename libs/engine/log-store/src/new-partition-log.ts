@@ -16,11 +16,11 @@ import { SegmentList } from './segments/segment-list';
  * empty partitions cause no disk I/O at creation, shutdown or startup.
  */
 export function newPartitionLog(options: PartitionLogOptions & { readonly topicId: Uuid }): PartitionLog {
-  const { disk, folder, logger, topicId, config, onFailed } = options;
+  const { disk, dir, logger, topicId, config, onFailed } = options;
   const segments = new SegmentList();
   const epochs = new LeaderEpochCache();
-  const metadata = new PartitionMetadata(disk, folder, { topicId, isDurable: false });
-  const flushed = { disk, folder, segments, epochs, metadata, onFailed, logEndOffset: () => state.logEndOffset };
+  const metadata = new PartitionMetadata(disk, dir, { topicId, isDurable: false });
+  const flushed = { disk, dir, segments, epochs, metadata, onFailed, logEndOffset: () => state.logEndOffset };
   const state: LogState = {
     options,
     config,
@@ -28,9 +28,9 @@ export function newPartitionLog(options: PartitionLogOptions & { readonly topicI
     epochs,
     metadata,
     producers: new ProducerState(),
-    snapshots: new ProducerSnapshots(disk, folder, logger),
+    snapshots: new ProducerSnapshots(disk, dir, logger),
     unsyncedMarker: new UnsyncedMarker(options, []),
-    flusher: new LogFlusher(flushed, ZERO_OFFSET, { parents: [parentDirectory(folder)], isAsLeft: false }),
+    flusher: new LogFlusher(flushed, ZERO_OFFSET, { parents: [parentDirectory(dir)], isAsLeft: false }),
     recovery: { scannedSegments: 0, truncatedBytes: 0, lostDurableData: false },
     logStartOffset: ZERO_OFFSET,
     logEndOffset: ZERO_OFFSET,

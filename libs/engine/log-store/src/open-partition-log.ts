@@ -10,11 +10,11 @@ import { SegmentedLog } from './segmented-log';
 import { parentDirectory } from './checkpoints/small-file';
 
 /**
- * Returns the directories to fsync so that `folder` survives a crash: its parent, and the parent of each ancestor that
+ * Returns the directories to fsync so that `dir` survives a crash: its parent, and the parent of each ancestor that
  * does not exist yet.
  */
-function unsyncedParents(disk: Disk, folder: string): readonly string[] {
-  const parents = [parentDirectory(folder)];
+function unsyncedParents(disk: Disk, dir: string): readonly string[] {
+  const parents = [parentDirectory(dir)];
   for (let missing = parents[0]; missing !== undefined && missing !== '/' && !disk.exists(missing);) {
     missing = parentDirectory(missing);
     parents.push(missing);
@@ -28,16 +28,16 @@ function unsyncedParents(disk: Disk, folder: string): readonly string[] {
  * Throws DiskError on I/O errors, and Error if recovery finds a message format other than v2.
  */
 export function openPartitionLog(options: PartitionLogOptions): PartitionLog {
-  const { disk, folder, topicId, onFailed, isRenamed = false } = options;
-  const parents = unsyncedParents(disk, folder);
-  disk.makeDirectory(folder);
+  const { disk, dir, topicId, onFailed, isRenamed = false } = options;
+  const parents = unsyncedParents(disk, dir);
+  disk.makeDirectory(dir);
   const loaded = loadLog(options);
-  const metadata = PartitionMetadata.read(disk, folder, options.cleanShutdown);
+  const metadata = PartitionMetadata.read(disk, dir, options.cleanShutdown);
   if (topicId !== undefined && metadata.topicId === undefined) {
-    invariant(metadata.assign(topicId).ok, 'a partition without a topic id must accept any topic id', { folder });
+    invariant(metadata.assign(topicId).ok, 'a partition without a topic id must accept any topic id', { dir });
   }
   const { segments, epochs } = loaded;
-  const flushed = { disk, folder, segments, epochs, metadata, onFailed, logEndOffset: () => state.logEndOffset };
+  const flushed = { disk, dir, segments, epochs, metadata, onFailed, logEndOffset: () => state.logEndOffset };
   const isAsLeft = loaded.isAsLeft && !isRenamed;
   const flusher = new LogFlusher(flushed, loaded.recoveryPoint, { parents, isAsLeft });
   for (const segment of loaded.rebuilt) flusher.rolled(segment);

@@ -14,7 +14,7 @@ export interface PartitionLogOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   /** Path of the partition directory. It is created if missing. */
-  readonly folder: string;
+  readonly dir: string;
   readonly topicPartition: TopicPartition;
   /** The topic id, which is written to partition.metadata if the partition has none. */
   readonly topicId?: Uuid;
@@ -148,7 +148,7 @@ export interface TimestampedOffset {
  */
 export interface PartitionLog {
   readonly topicPartition: TopicPartition;
-  readonly folder: string;
+  readonly dir: string;
   readonly topicId: Uuid | undefined;
   readonly config: LogConfig;
   readonly logStartOffset: Offset;
@@ -267,7 +267,7 @@ export interface PartitionLog {
   /**
    * Makes everything appended before this call durable (batches, then leader epochs and directory entries) and resolves
    * to the new recovery point. Concurrent calls share fsyncs; `options` apply only if no flush is in progress. Rejects
-   * with DiskError: a failed fsync marks the log as failed, but after a full disk (`isForWantOfRoom`) a later flush may
+   * with DiskError: a failed fsync marks the log as failed, but after a full disk (`isDiskFull`) a later flush may
    * succeed.
    */
   flush(options?: SyncOptions): Promise<Offset>;

@@ -2,7 +2,7 @@ import { producerId, timestampMs } from '@milena/model';
 import { createMemoryDisk, type MemoryDisk } from '@milena/platform/testing';
 import { encodeTransactionMarker } from '@milena/record-batch';
 import { DEFAULT_LOG_CONFIG } from './log-config';
-import { batch, FOLDER, idempotent, NOW, open, valueOf } from './testing/log-fixture';
+import { batch, DIR, idempotent, NOW, open, valueOf } from './testing/log-fixture';
 
 const ID = producerId(1);
 const filler = (bytes: number) => batch(1, { records: [{ value: Buffer.alloc(bytes) }] });
@@ -45,7 +45,7 @@ describe("a producer's batches before the snapshot", () => {
   it('do not replace its last batch when corruption hides that batch', async () => {
     const before = [...first(), filler(150_000), filler(150_000)];
     const rot = (disk: MemoryDisk) =>
-      disk.flipBits(`${FOLDER}/00000000000000000000.log`, Buffer.concat(before).length + 16, 0x40);
+      disk.flipBits(`${DIR}/00000000000000000000.log`, Buffer.concat(before).length + 16, 0x40);
     const behind = [idempotent(1, 2), filler(150_000), filler(150_000), batch(1, { timestamp: timestampMs(NOW + 1) })];
     expect((await afterStop([[...before, ...behind]], rot)).sequences).toEqual([2]);
   });

@@ -15,7 +15,7 @@ import {
   corruptFile,
   fileBytes,
   fill,
-  FOLDER,
+  DIR,
   logName,
   loseTail,
   open,
@@ -27,10 +27,10 @@ import {
 const TESTDATA = join(__dirname, '..', 'testdata');
 const BATCH_BYTES = batch(2).length;
 const ORDERS = { topic: 'orders', partition: 0 };
-const quarantined = (disk: MemoryDisk) => disk.list(FOLDER).filter((name) => name.endsWith('.quarantined'));
+const quarantined = (disk: MemoryDisk) => disk.list(DIR).filter((name) => name.endsWith('.quarantined'));
 
 function removeIndexes(disk: MemoryDisk): void {
-  for (const name of disk.list(FOLDER)) if (name.endsWith('index')) disk.removeFile(`${FOLDER}/${name}`);
+  for (const name of disk.list(DIR)) if (name.endsWith('index')) disk.removeFile(`${DIR}/${name}`);
 }
 
 /** Writes segments at 0, 20 and 40, of ten batches each. */
@@ -61,9 +61,9 @@ describe.each(readdirSync(TESTDATA).filter((name) => name.endsWith('-compacted.j
   describe.each([true, false])('with index files: %s', (hasIndexes) => {
     function copiedPartition(): MemoryDisk {
       const disk = createMemoryDisk();
-      disk.makeDirectory(FOLDER);
+      disk.makeDirectory(DIR);
       for (const name of Object.keys(files).filter((each) => each.includes('/')))
-        writeFile(disk, name.replace('compacted-0', FOLDER), bytesOf(name));
+        writeFile(disk, name.replace('compacted-0', DIR), bytesOf(name));
       if (!hasIndexes) removeIndexes(disk);
       return disk;
     }
@@ -118,7 +118,7 @@ describe('an offset gap between two segments', () => {
     [20, 60],
   ])('from 2 to 20 with a corrupt index that ends at offset %i leaves a log that ends at %i', async (indexed, end) => {
     const disk = await withGapBefore20();
-    writeFile(disk, `${FOLDER}/${segmentFileName(at(0), 'index')}`, Buffer.from([0, 0, 0, indexed, 0, 0, 9, 0]));
+    writeFile(disk, `${DIR}/${segmentFileName(at(0), 'index')}`, Buffer.from([0, 0, 0, indexed, 0, 0, 9, 0]));
     expect(open(disk, { recoveryPoint: at(60) }).logEndOffset).toBe(end);
   });
 
@@ -139,7 +139,7 @@ describe('an offset gap between two segments', () => {
 });
 
 describe('a power failure that loses the tail of a closed segment', () => {
-  const markers = (disk: MemoryDisk) => disk.list(FOLDER).filter((name) => name.endsWith('.unsynced'));
+  const markers = (disk: MemoryDisk) => disk.list(DIR).filter((name) => name.endsWith('.unsynced'));
 
   async function writtenInDirectory() {
     const disk = createMemoryDisk();
@@ -261,7 +261,7 @@ it('the cleaner checkpoint never covers unsynced segments', async () => {
 describe('quarantine', () => {
   it('keeps and reports every byte that recovery removes, and later starts leave it alone', async () => {
     const [disk, logger] = [await threeSegments(), createRecordingLogger()];
-    disk.flipBits(`${FOLDER}/${logName(20)}`, 3 * BATCH_BYTES + 65, 1);
+    disk.flipBits(`${DIR}/${logName(20)}`, 3 * BATCH_BYTES + 65, 1);
     const removed = [fileBytes(disk, logName(20)).subarray(3 * BATCH_BYTES), fileBytes(disk, logName(40))];
     await open(disk, { logger }).close();
     expect(open(disk).logEndOffset).toBe(26);
@@ -281,7 +281,7 @@ describe('quarantine', () => {
 
   async function failingCopy(code: string): Promise<MemoryDisk> {
     const disk = await threeSegments();
-    disk.flipBits(`${FOLDER}/${logName(40)}`, 65, 1);
+    disk.flipBits(`${DIR}/${logName(40)}`, 65, 1);
     const openFile = disk.open.bind(disk);
     disk.open = (path, how) => {
       const file = openFile(path, how);

@@ -11,7 +11,7 @@ import {
   corruptFile,
   fileBytes,
   fill,
-  FOLDER,
+  DIR,
   idempotent,
   logName,
   loseTail,
@@ -144,7 +144,7 @@ describe('recovery', () => {
     const log = open(disk);
     fill(log, 40);
     await log.flush();
-    disk.flipBits(`${FOLDER}/${FIRST_LOG}`, batch(2).length * 2 + 65, 1);
+    disk.flipBits(`${DIR}/${FIRST_LOG}`, batch(2).length * 2 + 65, 1);
     const reopened = open(disk, { recoveryPoint: at(80) });
     expect(reopened.logEndOffset).toBe(80);
     const torn = open(disk, { recoveryPoint: at(0) });
@@ -158,7 +158,7 @@ describe('recovery', () => {
     const log = open(disk);
     fill(log, 3);
     await log.flush();
-    disk.flipBits(`${FOLDER}/${FIRST_LOG}`, 65, 1);
+    disk.flipBits(`${DIR}/${FIRST_LOG}`, 65, 1);
     expect(open(disk, { recoveryPoint: at(6) }).recovery.lostDurableData).toBe(true);
   });
 
@@ -170,7 +170,7 @@ describe('recovery', () => {
     const name = FIRST_LOG.replace('log', kind);
     const intact = fileBytes(disk, name);
     expect(intact.length).toBeGreaterThan(12);
-    disk.removeFile(`${FOLDER}/${name}`);
+    disk.removeFile(`${DIR}/${name}`);
     for (const change of [undefined, (bytes: Buffer) => bytes.subarray(0, 13), (bytes: Buffer) => bytes.fill(0)]) {
       if (change !== undefined) corruptFile(disk, name, change);
       expect(visible(open(disk, { cleanShutdown: true }))).toEqual(before);
@@ -184,7 +184,7 @@ describe('recovery', () => {
     await log.close();
     corruptFile(disk, 'leader-epoch-checkpoint', () => Buffer.from('0\n7\n'));
     expect(visible(open(disk, { cleanShutdown: true }))).toEqual(before);
-    disk.removeFile(`${FOLDER}/leader-epoch-checkpoint`);
+    disk.removeFile(`${DIR}/leader-epoch-checkpoint`);
     expect(visible(open(disk, { cleanShutdown: true }))).toEqual(before);
   });
 
@@ -193,7 +193,7 @@ describe('recovery', () => {
     const log = variedLog(disk);
     const before = visible(log);
     await log.close();
-    const snapshot = disk.list(FOLDER).findLast((name) => name.endsWith('.snapshot'))!;
+    const snapshot = disk.list(DIR).findLast((name) => name.endsWith('.snapshot'))!;
     corruptFile(disk, snapshot, (bytes) => bytes.fill(0xff, bytes.length - 3));
     expect(visible(open(disk, { cleanShutdown: true }))).toEqual(before);
   });
@@ -206,10 +206,10 @@ describe('recovery', () => {
       '00000000000000000003.log.deleted',
       'leader-epoch-checkpoint.tmp',
     ]) {
-      disk.open(`${FOLDER}/${name}`, { create: true }).close();
+      disk.open(`${DIR}/${name}`, { create: true }).close();
     }
     open(disk);
-    expect(disk.list(FOLDER).filter((name) => /deleted|tmp|7\.index/.test(name))).toEqual([]);
+    expect(disk.list(DIR).filter((name) => /deleted|tmp|7\.index/.test(name))).toEqual([]);
   });
 });
 
@@ -272,7 +272,7 @@ describe('power failures', () => {
     const disk = createMemoryDisk();
     const log = open(disk);
     fill(log, 30);
-    const names = disk.list(FOLDER).filter((name) => name.endsWith('.log'));
+    const names = disk.list(DIR).filter((name) => name.endsWith('.log'));
     corruptFile(disk, names[0]!, (bytes) => Buffer.concat([bytes, batch(2, { baseOffset: at(200) })]));
     const reopened = open(disk);
     expect(reopened.segmentCount).toBe(1);
@@ -306,9 +306,9 @@ describe('recovery rules', () => {
   it('can forbid a truncation, which leaves every batch in place', () => {
     const disk = createMemoryDisk();
     withGap(disk);
-    const files = (): readonly string[] => disk.list(FOLDER).filter((name) => name.endsWith('.log'));
+    const files = (): readonly string[] => disk.list(DIR).filter((name) => name.endsWith('.log'));
     const before = files().map((name) => fileBytes(disk, name));
-    expect(() => open(disk, { recoveryRules: rules(10) })).toThrow(`${FOLDER}/${FIRST_LOG} ends at 2`);
+    expect(() => open(disk, { recoveryRules: rules(10) })).toThrow(`${DIR}/${FIRST_LOG} ends at 2`);
     expect(files().map((name) => fileBytes(disk, name))).toEqual(before);
   });
 

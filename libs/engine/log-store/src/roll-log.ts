@@ -6,7 +6,7 @@ import { segmentFileName } from './segments/segment-files';
 
 /** Creates the partition directory and its partition.metadata. A log has no directory before its first write. */
 export function createPartitionDirectory({ options, metadata }: LogState): void {
-  options.disk.makeDirectory(options.folder);
+  options.disk.makeDirectory(options.dir);
   metadata.write();
 }
 
@@ -17,9 +17,9 @@ export function addSegment(log: LogState, base: Offset): void {
 }
 
 function createSegment(log: LogState, base: Offset): LogSegment {
-  const { disk, folder, clock } = log.options;
+  const { disk, dir, clock } = log.options;
   try {
-    return new LogSegment(disk, folder, base, clock.wallMs());
+    return new LogSegment(disk, dir, base, clock.wallMs());
   } catch (error) {
     // Leftover files would make recovery split the log at `base`, although the previous segment may grow beyond it.
     if (error instanceof DiskError) removeFiles(log, base, error);
@@ -28,10 +28,10 @@ function createSegment(log: LogState, base: Offset): LogSegment {
 }
 
 /** Deletes the files of a segment that could not be created. If that fails, the log is marked as failed. */
-function removeFiles({ options: { disk, folder }, flusher }: LogState, base: Offset, cause: DiskError): void {
+function removeFiles({ options: { disk, dir }, flusher }: LogState, base: Offset, cause: DiskError): void {
   try {
     for (const kind of ['log', 'index', 'timeindex', 'txnindex'] as const) {
-      disk.removeFile(`${folder}/${segmentFileName(base, kind)}`);
+      disk.removeFile(`${dir}/${segmentFileName(base, kind)}`);
     }
   } catch {
     flusher.fail(cause);
@@ -55,6 +55,6 @@ export function rollLog(log: LogState, { deletesAll = false } = {}): void {
   addSegment(log, log.logEndOffset);
   // Logging is enough: the flusher stores a fatal error and reports it to every later call.
   log.flusher.flush().catch((error: unknown) => {
-    log.options.logger.error('failed to flush rolled segment', { folder: log.options.folder, error });
+    log.options.logger.error('failed to flush rolled segment', { directory: log.options.dir, error });
   });
 }

@@ -46,8 +46,8 @@ export class SegmentedLog implements PartitionLog {
     return this.log.options.topicPartition;
   }
 
-  get folder(): string {
-    return this.log.options.folder;
+  get dir(): string {
+    return this.log.options.dir;
   }
 
   get topicId(): Uuid | undefined {
@@ -112,7 +112,7 @@ export class SegmentedLog implements PartitionLog {
 
   #guarded<T>(run: () => Result<T>): Result<T> {
     if (this.failure !== undefined) return failure('KAFKA_STORAGE_ERROR', this.failure.message);
-    if (this.#isClosed) return failure('KAFKA_STORAGE_ERROR', `the log in ${this.folder} is closed`);
+    if (this.#isClosed) return failure('KAFKA_STORAGE_ERROR', `the log in ${this.dir} is closed`);
     return run();
   }
 
@@ -221,7 +221,7 @@ export class SegmentedLog implements PartitionLog {
       snapshots.write(this.logEndOffset, producers);
       segments.active.deactivate();
       await segments.active.sync(true);
-      await options.disk.fsyncDirectory(this.folder);
+      await options.disk.fsyncDirectory(this.dir);
     } finally {
       await this.#closeFiles();
     }

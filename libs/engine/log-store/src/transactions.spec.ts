@@ -89,7 +89,7 @@ describe('transactions in a log', () => {
         stable: log.lastStableOffset(log.logEndOffset),
       };
       if (how !== 'after a crash') await log.close();
-      const indexes = disk.list(log.folder).filter((name) => name.endsWith('.txnindex'));
+      const indexes = disk.list(log.dir).filter((name) => name.endsWith('.txnindex'));
       expect(indexes.length).toBeGreaterThan(3);
       if (how === 'with corrupt indexes') {
         corruptFile(disk, indexes[0]!, (bytes) => bytes.subarray(0, bytes.length - 1));
@@ -97,8 +97,7 @@ describe('transactions in a log', () => {
         corruptFile(disk, indexes[2]!, (bytes) => Buffer.concat([bytes.subarray(34), bytes.subarray(0, 34)]));
       }
       if (how === 'with the index of a snapshot gone') {
-        for (const name of disk.list(log.folder))
-          if (name.endsWith('.snapshot')) disk.removeFile(`${log.folder}/${name}`);
+        for (const name of disk.list(log.dir)) if (name.endsWith('.snapshot')) disk.removeFile(`${log.dir}/${name}`);
       }
       const again = open(disk, how === 'after a crash' ? {} : { cleanShutdown: true, recoveryPoint: log.logEndOffset });
       const producers = [...again.producers()].sort((left, right) => left.producerId - right.producerId);
@@ -133,9 +132,8 @@ describe('transactions in a log', () => {
     valueOf(log.deleteRecordsBefore(log.logEndOffset));
     expect(log.lastStableOffset(log.logEndOffset)).toBe(log.logStartOffset);
     expect(aborted(log, log.logStartOffset)).toEqual([]);
-    const bases = new Set(disk.list(log.folder).map((name) => /^\d{20}/.exec(name)?.[0]));
-    for (const name of disk.list(log.folder))
-      if (name.endsWith('.txnindex')) expect(bases).toContain(name.slice(0, 20));
+    const bases = new Set(disk.list(log.dir).map((name) => /^\d{20}/.exec(name)?.[0]));
+    for (const name of disk.list(log.dir)) if (name.endsWith('.txnindex')) expect(bases).toContain(name.slice(0, 20));
   });
 
   it("are indexed in Kafka's .txnindex format", () => {

@@ -19,7 +19,7 @@ export function removeSegments(log: LogState, removed: readonly LogSegment[]): v
   });
   for (const segment of removed) {
     segment.remove().catch((error: unknown) => {
-      log.options.logger.error('failed to delete segment files', { folder: log.options.folder, error });
+      log.options.logger.error('failed to delete segment files', { directory: log.options.dir, error });
     });
   }
   log.flusher.directoryChanged();
@@ -45,7 +45,7 @@ export function failLogOnError<T>(log: LogState, change: () => T): T {
     return change();
   } catch (cause) {
     const isRotten = cause instanceof MalformedInput;
-    const error = isRotten ? new DiskError('EBADMSG', log.options.folder, 'truncate', { cause }) : cause;
+    const error = isRotten ? new DiskError('EBADMSG', log.options.dir, 'truncate', { cause }) : cause;
     if (error instanceof DiskError) log.flusher.fail(error);
     throw error;
   }

@@ -1,7 +1,7 @@
 import { timestampMs, ZERO_OFFSET } from '@milena/model';
 import { createMemoryDisk } from '@milena/platform/testing';
 import { readBatchHeader } from '@milena/record-batch';
-import { at, batch, contents, fill, FOLDER, idempotent, NOW, open, SMALL, valueOf } from './testing/log-fixture';
+import { at, batch, contents, fill, DIR, idempotent, NOW, open, SMALL, valueOf } from './testing/log-fixture';
 
 describe('truncating', () => {
   it('removes everything from an offset on, in complete batches, across segments', () => {
@@ -77,7 +77,7 @@ describe('truncating', () => {
       fill(log, 1, { epoch: 4 });
       expect(contents(log)).toEqual([`${start}..${start + 1}@4`]);
     }
-    expect(disk.list(FOLDER).filter((name) => name.endsWith('.log'))).toEqual(['00000000000000000010.log']);
+    expect(disk.list(DIR).filter((name) => name.endsWith('.log'))).toEqual(['00000000000000000010.log']);
   });
 
   it('reports a lowered recovery point, so that the checkpoint can be updated', async () => {

@@ -23,10 +23,10 @@ type Sums = readonly number[];
 class ManualLog {
   readonly batches: (CommittedValues & { records: Buffer[] })[] = [];
   readonly traces: (TraceContext | undefined)[] = [];
-  refusal: Result<never> | undefined;
+  rejection: Result<never> | undefined;
 
   append(epoch: number, values: readonly Uint8Array[], { trace, callId }: CallOrigin = {}): Result<AppendedRange> {
-    if (this.refusal) return this.refusal;
+    if (this.rejection) return this.rejection;
     const baseOffset = offset((this.batches.at(-1)?.lastOffset ?? -1) + 1);
     const lastOffset = offset(baseOffset + values.length - 1);
     const records = values.map((value) => Buffer.from(value));
@@ -172,7 +172,7 @@ describe('a leader', () => {
   it('returns the error of a failed append and changes nothing', async () => {
     const { log, time, state, outcomes, add } = setUp();
     state.onLeader(1);
-    log.refusal = failure('MESSAGE_TOO_LARGE', 'batch too large');
+    log.rejection = failure('MESSAGE_TOO_LARGE', 'batch too large');
     add('big', 1);
     await time.settle();
     expect(outcomes).toEqual([['big', 'MESSAGE_TOO_LARGE']]);

@@ -106,10 +106,10 @@ describe.each(cases)('$name v$version', ({ api, version }) => {
 
   it('rejects a request truncated at any position as malformed', () => {
     const [body] = fc.sample(request, { seed: 3, numRuns: 1 });
-    const whole = encodedRequest(body ?? {});
-    const lengths = Array.from({ length: whole.length }, (_, length) => length);
+    const complete = encodedRequest(body ?? {});
+    const lengths = Array.from({ length: complete.length }, (_, length) => length);
     const decodable = lengths.filter(
-      (length) => !isMalformed(() => decodeRequestFrame(api, whole.subarray(0, length))),
+      (length) => !isMalformed(() => decodeRequestFrame(api, complete.subarray(0, length))),
     );
     expect(decodable).toEqual([]);
   });
@@ -117,14 +117,14 @@ describe.each(cases)('$name v$version', ({ api, version }) => {
   it('throws only MalformedInput on corrupt bytes', () => {
     fc.assert(
       fc.property(request, response, fc.nat(), int(8), (requestBody, responseBody, at, byte) => {
-        const damagedRequest = Buffer.from(encodedRequest(requestBody));
+        const corruptRequest = Buffer.from(encodedRequest(requestBody));
         const bodyStart = 14;
-        const position = bodyStart + (at % Math.max(1, damagedRequest.length - bodyStart));
-        if (position < damagedRequest.length) damagedRequest.writeInt8(byte, position);
-        isMalformed(() => decodeRequestFrame(api, damagedRequest));
-        const damagedResponse = Buffer.from(joinFrame(api.encodeResponse(version, 9, responseBody)));
-        damagedResponse.writeInt8(byte, at % damagedResponse.length);
-        isMalformed(() => api.decodeResponse(version, damagedResponse));
+        const position = bodyStart + (at % Math.max(1, corruptRequest.length - bodyStart));
+        if (position < corruptRequest.length) corruptRequest.writeInt8(byte, position);
+        isMalformed(() => decodeRequestFrame(api, corruptRequest));
+        const corruptResponse = Buffer.from(joinFrame(api.encodeResponse(version, 9, responseBody)));
+        corruptResponse.writeInt8(byte, at % corruptResponse.length);
+        isMalformed(() => api.decodeResponse(version, corruptResponse));
       }),
       { seed: 4, numRuns: 10 },
     );
@@ -134,14 +134,14 @@ describe.each(cases)('$name v$version', ({ api, version }) => {
 describe('response header', () => {
   it.each(cases)('of $name v$version carries tagged fields only where flexible, never for ApiVersions', (row) => {
     const [body] = fc.sample(messageArbitrary(row.api.response, row.version), { seed: 5, numRuns: 1 });
-    const whole = joinFrame(row.api.encodeResponse(row.version, 0x01020304, body ?? {}));
-    expect(whole.readInt32BE(0)).toBe(0x01020304);
+    const complete = joinFrame(row.api.encodeResponse(row.version, 0x01020304, body ?? {}));
+    expect(complete.readInt32BE(0)).toBe(0x01020304);
     const tagged = row.api.isFlexible(row.version) && row.name !== 'ApiVersions';
     const writer = new ByteWriter();
     writer.int32(0x01020304);
     if (tagged) writer.uint8(0);
-    expect(whole.subarray(0, tagged ? 5 : 4)).toEqual(writer.finish());
-    if (row.name === 'ApiVersions') expect(whole.readInt16BE(4)).toBe(body?.['errorCode']);
+    expect(complete.subarray(0, tagged ? 5 : 4)).toEqual(writer.finish());
+    if (row.name === 'ApiVersions') expect(complete.readInt16BE(4)).toBe(body?.['errorCode']);
   });
 });
 
@@ -160,8 +160,10 @@ describe('an error response', () => {
         api,
         api.encodeRequest({ apiVersion: version, correlationId: 1, clientId: null }, request),
       );
-      const answer = joinFrame(api.encodeResponse(version, 1, errorResponseOf(api, version, body, 'POLICY_VIOLATION')));
-      return codesIn(api.decodeResponse(version, answer).body);
+      const response = joinFrame(
+        api.encodeResponse(version, 1, errorResponseOf(api, version, body, 'POLICY_VIOLATION')),
+      );
+      return codesIn(api.decodeResponse(version, response).body);
     });
     expect(codes).toContain(api.name === 'DescribeLogDirs' && version < 3 ? 0 : 44); // those versions have no top-level error code
   });
@@ -193,8 +195,8 @@ it.each([4, 18])('encodes a large response in parts with the same bytes, version
 });
 
 it('sets the error on the acknowledgements of a ShareFetch too', () => {
-  const said = [{ firstOffset: 0, lastOffset: 0, acknowledgeTypes: [1] }];
-  const partitions = [said, []].map((acknowledgementBatches, partitionIndex) => ({
+  const text = [{ firstOffset: 0, lastOffset: 0, acknowledgeTypes: [1] }];
+  const partitions = [text, []].map((acknowledgementBatches, partitionIndex) => ({
     partitionIndex,
     acknowledgementBatches,
   }));

@@ -30,7 +30,7 @@ interface ErrorResponseContext {
   readonly version: number;
   readonly items: ResponseItemSources;
   /** Cache of `errorItemBuilder`. */
-  readonly refusers: Map<Fields, (item: unknown) => Item>;
+  readonly errorBuilders: Map<Fields, (item: unknown) => Item>;
 }
 
 /** Builds the error response to a request, with `error` set on every requested item (Kafka's `getErrorResponse`). */
@@ -40,71 +40,73 @@ export function errorResponseOf<A extends Api>(
   request: RequestOf<A>,
   error: ErrorName,
 ): ResponseInputOf<A> {
-  const refused = errorFields(api.response, request as Item, {
+  const rejected = errorFields(api.response, request as Item, {
     error,
     version,
     items: RESPONSE_ITEM_SOURCES[api.name] ?? {},
-    refusers: new Map(),
+    errorBuilders: new Map(),
   });
-  return (ITEMS_ONLY.has(api.name) ? { ...refused, errorCode: 0 } : refused) as ResponseInputOf<A>;
+  return (ITEMS_ONLY.has(api.name) ? { ...rejected, errorCode: 0 } : rejected) as ResponseInputOf<A>;
 }
 
-function errorFields(fields: Fields, asked: Item, refusing: ErrorResponseContext): Item {
+function errorFields(fields: Fields, requested: Item, errorOptions: ErrorResponseContext): Item {
   return Object.fromEntries(
-    Object.entries(fields).map(([name, field]) => [name, valueOf(name, field, asked, refusing)]),
+    Object.entries(fields).map(([name, field]) => [name, valueOf(name, field, requested, errorOptions)]),
   );
 }
 
 function valueOf(
   name: string,
   { shape, defaultValue, tag, nullableIn }: Field,
-  asked: Item,
-  refusing: ErrorResponseContext,
+  requested: Item,
+  errorOptions: ErrorResponseContext,
 ): unknown {
-  if (name === 'errorCode' || name === 'partitionErrorCode') return errorCode(refusing.error);
-  if (name === 'acknowledgeErrorCode' && itemsAt(asked, 'acknowledgementBatches').length > 0)
-    return errorCode(refusing.error);
-  if (name === 'errorMessage') return errorInfo(refusing.error).text;
+  if (name === 'errorCode' || name === 'partitionErrorCode') return errorCode(errorOptions.error);
+  if (name === 'acknowledgeErrorCode' && itemsAt(requested, 'acknowledgementBatches').length > 0)
+    return errorCode(errorOptions.error);
+  if (name === 'errorMessage') return errorInfo(errorOptions.error).text;
   if (shape.kind === 'struct' && tag === undefined && nullableIn === NO_VERSIONS)
-    return errorFields(shape.fields, {}, refusing);
-  const sources = refusing.items[name];
+    return errorFields(shape.fields, {}, errorOptions);
+  const sources = errorOptions.items[name];
   if (shape.kind !== 'array' || sources === undefined) return UNKNOWN.test(name) ? -1 : defaultValue;
   const listed =
     typeof sources === 'string'
-      ? itemsAt(asked, sources)
-      : ([] as unknown[]).concat(...sources.map((path) => itemsAt(asked, path)));
-  return listed.length === 0 ? [] : listed.map(errorItemBuilder(shape.fields, refusing));
+      ? itemsAt(requested, sources)
+      : ([] as unknown[]).concat(...sources.map((path) => itemsAt(requested, path)));
+  return listed.length === 0 ? [] : listed.map(errorItemBuilder(shape.fields, errorOptions));
 }
 
 /**
  * Returns a function that builds one error item. Common fields are computed once, because a request may have tens of
  * thousands of items.
  */
-function errorItemBuilder(fields: Fields, refusing: ErrorResponseContext): (item: unknown) => Item {
-  const known = refusing.refusers.get(fields);
+function errorItemBuilder(fields: Fields, errorOptions: ErrorResponseContext): (item: unknown) => Item {
+  const known = errorOptions.errorBuilders.get(fields);
   if (known !== undefined) return known;
-  const common = errorFields(fields, {}, refusing);
-  const varying = Object.entries(fields).filter(([name]) => name in refusing.items || name === 'acknowledgeErrorCode');
+  const common = errorFields(fields, {}, errorOptions);
+  const varying = Object.entries(fields).filter(
+    ([name]) => name in errorOptions.items || name === 'acknowledgeErrorCode',
+  );
   const names = Object.keys(fields).filter((name) => IDENTIFYING_FIELDS.test(name));
-  const mayBeNull = (name: string) => includesVersion(fields[name]?.nullableIn ?? NO_VERSIONS, refusing.version);
-  const refuser = (item: unknown): Item => {
-    const refused: Record<string, unknown> = { ...common };
-    if (typeof item !== 'object') return Object.assign(refused, { [names[0] ?? '']: item });
-    const asked = item as Item;
-    for (const [name, field] of varying) refused[name] = valueOf(name, field, asked, refusing);
+  const mayBeNull = (name: string) => includesVersion(fields[name]?.nullableIn ?? NO_VERSIONS, errorOptions.version);
+  const errorBuilder = (item: unknown): Item => {
+    const rejected: Record<string, unknown> = { ...common };
+    if (typeof item !== 'object') return Object.assign(rejected, { [names[0] ?? '']: item });
+    const requested = item as Item;
+    for (const [name, field] of varying) rejected[name] = valueOf(name, field, requested, errorOptions);
     for (const name of names) {
-      const value = asked[name in asked ? name : (REQUEST_FIELD_NAMES[name] ?? name)];
-      if (value === null ? mayBeNull(name) : value !== undefined) refused[name] = value;
+      const value = requested[name in requested ? name : (REQUEST_FIELD_NAMES[name] ?? name)];
+      if (value === null ? mayBeNull(name) : value !== undefined) rejected[name] = value;
     }
-    return refused;
+    return rejected;
   };
-  refusing.refusers.set(fields, refuser);
-  return refuser;
+  errorOptions.errorBuilders.set(fields, errorBuilder);
+  return errorBuilder;
 }
 
-function itemsAt(asked: Item, path: string): readonly unknown[] {
-  if (!path.includes('.')) return (asked[path] ?? []) as readonly unknown[];
+function itemsAt(requested: Item, path: string): readonly unknown[] {
+  if (!path.includes('.')) return (requested[path] ?? []) as readonly unknown[];
   return path
     .split('.')
-    .reduce<unknown[]>((found, name) => found.flatMap((each) => (each as Item)[name] ?? []), [asked]);
+    .reduce<unknown[]>((found, name) => found.flatMap((each) => (each as Item)[name] ?? []), [requested]);
 }

@@ -123,8 +123,8 @@ describe('requests captured from clients', () => {
     });
     const init = capturedBody('InitProducerId');
     expect(initProducerId.decodeRequest(init.reader, init.version).transactionalId).toBeNull();
-    const ask = capturedBody('Metadata');
-    expect(metadata.decodeRequest(ask.reader, ask.version)).toMatchObject({ allowAutoTopicCreation: true });
+    const send = capturedBody('Metadata');
+    expect(metadata.decodeRequest(send.reader, send.version)).toMatchObject({ allowAutoTopicCreation: true });
   });
 });
 

@@ -54,22 +54,22 @@ function timestampError(timestamp: number, header: BatchHeader, rules: RecordRul
  * none has one. Errors: INVALID_TIMESTAMP if any record has an invalid timestamp, otherwise INVALID_RECORD.
  */
 export function checkRecords(records: Buffer, header: BatchHeader, rules: RecordRules): BatchResult<TimestampMs> {
-  const refused: RejectedRecord[] = [];
-  let refusedCount = 0;
-  const refuse = (index: number, message: string): void => {
-    refusedCount += 1;
-    if (refusedCount <= REJECTED_RECORDS_MAX) refused.push({ index, message });
+  const rejected: RejectedRecord[] = [];
+  let rejectedCount = 0;
+  const reject = (index: number, message: string): void => {
+    rejectedCount += 1;
+    if (rejectedCount <= REJECTED_RECORDS_MAX) rejected.push({ index, message });
   };
   let isUntimely = false;
   let maxTimestamp: number = NO_TIMESTAMP;
   const check = ({ index, timestampDelta, hasKey }: WalkedRecord): void => {
     const timestamp = header.baseTimestamp + timestampDelta;
     if (timestamp > maxTimestamp && timestamp <= Number.MAX_SAFE_INTEGER) maxTimestamp = timestamp;
-    if (rules.mustHaveKey && !hasKey) return refuse(index, NO_KEY);
+    if (rules.mustHaveKey && !hasKey) return reject(index, NO_KEY);
     const message = timestampError(timestamp, header, rules);
     if (message === undefined) return;
     isUntimely = true;
-    refuse(index, message);
+    reject(index, message);
   };
   try {
     walkRecords(records, header, check, true);
@@ -77,11 +77,11 @@ export function checkRecords(records: Buffer, header: BatchHeader, rules: Record
     if (error instanceof MalformedInput) return failure('INVALID_RECORD', error.message);
     throw error;
   }
-  const [first] = refused;
+  const [first] = rejected;
   if (first === undefined) return success(maxTimestamp as TimestampMs);
   const { error } = failure(
     isUntimely ? 'INVALID_TIMESTAMP' : 'INVALID_RECORD',
-    `${refusedCount} of ${header.recordCount} records were rejected; first error: ${first.message}`,
+    `${rejectedCount} of ${header.recordCount} records were rejected; first error: ${first.message}`,
   );
-  return { ok: false, error: { ...error, records: refused } };
+  return { ok: false, error: { ...error, records: rejected } };
 }

@@ -130,9 +130,9 @@ describe('batch codec', () => {
 
   it('throws MalformedInput on corrupt bytes, and never another error or hangs', () => {
     fc.assert(
-      fc.property(fc.array(fc.tuple(fc.nat(), fc.nat(255)), { minLength: 1, maxLength: 6 }), (damage) => {
+      fc.property(fc.array(fc.tuple(fc.nat(), fc.nat(255)), { minLength: 1, maxLength: 6 }), (corruption) => {
         const batch = plainBatch();
-        for (const [at, value] of damage) batch[at % batch.length] = value;
+        for (const [at, value] of corruption) batch[at % batch.length] = value;
         try {
           for (const { bytes } of batchesOf(batch)) decodeRecords(bytes);
         } catch (error) {

@@ -32,7 +32,7 @@ describe('retainRecords', () => {
     const cases = fc.array(fc.tuple(record, fc.boolean()), { minLength: 1, maxLength: 20 });
     fc.assert(
       fc.property(cases, fc.option(fc.nat(2 * NOW), { nil: undefined }), (chosen, horizon) => {
-        fc.pre(chosen.some(([, isKept]) => isKept));
+        fc.pre(chosen.some(([, isPersisted]) => isPersisted));
         const batch = batchOf(chosen.map(([each]) => each));
         const header = readBatchHeader(batch);
         const records = batch.subarray(BATCH_HEADER_BYTES);

@@ -15,18 +15,18 @@ export interface RetainedRecords {
 }
 
 /**
- * Selects the records that satisfy `isKept` from a batch's uncompressed records section. Throws MalformedInput like
+ * Selects the records that satisfy `isPersisted` from a batch's uncompressed records section. Throws MalformedInput like
  * `walkRecords`.
  */
 export function chooseRecords(
   records: Buffer,
   header: BatchHeader,
-  isKept: (record: Readonly<WalkedRecord>) => boolean,
+  isPersisted: (record: Readonly<WalkedRecord>) => boolean,
 ): RetainedRecords {
   const places: RetainedRecord[] = [];
   let hasTombstone = false;
   walkRecords(records, header, (record) => {
-    if (!isKept(record)) return;
+    if (!isPersisted(record)) return;
     const { start, end, afterTimestamp, timestampDelta } = record;
     places.push({ start, end, afterTimestamp, timestampDelta });
     hasTombstone ||= !record.hasValue;
@@ -54,11 +54,11 @@ export function retainRecords(
   { places }: RetainedRecords,
   deleteHorizon?: TimestampMs,
 ): Buffer {
-  const kept =
+  const remaining =
     deleteHorizon === undefined || deleteHorizon === header.baseTimestamp
       ? places.map(({ start, end }) => records.subarray(start, end))
       : [rebaseTimestamps(deleteHorizon, header, records, places)];
-  const retained = Buffer.concat([batch.subarray(0, BATCH_HEADER_BYTES), ...kept]);
+  const retained = Buffer.concat([batch.subarray(0, BATCH_HEADER_BYTES), ...remaining]);
   let attributes = header.attributes & ~BATCH_ATTRIBUTE.compressionMask;
   if (deleteHorizon !== undefined) {
     attributes |= BATCH_ATTRIBUTE.deleteHorizon;

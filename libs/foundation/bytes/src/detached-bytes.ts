@@ -5,7 +5,7 @@
 export function detachedBytes(bytes: Buffer): Buffer {
   if (2 * bytes.length >= bytes.buffer.byteLength) return bytes;
   // Not `Buffer.from`: it copies small buffers into a shared pool, which the copy would then keep alive.
-  const kept = Buffer.allocUnsafeSlow(bytes.length);
-  bytes.copy(kept);
-  return kept;
+  const copy = Buffer.allocUnsafeSlow(bytes.length);
+  bytes.copy(copy);
+  return copy;
 }

@@ -9,7 +9,7 @@ export interface Disk {
   open(path: string, options?: OpenOptions): DiskFile;
   exists(path: string): boolean;
   /** The sorted entry names of a directory; empty if the directory does not exist. */
-  list(folder: string): readonly string[];
+  list(dir: string): readonly string[];
   isDirectory(path: string): boolean;
   /** The total and free space of the disk that holds `path`, which must exist. */
   space(path: string): DiskSpace;
@@ -34,7 +34,7 @@ export interface Disk {
   lock(path: string): DiskLock | undefined;
   /** Describes the holder of the lock on `path` for error messages (`process 4711`); undefined if it is not locked. */
   lockHolder(path: string): string | undefined;
-  fsyncDirectory(folder: string, options?: SyncOptions): Promise<void>;
+  fsyncDirectory(dir: string, options?: SyncOptions): Promise<void>;
   /**
    * Identifies the current boot of the machine. While it is unchanged the page cache has survived, so all written data
    * is still readable, synced or not, even if the writing process crashed.

@@ -12,7 +12,7 @@ describeDiskContract('a disk with one descriptor', () => {
   disk.makeDirectory('/work');
   return {
     disk: onDemand(limitOpenFiles(disk, 1)),
-    folder: '/work',
+    dir: '/work',
     settle: (promise) => promise,
     cleanUp: () => undefined,
   };

@@ -10,24 +10,26 @@ const OUT_OF_DESCRIPTORS: readonly string[] = ['EMFILE', 'ENFILE'];
  */
 export function limitOpenFiles(disk: Disk, openMax: number): Disk {
   const pool = new FilePool(Math.max(1, openMax));
-  const needsRoom = (error: unknown): boolean =>
+  const isOutOfDescriptors = (error: unknown): boolean =>
     error instanceof DiskError && OUT_OF_DESCRIPTORS.includes(error.code) && pool.shrink();
-  const withRoom = <T>(call: () => T): T => {
+  const withFreeDescriptor = <T>(call: () => T): T => {
     try {
       return call();
     } catch (error) {
-      if (!needsRoom(error)) throw error;
+      if (!isOutOfDescriptors(error)) throw error;
       return call();
     }
   };
   return {
     open(path, { onDemand = false, ...options } = {}) {
-      const open = (): ReturnType<Disk['open']> => withRoom(() => disk.open(path, options));
+      const open = (): ReturnType<Disk['open']> => withFreeDescriptor(() => disk.open(path, options));
       if (!onDemand) return open();
-      return new PooledFile(path, pool, open, () => withRoom(() => disk.open(path, { ...options, create: false })));
+      return new PooledFile(path, pool, open, () =>
+        withFreeDescriptor(() => disk.open(path, { ...options, create: false })),
+      );
     },
     exists: (path) => disk.exists(path),
-    list: (folder) => withRoom(() => disk.list(folder)),
+    list: (dir) => withFreeDescriptor(() => disk.list(dir)),
     isDirectory: (path) => disk.isDirectory(path),
     space: (path) => disk.space(path),
     bootId: () => disk.bootId(),
@@ -37,15 +39,15 @@ export function limitOpenFiles(disk: Disk, openMax: number): Disk {
     setModifiedMs: (path, wallMs) => disk.setModifiedMs(path, wallMs),
     makeReadOnly: (path) => disk.makeReadOnly(path),
     removeFile: (path) => disk.removeFile(path),
-    removeDirectory: (path) => withRoom(() => disk.removeDirectory(path)),
-    lock: (path) => withRoom(() => disk.lock(path)),
+    removeDirectory: (path) => withFreeDescriptor(() => disk.removeDirectory(path)),
+    lock: (path) => withFreeDescriptor(() => disk.lock(path)),
     lockHolder: (path) => disk.lockHolder(path),
-    async fsyncDirectory(folder, options) {
+    async fsyncDirectory(dir, options) {
       try {
-        await disk.fsyncDirectory(folder, options);
+        await disk.fsyncDirectory(dir, options);
       } catch (error) {
-        if (!needsRoom(error)) throw error;
-        await disk.fsyncDirectory(folder, options);
+        if (!isOutOfDescriptors(error)) throw error;
+        await disk.fsyncDirectory(dir, options);
       }
     },
   };

@@ -20,7 +20,7 @@ const requests = fc.array(
 
 class PipelineFixture {
   readonly written: number[] = [];
-  readonly answers: string[] = [];
+  readonly responses: string[] = [];
   readonly released: number[] = [];
   readonly #late: (() => void)[] = [];
   readonly pipeline: RequestPipeline<Request, string>;
@@ -31,7 +31,7 @@ class PipelineFixture {
       capacity,
       handle: (request, turn) => this.#handle(request, turn),
       onReleased: ({ id }) => void this.released.push(id),
-      onResponse: (answer) => void this.answers.push(answer),
+      onResponse: (response) => void this.responses.push(response),
       onRejected: (error) => (this.rejected = error),
     });
   }
@@ -40,12 +40,12 @@ class PipelineFixture {
     if (kind === 'fail') throw new Error(`${id}`);
     if (kind === 'look') {
       await turn.comes();
-      return `${id} saw ${this.written.length} written, ${this.answers.length} answered`;
+      return `${id} saw ${this.written.length} written, ${this.responses.length} answered`;
     }
     this.written.push(id);
-    const answered = new Promise<void>((resolve) => this.#late.push(resolve));
+    const responded = new Promise<void>((resolve) => this.#late.push(resolve));
     turn.passOn();
-    await answered;
+    await responded;
     return `${id} appended`;
   }
 
@@ -60,28 +60,28 @@ class PipelineFixture {
 }
 
 /** The reference result: the outcome if each request starts only after the previous response. */
-function oneByOne(kinds: readonly Kind[]): Pick<PipelineFixture, 'written' | 'answers'> {
+function oneByOne(kinds: readonly Kind[]): Pick<PipelineFixture, 'written' | 'responses'> {
   const written: number[] = [];
-  const answers: string[] = [];
+  const responses: string[] = [];
   for (const [id, kind] of kinds.entries()) {
     if (kind === 'fail') break;
     if (kind === 'append') written.push(id);
-    answers.push(
-      kind === 'append' ? `${id} appended` : `${id} saw ${written.length} written, ${answers.length} answered`,
+    responses.push(
+      kind === 'append' ? `${id} appended` : `${id} saw ${written.length} written, ${responses.length} answered`,
     );
   }
-  return { written, answers };
+  return { written, responses };
 }
 
 /** Offers requests as capacity allows, and completes appends in the given order until nothing is left to do. */
-async function play(scene: PipelineFixture, kinds: readonly Kind[], order: readonly number[]): Promise<void> {
+async function play(fixture: PipelineFixture, kinds: readonly Kind[], order: readonly number[]): Promise<void> {
   let next = 0;
   for (let round = 0, idle = 0; idle < 3; round++) {
-    for (; next < kinds.length && !scene.pipeline.isFull; next++) {
-      expect(scene.pipeline.offer({ kind: kinds[next]!, id: next })).toBe(true);
+    for (; next < kinds.length && !fixture.pipeline.isFull; next++) {
+      expect(fixture.pipeline.offer({ kind: kinds[next]!, id: next })).toBe(true);
     }
-    idle = scene.waits ? 0 : idle + 1;
-    scene.settle(order[round % order.length] ?? 0);
+    idle = fixture.waits ? 0 : idle + 1;
+    fixture.settle(order[round % order.length] ?? 0);
     await tick();
   }
 }
@@ -92,46 +92,46 @@ describe('a request pipeline', () => {
 
   it('gives the same results as sequential execution, however requests overlap and settle', async () => {
     await fc.assert(
-      fc.asyncProperty(requests, order, capacity, async (kinds, settling, room) => {
-        const scene = new PipelineFixture(room);
-        await play(scene, kinds, settling);
-        expect({ written: scene.written, answers: scene.answers }).toEqual(oneByOne(kinds));
+      fc.asyncProperty(requests, order, capacity, async (kinds, settling, available) => {
+        const fixture = new PipelineFixture(available);
+        await play(fixture, kinds, settling);
+        expect({ written: fixture.written, responses: fixture.responses }).toEqual(oneByOne(kinds));
         const failing = kinds.indexOf('fail');
-        expect(scene.rejected).toEqual(failing < 0 ? undefined : new Error(`${failing}`));
-        expect(new Set(scene.released).size).toBe(scene.released.length);
-        expect(scene.pipeline.size).toBe(0);
+        expect(fixture.rejected).toEqual(failing < 0 ? undefined : new Error(`${failing}`));
+        expect(new Set(fixture.released).size).toBe(fixture.released.length);
+        expect(fixture.pipeline.size).toBe(0);
       }),
       { seed: 15, numRuns: 500 },
     );
   });
 
   it('overlaps appends, and starts any other request only after all earlier responses', async () => {
-    const scene = new PipelineFixture(10);
+    const fixture = new PipelineFixture(10);
     for (const [id, kind] of (['append', 'append', 'look', 'append'] as const).entries()) {
-      scene.pipeline.offer({ kind, id });
+      fixture.pipeline.offer({ kind, id });
     }
     await tick();
-    expect(scene.written).toEqual([0, 1]);
-    scene.settle(1);
+    expect(fixture.written).toEqual([0, 1]);
+    fixture.settle(1);
     await tick();
-    expect(scene.answers).toEqual([]);
-    scene.settle(0);
+    expect(fixture.responses).toEqual([]);
+    fixture.settle(0);
     await tick();
-    expect(scene.answers).toEqual(['0 appended', '1 appended', '2 saw 2 written, 2 answered']);
-    expect(scene.written).toEqual([0, 1, 3]);
+    expect(fixture.responses).toEqual(['0 appended', '1 appended', '2 saw 2 written, 2 answered']);
+    expect(fixture.written).toEqual([0, 1, 3]);
   });
 
   it('starts no request after the client disconnects, and releases each request when its handler settles', async () => {
-    const scene = new PipelineFixture(10);
+    const fixture = new PipelineFixture(10);
     for (const [id, kind] of (['append', 'append', 'look', 'append'] as const).entries()) {
-      scene.pipeline.offer({ kind, id });
+      fixture.pipeline.offer({ kind, id });
     }
-    scene.pipeline.close();
+    fixture.pipeline.close();
     await tick();
-    expect([...scene.released].sort()).toEqual([2, 3]);
-    for (let late = 0; late < 2; late++) scene.settle(0);
+    expect([...fixture.released].sort()).toEqual([2, 3]);
+    for (let late = 0; late < 2; late++) fixture.settle(0);
     await tick();
-    expect({ written: scene.written, answers: scene.answers }).toEqual({ written: [0, 1], answers: [] });
-    expect([...scene.released].sort()).toEqual([0, 1, 2, 3]);
+    expect({ written: fixture.written, responses: fixture.responses }).toEqual({ written: [0, 1], responses: [] });
+    expect([...fixture.released].sort()).toEqual([0, 1, 2, 3]);
   });
 });

@@ -16,15 +16,15 @@ export interface Turn {
 export const ONLY_TURN: Turn = { comes: () => Promise.resolve(), passOn() {} };
 
 /** Options of a `RequestPipeline`. `handle` is the only callback that `offer` may call synchronously. */
-export interface RequestPipelineOptions<Request, Answer> {
+export interface RequestPipelineOptions<Request, Response> {
   /** Maximum number of queued and in-flight requests. */
   readonly capacity: number;
   /** Handles one request. If it rejects with an InvariantViolation, the pipeline does not catch it. */
-  handle(request: Request, turn: Turn): Promise<Answer>;
+  handle(request: Request, turn: Turn): Promise<Response>;
   /** Called once per request when the pipeline no longer needs it: its handler has settled, or it will never start. */
   onReleased(request: Request): void;
   /** Called with each response, in request order. */
-  onResponse(answer: Answer): void;
+  onResponse(response: Response): void;
   /**
    * Called when a handler has rejected and all earlier responses have been delivered. No further request starts or gets
    * a response.
@@ -32,10 +32,11 @@ export interface RequestPipelineOptions<Request, Answer> {
   onRejected(error: unknown): void;
 }
 
-type Outcome<Answer> = { readonly ok: true; readonly answer: Answer } | { readonly ok: false; readonly error: unknown };
+type Outcome<Response> =
+  { readonly ok: true; readonly response: Response } | { readonly ok: false; readonly error: unknown };
 
-interface InFlightRequest<Answer> {
-  outcome: Outcome<Answer> | undefined;
+interface InFlightRequest<Response> {
+  outcome: Outcome<Response> | undefined;
   /** The handler that is waiting for all earlier responses, if any. */
   waiter: { readonly resolve: () => void; readonly reject: (reason: Error) => void } | undefined;
 }
@@ -45,17 +46,17 @@ interface InFlightRequest<Answer> {
  * request starts when the previous one has settled or called `passOn`, so requests overlap only as far as their
  * handlers allow.
  */
-export class RequestPipeline<Request, Answer> {
-  readonly #options: RequestPipelineOptions<Request, Answer>;
+export class RequestPipeline<Request, Response> {
+  readonly #options: RequestPipelineOptions<Request, Response>;
   readonly #waiting: BoundedQueue<Request>;
-  readonly #inFlight: InFlightRequest<Answer>[] = [];
+  readonly #inFlight: InFlightRequest<Response>[] = [];
   /** The request that currently blocks the next from starting; undefined if the next may start. */
-  #turnOf: InFlightRequest<Answer> | undefined;
+  #turnOf: InFlightRequest<Response> | undefined;
   #isBeginning = false;
   #isPaused = false;
   #isOver = false;
 
-  constructor(options: RequestPipelineOptions<Request, Answer>) {
+  constructor(options: RequestPipelineOptions<Request, Response>) {
     this.#options = options;
     this.#waiting = new BoundedQueue(options.capacity);
   }
@@ -121,7 +122,7 @@ export class RequestPipeline<Request, Answer> {
   }
 
   #begin(request: Request): void {
-    const entry: InFlightRequest<Answer> = { outcome: undefined, waiter: undefined };
+    const entry: InFlightRequest<Response> = { outcome: undefined, waiter: undefined };
     this.#inFlight.push(entry);
     this.#turnOf = entry;
     const turn: Turn = {
@@ -132,7 +133,7 @@ export class RequestPipeline<Request, Answer> {
       passOn: () => this.#passOn(entry),
     };
     void this.#options.handle(request, turn).then(
-      (answer) => this.#settled(entry, request, { ok: true, answer }),
+      (response) => this.#settled(entry, request, { ok: true, response }),
       (error: unknown) => {
         // A broken invariant must stop the process, not just close this connection.
         if (error instanceof InvariantViolation) throw error;
@@ -141,13 +142,13 @@ export class RequestPipeline<Request, Answer> {
     );
   }
 
-  #passOn(entry: InFlightRequest<Answer>): void {
+  #passOn(entry: InFlightRequest<Response>): void {
     if (entry !== this.#turnOf || this.#isOver) return;
     this.#turnOf = undefined;
     this.#beginDue();
   }
 
-  #settled(entry: InFlightRequest<Answer>, request: Request, outcome: Outcome<Answer>): void {
+  #settled(entry: InFlightRequest<Response>, request: Request, outcome: Outcome<Response>): void {
     entry.outcome = outcome;
     this.#options.onReleased(request);
     if (!outcome.ok) this.#stopAccepting();
@@ -162,7 +163,7 @@ export class RequestPipeline<Request, Answer> {
         return this.#options.onRejected(first.outcome.error);
       }
       this.#inFlight.shift();
-      this.#options.onResponse(first.outcome.answer);
+      this.#options.onResponse(first.outcome.response);
     }
     this.#inFlight[0]?.waiter?.resolve();
   }

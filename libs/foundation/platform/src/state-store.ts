@@ -50,12 +50,12 @@ export const MAX_RANGE_ENTRIES = 1000;
 /** Opens state stores, one per directory. */
 export interface StateStores {
   /** Whether a store was opened in this directory before, and so may contain data. */
-  has(folder: string): boolean;
+  has(dir: string): boolean;
   /**
    * Opens the store in a directory, creating it if necessary. An unreadable store is deleted and re-created empty, and
    * the caller rebuilds it from the log. Rejects with LOCKED if the directory is already open.
    */
-  open(folder: string): Promise<StateStore>;
+  open(dir: string): Promise<StateStore>;
 }
 
 /**
@@ -72,10 +72,10 @@ export class StateStoreError extends Error {
 
   constructor(
     readonly code: StateStoreErrorCode,
-    readonly folder: string,
+    readonly dir: string,
     operation: string,
     options?: ErrorOptions,
   ) {
-    super(`${operation} ${folder}: ${code}`, options);
+    super(`${operation} ${dir}: ${code}`, options);
   }
 }

@@ -41,7 +41,7 @@ export interface MachineOptions {
   /** Offset and drift of the machine's clocks. Default: none. */
   readonly clockError?: ClockError;
   /** Starts a new incarnation of the machine's service. */
-  start(life: ProcessIncarnation): void;
+  start(incarnation: ProcessIncarnation): void;
   /** Called just before the file at `path` is renamed. */
   onRename?(path: string): void;
   /** Called just before the disk is corrupted. */
@@ -138,25 +138,25 @@ export class Machine {
     this.#incarnations += 1;
     world.note(`start ${host}`);
     const time = createProcessTime({ clock: world.time.clock, timers: this.#pausable.timers, wallOffsetMs, rate });
-    const life = { time, network: world.network.join(host), alive: true };
-    this.#incarnation = life;
+    const incarnation = { time, network: world.network.join(host), alive: true };
+    this.#incarnation = incarnation;
     const random = world.random.fork(`${host} life ${this.#incarnations}`);
     const { clock, timers } = time;
     const { stateStores } = this;
-    const disk = this.#diskOf(life);
+    const disk = this.#diskOf(incarnation);
     const outputs = { logger, tracer: noTracer, meter: noMeter };
     const platform: Platform = { clock, timers, random, disk, stateStores, compressor: memoryCompressor, ...outputs };
-    this.options.start({ platform, network: life.network, isAlive: () => life.alive });
+    this.options.start({ platform, network: incarnation.network, isAlive: () => incarnation.alive });
   }
 
   /**
    * Returns the disk as one process sees it. Its descriptor limit is so low that files are reopened constantly, and it
    * opens no file after the process has exited.
    */
-  #diskOf(life: { readonly alive: boolean }): Disk {
+  #diskOf(incarnation: { readonly alive: boolean }): Disk {
     const seen = this.#diskErrors.seenByProcess(this.disk);
     const open: Disk['open'] = (path, options) => {
-      if (!life.alive) throw new DiskError('EBADF', path, 'open');
+      if (!incarnation.alive) throw new DiskError('EBADF', path, 'open');
       return seen.open(path, options);
     };
     return limitOpenFiles(withMethods(seen, { open }), OPEN_FILES_MAX);
@@ -164,14 +164,14 @@ export class Machine {
 
   /** Simulates kill -9 (`keep`) or a power loss (the other modes). Does nothing if the machine is down. */
   crash(mode: CrashMode): void {
-    const life = this.#incarnation;
-    if (life === undefined) return;
+    const incarnation = this.#incarnation;
+    if (incarnation === undefined) return;
     this.options.world.note(`crash ${this.host} ${mode}`);
     this.resume();
     this.#incarnation = undefined;
-    life.alive = false;
-    life.time.end();
-    life.network.crash();
+    incarnation.alive = false;
+    incarnation.time.end();
+    incarnation.network.crash();
     this.disk.crash(mode);
     this.stateStores.crash(mode);
     this.#diskErrors.ended();

@@ -12,11 +12,11 @@ export interface BatchMark {
 }
 
 /** Returns every complete batch in a partition directory, in order, as a process would read them. */
-export function readLog(disk: Disk, folder: string): readonly BatchMark[] {
+export function readLog(disk: Disk, dir: string): readonly BatchMark[] {
   const marks: BatchMark[] = [];
-  for (const name of disk.list(folder)) {
+  for (const name of disk.list(dir)) {
     if (!name.endsWith('.log')) continue;
-    for (const { header } of batchesOf(contentOf(disk, `${folder}/${name}`))) marks.push(markOf(header));
+    for (const { header } of batchesOf(contentOf(disk, `${dir}/${name}`))) marks.push(markOf(header));
   }
   return marks;
 }
@@ -25,11 +25,11 @@ export function readLog(disk: Disk, folder: string): readonly BatchMark[] {
  * Returns the batches in a partition directory that may not have been recovered, reading each segment up to its first
  * corrupt batch. `durable`: only what would survive a power loss now.
  */
-export function readIntactLog(disk: MemoryDisk, folder: string, what: 'written' | 'durable'): readonly BatchMark[] {
+export function readIntactLog(disk: MemoryDisk, dir: string, what: 'written' | 'durable'): readonly BatchMark[] {
   const isDurable = what === 'durable';
-  const names = (isDurable ? disk.listDurable(folder) : disk.list(folder)).filter((name) => name.endsWith('.log'));
+  const names = (isDurable ? disk.listDurable(dir) : disk.list(dir)).filter((name) => name.endsWith('.log'));
   return names.flatMap((name) => {
-    const path = `${folder}/${name}`;
+    const path = `${dir}/${name}`;
     return intactBatches((isDurable ? disk.readDurable(path) : contentOf(disk, path)) ?? Buffer.alloc(0)).map(markOf);
   });
 }

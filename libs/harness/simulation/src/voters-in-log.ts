@@ -16,7 +16,7 @@ export interface LoggedVoters {
 /** A node's metadata log, and the static voters that apply until the log has a voter set. */
 export interface VotingLog {
   readonly disk: Disk;
-  readonly folder: string;
+  readonly dir: string;
   readonly staticVoters?: (() => readonly VoterEntry[]) | undefined;
 }
 
@@ -81,11 +81,11 @@ export class VotersInLog {
   }
 
   #isFileThere(): boolean {
-    return this.#file !== '' && this.log.disk.exists(`${this.log.folder}/${this.#file}`);
+    return this.#file !== '' && this.log.disk.exists(`${this.log.dir}/${this.#file}`);
   }
 
   #listFiles(): readonly string[] {
-    return this.log.disk.list(this.log.folder).filter((name) => name.endsWith('.log'));
+    return this.log.disk.list(this.log.dir).filter((name) => name.endsWith('.log'));
   }
 
   #readOn(files: readonly string[], found: LoggedVoters[]): void {
@@ -94,7 +94,7 @@ export class VotersInLog {
 
   #readFile(name: string, found: LoggedVoters[]): void {
     if (name !== this.#file) [this.#file, this.#position] = [name, 0];
-    const read = readVoters(contentFrom(this.log.disk, `${this.log.folder}/${name}`, this.#position), found);
+    const read = readVoters(contentFrom(this.log.disk, `${this.log.dir}/${name}`, this.#position), found);
     this.#position += read.bytes;
     this.#readEnd = read.end ?? this.#readEnd;
   }
@@ -105,11 +105,11 @@ export function votersOnDisk(log: VotingLog): readonly LoggedVoters[] {
   return new VotersInLog(log).upTo(0);
 }
 
-function inherited({ disk, folder, staticVoters }: VotingLog, files: readonly string[]): readonly LoggedVoters[] {
+function inherited({ disk, dir, staticVoters }: VotingLog, files: readonly string[]): readonly LoggedVoters[] {
   const [offset, found] =
     Number.parseInt(files[0] ?? '0', 10) === 0
-      ? [-1, readBootstrapCheckpoint(disk, folder)?.voters]
-      : votersOfSnapshot(disk, folder);
+      ? [-1, readBootstrapCheckpoint(disk, dir)?.voters]
+      : votersOfSnapshot(disk, dir);
   const voters = found ?? staticVoters?.();
   return voters === undefined ? [] : [{ offset, voters, isInherited: true }];
 }
@@ -117,12 +117,12 @@ function inherited({ disk, folder, staticVoters }: VotingLog, files: readonly st
 /**
  * Returns the voters of the latest readable snapshot. A snapshot torn by a power loss is left to R8 and the servers.
  */
-function votersOfSnapshot(disk: Disk, folder: string): [offset: number, voters: readonly VoterEntry[] | undefined] {
-  for (const name of disk.list(folder).toReversed()) {
+function votersOfSnapshot(disk: Disk, dir: string): [offset: number, voters: readonly VoterEntry[] | undefined] {
+  for (const name of disk.list(dir).toReversed()) {
     const named = snapshotNamed(name);
     if (named?.isComplete !== true) continue;
     try {
-      return [named.endOffset - 1, readSnapshot(contentFrom(disk, `${folder}/${name}`, 0)).voters];
+      return [named.endOffset - 1, readSnapshot(contentFrom(disk, `${dir}/${name}`, 0)).voters];
     } catch (error) {
       if (!(error instanceof MalformedInput)) throw error;
     }

@@ -49,7 +49,7 @@ export interface BrokerProcess {
 }
 
 /**
- * Creates a broker from its configuration. Throws `UnusableLogFolder` if its log directory is not formatted or belongs
+ * Creates a broker from its configuration. Throws `UnusableLogDirectory` if its log directory is not formatted or belongs
  * to another node.
  */
 export function createBrokerProcess(options: BrokerProcessOptions): BrokerProcess {

@@ -101,7 +101,7 @@ export function createBrokerServers(options: BrokerServersOptions): BrokerServer
     connector,
     serviceHost: grpc,
     ...logs,
-    stateFolder: config.metadataFolder,
+    stateDir: config.metadataDir,
     requestHandler: (context) =>
       createApiHandler(context, {
         deriveScramKeys,

@@ -8,14 +8,14 @@ import { ZookeeperBootstrap } from './zookeeper-bootstrap';
 
 /**
  * Assigns an id to a broker in ZooKeeper mode that has none configured: the id in its meta.properties, or else a new
- * one generated in ZooKeeper, which is persisted at the first start. Throws `UnusableLogFolder` if meta.properties is
+ * one generated in ZooKeeper, which is persisted at the first start. Throws `UnusableLogDirectory` if meta.properties is
  * corrupt.
  */
 export async function identifyBroker(config: NodeConfig, logger: Logger): Promise<NodeConfig> {
-  const { nodeId, zookeeper, metadataFolder, server } = config;
+  const { nodeId, zookeeper, metadataDir, server } = config;
   if (nodeId !== NO_NODE || zookeeper === undefined) return config;
   const platform = createNodePlatform({ logger, tracer: noTracer, meter: noMeter });
-  const known = readMetaProperties(platform.disk, metadataFolder);
+  const known = readMetaProperties(platform.disk, metadataDir);
   if (known !== undefined) return withNodeId(config, known.nodeId);
   const introduction = new ZookeeperBootstrap(zookeeperAccess(zookeeper), platform);
   await introduction.clusterId();

@@ -41,7 +41,7 @@ export interface MetadataSourceOptions {
 }
 
 /**
- * Creates the metadata source for KRaft mode. Throws `UnusableLogFolder` if the metadata log directory is not formatted
+ * Creates the metadata source for KRaft mode. Throws `UnusableLogDirectory` if the metadata log directory is not formatted
  * or belongs to another node.
  */
 export function quorumMetadata({
@@ -52,8 +52,8 @@ export function quorumMetadata({
   onFatal,
 }: MetadataSourceOptions): MetadataSource {
   const platform = shared?.platform ?? createNodePlatform(outputs);
-  const { metadataFolder, nodeId, file: configFile } = config;
-  const storage = ownMetaProperties(platform.disk, metadataFolder, { nodeId, configFile });
+  const { metadataDir, nodeId, file: configFile } = config;
+  const storage = ownMetaProperties(platform.disk, metadataDir, { nodeId, configFile });
   const node = shared ?? createObserverNode({ config, security, platform, onFatal });
   const { connector, metadataLog } = node;
   return {

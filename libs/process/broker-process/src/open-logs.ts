@@ -2,7 +2,7 @@ import type { BrokerServerOptions } from '@milena/broker-server';
 import type { NodeConfig } from '@milena/config';
 import { DEFAULT_LOG_CONFIG, openLogDirectory, type LogDirectory } from '@milena/log-store';
 import { DiskError, type Platform } from '@milena/platform';
-import { formatStorage, ownMetaProperties, UnusableLogFolder, type MetaProperties } from '@milena/raft-driver';
+import { formatStorage, ownMetaProperties, UnusableLogDirectory, type MetaProperties } from '@milena/raft-driver';
 
 type OpenedDirectory = BrokerServerOptions['logDirectories'][number];
 
@@ -18,22 +18,22 @@ export interface OpenedLogs {
  * another process, which the error names, or belongs to another node.
  */
 export async function openLogs(platform: Platform, config: NodeConfig): Promise<OpenedLogs> {
-  const { nodeId, metadataFolder, dataFolders, file: configFile } = config;
-  const own = ownMetaProperties(platform.disk, metadataFolder, { nodeId, configFile });
+  const { nodeId, metadataDir, dataDirs, file: configFile } = config;
+  const own = ownMetaProperties(platform.disk, metadataDir, { nodeId, configFile });
   const logDirectories: OpenedDirectory[] = [];
   const unopenedDirectories: string[] = [];
   try {
-    for (const folder of dataFolders) {
+    for (const dir of dataDirs) {
       try {
-        logDirectories.push(await formatAndOpenDirectory(platform, config, { folder, own }));
+        logDirectories.push(await formatAndOpenDirectory(platform, config, { dir, own }));
       } catch (error) {
-        if (!(error instanceof DiskError) || folder === metadataFolder) throw error;
-        platform.logger.error('failed to open log directory: it stays offline until restart', { path: folder, error });
-        unopenedDirectories.push(folder);
+        if (!(error instanceof DiskError) || dir === metadataDir) throw error;
+        platform.logger.error('failed to open log directory: it stays offline until restart', { path: dir, error });
+        unopenedDirectories.push(dir);
       }
     }
     checkUniqueDirectoryIds(logDirectories);
-    if (logDirectories.length === 0) throw new Error(`all log directories are offline: ${dataFolders.join()}`);
+    if (logDirectories.length === 0) throw new Error(`all log directories are offline: ${dataDirs.join()}`);
   } catch (error) {
     await closeLogs({ logDirectories });
     throw error;
@@ -48,20 +48,20 @@ export async function closeLogs({ logDirectories }: Pick<OpenedLogs, 'logDirecto
 
 async function formatAndOpenDirectory(
   platform: Platform,
-  { server, nodeId, metadataFolder }: NodeConfig,
-  { folder, own: { clusterId } }: { readonly folder: string; readonly own: MetaProperties },
+  { server, nodeId, metadataDir }: NodeConfig,
+  { dir, own: { clusterId } }: { readonly dir: string; readonly own: MetaProperties },
 ): Promise<OpenedDirectory> {
   const [formatted] = await formatStorage({
     platform,
-    logFolders: [folder],
-    metadataLogFolder: metadataFolder,
+    logDirs: [dir],
+    metadataLogDir: metadataDir,
     clusterId,
     nodeId,
     voters: { kind: 'none' },
     ignoreFormatted: true,
   });
-  if (formatted === undefined) throw new UnusableLogFolder(`failed to format log directory ${folder}`);
-  const logs = await openLocked(platform, folder, {
+  if (formatted === undefined) throw new UnusableLogDirectory(`failed to format log directory ${dir}`);
+  const logs = await openLocked(platform, dir, {
     // Disable retention until the topic's configuration is known.
     config: { ...DEFAULT_LOG_CONFIG, retentionMs: undefined, retentionBytes: undefined },
     checkpointIntervalMs: server.number('log.flush.offset.checkpoint.interval.ms'),
@@ -89,7 +89,8 @@ function checkUniqueDirectoryIds(directories: readonly OpenedDirectory[]): void 
   const paths = new Map<string, string>();
   for (const { id, logs } of directories) {
     const other = paths.get(id);
-    if (other !== undefined) throw new UnusableLogFolder(`${logs.path} and ${other} have the same directory.id ${id}`);
+    if (other !== undefined)
+      throw new UnusableLogDirectory(`${logs.path} and ${other} have the same directory.id ${id}`);
     paths.set(id, logs.path);
   }
 }

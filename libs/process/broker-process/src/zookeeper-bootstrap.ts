@@ -35,13 +35,15 @@ export class ZookeeperBootstrap {
   }
 
   /** Runs a request in its own ZooKeeper session, and retries in a new session if that one ends before the response. */
-  async #withSession<Answer>(ask: (session: NodeSession) => Promise<Answer | undefined>): Promise<Answer | undefined> {
+  async #withSession<Response>(
+    send: (session: NodeSession) => Promise<Response | undefined>,
+  ): Promise<Response | undefined> {
     const { zookeeper, platform } = this;
     const address = { ...zookeeper.address, chroot: '' };
     while (!this.#isClosed) {
       this.#session = new NodeSession({ ...zookeeper, platform, address });
-      const answer = await ask(this.#session).finally(() => this.#session?.close());
-      if (answer !== undefined) return answer;
+      const response = await send(this.#session).finally(() => this.#session?.close());
+      if (response !== undefined) return response;
     }
     return undefined;
   }

@@ -37,19 +37,19 @@ export class ZookeeperMetadata implements MetadataSource {
 
   async storage(): Promise<MetaProperties | undefined> {
     const { platform } = this;
-    const { nodeId, metadataFolder, file: configFile } = this.#config;
+    const { nodeId, metadataDir, file: configFile } = this.#config;
     const clusterId = await this.#bootstrap.clusterId();
     if (clusterId === undefined) return undefined;
     await formatStorage({
       platform,
-      logFolders: [metadataFolder],
-      metadataLogFolder: metadataFolder,
+      logDirs: [metadataDir],
+      metadataLogDir: metadataDir,
       clusterId,
       nodeId,
       voters: { kind: 'none' },
       ignoreFormatted: true,
     });
-    return ownMetaProperties(platform.disk, metadataFolder, { nodeId, configFile });
+    return ownMetaProperties(platform.disk, metadataDir, { nodeId, configFile });
   }
 
   follow({ clusterId }: MetaProperties, serviceHost: ServiceHost): FollowedMetadata {

@@ -14,17 +14,17 @@ const HOST = '127.0.0.1';
 const outputs = { logger: silentLogger, tracer: noTracer, meter: noMeter };
 
 describe('a broker process that cannot reach any controller', () => {
-  let folder: string;
+  let dir: string;
   let ports: { client: number; peer: number };
   const running: BrokerProcess[] = [];
   const fatal: unknown[] = [];
   beforeEach(async () => {
-    folder = mkdtempSync(join(tmpdir(), 'milena-broker-'));
+    dir = mkdtempSync(join(tmpdir(), 'milena-broker-'));
     ports = { client: await reservePort(), peer: await reservePort() };
   });
   afterEach(async () => {
     for (const broker of running.splice(0)) await broker.stop();
-    rmSync(folder, { recursive: true });
+    rmSync(dir, { recursive: true });
     expect(fatal.splice(0)).toEqual([]);
   });
 
@@ -32,8 +32,8 @@ describe('a broker process that cannot reach any controller', () => {
     const config = configOf();
     await formatStorage({
       platform: createNodePlatform(outputs),
-      logFolders: config.dataFolders,
-      metadataLogFolder: config.metadataFolder,
+      logDirs: config.dataDirs,
+      metadataLogDir: config.metadataDir,
       clusterId: CLUSTER_ID,
       nodeId: config.nodeId,
       voters: { kind: 'none' },
@@ -48,9 +48,9 @@ describe('a broker process that cannot reach any controller', () => {
       'controller.listener.names': 'CONTROLLER',
       'controller.quorum.bootstrap.servers': `${HOST}:1`,
       listeners: `PLAINTEXT://${HOST}:${ports.client},INTERNAL://${HOST}:${ports.peer}`,
-      'log.dirs': join(folder, 'data'),
+      'log.dirs': join(dir, 'data'),
     };
-    const file = join(folder, 'server.properties');
+    const file = join(dir, 'server.properties');
     writeFileSync(
       file,
       Object.entries(texts)
@@ -91,15 +91,15 @@ describe('a broker process that cannot reach any controller', () => {
     const began = performance.now();
     await broker.stop();
     expect(performance.now() - began).toBeLessThan(4_000);
-    expect(existsSync(join(folder, 'data', '.kafka_cleanshutdown'))).toBe(true);
+    expect(existsSync(join(dir, 'data', '.kafka_cleanshutdown'))).toBe(true);
     expect(await checkGrpcHealth(ports.peer)).toBe('refused');
   });
 
   it('rejects a log directory that is not formatted or is in use', async () => {
-    expect(() => create(configOf())).toThrow(`log directory ${folder}/data is not formatted`);
+    expect(() => create(configOf())).toThrow(`log directory ${dir}/data is not formatted`);
     const config = await formatted();
     await create(config).open();
-    const expected = `log directory ${folder}/data is in use by process ${process.pid}`;
+    const expected = `log directory ${dir}/data is in use by process ${process.pid}`;
     await expect(create(config).start()).rejects.toThrow(expected);
   });
 });

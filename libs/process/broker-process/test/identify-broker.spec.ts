@@ -4,18 +4,18 @@ import { join } from 'node:path';
 import { loadConfig, type NodeConfig } from '@milena/config';
 import { noMeter, noTracer, silentLogger } from '@milena/platform';
 import { createNodePlatform } from '@milena/platform-node';
-import { formatStorage, UnusableLogFolder } from '@milena/raft-driver';
+import { formatStorage, UnusableLogDirectory } from '@milena/raft-driver';
 import { identifyBroker } from '../src/index';
 
 describe('a broker in ZooKeeper mode without an id', () => {
-  let folder: string;
-  beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'milena-identity-'))));
-  afterEach(() => rmSync(folder, { recursive: true }));
+  let dir: string;
+  beforeEach(() => (dir = mkdtempSync(join(tmpdir(), 'milena-identity-'))));
+  afterEach(() => rmSync(dir, { recursive: true }));
 
   /** A configuration whose ZooKeeper is unreachable, so that any request to it would hang. */
   function configOf(more: string): NodeConfig {
-    const file = join(folder, 'server.properties');
-    writeFileSync(file, `zookeeper.connect=127.0.0.1:1\nlog.dirs=${folder}\n${more}`);
+    const file = join(dir, 'server.properties');
+    writeFileSync(file, `zookeeper.connect=127.0.0.1:1\nlog.dirs=${dir}\n${more}`);
     const loaded = loadConfig({ file, environment: {}, hostname: 'h' });
     if (!loaded.ok) throw new Error(loaded.problems.join());
     return loaded.config;
@@ -24,8 +24,8 @@ describe('a broker in ZooKeeper mode without an id', () => {
   it('uses the id in its meta.properties', async () => {
     await formatStorage({
       platform: createNodePlatform({ logger: silentLogger, tracer: noTracer, meter: noMeter }),
-      logFolders: [folder],
-      metadataLogFolder: folder,
+      logDirs: [dir],
+      metadataLogDir: dir,
       clusterId: '5L6g3nShT-eMCtK--X86sw',
       nodeId: 1001,
       voters: { kind: 'none' },
@@ -35,8 +35,8 @@ describe('a broker in ZooKeeper mode without an id', () => {
   });
 
   it('fails on a corrupt meta.properties instead of generating a second id', async () => {
-    writeFileSync(join(folder, 'meta.properties'), 'version=1\n');
-    await expect(identifyBroker(configOf(''), silentLogger)).rejects.toThrow(UnusableLogFolder);
+    writeFileSync(join(dir, 'meta.properties'), 'version=1\n');
+    await expect(identifyBroker(configOf(''), silentLogger)).rejects.toThrow(UnusableLogDirectory);
   });
 
   it('keeps a configured id', async () => {

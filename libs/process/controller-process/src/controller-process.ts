@@ -4,7 +4,7 @@ import { invariant, MILENA_VERSION, type Endpoint } from '@milena/model';
 import { NodeSecurity } from '@milena/node-security';
 import type { Platform } from '@milena/platform';
 import { createNodePlatform } from '@milena/platform-node';
-import { createRaftDriver, metadataFolder, ownMetaProperties, readBootstrapCheckpoint } from '@milena/raft-driver';
+import { createRaftDriver, metadataDir, ownMetaProperties, readBootstrapCheckpoint } from '@milena/raft-driver';
 import {
   createGrpcConnector,
   createGrpcServer,
@@ -30,7 +30,7 @@ export interface ControllerProcessOptions {
   /** Called when the process must exit immediately, because its state can no longer be trusted. */
   readonly onFatal: (error: unknown) => void;
   /** Set if a broker in this process already holds the lock on the metadata log directory. */
-  readonly isFolderLocked?: boolean;
+  readonly isDirLocked?: boolean;
 }
 
 /** A KRaft controller wired to real sockets and disks. */
@@ -53,7 +53,7 @@ export interface ControllerProcess {
 }
 
 /**
- * Creates a controller from its configuration. Throws `UnusableLogFolder` if its metadata log directory is not
+ * Creates a controller from its configuration. Throws `UnusableLogDirectory` if its metadata log directory is not
  * formatted or belongs to another node.
  */
 export function createControllerProcess(options: ControllerProcessOptions): ControllerProcess {
@@ -61,13 +61,13 @@ export function createControllerProcess(options: ControllerProcessOptions): Cont
     config,
     outputs,
     onFatal,
-    isFolderLocked = false,
+    isDirLocked = false,
     security = new NodeSecurity(config, outputs.logger),
   } = options;
   const listener = config.listeners.controller;
   invariant(listener !== undefined, 'a controller must have a controller listener', { nodeId: config.nodeId });
   const platform = createNodePlatform(outputs);
-  const storage = ownMetaProperties(platform.disk, config.metadataFolder, {
+  const storage = ownMetaProperties(platform.disk, config.metadataDir, {
     nodeId: config.nodeId,
     configFile: config.file,
   });
@@ -85,8 +85,8 @@ export function createControllerProcess(options: ControllerProcessOptions): Cont
     ...storage,
     platform,
     role: 'voter',
-    logFolder: config.metadataFolder,
-    locksLogFolder: !isFolderLocked,
+    logDir: config.metadataDir,
+    locksLogDir: !isDirLocked,
     connector,
     serviceHost: server,
     voterAccess: security.voterAccess(listener.name),
@@ -106,7 +106,7 @@ export function createControllerProcess(options: ControllerProcessOptions): Cont
     config: { clusterId: storage.clusterId, server: config.server },
     metadataLog,
     endpoint: listener.advertised,
-    bootstrapRecords: readBootstrapCheckpoint(platform.disk, metadataFolder(config.metadataFolder))?.records ?? [],
+    bootstrapRecords: readBootstrapCheckpoint(platform.disk, metadataDir(config.metadataDir))?.records ?? [],
     connector,
     serviceHost: server,
     onFatal,

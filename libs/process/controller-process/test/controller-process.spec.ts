@@ -16,29 +16,29 @@ const HOST = '127.0.0.1';
 const outputs = { logger: silentLogger, tracer: noTracer, meter: noMeter };
 
 describe('a controller process', () => {
-  let folder: string;
+  let dir: string;
   let port: number;
   const running: ControllerProcess[] = [];
   const fatal: unknown[] = [];
   beforeEach(async () => {
-    folder = mkdtempSync(join(tmpdir(), 'milena-controller-'));
+    dir = mkdtempSync(join(tmpdir(), 'milena-controller-'));
     port = await reservePort();
   });
   afterEach(async () => {
     for (const controller of running.splice(0)) await controller.stop();
-    rmSync(folder, { recursive: true });
+    rmSync(dir, { recursive: true });
     expect(fatal.splice(0)).toEqual([]);
   });
 
   function configOf(voters: string, more: Record<string, string> = {}): NodeConfig {
-    return writtenConfig(folder, port, voters, more);
+    return writtenConfig(dir, port, voters, more);
   }
 
   async function format(config: NodeConfig): Promise<void> {
     await formatStorage({
       platform: createNodePlatform(outputs),
-      logFolders: config.dataFolders,
-      metadataLogFolder: config.metadataFolder,
+      logDirs: config.dataDirs,
+      metadataLogDir: config.metadataDir,
       clusterId: CLUSTER_ID,
       nodeId: config.nodeId,
       voters: { kind: 'none' },
@@ -88,15 +88,13 @@ describe('a controller process', () => {
 
   it('rejects a log directory that is not formatted, is in use, or belongs to another node', async () => {
     const config = configOf(`101@${HOST}:${port}`);
-    const command = `run milena storage format --cluster-id <id> --config ${folder}/server.properties`;
-    expect(() => create(config)).toThrow(`log directory ${folder}/data is not formatted; ${command}`);
+    const command = `run milena storage format --cluster-id <id> --config ${dir}/server.properties`;
+    expect(() => create(config)).toThrow(`log directory ${dir}/data is not formatted; ${command}`);
     await format(config);
     await create(config).start();
     port = await reservePort();
     const twin = configOf(`101@${HOST}:${port}`);
-    await expect(create(twin).start()).rejects.toThrow(
-      `log directory ${folder}/data is in use by process ${process.pid}`,
-    );
+    await expect(create(twin).start()).rejects.toThrow(`log directory ${dir}/data is in use by process ${process.pid}`);
     const other = configOf(`102@${HOST}:${port}`, { 'node.id': '102' });
     expect(() => create(other)).toThrow('belongs to node.id 101, but this node is configured as node.id 102');
   });

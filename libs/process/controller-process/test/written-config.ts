@@ -2,9 +2,9 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { loadConfig, type NodeConfig } from '@milena/config';
 
-/** Writes a configuration file into `folder` for controller 101 on the given port of 127.0.0.1, and loads it. */
+/** Writes a configuration file into `dir` for controller 101 on the given port of 127.0.0.1, and loads it. */
 export function writtenConfig(
-  folder: string,
+  dir: string,
   port: number,
   voters: string,
   more: Readonly<Record<string, string>> = {},
@@ -15,10 +15,10 @@ export function writtenConfig(
     'controller.listener.names': 'CONTROLLER',
     'controller.quorum.voters': voters,
     listeners: `CONTROLLER://127.0.0.1:${port}`,
-    'log.dirs': join(folder, 'data'),
+    'log.dirs': join(dir, 'data'),
     ...more,
   };
-  const file = join(folder, 'server.properties');
+  const file = join(dir, 'server.properties');
   const lines = Object.entries(texts).map(([key, text]) => `${key}=${text}`);
   writeFileSync(file, lines.join('\n'));
   const loaded = loadConfig({ file, environment: {}, hostname: 'h' });

@@ -96,7 +96,7 @@ export function createAdminConnect(
 }
 
 async function handleCall(
-  { method, handle: answer }: Method,
+  { method, handle: response }: Method,
   request: Parameters<Method['handle']>[0],
   context: HandlerContext,
   observe: ObserveCall,
@@ -105,7 +105,7 @@ async function handleCall(
   const observed = observe({ method: methodPath(method), parent, traced: true, attributes: {} });
   const { trace } = observed;
   const call = { ...context.values.get(CALLER), ...(trace === undefined ? {} : { trace }) };
-  const answering = answer(request, adminCaller(call)).catch((error: unknown) => {
+  const answering = response(request, adminCaller(call)).catch((error: unknown) => {
     rethrowOutside(error);
     throw error;
   });

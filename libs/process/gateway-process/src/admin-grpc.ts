@@ -7,9 +7,9 @@ import { adminCaller } from './identify-callers';
 
 /** Registers the admin API's methods on a gRPC server. The server must authenticate its callers. */
 export function serveAdminGrpc(host: ServiceHost, methods: GatewayServer['methods']): void {
-  for (const { method, handle: answer } of methods) {
+  for (const { method, handle: response } of methods) {
     host.unary(methodPath(method), async (bytes, call) => {
-      const outcome = await answer(decodeMessage(method.input, bytes), adminCaller(call));
+      const outcome = await response(decodeMessage(method.input, bytes), adminCaller(call));
       return outcome.ok ? success(toBinary(method.output, create(method.output, outcome.value))) : outcome;
     });
   }

@@ -60,7 +60,7 @@ export interface GatewayProcess {
 }
 
 /**
- * Creates a gateway from its configuration. Throws `UnusableLogFolder` if its metadata log directory belongs to another
+ * Creates a gateway from its configuration. Throws `UnusableLogDirectory` if its metadata log directory belongs to another
  * node.
  */
 export function createGatewayProcess(options: GatewayProcessOptions): GatewayProcess {

@@ -27,8 +27,8 @@ export function identifyCallers(
     if (authorization !== undefined && !gateway.hasCaughtUp())
       return failure('BROKER_NOT_AVAILABLE', 'this gateway has not caught up with the metadata log yet');
     const login = await logins.authenticateHeader(authorization, { remoteAddress, image: () => gateway.image() });
-    if (!('refusal' in login)) return success(`User:${login.user}`);
-    return failure(login.isBusy ? 'BROKER_NOT_AVAILABLE' : 'SASL_AUTHENTICATION_FAILED', login.refusal);
+    if (!('rejection' in login)) return success(`User:${login.user}`);
+    return failure(login.isBusy ? 'BROKER_NOT_AVAILABLE' : 'SASL_AUTHENTICATION_FAILED', login.rejection);
   };
 }
 

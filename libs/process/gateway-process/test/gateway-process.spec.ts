@@ -67,14 +67,14 @@ async function until(condition: () => boolean | Promise<boolean>): Promise<void>
   }
 }
 
-function configOf(folder: string, ports: { grpc: number; http: number }, more: readonly string[] = []): NodeConfig {
+function configOf(dir: string, ports: { grpc: number; http: number }, more: readonly string[] = []): NodeConfig {
   const overrides = [
     ...more,
     'process.roles=gateway',
     'node.id=201',
     'controller.listener.names=CONTROLLER',
     'controller.quorum.bootstrap.servers=127.0.0.1:1',
-    `log.dirs=${folder}`,
+    `log.dirs=${dir}`,
     `admin.listeners=GRPC://127.0.0.1:${ports.grpc},HTTP://127.0.0.1:${ports.http}`,
   ];
   const loaded = loadConfig({ environment: {}, hostname: 'h', overrides });
@@ -109,15 +109,15 @@ function scriptedNode(quorum: { isLive: boolean }, endpoint: Endpoint): ServiceN
 /** A controller that reports the committed offset of this spec's log to readers, and never responds to a change. */
 function leaderForReaders(): GrpcServer {
   const server = createGrpcServer({ host: '127.0.0.1', port: 0 });
-  const told = create(ReadIndexResponseSchema, { epoch: 1, leaderId: 101, readIndex: BigInt(RECORDS.length) });
+  const reported = create(ReadIndexResponseSchema, { epoch: 1, leaderId: 101, readIndex: BigInt(RECORDS.length) });
   server.unary(methodPath(RaftService.method.readIndex), () =>
-    Promise.resolve(success(toBinary(ReadIndexResponseSchema, told))),
+    Promise.resolve(success(toBinary(ReadIndexResponseSchema, reported))),
   );
   server.unary(methodPath(ControllerService.method.createTopics), () => new Promise(() => undefined));
   return server;
 }
 
-interface HttpAnswer {
+interface HttpResponse {
   readonly status: number;
   readonly headers: IncomingHttpHeaders;
   readonly text: string;
@@ -128,13 +128,13 @@ function http(
   path: string,
   body?: string,
   headers: Record<string, string> = { 'content-type': 'application/json' },
-): Promise<HttpAnswer> {
+): Promise<HttpResponse> {
   return new Promise((resolve, reject) => {
     const method = body === undefined ? 'GET' : 'POST';
-    const sent = httpRequest({ host, port, path, method, headers, agent: false }, (answer) => {
+    const sent = httpRequest({ host, port, path, method, headers, agent: false }, (response) => {
       let text = '';
-      answer.on('data', (chunk: Buffer) => (text += chunk.toString()));
-      answer.on('end', () => resolve({ status: answer.statusCode ?? 0, headers: answer.headers, text }));
+      response.on('data', (chunk: Buffer) => (text += chunk.toString()));
+      response.on('end', () => resolve({ status: response.statusCode ?? 0, headers: response.headers, text }));
     });
     sent.on('error', reject);
     sent.end(body);
@@ -153,7 +153,7 @@ function rawHttp({ host, port }: Endpoint, bytes: string): Promise<string> {
 }
 
 describe('a gateway process', () => {
-  let folder: string;
+  let dir: string;
   let quorum: { isLive: boolean };
   let pagesShown: number;
   let controller: GrpcServer;
@@ -163,13 +163,13 @@ describe('a gateway process', () => {
   let web: Endpoint;
 
   beforeEach(async () => {
-    folder = mkdtempSync(join(tmpdir(), 'milena-gateway-'));
+    dir = mkdtempSync(join(tmpdir(), 'milena-gateway-'));
     quorum = { isLive: true };
     const ports = { grpc: await reservePort(), http: await reservePort() };
     const onFatal = (error: unknown) => {
       throw error;
     };
-    const config = configOf(folder, ports, ['http.allowed.hosts=Gateway.example']);
+    const config = configOf(dir, ports, ['http.allowed.hosts=Gateway.example']);
     const monitor: NonNullable<Parameters<typeof createGatewayProcess>[0]['monitor']> = ({ url }, response) => {
       if (url === '/readyz') pagesShown += 1;
       if (url === '/readyz') response.writeHead(gateway.isReady() ? 200 : 503).end();
@@ -188,12 +188,12 @@ describe('a gateway process', () => {
     channel.close();
     await gateway.stop();
     await controller.stop(0);
-    rmSync(folder, { recursive: true });
+    rmSync(dir, { recursive: true });
   });
 
   const healthOf = async (service: string) => {
-    const answer = await createServiceClient(channel, Health).check({ service }, { timeoutMs: 5_000 });
-    return answer.ok ? answer.value.status : answer.error.failure?.code;
+    const response = await createServiceClient(channel, Health).check({ service }, { timeoutMs: 5_000 });
+    return response.ok ? response.value.status : response.error.failure?.code;
   };
 
   it('reports healthy and ready while it follows a live quorum', async () => {
@@ -271,9 +271,9 @@ describe('a gateway process', () => {
       'MESSAGE_TOO_LARGE',
     ],
   ])('rejects %s with a reason', async (_what, body, contentType, status, reason) => {
-    const answer = await http(web, '/milena.admin.v1.TopicService/GetTopic', body, { 'content-type': contentType });
-    expect(answer.status).toBe(status);
-    const { details } = JSON.parse(answer.text) as { details: { value: string }[] };
+    const response = await http(web, '/milena.admin.v1.TopicService/GetTopic', body, { 'content-type': contentType });
+    expect(response.status).toBe(status);
+    const { details } = JSON.parse(response.text) as { details: { value: string }[] };
     expect(fromBinary(ErrorInfoSchema, Buffer.from(details[0]!.value, 'base64')).reason).toBe(reason);
   });
 
@@ -355,11 +355,11 @@ describe('a gateway process', () => {
   });
 
   it('describes its services by reflection, including maps and timestamps', async () => {
-    const answers: ReturnType<typeof parse>[] = [];
+    const responses: ReturnType<typeof parse>[] = [];
     const parse = (bytes: Uint8Array) => fromBinary(ServerReflectionResponseSchema, bytes).messageResponse;
     const method = '/grpc.reflection.v1.ServerReflection/ServerReflectionInfo';
     const stream = channel.openStream(method, {
-      onMessage: (bytes) => answers.push(parse(bytes)),
+      onMessage: (bytes) => responses.push(parse(bytes)),
       onClosed: () => undefined,
     });
     for (const value of ['milena.admin.v1.ClusterService', 'milena.admin.v1.GroupService']) {
@@ -367,9 +367,9 @@ describe('a gateway process', () => {
       stream.send(toBinary(ServerReflectionRequestSchema, create(ServerReflectionRequestSchema, request)));
     }
     stream.end();
-    await until(() => answers.length === 2);
-    const registries = answers.map((answer) => {
-      const encoded = answer.case === 'fileDescriptorResponse' ? answer.value.fileDescriptorProto : [];
+    await until(() => responses.length === 2);
+    const registries = responses.map((response) => {
+      const encoded = response.case === 'fileDescriptorResponse' ? response.value.fileDescriptorProto : [];
       const files = encoded.map((bytes) => fromBinary(FileDescriptorProtoSchema, bytes));
       return createFileRegistry(files[0]!, (name) => files.find((file) => file.name === name));
     });
@@ -382,12 +382,12 @@ describe('a gateway process', () => {
 
 describe('a gateway process without a quorum', () => {
   it('listens, reports that it is not ready, and stops', async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'milena-gateway-'));
+    const dir = mkdtempSync(join(tmpdir(), 'milena-gateway-'));
     const ports = { grpc: await reservePort(), http: await reservePort() };
     const onFatal = (error: unknown) => {
       throw error;
     };
-    const gateway = createGatewayProcess({ config: configOf(folder, ports), outputs, onFatal });
+    const gateway = createGatewayProcess({ config: configOf(dir, ports), outputs, onFatal });
     await gateway.start();
     const channel = connector.connect({ host: '127.0.0.1', port: ports.grpc }, 'spec');
     const health = await createServiceClient(channel, Health).check({}, { timeoutMs: 5_000 });
@@ -398,15 +398,15 @@ describe('a gateway process without a quorum', () => {
     expect(gateway.whyNotReady()).toBe('no active controller is known');
     channel.close();
     await gateway.stop();
-    rmSync(folder, { recursive: true });
+    rmSync(dir, { recursive: true });
   });
 
   it.each(['grpc', 'http'] as const)(
     'limits the connections of one address by %s, and evicts those without a call first',
     async (kind) => {
-      const folder = mkdtempSync(join(tmpdir(), 'milena-gateway-'));
+      const dir = mkdtempSync(join(tmpdir(), 'milena-gateway-'));
       const ports = { grpc: await reservePort(), http: await reservePort() };
-      const config = configOf(folder, ports, ['max.connections.per.ip=2']);
+      const config = configOf(dir, ports, ['max.connections.per.ip=2']);
       const gateway = createGatewayProcess({ config, outputs, onFatal: () => undefined });
       await gateway.start();
       const at = { host: '127.0.0.1', port: ports[kind] };
@@ -433,23 +433,23 @@ describe('a gateway process without a quorum', () => {
       await until(isServed);
       for (const client of clients) client.close();
       await gateway.stop();
-      rmSync(folder, { recursive: true });
+      rmSync(dir, { recursive: true });
     },
   );
 
   it('names the port that is already in use', async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'milena-gateway-'));
+    const dir = mkdtempSync(join(tmpdir(), 'milena-gateway-'));
     const ports = { grpc: await reservePort(), http: await reservePort() };
     const onFatal = (error: unknown) => {
       throw error;
     };
-    const first = createGatewayProcess({ config: configOf(folder, ports), outputs, onFatal });
+    const first = createGatewayProcess({ config: configOf(dir, ports), outputs, onFatal });
     await first.start();
-    const second = createGatewayProcess({ config: configOf(join(folder, '2'), ports), outputs, onFatal });
+    const second = createGatewayProcess({ config: configOf(join(dir, '2'), ports), outputs, onFatal });
     await expect(second.start()).rejects.toThrow(`127.0.0.1:${ports.grpc}: the port is already in use`);
     await second.stop();
     await first.stop();
-    rmSync(folder, { recursive: true });
+    rmSync(dir, { recursive: true });
   });
 });
 
@@ -475,8 +475,8 @@ describe('the callers of a gateway', () => {
 
   it('are rejected over HTTP before the request body is read', async () => {
     const methods = [{ method: TopicService.method.listTopics, handle: () => Promise.resolve(success({})) }];
-    const nobody = () => Promise.resolve(failure('SASL_AUTHENTICATION_FAILED', 'who?'));
-    const handle = createAdminConnect(methods, nobody, outputs);
+    const noMember = () => Promise.resolve(failure('SASL_AUTHENTICATION_FAILED', 'who?'));
+    const handle = createAdminConnect(methods, noMember, outputs);
     const admission = new ConnectionAdmission({ listener: 'HTTP', limits: DEFAULT_ADMISSION_LIMITS, ...outputs });
     const served = {
       handle,
@@ -488,11 +488,11 @@ describe('the callers of a gateway', () => {
     };
     const server = createAdminHttpServer({ host: '127.0.0.1', port: 0, ...served });
     const head = 'host: localhost\r\nconnection: close\r\ncontent-type: application/json\r\ncontent-length: 9\r\n';
-    const answer = await rawHttp(
+    const response = await rawHttp(
       await server.start(),
       `POST ${methodPath(methods[0]!.method)} HTTP/1.1\r\n${head}\r\n{`,
     );
-    expect(answer).toMatch(/^HTTP\/1.1 401 .*"code":"unauthenticated".*google.rpc.ErrorInfo/s);
+    expect(response).toMatch(/^HTTP\/1.1 401 .*"code":"unauthenticated".*google.rpc.ErrorInfo/s);
     await server.stop(0);
   });
 });

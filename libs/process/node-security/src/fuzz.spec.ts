@@ -22,8 +22,8 @@ const isProofLookedAt = (begin: () => (message: string) => SaslStep, first: stri
   const step = begin();
   step(first);
   const outcome = step(message);
-  if (!('refusal' in outcome)) throw new Error('noise was let in');
-  return outcome.refusal === WRONG_PASSWORD;
+  if (!('rejection' in outcome)) throw new Error('noise was let in');
+  return outcome.rejection === WRONG_PASSWORD;
 };
 
 /** For each parser: a valid message, and a function that returns whether a message is accepted. */
@@ -44,17 +44,17 @@ it.each(Object.entries(PARSERS))(
 );
 
 describe('an authorization header with a token', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'milena-keys-'));
-  afterAll(() => rmSync(folder, { recursive: true }));
+  const dir = mkdtempSync(join(tmpdir(), 'milena-keys-'));
+  afterAll(() => rmSync(dir, { recursive: true }));
 
   function loginsFor(keySet: object) {
-    writeFileSync(join(folder, 'keys'), JSON.stringify(keySet));
+    writeFileSync(join(dir, 'keys'), JSON.stringify(keySet));
     const overrides = [
-      ...['process.roles=gateway', 'node.id=1', 'controller.listener.names=CONTROLLER', `log.dirs=${folder}`],
+      ...['process.roles=gateway', 'node.id=1', 'controller.listener.names=CONTROLLER', `log.dirs=${dir}`],
       ...['controller.quorum.bootstrap.servers=127.0.0.1:1', 'listener.security.protocol.map=HTTP:SASL_SSL'],
       ...['sasl.enabled.mechanisms=OAUTHBEARER', 'connection.failed.authentication.delay.ms=0'],
       ...['issuer', 'audience'].map((claim) => `sasl.oauthbearer.expected.${claim}=us`),
-      `sasl.oauthbearer.jwks.endpoint.url=file://${folder}/keys`,
+      `sasl.oauthbearer.jwks.endpoint.url=file://${dir}/keys`,
     ];
     const loaded = loadConfig({ environment: {}, hostname: 'h', overrides });
     if (!loaded.ok) throw new Error(loaded.problems.join('\n'));

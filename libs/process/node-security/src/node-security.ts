@@ -45,7 +45,7 @@ export class NodeSecurity {
         clientAuth,
         ...(protocols && { protocols }),
         principalOf,
-        onRefused: this.#onHandshakeFailure(listener),
+        onRejected: this.#onHandshakeFailure(listener),
       });
     });
   }
@@ -156,7 +156,7 @@ export class NodeSecurity {
       clientAuth: hasTls ? ofClients : 'required',
       protocols: ['h2'],
       principalOf: String,
-      onRefused: this.#onHandshakeFailure(listener),
+      onRejected: this.#onHandshakeFailure(listener),
     });
   }
 

@@ -6,18 +6,18 @@ import { loadConfig } from '@milena/config';
 import { silentLogger, type Channel } from '@milena/platform';
 import { createGrpcConnector, createGrpcServer } from '@milena/rpc';
 import { roleUri, type ServiceRole } from '@milena/security';
-import { issueCertificate, makeAuthority } from '@milena/tls';
+import { issueCertificate, createCertificateAuthority } from '@milena/tls';
 import { NodeSecurity } from './node-security';
 
 jest.setTimeout(60_000);
 
 const HOST = '127.0.0.1';
-const folder = mkdtempSync(join(tmpdir(), 'milena-roles-'));
-const pem = (name: string): string => join(folder, `${name}.pem`);
+const dir = mkdtempSync(join(tmpdir(), 'milena-roles-'));
+const pem = (name: string): string => join(dir, `${name}.pem`);
 const opened: (() => unknown)[] = [];
 
 beforeAll(async () => {
-  const ca = await makeAuthority({ name: 'ca', days: 1 });
+  const ca = await createCertificateAuthority({ name: 'ca', days: 1 });
   writeFileSync(pem('ca'), ca.certificate);
   const issue = async (role: ServiceRole): Promise<void> => {
     const request = { name: role, days: 1, hosts: [HOST], uris: [roleUri(role)] };
@@ -29,11 +29,11 @@ beforeAll(async () => {
 afterEach(async () => {
   for (const close of opened.splice(0).reverse()) await close();
 });
-afterAll(() => rmSync(folder, { recursive: true }));
+afterAll(() => rmSync(dir, { recursive: true }));
 
 function load(keys: readonly string[]): NodeSecurity {
   const overrides = [
-    ...['node.id=1', `log.dirs=${folder}`, 'listener.security.protocol.map=CONTROLLER:SSL,INTERNAL:SSL'],
+    ...['node.id=1', `log.dirs=${dir}`, 'listener.security.protocol.map=CONTROLLER:SSL,INTERNAL:SSL'],
     ...['ssl.keystore.type=PEM', 'ssl.truststore.type=PEM', `ssl.truststore.location=${pem('ca')}`],
     ...keys,
   ];

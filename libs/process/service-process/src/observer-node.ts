@@ -29,7 +29,7 @@ export interface ObserverNodeOptions {
  * Creates the shared parts of a node without the controller role, which follows the metadata log as a Raft observer. A
  * broker's directory must already be formatted. The directory of a gateway or ZooKeeper shim holds only data that can
  * be fetched again, so it is formatted here; `metadataLog.start` stays pending until the quorum has reported the
- * cluster id. Throws `UnusableLogFolder` if the directory belongs to another node.
+ * cluster id. Throws `UnusableLogDirectory` if the directory belongs to another node.
  */
 export function createObserverNode(options: ObserverNodeOptions): ServiceNode {
   const { config, platform, security = new NodeSecurity(config, platform.logger) } = options;
@@ -39,34 +39,34 @@ export function createObserverNode(options: ObserverNodeOptions): ServiceNode {
     const metadataLog = createObserver(options, connector, found);
     return { platform, connector, metadataLog, clusterId: () => Promise.resolve(found.clusterId) };
   }
-  let question: ClusterIdRequest | undefined;
+  let request: ClusterIdRequest | undefined;
   let isStopping = false;
-  let tellClusterId: (clusterId: string) => void = () => undefined;
-  const clusterId = new Promise<string>((resolve) => (tellClusterId = resolve));
+  let resolveClusterId: (clusterId: string) => void = () => undefined;
+  const clusterId = new Promise<string>((resolve) => (resolveClusterId = resolve));
   const metadataLog = new DeferredMetadataLog({
     nodeId: config.nodeId,
     async open() {
       if (isStopping) return undefined;
-      question = requestClusterId({ platform, connector, bootstrap: config.quorum.bootstrap });
-      const answer = await question.answer;
-      if (answer === undefined) return undefined;
-      const properties = await formatMetadataDirectory(options, answer);
-      tellClusterId(answer);
+      request = requestClusterId({ platform, connector, bootstrap: config.quorum.bootstrap });
+      const response = await request.response;
+      if (response === undefined) return undefined;
+      const properties = await formatMetadataDirectory(options, response);
+      resolveClusterId(response);
       return createObserver(options, connector, properties);
     },
     cancel() {
       isStopping = true;
-      question?.cancelRequest();
+      request?.cancelRequest();
     },
   });
   return { platform, connector, metadataLog, clusterId: () => clusterId };
 }
 
 function readOwnMetaProperties({ config, platform }: ObserverNodeOptions): MetaProperties | undefined {
-  const { nodeId, metadataFolder, file: configFile } = config;
-  if (config.roles.broker) return ownMetaProperties(platform.disk, metadataFolder, { nodeId, configFile });
-  const found = readMetaProperties(platform.disk, metadataFolder);
-  if (found !== undefined) checkMetaProperties(metadataFolder, found, { nodeId });
+  const { nodeId, metadataDir, file: configFile } = config;
+  if (config.roles.broker) return ownMetaProperties(platform.disk, metadataDir, { nodeId, configFile });
+  const found = readMetaProperties(platform.disk, metadataDir);
+  if (found !== undefined) checkMetaProperties(metadataDir, found, { nodeId });
   return found;
 }
 
@@ -74,18 +74,18 @@ async function formatMetadataDirectory(
   { config, platform }: ObserverNodeOptions,
   clusterId: string,
 ): Promise<MetaProperties> {
-  const { nodeId, metadataFolder, file: configFile } = config;
+  const { nodeId, metadataDir, file: configFile } = config;
   await formatStorage({
     platform,
-    logFolders: [metadataFolder],
-    metadataLogFolder: metadataFolder,
+    logDirs: [metadataDir],
+    metadataLogDir: metadataDir,
     clusterId,
     nodeId,
     voters: { kind: 'none' },
     ignoreFormatted: true,
   });
-  platform.logger.info('formatted the metadata log directory', { folder: metadataFolder, clusterId });
-  return ownMetaProperties(platform.disk, metadataFolder, { nodeId, configFile });
+  platform.logger.info('formatted the metadata log directory', { directory: metadataDir, clusterId });
+  return ownMetaProperties(platform.disk, metadataDir, { nodeId, configFile });
 }
 
 function createObserver(
@@ -97,9 +97,9 @@ function createObserver(
     ...properties,
     platform,
     role: 'observer',
-    logFolder: config.metadataFolder,
+    logDir: config.metadataDir,
     // A broker already locks each of its log directories.
-    locksLogFolder: !config.roles.broker || !config.dataFolders.includes(config.metadataFolder),
+    locksLogDir: !config.roles.broker || !config.dataDirs.includes(config.metadataDir),
     // A shim that restarts without a quorum serves read-only sessions from its disk.
     persistsCommittedOffset: config.endpoints.zookeeper !== undefined,
     connector,

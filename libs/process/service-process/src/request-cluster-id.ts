@@ -10,7 +10,7 @@ const RETRY_BACKOFF_MS = 250;
 /** A request for the cluster id that is retried until a controller responds. */
 export interface ClusterIdRequest {
   /** Resolves to the cluster id, or to undefined if the request was cancelled. Never rejects. */
-  readonly answer: Promise<string | undefined>;
+  readonly response: Promise<string | undefined>;
   /** Cancels the request. */
   cancelRequest(): void;
 }
@@ -33,7 +33,7 @@ export function requestClusterId(options: ClusterIdRequestOptions): ClusterIdReq
   let channel: Channel | undefined;
   let pausing: { readonly timer: Timer; readonly end: () => void } | undefined;
 
-  async function ask(endpoint: Endpoint): Promise<string | undefined> {
+  async function send(endpoint: Endpoint): Promise<string | undefined> {
     channel = connector.connect(endpoint, 'cluster id');
     // Controllers accept a request that has no cluster id.
     const request = describeQuorumRpc.encodeRequest({ type: 'describeQuorum' });
@@ -46,14 +46,14 @@ export function requestClusterId(options: ClusterIdRequestOptions): ClusterIdReq
     return new Promise((end) => (pausing = { timer: platform.timers.after(RETRY_BACKOFF_MS, end), end }));
   }
 
-  async function untilAnswered(): Promise<string | undefined> {
+  async function retryUntilResponse(): Promise<string | undefined> {
     const controllers = bootstrap.map(endpointText);
     platform.logger.info('metadata log directory is not formatted: requesting the cluster id from the quorum', {
       controllers,
     });
     for (;;) {
       for (const endpoint of bootstrap) {
-        const clusterId = isWithdrawn ? undefined : await ask(endpoint);
+        const clusterId = isWithdrawn ? undefined : await send(endpoint);
         if (isWithdrawn || clusterId !== undefined) return isWithdrawn ? undefined : clusterId;
       }
       await pause();
@@ -61,7 +61,7 @@ export function requestClusterId(options: ClusterIdRequestOptions): ClusterIdReq
   }
 
   return {
-    answer: untilAnswered(),
+    response: retryUntilResponse(),
     cancelRequest() {
       isWithdrawn = true;
       channel?.close();

@@ -54,10 +54,10 @@ async function saidBy(program: string): Promise<unknown> {
     timeout: 20_000,
     killSignal: 'SIGKILL',
   });
-  let said = '';
-  child.stdout.on('data', (chunk: Buffer) => (said += chunk.toString()));
+  let text = '';
+  child.stdout.on('data', (chunk: Buffer) => (text += chunk.toString()));
   await once(child, 'close');
-  return JSON.parse(said);
+  return JSON.parse(text);
 }
 
 describe('the heap of a process', () => {

@@ -16,19 +16,19 @@ const outputs = { logger: silentLogger, tracer: noTracer, meter: noMeter };
 
 describe('createObserverNode', () => {
   const platform = createNodePlatform(outputs);
-  let folder: string;
+  let dir: string;
   let port: number;
   let quorum: GrpcServer | undefined;
   const nodes: ServiceNode[] = [];
   beforeEach(async () => {
-    folder = mkdtempSync(join(tmpdir(), 'milena-observer-'));
+    dir = mkdtempSync(join(tmpdir(), 'milena-observer-'));
     port = await reservePort();
   });
   afterEach(async () => {
     for (const node of nodes.splice(0)) await node.metadataLog.stop();
     await quorum?.stop();
     quorum = undefined;
-    rmSync(folder, { recursive: true });
+    rmSync(dir, { recursive: true });
   });
 
   function configOf(role: string, nodeId = 201): NodeConfig {
@@ -37,7 +37,7 @@ describe('createObserverNode', () => {
       `node.id=${nodeId}`,
       'controller.listener.names=CONTROLLER',
       `controller.quorum.bootstrap.servers=${HOST}:${port}`,
-      `log.dirs=${folder}/data`,
+      `log.dirs=${dir}/data`,
     ];
     const loaded = loadConfig({ environment: {}, hostname: 'h', overrides });
     if (!loaded.ok) throw new Error(loaded.problems.join('\n'));
@@ -56,8 +56,8 @@ describe('createObserverNode', () => {
   async function startQuorum(): Promise<void> {
     quorum = createGrpcServer({ host: HOST, port, ...outputs });
     const facts = { error: 'NOT_LEADER_OR_FOLLOWER', epoch: 1, leaderId: -1, voters: [], observers: [] } as const;
-    const answer = { type: 'describeQuorum', clusterId: CLUSTER_ID, ...facts } as const;
-    quorum.unary(describeQuorumRpc.method, () => Promise.resolve(success(describeQuorumRpc.encodeResponse(answer))));
+    const response = { type: 'describeQuorum', clusterId: CLUSTER_ID, ...facts } as const;
+    quorum.unary(describeQuorumRpc.method, () => Promise.resolve(success(describeQuorumRpc.encodeResponse(response))));
     await quorum.start();
   }
 
@@ -69,7 +69,7 @@ describe('createObserverNode', () => {
     await startQuorum();
     await started;
     expect(await node.clusterId()).toBe(CLUSTER_ID);
-    expect(readMetaProperties(platform.disk, config.metadataFolder)).toMatchObject({
+    expect(readMetaProperties(platform.disk, config.metadataDir)).toMatchObject({
       clusterId: CLUSTER_ID,
       nodeId: 201,
     });
@@ -85,7 +85,7 @@ describe('createObserverNode', () => {
     const started = node.metadataLog.start();
     await node.metadataLog.stop();
     await started;
-    expect(readMetaProperties(platform.disk, config.metadataFolder)).toBeUndefined();
+    expect(readMetaProperties(platform.disk, config.metadataDir)).toBeUndefined();
   });
 
   it('rejects the directory of another node, and an unformatted directory of a broker', async () => {
@@ -93,8 +93,8 @@ describe('createObserverNode', () => {
     const config = configOf('broker', 1);
     await formatStorage({
       platform,
-      logFolders: config.dataFolders,
-      metadataLogFolder: config.metadataFolder,
+      logDirs: config.dataDirs,
+      metadataLogDir: config.metadataDir,
       clusterId: CLUSTER_ID,
       nodeId: 1,
       voters: { kind: 'none' },

@@ -29,7 +29,7 @@ describe('spans exported to a collector', () => {
   /** Creates a span and its child in a separate process, because jest cannot load the HTTP exporters' modules. */
   async function runTracingProgram(environment: Readonly<Record<string, string>>): Promise<void> {
     mkdirSync(join(ROOT, 'dist'), { recursive: true });
-    const folder = mkdtempSync(join(ROOT, 'dist', 'trace-export-'));
+    const dir = mkdtempSync(join(ROOT, 'dist', 'trace-export-'));
     const contents = `
       import { createTracing } from '@milena/telemetry';
       import { silentLogger } from '@milena/platform';
@@ -39,13 +39,13 @@ describe('spans exported to a collector', () => {
       tracer.startSpan('child', { parent: parent.context }).end('NOT_CONTROLLER');
       parent.end();
       void stop();`;
-    const outfile = join(folder, 'program.js');
+    const outfile = join(dir, 'program.js');
     const conditions = ['@milena/source'];
     const stdin = { contents, resolveDir: __dirname, loader: 'ts' } as const;
     buildSync({ stdin, outfile, bundle: true, platform: 'node', external: ['pino'], conditions });
     const child = spawn(process.execPath, [outfile], { env: environment, stdio: 'inherit' });
     expect(await once(child, 'close')).toEqual([0, null]);
-    rmSync(folder, { recursive: true });
+    rmSync(dir, { recursive: true });
   }
 
   it('are sent over gRPC when the process exits', async () => {

@@ -55,7 +55,7 @@ export interface ZookeeperProcess {
 }
 
 /**
- * Creates a ZooKeeper shim from its configuration. Throws `UnusableLogFolder` if its log directory belongs to another
+ * Creates a ZooKeeper shim from its configuration. Throws `UnusableLogDirectory` if its log directory belongs to another
  * node.
  */
 export function createZookeeperProcess(options: ZookeeperProcessOptions): ZookeeperProcess {
@@ -175,7 +175,7 @@ class RunningShim implements ZookeeperProcess {
           const exchange = logins.begin(remoteAddress);
           return async (token) => {
             const step = await exchange(token);
-            if (!('refusal' in step) && step.proven !== undefined) socket.authenticate();
+            if (!('rejection' in step) && step.proven !== undefined) socket.authenticate();
             return step;
           };
         },

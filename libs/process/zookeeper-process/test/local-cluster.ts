@@ -30,8 +30,8 @@ export class LocalCluster {
     });
     await formatStorage({
       platform: createNodePlatform(outputs),
-      logFolders: config.dataFolders,
-      metadataLogFolder: config.metadataFolder,
+      logDirs: config.dataDirs,
+      metadataLogDir: config.metadataDir,
       clusterId: '5L6g3nShT-eMCtK--X86sw',
       nodeId: 101,
       voters: { kind: 'none' },
@@ -66,9 +66,9 @@ export class LocalCluster {
   }
 
   #config(nodeId: number, more: Readonly<Record<string, string>>): NodeConfig {
-    const folder = join(this.#directory, `${nodeId}`);
-    mkdirSync(folder);
-    const texts = { 'node.id': nodeId, 'controller.listener.names': 'CONTROLLER', 'log.dirs': folder, ...more };
+    const dir = join(this.#directory, `${nodeId}`);
+    mkdirSync(dir);
+    const texts = { 'node.id': nodeId, 'controller.listener.names': 'CONTROLLER', 'log.dirs': dir, ...more };
     const file = join(this.#directory, `${nodeId}.properties`);
     const lines = Object.entries(texts).map(([key, text]) => `${key}=${text}`);
     writeFileSync(file, lines.join('\n'));

@@ -17,7 +17,11 @@ describe("Milena's ZooKeeper client against Milena's shims", () => {
     expect(cluster.fatal).toEqual([]);
   });
 
-  function open(text: string, told: string[] = [], credentials: readonly ClientCredentials[] = []): ZookeeperSession {
+  function open(
+    text: string,
+    reported: string[] = [],
+    credentials: readonly ClientCredentials[] = [],
+  ): ZookeeperSession {
     const address = parseConnectString(text);
     if (!address.ok) throw new Error(address.error.message);
     const session = openZookeeperSession({
@@ -27,8 +31,8 @@ describe("Milena's ZooKeeper client against Milena's shims", () => {
       address: address.value,
       timeoutMs: 40_000,
       credentials,
-      onWatchEvent: ({ type, path }) => told.push(`${type} ${path}`),
-      onEnded: (why) => told.push(why),
+      onWatchEvent: ({ type, path }) => reported.push(`${type} ${path}`),
+      onEnded: (why) => reported.push(why),
     });
     sessions.push(session);
     return session;
@@ -36,17 +40,17 @@ describe("Milena's ZooKeeper client against Milena's shims", () => {
 
   it('resumes its session on another shim and misses no events', async () => {
     const [first, second] = [await cluster.startShim(301), await cluster.startShim(302)];
-    const told: string[] = [];
+    const reported: string[] = [];
     const root = open(second.address);
     expect(await root.request(callTo.create('/kafka'))).toMatchObject({ ok: true });
-    const session = open(`127.0.0.1:1,${first.address},${second.address}/kafka`, told);
+    const session = open(`127.0.0.1:1,${first.address},${second.address}/kafka`, reported);
     await session.request(callTo.create('/controller', Buffer.from('1'), { isEphemeral: true }));
     await session.request(callTo.getChildren('/', { watch: true }));
     await Promise.all([first.shim.stop(), root.request(callTo.create('/kafka/topic'))]);
     expect(await session.request(callTo.getData('/controller'))).toMatchObject({
       value: { data: Buffer.from('1'), stat: { ephemeralOwner: session.id } },
     });
-    expect(told).toEqual(['NodeChildrenChanged /']);
+    expect(reported).toEqual(['NodeChildrenChanged /']);
     await session.close();
     expect(await root.request(callTo.exists('/kafka/controller'))).toEqual({ ok: true, value: undefined });
   });
@@ -76,8 +80,8 @@ describe("Milena's ZooKeeper client against Milena's shims", () => {
     }
     const texts: string[] = [];
     const calls = paths.map((path) => callTo.getData(path));
-    for await (const answer of pipelineCalls(session, calls))
-      texts.push(answer.ok ? `${answer.value.data}` : answer.error);
+    for await (const response of pipelineCalls(session, calls))
+      texts.push(response.ok ? `${response.value.data}` : response.error);
     expect(texts).toEqual(paths);
   });
 });

@@ -36,7 +36,7 @@ interface Quorum {
 }
 
 describe('a shim process', () => {
-  let folder: string;
+  let dir: string;
   let controllerPort: number;
   const shims: ZookeeperProcess[] = [];
   const clients: SocketClient[] = [];
@@ -44,7 +44,7 @@ describe('a shim process', () => {
   let quorum: Quorum | undefined;
 
   beforeEach(async () => {
-    folder = mkdtempSync(join(tmpdir(), 'milena-shim-'));
+    dir = mkdtempSync(join(tmpdir(), 'milena-shim-'));
     controllerPort = await reservePort();
   });
   afterEach(async () => {
@@ -53,27 +53,27 @@ describe('a shim process', () => {
     await quorum?.driver.stop();
     await quorum?.server.stop(0);
     quorum = undefined;
-    rmSync(folder, { recursive: true });
+    rmSync(dir, { recursive: true });
     expect(fatal.splice(0)).toEqual([]);
   });
 
   async function startQuorum(): Promise<Quorum> {
     const platform = createNodePlatform(outputs);
-    const logFolder = join(folder, 'controller');
+    const logDir = join(dir, 'controller');
     await formatStorage({
       platform,
-      logFolders: [logFolder],
-      metadataLogFolder: logFolder,
+      logDirs: [logDir],
+      metadataLogDir: logDir,
       clusterId: CLUSTER_ID,
       nodeId: 101,
       voters: { kind: 'none' },
     });
     const server = createGrpcServer({ host: HOST, port: controllerPort, ...outputs });
     const driver = createRaftDriver({
-      ...ownMetaProperties(platform.disk, logFolder, { nodeId: 101, configFile: undefined }),
+      ...ownMetaProperties(platform.disk, logDir, { nodeId: 101, configFile: undefined }),
       platform,
       role: 'voter',
-      logFolder,
+      logDir,
       connector: createGrpcConnector(outputs),
       serviceHost: server,
       endpoint: { host: HOST, port: controllerPort },
@@ -105,14 +105,14 @@ describe('a shim process', () => {
     nodeId: number,
   ): Promise<{ readonly shim: ZookeeperProcess; readonly port: number; grpc: number }> {
     const [port, grpc] = [await reservePort(), await reservePort()];
-    const file = join(folder, `shim-${nodeId}.properties`);
+    const file = join(dir, `shim-${nodeId}.properties`);
     const texts = {
       'process.roles': 'zookeeper',
       'node.id': nodeId,
       'controller.listener.names': 'CONTROLLER',
       'controller.quorum.bootstrap.servers': `${HOST}:${controllerPort}`,
       'zookeeper.listeners': `ZOOKEEPER://${HOST}:${port},GRPC://${HOST}:${grpc}`,
-      'log.dirs': join(folder, `shim-${nodeId}`),
+      'log.dirs': join(dir, `shim-${nodeId}`),
     };
     writeFileSync(
       file,
@@ -198,7 +198,7 @@ describe('a shim process', () => {
     await shim.stop();
     const squatter = createServer().listen(port, HOST);
     const again = createZookeeperProcess({
-      config: shimConfig(join(folder, 'shim-301.properties')),
+      config: shimConfig(join(dir, 'shim-301.properties')),
       outputs,
       onFatal: (error) => fatal.push(error),
     });

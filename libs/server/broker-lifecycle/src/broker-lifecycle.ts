@@ -33,7 +33,7 @@ export interface BrokerLifecycleOptions {
   readonly knowsRegistration: (brokerEpoch: number) => boolean;
   readonly onRegistered: () => void;
   /** Called when the cluster permanently rejects this broker's registration. */
-  readonly onRefused: (failure: BrokerStartFailure) => void;
+  readonly onRejected: (failure: BrokerStartFailure) => void;
 }
 
 /**
@@ -129,7 +129,7 @@ export class BrokerLifecycle {
     if (outcome === undefined || this.state === 'closed') return;
     if (!outcome.ok) {
       void this.close();
-      this.options.onRefused(new BrokerStartFailure(outcome.error.code, outcome.error.message));
+      this.options.onRejected(new BrokerStartFailure(outcome.error.code, outcome.error.message));
       return;
     }
     this.#brokerEpoch = outcome.value;

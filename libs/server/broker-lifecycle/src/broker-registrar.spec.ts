@@ -14,18 +14,22 @@ const REQUEST = {
 it.each([
   [
     'gives up when the id stays taken for longer than a session',
-    { heldMs: 5_000, answerMs: 1, electionMs: Infinity },
+    { heldMs: 5_000, responseMs: 1, electionMs: Infinity },
     false,
   ],
-  ['keeps trying when the rejection was only delayed', { heldMs: 2_500, answerMs: 4_000, electionMs: Infinity }, true],
-  ['keeps trying when a new controller renews the session', { heldMs: 5_000, answerMs: 1, electionMs: 2_500 }, true],
-])('a broker whose id is already registered %s', async (_name, { heldMs, answerMs, electionMs }, isRegistered) => {
+  [
+    'keeps trying when the rejection was only delayed',
+    { heldMs: 2_500, responseMs: 4_000, electionMs: Infinity },
+    true,
+  ],
+  ['keeps trying when a new controller renews the session', { heldMs: 5_000, responseMs: 1, electionMs: 2_500 }, true],
+])('a broker whose id is already registered %s', async (_name, { heldMs, responseMs, electionMs }, isRegistered) => {
   const time = createVirtualTime();
   const unary: ActiveControllerChannel['unary'] = async () => {
     const nowMs = time.nowMs();
-    const answer = nowMs < heldMs ? failure('DUPLICATE_BROKER_REGISTRATION', '') : success({ brokerEpoch: 9 });
-    await new Promise<void>((resolve) => time.timers.after(nowMs === 0 ? 1 : answerMs, resolve));
-    return { ok: true, value: registerBrokerRpc.encodeResponse(answer) };
+    const response = nowMs < heldMs ? failure('DUPLICATE_BROKER_REGISTRATION', '') : success({ brokerEpoch: 9 });
+    await new Promise<void>((resolve) => time.timers.after(nowMs === 0 ? 1 : responseMs, resolve));
+    return { ok: true, value: registerBrokerRpc.encodeResponse(response) };
   };
   const registrar = new BrokerRegistrar({
     ...{ clock: time.clock, timers: time.timers, logger: silentLogger, request: REQUEST },

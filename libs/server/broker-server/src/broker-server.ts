@@ -64,7 +64,7 @@ export interface BrokerServerOptions {
    * Directory of the coordinators' state stores. If it is a log directory, its failure takes the broker down even if
    * other log directories remain. It also holds the metadata log, which the broker cannot run without either.
    */
-  readonly stateFolder: string;
+  readonly stateDir: string;
   /** Called with the effective configuration whenever a per-broker or cluster-wide dynamic broker config changes. */
   readonly onConfigured?: (server: ServerConfig) => void;
   /** Creates the Kafka API handler: `createApiHandler`, or a fake in specs. */
@@ -156,7 +156,7 @@ class Broker implements BrokerServer {
       ...options,
       image,
       waitForMetadata,
-      logDirectoryPath: options.stateFolder,
+      logDirectoryPath: options.stateDir,
       replicas: () => this.#replicas,
     };
     this.#groups = createGroupCoordinators(coordinated);
@@ -169,7 +169,7 @@ class Broker implements BrokerServer {
       brokerEpoch,
       reportsDirectories: options.registrar === undefined,
       observer: observers([this.#groups.observer, this.#transactions.observer, this.#shares.observer]),
-      askCoordinator: (beginning) => addOrVerifyPartitions(this.#transactions, beginning),
+      verifyWithCoordinator: (beginning) => addOrVerifyPartitions(this.#transactions, beginning),
       onDirectoryFailed: (directory, error) => this.#directoryFailed(directory, toError(error)),
     });
     this.context = {
@@ -282,13 +282,13 @@ class Broker implements BrokerServer {
       metadataOffset: () => this.#follower.image.provenance.offset,
       knowsRegistration: (brokerEpoch) => this.#follower.image.broker(nodeId)?.epoch === brokerEpoch,
       onRegistered: () => this.#resolveStartIfReady(),
-      onRefused: (failure) => this.#registrationRejected(failure),
+      onRejected: (failure) => this.#registrationRejected(failure),
     });
   }
 
   #createRegistrar(principal: string): Registrar {
     const { platform, config, metadataLog, lifecycleChannel, logDirectories, unopenedDirectories = [] } = this.options;
-    const formerLives = intactIncarnationsOf(logDirectories, unopenedDirectories.length > 0);
+    const intactIncarnations = intactIncarnationsOf(logDirectories, unopenedDirectories.length > 0);
     const { nodeId, clusterId, listeners, rack, server } = config;
     return new BrokerRegistrar({
       ...platform,
@@ -304,8 +304,8 @@ class Broker implements BrokerServer {
         features: SUPPORTED_FEATURES,
         ...(rack === undefined ? {} : { rack }),
         logDirectories: logDirectories.map(({ id }) => id),
-        previousBrokerEpoch: formerLives.brokerEpoch ?? -1,
-        formerIncarnationIds: formerLives.incarnationIds,
+        previousBrokerEpoch: intactIncarnations.brokerEpoch ?? -1,
+        formerIncarnationIds: intactIncarnations.incarnationIds,
       },
     });
   }
@@ -346,10 +346,10 @@ class Broker implements BrokerServer {
   #directoryFailed(directory: BrokerDirectory, error: Error): void {
     if (directory.failure !== undefined) return;
     directory.fail(error);
-    const { registrar, stateFolder, staysWithoutLogs, platform } = this.options;
+    const { registrar, stateDir, staysWithoutLogs, platform } = this.options;
     const { directories } = this.#replicas;
     const { path } = directory;
-    const isLast = directories.online().length === 0 || path === stateFolder || registrar !== undefined;
+    const isLast = directories.online().length === 0 || path === stateDir || registrar !== undefined;
     if (!isLast) platform.logger.error('log directory failed and is offline until restart', { path, error });
     else if (staysWithoutLogs !== true) return this.#failed(error);
     else {

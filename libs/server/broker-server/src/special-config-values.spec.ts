@@ -36,27 +36,27 @@ function settingsOf(table: Readonly<Record<string, KeyDefinition>>): (readonly [
 
 /** Replicates a record between two brokers and lets them idle. Returns `works`, or what went wrong. */
 async function outcomeOf(config: Record<string, string>, topicConfig: Record<string, string>): Promise<string> {
-  let scene: BrokerFixture;
+  let fixture: BrokerFixture;
   try {
-    scene = new BrokerFixture({ config });
+    fixture = new BrokerFixture({ config });
   } catch {
     return 'rejected at start';
   }
   let events = 0;
-  const run = (ms: number, isDone = () => false) => scene.time.runUntil(() => ++events > EVENTS_MAX || isDone(), ms);
+  const run = (ms: number, isDone = () => false) => fixture.time.runUntil(() => ++events > EVENTS_MAX || isDone(), ms);
   let started = 0;
-  for (const id of [1, 2]) void (await scene.launch(id)).started.then(() => (started += 1));
+  for (const id of [1, 2]) void (await fixture.launch(id)).started.then(() => (started += 1));
   await run(IDLE_MS, () => started === 2);
   if (started < 2) return 'does not start';
-  scene.createTopic([1, 2], {}, topicConfig);
+  fixture.createTopic([1, 2], {}, topicConfig);
   await run(100);
-  const produced = scene.produce(1, ['a']);
+  const produced = fixture.produce(1, ['a']);
   await run(IDLE_MS);
   if (events > EVENTS_MAX) return 'polls without a pause';
   if (produced.outcome?.error !== 'NONE') return produced.outcome?.error ?? 'no response';
-  const [error] = [1, 2].flatMap((id) => scene.broker(id).logger.lines).filter(({ level }) => level === 'error');
+  const [error] = [1, 2].flatMap((id) => fixture.broker(id).logger.lines).filter(({ level }) => level === 'error');
   if (error !== undefined) return error.message;
-  return scene.readable(1).length === 1 && scene.partition.isr.length === 2 ? 'works' : 'not replicated';
+  return fixture.readable(1).length === 1 && fixture.partition.isr.length === 2 ? 'works' : 'not replicated';
 }
 
 describe('-1, 0 and the largest value of every numeric key', () => {

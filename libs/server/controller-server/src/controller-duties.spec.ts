@@ -95,10 +95,10 @@ describe('a heartbeat that changes nothing', () => {
     cluster.quorum.autoCommit = false;
     void cluster.send(101, createTopicsRpc, topicRequest('orders'));
     await cluster.time.advance(10);
-    let answer: unknown;
-    void cluster.send(101, brokerHeartbeatRpc, cluster.heartbeatOf(1)).then((value) => (answer = value));
+    let response: unknown;
+    void cluster.send(101, brokerHeartbeatRpc, cluster.heartbeatOf(1)).then((value) => (response = value));
     await cluster.time.advance(10);
-    expect(answer).toMatchObject({ response: { value: { isFenced: false, isCaughtUp: true } } });
+    expect(response).toMatchObject({ response: { value: { isFenced: false, isCaughtUp: true } } });
   });
 });
 

@@ -89,8 +89,8 @@ describe('registration', () => {
   it('rejects a second broker with a live id and another disk, and names the holder of the id', async () => {
     const cluster = await ledBy101([1]);
     const other = registration(1, { incarnationId: id(9), logDirectories: [id(8)] });
-    const answer = await cluster.call(101, registerBrokerRpc, other);
-    expect(answer).toMatchObject({
+    const response = await cluster.call(101, registerBrokerRpc, other);
+    expect(response).toMatchObject({
       response: {
         error: {
           code: 'DUPLICATE_BROKER_REGISTRATION',
@@ -116,16 +116,18 @@ describe('a response', () => {
   it('is sent only after the records are committed', async () => {
     const cluster = await ledBy101([1]);
     cluster.quorum.autoCommit = false;
-    let answer: unknown;
-    void cluster.send(101, createTopicsRpc, topicRequest('orders')).then((value) => (answer = value));
+    let response: unknown;
+    void cluster.send(101, createTopicsRpc, topicRequest('orders')).then((value) => (response = value));
     await cluster.time.advance(500);
-    expect(answer).toBeUndefined();
+    expect(response).toBeUndefined();
     expect(cluster.controller(101).latestImage().topicByName('orders')).toBeDefined();
     expect(cluster.controller(101).committedImage().topicByName('orders')).toBeUndefined();
     cluster.quorum.commitAll();
     await cluster.time.advance(10);
     const metadataOffset = cluster.quorum.committedEnd - 1;
-    expect(answer).toMatchObject({ response: { topics: [{ name: 'orders', result: { ok: true } }], metadataOffset } });
+    expect(response).toMatchObject({
+      response: { topics: [{ name: 'orders', result: { ok: true } }], metadataOffset },
+    });
   });
 
   it('reports an unknown outcome when leadership is lost, and the uncommitted change is discarded', async () => {
@@ -144,8 +146,8 @@ describe('a response', () => {
 
   it('is INVALID_REQUEST for a malformed request', async () => {
     const cluster = await ledBy101();
-    const answer = cluster.sendBytes(101, createTopicsRpc.method, Buffer.from([0x0a, 0x7f]));
-    expect(await cluster.time.resolve(answer)).toEqual({ failed: 'INVALID_REQUEST' });
+    const response = cluster.sendBytes(101, createTopicsRpc.method, Buffer.from([0x0a, 0x7f]));
+    expect(await cluster.time.resolve(response)).toEqual({ failed: 'INVALID_REQUEST' });
     expect(cluster.fatal).toEqual([]);
   });
 

@@ -10,42 +10,42 @@ async function requestDuringElection() {
   await cluster.startBroker(101, 1);
   cluster.quorum.depose();
   cluster.quorum.notifyElection(102, true);
-  const asked: { answer?: unknown } = {};
-  void cluster.send(102, createTopicsRpc, topicRequest('orders')).then((answer) => (asked.answer = answer));
+  const requested: { response?: unknown } = {};
+  void cluster.send(102, createTopicsRpc, topicRequest('orders')).then((response) => (requested.response = response));
   await cluster.time.advance(100);
-  expect(asked.answer).toBeUndefined();
-  return { cluster, asked };
+  expect(requested.response).toBeUndefined();
+  return { cluster, requested };
 }
 
 describe('a request that arrives during an election', () => {
   it('is handled by the controller that holds it, if that controller wins', async () => {
-    const { cluster, asked } = await requestDuringElection();
+    const { cluster, requested } = await requestDuringElection();
     cluster.quorum.elect(102);
     cluster.quorum.notifyElection(102, false);
     await cluster.time.advance(10);
-    expect(asked.answer).toMatchObject({ response: { topics: [{ name: 'orders', result: { ok: true } }] } });
+    expect(requested.response).toMatchObject({ response: { topics: [{ name: 'orders', result: { ok: true } }] } });
   });
 
   it('is rejected as soon as another controller wins', async () => {
-    const { cluster, asked } = await requestDuringElection();
+    const { cluster, requested } = await requestDuringElection();
     cluster.quorum.elect(101);
     cluster.quorum.notifyElection(102, false);
     await cluster.time.advance(10);
-    expect(asked.answer).toEqual({ failed: 'NOT_CONTROLLER' });
+    expect(requested.response).toEqual({ failed: 'NOT_CONTROLLER' });
   });
 
   it('is rejected when no controller wins in time', async () => {
-    const { cluster, asked } = await requestDuringElection();
+    const { cluster, requested } = await requestDuringElection();
     await cluster.time.advance(CONTROLLER_LIMITS.electionWaitMs);
-    expect(asked.answer).toEqual({ failed: 'NOT_CONTROLLER' });
+    expect(requested.response).toEqual({ failed: 'NOT_CONTROLLER' });
   });
 
   it('is rejected by a stopped controller, even if it wins', async () => {
-    const { cluster, asked } = await requestDuringElection();
+    const { cluster, requested } = await requestDuringElection();
     cluster.controller(102).stop();
     cluster.quorum.elect(102);
     cluster.quorum.notifyElection(102, false);
     await cluster.time.advance(10);
-    expect(asked.answer).toEqual({ failed: 'NOT_CONTROLLER' });
+    expect(requested.response).toEqual({ failed: 'NOT_CONTROLLER' });
   });
 });

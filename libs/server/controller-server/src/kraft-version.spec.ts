@@ -58,8 +58,8 @@ describe('kraft.version', () => {
 
   it('stays unchanged when another feature of the same request is rejected', async () => {
     const cluster = await staticQuorum();
-    const refused = await raise(cluster, [{ name: ELR, level: 9, upgradeType: 'UPGRADE' }]);
-    expect(refused).toMatchObject({ response: { result: { error: { code: 'INVALID_UPDATE_VERSION' } } } });
+    const rejected = await raise(cluster, [{ name: ELR, level: 9, upgradeType: 'UPGRADE' }]);
+    expect(rejected).toMatchObject({ response: { result: { error: { code: 'INVALID_UPDATE_VERSION' } } } });
     expect(cluster.quorum.kraftVersion).toBe(0);
   });
 

@@ -16,7 +16,7 @@ import { createRaftDriver, formatStorage, readMetaProperties, type RaftDriver } 
 import { createControllerServer, type ControllerServer } from './controller-server';
 import { id, registration, testConfig, topicRequest } from './testing/test-cluster';
 
-const FOLDER = '/data';
+const DIR = '/data';
 const VOTERS = [101, 102, 103];
 const CALL_TIMEOUT_MS = 3000;
 
@@ -47,7 +47,7 @@ class Quorum {
       const disk = createMemoryDisk({ timers: quorum.time.timers });
       quorum.disks.set(nodeId, disk);
       const platform = { disk, clock: quorum.time.clock, random: quorum.random };
-      const format = { logFolders: [FOLDER], metadataLogFolder: FOLDER, clusterId: id(1), nodeId };
+      const format = { logDirs: [DIR], metadataLogDir: DIR, clusterId: id(1), nodeId };
       await quorum.time.resolve(formatStorage({ platform, ...format, voters: { kind: 'initial', voters } }));
       await quorum.run(nodeId);
     }
@@ -66,10 +66,10 @@ class Quorum {
     const onFatal = (error: unknown) => void this.fatal.push(error);
     const driver = createRaftDriver({
       ...common,
-      directoryId: readMetaProperties(disk, FOLDER)!.directoryId,
+      directoryId: readMetaProperties(disk, DIR)!.directoryId,
       clusterId: id(1),
       role: 'voter',
-      logFolder: FOLDER,
+      logDir: DIR,
       endpoint: server.endpoint,
       onFatal,
     });

@@ -13,7 +13,7 @@ import {
 import { TestCluster, topicRequest } from './testing/test-cluster';
 
 const CALL = { callId: 'OzNYGJBrTPWiBNZpsvGO3w' };
-const asked = { principal: 'User:alice', timeoutMs: 1000, validateOnly: false };
+const requested = { principal: 'User:alice', timeoutMs: 1000, validateOnly: false };
 
 interface RepeatedChange {
   /** Sends the change to a controller. Returns the response as JSON, or the error name. */
@@ -23,8 +23,8 @@ interface RepeatedChange {
 function change<Request, Response>(rpc: Rpc<Request, Response>, request: Request): RepeatedChange {
   return {
     async send(cluster, nodeId) {
-      const answer = await cluster.send(nodeId, rpc, request, CALL);
-      return JSON.stringify(answer);
+      const response = await cluster.send(nodeId, rpc, request, CALL);
+      return JSON.stringify(response);
     },
   };
 }
@@ -32,13 +32,13 @@ function change<Request, Response>(rpc: Rpc<Request, Response>, request: Request
 /** Every change that a broker or a gateway forwards, in a cluster of brokers 1 to 3 and a topic `orders` of one partition. */
 const CHANGES: Readonly<Record<string, RepeatedChange>> = {
   CreateTopics: change(createTopicsRpc, topicRequest('new')),
-  DeleteTopics: change(deleteTopicsRpc, { ...asked, topics: [{ name: 'orders' }] }),
+  DeleteTopics: change(deleteTopicsRpc, { ...requested, topics: [{ name: 'orders' }] }),
   CreatePartitions: change(createPartitionsRpc, {
-    ...asked,
+    ...requested,
     topics: [{ name: 'orders', count: 2, assignments: undefined }],
   }),
   IncrementalAlterConfigs: change(incrementalAlterConfigsRpc, {
-    ...asked,
+    ...requested,
     resources: [
       {
         resource: { type: 'TOPIC', name: 'orders' },
@@ -47,21 +47,21 @@ const CHANGES: Readonly<Record<string, RepeatedChange>> = {
     ],
   }),
   AlterPartitionReassignments: change(alterPartitionReassignmentsRpc, {
-    ...asked,
+    ...requested,
     allowReplicationFactorChange: true,
     topics: [{ name: 'orders', partitions: [{ partition: 0, target: [3, 2] }] }],
   }),
   UpdateFeatures: change(updateFeaturesRpc, {
-    ...asked,
+    ...requested,
     updates: [{ name: 'eligible.leader.replicas.version', level: 0, upgradeType: 'SAFE_DOWNGRADE' }],
   }),
-  UnregisterBroker: change(unregisterBrokerRpc, { ...asked, brokerId: 3 }),
+  UnregisterBroker: change(unregisterBrokerRpc, { ...requested, brokerId: 3 }),
   AlterClientQuotas: change(alterClientQuotasRpc, {
-    ...asked,
+    ...requested,
     entries: [{ entity: { user: 'alice' }, alterations: [{ key: 'producer_byte_rate', value: 1000 }] }],
   }),
   AlterUserScramCredentials: change(alterUserScramCredentialsRpc, {
-    ...asked,
+    ...requested,
     deletions: [],
     upsertions: [
       {
@@ -109,6 +109,6 @@ it('returns the original topic id to a retried creation', async () => {
 });
 
 /** Masks offsets, which differ because of leader change batches, and topic ids. */
-function withoutOffsets(answer: string): string {
-  return answer.replaceAll(/"(metadataOffset)":\d+/g, '"$1":0').replaceAll(/"topicId":"[\w-]+"/g, '"topicId":""');
+function withoutOffsets(response: string): string {
+  return response.replaceAll(/"(metadataOffset)":\d+/g, '"$1":0').replaceAll(/"topicId":"[\w-]+"/g, '"topicId":""');
 }

@@ -21,12 +21,12 @@ export class CoordinatorPartitions<
   constructor(
     private readonly coordination: Coordination<Image, Active>,
     /** The store's directory, which must not be used for anything else. */
-    private readonly storeFolder: string,
+    private readonly storeDir: string,
   ) {}
 
   /** Creates the store. Must be called before any replica is added. */
   start(): void {
-    this.#store = new CoordinatorStore({ ...this.coordination.platform, folder: this.storeFolder });
+    this.#store = new CoordinatorStore({ ...this.coordination.platform, dir: this.storeDir });
   }
 
   get isLoading(): boolean {
@@ -96,8 +96,8 @@ export class CoordinatorPartitions<
   deleteStrayState(): void {
     if (this.#hasLookedForStrays) return;
     this.#hasLookedForStrays = true;
-    void this.#store?.partitions().then((kept = []) => {
-      for (const index of kept) {
+    void this.#store?.partitions().then((retained = []) => {
+      for (const index of retained) {
         const isHere = this.#byIndex.has(index) || this.#leaving.has(index);
         const leaving = isHere ? undefined : this.#store?.deletePartition(index);
         if (leaving !== undefined) this.#leave(index, leaving);

@@ -27,7 +27,7 @@ export interface AppliedUpTo extends LogPosition {
 /** The dependencies of a `CoordinatorStore`. */
 export interface CoordinatorStoreOptions {
   readonly stateStores: StateStores;
-  readonly folder: string;
+  readonly dir: string;
   readonly logger: Logger;
   readonly timers: Timers;
 }
@@ -54,8 +54,8 @@ export class CoordinatorStore {
 
   /** Returns the partitions that have stored state; undefined if the store is unavailable. */
   async partitions(): Promise<readonly number[] | undefined> {
-    const { stateStores, folder } = this.options;
-    if (this.#store === undefined && !stateStores.has(folder)) return [];
+    const { stateStores, dir } = this.options;
+    if (this.#store === undefined && !stateStores.has(dir)) return [];
     // One page is enough: a broker never has more partitions of one topic than that.
     const range = { gte: Buffer.of(APPLIED_TABLE), lt: Buffer.of(APPLIED_TABLE + 1) };
     const entries = await this.#attempt('range', (store) => store.range(range));
@@ -113,11 +113,14 @@ export class CoordinatorStore {
   }
 
   async #open(): Promise<StateStore | undefined> {
-    const { stateStores, folder, logger } = this.options;
+    const { stateStores, dir, logger } = this.options;
     try {
-      return await stateStores.open(folder);
+      return await stateStores.open(dir);
     } catch (error) {
-      logger.warn('failed to open coordinator store; coordinators will load from the full log', { folder, error });
+      logger.warn('failed to open coordinator store; coordinators will load from the full log', {
+        directory: dir,
+        error,
+      });
       this.#reopenLater();
       return undefined;
     }

@@ -112,8 +112,8 @@ export class CoordinatorTopic {
       validateOnly: false,
       timeoutMs: CREATION_WAIT_MS,
     };
-    const answer = await changeMetadata({ broker: this.options, trace: undefined }, createTopicsRpc, request);
-    const result = answer.ok ? answer.value.topics[0]?.result : answer;
+    const response = await changeMetadata({ broker: this.options, trace: undefined }, createTopicsRpc, request);
+    const result = response.ok ? response.value.topics[0]?.result : response;
     if (result === undefined) return;
     const key = `${this.kind.keys}.replication.factor` as const;
     const fields = { topic: this.kind.name, key, replicationFactor };

@@ -8,7 +8,7 @@ import { StandbyImage, type ImageAt } from './standby-image';
 import { LOG_BEGINNING } from './log-position';
 
 const TOPIC_PARTITION = { topic: '__consumer_offsets', partition: 0 };
-const FOLDER = '/data/__consumer_offsets-0';
+const DIR = '/data/__consumer_offsets-0';
 /** Large enough that each chunk holds one record. */
 const VALUE = Buffer.alloc(300_000);
 
@@ -19,7 +19,7 @@ function openLog(time: VirtualTime, disk = createMemoryDisk(), cleanShutdown = f
     disk,
     clock: time.clock,
     logger: silentLogger,
-    folder: FOLDER,
+    dir: DIR,
     topicPartition: TOPIC_PARTITION,
     config: DEFAULT_LOG_CONFIG,
     recoveryPoint: ZERO_OFFSET,
@@ -56,26 +56,26 @@ function followed(time: VirtualTime, log: PartitionLog, load = () => Promise.res
 test('a follower has replayed the committed records before it becomes leader', async () => {
   const time = createVirtualTime();
   const log = openLog(time);
-  const kept = followed(time, log);
+  const retained = followed(time, log);
   append(log, 'abc', 0);
-  kept.follow();
+  retained.follow();
   await time.advance(1000);
   append(log, 'd', 0);
-  const read = await time.resolve(kept.readUpTo(log.logEndOffset));
+  const read = await time.resolve(retained.readUpTo(log.logEndOffset));
   expect(read).toMatchObject({ image: 'abcd', readFrom: 3, nextOffset: 4 });
 });
 
 test('a log that is truncated and rewritten during a read is read again from the start', async () => {
   const time = createVirtualTime();
   const log = openLog(time);
-  const kept = followed(time, log);
+  const retained = followed(time, log);
   append(log, 'abc', 0);
-  kept.follow();
+  retained.follow();
   await time.advance(55); // the read has started and is paused
   log.truncateTo(ZERO_OFFSET);
   append(log, 'xyz', 1);
   await time.advance(1000);
-  expect(await time.resolve(kept.readUpTo(log.logEndOffset))).toMatchObject({ image: 'xyz', readFrom: 3 });
+  expect(await time.resolve(retained.readUpTo(log.logEndOffset))).toMatchObject({ image: 'xyz', readFrom: 3 });
 });
 
 test('a log whose epoch history differs from its batches is read once, not endlessly', async () => {
@@ -85,25 +85,25 @@ test('a log whose epoch history differs from its batches is read once, not endle
   append(log, 'ab', 0);
   append(log, 'c', 1);
   await log.close();
-  await replaceFile(disk, `${FOLDER}/leader-epoch-checkpoint`, '0\n1\n0 0\n');
+  await replaceFile(disk, `${DIR}/leader-epoch-checkpoint`, '0\n1\n0 0\n');
   const reopened = openLog(time, disk, true);
   expect(reopened.latestEpoch).toBe(0);
-  const kept = followed(time, reopened);
-  expect(await time.resolve(kept.readUpTo(reopened.logEndOffset))).toMatchObject({ image: 'abc', readFrom: 0 });
+  const retained = followed(time, reopened);
+  expect(await time.resolve(retained.readUpTo(reopened.logEndOffset))).toMatchObject({ image: 'abc', readFrom: 0 });
 });
 
 test('a replica that becomes leader while loading does not load again', async () => {
   const time = createVirtualTime();
   const log = openLog(time);
   let loads = 0;
-  const kept = followed(time, log, async () => {
+  const retained = followed(time, log, async () => {
     loads += 1;
     await new Promise<void>((resolve) => time.timers.after(500, resolve));
     return EMPTY;
   });
   append(log, 'ab', 0);
-  kept.follow();
+  retained.follow();
   await time.advance(100);
-  expect(await time.resolve(kept.readUpTo(log.logEndOffset))).toMatchObject({ image: 'ab', readFrom: 0 });
+  expect(await time.resolve(retained.readUpTo(log.logEndOffset))).toMatchObject({ image: 'ab', readFrom: 0 });
   expect(loads).toBe(1);
 });

@@ -8,11 +8,11 @@ import type { ChannelFailure } from '@milena/platform';
  * whether the peer executed the request, or `unreachable` if it certainly did not.
  */
 export function callFailure(
-  { reason, status, failure: told, message }: ChannelFailure,
+  { reason, status, failure: remoteFailure, message }: ChannelFailure,
   unreachable: ErrorName,
   peer: string,
 ): Failure {
-  if (told !== undefined) return told;
+  if (remoteFailure !== undefined) return remoteFailure;
   if (reason === 'timeout' || reason === 'reset' || status === 'DEADLINE_EXCEEDED') {
     return failure('REQUEST_TIMED_OUT', `${peer} did not respond in time: ${message}`).error;
   }

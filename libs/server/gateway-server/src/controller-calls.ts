@@ -30,8 +30,8 @@ export async function callController<Request extends ChangeRequest, Response ext
 ): Promise<Result<Response>> {
   const deadline = clock.monotonicMs() + TIMEOUT_MS;
   // Adding the omitted fields completes the request, but the compiler cannot prove that through a generic Omit.
-  const whole = { ...request, principal, timeoutMs: TIMEOUT_MS } as unknown as Request;
-  const outcome = await channel.unary(rpc.method, rpc.encodeRequest(whole), TIMEOUT_MS, trace);
+  const complete = { ...request, principal, timeoutMs: TIMEOUT_MS } as unknown as Request;
+  const outcome = await channel.unary(rpc.method, rpc.encodeRequest(complete), TIMEOUT_MS, trace);
   const peer = 'the active controller';
   if (!outcome.ok) return { ok: false, error: callFailure(outcome.error, 'NOT_CONTROLLER', peer) };
   const response = decodePeerResponse(rpc, outcome.value, peer);

@@ -45,13 +45,13 @@ export async function readMetadata(
   if (!own.ok || consistency === ReadConsistency.STALE) return own;
   if (!isLinearizable(consistency)) return invalidField('read_consistency', 'must be LINEARIZABLE or STALE');
   const deadline = clock.monotonicMs() + TIMEOUT_MS;
-  const answer = await quorum.ask(
+  const response = await quorum.send(
     readIndexRpc,
     { type: 'readIndex', clusterId: own.value.clusterId, timeoutMs: LEADER_TIMEOUT_MS },
     { kind: 'read', timeoutMs: TIMEOUT_MS, ...(trace === undefined ? {} : { trace }) },
   );
-  if (!answer.ok) return withAdvice(answer.error);
-  const { error, readIndex } = answer.value;
+  if (!response.ok) return withAdvice(response.error);
+  const { error, readIndex } = response.value;
   if (error !== 'NONE' || readIndex === undefined) return withAdvice(failure(error, errorInfo(error).text).error);
   if (await waitForEnd(readIndex, Math.max(0, deadline - clock.monotonicMs()))) return applied();
   return withAdvice(failure('BROKER_NOT_AVAILABLE', `this gateway has not applied offset ${readIndex - 1} yet`).error);

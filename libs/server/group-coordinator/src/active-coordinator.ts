@@ -24,7 +24,7 @@ import type { ErrorName } from '@milena/model';
 import { DeadlineTimer, type Platform } from '@milena/platform';
 import { TransactionGuard, type Partition } from '@milena/replica-manager';
 import type { ReplicatedState } from '@milena/replicated-state';
-import { refuseMarker, type OfferedMarker } from '@milena/replication';
+import { validateMarker, type TransactionMarker } from '@milena/replication';
 import type { GroupEnvironment } from './group-environment';
 import { newMemberId } from './member-id';
 
@@ -32,7 +32,7 @@ import { newMemberId } from './member-id';
 export interface CoordinatorParts {
   readonly platform: Platform;
   readonly settings: GroupSettings;
-  readonly surroundings: GroupEnvironment;
+  readonly environment: GroupEnvironment;
   /** `offsets.commit.timeout.ms` */
   readonly commitTimeoutMs: number;
   /** Appends to a partition if this broker leads it in the given epoch. */
@@ -72,10 +72,10 @@ export class ActiveCoordinator implements Coordinator<GroupsImage> {
     });
     this.groups = new GroupCoordinator({
       settings,
-      consumerTimes: (groupId) => parts.surroundings.times(groupId),
-      shareSettings: (groupId) => parts.surroundings.shareSettings(groupId),
-      streamsTimes: (groupId) => parts.surroundings.streamsTimes(groupId),
-      topics: () => parts.surroundings.topics(),
+      consumerTimes: (groupId) => parts.environment.times(groupId),
+      shareSettings: (groupId) => parts.environment.shareSettings(groupId),
+      streamsTimes: (groupId) => parts.environment.streamsTimes(groupId),
+      topics: () => parts.environment.topics(),
       logger,
       image: () => this.#state.latest,
       newMemberId: (prefix) => newMemberId(prefix, random),
@@ -111,9 +111,9 @@ export class ActiveCoordinator implements Coordinator<GroupsImage> {
   }
 
   /** Runs an operation on the coordinator. The response may take until a group's next generation is formed. */
-  execute<Response>(question: GroupOperation<Response>): Promise<Response> {
+  execute<Response>(request: GroupOperation<Response>): Promise<Response> {
     return new Promise((resolve) => {
-      question(this.groups, this.#now(), resolve);
+      request(this.groups, this.#now(), resolve);
       this.#timer.schedule();
     });
   }
@@ -129,8 +129,8 @@ export class ActiveCoordinator implements Coordinator<GroupsImage> {
   }
 
   /** Writes the marker of a transaction that committed offsets. Resolves once the marker is committed. */
-  async endTransaction(end: Omit<TransactionEnd, 'type'> & OfferedMarker, timeoutMs: number): Promise<ErrorName> {
-    const accepted = refuseMarker(this.partition.log.producer(end.producerId), end);
+  async endTransaction(end: Omit<TransactionEnd, 'type'> & TransactionMarker, timeoutMs: number): Promise<ErrorName> {
+    const accepted = validateMarker(this.partition.log.producer(end.producerId), end);
     if (!accepted.ok) return accepted.error.code;
     const { producerId, producerEpoch, outcome, coordinatorEpoch } = end;
     const record = { type: 'TransactionEnd', producerId, producerEpoch, outcome, coordinatorEpoch } as const;

@@ -53,7 +53,7 @@ import {
 import { OFFSETS_TOPIC, type MetadataDelta } from '@milena/metadata';
 import type { ErrorName, Result, TopicPartition, Uuid } from '@milena/model';
 import { verifyWithCoordinator, type BrokerReplicas, type PartitionObserver } from '@milena/replica-manager';
-import type { OfferedMarker } from '@milena/replication';
+import type { TransactionMarker } from '@milena/replication';
 import { ActiveCoordinator, type GroupOperation, type CoordinatorParts } from './active-coordinator';
 import { GroupEnvironment } from './group-environment';
 import { registerCoordinatorMetrics } from './coordinator-metrics';
@@ -107,7 +107,7 @@ class Coordinators implements HostedCoordinators {
     const parts: CoordinatorParts = {
       platform,
       settings: this.#settings,
-      surroundings: this.#environment,
+      environment: this.#environment,
       commitTimeoutMs: config.server.number('offsets.commit.timeout.ms'),
       append: (partition, leaderEpoch, batches) => replicas().appendForBroker(partition, { leaderEpoch, batches }),
       count,
@@ -152,74 +152,74 @@ class Coordinators implements HostedCoordinators {
 
   consumerHeartbeat(request: ConsumerHeartbeatRequest): Promise<ConsumerHeartbeatResponse> {
     return this.#route<ConsumerHeartbeatResponse>(request.groupId, {
-      ask: (groups, now, respond) => groups.consumerHeartbeat(request, now, respond),
-      refuse: (error) => failedHeartbeat({ error }),
+      execute: (groups, now, respond) => groups.consumerHeartbeat(request, now, respond),
+      reject: (error) => failedHeartbeat({ error }),
     });
   }
 
   shareHeartbeat(request: ShareHeartbeatRequest): Promise<ConsumerHeartbeatResponse> {
     return this.#route<ConsumerHeartbeatResponse>(request.groupId, {
-      ask: (groups, now, respond) => groups.shareHeartbeat(request, now, respond),
-      refuse: (error) => failedHeartbeat({ error }),
+      execute: (groups, now, respond) => groups.shareHeartbeat(request, now, respond),
+      reject: (error) => failedHeartbeat({ error }),
     });
   }
 
   shareStatesInitialized(groupId: string, partitions: Partitions): Promise<ErrorName> {
     return this.#route<ErrorName>(groupId, {
-      ask: (groups, now, respond) => groups.shareStatesInitialized(groupId, partitions, now, respond),
-      refuse: (error) => error,
+      execute: (groups, now, respond) => groups.shareStatesInitialized(groupId, partitions, now, respond),
+      reject: (error) => error,
     });
   }
 
   shareStatesDeleted(groupId: string, topicIds: ReadonlySet<Uuid>): Promise<ErrorName> {
     return this.#route<ErrorName>(groupId, {
-      ask: (groups, now, respond) => groups.shareStatesDeleted(groupId, topicIds, now, respond),
-      refuse: (error) => error,
+      execute: (groups, now, respond) => groups.shareStatesDeleted(groupId, topicIds, now, respond),
+      reject: (error) => error,
     });
   }
 
   streamsHeartbeat(request: StreamsHeartbeatRequest): Promise<StreamsHeartbeatResponse> {
     return this.#route<StreamsHeartbeatResponse>(request.groupId, {
-      ask: (groups, now, respond) => groups.streamsHeartbeat(request, now, respond),
-      refuse: (error) => failedStreamsHeartbeat({ error }),
+      execute: (groups, now, respond) => groups.streamsHeartbeat(request, now, respond),
+      reject: (error) => failedStreamsHeartbeat({ error }),
     });
   }
 
   joinGroup(request: JoinGroupRequest): Promise<JoinGroupResponse> {
     const { groupId, memberId } = request;
     return this.#route<JoinGroupResponse>(groupId, {
-      ask: (groups, now, respond) => groups.joinGroup(request, now, respond),
-      refuse: (error) => failedJoin(memberId, error),
+      execute: (groups, now, respond) => groups.joinGroup(request, now, respond),
+      reject: (error) => failedJoin(memberId, error),
     });
   }
 
   syncGroup(request: SyncGroupRequest): Promise<SyncGroupResponse> {
     return this.#route<SyncGroupResponse>(request.groupId, {
-      ask: (groups, now, respond) => groups.syncGroup(request, now, respond),
+      execute: (groups, now, respond) => groups.syncGroup(request, now, respond),
       // The rebalance in progress is lost. This error makes members rejoin without rediscovering the coordinator.
-      refuse: (error) => failedSync(unlessLoading(error, 'REBALANCE_IN_PROGRESS')),
+      reject: (error) => failedSync(unlessLoading(error, 'REBALANCE_IN_PROGRESS')),
     });
   }
 
   heartbeat(request: HeartbeatRequest): Promise<HeartbeatResponse> {
     return this.#route<HeartbeatResponse>(request.groupId, {
-      ask: (groups, now, respond) => groups.heartbeat(request, now, respond),
+      execute: (groups, now, respond) => groups.heartbeat(request, now, respond),
       // Safe, because every member gets a full session timeout once loading ends.
-      refuse: (error) => ({ error: unlessLoading(error, 'NONE') }),
+      reject: (error) => ({ error: unlessLoading(error, 'NONE') }),
     });
   }
 
   leaveGroup(request: LeaveGroupRequest): Promise<LeaveGroupResponse> {
     return this.#route<LeaveGroupResponse>(request.groupId, {
-      ask: (groups, now, respond) => groups.leaveGroup(request, now, respond),
-      refuse: (error) => ({ error, members: [] }),
+      execute: (groups, now, respond) => groups.leaveGroup(request, now, respond),
+      reject: (error) => ({ error, members: [] }),
     });
   }
 
   commitOffsets(request: CommitOffsetsRequest): Promise<CommitOffsetsResponse> {
     return this.#route<CommitOffsetsResponse>(request.groupId, {
-      ask: (groups, now, respond) => groups.commitOffsets(request, now, respond),
-      refuse: (error) => commitOutcome(request, error),
+      execute: (groups, now, respond) => groups.commitOffsets(request, now, respond),
+      reject: (error) => commitOutcome(request, error),
     });
   }
 
@@ -278,8 +278,8 @@ class Coordinators implements HostedCoordinators {
     return Promise.all(
       groupIds.map((groupId) =>
         this.#route<DeletedGroup>(groupId, {
-          ask: (groups, now, respond) => groups.deleteGroup(groupId, now, respond),
-          refuse: (error) => ({ groupId, error }),
+          execute: (groups, now, respond) => groups.deleteGroup(groupId, now, respond),
+          reject: (error) => ({ groupId, error }),
         }),
       ),
     );
@@ -287,14 +287,14 @@ class Coordinators implements HostedCoordinators {
 
   deleteOffsets(request: DeleteOffsetsRequest): Promise<DeleteOffsetsResponse> {
     return this.#route<DeleteOffsetsResponse>(request.groupId, {
-      ask: (groups, now, respond) => groups.deleteOffsets(request, now, respond),
-      refuse: (error) => ({ error, topics: [] }),
+      execute: (groups, now, respond) => groups.deleteOffsets(request, now, respond),
+      reject: (error) => ({ error, topics: [] }),
     });
   }
 
   endTransaction(
     partition: number,
-    end: Omit<TransactionEnd, 'type'> & OfferedMarker,
+    end: Omit<TransactionEnd, 'type'> & TransactionMarker,
     timeoutMs: number,
   ): Promise<ErrorName> {
     const found = this.#partitions.coordinator(partition);
@@ -303,10 +303,13 @@ class Coordinators implements HostedCoordinators {
 
   #route<Response>(
     groupId: string,
-    { ask, refuse }: { readonly ask: GroupOperation<Response>; readonly refuse: (error: ErrorName) => Response },
+    {
+      execute,
+      reject,
+    }: { readonly execute: GroupOperation<Response>; readonly reject: (error: ErrorName) => Response },
   ): Promise<Response> {
     const found = this.#coordinator(groupId);
-    return typeof found === 'string' ? Promise.resolve(refuse(found)) : found.execute(ask);
+    return typeof found === 'string' ? Promise.resolve(reject(found)) : found.execute(execute);
   }
 
   #coordinator(groupId: string): ActiveCoordinator | ErrorName {

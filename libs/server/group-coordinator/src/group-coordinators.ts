@@ -30,7 +30,7 @@ import type {
   SyncGroupResponse,
 } from '@milena/groups';
 import type { ErrorName, Result, TopicPartition, Uuid } from '@milena/model';
-import type { OfferedMarker } from '@milena/replication';
+import type { TransactionMarker } from '@milena/replication';
 
 /** A TxnOffsetCommit request. */
 export type TransactionOffsetsRequest = CommitOffsetsRequest & { readonly transaction: ProducerIdentity };
@@ -91,7 +91,7 @@ export interface GroupCoordinators {
   /** Writes a transaction marker to a `__consumer_offsets` partition. Resolves once the marker is committed. */
   endTransaction(
     partition: number,
-    end: Omit<TransactionEnd, 'type'> & OfferedMarker,
+    end: Omit<TransactionEnd, 'type'> & TransactionMarker,
     timeoutMs: number,
   ): Promise<ErrorName>;
 }

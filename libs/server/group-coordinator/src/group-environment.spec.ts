@@ -5,14 +5,14 @@ import { GroupEnvironment } from './group-environment';
 
 it('has regular expressions resolved again after a change of ACLs, but not after other changes', () => {
   let image = emptyImage;
-  const surroundings = new GroupEnvironment({} as BrokerConfig, () => image);
+  const environment = new GroupEnvironment({} as BrokerConfig, () => image);
   const isRelevant = (record: MetadataRecord): boolean => {
-    const at = offset(surroundings.topics().version + 1);
+    const at = offset(environment.topics().version + 1);
     const delta = createDelta(image);
     delta.replay(record, at, 1);
     image = delta.apply();
-    surroundings.apply(delta);
-    return surroundings.topics().lastChangeVersion === at;
+    environment.apply(delta);
+    return environment.topics().lastChangeVersion === at;
   };
   expect(isRelevant({ type: 'ClientQuotaRecord', entity: { user: 'a' }, key: 'producer_byte_rate', value: 1 })).toBe(
     false,

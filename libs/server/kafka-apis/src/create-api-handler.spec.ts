@@ -41,13 +41,13 @@ describe('a request behind other in-flight requests', () => {
     ['Produce', false],
     ['Metadata', true],
   ] as const)('%s waits for its turn: %s', async (name, waits) => {
-    const asked: string[] = [];
+    const requested: string[] = [];
     const comes = (): Promise<void> => {
-      asked.push(name);
+      requested.push(name);
       return Promise.resolve();
     };
     await new FakeBroker().sendBytes(frames[name](), { comes, passOn() {} });
-    expect(asked).toEqual(waits ? [name] : []);
+    expect(requested).toEqual(waits ? [name] : []);
   });
 });
 
@@ -55,12 +55,12 @@ describe('ApiVersions', () => {
   it.each([6, 99, -1])(
     'responds to version %i in the version 0 format, with the supported versions',
     async (version) => {
-      const answer = await new FakeBroker().sendBytes(Buffer.concat([header(18, version), Buffer.from('odd bytes')]));
-      expect(apiVersions.decodeResponse(0, answer ?? Buffer.alloc(0))).toMatchObject({
+      const response = await new FakeBroker().sendBytes(Buffer.concat([header(18, version), Buffer.from('odd bytes')]));
+      expect(apiVersions.decodeResponse(0, response ?? Buffer.alloc(0))).toMatchObject({
         correlationId: 7,
         body: { errorCode: errorCode('UNSUPPORTED_VERSION'), apiKeys: [{ apiKey: 18, minVersion: 0, maxVersion: 5 }] },
       });
-      expect(answer).toHaveLength(4 + 2 + 4 + 6);
+      expect(response).toHaveLength(4 + 2 + 4 + 6);
     },
   );
 
@@ -96,9 +96,11 @@ describe('ApiVersions', () => {
   it('returns the finalized features and their epoch', async () => {
     const broker = new FakeBroker();
     broker.commit([{ type: 'FeatureLevelRecord', name: 'metadata.version', featureLevel: 27 }]);
-    const answer = await broker.call(apiVersions, 3, client);
-    expect(answer.finalizedFeatures).toEqual([{ name: 'metadata.version', maxVersionLevel: 27, minVersionLevel: 27 }]);
-    expect(answer.finalizedFeaturesEpoch).toBe(broker.image.provenance.offset);
+    const response = await broker.call(apiVersions, 3, client);
+    expect(response.finalizedFeatures).toEqual([
+      { name: 'metadata.version', maxVersionLevel: 27, minVersionLevel: 27 },
+    ]);
+    expect(response.finalizedFeaturesEpoch).toBe(broker.image.provenance.offset);
   });
 
   it('reports a supported range that starts at 0 only from version 4 on', async () => {

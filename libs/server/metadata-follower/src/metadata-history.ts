@@ -38,8 +38,8 @@ export function* metadataHistory(disk: Disk, path: string, from = 0): Generator<
 /** Decodes a stored record for display. */
 export function historyRecord(stored: StoredRecord): HistoryRecord {
   const { offset: at, batchOffset, epoch, timestamp, traceparent, snapshot } = stored;
-  const { record, said } = content(stored);
-  const { type, ...fields } = said;
+  const { record, said: decoded } = content(stored);
+  const { type, ...fields } = decoded;
   return {
     offset: at,
     batchOffset,

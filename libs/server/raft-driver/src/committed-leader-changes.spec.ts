@@ -4,17 +4,17 @@ import { DriverCluster } from './testing/driver-cluster';
 
 /** Records batches and leader changes in one sequence. */
 function storyOf(driver: RaftDriver): readonly (string | CommittedLeaderChange)[] {
-  const story: (string | CommittedLeaderChange)[] = [];
+  const scenario: (string | CommittedLeaderChange)[] = [];
   const listener: MetadataLogListener = {
-    onSnapshot: ({ id }) => void story.push(`snapshot ${id.offset}-${id.epoch}`),
-    onCommitted: ({ records }) => void story.push(...records.map(String)),
-    onCommittedLeaderChange: (change) => void story.push(change),
+    onSnapshot: ({ id }) => void scenario.push(`snapshot ${id.offset}-${id.epoch}`),
+    onCommitted: ({ records }) => void scenario.push(...records.map(String)),
+    onCommittedLeaderChange: (change) => void scenario.push(change),
     onLeader() {},
     onLeaderChange() {},
     onResigned() {},
   };
   driver.subscribe(listener);
-  return story;
+  return scenario;
 }
 
 describe('committed leader changes', () => {
@@ -32,16 +32,16 @@ describe('committed leader changes', () => {
     stories.push(storyOf(late), storyOf(cluster.node(second.nodeId).driver));
     await cluster.commit('c');
     await cluster.time.advance(100);
-    const [, whole] = stories;
-    expect(whole).toMatchObject([
+    const [, complete] = stories;
+    expect(complete).toMatchObject([
       { leaderId: first.nodeId, epoch: first.epoch },
       'a',
       { leaderId: second.nodeId, epoch: second.epoch },
       'b',
       'c',
     ]);
-    expect(stories[0]).toEqual(whole?.slice(0, -1));
-    expect(stories[2]).toEqual(whole);
+    expect(stories[0]).toEqual(complete?.slice(0, -1));
+    expect(stories[2]).toEqual(complete);
   });
 
   it('include the leader of the epoch in which a loaded snapshot ends', async () => {
@@ -53,12 +53,12 @@ describe('committed leader changes', () => {
     const { id } = await cluster.snapshot(10);
     await cluster.stop(10);
     const { driver } = await cluster.run(10, 'observer', [1, 2, 3]);
-    const story = storyOf(driver);
+    const scenario = storyOf(driver);
     await cluster.commit('c');
     cluster.kill(first.nodeId);
     const second = await cluster.activeWithin(5000, first);
     await cluster.commit('d');
-    expect(story).toMatchObject([
+    expect(scenario).toMatchObject([
       `snapshot ${id.offset}-${id.epoch}`,
       { leaderId: first.nodeId, epoch: first.epoch, offset: id.offset - 1 },
       'c',
@@ -70,9 +70,9 @@ describe('committed leader changes', () => {
   it('have the last offset of the batch that also contains the voters', async () => {
     const cluster = await DriverCluster.start({ voters: [1] });
     await cluster.activeWithin(1000);
-    const story = storyOf(cluster.node(1).driver);
+    const scenario = storyOf(cluster.node(1).driver);
     await cluster.commit('a');
-    const [change] = story;
+    const [change] = scenario;
     const [batch] = cluster.node(1).listener.batches;
     expect(change).toMatchObject({ leaderId: 1, offset: (batch?.baseOffset ?? 0) - 1 });
   });

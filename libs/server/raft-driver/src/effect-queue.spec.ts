@@ -16,7 +16,7 @@ function effects(id: number, persist?: QuorumState): RaftEffects {
     persist,
     flush: undefined,
     requests: [],
-    answers: [{ requestId: id, response }],
+    responses: [{ requestId: id, response }],
     highWatermark: undefined,
     installSnapshot: undefined,
     leadership: undefined,
@@ -28,15 +28,15 @@ function effects(id: number, persist?: QuorumState): RaftEffects {
 function setUp() {
   const log: string[] = [];
   const writes: { resolve(): void; reject(error: Error): void }[] = [];
-  const say = (what: string, { answers }: RaftEffects): void => {
-    for (const { requestId } of answers) log.push(`${what} ${requestId}`);
+  const send = (what: string, { responses }: RaftEffects): void => {
+    for (const { requestId } of responses) log.push(`${what} ${requestId}`);
   };
   const queue = createEffectQueue({
     persist: ({ leaderEpoch }) => {
       log.push(`write ${leaderEpoch}`);
       return new Promise((resolve, reject) => writes.push({ resolve, reject }));
     },
-    carryOut: (each) => say('do', each),
+    carryOut: (each) => send('do', each),
     onFatal: (error) => log.push(`fatal ${String(error)}`),
   });
   const settle = (): Promise<void> => new Promise((resolve) => process.nextTick(resolve));
@@ -90,8 +90,8 @@ it('preserves the order when carrying out effects produces new ones', () => {
   const log: number[] = [];
   const queue = createEffectQueue({
     persist: () => Promise.resolve(),
-    carryOut({ answers }) {
-      const id = answers[0]!.requestId;
+    carryOut({ responses }) {
+      const id = responses[0]!.requestId;
       if (id === 1) queue.push(effects(2));
       log.push(id);
     },

@@ -32,7 +32,7 @@ export function createEffectQueue({ persist, carryOut, onFatal }: EffectQueueOpt
   let closed = false;
   let writing: Promise<void> = Promise.resolve();
 
-  function carryOutAll(effects: readonly RaftEffects[]): void {
+  function executeAll(effects: readonly RaftEffects[]): void {
     for (const each of effects) {
       if (!closed) carryOut(each);
     }
@@ -49,7 +49,7 @@ export function createEffectQueue({ persist, carryOut, onFatal }: EffectQueueOpt
         writing = writeThenContinue(state, batch);
         return;
       }
-      carryOutAll(batch);
+      executeAll(batch);
     }
     busy = false;
   }
@@ -57,7 +57,7 @@ export function createEffectQueue({ persist, carryOut, onFatal }: EffectQueueOpt
   async function writeThenContinue(state: QuorumState, batch: readonly RaftEffects[]): Promise<void> {
     try {
       await persist(state);
-      carryOutAll(batch);
+      executeAll(batch);
       drain();
     } catch (error) {
       close();

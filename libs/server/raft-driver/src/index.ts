@@ -49,17 +49,17 @@ export { planRecovery, type RecoveryPlan, type RecoverySubject } from './storage
 export { recoverQuorum, type RecoveredQuorum } from './storage/recover-quorum';
 export {
   formatStorage,
-  metadataFolder,
+  metadataDir,
   type FirstVoter,
   type FirstVoters,
   type FormatStorageOptions,
-  type FormattedFolder,
+  type FormattedDirectory,
 } from './storage/format-storage';
 export {
   checkMetaProperties,
   ownMetaProperties,
   readMetaProperties,
-  UnusableLogFolder,
+  UnusableLogDirectory,
   type MetaProperties,
 } from './storage/meta-properties';
 export {

@@ -15,10 +15,10 @@ export type LostRecords = NonNullable<OpenedMetadataLog['lost']>;
 export interface LogRepairOptions {
   /** The pump options that this node uses in normal operation. */
   readonly pump: RaftPumpOptions;
-  readonly folder: string;
+  readonly dir: string;
   readonly lost: LostRecords;
   /** Called when the log is complete and durable again, and the repair's pump is closed. */
-  onWhole(): void;
+  onRepaired(): void;
 }
 
 /**
@@ -55,22 +55,22 @@ export class LogRepair {
   }
 
   #fetched(response: FetchResponse): void {
-    if (this.#isEnding || !isLevel(response)) return;
+    if (this.#isEnding || !isCaughtUp(response)) return;
     this.#isEnding = true;
     this.#ended = this.#end().catch((error: unknown) => this.#options.pump.onFatal(error));
   }
 
   async #end(): Promise<void> {
-    const { folder, lost, pump } = this.#options;
+    const { dir, lost, pump } = this.#options;
     const { log, driver } = pump;
     if (log.logEndOffset < lost.committed) {
       const reason = `the leader's log ends at offset ${log.logEndOffset}, but this node had committed records up to offset ${lost.committed}`;
-      throw new UnusableMetadataLog(folder, reason);
+      throw new UnusableMetadataLog(dir, reason);
     }
     await this.pump.close();
     await log.flush();
-    await endPendingRepair(driver.platform.disk, folder);
-    this.#options.onWhole();
+    await endPendingRepair(driver.platform.disk, dir);
+    this.#options.onRepaired();
   }
 }
 
@@ -82,6 +82,6 @@ function withoutVote(options: RaftDriverOptions): RaftDriverOptions {
 }
 
 /** Whether a Fetch response shows that this node had caught up with the leader's log. */
-function isLevel({ error, records, divergingEpoch, snapshotId }: FetchResponse): boolean {
+function isCaughtUp({ error, records, divergingEpoch, snapshotId }: FetchResponse): boolean {
   return error === 'NONE' && records.length === 0 && divergingEpoch === undefined && snapshotId === undefined;
 }

@@ -3,7 +3,7 @@ import { createRecordingLogger } from '@milena/platform/testing';
 import { readQuorumState } from './storage/quorum-state-file';
 import { CLUSTER_ID, DriverCluster, endpointOf } from './testing/driver-cluster';
 
-const METADATA_FOLDER = '/data/__cluster_metadata-0';
+const METADATA_DIR = '/data/__cluster_metadata-0';
 const bytes = (value: string): Buffer => Buffer.from(value);
 
 describe('start and stop', () => {
@@ -16,7 +16,7 @@ describe('start and stop', () => {
     const cluster = await DriverCluster.start({ voters: [1] });
     await cluster.activeWithin(100);
     cluster.kill(1);
-    const file = cluster.disk(1).open(`${METADATA_FOLDER}/quorum-state`);
+    const file = cluster.disk(1).open(`${METADATA_DIR}/quorum-state`);
     file.pwrite(bytes('{"data_version":9}'), 0);
     await expect(cluster.run(1, 'voter')).rejects.toThrow(/quorum-state/);
   });
@@ -26,15 +26,15 @@ describe('start and stop', () => {
     await cluster.activeWithin(1000);
     cluster.kill(1);
     // The state left by a process that was killed between the rename and the directory sync.
-    const file = cluster.disk(1).open(`${METADATA_FOLDER}/quorum-state.tmp`, { create: true });
+    const file = cluster.disk(1).open(`${METADATA_DIR}/quorum-state.tmp`, { create: true });
     const voted = { leaderId: -1, leaderEpoch: 9, votedId: 2, votedDirectoryId: 'AAAAAAAAAAAAAAAAAAAAAA' };
     file.pwrite(bytes(JSON.stringify({ ...voted, data_version: 1 })), 0);
     await cluster.time.resolve(file.fdatasync());
     file.close();
-    cluster.disk(1).rename(`${METADATA_FOLDER}/quorum-state.tmp`, `${METADATA_FOLDER}/quorum-state`);
+    cluster.disk(1).rename(`${METADATA_DIR}/quorum-state.tmp`, `${METADATA_DIR}/quorum-state`);
     await cluster.run(1, 'voter');
     cluster.kill(1, 'lose-unsynced');
-    expect(readQuorumState(cluster.disk(1), METADATA_FOLDER)?.leaderEpoch).toBeGreaterThanOrEqual(9);
+    expect(readQuorumState(cluster.disk(1), METADATA_DIR)?.leaderEpoch).toBeGreaterThanOrEqual(9);
   });
 
   it('stops a single controller immediately and restarts it on its log', async () => {
@@ -105,8 +105,12 @@ describe('the served RPCs', () => {
     await cluster.activeWithin(100);
     await cluster.commit('a');
     const outcome = await call(cluster, describeQuorumRpc.method, describeQuorumRpc.encodeRequest(request));
-    const answer = outcome.ok ? describeQuorumRpc.decodeResponse(outcome.value) : undefined;
-    expect(answer).toMatchObject({ error: 'NONE', leaderId: 1, highWatermark: cluster.node(1).driver.logEndOffset() });
+    const response = outcome.ok ? describeQuorumRpc.decodeResponse(outcome.value) : undefined;
+    expect(response).toMatchObject({
+      error: 'NONE',
+      leaderId: 1,
+      highWatermark: cluster.node(1).driver.logEndOffset(),
+    });
   });
 
   it('reject malformed requests with INVALID_REQUEST', async () => {
@@ -157,15 +161,15 @@ describe('a voter that connects to another one', () => {
     const logger = createRecordingLogger();
     const cluster = await DriverCluster.start({ voters: [1, 2, 3], logger });
     await cluster.activeWithin(1000);
-    const said = () => logger.lines.filter(({ message }) => message === 'voter identity mismatch at endpoint');
+    const text = () => logger.lines.filter(({ message }) => message === 'voter identity mismatch at endpoint');
     await cluster.time.advance(2000);
-    expect(said()).toEqual([]);
+    expect(text()).toEqual([]);
     cluster.kill(3);
     await cluster.replaceDisk(3);
     await cluster.run(3, 'voter', [1, 2]);
     cluster.kill(1);
     await cluster.run(1, 'voter');
     await cluster.time.advance(2000);
-    expect(said()).toMatchObject([{ level: 'warn', facts: { voter: 3, error: 'INVALID_VOTER_KEY' } }]);
+    expect(text()).toMatchObject([{ level: 'warn', facts: { voter: 3, error: 'INVALID_VOTER_KEY' } }]);
   });
 });

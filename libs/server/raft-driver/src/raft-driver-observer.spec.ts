@@ -105,10 +105,10 @@ test('an observer of another cluster logs one warning and receives no records', 
   await cluster.activeWithin(5000);
   const { driver } = await cluster.startObserver(10, [1, 2, 3], 'another-cluster');
   await cluster.time.advance(10_000);
-  const refusals = logger.lines.filter(
+  const rejections = logger.lines.filter(
     ({ message }) => message === 'cluster id mismatch: the controllers belong to another cluster',
   );
-  expect(refusals).toHaveLength(1);
-  expect(refusals[0]).toMatchObject({ level: 'warn', facts: { clusterId: 'another-cluster' } });
+  expect(rejections).toHaveLength(1);
+  expect(rejections[0]).toMatchObject({ level: 'warn', facts: { clusterId: 'another-cluster' } });
   expect([driver.health(), driver.highWatermark()]).toEqual([false, undefined]);
 });

@@ -28,9 +28,9 @@ export interface RaftDriverOptions {
   /** A `voter` serves the Raft RPCs and may become leader. An `observer` (a broker) only fetches. */
   readonly role: 'voter' | 'observer';
   /** The log directory that contains `__cluster_metadata-0`. It must already be formatted. */
-  readonly logFolder: string;
+  readonly logDir: string;
   /** Whether the driver locks the log directory. Set it unless a LogDirectory of this process locks the same one. */
-  readonly locksLogFolder?: boolean;
+  readonly locksLogDir?: boolean;
   /** Makes an observer persist its committed offset as a voter does, for MetadataLogListener.onLocalReplayDone. */
   readonly persistsCommittedOffset?: boolean;
   readonly connector: Connector;

@@ -1,14 +1,14 @@
 import { readQuorumState } from './storage/quorum-state-file';
 import { DriverCluster, RecordingListener } from './testing/driver-cluster';
 
-const METADATA_FOLDER = '/data/__cluster_metadata-0';
+const METADATA_DIR = '/data/__cluster_metadata-0';
 const bytes = (value: string): Buffer => Buffer.from(value);
 
 /** Checks that the values delivered on each node are a prefix of the longest delivered sequence. */
 function expectSamePrefixes(cluster: DriverCluster): void {
-  const told = [...cluster.running.values()].map(({ listener }) => listener.values);
-  const longest = told.reduce((left, right) => (right.length > left.length ? right : left), []);
-  for (const values of told) expect(values).toEqual(longest.slice(0, values.length));
+  const reported = [...cluster.running.values()].map(({ listener }) => listener.values);
+  const longest = reported.reduce((left, right) => (right.length > left.length ? right : left), []);
+  for (const values of reported) expect(values).toEqual(longest.slice(0, values.length));
 }
 
 describe('one controller', () => {
@@ -56,15 +56,15 @@ describe('one controller', () => {
   it('rejects an append for an epoch it does not lead', async () => {
     const cluster = await DriverCluster.start({ voters: [1] });
     const { epoch } = await cluster.activeWithin(50);
-    const refused = cluster.node(1).driver.append(epoch + 1, [bytes('a')]);
-    expect(refused).toMatchObject({ ok: false, error: { code: 'NOT_CONTROLLER' } });
+    const rejected = cluster.node(1).driver.append(epoch + 1, [bytes('a')]);
+    expect(rejected).toMatchObject({ ok: false, error: { code: 'NOT_CONTROLLER' } });
   });
 
   it('rejects a batch above the size limit', async () => {
     const cluster = await DriverCluster.start({ voters: [1] });
     const { epoch } = await cluster.activeWithin(50);
-    const refused = cluster.node(1).driver.append(epoch, [Buffer.alloc(9 * 1024 * 1024)]);
-    expect(refused).toMatchObject({ ok: false, error: { code: 'MESSAGE_TOO_LARGE' } });
+    const rejected = cluster.node(1).driver.append(epoch, [Buffer.alloc(9 * 1024 * 1024)]);
+    expect(rejected).toMatchObject({ ok: false, error: { code: 'MESSAGE_TOO_LARGE' } });
   });
 
   it('keeps every committed batch after a power failure, and delivers them before it leads in a higher epoch', async () => {
@@ -205,8 +205,8 @@ describe('three controllers', () => {
     const first = await cluster.activeWithin(1000);
     await cluster.commit('a');
     const survivors = [1, 2, 3].filter((id) => id !== first.nodeId);
-    const heard = survivors.map((id) => cluster.node(id).listener.elections);
-    expect(heard.map((elections) => elections.at(-1))).toEqual(['follows', 'follows']);
+    const received = survivors.map((id) => cluster.node(id).listener.elections);
+    expect(received.map((elections) => elections.at(-1))).toEqual(['follows', 'follows']);
     cluster.kill(first.nodeId, 'lose-unsynced');
     const second = await cluster.activeWithin(500, first);
     await cluster.commit('b');
@@ -245,7 +245,7 @@ describe('three controllers', () => {
     const { nodeId, epoch } = await cluster.activeWithin(1000);
     await cluster.commit('a');
     for (const id of [1, 2, 3]) {
-      expect(readQuorumState(cluster.disk(id), METADATA_FOLDER)).toMatchObject({
+      expect(readQuorumState(cluster.disk(id), METADATA_DIR)).toMatchObject({
         leaderId: nodeId,
         leaderEpoch: epoch,
       });

@@ -3,13 +3,13 @@ import { failure, invariant, type Offset, type OffsetAndEpoch, type Result, ZERO
 import type { CallOrigin, DiskError, DiskLock } from '@milena/platform';
 import { type BootstrapVoters, INITIAL_QUORUM_STATE, type KraftUpgrade } from '@milena/raft';
 import { encodeBatch } from '@milena/record-batch';
-import { Ballast } from './storage/ballast';
+import { DiskReserve } from './storage/disk-reserve';
 import { bootstrapVoters, quorumStateFormat } from './storage/bootstrap-voters';
 import { CommittedMark, openObserverMark } from './log/committed-mark';
-import { refuseForgottenVotes, refuseMissingVotes } from './storage/forgotten-votes';
-import { metadataFolder } from './storage/format-storage';
+import { checkQuorumStateIsCurrent, checkQuorumStateExists } from './storage/check-quorum-state';
+import { metadataDir } from './storage/format-storage';
 import { LogRepair, type LostRecords } from './log-repair';
-import { UnusableLogFolder } from './storage/meta-properties';
+import { UnusableLogDirectory } from './storage/meta-properties';
 import type { LeaderInfo, MetadataLog, MetadataLogListener, QuorumDescription } from './metadata-log';
 import { openMetadataLog, type OpenedMetadataLog } from './log/open-metadata-log';
 import { beginPendingRepair } from './log/pending-repair';
@@ -30,7 +30,7 @@ const RESERVE_FILE = 'reserve';
 /** Runs one node of the metadata quorum and exposes the replicated metadata log. */
 export interface RaftDriver extends MetadataLog {
   /**
-   * Opens or recovers the log and joins the quorum. Rejects with UnusableLogFolder, UnusableQuorumState,
+   * Opens or recovers the log and joins the quorum. Rejects with UnusableLogDirectory, UnusableQuorumState,
    * UnusableMetadataLog, UnusableSnapshot or UnusableBootstrapCheckpoint if the log directory is unusable, or with
    * DiskError. A voter that has lost committed records does not vote until it has fetched them again.
    */
@@ -54,7 +54,7 @@ export function createRaftDriver(options: RaftDriverOptions): RaftDriver {
 class Driver implements RaftDriver {
   readonly nodeId: number;
   readonly #options: RaftDriverOptions;
-  readonly #ballast: Ballast | undefined;
+  readonly #ballast: DiskReserve | undefined;
   readonly #service: RaftService | undefined;
   readonly #early: MetadataLogListener[] = [];
   #hasFailed = false;
@@ -78,8 +78,8 @@ class Driver implements RaftDriver {
       { nodeId: options.nodeId },
     );
     const { platform, reserveBytes: sizeInBytes = 0 } = options;
-    const path = `${metadataFolder(options.logFolder)}/${RESERVE_FILE}`;
-    this.#ballast = sizeInBytes > 0 ? new Ballast({ platform, path, sizeInBytes }) : undefined;
+    const path = `${metadataDir(options.logDir)}/${RESERVE_FILE}`;
+    this.#ballast = sizeInBytes > 0 ? new DiskReserve({ platform, path, sizeInBytes }) : undefined;
     this.#options = { ...options, platform: { ...platform, disk: this.#ballast?.disk ?? platform.disk } };
     this.nodeId = options.nodeId;
     this.#service = serviceHost === undefined ? undefined : this.#serve(serviceHost);
@@ -171,41 +171,41 @@ class Driver implements RaftDriver {
   }
 
   async #open(): Promise<void> {
-    const { platform, logFolder } = this.#options;
-    const folder = metadataFolder(logFolder);
-    if (this.#options.locksLogFolder === true) this.#lock = this.#lockFolder();
-    platform.disk.makeDirectory(folder);
-    await platform.disk.fsyncDirectory(logFolder);
+    const { platform, logDir } = this.#options;
+    const dir = metadataDir(logDir);
+    if (this.#options.locksLogDir === true) this.#lock = this.#lockLogDir();
+    platform.disk.makeDirectory(dir);
+    await platform.disk.fsyncDirectory(logDir);
     this.#ballast?.fill();
     // The previous process may have died between renaming quorum-state and syncing the directory. State that this
     // process acts on, above all a vote, must survive a power failure.
-    await platform.disk.fsyncDirectory(folder);
+    await platform.disk.fsyncDirectory(dir);
     // Read first, so that an unusable file fails the startup before the log is modified.
-    const restored = readQuorumState(platform.disk, folder);
-    const bootstrap = bootstrapVoters(platform.disk, folder, this.#options);
-    const mark = await this.#openMark(folder);
+    const restored = readQuorumState(platform.disk, dir);
+    const bootstrap = bootstrapVoters(platform.disk, dir, this.#options);
+    const mark = await this.#openMark(dir);
     this.#mark = mark;
-    if (mark !== undefined) refuseMissingVotes(folder, restored, mark);
+    if (mark !== undefined) checkQuorumStateExists(dir, restored, mark);
     const mayFetchAgain = this.#mayFetchAgain(bootstrap);
     const { logConfig } = this.#options;
     // During startup and shutdown, the failing call itself throws the error.
     const onFailed = (error: DiskError): void => {
       if (this.#phase === 'running') this.#fail(error);
     };
-    const opened = await openMetadataLog({ platform, folder, logConfig, mark, mayFetchAgain, onFailed });
+    const opened = await openMetadataLog({ platform, dir, logConfig, mark, mayFetchAgain, onFailed });
     this.#log = opened.log;
-    if (mark !== undefined) refuseForgottenVotes(folder, restored, { mark, log: opened.log });
-    if (opened.lost !== undefined) await beginPendingRepair(platform.disk, folder);
+    if (mark !== undefined) checkQuorumStateIsCurrent(dir, restored, { mark, log: opened.log });
+    if (opened.lost !== undefined) await beginPendingRepair(platform.disk, dir);
     if (mark === undefined && this.#options.persistsCommittedOffset === true)
-      this.#mark = await this.#openObserverMark(folder, opened.log);
+      this.#mark = await this.#openObserverMark(dir, opened.log);
     if (this.#phase !== 'starting') return;
     this.#phase = 'running';
-    const parts = { log: opened.log, snapshots: opened.snapshots, mark: this.#mark, bootstrap, folder, mayFetchAgain };
-    if (opened.lost === undefined) this.#takePart(parts);
+    const parts = { log: opened.log, snapshots: opened.snapshots, mark: this.#mark, bootstrap, dir, mayFetchAgain };
+    if (opened.lost === undefined) this.#joinQuorum(parts);
     else this.#fetchAgain(opened.lost, parts);
   }
 
-  #takePart(parts: RaftParts): void {
+  #joinQuorum(parts: RaftParts): void {
     const pump = createRaftPump(this.#pumpOptions(parts));
     this.#pump = pump;
     this.#repair = undefined;
@@ -216,19 +216,19 @@ class Driver implements RaftDriver {
   /** Fetches the lost records again, then joins the quorum. */
   #fetchAgain(lost: LostRecords, parts: RaftParts): void {
     const { logger } = this.#options.platform;
-    const { folder, log } = parts;
+    const { dir, log } = parts;
     logger.error('committed records are missing from the metadata log; not voting until they are fetched again', {
-      folder,
+      directory: dir,
       ...lost,
     });
     this.#repair = new LogRepair({
       pump: this.#pumpOptions(parts),
-      folder,
+      dir,
       lost,
-      onWhole: () => {
+      onRepaired: () => {
         if (this.#phase !== 'running') return;
         logger.info('repaired the metadata log', { logEndOffset: log.logEndOffset });
-        this.#takePart(parts);
+        this.#joinQuorum(parts);
       },
     });
     this.#pump = this.#repair.pump;
@@ -237,30 +237,30 @@ class Driver implements RaftDriver {
 
   #pumpOptions(parts: RaftParts): RaftPumpOptions {
     const { platform } = this.#options;
-    const { folder, ...rest } = parts;
+    const { dir, ...rest } = parts;
     return {
       ...rest,
       driver: this.#options,
-      restored: readQuorumState(platform.disk, folder) ?? INITIAL_QUORUM_STATE,
+      restored: readQuorumState(platform.disk, dir) ?? INITIAL_QUORUM_STATE,
       service: this.#service,
       persist: (state, kraftVersion) =>
-        writeQuorumState(platform.disk, folder, state, quorumStateFormat(parts.bootstrap, kraftVersion)),
+        writeQuorumState(platform.disk, dir, state, quorumStateFormat(parts.bootstrap, kraftVersion)),
       onFatal: (error) => this.#fail(error),
     };
   }
 
   /** Opens a voter's committed mark. An observer needs none, because the quorum does not rely on its log. */
-  async #openMark(folder: string): Promise<CommittedMark | undefined> {
+  async #openMark(dir: string): Promise<CommittedMark | undefined> {
     const { platform, role } = this.#options;
     if (role === 'observer') return undefined;
     const { disk, timers } = platform;
-    return CommittedMark.open({ disk, timers, folder, onFatal: (error) => this.#fail(error) });
+    return CommittedMark.open({ disk, timers, dir, onFatal: (error) => this.#fail(error) });
   }
 
-  #openObserverMark(folder: string, log: PartitionLog): Promise<CommittedMark> {
+  #openObserverMark(dir: string, log: PartitionLog): Promise<CommittedMark> {
     const { disk, timers } = this.#options.platform;
     const onFatal = (error: unknown): void => this.#fail(error);
-    return openObserverMark({ disk, timers, folder, onFatal, syncLog: () => log.flush() }, log.logEndOffset);
+    return openObserverMark({ disk, timers, dir, onFatal, syncLog: () => log.flush() }, log.logEndOffset);
   }
 
   /**
@@ -292,7 +292,7 @@ class Driver implements RaftDriver {
       // No pump can respond between the end of a repair and the start of the regular pump.
       accepts: () => this.#phase === 'running' && this.#repair?.isEnding !== true,
       onRequest: (requestId, request) => this.#pump?.request(requestId, request),
-      onRequestGone: (requestId) => this.#pump?.requestGone(requestId),
+      onRequestCancelled: (requestId) => this.#pump?.requestCancelled(requestId),
       onReplicaLost: (replicaId, lost) => {
         if (this.#phase !== 'running') return;
         for (const listener of this.#pump?.listeners ?? []) listener.onReplicaLost?.(replicaId, lost);
@@ -300,14 +300,14 @@ class Driver implements RaftDriver {
     });
   }
 
-  #lockFolder(): DiskLock {
-    const { platform, logFolder } = this.#options;
-    const path = `${logFolder}/.lock`;
-    platform.disk.makeDirectory(logFolder);
+  #lockLogDir(): DiskLock {
+    const { platform, logDir } = this.#options;
+    const path = `${logDir}/.lock`;
+    platform.disk.makeDirectory(logDir);
     const lock = platform.disk.lock(path);
     if (lock !== undefined) return lock;
     const holder = platform.disk.lockHolder(path) ?? 'another process';
-    throw new UnusableLogFolder(`log directory ${logFolder} is in use by ${holder}`);
+    throw new UnusableLogDirectory(`log directory ${logDir} is in use by ${holder}`);
   }
 
   /** Halts the driver after a fatal error, because the state on disk may no longer match the state in memory. */
@@ -324,7 +324,7 @@ class Driver implements RaftDriver {
 
 /** The opened storage that a pump uses, both during a repair and in normal operation. */
 interface RaftParts extends Omit<OpenedMetadataLog, 'lost'> {
-  readonly folder: string;
+  readonly dir: string;
   readonly bootstrap: BootstrapVoters;
   readonly mark: CommittedMark | undefined;
   readonly mayFetchAgain: boolean;

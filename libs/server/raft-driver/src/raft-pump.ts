@@ -23,7 +23,7 @@ import { createRaftClient, type RaftClient } from './peers/raft-client';
 import { RaftMetrics } from './raft-metrics';
 import { raftOfDriver } from './raft-of-driver';
 import type { RaftPumpOptions } from './raft-pump-options';
-import { SnapshotKeeper } from './snapshots/snapshot-keeper';
+import { SnapshotManager } from './snapshots/snapshot-manager';
 import { createTickTimer } from './tick-timer';
 import { VoterConnections } from './peers/voter-connections';
 
@@ -34,7 +34,7 @@ import { VoterConnections } from './peers/voter-connections';
 export interface RaftPump {
   start(): void;
   request(requestId: number, request: RaftRequest): void;
-  requestGone(requestId: number): void;
+  requestCancelled(requestId: number): void;
   /** See MetadataLog.append. `encode` builds the batch for the given base offset. */
   append(epoch: number, encode: (baseOffset: Offset) => Uint8Array): Result<Appended>;
   /** See MetadataLog.upgradeKraftVersion. */
@@ -76,7 +76,7 @@ class Pump implements RaftPump {
   readonly #flush;
   readonly #timer;
   readonly #client;
-  readonly #snapshots: SnapshotKeeper;
+  readonly #snapshots: SnapshotManager;
   readonly #connections: VoterConnections;
   readonly #contact: LeaderContact;
   readonly #metrics: RaftMetrics;
@@ -96,7 +96,7 @@ class Pump implements RaftPump {
     const { driver, log, snapshots } = options;
     const { clock, timers, logger } = driver.platform;
     const raftLog = createMetadataRaftLog(log, snapshots, {
-      onSnapshotAsked: (id) => this.#snapshots.verify(id),
+      onSnapshotRequested: (id) => this.#snapshots.verify(id),
     });
     this.#raft = raftOfDriver(driver, { log: raftLog, restored: options.restored, bootstrap: options.bootstrap });
     this.#leadership = this.#raft.leadership;
@@ -115,7 +115,7 @@ class Pump implements RaftPump {
       committedAtStart: minOffset(options.mark?.offset ?? ZERO_OFFSET, log.logEndOffset),
     });
     this.#queue = this.#orderEffects();
-    this.#snapshots = this.#keepSnapshots();
+    this.#snapshots = this.#manageSnapshots();
     this.#flush = this.#mergeFlushes();
     this.#timer = createTickTimer({ clock, timers }, () => this.#input(() => this.#raft.tick()));
     this.#client = this.#callPeers();
@@ -156,8 +156,8 @@ class Pump implements RaftPump {
     this.#input(() => this.#raft.request(requestId, request));
   }
 
-  requestGone(requestId: number): void {
-    this.#input(() => this.#raft.requestGone(requestId));
+  requestCancelled(requestId: number): void {
+    this.#input(() => this.#raft.requestCancelled(requestId));
   }
 
   append(epoch: number, encode: (baseOffset: Offset) => Uint8Array): Result<Appended> {
@@ -244,7 +244,7 @@ class Pump implements RaftPump {
         await this.#options.persist(state, this.#raft.kraftVersion);
         this.#raft.stateStored(clock.monotonicMs() - beganMs);
       },
-      carryOut: (effects) => this.#carryOut(effects),
+      carryOut: (effects) => this.#executeEffects(effects),
       onFatal: (error) => this.#fail(error),
     });
   }
@@ -269,7 +269,7 @@ class Pump implements RaftPump {
       logger,
       handlers: {
         onResponse: ({ correlationId }, response) => {
-          this.#contact.answered(response);
+          this.#contact.recordResponse(response);
           const endBefore = log.logEndOffset;
           this.#input(() => this.#raft.response(correlationId, response));
           if (log.logEndOffset < endBefore) this.#delivery.truncated(log.logEndOffset);
@@ -295,9 +295,9 @@ class Pump implements RaftPump {
     });
   }
 
-  #keepSnapshots(): SnapshotKeeper {
+  #manageSnapshots(): SnapshotManager {
     const { driver, log, snapshots } = this.#options;
-    return new SnapshotKeeper({
+    return new SnapshotManager({
       platform: driver.platform,
       log,
       snapshots,
@@ -305,7 +305,7 @@ class Pump implements RaftPump {
       mayFetchAgain: this.#options.mayFetchAgain,
       retention: { ...DEFAULT_METADATA_RETENTION, ...driver.retention },
       onInstalled: (id, isInstalled) =>
-        this.#input(() => (isInstalled ? this.#raft.snapshotInstalled(id) : this.#raft.snapshotRefused(id))),
+        this.#input(() => (isInstalled ? this.#raft.snapshotInstalled(id) : this.#raft.snapshotRejected(id))),
       onFatal: (error) => this.#fail(error),
     });
   }
@@ -334,7 +334,7 @@ class Pump implements RaftPump {
     return isOtherForm ? { ...effects, persist: this.#wantedState } : effects;
   }
 
-  #carryOut(effects: RaftEffects): void {
+  #executeEffects(effects: RaftEffects): void {
     this.#sendOut(effects);
     if (effects.flush !== undefined) this.#flush.request(effects.flush);
     if (effects.installSnapshot !== undefined) this.#snapshots.install(effects.installSnapshot);
@@ -352,7 +352,7 @@ class Pump implements RaftPump {
   }
 
   #sendOut(effects: RaftEffects): void {
-    for (const answer of effects.answers) this.#options.service?.answer(answer);
+    for (const response of effects.responses) this.#options.service?.respond(response);
     for (const request of effects.requests) this.#client.send(request);
   }
 

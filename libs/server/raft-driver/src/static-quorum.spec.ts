@@ -2,12 +2,12 @@ import { addVoterRpc } from '@milena/cluster-protocol';
 import { timestampMs } from '@milena/model';
 import { writeBootstrapCheckpoint } from './storage/bootstrap-checkpoint';
 import { readMetaProperties } from './storage/meta-properties';
-import { readWholeFile } from './storage/read-whole-file';
+import { readBoundedFile } from './storage/read-bounded-file';
 import { readQuorumState } from './storage/quorum-state-file';
 import { storedRecords } from './storage/stored-records';
 import { CLUSTER_ID, DriverCluster, endpointOf } from './testing/driver-cluster';
 
-const FOLDER = '/data/__cluster_metadata-0';
+const DIR = '/data/__cluster_metadata-0';
 
 function upgrade(cluster: DriverCluster, version = 1) {
   const { nodeId = 0, epoch = 0 } = cluster.active() ?? {};
@@ -15,7 +15,7 @@ function upgrade(cluster: DriverCluster, version = 1) {
 }
 
 function dataVersion(cluster: DriverCluster, nodeId: number): unknown {
-  const text = readWholeFile(cluster.disk(nodeId), `${FOLDER}/quorum-state`, 10_000)?.toString() ?? '{}';
+  const text = readBoundedFile(cluster.disk(nodeId), `${DIR}/quorum-state`, 10_000)?.toString() ?? '{}';
   return (JSON.parse(text) as { data_version?: number }).data_version;
 }
 
@@ -34,9 +34,9 @@ async function addVoter(cluster: DriverCluster, nodeId: number): Promise<unknown
     ackWhenCommitted: true,
   };
   const leader = cluster.network.join('operator').connector.connect(endpointOf(cluster.active()?.nodeId ?? 0), 'raft');
-  const asked = leader.unary(addVoterRpc.method, addVoterRpc.encodeRequest(request), { timeoutMs: 6000 });
-  const answer = await cluster.time.resolve(asked, 7000);
-  return answer.ok ? addVoterRpc.decodeResponse(answer.value).error : answer.error;
+  const requested = leader.unary(addVoterRpc.method, addVoterRpc.encodeRequest(request), { timeoutMs: 6000 });
+  const response = await cluster.time.resolve(requested, 7000);
+  return response.ok ? addVoterRpc.decodeResponse(response.value).error : response.error;
 }
 
 /** Starts static voters 1 to 3, and waits until the leader has heard from the others. */
@@ -58,7 +58,7 @@ describe('a static quorum', () => {
     await cluster.time.advance(100);
     expect([1, 2, 3].map((id) => dataVersion(cluster, id))).toEqual([1, 1, 1]);
     const { epoch } = cluster.active() ?? {};
-    expect(readQuorumState(cluster.disk(1), FOLDER)?.leaderEpoch).toBe(epoch);
+    expect(readQuorumState(cluster.disk(1), DIR)?.leaderEpoch).toBe(epoch);
     const control = [...storedRecords(cluster.disk(1), '/data')].flatMap(({ content }) =>
       Buffer.isBuffer(content) ? [] : [content],
     );
@@ -123,10 +123,10 @@ describe('KAFKA-19489: conflicting voter sets must not form two quorums', () => 
   it('a node formatted with voters does not start with static voters', async () => {
     const cluster = new DriverCluster({ voters: [1, 2, 3], areStatic: true });
     await cluster.replaceDisk(1);
-    cluster.disk(1).makeDirectory(FOLDER);
+    cluster.disk(1).makeDirectory(DIR);
     const checkpoint = { kraftVersion: 1, voters: [] };
     const now = timestampMs(0);
-    await cluster.time.resolve(writeBootstrapCheckpoint(cluster.disk(1), FOLDER, checkpoint, now));
+    await cluster.time.resolve(writeBootstrapCheckpoint(cluster.disk(1), DIR, checkpoint, now));
     await expect(cluster.run(1, 'voter')).rejects.toThrow(/was formatted with voters/);
   });
 

@@ -60,7 +60,7 @@ export interface ReplicaManagerOptions {
   readonly image: () => MetadataImage;
   readonly brokerEpoch: () => number;
   /** Verifies a partition with the transaction coordinator before a transaction's first records are appended to it. */
-  readonly askCoordinator: VerifyTransaction;
+  readonly verifyWithCoordinator: VerifyTransaction;
   /** Notified of role changes, high watermark changes and removals of the replicas. */
   readonly observer: PartitionObserver;
   readonly onDirectoryFailed: (directory: BrokerDirectory, error: unknown) => void;
@@ -130,12 +130,12 @@ class Replicas implements BrokerReplicas {
       committed: new FetchPurgatory(platform, limits.parkedFetchMax),
     };
     this.#followers = new FollowerSessions(new FetchPurgatory(platform, limits.parkedFetchMax));
-    const room = {
+    const diskSpace = {
       ...platform,
       reserveBytes: server.number('log.dir.reserve.bytes'),
       onFull: () => this.#maintenance.expire(),
     };
-    const directories = options.logDirectories.map((opened) => new BrokerDirectory(opened, room));
+    const directories = options.logDirectories.map((opened) => new BrokerDirectory(opened, diskSpace));
     this.directories = new BrokerDirectories(directories, options.unopenedDirectories);
     const together = <T>(work: () => T): T => this.#deferFetchCompletion(work);
     const sender = { ...options, ...platform, nodeId: config.nodeId };
@@ -182,11 +182,11 @@ class Replicas implements BrokerReplicas {
 
   checkFreeSpace(): void {
     this.#maintenance.expire();
-    for (const { room } of this.directories.online()) room.check();
+    for (const { diskSpace } of this.directories.online()) diskSpace.check();
   }
 
   start(): void {
-    for (const { room } of this.directories.all) room.start();
+    for (const { diskSpace } of this.directories.all) diskSpace.start();
     this.#maintenance.start();
     this.#cleaner.start();
   }
@@ -204,9 +204,14 @@ class Replicas implements BrokerReplicas {
   append(request: AppendRequest, respond: (outcomes: readonly AppendOutcome[]) => void): void {
     const { transaction, entries } = request;
     if (transaction === undefined) return this.#append(request, [], respond);
-    const { admissions, asked } = admitTransaction(this.#hosted, transaction, entries, this.options.askCoordinator);
-    if (asked === undefined) this.#append(request, admissions, respond);
-    else void asked.then((settled) => this.#append(request, settled, respond));
+    const { admissions, requested } = admitTransaction(
+      this.#hosted,
+      transaction,
+      entries,
+      this.options.verifyWithCoordinator,
+    );
+    if (requested === undefined) this.#append(request, admissions, respond);
+    else void requested.then((settled) => this.#append(request, settled, respond));
   }
 
   #append(
@@ -251,7 +256,7 @@ class Replicas implements BrokerReplicas {
     this.#queries.endOffsetForEpoch(queries);
 
   async stop(): Promise<void> {
-    for (const { room } of this.directories.all) room.close();
+    for (const { diskSpace } of this.directories.all) diskSpace.close();
     this.#maintenance.close();
     const cleaned = this.#cleaner.close();
     this.#fetchers.close();

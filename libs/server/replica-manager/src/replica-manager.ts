@@ -34,7 +34,7 @@ export interface ReplicaManager {
   /** Deletes committed records from the partitions this broker leads. */
   deleteRecords(deletions: readonly RecordDeletion[]): readonly DeletedRecords[];
   /** Looks up offsets. Responds synchronously unless a compressed batch must be searched. */
-  listOffsets(queries: readonly OffsetQuery[], respond: (answers: readonly OffsetQueryResult[]) => void): void;
+  listOffsets(queries: readonly OffsetQuery[], respond: (responses: readonly OffsetQueryResult[]) => void): void;
   /** Returns the producer states of the local replica, leader or follower, or an error if there is no local replica. */
   producers(topicPartition: TopicPartition): Result<readonly ProducerEntry[]>;
   endOffsetForEpoch(queries: readonly EpochEndQuery[]): readonly EpochEndResult[];

@@ -73,9 +73,9 @@ export class LedSharePartition {
   /** Loads the persisted share state. No records can be acquired until that is done. */
   async load(): Promise<ErrorName> {
     const { states, key, partition, settings, firstOffset } = this.options;
-    const kept = await states.read({ key, leaderEpoch: this.#leaderEpoch });
-    if (!kept.ok) return kept.error.code;
-    const { stateEpoch, startOffset, batches, deliveryCompleteCount } = kept.value;
+    const retained = await states.read({ key, leaderEpoch: this.#leaderEpoch });
+    if (!retained.ok) return retained.error.code;
+    const { stateEpoch, startOffset, batches, deliveryCompleteCount } = retained.value;
     const isNew = startOffset < 0;
     const begins = isNew ? await firstOffset(partition, settings().beginsAt) : success(startOffset);
     if (!begins.ok) return begins.error.code;

@@ -42,7 +42,7 @@ export class RoutingPersister implements Persister {
   async read(request: Parameters<Persister['read']>[0]): Promise<Result<PersistedShareState>> {
     const read = await this.#send(request.key, readShareStateRpc, request, {
       here: (here) => here.read(request),
-      errorOf: (answer) => (answer.ok ? 'NONE' : answer.error.code),
+      errorOf: (response) => (response.ok ? 'NONE' : response.error.code),
     });
     return read.ok ? read.value : read;
   }
@@ -78,9 +78,9 @@ export class RoutingPersister implements Persister {
     const untilMs = clock.monotonicMs() + timeoutMs;
     for (;;) {
       const leftMs = untilMs - clock.monotonicMs();
-      const answered = await this.#sendOnce(key, rpc, request, { here: how.here, timeoutMs: Math.max(1, leftMs) });
-      const error = answered.ok ? how.errorOf(answered.value) : answered.error.code;
-      if (!isRetriable(error) || clock.monotonicMs() + RETRY_MS > untilMs) return answered;
+      const responded = await this.#sendOnce(key, rpc, request, { here: how.here, timeoutMs: Math.max(1, leftMs) });
+      const error = responded.ok ? how.errorOf(responded.value) : responded.error.code;
+      if (!isRetriable(error) || clock.monotonicMs() + RETRY_MS > untilMs) return responded;
       await new Promise<void>((resolve) => timers.after(RETRY_MS, resolve));
     }
   }

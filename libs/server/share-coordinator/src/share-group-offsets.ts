@@ -88,14 +88,14 @@ export class ShareGroupOffsets {
     const queries = [{ topicId, partition, currentLeaderEpoch: UNKNOWN, leaderEpoch }];
     const brokerEpoch = (image().broker(nodeId)?.epoch ?? 0) as Offset;
     const request = { clusterId, replicaId: nodeId, brokerEpoch, queries };
-    const answered = await peers.call(leader, offsetForLeaderEpochRpc, request, END_TIMEOUT_MS);
-    if (!answered.ok) return answered;
-    const [answer] = answered.value.answers;
-    if (answer?.error !== 'NONE')
+    const responded = await peers.call(leader, offsetForLeaderEpochRpc, request, END_TIMEOUT_MS);
+    if (!responded.ok) return responded;
+    const [response] = responded.value.responses;
+    if (response?.error !== 'NONE')
       return failure(
-        answer?.error ?? 'UNKNOWN_SERVER_ERROR',
+        response?.error ?? 'UNKNOWN_SERVER_ERROR',
         'Failed to fetch the end offset from the partition leader.',
       );
-    return { ok: true, value: answer.endOffset };
+    return { ok: true, value: response.endOffset };
   }
 }

@@ -25,7 +25,7 @@ export interface ShareMemberRequest {
   readonly epoch: number;
   /** Aborted when the member's connection closes, which releases its acquired records. */
   readonly closed: AbortSignal;
-  readonly said: readonly PartitionAcknowledgements[];
+  readonly acknowledgements: readonly PartitionAcknowledgements[];
   /** Whether the request renews acquisition locks. */
   readonly isRenewal: boolean;
 }
@@ -72,7 +72,7 @@ export class ShareMembers {
    */
   async fetch(request: ShareMemberFetch): Promise<Result<ShareMemberResponse>> {
     const { sessions, fetches } = this.parts;
-    if (request.epoch === INITIAL_SESSION_EPOCH && request.said.length > 0) {
+    if (request.epoch === INITIAL_SESSION_EPOCH && request.acknowledgements.length > 0) {
       return failure('INVALID_REQUEST', 'A request that opens a share session must not contain acknowledgements.');
     }
     if (request.epoch === FINAL_SESSION_EPOCH) return this.#end(request);
@@ -126,12 +126,12 @@ export class ShareMembers {
   #applyAcknowledgements({
     groupId,
     memberId,
-    said,
+    acknowledgements,
     isRenewal,
   }: ShareMemberRequest): Promise<readonly AcknowledgeResult[]> {
     const { canRenew } = shareRecordSettings(this.parts.configs, groupId);
     return Promise.all(
-      said.map(async ({ batches, ...place }) => {
+      acknowledgements.map(async ({ batches, ...place }) => {
         const shared = this.parts.partitions.find({ groupId, ...place });
         if (!shared.ok) return { ...place, error: shared.error.code };
         const read = acknowledgementsOf(batches, { canRenew: canRenew && isRenewal });

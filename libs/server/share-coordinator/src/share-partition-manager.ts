@@ -138,12 +138,12 @@ export class SharePartitionManager implements PartitionObserver {
         ],
         ([found, latest]) => {
           // No record is that recent, so start at the end of the log.
-          const answer = found?.error === 'NONE' && found.offset < 0 ? latest : found;
-          if (answer?.error === 'NONE') resolve(success(answer.offset));
+          const response = found?.error === 'NONE' && found.offset < 0 ? latest : found;
+          if (response?.error === 'NONE') resolve(success(response.offset));
           else
             resolve(
               failure(
-                answer?.error ?? 'UNKNOWN_SERVER_ERROR',
+                response?.error ?? 'UNKNOWN_SERVER_ERROR',
                 'Failed to resolve the start offset for share.auto.offset.reset.',
               ),
             );

@@ -216,8 +216,8 @@ class Transactions implements HostedTransactions {
     const untilMs = clock.monotonicMs() + config.server.number('add.partitions.to.txn.retry.backoff.max.ms');
     for (;;) {
       const error = await this.#sendToCoordinator(request);
-      const mayAskAgain = !request.verifyOnly && clock.monotonicMs() + backoffMs <= untilMs;
-      if (error !== 'CONCURRENT_TRANSACTIONS' || !mayAskAgain) return error;
+      const mayRetry = !request.verifyOnly && clock.monotonicMs() + backoffMs <= untilMs;
+      if (error !== 'CONCURRENT_TRANSACTIONS' || !mayRetry) return error;
       await new Promise<void>((resolve) => timers.after(backoffMs, resolve));
     }
   }
@@ -227,8 +227,8 @@ class Transactions implements HostedTransactions {
     if (!located.ok) return located.error.code;
     const { nodeId } = located.value;
     if (nodeId === this.options.config.nodeId) return this.addPartitions(request);
-    const answered = await this.#peers.call(nodeId, addPartitionsRpc, request, REQUEST_TIMEOUT_MS);
-    return answered.ok ? answered.value : answered.error.code;
+    const responded = await this.#peers.call(nodeId, addPartitionsRpc, request, REQUEST_TIMEOUT_MS);
+    return responded.ok ? responded.value : responded.error.code;
   }
 
   writeEnds(ends: readonly TxnMarkerEntry[], timeoutMs: number): Promise<readonly ErrorName[]> {

@@ -105,8 +105,8 @@ export class MarkerWriter {
     const { nodeId, peers, writeHere } = this.options;
     const outgoing = new Outgoing(async (ends) => {
       if (brokerId === nodeId) return writeHere(ends, TIMEOUT_MS);
-      const answered = await peers.call(brokerId, writeMarkersRpc, ends, TIMEOUT_MS);
-      return answered.ok ? answered.value : [];
+      const responded = await peers.call(brokerId, writeMarkersRpc, ends, TIMEOUT_MS);
+      return responded.ok ? responded.value : [];
     });
     this.#outgoing.set(brokerId, outgoing);
     return outgoing;

@@ -30,78 +30,78 @@ class FaultScenario {
   #sent = 0;
 
   constructor(
-    private readonly scene: ZookeeperModeFixture,
+    private readonly fixture: ZookeeperModeFixture,
     seed: number,
   ) {
     this.#random = createSeededRandom(seed);
   }
 
   async step(): Promise<void> {
-    const { scene } = this;
+    const { fixture } = this;
     const [one = 1, other = 2] = [...ALL].sort(() => this.#random.fraction() - 0.5);
     switch (this.#random.below(9)) {
       case 0:
-        if (scene.isAlive(one)) scene.kill(one);
+        if (fixture.isAlive(one)) fixture.kill(one);
         break;
       case 1:
-        if (!scene.isAlive(one)) await scene.launch(one);
+        if (!fixture.isAlive(one)) await fixture.launch(one);
         break;
       case 2:
-        if (scene.isAlive(one)) scene.broker(one).zookeeper.trouble(0, 'refuses');
+        if (fixture.isAlive(one)) fixture.broker(one).zookeeper.trouble(0, 'refuses');
         break;
       case 3:
-        if (scene.isAlive(one)) scene.broker(one).zookeeper.trouble(0, 'is silent');
+        if (fixture.isAlive(one)) fixture.broker(one).zookeeper.trouble(0, 'is silent');
         break;
       case 4:
         this.#reconnect(one);
         break;
       case 5:
-        scene.network.block(`host${one}`, `host${other}`);
+        fixture.network.block(`host${one}`, `host${other}`);
         break;
       case 6:
-        scene.network.healAll();
+        fixture.network.healAll();
         break;
       case 7:
-        await scene.time.resolve(scene.operator().request(callTo.delete('/controller')));
+        await fixture.time.resolve(fixture.operator().request(callTo.delete('/controller')));
         break;
       default:
         await this.#changeTopics(one);
     }
     this.#produce();
-    await scene.time.advance(this.#random.below(3_000));
+    await fixture.time.advance(this.#random.below(3_000));
   }
 
   async heal(): Promise<void> {
-    const { scene } = this;
-    scene.network.healAll();
+    const { fixture } = this;
+    fixture.network.healAll();
     for (const id of ALL) {
-      if (scene.isAlive(id)) this.#reconnect(id);
-      else await scene.launch(id);
+      if (fixture.isAlive(id)) this.#reconnect(id);
+      else await fixture.launch(id);
     }
   }
 
   /** Reconnects the broker, because a dropped response is never resent on the same connection. */
   #reconnect(id: number): void {
-    if (!this.scene.isAlive(id)) return;
-    const { zookeeper } = this.scene.broker(id);
+    if (!this.fixture.isAlive(id)) return;
+    const { zookeeper } = this.fixture.broker(id);
     zookeeper.breakOff();
     zookeeper.trouble(0, 'none');
   }
 
   async #changeTopics(id: number): Promise<void> {
-    if (!this.scene.isAlive(id)) return;
+    if (!this.fixture.isAlive(id)) return;
     const name = `t${this.#random.below(3)}`;
-    const asked = { principal: 'User:alice', timeoutMs: 1_000 };
+    const requested = { principal: 'User:alice', timeoutMs: 1_000 };
     const topic = { name, partitions: 2, replicationFactor: 2, assignments: [], configs: [] };
-    if (this.#random.chance(0.5)) await this.scene.call(id, deleteTopicsRpc, { ...asked, topics: [{ name }] });
-    else await this.scene.call(id, createTopicsRpc, { ...asked, topics: [topic], validateOnly: false });
+    if (this.#random.chance(0.5)) await this.fixture.call(id, deleteTopicsRpc, { ...requested, topics: [{ name }] });
+    else await this.fixture.call(id, createTopicsRpc, { ...requested, topics: [topic], validateOnly: false });
   }
 
   /** Produces to every broker, so that any broker that considers itself the leader may accept the record. */
   #produce(): void {
-    for (const id of ALL.filter((each) => this.scene.isAlive(each))) {
+    for (const id of ALL.filter((each) => this.fixture.isAlive(each))) {
       const value = `${this.#sent++}`;
-      void this.scene.append(id, TOPIC, value).then(({ error }) => {
+      void this.fixture.append(id, TOPIC, value).then(({ error }) => {
         if (error === 'NONE') this.acknowledged.push(value);
       });
     }
@@ -111,28 +111,28 @@ class FaultScenario {
 describe('brokers in ZooKeeper mode', () => {
   // The last two seeds found partitions led by a previous broker incarnation, which had no followers.
   it.each([1, 2, 3, 4, 164, 263])('converge and lose no records after random faults, seed %i', async (seed) => {
-    const scene = await ZookeeperModeFixture.started(...ALL);
+    const fixture = await ZookeeperModeFixture.started(...ALL);
     const topic = { name: TOPIC, partitions: 1, replicationFactor: 3, assignments: [], configs: [] };
     const created = { principal: 'User:alice', topics: [topic], validateOnly: false, timeoutMs: 5_000 };
-    await scene.call(scene.controller()?.id ?? 0, createTopicsRpc, created);
-    const story = new FaultScenario(scene, seed);
-    for (let step = 0; step < STEPS; step++) await story.step();
-    await story.heal();
-    const imageOf = (id: number) => scene.broker(id).server.context.image();
-    const isWhole = () =>
-      scene.controller() !== undefined &&
+    await fixture.call(fixture.controller()?.id ?? 0, createTopicsRpc, created);
+    const scenario = new FaultScenario(fixture, seed);
+    for (let step = 0; step < STEPS; step++) await scenario.step();
+    await scenario.heal();
+    const imageOf = (id: number) => fixture.broker(id).server.context.image();
+    const isComplete = () =>
+      fixture.controller() !== undefined &&
       ALL.every(
-        (id) => scene.broker(id).server.ready && imageOf(id).topicByName(TOPIC)?.partition(0)?.isr.length === 3,
+        (id) => fixture.broker(id).server.ready && imageOf(id).topicByName(TOPIC)?.partition(0)?.isr.length === 3,
       );
-    await scene.until('everything to be whole', isWhole, 120_000);
-    await scene.time.advance(5_000);
-    const found = await scene.time.resolve(readCluster(scene.operator()));
+    await fixture.until('everything to be whole', isComplete, 120_000);
+    await fixture.time.advance(5_000);
+    const found = await fixture.time.resolve(readCluster(fixture.operator()));
     const inZookeeper = topicsIn(loadCluster(found!, () => ZERO_UUID).records);
     for (const id of ALL) expect(topicsIn(imageRecords(imageOf(id)))).toEqual(inZookeeper);
-    expect(scene.fatal).toEqual([]);
+    expect(fixture.fatal).toEqual([]);
     const leader = imageOf(1).topicByName(TOPIC)?.partition(0)?.leader ?? 0;
-    const values = new Set(await scene.read(leader, TOPIC));
-    expect(story.acknowledged.length).toBeGreaterThan(0);
-    expect(story.acknowledged.filter((value) => !values.has(value))).toEqual([]);
+    const values = new Set(await fixture.read(leader, TOPIC));
+    expect(scenario.acknowledged.length).toBeGreaterThan(0);
+    expect(scenario.acknowledged.filter((value) => !values.has(value))).toEqual([]);
   });
 });

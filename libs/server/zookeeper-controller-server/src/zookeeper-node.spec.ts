@@ -19,43 +19,43 @@ interface CreateOptions extends CallOrigin {
 
 /** A cluster of three brokers, with client and operator actions. */
 class Cluster {
-  private constructor(readonly scene: ZookeeperModeFixture) {}
+  private constructor(readonly fixture: ZookeeperModeFixture) {}
 
   static async started(): Promise<Cluster> {
     return new Cluster(await ZookeeperModeFixture.started(...ALL));
   }
 
   /** Creates a topic through a broker, by default the controller. Resolves when that broker has the topic. */
-  async create(name: string, { to = this.scene.controller()?.id ?? 0, replicas = 3, ...origin }: CreateOptions = {}) {
+  async create(name: string, { to = this.fixture.controller()?.id ?? 0, replicas = 3, ...origin }: CreateOptions = {}) {
     const topic = { name, partitions: 3, replicationFactor: replicas, assignments: [], configs: [] };
     const request = { principal: 'User:alice', topics: [topic], validateOnly: false, timeoutMs: 5_000 };
-    const answer = await this.scene.call(to, createTopicsRpc, request, origin);
-    if (typeof answer === 'string') return answer;
-    await this.scene.until(`${name} is known`, () => this.leaders(to, name).length > 0);
-    return answer.topics[0]?.result.ok;
+    const response = await this.fixture.call(to, createTopicsRpc, request, origin);
+    if (typeof response === 'string') return response;
+    await this.fixture.until(`${name} is known`, () => this.leaders(to, name).length > 0);
+    return response.topics[0]?.result.ok;
   }
 
   /** Returns the leaders of a topic's partitions in a broker's metadata. */
   leaders(id: number, topic: string): readonly number[] {
-    const partitions = this.scene.broker(id).server.context.image().topicByName(topic)?.partitions() ?? [];
+    const partitions = this.fixture.broker(id).server.context.image().topicByName(topic)?.partitions() ?? [];
     return [...partitions].map(({ leader }) => leader);
   }
 
   async topicsInZookeeper(): Promise<readonly string[]> {
-    const { scene } = this;
-    const topics = await scene.time.resolve(scene.operator().request(callTo.getChildren('/brokers/topics')));
+    const { fixture } = this;
+    const topics = await fixture.time.resolve(fixture.operator().request(callTo.getChildren('/brokers/topics')));
     return topics.ok ? topics.value.names : [topics.error];
   }
 
   /** Returns a broker's metadata as text. */
   known(id: number): string {
-    const records = [...imageRecords(this.scene.broker(id).server.context.image())];
+    const records = [...imageRecords(this.fixture.broker(id).server.context.image())];
     return JSON.stringify(records.filter(({ type }) => type !== 'ProducerIdsRecord'));
   }
 
   /** Resolves when all brokers have identical metadata. */
   async agreed(withinMs = 30_000): Promise<void> {
-    const { time } = this.scene;
+    const { time } = this.fixture;
     const deadlineMs = time.nowMs() + withinMs;
     while (new Set(ALL.map((id) => this.known(id))).size > 1) {
       if (time.nowMs() > deadlineMs) throw new Error(`the brokers do not agree within ${withinMs} ms`);
@@ -65,89 +65,92 @@ class Cluster {
 
   /** Produces to the leader of the first partition. */
   async produce(topic: string, value: string, via = 1): Promise<unknown> {
-    return (await this.scene.produce(this.leaders(via, topic)[0] ?? 0, topic, value)).error;
+    return (await this.fixture.produce(this.leaders(via, topic)[0] ?? 0, topic, value)).error;
   }
 }
 
 describe('brokers in ZooKeeper mode', () => {
   it('elect one controller, which creates, extends and deletes topics', async () => {
     const cluster = await Cluster.started();
-    const { scene } = cluster;
+    const { fixture } = cluster;
     expect(await cluster.create('events')).toBe(true);
     await cluster.agreed();
     expect(await cluster.produce('events', 'a')).toBe('NONE');
-    const [{ id }, asked] = [scene.controller()!, { principal: 'User:alice', timeoutMs: 5_000 }];
-    const more = { ...asked, topics: [{ name: 'events', count: 5, assignments: undefined }], validateOnly: false };
-    await scene.call(id, createPartitionsRpc, more);
-    await scene.until('five partitions', () => ALL.every((each) => cluster.leaders(each, 'events').length === 5));
-    await scene.call(id, deleteTopicsRpc, { ...asked, topics: [{ name: 'events' }] });
-    await scene.until('no topic', () => ALL.every((each) => cluster.leaders(each, 'events').length === 0));
+    const [{ id }, requested] = [fixture.controller()!, { principal: 'User:alice', timeoutMs: 5_000 }];
+    const more = { ...requested, topics: [{ name: 'events', count: 5, assignments: undefined }], validateOnly: false };
+    await fixture.call(id, createPartitionsRpc, more);
+    await fixture.until('five partitions', () => ALL.every((each) => cluster.leaders(each, 'events').length === 5));
+    await fixture.call(id, deleteTopicsRpc, { ...requested, topics: [{ name: 'events' }] });
+    await fixture.until('no topic', () => ALL.every((each) => cluster.leaders(each, 'events').length === 0));
     expect(await cluster.topicsInZookeeper()).toEqual([]);
   });
 
   it('reject quorum requests', async () => {
-    const { scene } = await Cluster.started();
-    const asked = { type: 'describeQuorum' } as const;
-    expect(await scene.call(1, describeQuorumRpc, asked)).toBe('UNSUPPORTED_VERSION');
+    const { fixture } = await Cluster.started();
+    const requested = { type: 'describeQuorum' } as const;
+    expect(await fixture.call(1, describeQuorumRpc, requested)).toBe('UNSUPPORTED_VERSION');
   });
 
   it('apply a change within the trace of the request that caused it', async () => {
     const cluster = await Cluster.started();
-    const { scene } = cluster;
+    const { fixture } = cluster;
     const traceparent = `00-${'a'.repeat(32)}-${'b'.repeat(16)}-01`;
     await cluster.create('events', { trace: { traceparent } });
     await cluster.agreed();
-    expect(scene.spans).toEqual(expect.arrayContaining(ALL.map((id) => `${id} metadata apply ${traceparent}`)));
+    expect(fixture.spans).toEqual(expect.arrayContaining(ALL.map((id) => `${id} metadata apply ${traceparent}`)));
   });
 
   it('elect exactly one successor when the controller dies, and lose nothing', async () => {
     const cluster = await Cluster.started();
-    const { scene } = cluster;
+    const { fixture } = cluster;
     await cluster.create('events');
     await cluster.agreed();
     expect(await cluster.produce('events', 'a')).toBe('NONE');
-    const { id: former } = scene.controller()!;
-    scene.kill(former);
+    const { id: former } = fixture.controller()!;
+    fixture.kill(former);
     const left = ALL.filter((id) => id !== former);
-    await scene.until('a successor', () => scene.controller() !== undefined, 2 * SESSION_MS);
+    await fixture.until('a successor', () => fixture.controller() !== undefined, 2 * SESSION_MS);
     const isLed = (id: number) => cluster.leaders(id, 'events').every((leader) => left.includes(leader));
-    await scene.until('live leaders', () => left.every(isLed));
+    await fixture.until('live leaders', () => left.every(isLed));
     expect(await cluster.produce('events', 'b', left[0])).toBe('NONE');
-    await scene.start(former);
+    await fixture.start(former);
     await cluster.agreed();
-    expect(scene.controller()?.id).not.toBe(former);
+    expect(fixture.controller()?.id).not.toBe(former);
   });
 
   it('load metadata, elect leaders and push in one trace when the controller dies', async () => {
     const cluster = await Cluster.started();
-    const { scene } = cluster;
+    const { fixture } = cluster;
     await cluster.create('events');
     await cluster.agreed();
-    const { id: former } = scene.controller()!;
-    scene.spans.length = 0;
-    scene.kill(former);
+    const { id: former } = fixture.controller()!;
+    fixture.spans.length = 0;
+    fixture.kill(former);
     const left = ALL.filter((id) => id !== former);
     const isLed = (id: number) => cluster.leaders(id, 'events').every((leader) => left.includes(leader));
-    await scene.until('live leaders', () => scene.controller() !== undefined && left.every(isLed), 3 * SESSION_MS);
-    const { id } = scene.controller()!;
+    await fixture.until('live leaders', () => fixture.controller() !== undefined && left.every(isLed), 3 * SESSION_MS);
+    const { id } = fixture.controller()!;
     const ofController = ['read the cluster', 'controller.commit', 'write to zookeeper'].map((name) => `${id} ${name}`);
     const expected = [...ofController, ...left.map((each) => `${each} metadata apply`)];
-    expect(scene.spans).toEqual(expect.arrayContaining(expected.map((span) => `${span} controller failover`)));
+    expect(fixture.spans).toEqual(expect.arrayContaining(expected.map((span) => `${span} controller failover`)));
   });
 
   it('ignore a deposed controller that still considers itself active', async () => {
     const cluster = await Cluster.started();
-    const { scene } = cluster;
-    const deposed = scene.controller()!;
+    const { fixture } = cluster;
+    const deposed = fixture.controller()!;
     const others = ALL.filter((id) => id !== deposed.id);
     // The deposed controller can send requests but receives no responses.
     deposed.zookeeper.trouble(0, 'is silent');
-    await scene.time.resolve(scene.operator().request(callTo.delete('/controller')));
-    await scene.until('another controller', () => scene.controller(others.map((id) => scene.broker(id))) !== undefined);
+    await fixture.time.resolve(fixture.operator().request(callTo.delete('/controller')));
+    await fixture.until(
+      'another controller',
+      () => fixture.controller(others.map((id) => fixture.broker(id))) !== undefined,
+    );
     expect(deposed.node.isController()).toBe(true);
     expect(await cluster.create('stale', { to: deposed.id })).toBe('REQUEST_TIMED_OUT');
     deposed.zookeeper.trouble(0, 'none');
-    await scene.until('one controller', () => scene.controller() !== undefined);
+    await fixture.until('one controller', () => fixture.controller() !== undefined);
     expect(await cluster.create('fresh')).toBe(true);
     await cluster.agreed();
     expect(await cluster.topicsInZookeeper()).toEqual(['fresh']);
@@ -155,49 +158,49 @@ describe('brokers in ZooKeeper mode', () => {
 
   it('take over leadership from a dead broker', async () => {
     const cluster = await Cluster.started();
-    const { scene } = cluster;
+    const { fixture } = cluster;
     await cluster.create('events');
     await cluster.agreed();
-    const [dead = 0, ...left] = ALL.filter((id) => id !== scene.controller()?.id);
-    left.push(scene.controller()?.id ?? 0);
+    const [dead = 0, ...left] = ALL.filter((id) => id !== fixture.controller()?.id);
+    left.push(fixture.controller()?.id ?? 0);
     expect(cluster.leaders(left[0]!, 'events')).toContain(dead);
-    scene.kill(dead);
-    await scene.until('live leaders', () => left.every((id) => !cluster.leaders(id, 'events').includes(dead)));
-    await scene.until('it is forgotten', () => !cluster.known(left[0]!).includes(`host${dead}`), 2 * SESSION_MS);
-    await scene.start(dead);
-    await scene.until('it is in sync', () => {
-      const partitions = scene.broker(left[0]!).server.context.image().topicByName('events')!.partitions();
+    fixture.kill(dead);
+    await fixture.until('live leaders', () => left.every((id) => !cluster.leaders(id, 'events').includes(dead)));
+    await fixture.until('it is forgotten', () => !cluster.known(left[0]!).includes(`host${dead}`), 2 * SESSION_MS);
+    await fixture.start(dead);
+    await fixture.until('it is in sync', () => {
+      const partitions = fixture.broker(left[0]!).server.context.image().topicByName('events')!.partitions();
       return [...partitions].every(({ isr }) => isr.includes(dead));
     });
   });
 
   it('converge on the same metadata even if one was slow or unreachable', async () => {
     const cluster = await Cluster.started();
-    const { scene } = cluster;
-    const { id: controller } = scene.controller()!;
+    const { fixture } = cluster;
+    const { id: controller } = fixture.controller()!;
     const [deaf = 0, hearing = 0] = ALL.filter((id) => id !== controller);
-    scene.network.block(`host${controller}`, `host${deaf}`);
+    fixture.network.block(`host${controller}`, `host${deaf}`);
     for (let topic = 0; topic < 120; topic++) await cluster.create(`t${topic}`, { replicas: 1 });
-    await scene.until('the other one hears', () => cluster.leaders(hearing, 't119').length > 0);
+    await fixture.until('the other one hears', () => cluster.leaders(hearing, 't119').length > 0);
     expect(cluster.leaders(deaf, 't119')).toEqual([]);
-    scene.network.healAll();
+    fixture.network.healAll();
     await cluster.agreed();
     expect(cluster.leaders(deaf, 't119')).toHaveLength(3);
   });
 
   it('recover after all their sessions expire at once', async () => {
     const cluster = await Cluster.started();
-    const { scene } = cluster;
+    const { fixture } = cluster;
     await cluster.create('events');
     await cluster.agreed();
-    const epochs = () => ALL.map((id) => scene.broker(id).server.context.image().broker(id)?.epoch);
+    const epochs = () => ALL.map((id) => fixture.broker(id).server.context.image().broker(id)?.epoch);
     const before = epochs();
-    for (const id of ALL) scene.broker(id).zookeeper.trouble(0, 'refuses');
-    await scene.time.advance(3 * SESSION_MS);
-    for (const id of ALL) scene.broker(id).zookeeper.trouble(0, 'none');
-    await scene.until(
+    for (const id of ALL) fixture.broker(id).zookeeper.trouble(0, 'refuses');
+    await fixture.time.advance(3 * SESSION_MS);
+    for (const id of ALL) fixture.broker(id).zookeeper.trouble(0, 'none');
+    await fixture.until(
       'new lives',
-      () => ALL.every((id) => scene.broker(id).server.ready) && scene.controller() !== undefined,
+      () => ALL.every((id) => fixture.broker(id).server.ready) && fixture.controller() !== undefined,
     );
     await cluster.agreed();
     expect(epochs().some((epoch, index) => epoch === before[index])).toBe(false);
@@ -206,64 +209,64 @@ describe('brokers in ZooKeeper mode', () => {
 
   it('keep their controller when a broker is killed and restarts before its session expires', async () => {
     const cluster = await Cluster.started();
-    const { scene } = cluster;
-    const ruling = scene.controller()!;
+    const { fixture } = cluster;
+    const ruling = fixture.controller()!;
     const killed = ALL.find((id) => id !== ruling.id) ?? 0;
-    scene.kill(killed);
-    await scene.launch(killed);
+    fixture.kill(killed);
+    await fixture.launch(killed);
     expect(await cluster.create('meanwhile')).toBe(true);
     await cluster.agreed();
-    expect(scene.controller()).toBe(ruling);
+    expect(fixture.controller()).toBe(ruling);
     expect(ruling.logger.lines.map(({ message }) => message)).not.toContain('controller leadership ended');
   });
 
   it('wait for their previous session to expire, even if ZooKeeper extends it', async () => {
-    const { scene } = await Cluster.started();
-    scene.kill(1);
-    const back = await scene.launch(1);
+    const { fixture } = await Cluster.started();
+    fixture.kill(1);
+    const back = await fixture.launch(1);
     // Simulates ZooKeeper leader elections, each of which gives every session a full timeout.
     for (let passedMs = 0; passedMs < 3 * SESSION_MS; passedMs += 1_000) {
-      const sessions = [...scene.shim.cluster.znodes.sessions()];
+      const sessions = [...fixture.shim.cluster.znodes.sessions()];
       const renewed = sessions.map(({ id, attachment }) => ({ sessionId: id, attachment }));
       const request = renewZookeeperSessionsRpc.encodeRequest(renewed);
-      void scene.shim.cluster.unary(renewZookeeperSessionsRpc.method, request, 0);
-      await scene.time.advance(1_000);
+      void fixture.shim.cluster.unary(renewZookeeperSessionsRpc.method, request, 0);
+      await fixture.time.advance(1_000);
     }
     expect(back.server.ready).toBe(false);
-    await scene.time.resolve(back.started, 2 * SESSION_MS);
-    expect(scene.fatal).toEqual([]);
+    await fixture.time.resolve(back.started, 2 * SESSION_MS);
+    expect(fixture.fatal).toEqual([]);
   });
 
   it('reject a duplicate broker id and name its holder', async () => {
-    const { scene } = await Cluster.started();
-    const double = await scene.launch(1, 'elsewhere');
-    await expect(scene.time.resolve(double.started, 60_000)).rejects.toThrow(
+    const { fixture } = await Cluster.started();
+    const double = await fixture.launch(1, 'elsewhere');
+    await expect(fixture.time.resolve(double.started, 60_000)).rejects.toThrow(
       'broker id 1 is held by a live broker at host1:9092, host1:9094',
     );
   });
 
   it('fail a startup that is waiting for the controller if another broker takes the id', async () => {
-    const { scene } = await Cluster.started();
-    const early = await scene.launch(4);
-    for (const id of ALL) scene.network.block(`host${id}`, 'host4');
-    await scene.time.advance(SESSION_MS);
+    const { fixture } = await Cluster.started();
+    const early = await fixture.launch(4);
+    for (const id of ALL) fixture.network.block(`host${id}`, 'host4');
+    await fixture.time.advance(SESSION_MS);
     early.zookeeper.trouble(0, 'refuses');
-    await scene.time.advance(2 * SESSION_MS);
-    await scene.launch(4, 'elsewhere');
-    await scene.time.resolve(scene.broker(4).started, 60_000);
+    await fixture.time.advance(2 * SESSION_MS);
+    await fixture.launch(4, 'elsewhere');
+    await fixture.time.resolve(fixture.broker(4).started, 60_000);
     early.zookeeper.trouble(0, 'none');
-    await expect(scene.time.resolve(early.started, 60_000)).rejects.toThrow(
+    await expect(fixture.time.resolve(early.started, 60_000)).rejects.toThrow(
       'broker id 4 is held by a live broker at elsewhere:9092, elsewhere:9094',
     );
   });
 
   it('register again when their znodes are deleted', async () => {
     const cluster = await Cluster.started();
-    const { scene } = cluster;
-    const epoch = (id: number) => scene.broker(id).server.context.image().broker(id)?.epoch ?? 0;
+    const { fixture } = cluster;
+    const epoch = (id: number) => fixture.broker(id).server.context.image().broker(id)?.epoch ?? 0;
     const before = ALL.map(epoch);
-    for (const id of ALL) await scene.time.resolve(scene.operator().request(callTo.delete(`/brokers/ids/${id}`)));
-    const isBack = (id: number, index: number) => epoch(id) > before[index]! && scene.broker(id).server.ready;
-    await scene.until('new lives', () => ALL.every(isBack));
+    for (const id of ALL) await fixture.time.resolve(fixture.operator().request(callTo.delete(`/brokers/ids/${id}`)));
+    const isBack = (id: number, index: number) => epoch(id) > before[index]! && fixture.broker(id).server.ready;
+    await fixture.until('new lives', () => ALL.every(isBack));
   });
 });

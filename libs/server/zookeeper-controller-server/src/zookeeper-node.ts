@@ -149,8 +149,8 @@ class RunningNode implements ZookeeperNode {
       const { value: epoch } = registered;
       // Registration completes with the controller's first push: the broker then has all metadata and need not be
       // fenced.
-      const isTold = this.metadataLog.registered(offset(epoch)).then(() => true);
-      if (await Promise.race([isTold, this.#znode.over(epoch).then(() => false)])) return registered;
+      const sendsAssignment = this.metadataLog.registered(offset(epoch)).then(() => true);
+      if (await Promise.race([sendsAssignment, this.#znode.over(epoch).then(() => false)])) return registered;
     }
   }
 
@@ -190,7 +190,7 @@ class RunningNode implements ZookeeperNode {
       controllerId: nodeId,
       controllerEpoch: won.epoch,
       listenerName: server.string('inter.broker.listener.name'),
-      onRefused: ({ message }) => begun?.leadership.end(`a broker rejected a metadata push: ${message}`),
+      onRejected: ({ message }) => begun?.leadership.end(`a broker rejected a metadata push: ${message}`),
     });
     const onWritten = ({ change }: WrittenChange): void => pushes.push(change);
     const begun = await this.#controllerLog.begin({ session, won, trace, onWritten });

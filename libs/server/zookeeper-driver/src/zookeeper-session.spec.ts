@@ -11,7 +11,7 @@ const TIMEOUT_MS = 6_000;
 class SessionFixture {
   readonly connector: ShimConnector;
   /** Events that the sessions received, in order. */
-  readonly told: string[] = [];
+  readonly reported: string[] = [];
 
   private constructor(private readonly shims: readonly [ShimFixture, ShimFixture]) {
     this.connector = new ShimConnector(shims);
@@ -37,46 +37,48 @@ class SessionFixture {
       connector: this.connector,
       address: { servers: ports.map((port) => ({ host: 'shim', port })), chroot: '' },
       timeoutMs: TIMEOUT_MS,
-      onWatchEvent: ({ type, path }) => this.told.push(`${type} ${path}`),
-      onEnded: (why) => this.told.push(why),
+      onWatchEvent: ({ type, path }) => this.reported.push(`${type} ${path}`),
+      onEnded: (why) => this.reported.push(why),
     });
   }
 
-  ask<Answer>(session: ZookeeperSession, call: ZookeeperCall<Answer>): Promise<ZookeeperResult<Answer>> {
+  send<Response>(session: ZookeeperSession, call: ZookeeperCall<Response>): Promise<ZookeeperResult<Response>> {
     return this.time.resolve(session.request(call), 60_000);
   }
 }
 
 describe('a session', () => {
-  let scene: SessionFixture;
+  let fixture: SessionFixture;
   let session: ZookeeperSession;
   /** Index of the server that the session is connected to. `there` is the other one. */
   let here: number;
   let there: number;
   beforeEach(async () => {
-    scene = await SessionFixture.started();
-    session = scene.session();
-    await scene.ask(session, callTo.create('/mine', undefined, { isEphemeral: true }));
-    [here = 0] = scene.connector.tried;
+    fixture = await SessionFixture.started();
+    session = fixture.session();
+    await fixture.send(session, callTo.create('/mine', undefined, { isEphemeral: true }));
+    [here = 0] = fixture.connector.tried;
     there = 1 - here;
   });
 
   it('resumes on another server, keeps its ephemeral znodes and receives missed watch events', async () => {
-    await scene.ask(session, callTo.exists('/news', { watch: true }));
-    const other = scene.session([there]);
-    scene.connector.trouble(here, 'refuses');
-    expect((await scene.ask(other, callTo.create('/news'))).ok).toBe(true);
-    expect(await scene.ask(session, callTo.exists('/mine'))).toMatchObject({ value: { ephemeralOwner: session.id } });
-    expect(scene.told).toEqual(['NodeCreated /news']);
-    expect(scene.connector.tried.at(-1)).toBe(there);
+    await fixture.send(session, callTo.exists('/news', { watch: true }));
+    const other = fixture.session([there]);
+    fixture.connector.trouble(here, 'refuses');
+    expect((await fixture.send(other, callTo.create('/news'))).ok).toBe(true);
+    expect(await fixture.send(session, callTo.exists('/mine'))).toMatchObject({
+      value: { ephemeralOwner: session.id },
+    });
+    expect(fixture.reported).toEqual(['NodeCreated /news']);
+    expect(fixture.connector.tried.at(-1)).toBe(there);
   });
 
   it('reports an unknown outcome for a write whose response was lost, and does not retry it', async () => {
-    scene.connector.trouble(here, 'is silent');
+    fixture.connector.trouble(here, 'is silent');
     const written = session.request(callTo.create('/n-', undefined, { isSequential: true }));
     const read = session.request(callTo.getChildren('/'));
-    expect(await scene.time.resolve(written)).toEqual({ ok: false, error: 'ConnectionLoss' });
-    const children = await scene.time.resolve(read);
+    expect(await fixture.time.resolve(written)).toEqual({ ok: false, error: 'ConnectionLoss' });
+    const children = await fixture.time.resolve(read);
     const names = children.ok ? children.value.names : [];
     expect(names.filter((name) => name.startsWith('n-'))).toEqual(['n-0000000001']);
   });
@@ -84,56 +86,58 @@ describe('a session', () => {
   it.each(['is silent', 'talks nonsense'] as const)(
     'leaves a server that %s before the session expires',
     async (trouble) => {
-      scene.connector.trouble(here, trouble);
-      await scene.time.advance(TIMEOUT_MS);
-      expect(await scene.ask(session, callTo.exists('/mine'))).toMatchObject({ value: { ephemeralOwner: session.id } });
-      expect(scene.told).toEqual([]);
+      fixture.connector.trouble(here, trouble);
+      await fixture.time.advance(TIMEOUT_MS);
+      expect(await fixture.send(session, callTo.exists('/mine'))).toMatchObject({
+        value: { ephemeralOwner: session.id },
+      });
+      expect(fixture.reported).toEqual([]);
     },
   );
 
   it('ends exactly once if no server is reachable for too long', async () => {
-    const [before, witness] = [scene.connector.tried.length, scene.session([there])];
-    await scene.ask(witness, callTo.exists('/mine', { watch: true }));
-    for (const port of [here, there]) scene.connector.trouble(port, 'refuses');
-    await scene.time.advance(3 * TIMEOUT_MS);
-    expect(scene.connector.tried.length).toBeGreaterThan(before + 20);
+    const [before, witness] = [fixture.connector.tried.length, fixture.session([there])];
+    await fixture.send(witness, callTo.exists('/mine', { watch: true }));
+    for (const port of [here, there]) fixture.connector.trouble(port, 'refuses');
+    await fixture.time.advance(3 * TIMEOUT_MS);
+    expect(fixture.connector.tried.length).toBeGreaterThan(before + 20);
     const cutOff = 'no connection to zookeeper; retrying';
-    expect(scene.warnings).toEqual([cutOff, cutOff]);
-    expect(await scene.ask(session, callTo.exists('/mine'))).toEqual({ ok: false, error: 'ConnectionLoss' });
-    for (const port of [here, there]) scene.connector.trouble(port, 'none');
-    await scene.time.advance(TIMEOUT_MS);
-    expect(scene.told).toEqual(['SessionExpired', 'SessionExpired']);
-    expect(await scene.ask(session, callTo.exists('/mine'))).toEqual({ ok: false, error: 'SessionExpired' });
-    expect(await scene.ask(scene.session(), callTo.exists('/mine'))).toEqual({ ok: true, value: undefined });
+    expect(fixture.warnings).toEqual([cutOff, cutOff]);
+    expect(await fixture.send(session, callTo.exists('/mine'))).toEqual({ ok: false, error: 'ConnectionLoss' });
+    for (const port of [here, there]) fixture.connector.trouble(port, 'none');
+    await fixture.time.advance(TIMEOUT_MS);
+    expect(fixture.reported).toEqual(['SessionExpired', 'SessionExpired']);
+    expect(await fixture.send(session, callTo.exists('/mine'))).toEqual({ ok: false, error: 'SessionExpired' });
+    expect(await fixture.send(fixture.session(), callTo.exists('/mine'))).toEqual({ ok: true, value: undefined });
   });
 
   it('deletes its ephemeral znodes on close, and leaves nothing running', async () => {
-    const witness = scene.session([there]);
-    await scene.ask(witness, callTo.exists('/mine', { watch: true }));
-    await scene.time.resolve(Promise.all([session.close(), session.close()]));
-    const tried = scene.connector.tried.length;
-    await scene.ask(witness, callTo.getChildren('/'));
-    expect(scene.told).toEqual(['NodeDeleted /mine']);
-    await scene.time.advance(3 * TIMEOUT_MS);
-    expect(scene.connector.tried).toHaveLength(tried);
+    const witness = fixture.session([there]);
+    await fixture.send(witness, callTo.exists('/mine', { watch: true }));
+    await fixture.time.resolve(Promise.all([session.close(), session.close()]));
+    const tried = fixture.connector.tried.length;
+    await fixture.send(witness, callTo.getChildren('/'));
+    expect(fixture.reported).toEqual(['NodeDeleted /mine']);
+    await fixture.time.advance(3 * TIMEOUT_MS);
+    expect(fixture.connector.tried).toHaveLength(tried);
   });
 
   it('reads any number of znodes in order, across connection failures', async () => {
     const paths = Array.from({ length: 2_000 }, (_, index) => `/${index}`);
     for (const path of paths) void session.request(callTo.create(path, Buffer.from(path)));
-    await scene.ask(session, callTo.exists('/'));
+    await fixture.send(session, callTo.exists('/'));
     const read = async (): Promise<readonly string[]> => {
       const texts: string[] = [];
-      for await (const answer of pipelineCalls(
+      for await (const response of pipelineCalls(
         session,
         paths.map((path) => callTo.getData(path)),
       )) {
-        texts.push(answer.ok ? `${answer.value.data}` : answer.error);
-        if (texts.length % 700 === 0) scene.connector.breakOff();
+        texts.push(response.ok ? `${response.value.data}` : response.error);
+        if (texts.length % 700 === 0) fixture.connector.breakOff();
       }
       return texts;
     };
-    expect(await scene.time.resolve(read())).toEqual(paths);
-    expect(scene.connector.tried.length).toBeGreaterThan(2);
+    expect(await fixture.time.resolve(read())).toEqual(paths);
+    expect(fixture.connector.tried.length).toBeGreaterThan(2);
   });
 });

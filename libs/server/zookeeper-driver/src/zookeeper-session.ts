@@ -61,7 +61,7 @@ export interface ZookeeperSession {
    * Submits a call; the promise never rejects. Requests are pipelined and run in submission order. On a lost
    * connection, reads are retried and writes fail with ConnectionLoss.
    */
-  request<Answer>(call: ZookeeperCall<Answer>): Promise<ZookeeperResult<Answer>>;
+  request<Response>(call: ZookeeperCall<Response>): Promise<ZookeeperResult<Response>>;
   /** Closes the session after all earlier calls. Resolves when its connection and timers are released. */
   close(): Promise<void>;
 }
@@ -111,7 +111,7 @@ class DrivenSession implements ZookeeperSession {
     return this.#session.id;
   }
 
-  request<Answer>(call: ZookeeperCall<Answer>): Promise<ZookeeperResult<Answer>> {
+  request<Response>(call: ZookeeperCall<Response>): Promise<ZookeeperResult<Response>> {
     return new Promise((resolve) => this.#session.submit(call, resolve));
   }
 

@@ -7,7 +7,7 @@ export interface AttachedClient {
   /** The client's session. Undefined until the handshake completes. */
   readonly session: Session | undefined;
   /** Monotonic time of the client's last packet. */
-  readonly lastHeardMs: number;
+  readonly lastContactMs: number;
   /** The longest gap between two packets from the client on this connection. */
   readonly longestIdleMs: number;
   /** Whether outgoing packets are deferred until the session is renewed. */

@@ -6,7 +6,7 @@ import type { ServerParts } from './server-parts';
 const READER_ID_BYTES = 7;
 
 /** A newly attached session, with the password that the client needs to reconnect. */
-export type BegunSession = Pick<Session, 'id' | 'attached' | 'askedMs'> & { readonly password: Uint8Array };
+export type BegunSession = Pick<Session, 'id' | 'attached' | 'requestedMs'> & { readonly password: Uint8Array };
 
 /** The reason why a connection gets no session. */
 export type NoSession = 'expired' | 'moved' | 'no response from the active controller';
@@ -28,12 +28,12 @@ export async function beginSession(
   { parts, isLogged }: BeginSessionOptions,
 ): Promise<BegunSession | NoSession> {
   const { platform, callController, waitForZxid } = parts;
-  const askedMs = platform.clock.monotonicMs();
+  const requestedMs = platform.clock.monotonicMs();
   const password = known?.password ?? Buffer.from(platform.random.bytes(PASSWORD_BYTES));
   if (!isLogged) {
     const id =
       known === undefined ? readerSessionId(platform.random.bytes(READER_ID_BYTES)) : clientSessionId(known.id);
-    return { id, attached: undefined, askedMs, password };
+    return { id, attached: undefined, requestedMs, password };
   }
   const waitMs = timeoutMs * WAIT_SHARE;
   const request = known === undefined ? { timeoutMs, password } : { timeoutMs, sessionId: known.id };
@@ -41,8 +41,8 @@ export async function beginSession(
   if (response === undefined) return 'no response from the active controller';
   const { session: attached, zxid } = response;
   if (attached === undefined) return 'expired';
-  const isKnown = await waitForZxid(zxid, waitMs - (platform.clock.monotonicMs() - askedMs));
+  const isKnown = await waitForZxid(zxid, waitMs - (platform.clock.monotonicMs() - requestedMs));
   if (!isKnown) return 'no response from the active controller';
   const state = sessionState(parts.tree().znodes, attached);
-  return state === 'live' ? { id: clientSessionId(attached.sessionId), attached, askedMs, password } : state;
+  return state === 'live' ? { id: clientSessionId(attached.sessionId), attached, requestedMs, password } : state;
 }

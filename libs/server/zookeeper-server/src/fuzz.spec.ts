@@ -7,21 +7,21 @@ const logins: SaslAuthentication = { isRequired: true, begin: () => () => Promis
 
 /** With znodes disabled, sessions are not written to the log, so a million of them fit. */
 async function shim(): Promise<ShimFixture> {
-  const scene = new ShimFixture(undefined, {}, logins);
-  scene.cluster.leader(101);
-  return scene.start();
+  const fixture = new ShimFixture(undefined, {}, logins);
+  fixture.cluster.leader(101);
+  return fixture.start();
 }
 
 it('a corrupt first packet gets a response or closes its connection', async () => {
-  const scene = await shim();
+  const fixture = await shim();
   await fuzz(connectPacket({ readOnly: true }), async (bytes) => {
-    const client = scene.client();
+    const client = fixture.client();
     client.sendPacket(bytes);
-    await scene.time.resolve(client.settled());
-    const isAnswered = client.connected() !== undefined;
-    if (!isAnswered && !client.isClosed) throw new Error('nothing came of it');
+    await fixture.time.resolve(client.settled());
+    const hasResponse = client.connected() !== undefined;
+    if (!hasResponse && !client.isClosed) throw new Error('nothing came of it');
     client.hangUp();
-    return isAnswered;
+    return hasResponse;
   });
 });
 
@@ -31,9 +31,9 @@ it.each([
 ])(
   'a corrupt %s from an unauthenticated client gets a response or closes its connection, and never runs as another operation',
   async (_, sound) => {
-    const scene = await shim();
+    const fixture = await shim();
     await fuzz(sound, async (bytes) => {
-      const client = scene.client();
+      const client = fixture.client();
       client.sendPacket(connectPacket({}));
       await client.settled();
       if (client.connected() === undefined) throw new Error('there is no session');

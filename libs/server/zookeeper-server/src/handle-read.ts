@@ -99,11 +99,11 @@ function watchKind(operation: WatchableRead['operation']): 'data' | 'child' {
 }
 
 function stepResults(tree: ZnodeTree, { reads }: RequestOf<'multiRead'>, reader: Reader): readonly StepResult[] {
-  let answeredBytes = 0;
+  let responseBytes = 0;
   return reads.map((read) => {
-    if (answeredBytes >= MULTI_READ_BYTES_MAX) return { step: 'error', error: 'ThrottledOp' };
+    if (responseBytes >= MULTI_READ_BYTES_MAX) return { step: 'error', error: 'ThrottledOp' };
     const result = stepResult(tree, read, reader);
-    answeredBytes += sizeInBytes(result);
+    responseBytes += sizeInBytes(result);
     return result;
   });
 }

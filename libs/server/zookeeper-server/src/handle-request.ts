@@ -126,10 +126,10 @@ function rejected(error: (Reply & { readonly kind: 'error' })['error']): Request
  * not an error.
  */
 async function sync({ path }: RequestOf<'sync'>, { session, parts }: HandlerContext): Promise<RequestOutcome> {
-  const { platform, askLeaderPosition, waitForZxid } = parts;
+  const { platform, fetchReadIndex, waitForZxid } = parts;
   const waitMs = Math.min(session.timeoutMs / 3, SYNC_WAIT_MAX_MS);
   const deadlineMs = platform.clock.monotonicMs() + waitMs;
-  const position = await askLeaderPosition(waitMs);
+  const position = await fetchReadIndex(waitMs);
   const leftMs = deadlineMs - platform.clock.monotonicMs();
   const isLevel = position !== undefined && (await waitForZxid(position, leftMs));
   return isLevel ? { reply: { kind: 'path', path } } : { reply: undefined, closing: 'sync timed out' };
@@ -141,7 +141,7 @@ async function authenticate(
   { session, parts }: HandlerContext,
 ): Promise<RequestOutcome> {
   const step = await login(token.toString());
-  if ('refusal' in step) {
+  if ('rejection' in step) {
     const error = parts.logins?.isRequired === true ? 'SessionClosedRequireSaslAuth' : 'AuthFailed';
     return { ...rejected(error), zxid: 0, closing: 'SASL authentication failed' };
   }

@@ -5,11 +5,11 @@ const EXPIRED = { timeoutMs: 0, sessionId: 0n, password: Buffer.alloc(16) };
 
 describe('the handshake', () => {
   it('creates a session with a clamped timeout, and sends the read-only flag only if the client did', async () => {
-    const scene = await ShimFixture.started();
-    const first = await scene.client().connect({ timeoutMs: 1 });
+    const fixture = await ShimFixture.started();
+    const first = await fixture.client().connect({ timeoutMs: 1 });
     expect(first).toMatchObject({ timeoutMs: 1_000 });
     expect(first).not.toHaveProperty('readOnly');
-    const second = await scene.client().connect({ timeoutMs: 99_999, readOnly: false });
+    const second = await fixture.client().connect({ timeoutMs: 99_999, readOnly: false });
     expect(second).toMatchObject({ timeoutMs: 10_000, readOnly: false });
     expect(second?.sessionId).not.toBe(first?.sessionId);
     expect(second?.password).not.toEqual(first?.password);
@@ -30,125 +30,125 @@ describe('the handshake', () => {
   });
 
   it('resumes a session on the same shim, and soon closes the old connection', async () => {
-    const scene = await ShimFixture.started();
-    const [former, elsewhere] = [scene.client(), await scene.beside()];
+    const fixture = await ShimFixture.started();
+    const [former, elsewhere] = [fixture.client(), await fixture.beside()];
     const { sessionId, password } = (await former.connect())!;
-    const next = scene.client();
+    const next = fixture.client();
     expect(await next.connect({ sessionId, password })).toMatchObject({ sessionId });
     expect(former.isClosed).toBe(true);
     await elsewhere.client().connect({ sessionId, password });
-    await scene.time.advance(200);
+    await fixture.time.advance(200);
     expect(next.isClosed).toBe(true);
   });
 
   it('reports an expired session for a wrong password, without disturbing the owner', async () => {
-    const scene = await ShimFixture.started();
-    const owner = scene.client();
+    const fixture = await ShimFixture.started();
+    const owner = fixture.client();
     const { sessionId, password } = (await owner.connect())!;
     for (const guess of [Buffer.alloc(16), Buffer.alloc(0), Buffer.concat([password, password])]) {
-      const thief = scene.client();
+      const thief = fixture.client();
       expect(await thief.connect({ sessionId, password: guess })).toEqual(EXPIRED);
       expect([thief.isClosed, owner.isClosed]).toEqual([true, false]);
     }
   });
 
   it('does not resume a session that its client closed', async () => {
-    const scene = await ShimFixture.started();
-    const client = scene.client();
+    const fixture = await ShimFixture.started();
+    const client = fixture.client();
     const { sessionId, password } = (await client.connect())!;
     expect(await client.write('closeSession')).toMatchObject({ error: 0 });
     expect(client.isClosed).toBe(true);
-    expect(await scene.client().connect({ sessionId, password })).toEqual(EXPIRED);
+    expect(await fixture.client().connect({ sessionId, password })).toEqual(EXPIRED);
   });
 
   it("waits briefly to reach the client's last zxid", async () => {
-    const scene = await ShimFixture.started();
-    const client = scene.client();
-    scene.hold();
-    scene.cluster.fence(1);
-    expect(await client.connect({ lastZxidSeen: BigInt(scene.cluster.zxid) })).toBeUndefined();
-    await scene.time.advance(100);
-    scene.release();
-    await scene.time.resolve(client.settled());
+    const fixture = await ShimFixture.started();
+    const client = fixture.client();
+    fixture.hold();
+    fixture.cluster.fence(1);
+    expect(await client.connect({ lastZxidSeen: BigInt(fixture.cluster.zxid) })).toBeUndefined();
+    await fixture.time.advance(100);
+    fixture.release();
+    await fixture.time.resolve(client.settled());
     expect(client.connected()).toMatchObject({ timeoutMs: 6_000 });
   });
 
   it('disconnects a waiting client if the quorum is lost', async () => {
-    const scene = await ShimFixture.started({ staleReadsMs: 500 });
-    const client = scene.client();
-    scene.hold();
-    scene.cluster.fence(1);
-    scene.isHealthy = false;
-    expect(await client.connect({ lastZxidSeen: BigInt(scene.cluster.zxid) })).toBeUndefined();
-    await scene.time.advance(1_900);
-    scene.release();
-    await scene.time.resolve(client.settled());
+    const fixture = await ShimFixture.started({ staleReadsMs: 500 });
+    const client = fixture.client();
+    fixture.hold();
+    fixture.cluster.fence(1);
+    fixture.isHealthy = false;
+    expect(await client.connect({ lastZxidSeen: BigInt(fixture.cluster.zxid) })).toBeUndefined();
+    await fixture.time.advance(1_900);
+    fixture.release();
+    await fixture.time.resolve(client.settled());
     expect([client.connected(), client.isClosed]).toEqual([undefined, true]);
   });
 
   it('does not resume a session that was closed during the wait', async () => {
-    const scene = await ShimFixture.started();
-    const elsewhere = await scene.beside();
+    const fixture = await ShimFixture.started();
+    const elsewhere = await fixture.beside();
     const owner = elsewhere.client();
     const { sessionId, password } = (await owner.connect())!;
-    scene.hold();
-    scene.cluster.fence(1);
-    const late = scene.client();
-    expect(await late.connect({ sessionId, password, lastZxidSeen: BigInt(scene.cluster.zxid) })).toBeUndefined();
+    fixture.hold();
+    fixture.cluster.fence(1);
+    const late = fixture.client();
+    expect(await late.connect({ sessionId, password, lastZxidSeen: BigInt(fixture.cluster.zxid) })).toBeUndefined();
     await owner.write('closeSession');
-    scene.release();
-    await scene.time.resolve(late.settled());
+    fixture.release();
+    await fixture.time.resolve(late.settled());
     expect(late.connected()).toEqual(EXPIRED);
   });
 
   it.each([1_000n, 1n << 60n])(
     'disconnects, without a response, a client that has seen zxid %s',
     async (lastZxidSeen) => {
-      const scene = await ShimFixture.started();
-      const client = scene.client();
+      const fixture = await ShimFixture.started();
+      const client = fixture.client();
       expect(await client.connect({ lastZxidSeen })).toBeUndefined();
-      await scene.time.advance(2_100);
-      await scene.time.resolve(client.settled());
+      await fixture.time.advance(2_100);
+      await fixture.time.resolve(client.settled());
       expect([client.connected(), client.isClosed]).toEqual([undefined, true]);
     },
   );
 
   it('during an election waits for the next controller', async () => {
-    const scene = await ShimFixture.started();
-    scene.cluster.isReachable = false;
-    const client = scene.client();
+    const fixture = await ShimFixture.started();
+    fixture.cluster.isReachable = false;
+    const client = fixture.client();
     expect(await client.connect()).toBeUndefined();
-    await scene.time.advance(700);
+    await fixture.time.advance(700);
     expect(client.isClosed).toBe(false);
-    scene.cluster.isReachable = true;
-    await scene.time.resolve(client.settled());
+    fixture.cluster.isReachable = true;
+    await fixture.time.resolve(client.settled());
     expect(client.connected()).toMatchObject({ timeoutMs: 6_000 });
-    await scene.time.advance(300);
+    await fixture.time.advance(300);
     expect((await client.write('create', bodyOf.create('/a'))).error).toBe(0);
   });
 
   it('during a long election disconnects the client after a bounded wait', async () => {
-    const scene = await ShimFixture.started();
-    scene.cluster.isReachable = false;
-    const client = scene.client();
+    const fixture = await ShimFixture.started();
+    fixture.cluster.isReachable = false;
+    const client = fixture.client();
     await client.connect();
-    await scene.time.advance(1_100);
+    await fixture.time.advance(1_100);
     expect([client.connected(), client.isClosed]).toEqual([undefined, true]);
   });
 
   it('closes a connection whose first packet is not a ConnectRequest', async () => {
-    const scene = await ShimFixture.started();
-    const client = scene.client();
+    const fixture = await ShimFixture.started();
+    const client = fixture.client();
     client.sendPacket(Buffer.from('nonsense'));
     expect(client.isClosed).toBe(true);
   });
 
   it('times out if the client sends nothing', async () => {
-    const scene = await ShimFixture.started();
-    const mute = scene.client();
-    await scene.time.advance(9_900);
+    const fixture = await ShimFixture.started();
+    const mute = fixture.client();
+    await fixture.time.advance(9_900);
     expect(mute.isClosed).toBe(false);
-    await scene.time.advance(300);
+    await fixture.time.advance(300);
     expect(mute.isClosed).toBe(true);
   });
 });

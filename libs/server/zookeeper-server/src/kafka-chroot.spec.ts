@@ -19,8 +19,8 @@ async function shimOf({ cluster }: ShimFixture, kafkaChroot: string): Promise<Sh
 
 describe("the parents of Kafka's znodes", () => {
   it.each(['/admin', '/brokers', '/cluster', '/config'])('%s holds znodes of applications too', async (parent) => {
-    const scene = await ShimFixture.started();
-    const client = await scene.connected();
+    const fixture = await ShimFixture.started();
+    const client = await fixture.connected();
     const ofKafka = ls(client, parent);
     expect(await create(client, parent)).toBe(NODE_EXISTS);
     expect(await create(client, `${parent}/my-app`)).toBe(0);
@@ -43,15 +43,15 @@ describe("the parents of Kafka's znodes", () => {
     '/config/client-metrics',
     '/controller',
   ])('%s stays reserved, and the rejected write stores nothing', async (path) => {
-    const scene = await ShimFixture.started();
-    const client = await scene.connected();
-    const { zxid } = scene.cluster;
-    expect([await create(client, path), scene.cluster.zxid]).toEqual([NO_AUTH, zxid]);
+    const fixture = await ShimFixture.started();
+    const client = await fixture.connected();
+    const { zxid } = fixture.cluster;
+    expect([await create(client, path), fixture.cluster.zxid]).toEqual([NO_AUTH, zxid]);
   });
 
   it('do not appear to be created by their first child', async () => {
-    const scene = await ShimFixture.started();
-    const [watcher, writer] = [await scene.connected(), await scene.connected()];
+    const fixture = await ShimFixture.started();
+    const [watcher, writer] = [await fixture.connected(), await fixture.connected()];
     const { stat } = readData(watcher.request('getData', bodyOf.watchable('/config', true)).body);
     watcher.watch('getChildren', '/config');
     watcher.watch('getChildren', '/');
@@ -61,13 +61,13 @@ describe("the parents of Kafka's znodes", () => {
       ...stat,
       cversion: stat.cversion + 1,
       numChildren: stat.numChildren + 1,
-      pzxid: scene.cluster.zxid,
+      pzxid: fixture.cluster.zxid,
     });
   });
 
   it('are not writable when the root is not', async () => {
-    const scene = await ShimFixture.started();
-    const client = await scene.connected();
+    const fixture = await ShimFixture.started();
+    const client = await fixture.connected();
     await client.write('setAcl', bodyOf.acl('/', READ, 'world', 'anyone'));
     expect(await create(client, '/config/my-app')).toBe(NO_AUTH);
   });
@@ -75,31 +75,31 @@ describe("the parents of Kafka's znodes", () => {
 
 describe('zookeeper.kafka.chroot', () => {
   it("moves Kafka's znodes, their events and their protection", async () => {
-    const scene = await ShimFixture.started({ kafkaChroot: '/infra/kafka' });
-    const client = await scene.connected();
+    const fixture = await ShimFixture.started({ kafkaChroot: '/infra/kafka' });
+    const client = await fixture.connected();
     expect([ls(client, '/'), ls(client, '/infra')]).toEqual([['consumers', 'infra', 'zookeeper'], ['kafka']]);
     expect(ls(client, '/infra/kafka')).not.toContain('zookeeper');
     expect(ls(client, '/infra/kafka/brokers/ids')).toEqual(['1', '2']);
     expect(await create(client, '/infra/kafka/brokers/ids/9')).toBe(NO_AUTH);
     expect([await create(client, '/controller'), await create(client, '/infra/kafka/config/app')]).toEqual([0, 0]);
-    expect(scene.server.runFourLetterWord('dump')).toContain('\t/infra/kafka/brokers/ids/1\n');
+    expect(fixture.server.runFourLetterWord('dump')).toContain('\t/infra/kafka/brokers/ids/1\n');
     client.watch('getData', '/controller');
     client.watch('getData', '/infra/kafka/controller');
-    scene.cluster.leader(102);
+    fixture.cluster.leader(102);
     expect(client.takeReceived()).toEqual(['NodeDeleted /infra/kafka/controller']);
   });
 
   it('leaves the entire tree to clients if set to none', async () => {
-    const scene = await ShimFixture.started({ kafkaChroot: 'none' });
-    const client = await scene.connected();
+    const fixture = await ShimFixture.started({ kafkaChroot: 'none' });
+    const client = await fixture.connected();
     expect(ls(client, '/')).toEqual(['consumers', 'zookeeper']);
     expect(ls(client, '/zookeeper')).toEqual(['config', 'quota']);
     expect(await create(client, '/brokers/ids')).toBe(NO_NODE);
     expect([await create(client, '/brokers'), await create(client, '/brokers/ids')]).toEqual([0, 0]);
     client.watch('getChildren', '/brokers/ids');
-    scene.cluster.register(3);
+    fixture.cluster.register(3);
     expect(client.takeReceived()).toEqual([]);
-    expect(scene.server.runFourLetterWord('mntr')).toContain(
+    expect(fixture.server.runFourLetterWord('mntr')).toContain(
       '\nzk_znode_count\t7\nzk_watch_count\t1\nzk_ephemerals_count\t0\n',
     );
   });
@@ -120,8 +120,8 @@ describe('zookeeper.kafka.chroot', () => {
   });
 
   it('stores no parent below an ephemeral znode', async () => {
-    const scene = await ShimFixture.started({ kafkaChroot: '/kafka' });
-    await create(await (await shimOf(scene, 'none')).connected(), '/kafka', EPHEMERAL);
-    expect(await create(await scene.connected(), '/kafka/config/app')).toBe(NO_CHILDREN_FOR_EPHEMERALS);
+    const fixture = await ShimFixture.started({ kafkaChroot: '/kafka' });
+    await create(await (await shimOf(fixture, 'none')).connected(), '/kafka', EPHEMERAL);
+    expect(await create(await fixture.connected(), '/kafka/config/app')).toBe(NO_CHILDREN_FOR_EPHEMERALS);
   });
 });

@@ -89,10 +89,10 @@ export class RequestQueue {
 
   async #work(): Promise<void> {
     for (let next = this.#waiting[0]; next !== undefined && !this.client.isClosing; next = this.#waiting[0]) {
-      let answered = 1;
-      if (this.#isWrite(next)) answered = await this.#write();
+      let responded = 1;
+      if (this.#isWrite(next)) responded = await this.#write();
       else await this.#handleLocally(next);
-      for (const { packet } of this.#waiting.splice(0, answered)) this.#waitingBytes -= packet.length;
+      for (const { packet } of this.#waiting.splice(0, responded)) this.#waitingBytes -= packet.length;
       if (!this.#isFull()) this.#onSpace?.();
     }
   }
@@ -145,20 +145,20 @@ export class RequestQueue {
   /** Handles a request from local state. Returns a promise only if it completes asynchronously. */
   #handleLocally(request: WaitingRequest): Promise<void> | undefined {
     const { client, session, parts } = this;
-    const answer = handleRequest(request.operation, request.packet, {
+    const response = handleRequest(request.operation, request.packet, {
       client,
       session,
       parts,
       login: this.#saslExchange,
     });
-    if (answer instanceof Promise) return answer.then((late) => this.#finish(request, late));
-    this.#finish(request, answer);
+    if (response instanceof Promise) return response.then((late) => this.#finish(request, late));
+    this.#finish(request, response);
     return undefined;
   }
 
-  #finish(request: WaitingRequest, { reply, identities, closing, ...answer }: RequestOutcome): void {
+  #finish(request: WaitingRequest, { reply, identities, closing, ...response }: RequestOutcome): void {
     if (identities !== undefined) this.session = { ...this.session, identities };
-    const zxid = answer.zxid ?? this.parts.tree().lastZxid;
+    const zxid = response.zxid ?? this.parts.tree().lastZxid;
     if (reply !== undefined) this.client.send(encodeReply({ xid: request.header.xid, zxid }, reply));
     this.#recordCompleted(request);
     if (closing !== undefined) this.client.close(closing);

@@ -4,36 +4,36 @@ import { ShimFixture } from './testing/shim-fixture';
 const [NO_AUTH, AUTH_FAILED, LOGIN_REQUIRED] = [-102, -115, -124];
 
 /** A SASL step that accepts any non-empty user name. */
-const step = (user: string) => Promise.resolve(user === '' ? { refusal: 'nobody' } : { reply: '', proven: { user } });
+const step = (user: string) => Promise.resolve(user === '' ? { rejection: 'nobody' } : { reply: '', proven: { user } });
 const shim = (isRequired: boolean) => ShimFixture.started({}, { isRequired, begin: () => step });
 
 describe('when SASL is required', () => {
   it('an unauthenticated write never reaches the controller, and closes the connection', async () => {
-    const scene = await shim(true);
-    const client = await scene.connected();
-    const { zxid } = scene.cluster;
+    const fixture = await shim(true);
+    const client = await fixture.connected();
+    const { zxid } = fixture.cluster;
     expect((await client.write('create', bodyOf.create('/a'))).error).toBe(LOGIN_REQUIRED);
-    expect([client.isClosed, scene.cluster.zxid]).toEqual([true, zxid]);
+    expect([client.isClosed, fixture.cluster.zxid]).toEqual([true, zxid]);
   });
 
   it('a resumed session must authenticate again', async () => {
-    const scene = await shim(true);
-    const first = scene.client();
+    const fixture = await shim(true);
+    const first = fixture.client();
     const { sessionId = 0n, password = Buffer.alloc(0) } = (await first.connect()) ?? {};
     await first.write('sasl', bodyOf.token('ann'));
     expect(first.watch('getChildren', '/')).toBe(0);
-    const second = await scene.connected({ sessionId, password });
+    const second = await fixture.connected({ sessionId, password });
     expect(second.watch('getChildren', '/')).toBe(LOGIN_REQUIRED);
   });
 
   it('a client must authenticate within ten seconds, even if it keeps sending', async () => {
-    const scene = await shim(true);
-    const [ann, anonymous] = [await scene.connected(), await scene.connected()];
+    const fixture = await shim(true);
+    const [ann, anonymous] = [await fixture.connected(), await fixture.connected()];
     await ann.write('sasl', bodyOf.token('ann'));
     const closed = [];
     for (let second = 1; second <= 11; second += 1) {
       for (const client of [ann, anonymous]) client.send('auth', bodyOf.auth('ip', ''));
-      await scene.time.advance(990);
+      await fixture.time.advance(990);
       if (second >= 10) closed.push([ann.isClosed, anonymous.isClosed].join());
     }
     expect(closed).toEqual(['false,false', 'false,true']);
@@ -49,8 +49,8 @@ describe('when SASL is required', () => {
 
 describe('when SASL is optional', () => {
   it('a user can protect its znodes from unauthenticated clients', async () => {
-    const scene = await shim(false);
-    const [ann, anonymous] = [await scene.connected(), await scene.connected()];
+    const fixture = await shim(false);
+    const [ann, anonymous] = [await fixture.connected(), await fixture.connected()];
     await ann.write('sasl', bodyOf.token('ann'));
     await ann.write('create', bodyOf.create('/a'));
     await ann.write('setAcl', bodyOf.acl('/a', 31, 'sasl', 'ann'));

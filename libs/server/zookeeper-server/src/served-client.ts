@@ -27,7 +27,7 @@ export class ServedClient implements AttachedClient, ClientConnection {
   #isHeld = false;
   #received = 0;
   #sent = 0;
-  #lastHeardMs: number;
+  #lastContactMs: number;
   #longestIdleMs = 0;
   /** Packets that wait, in order, until the session's lease is long enough to send them. */
   readonly #deferred: Buffer[] = [];
@@ -40,7 +40,7 @@ export class ServedClient implements AttachedClient, ClientConnection {
     private readonly parts: ServerParts,
   ) {
     this.statistics = new ConnectionStatistics(parts.platform.clock.wallMs());
-    this.#lastHeardMs = parts.platform.clock.monotonicMs();
+    this.#lastContactMs = parts.platform.clock.monotonicMs();
   }
 
   get session(): Session | undefined {
@@ -48,8 +48,8 @@ export class ServedClient implements AttachedClient, ClientConnection {
   }
 
   /** Time of the client's last packet, or the current time while the server is not reading from it. */
-  get lastHeardMs(): number {
-    return this.#isHeld ? this.parts.platform.clock.monotonicMs() : this.#lastHeardMs;
+  get lastContactMs(): number {
+    return this.#isHeld ? this.parts.platform.clock.monotonicMs() : this.#lastContactMs;
   }
 
   get longestIdleMs(): number {
@@ -84,8 +84,8 @@ export class ServedClient implements AttachedClient, ClientConnection {
     if (this.#isClosing) return undefined;
     this.#received += 1;
     const nowMs = this.parts.platform.clock.monotonicMs();
-    if (this.session !== undefined) this.#longestIdleMs = Math.max(this.#longestIdleMs, nowMs - this.#lastHeardMs);
-    this.#lastHeardMs = nowMs;
+    if (this.session !== undefined) this.#longestIdleMs = Math.max(this.#longestIdleMs, nowMs - this.#lastContactMs);
+    this.#lastContactMs = nowMs;
     this.parts.statistics.packetReceived();
     const waiting = this.#maySend() ? this.#take(packet) : this.#takeAfterRenewal(Buffer.from(packet));
     return waiting === undefined ? undefined : this.#hold(waiting);
@@ -200,7 +200,7 @@ export class ServedClient implements AttachedClient, ClientConnection {
         this.#requests = new RequestQueue(this, session, this.parts);
         this.parts.clients.attach(this, session.id);
         const [zxid, sentMs] = [this.parts.tree().lastZxid, this.parts.platform.clock.monotonicMs()];
-        this.statistics.record({ operation: 'createSession', xid: 0, zxid, receivedMs: session.askedMs, sentMs });
+        this.statistics.record({ operation: 'createSession', xid: 0, zxid, receivedMs: session.requestedMs, sentMs });
       },
     });
   }
@@ -209,6 +209,6 @@ export class ServedClient implements AttachedClient, ClientConnection {
     this.#isHeld = true;
     await waiting;
     this.#isHeld = false;
-    this.#lastHeardMs = this.parts.platform.clock.monotonicMs();
+    this.#lastContactMs = this.parts.platform.clock.monotonicMs();
   }
 }

@@ -23,7 +23,7 @@ export interface ServerParts {
   readonly statistics: RequestStatistics;
   readonly callController: CallController;
   readonly writer: ZnodeWriter;
-  readonly askLeaderPosition: FetchReadIndex;
+  readonly fetchReadIndex: FetchReadIndex;
   /** Returns the level of service available now to a client that does or does not accept a read-only server. */
   service(acceptsReadOnly: boolean): 'none' | 'full' | 'read-only';
   /** Returns the tree. It exists from the first time that `service` is not 'none'. */

@@ -67,15 +67,15 @@ export class SessionRenewal {
   renewNow(client: AttachedClient): void {
     const { session } = client;
     if (this.#isStopped || session?.attached === undefined) return;
-    const confirmedMs = this.#confirmed.get(session.attached)?.leaseStartMs ?? session.askedMs;
+    const confirmedMs = this.#confirmed.get(session.attached)?.leaseStartMs ?? session.requestedMs;
     if (this.#leaseStartMs(client, session, this.options.platform.clock.monotonicMs()) <= confirmedMs) return;
     this.#urgent.add(client);
     if (!this.#isRenewingUrgent) void this.#renewUrgent();
   }
 
-  #isRecent({ attached, askedMs, timeoutMs }: Session, time: keyof Confirmed): boolean {
+  #isRecent({ attached, requestedMs, timeoutMs }: Session, time: keyof Confirmed): boolean {
     if (attached === undefined) return true;
-    const sinceMs = this.#confirmed.get(attached)?.[time] ?? askedMs;
+    const sinceMs = this.#confirmed.get(attached)?.[time] ?? requestedMs;
     return this.options.platform.clock.monotonicMs() - sinceMs < graceMs(timeoutMs);
   }
 
@@ -85,7 +85,7 @@ export class SessionRenewal {
    */
   #leaseStartMs(client: AttachedClient, { timeoutMs }: Session, nowMs: number): number {
     const deliveryMs = client.hasDeferredPackets ? Math.max(0, client.longestIdleMs - graceMs(timeoutMs)) : 0;
-    return Math.min(nowMs, client.lastHeardMs + this.options.settings.tickMs / 2 + deliveryMs);
+    return Math.min(nowMs, client.lastContactMs + this.options.settings.tickMs / 2 + deliveryMs);
   }
 
   #renewAfter(delayMs: number): void {
@@ -122,7 +122,7 @@ export class SessionRenewal {
       const { session } = client;
       if (session?.attached === undefined) return [];
       const leaseStartMs = this.#leaseStartMs(client, session, beganMs);
-      return [{ client, attached: session.attached, askedMs: session.askedMs, leaseStartMs }];
+      return [{ client, attached: session.attached, requestedMs: session.requestedMs, leaseStartMs }];
     });
     if (renewals.length === 0) return;
     const request = renewals.map(({ attached, leaseStartMs }) => ({
@@ -132,9 +132,9 @@ export class SessionRenewal {
     const lost = await callController(renewZookeeperSessionsRpc, request, graceMs(settings.sessionTimeouts.minMs));
     if (lost === undefined) return;
     const lostClients = new Set(lost.map((session) => clients.carrying(session)));
-    for (const { client, attached, askedMs, leaseStartMs } of renewals) {
+    for (const { client, attached, requestedMs, leaseStartMs } of renewals) {
       // A periodic and an urgent renewal may complete in either order.
-      const before = this.#confirmed.get(attached) ?? { renewedMs: askedMs, leaseStartMs: askedMs };
+      const before = this.#confirmed.get(attached) ?? { renewedMs: requestedMs, leaseStartMs: requestedMs };
       const isLost = lostClients.has(client);
       this.#confirmed.set(attached, {
         renewedMs: Math.max(before.renewedMs, beganMs),

@@ -8,18 +8,18 @@ const TIMEOUT_MS = 9_000;
 const { tickMs } = SHIM_FIXTURE_SETTINGS;
 
 /** A client that owns the ephemeral znode /lock. */
-async function lockOwner(): Promise<{ scene: ShimFixture; client: ShimTestClient }> {
-  const scene = await ShimFixture.started({ staleReadsMs: 60_000 });
-  const client = await scene.connected({ timeoutMs: TIMEOUT_MS });
+async function lockOwner(): Promise<{ fixture: ShimFixture; client: ShimTestClient }> {
+  const fixture = await ShimFixture.started({ staleReadsMs: 60_000 });
+  const client = await fixture.connected({ timeoutMs: TIMEOUT_MS });
   await client.write('create', bodyOf.create('/lock', EPHEMERAL));
-  return { scene, client };
+  return { fixture, client };
 }
 
 /** Sends a ping after `intervalMs` of silence, and expects the response before any time passes. */
-async function pingAfter(scene: ShimFixture, client: ShimTestClient, intervalMs: number): Promise<void> {
-  await scene.time.advance(intervalMs);
+async function pingAfter(fixture: ShimFixture, client: ShimTestClient, intervalMs: number): Promise<void> {
+  await fixture.time.advance(intervalMs);
   client.send('ping', undefined, PING_XID);
-  await scene.time.settle();
+  await fixture.time.settle();
   expect(client.replies()).toMatchObject([{ xid: PING_XID, error: 0 }]);
 }
 
@@ -30,80 +30,80 @@ async function msUntilExpiry({ time, cluster }: ShimFixture): Promise<number> {
   return time.nowMs() - startMs;
 }
 
-async function expectExpiryAfterTimeout(scene: ShimFixture, silentMs = 0): Promise<void> {
-  const lifetimeMs = silentMs + (await msUntilExpiry(scene));
+async function expectExpiryAfterTimeout(fixture: ShimFixture, silentMs = 0): Promise<void> {
+  const lifetimeMs = silentMs + (await msUntilExpiry(fixture));
   expect(lifetimeMs).toBeGreaterThanOrEqual(TIMEOUT_MS);
   expect(lifetimeMs).toBeLessThanOrEqual(TIMEOUT_MS + tickMs);
 }
 
 describe('the session timeout', () => {
   it.each([3_000, 6_000, 8_990])('counts from the last packet of a client that pings every %d ms', async (gapMs) => {
-    const { scene, client } = await lockOwner();
-    for (let round = 0; round < 5; round++) await pingAfter(scene, client, gapMs);
+    const { fixture, client } = await lockOwner();
+    for (let round = 0; round < 5; round++) await pingAfter(fixture, client, gapMs);
     expect(client.isClosed).toBe(false);
-    await expectExpiryAfterTimeout(scene);
+    await expectExpiryAfterTimeout(fixture);
     expect(client.isClosed).toBe(true);
   });
 
   it('counts from a packet that arrives just before the connection closes', async () => {
-    const { scene, client } = await lockOwner();
-    await pingAfter(scene, client, 2_000);
+    const { fixture, client } = await lockOwner();
+    await pingAfter(fixture, client, 2_000);
     client.hangUp();
-    await expectExpiryAfterTimeout(scene);
+    await expectExpiryAfterTimeout(fixture);
   });
 
   it('is not extended by watch events for a client that stopped sending', async () => {
-    const { scene, client } = await lockOwner();
+    const { fixture, client } = await lockOwner();
     client.watch('exists', '/brokers/ids/1');
-    await pingAfter(scene, client, 3_000);
-    await scene.time.advance(5_000);
-    scene.cluster.fence(1);
-    await expectExpiryAfterTimeout(scene, 5_000);
+    await pingAfter(fixture, client, 3_000);
+    await fixture.time.advance(5_000);
+    fixture.cluster.fence(1);
+    await expectExpiryAfterTimeout(fixture, 5_000);
     expect(client.takeReceived()).toEqual([]);
   });
 });
 
 describe('a client that was idle for more than a third of its session timeout', () => {
   it('receives a deferred watch event before the response that shows the change', async () => {
-    const { scene, client } = await lockOwner();
+    const { fixture, client } = await lockOwner();
     client.watch('exists', '/brokers/ids/1');
-    await scene.time.advance(5_000);
-    scene.cluster.fence(1);
+    await fixture.time.advance(5_000);
+    fixture.cluster.fence(1);
     client.send('exists', bodyOf.watchable('/brokers/ids/1'));
     await client.settled();
     expect(client.takeReceived()).toEqual(['NodeDeleted /brokers/ids/1', expect.stringContaining('error -101')]);
   });
 
   it('receives watch events at once if it has been idle that long before, and its session outlasts its read timeout', async () => {
-    const { scene, client } = await lockOwner();
+    const { fixture, client } = await lockOwner();
     client.watch('exists', '/brokers/ids/1');
-    await pingAfter(scene, client, 6_000);
-    await scene.time.advance(5_900);
-    scene.cluster.fence(1);
-    await scene.time.settle();
+    await pingAfter(fixture, client, 6_000);
+    await fixture.time.advance(5_900);
+    fixture.cluster.fence(1);
+    await fixture.time.settle();
     expect(client.takeReceived()).toEqual(['NodeDeleted /brokers/ids/1']);
-    scene.cluster.isReachable = false;
-    expect(await msUntilExpiry(scene)).toBeGreaterThanOrEqual((2 * TIMEOUT_MS) / 3);
+    fixture.cluster.isReachable = false;
+    expect(await msUntilExpiry(fixture)).toBeGreaterThanOrEqual((2 * TIMEOUT_MS) / 3);
   });
 
   it('receives no response while the controller has not confirmed its new packet', async () => {
-    const { scene, client } = await lockOwner();
-    await scene.time.advance(6_000);
-    scene.cluster.isReachable = false;
+    const { fixture, client } = await lockOwner();
+    await fixture.time.advance(6_000);
+    fixture.cluster.isReachable = false;
     client.send('ping', undefined, PING_XID);
-    await msUntilExpiry(scene);
+    await msUntilExpiry(fixture);
     await client.settled();
     expect([client.takeReceived(), client.isClosed]).toEqual([[], true]);
   });
 
   it('receives the response to closeSession, however close to that third it is sent', async () => {
     for (let idleMs = 3_200; idleMs <= 3_300; idleMs += 10) {
-      const { scene, client } = await lockOwner();
-      await scene.time.advance(idleMs - 1_000);
-      scene.cluster.answersAfterMs = 30;
-      await scene.time.advance(1_000);
+      const { fixture, client } = await lockOwner();
+      await fixture.time.advance(idleMs - 1_000);
+      fixture.cluster.responseDelayMs = 30;
+      await fixture.time.advance(1_000);
       client.send('closeSession');
-      await scene.time.advance(200);
+      await fixture.time.advance(200);
       expect([client.replies(), client.isClosed]).toMatchObject([[{ error: 0 }], true]);
     }
   });

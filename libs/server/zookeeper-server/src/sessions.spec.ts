@@ -6,37 +6,40 @@ const EPHEMERAL = 1;
 const PING_XID = -2;
 
 /** Advances time while the clients ping like real ones: every third of their 3 s timeout. */
-async function pinging(scene: ShimFixture, clients: readonly ShimTestClient[], seconds: number): Promise<void> {
+async function pinging(fixture: ShimFixture, clients: readonly ShimTestClient[], seconds: number): Promise<void> {
   for (let second = 0; second < seconds; second += 1) {
     for (const client of clients) client.send('ping', undefined, PING_XID);
-    await scene.time.advance(1_000);
+    await fixture.time.advance(1_000);
   }
 }
 
 describe('a session', () => {
   it('lives while its client pings, then expires after the timeout with its ephemeral znodes', async () => {
-    const scene = await ShimFixture.started();
-    const [lively, silent] = [await scene.connected({ timeoutMs: 3_000 }), await scene.connected({ timeoutMs: 3_000 })];
+    const fixture = await ShimFixture.started();
+    const [lively, silent] = [
+      await fixture.connected({ timeoutMs: 3_000 }),
+      await fixture.connected({ timeoutMs: 3_000 }),
+    ];
     await lively.write('create', bodyOf.create('/lively', EPHEMERAL));
     await silent.write('create', bodyOf.create('/silent', EPHEMERAL));
     lively.watch('exists', '/silent');
-    await pinging(scene, [lively], 3);
+    await pinging(fixture, [lively], 3);
     lively.replies();
     expect(lively.request('exists', bodyOf.watchable('/silent')).error).toBe(0);
-    await pinging(scene, [lively], 2);
+    await pinging(fixture, [lively], 2);
     expect(lively.takeReceived()).toContain('NodeDeleted /silent');
     expect(lively.request('exists', bodyOf.watchable('/lively')).error).toBe(0);
     expect([lively.isClosed, silent.isClosed]).toEqual([false, true]);
   });
 
   it('moves to another shim with its ephemeral znodes when its shim dies', async () => {
-    const scene = await ShimFixture.started();
-    const elsewhere = await scene.beside();
-    const client = scene.client();
+    const fixture = await ShimFixture.started();
+    const elsewhere = await fixture.beside();
+    const client = fixture.client();
     const { sessionId, password } = (await client.connect({ timeoutMs: 3_000 }))!;
     await client.write('create', bodyOf.create('/mine', EPHEMERAL));
-    scene.server.stop();
-    await scene.time.advance(2_000);
+    fixture.server.stop();
+    await fixture.time.advance(2_000);
     const moved = await elsewhere.connected({ sessionId, password, timeoutMs: 3_000 });
     await pinging(elsewhere, [moved], 5);
     moved.replies();
@@ -45,63 +48,63 @@ describe('a session', () => {
   });
 
   it('appears disconnected to its client before it expires, if its shim loses the controller', async () => {
-    const scene = await ShimFixture.started({ staleReadsMs: 60_000 });
-    const client = await scene.connected({ timeoutMs: 3_000 });
+    const fixture = await ShimFixture.started({ staleReadsMs: 60_000 });
+    const client = await fixture.connected({ timeoutMs: 3_000 });
     await client.write('create', bodyOf.create('/lock', EPHEMERAL));
-    await pinging(scene, [client], 5);
+    await pinging(fixture, [client], 5);
     client.replies();
-    scene.cluster.isReachable = false;
-    const lostMs = scene.time.nowMs();
+    fixture.cluster.isReachable = false;
+    const lostMs = fixture.time.nowMs();
     let lastPacketMs = lostMs;
     while (!client.isClosed) {
       client.send('ping', undefined, PING_XID);
-      if (client.replies().length > 0) lastPacketMs = scene.time.nowMs();
-      await scene.time.advance(50);
+      if (client.replies().length > 0) lastPacketMs = fixture.time.nowMs();
+      await fixture.time.advance(50);
     }
     // The client considers itself disconnected after two thirds of the timeout without a packet.
-    await scene.time.advance(lastPacketMs + 2_000 - scene.time.nowMs());
-    expect(scene.cluster.znodes.znode('/lock')).toBeDefined();
-    await scene.time.advance(2_000);
-    expect(scene.time.nowMs() - lostMs).toBeLessThan(5_000);
-    expect(scene.cluster.znodes.znode('/lock')).toBeUndefined();
+    await fixture.time.advance(lastPacketMs + 2_000 - fixture.time.nowMs());
+    expect(fixture.cluster.znodes.znode('/lock')).toBeDefined();
+    await fixture.time.advance(2_000);
+    expect(fixture.time.nowMs() - lostMs).toBeLessThan(5_000);
+    expect(fixture.cluster.znodes.znode('/lock')).toBeUndefined();
   });
 
   it('that is not renewed receives no watch events either', async () => {
-    const scene = await ShimFixture.started({ staleReadsMs: 60_000 });
-    const client = await scene.connected({ timeoutMs: 3_000 });
+    const fixture = await ShimFixture.started({ staleReadsMs: 60_000 });
+    const client = await fixture.connected({ timeoutMs: 3_000 });
     client.watch('exists', '/brokers/ids/1');
     // The shim renews 250 ms after its start and checks its clients every 100 ms. It is now between 1250 and 1300 ms.
-    await scene.time.advance(55);
-    scene.cluster.isReachable = false;
-    await scene.time.advance(1_010);
+    await fixture.time.advance(55);
+    fixture.cluster.isReachable = false;
+    await fixture.time.advance(1_010);
     expect(client.isClosed).toBe(false);
     client.takeReceived();
-    scene.cluster.fence(1);
+    fixture.cluster.fence(1);
     expect(client.takeReceived()).toEqual([]);
     expect(client.isClosed).toBe(true);
   });
 
   it('survives a controller failover without its client noticing', async () => {
-    const scene = await ShimFixture.started();
-    const client = await scene.connected({ timeoutMs: 6_000 });
-    scene.cluster.isReachable = false;
+    const fixture = await ShimFixture.started();
+    const client = await fixture.connected({ timeoutMs: 6_000 });
+    fixture.cluster.isReachable = false;
     client.send('create', bodyOf.create('/a'));
-    await pinging(scene, [client], 1);
-    scene.cluster.isReachable = true;
-    await pinging(scene, [client], 5);
+    await pinging(fixture, [client], 1);
+    fixture.cluster.isReachable = true;
+    await pinging(fixture, [client], 5);
     expect(client.isClosed).toBe(false);
     expect(client.replies()).toContainEqual(expect.objectContaining({ xid: 1, error: 0 }));
   });
 
   it('is read-only while znodes are disabled, and is replaced once they are enabled', async () => {
-    const scene = await ShimFixture.started();
-    scene.cluster.takeZnodes(0);
-    const client = await scene.connected();
+    const fixture = await ShimFixture.started();
+    fixture.cluster.takeZnodes(0);
+    const client = await fixture.connected();
     expect(client.request('getChildren', bodyOf.watchable('/brokers/ids')).error).toBe(0);
     expect(client.request('create', bodyOf.create('/a')).error).toBe(-119);
-    expect(scene.cluster.writes).toEqual([]);
-    scene.cluster.takeZnodes();
-    await scene.time.advance(200);
+    expect(fixture.cluster.writes).toEqual([]);
+    fixture.cluster.takeZnodes();
+    await fixture.time.advance(200);
     expect(client.isClosed).toBe(true);
   });
 });

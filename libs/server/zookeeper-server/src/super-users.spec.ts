@@ -8,9 +8,9 @@ const reopenRoot = bodyOf.acl('/', ALL, 'world', 'anyone');
 /** A shim whose root only mallory can use. SASL accepts any user name. */
 async function lockedShim() {
   const begin = () => (user: string) => Promise.resolve({ reply: '', proven: { user } });
-  const scene = await ShimFixture.started({ superUsers: 'User:admin; User:ANONYMOUS' }, { isRequired: false, begin });
+  const fixture = await ShimFixture.started({ superUsers: 'User:admin; User:ANONYMOUS' }, { isRequired: false, begin });
   const connect = async ({ certificate, sasl }: { certificate?: string; sasl?: string }) => {
-    const client = scene.client(certificate && `User:${certificate}`);
+    const client = fixture.client(certificate && `User:${certificate}`);
     await client.connect();
     if (sasl !== undefined) await client.write('sasl', bodyOf.token(sasl));
     return client;

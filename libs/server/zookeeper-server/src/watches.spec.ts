@@ -3,14 +3,14 @@ import { ShimFixture } from './testing/shim-fixture';
 
 describe('watches', () => {
   it('fire once, before any reply that shows the change', async () => {
-    const scene = await ShimFixture.started();
-    const client = await scene.connected();
+    const fixture = await ShimFixture.started();
+    const client = await fixture.connected();
     client.watch('getChildren', '/brokers/ids');
     client.watch('getData', '/brokers/ids/1');
-    const before = scene.cluster.zxid;
-    scene.cluster.fence(1);
+    const before = fixture.cluster.zxid;
+    fixture.cluster.fence(1);
     client.send('getData', bodyOf.watchable('/brokers/ids/1'));
-    scene.cluster.fence(1, false);
+    fixture.cluster.fence(1, false);
     expect(client.takeReceived()).toEqual([
       'NodeDeleted /brokers/ids/1',
       'NodeChildrenChanged /brokers/ids',
@@ -19,16 +19,16 @@ describe('watches', () => {
   });
 
   it('on a missing znode are set by exists, but not by other reads', async () => {
-    const scene = await ShimFixture.started();
-    const client = await scene.connected();
-    scene.cluster.fence(2);
+    const fixture = await ShimFixture.started();
+    const client = await fixture.connected();
+    fixture.cluster.fence(2);
     expect(client.watch('getData', '/brokers/ids/2')).toBe(-101);
     expect(client.watch('getChildren', '/brokers/ids/2')).toBe(-101);
-    scene.cluster.fence(2, false);
-    scene.cluster.fence(2);
+    fixture.cluster.fence(2, false);
+    fixture.cluster.fence(2);
     expect(client.takeReceived()).toEqual([]);
     expect(client.watch('exists', '/brokers/ids/2')).toBe(-101);
-    scene.cluster.fence(2, false);
+    fixture.cluster.fence(2, false);
     expect(client.takeReceived()).toEqual(['NodeCreated /brokers/ids/2']);
   });
 
@@ -52,39 +52,39 @@ describe('watches', () => {
   });
 
   it('of a large setWatches are restored in slices, before the response and before later requests', async () => {
-    const scene = await ShimFixture.started();
-    const client = await scene.connected();
+    const fixture = await ShimFixture.started();
+    const client = await fixture.connected();
     const data = Array.from({ length: 4_500 }, (_, index) => `/gone${index}`);
     client.send('setWatches', bodyOf.setWatches(0, { data }), -8);
     client.send('whoAmI', undefined, 7);
     expect(client.takeReceived()).toEqual([]);
-    await scene.time.resolve(client.settled());
-    const replies = [-8, 7].map((xid) => `reply ${xid} zxid ${scene.cluster.zxid} error 0`);
+    await fixture.time.resolve(client.settled());
+    const replies = [-8, 7].map((xid) => `reply ${xid} zxid ${fixture.cluster.zxid} error 0`);
     expect(client.takeReceived()).toEqual([...data.map((path) => `NodeDeleted ${path}`), ...replies]);
   });
 
   it('of a large setWatches are not added after the connection has closed', async () => {
-    const scene = await ShimFixture.started();
-    const client = await scene.connected();
+    const fixture = await ShimFixture.started();
+    const client = await fixture.connected();
     client.send('setWatches', bodyOf.setWatches(0, { exist: Array<string>(4_500).fill('/never') }), -8);
     client.hangUp();
-    await scene.time.resolve(client.settled());
-    expect(scene.server.runFourLetterWord('mntr')).toContain('zk_watch_count\t0\n');
+    await fixture.time.resolve(client.settled());
+    expect(fixture.server.runFourLetterWord('mntr')).toContain('zk_watch_count\t0\n');
   });
 
   it('of a closed connection deliver no events and use no memory', async () => {
-    const scene = await ShimFixture.started();
-    const client = await scene.connected();
+    const fixture = await ShimFixture.started();
+    const client = await fixture.connected();
     client.watch('getChildren', '/brokers/ids');
     client.hangUp();
-    scene.cluster.fence(1);
+    fixture.cluster.fence(1);
     expect(client.takeReceived()).toEqual([]);
-    expect(scene.server.runFourLetterWord('mntr')).toContain('zk_watch_count\t0\n');
+    expect(fixture.server.runFourLetterWord('mntr')).toContain('zk_watch_count\t0\n');
   });
 
   it('are limited: a read above the limit is throttled, and setWatches above it closes the connection', async () => {
-    const scene = await ShimFixture.started();
-    const client = await scene.connected();
+    const fixture = await ShimFixture.started();
+    const client = await fixture.connected();
     const long = `/${'x'.repeat(3_000)}`;
     expect(client.watch('exists', `${long}1`)).toBe(-101);
     expect(client.watch('exists', `${long}2`)).toBe(-127);
@@ -94,22 +94,22 @@ describe('watches', () => {
   });
 
   it('can be checked and removed', async () => {
-    const scene = await ShimFixture.started();
-    const client = await scene.connected();
+    const fixture = await ShimFixture.started();
+    const client = await fixture.connected();
     client.watch('getChildren', '/brokers/ids');
     expect(client.request('checkWatches', bodyOf.version('/brokers/ids', 1)).error).toBe(0);
     expect(client.request('checkWatches', bodyOf.version('/brokers/ids', 2)).error).toBe(-121);
     expect(client.request('removeWatches', bodyOf.version('/brokers/ids', 3)).error).toBe(0);
-    scene.cluster.fence(1);
+    fixture.cluster.fence(1);
     expect(client.takeReceived()).toEqual([]);
   });
 
   it('that are persistent fire on every change', async () => {
-    const scene = await ShimFixture.started();
-    const client = await scene.connected();
+    const fixture = await ShimFixture.started();
+    const client = await fixture.connected();
     expect(client.request('addWatch', bodyOf.version('/brokers', 1)).error).toBe(0);
-    scene.cluster.fence(1);
-    scene.cluster.fence(1, false);
+    fixture.cluster.fence(1);
+    fixture.cluster.fence(1, false);
     expect(client.takeReceived()).toEqual(['NodeDeleted /brokers/ids/1', 'NodeCreated /brokers/ids/1']);
   });
 });

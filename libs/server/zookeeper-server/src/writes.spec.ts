@@ -7,135 +7,135 @@ const NO_AUTH = -102;
 
 describe('a write', () => {
   it('is acknowledged once the tree has it, and later reads see it', async () => {
-    const scene = await ShimFixture.started();
-    const client = await scene.connected();
-    scene.hold();
+    const fixture = await ShimFixture.started();
+    const client = await fixture.connected();
+    fixture.hold();
     client.send('create', bodyOf.create('/a'));
-    await scene.time.advance(50);
+    await fixture.time.advance(50);
     client.send('ping', undefined, -2);
     expect(client.replies()).toMatchObject([{ xid: -2, error: 0 }]);
     client.send('getChildren', bodyOf.watchable('/'));
-    await scene.time.advance(50);
+    await fixture.time.advance(50);
     expect(client.takeReceived()).toEqual([]);
-    scene.release();
-    await scene.time.settle();
+    fixture.release();
+    await fixture.time.settle();
     const [created, read] = client.replies();
     expect([created, read]).toMatchObject([
-      { xid: 1, zxid: scene.cluster.zxid, error: 0 },
-      { xid: 2, zxid: scene.cluster.zxid, error: 0 },
+      { xid: 1, zxid: fixture.cluster.zxid, error: 0 },
+      { xid: 2, zxid: fixture.cluster.zxid, error: 0 },
     ]);
     expect(readChildren(read!.body)).toContain('a');
   });
 
   it('lets only one read queue behind it, because a read response may be large', async () => {
-    const scene = await ShimFixture.started();
-    const client = await scene.connected();
-    scene.hold();
+    const fixture = await ShimFixture.started();
+    const client = await fixture.connected();
+    fixture.hold();
     client.send('create', bodyOf.create('/a'));
-    await scene.time.resolve(client.settled(), 0);
+    await fixture.time.resolve(client.settled(), 0);
     client.send('getData', bodyOf.watchable('/a'));
-    await expect(scene.time.resolve(client.settled(), 100)).rejects.toThrow();
-    scene.release();
-    await scene.time.resolve(client.settled(), 0);
+    await expect(fixture.time.resolve(client.settled(), 100)).rejects.toThrow();
+    fixture.release();
+    await fixture.time.resolve(client.settled(), 0);
     expect(client.replies()).toMatchObject([{ error: 0 }, { error: 0 }]);
   });
 
   it('notifies watchers before the writer gets its reply', async () => {
-    const scene = await ShimFixture.started();
-    const client = await scene.connected();
+    const fixture = await ShimFixture.started();
+    const client = await fixture.connected();
     expect(client.watch('exists', '/a')).toBe(NO_NODE);
     client.send('create', bodyOf.create('/a'));
-    await scene.time.settle();
-    expect(client.takeReceived()).toEqual(['NodeCreated /a', `reply 2 zxid ${scene.cluster.zxid} error 0`]);
+    await fixture.time.settle();
+    expect(client.takeReceived()).toEqual(['NodeCreated /a', `reply 2 zxid ${fixture.cluster.zxid} error 0`]);
   });
 
   it('between a read and the watch that it sets is reported, whichever client made it', async () => {
-    const scene = await ShimFixture.started();
-    const [reader, writer] = [await scene.connected(), await (await scene.beside()).connected()];
+    const fixture = await ShimFixture.started();
+    const [reader, writer] = [await fixture.connected(), await (await fixture.beside()).connected()];
     await writer.write('create', bodyOf.create('/a'));
-    scene.hold();
+    fixture.hold();
     await writer.write('delete', bodyOf.version('/a', -1));
     expect(reader.watch('getData', '/a')).toBe(0);
-    scene.release();
+    fixture.release();
     expect(reader.takeReceived()).toEqual(['NodeDeleted /a']);
   });
 
   it('is batched with queued writes: 10,000 take fewer than a hundred calls, in order and within limits', async () => {
-    const scene = await ShimFixture.started();
-    const client = await scene.connected();
-    scene.cluster.answersAfterMs = 1;
+    const fixture = await ShimFixture.started();
+    const client = await fixture.connected();
+    fixture.cluster.responseDelayMs = 1;
     for (let index = 0; index < 10_000; index += 1) {
       client.send('create', bodyOf.create(`/n${index}`));
-      if (index === 255) expect(scene.server.runFourLetterWord('mntr')).toContain('zk_outstanding_requests\t256\n');
-      await scene.time.resolve(client.settled());
+      if (index === 255) expect(fixture.server.runFourLetterWord('mntr')).toContain('zk_outstanding_requests\t256\n');
+      await fixture.time.resolve(client.settled());
     }
-    await scene.time.advance(10);
+    await fixture.time.advance(10);
     const replies = client.replies();
     expect(replies.map(({ xid }) => xid)).toEqual(Array.from({ length: 10_000 }, (_, index) => index + 1));
     expect(replies.every(({ error }) => error === 0)).toBe(true);
-    expect(scene.cluster.writes.length).toBeLessThan(100);
+    expect(fixture.cluster.writes.length).toBeLessThan(100);
   });
 
   it('is batched across clients: 500 clients need only a few calls, and each gets its own replies', async () => {
-    const scene = await ShimFixture.started();
-    const clients = await Promise.all(Array.from({ length: 500 }, () => scene.connected()));
-    scene.cluster.answersAfterMs = 1;
+    const fixture = await ShimFixture.started();
+    const clients = await Promise.all(Array.from({ length: 500 }, () => fixture.connected()));
+    fixture.cluster.responseDelayMs = 1;
     for (const [index, client] of clients.entries()) {
       client.send('create', bodyOf.create(`/n${index}`));
       client.send('delete', bodyOf.version(`/m${index}`, -1));
     }
-    await scene.time.advance(50);
+    await fixture.time.advance(50);
     for (const client of clients)
       expect(client.replies().map(({ xid, error }) => [xid, error])).toEqual([
         [1, 0],
         [2, NO_NODE],
       ]);
-    expect(scene.cluster.writes.length).toBeLessThan(12);
-    expect(Math.max(...scene.cluster.writes)).toBe(128);
+    expect(fixture.cluster.writes.length).toBeLessThan(12);
+    expect(Math.max(...fixture.cluster.writes)).toBe(128);
   });
 
   it('is still applied, in a later call, if other clients fill the current one', async () => {
-    const scene = await ShimFixture.started();
-    const clients = [await scene.connected(), await scene.connected(), await scene.connected()];
-    scene.cluster.answersAfterMs = 1;
+    const fixture = await ShimFixture.started();
+    const clients = [await fixture.connected(), await fixture.connected(), await fixture.connected()];
+    fixture.cluster.responseDelayMs = 1;
     const data = 'x'.repeat(2 * 1024 * 1024);
     for (const [index, client] of clients.entries()) client.send('create', bodyOf.create(`/n${index}`, 0, { data }));
-    await scene.time.advance(10);
+    await fixture.time.advance(10);
     for (const client of clients) expect(client.replies()).toMatchObject([{ error: 0 }]);
   });
 
   it('does not fail with the write of a client whose session ended', async () => {
-    const scene = await ShimFixture.started();
-    const [client, gone] = [await scene.connected(), await scene.connected()];
+    const fixture = await ShimFixture.started();
+    const [client, gone] = [await fixture.connected(), await fixture.connected()];
     // The id of the newer session.
-    const sessionId = Math.max(...[...scene.cluster.znodes.sessions()].map(({ id }) => id));
-    scene.cluster.append([{ type: 'EndZookeeperSessionRecord', sessionId }]);
+    const sessionId = Math.max(...[...fixture.cluster.znodes.sessions()].map(({ id }) => id));
+    fixture.cluster.append([{ type: 'EndZookeeperSessionRecord', sessionId }]);
     for (const each of [gone, client]) each.send('create', bodyOf.create('/a'));
-    await scene.time.settle();
+    await fixture.time.settle();
     expect([gone.isClosed, gone.replies(), client.isClosed]).toEqual([true, [], false]);
     expect(client.replies()).toMatchObject([{ error: 0 }]);
   });
 
   it('is retried while the controller throttles calls', async () => {
-    const scene = await ShimFixture.started();
-    const client = await scene.connected();
-    scene.cluster.busyCalls = 3;
+    const fixture = await ShimFixture.started();
+    const client = await fixture.connected();
+    fixture.cluster.busyCalls = 3;
     client.send('create', bodyOf.create('/a'));
-    await scene.time.advance(100);
+    await fixture.time.advance(100);
     expect(client.replies()).toEqual([]);
-    await scene.time.advance(100);
+    await fixture.time.advance(100);
     expect(client.replies()).toMatchObject([{ error: 0 }]);
   });
 
   it('that is in flight when the session is closed leaves nothing behind', async () => {
-    const scene = await ShimFixture.started();
-    const [client, witness] = [await scene.connected(), await scene.connected()];
-    scene.cluster.answersAfterMs = 20;
+    const fixture = await ShimFixture.started();
+    const [client, witness] = [await fixture.connected(), await fixture.connected()];
+    fixture.cluster.responseDelayMs = 20;
     client.send('create', bodyOf.create('/first', EPHEMERAL));
     client.send('create', bodyOf.create('/second', EPHEMERAL));
     client.send('closeSession');
     client.send('create', bodyOf.create('/third'));
-    await scene.time.advance(100);
+    await fixture.time.advance(100);
     expect(client.replies().map(({ xid, error }) => [xid, error])).toEqual([
       [1, 0],
       [2, 0],
@@ -148,22 +148,22 @@ describe('a write', () => {
   });
 
   it('whose client disconnects in the meantime does not affect other clients', async () => {
-    const scene = await ShimFixture.started();
-    const [client, witness] = [await scene.connected(), await scene.connected()];
-    scene.cluster.answersAfterMs = 20;
+    const fixture = await ShimFixture.started();
+    const [client, witness] = [await fixture.connected(), await fixture.connected()];
+    fixture.cluster.responseDelayMs = 20;
     client.send('create', bodyOf.create('/a'));
     client.hangUp();
-    await scene.time.advance(100);
+    await fixture.time.advance(100);
     expect(client.replies()).toEqual([]);
     expect(witness.request('exists', bodyOf.watchable('/a')).error).toBe(0);
   });
 
   it('without a response from the controller closes the connection, because its outcome is unknown', async () => {
-    const scene = await ShimFixture.started();
-    const client = await scene.connected({ timeoutMs: 3_000 });
-    scene.cluster.isReachable = false;
+    const fixture = await ShimFixture.started();
+    const client = await fixture.connected({ timeoutMs: 3_000 });
+    fixture.cluster.isReachable = false;
     client.send('create', bodyOf.create('/a'));
-    await scene.time.advance(1_200);
+    await fixture.time.advance(1_200);
     expect([client.replies(), client.isClosed]).toEqual([[], true]);
   });
 });
@@ -172,8 +172,8 @@ describe('an access control list', () => {
   const ann = bodyOf.auth('digest', 'ann:secret');
 
   it('admits clients that know the password, for reads, watches and writes', async () => {
-    const scene = await ShimFixture.started();
-    const [owner, anonymous] = [await scene.connected(), await scene.connected()];
+    const fixture = await ShimFixture.started();
+    const [owner, anonymous] = [await fixture.connected(), await fixture.connected()];
     owner.request('auth', ann, -4);
     await owner.write('create', bodyOf.create('/hers'));
     expect(anonymous.watch('getData', '/hers')).toBe(0);
@@ -190,8 +190,8 @@ describe('an access control list', () => {
   });
 
   it('is returned without the password hash to a client without the admin permission', async () => {
-    const scene = await ShimFixture.started();
-    const [owner, reader] = [await scene.connected(), await scene.connected()];
+    const fixture = await ShimFixture.started();
+    const [owner, reader] = [await fixture.connected(), await fixture.connected()];
     owner.request('auth', ann, -4);
     reader.request('auth', bodyOf.auth('digest', 'ann:secret'), -4);
     await owner.write('create', bodyOf.create('/hers'));

@@ -91,9 +91,9 @@ export class ZnodeWriter {
     this.#calledCount = called.length;
     const timeoutMs = Math.max(...called.map(({ client }) => client.timeoutMs));
     const response = await this.callController(writeZnodesRpc, { clients, kafkaChroot: this.kafkaChroot }, timeoutMs);
-    const answered = response?.clients.length ?? 0;
+    const responded = response?.clients.length ?? 0;
     // Clients that did not fit go first in the next call. The first client of a call always fits.
-    if (answered > 0) this.#waiting.unshift(...called.splice(answered));
+    if (responded > 0) this.#waiting.unshift(...called.splice(responded));
     for (const [index, { done }] of called.entries()) done(outcomeOf(response, index, clients[index]?.packets.length));
   }
 
@@ -117,10 +117,10 @@ function outcomeOf(
   index: number,
   packetCount: number | undefined,
 ): WrittenZnodes {
-  const answer = response?.clients[index];
-  if (response === undefined || answer === undefined)
+  const reply = response?.clients[index];
+  if (response === undefined || reply === undefined)
     return { ok: false, reason: 'no response from the active controller' };
-  const { sessionState, packets: replies } = answer;
+  const { sessionState, packets: replies } = reply;
   if (sessionState !== 'live') return { ok: false, reason: `session ${sessionState}` };
   if (replies.length !== packetCount) return { ok: false, reason: 'controller response is missing replies' };
   return { ok: true, replies, zxid: response.zxid };

@@ -104,7 +104,7 @@ class Server implements ZookeeperServer {
         platform.timers,
         settings.kafkaChroot,
       ),
-      askLeaderPosition: createFetchReadIndex(controllerChannel, platform),
+      fetchReadIndex: createFetchReadIndex(controllerChannel, platform),
       service: (acceptsReadOnly) => this.#service(acceptsReadOnly),
       tree: () => this.#tree(),
       takesZnodes: () => this.#followed?.takesZnodes === true,
@@ -231,11 +231,11 @@ class Server implements ZookeeperServer {
       client.close('failed to renew the session with the active controller');
     } else if (
       session !== undefined &&
-      nowMs - session.askedMs > AUTHENTICATION_MS &&
+      nowMs - session.requestedMs > AUTHENTICATION_MS &&
       needsAuthentication(client.logins, session)
     ) {
       client.close('timed out waiting for SASL authentication');
-    } else if (nowMs - client.lastHeardMs > (session?.timeoutMs ?? HANDSHAKE_MS)) {
+    } else if (nowMs - client.lastContactMs > (session?.timeoutMs ?? HANDSHAKE_MS)) {
       client.close('client idle timeout');
     }
   }

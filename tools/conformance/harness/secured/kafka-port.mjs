@@ -6,7 +6,7 @@ import { expect } from '../process.mjs';
 import { javaTool, kafkaClients, kafkajsClient } from './kafka-clients.mjs';
 import { expectRejection } from './expect-rejection.mjs';
 
-const { issueCertificate, makeAuthority } = await loadSource('libs/adapter/tls/src/certificates.ts');
+const { issueCertificate, createCertificateAuthority } = await loadSource('libs/adapter/tls/src/certificates.ts');
 const { kcat, kafkajs } = kafkaClients;
 const wrongPassword = /wrong user name or password/;
 
@@ -67,7 +67,7 @@ export async function wrongCertificates(scene) {
   const pem = folder.file('wrong.pem');
   const wrong = [
     [{ key, certificate }, -0.5, /CERT_HAS_EXPIRED/],
-    [await makeAuthority({ name: 'foreign', days: 1 }), 1, /not trusted/],
+    [await createCertificateAuthority({ name: 'foreign', days: 1 }), 1, /not trusted/],
   ];
   for (const [authority, days, noted] of wrong) {
     writeFileSync(pem, Object.values(await issueCertificate(authority, { name: 'alice', days })).join(''));

@@ -27,20 +27,20 @@ function control(baseOffset: number, record: Parameters<typeof encodeControlBatc
 }
 
 describe('metadata at, on a log that was trimmed up to a snapshot', () => {
-  let folder: string;
+  let dir: string;
   beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), 'milena-at-'));
-    const log = join(folder, '__cluster_metadata-0');
+    dir = mkdtempSync(join(tmpdir(), 'milena-at-'));
+    const log = join(dir, '__cluster_metadata-0');
     mkdirSync(log);
     const header = control(0, { type: 'snapshot-header', lastContainedLogTimestamp: WRITTEN });
     const snapshot = [header, topics(1, 'old', 'older'), control(3, { type: 'snapshot-footer' })];
     writeFileSync(join(log, '00000000000000000100-0000000002.checkpoint'), Buffer.concat(snapshot));
     writeFileSync(join(log, '00000000000000000100.log'), Buffer.concat([topics(100, 'new'), topics(101, 'newest')]));
   });
-  afterEach(() => rmSync(folder, { recursive: true }));
+  afterEach(() => rmSync(dir, { recursive: true }));
 
   const names = (at: number): readonly string[] =>
-    [...metadataAt(storagePlatform().disk, folder, { offset: at }).image.topics()].map(({ name }) => name).sort();
+    [...metadataAt(storagePlatform().disk, dir, { offset: at }).image.topics()].map(({ name }) => name).sort();
 
   it('combines the snapshot with the log records up to the given offset', () => {
     expect(names(99)).toEqual(['old', 'older']);
@@ -49,7 +49,7 @@ describe('metadata at, on a log that was trimmed up to a snapshot', () => {
   });
 
   it('reports the position of the snapshot, or of the last record after it', () => {
-    const { image } = metadataAt(storagePlatform().disk, folder, { offset: 99 });
+    const { image } = metadataAt(storagePlatform().disk, dir, { offset: 99 });
     expect(image.provenance).toEqual({ offset: 99, epoch: 2 });
   });
 
@@ -68,7 +68,7 @@ describe('the metadata at command', () => {
 
   const at = (point: string, output: OutputFormat = 'table', path = log.path) =>
     commandOutcome(() => metadataAtCommand(point, path, { output }));
-  const told = (place: string, ...names: readonly string[]) => ({
+  const reported = (place: string, ...names: readonly string[]) => ({
     code: 0,
     message: '',
     stdout: [
@@ -81,8 +81,8 @@ describe('the metadata at command', () => {
     beforeEach(() =>
       log.append(0, batch({ at: 0, time: FIRST }, topic('a'), topic('b')), batch({ at: 2, time: SECOND }, topic('c'))),
     );
-    const atFirst = told('offset 1, epoch 2, 2026-11-22T07:00:00.000Z', 'a', 'b');
-    const atSecond = told('offset 2, epoch 2, 2026-11-22T07:00:10.000Z', 'a', 'b', 'c');
+    const atFirst = reported('offset 1, epoch 2, 2026-11-22T07:00:00.000Z', 'a', 'b');
+    const atSecond = reported('offset 2, epoch 2, 2026-11-22T07:00:10.000Z', 'a', 'b', 'c');
 
     it('accepts an ISO 8601 time in any zone, epoch milliseconds, or an offset, which includes its entire batch', async () => {
       for (const point of ['2026-11-22T07:00:00Z', '2026-11-22T09:00:09.999+02:00', `${SECOND - 1}`, '0', '1']) {
@@ -97,7 +97,7 @@ describe('the metadata at command', () => {
     });
 
     it('prints no records for a time before the first record', async () => {
-      const none = told('offset -1, epoch -1, before the first record');
+      const none = reported('offset -1, epoch -1, before the first record');
       expect(await at('2026-11-22T06:59:59.999Z')).toEqual(none);
       expect(JSON.parse((await at(`${FIRST - 1}`, 'json')).stdout)).toEqual({ offset: -1, epoch: -1, records: [] });
       expect((await at(`${FIRST - 1}`, 'ndjson')).stdout).toBe('');
@@ -134,8 +134,8 @@ describe('the metadata at command', () => {
       stdout: '',
       message: 'the metadata log no longer reaches back to that point: it starts with a snapshot at offset 100',
     });
-    expect(await at(`${FIRST}`)).toEqual(told('offset 99, epoch 2, 2026-11-22T07:00:00.000Z', 'old'));
-    expect(await at(`${SECOND}`)).toEqual(told('offset 100, epoch 2, 2026-11-22T07:00:10.000Z', 'new', 'old'));
+    expect(await at(`${FIRST}`)).toEqual(reported('offset 99, epoch 2, 2026-11-22T07:00:00.000Z', 'old'));
+    expect(await at(`${SECOND}`)).toEqual(reported('offset 100, epoch 2, 2026-11-22T07:00:10.000Z', 'new', 'old'));
   });
 
   it('exits with 3 if there is no log', async () => {

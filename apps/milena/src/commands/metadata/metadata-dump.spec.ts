@@ -8,17 +8,17 @@ import { metadataHistory } from '@milena/metadata-follower';
 import { storagePlatform } from '../storage/storage-platform';
 
 describe('metadata dump', () => {
-  let folder: string;
+  let dir: string;
   beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), 'milena-dump-'));
-    mkdirSync(join(folder, '__cluster_metadata-0'));
+    dir = mkdtempSync(join(tmpdir(), 'milena-dump-'));
+    mkdirSync(join(dir, '__cluster_metadata-0'));
   });
-  afterEach(() => rmSync(folder, { recursive: true }));
+  afterEach(() => rmSync(dir, { recursive: true }));
 
   const batch = { partitionLeaderEpoch: 2, timestamp: timestampMs(1_700_000_000_000) };
 
   function write(...batches: readonly Buffer[]): void {
-    writeFileSync(join(folder, '__cluster_metadata-0', `${'0'.repeat(20)}.log`), Buffer.concat(batches));
+    writeFileSync(join(dir, '__cluster_metadata-0', `${'0'.repeat(20)}.log`), Buffer.concat(batches));
   }
 
   const leaderChange = encodeControlBatch({
@@ -37,7 +37,7 @@ describe('metadata dump', () => {
     ],
   });
 
-  const dump = (from = 0) => [...metadataHistory(storagePlatform().disk, folder, from)];
+  const dump = (from = 0) => [...metadataHistory(storagePlatform().disk, dir, from)];
 
   it('prints control records and metadata records with their position and trace context', () => {
     write(leaderChange, topic);
@@ -54,9 +54,9 @@ describe('metadata dump', () => {
   });
 
   it('reports the offset of a corrupt batch', () => {
-    const damaged = Buffer.from(topic);
-    damaged.writeUInt8(damaged.readUInt8(damaged.length - 1) ^ 1, damaged.length - 1);
-    write(leaderChange, damaged);
+    const corrupt = Buffer.from(topic);
+    corrupt.writeUInt8(corrupt.readUInt8(corrupt.length - 1) ^ 1, corrupt.length - 1);
+    write(leaderChange, corrupt);
     expect(() => dump()).toThrow('the batch at offset 1 fails its CRC');
   });
 

@@ -58,9 +58,9 @@ describe('metadata tail', () => {
   });
 
   it('exits with 1 at a corrupt batch, and with 3 if there is no log', async () => {
-    const damaged = batch({ at: 1 }, topic('b'));
-    damaged.writeUInt8(damaged.readUInt8(damaged.length - 1) ^ 1, damaged.length - 1);
-    log.append(0, batch({ at: 0 }, topic('a')), damaged);
+    const corrupt = batch({ at: 1 }, topic('b'));
+    corrupt.writeUInt8(corrupt.readUInt8(corrupt.length - 1) ^ 1, corrupt.length - 1);
+    log.append(0, batch({ at: 0 }, topic('a')), corrupt);
     const broken = await tail(10);
     expect(broken).toMatchObject({ code: 1, stdout: '' });
     expect(broken.message).toMatch(/\/0{20}\.log: the batch at offset 1 fails its CRC$/);

@@ -1,6 +1,6 @@
 import { errorInfo, parseEndpoint, type Endpoint, type Result } from '@milena/model';
 import { createQuorumLeaderChannel, type QuorumLeaderChannel } from '@milena/raft-driver';
-import type { ResponseFacts } from '@milena/raft';
+import type { RaftResponseBase } from '@milena/raft';
 import { createGrpcConnector } from '@milena/rpc';
 import { roleUri } from '@milena/security';
 import { CommandFailure } from '../../command-failure';
@@ -16,9 +16,9 @@ export interface QuorumOptions extends CommandConfig {
 }
 
 /** Sends a request to the quorum leader. Throws a CommandFailure if the request fails or the response has an error. */
-export async function callQuorumLeader<Response extends ResponseFacts & { readonly message?: string }>(
+export async function callQuorumLeader<Response extends RaftResponseBase & { readonly message?: string }>(
   { bootstrapController, commandConfig }: Omit<QuorumOptions, 'output'>,
-  ask: (quorum: QuorumLeaderChannel) => Promise<Result<Response>>,
+  send: (quorum: QuorumLeaderChannel) => Promise<Result<Response>>,
 ): Promise<Response> {
   const { tls } = clientSecurity({ commandConfig });
   const quorum = createQuorumLeaderChannel({
@@ -27,21 +27,21 @@ export async function callQuorumLeader<Response extends ResponseFacts & { readon
     bootstrap: controllers(bootstrapController),
   });
   try {
-    const answer = await ask(quorum);
-    if (!answer.ok)
+    const response = await send(quorum);
+    if (!response.ok)
       throw new CommandFailure(
-        isTimeoutError(answer.error.code) ? 124 : 1,
-        `${answer.error.code}: ${answer.error.message}`,
+        isTimeoutError(response.error.code) ? 124 : 1,
+        `${response.error.code}: ${response.error.message}`,
       );
-    const { error, message } = answer.value;
-    if (error === 'NONE') return answer.value;
+    const { error, message } = response.value;
+    if (error === 'NONE') return response.value;
     throw new CommandFailure(exitCodeOf(error), `${error}: ${message ?? errorInfo(error).text}`);
   } finally {
     quorum.close();
   }
 }
 
-function exitCodeOf(error: ResponseFacts['error']): 1 | 3 | 124 {
+function exitCodeOf(error: RaftResponseBase['error']): 1 | 3 | 124 {
   if (error === 'VOTER_NOT_FOUND') return 3;
   return isTimeoutError(error) ? 124 : 1;
 }

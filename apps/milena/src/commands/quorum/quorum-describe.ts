@@ -40,9 +40,9 @@ const COLUMNS: readonly Column<ReplicaRow>[] = [
 
 /** `milena quorum describe`: prints the state of the metadata quorum as reported by its leader. */
 export async function describeQuorum(options: DescribeOptions): Promise<void> {
-  const question = { kind: 'question', timeoutMs: TIMEOUT_MS } as const;
+  const request = { kind: 'question', timeoutMs: TIMEOUT_MS } as const;
   const response = await callQuorumLeader(options, (quorum) =>
-    quorum.ask(describeQuorumRpc, { type: 'describeQuorum' }, question),
+    quorum.send(describeQuorumRpc, { type: 'describeQuorum' }, request),
   );
   const { leaderId, epoch: leaderEpoch, highWatermark = -1, clusterId } = response;
   const end = response.voters.find(({ replica }) => replica.id === leaderId)?.logEndOffset ?? -1;

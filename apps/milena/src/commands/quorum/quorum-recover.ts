@@ -5,7 +5,7 @@ import {
   recoverQuorum,
   UnreadableMetadataLog,
   UnusableBootstrapCheckpoint,
-  UnusableLogFolder,
+  UnusableLogDirectory,
   UnusableMetadataLog,
   UnusableQuorumState,
   UnusableSnapshot,
@@ -46,10 +46,12 @@ export async function recoverQuorumCommand(options: RecoverOptions, environment:
   if (consent !== plan.clusterId) {
     throw new CommandFailure(2, `--yes-i-accept-data-loss ${consent}: this node belongs to cluster ${plan.clusterId}`);
   }
-  const { auditFolder, recoveryOffset, traceId } = await withStorageErrorsAsFailures(() =>
-    recoverQuorum(platform, subject),
-  );
-  await printObject(options.output, { done: true, ...shown(plan), recoveryOffset, traceId, auditFolder });
+  const {
+    auditFolder: auditDir,
+    recoveryOffset,
+    traceId,
+  } = await withStorageErrorsAsFailures(() => recoverQuorum(platform, subject));
+  await printObject(options.output, { done: true, ...shown(plan), recoveryOffset, traceId, auditFolder: auditDir });
 }
 
 function subjectOf(config: NodeConfig): RecoverySubject {
@@ -64,21 +66,21 @@ function subjectOf(config: NodeConfig): RecoverySubject {
   const { name, advertised: endpoint } = listener;
   return {
     nodeId: config.nodeId,
-    logFolder: config.metadataFolder,
+    logDir: config.metadataDir,
     listenerName: name,
     endpoint,
     configFile: config.file,
   };
 }
 
-function shown({ clusterId, nodeId, directoryId, folder, ...plan }: RecoveryPlan): Readonly<Record<string, unknown>> {
+function shown({ clusterId, nodeId, directoryId, dir, ...plan }: RecoveryPlan): Readonly<Record<string, unknown>> {
   const text = ({ voterId, directoryId: directory, endpoints: [endpoint] }: RecoveryPlan['voter']): string =>
     `${voterId}@${endpoint === undefined ? '' : endpointText(endpoint)}:${directory}`;
   return {
     clusterId,
     nodeId,
     directoryId,
-    folder,
+    folder: dir,
     lastEpoch: plan.lastEpoch,
     logEndOffset: plan.logEndOffset,
     lastRecordAt: plan.lastTimestamp === undefined ? null : new Date(plan.lastTimestamp).toISOString(),
@@ -95,7 +97,7 @@ async function withStorageErrorsAsFailures<T>(work: () => T | Promise<T>): Promi
     return await work();
   } catch (cause) {
     const isKnown =
-      cause instanceof UnusableLogFolder ||
+      cause instanceof UnusableLogDirectory ||
       cause instanceof UnreadableMetadataLog ||
       cause instanceof UnusableQuorumState ||
       cause instanceof UnusableBootstrapCheckpoint ||

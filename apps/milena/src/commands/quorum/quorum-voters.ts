@@ -1,6 +1,6 @@
 import { addVoterRpc, removeVoterRpc } from '@milena/cluster-protocol';
 import { endpointText, isUuid } from '@milena/model';
-import { ownMetaProperties, UnusableLogFolder } from '@milena/raft-driver';
+import { ownMetaProperties, UnusableLogDirectory } from '@milena/raft-driver';
 import { CommandFailure } from '../../command-failure';
 import { printObject } from '../../output/printer';
 import { loadNodeConfig } from '../load-node-config';
@@ -38,7 +38,7 @@ export async function addController(options: AddControllerOptions, environment: 
     ackWhenCommitted: true,
   } as const;
   const call = { kind: 'change', timeoutMs: options.timeout + GRACE_MS, alreadyMade: 'DUPLICATE_VOTER' } as const;
-  await callQuorumLeader(options, (quorum) => quorum.ask(addVoterRpc, request, call));
+  await callQuorumLeader(options, (quorum) => quorum.send(addVoterRpc, request, call));
   await printObject(options.output, { added: config.nodeId, directoryId, endpoint: endpointText(endpoint) });
 }
 
@@ -60,22 +60,22 @@ export async function removeController(options: RemoveControllerOptions): Promis
   }
   const request = { type: 'removeVoter', voter: { id, directoryId } } as const;
   const call = { kind: 'change', timeoutMs: timeout + GRACE_MS, alreadyMade: 'VOTER_NOT_FOUND' } as const;
-  await callQuorumLeader(options, (quorum) => quorum.ask(removeVoterRpc, request, call));
+  await callQuorumLeader(options, (quorum) => quorum.send(removeVoterRpc, request, call));
   await printObject(options.output, { removed: id, directoryId });
 }
 
 function ownProperties(config: {
-  readonly metadataFolder: string;
+  readonly metadataDir: string;
   readonly nodeId: number;
   readonly file: string | undefined;
 }) {
   try {
-    return ownMetaProperties(storagePlatform().disk, config.metadataFolder, {
+    return ownMetaProperties(storagePlatform().disk, config.metadataDir, {
       nodeId: config.nodeId,
       configFile: config.file,
     });
   } catch (cause) {
-    if (!(cause instanceof UnusableLogFolder)) throw cause;
+    if (!(cause instanceof UnusableLogDirectory)) throw cause;
     throw new CommandFailure(1, cause.message, { cause });
   }
 }

@@ -97,9 +97,9 @@ async function rulesOf(cluster: ClusterClient) {
  */
 export async function why(sentence: AclArguments, options: Options): Promise<void> {
   if (options.host.includes('/')) throw new CommandFailure(2, '--host must be the address of one client, not a range');
-  const questions = aclsOf(sentence, options);
+  const checks = aclsOf(sentence, options);
   const rules = await withCluster(options, rulesOf);
-  const rows = questions.map((asked) => ({ operation: asked.operation, ...decideAccess(rules, asked, asked) }));
+  const rows = checks.map((check) => ({ operation: check.operation, ...decideAccess(rules, check, check) }));
   await printRows(options.output, rows, [
     { heading: 'OPERATION', cell: ({ operation }) => operation },
     { heading: 'IS', cell: ({ isAllowed }) => (isAllowed ? 'allowed' : 'denied') },

@@ -7,11 +7,11 @@ import { verifyAuditCommand } from './audit-verify';
 const hashOf = (line: string) => createHash('sha256').update(line).digest('hex');
 
 it('audit verify fails when records are missing, unless an earlier verification covered them', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'milena-audit-'));
+  const dir = mkdtempSync(join(tmpdir(), 'milena-audit-'));
   const written: string[] = [];
   const output = { write: (text: string) => written.push(text) };
   try {
-    const [older, newer] = [join(folder, 'audit.1'), join(folder, 'audit')];
+    const [older, newer] = [join(dir, 'audit.1'), join(dir, 'audit')];
     const first = JSON.stringify({ time: '', event: 'change', previous: '0'.repeat(64) });
     const second = JSON.stringify({ time: '', event: 'suppressed', count: 7, previous: hashOf(first) });
     writeFileSync(older, `${first}\n`);
@@ -22,6 +22,6 @@ it('audit verify fails when records are missing, unless an earlier verification 
     verifyAuditCommand([older, newer], {}, output);
     expect(written.at(-1)).toBe('7 events were counted but not recorded\n');
   } finally {
-    rmSync(folder, { recursive: true });
+    rmSync(dir, { recursive: true });
   }
 });

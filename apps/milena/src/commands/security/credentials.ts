@@ -56,8 +56,8 @@ export function addScramRecord(text: string): Buffer {
     ...unknown
   } = Object.fromEntries(pairs) as Record<string, string>;
   const [mechanism, iterations] = [SCRAM_MECHANISMS.find((each) => each === named), Number(/^\d+$/.exec(count))];
-  const isWhole = Object.keys(unknown).length === 0 && iterations >= ITERATIONS.min && iterations <= ITERATIONS.max;
-  if (!mechanism || !name || !isWhole || !(password || (salt && saltedpassword)))
+  const isValid = Object.keys(unknown).length === 0 && iterations >= ITERATIONS.min && iterations <= ITERATIONS.max;
+  if (!mechanism || !name || !isValid || !(password || (salt && saltedpassword)))
     throw new CommandFailure(2, `--add-scram must be ${ADD_SCRAM}`);
   const made = salted(mechanism, password ?? '', { iterations, ...(salt && { salt: Buffer.from(salt, 'base64') }) });
   return bootstrapScramRecord(name, mechanism, {

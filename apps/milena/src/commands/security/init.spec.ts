@@ -5,19 +5,19 @@ import { certificateCommand, initCommand } from './init';
 
 describe('milena init', () => {
   const output = { write: () => undefined };
-  let folder: string;
+  let dir: string;
   beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), 'milena-init-'));
+    dir = mkdtempSync(join(tmpdir(), 'milena-init-'));
   });
   afterEach(() => {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(dir, { recursive: true, force: true });
   });
 
   const replicationKeys = () =>
-    readFileSync(join(folder, 'server.properties'), 'utf8').match(/^.*replication\.factor.*$/gm);
+    readFileSync(join(dir, 'server.properties'), 'utf8').match(/^.*replication\.factor.*$/gm);
 
   it('writes --replication-factor for all three internal topics', async () => {
-    await initCommand(folder, { host: [], replicationFactor: 3 }, output);
+    await initCommand(dir, { host: [], replicationFactor: 3 }, output);
     expect(replicationKeys()).toEqual([
       'offsets.topic.replication.factor=3',
       'transaction.state.log.replication.factor=3',
@@ -26,48 +26,48 @@ describe('milena init', () => {
   });
 
   it('writes no factor by default, so that cluster health reports the single replica when brokers join', async () => {
-    await initCommand(folder, { host: [] }, output);
+    await initCommand(dir, { host: [] }, output);
     expect(replicationKeys()).toBeNull();
   });
 
-  const mode = (name: string) => statSync(join(folder, name)).mode & 0o777;
+  const mode = (name: string) => statSync(join(dir, name)).mode & 0o777;
 
   it('restricts an existing directory to its owner, because the metadata log in it has SCRAM credentials', async () => {
-    chmodSync(folder, 0o755);
-    await initCommand(folder, { host: [] }, output);
+    chmodSync(dir, 0o755);
+    await initCommand(dir, { host: [] }, output);
     expect(mode('.')).toBe(0o700);
   });
 
   it('creates only the CA and the files of the administrator with --no-server', async () => {
-    await initCommand(folder, { host: [], server: false }, output);
-    expect(readdirSync(folder).join(' ')).toBe(
+    await initCommand(dir, { host: [], server: false }, output);
+    expect(readdirSync(dir).join(' ')).toBe(
       'admin.kcat.conf admin.properties ca.crt ca.key operator.pem operator.properties',
     );
   });
 
   it('rejects the options of a server together with --no-server', async () => {
-    await expect(initCommand(folder, { host: ['a'], server: false }, output)).rejects.toThrow('--no-server');
-    expect(readdirSync(folder)).toEqual([]);
+    await expect(initCommand(dir, { host: ['a'], server: false }, output)).rejects.toThrow('--no-server');
+    expect(readdirSync(dir)).toEqual([]);
   });
 
   describe('followed by milena certificate', () => {
     const options = { host: [], role: [], days: 1 };
-    const operatorKey = () => readFileSync(join(folder, 'operator.pem'), 'utf8');
-    beforeEach(() => initCommand(folder, { host: [], server: false }, output));
+    const operatorKey = () => readFileSync(join(dir, 'operator.pem'), 'utf8');
+    beforeEach(() => initCommand(dir, { host: [], server: false }, output));
 
     it('replaces an existing key only with --force', async () => {
       const before = operatorKey();
-      await expect(certificateCommand(folder, 'operator', options, output)).rejects.toThrow(
+      await expect(certificateCommand(dir, 'operator', options, output)).rejects.toThrow(
         /operator\.pem already exists.*--force/,
       );
       expect(operatorKey()).toBe(before);
-      await certificateCommand(folder, 'operator', { ...options, force: true }, output);
+      await certificateCommand(dir, 'operator', { ...options, force: true }, output);
       expect(operatorKey()).not.toBe(before);
     });
 
     it('does not inherit the permissions of a leftover temporary file', async () => {
-      writeFileSync(join(folder, 'alice.pem.new'), '', { mode: 0o644 });
-      await certificateCommand(folder, 'alice', options, output);
+      writeFileSync(join(dir, 'alice.pem.new'), '', { mode: 0o644 });
+      await certificateCommand(dir, 'alice', options, output);
       expect(mode('alice.pem')).toBe(0o600);
     });
   });

@@ -49,25 +49,24 @@ export async function initCommand(
     throw new CommandFailure(2, '--host and --replication-factor configure a server; omit them with --no-server');
   if (existsSync(path) && readdirSync(path).length > 0)
     throw new CommandFailure(1, `${path} is not empty; specify a new or empty directory`);
-  const folder = new SecurityDirectory(path);
-  const password = await folder.make();
-  if (!server)
-    return void output.write(`The password of admin is in ${folder.path('admin.properties')}.\n${CA_ADVICE}`);
-  await folder.issue('node-1', { roles: ROLES, hosts: [...hosts, ...LOOPBACK_HOSTS] });
+  const dir = new SecurityDirectory(path);
+  const password = await dir.make();
+  if (!server) return void output.write(`The password of admin is in ${dir.path('admin.properties')}.\n${CA_ADVICE}`);
+  await dir.issue('node-1', { roles: ROLES, hosts: [...hosts, ...LOOPBACK_HOSTS] });
   const [host = '127.0.0.1'] = hosts;
   const listeners = (ports: Readonly<Record<string, number>>, at = hosts.length > 0 ? '' : host): string =>
     Object.entries(ports)
       .map(([name, port]) => `${name}://${endpointText({ host: at, port })}`)
       .join();
   const ports = { CLIENTS: 9092, CONTROLLER: 9093, INTERNAL: 9094 };
-  const [data, endpoint] = [folder.path('data'), { name: 'CONTROLLER', host, port: ports.CONTROLLER }];
-  folder.write('server.properties', {
+  const [data, endpoint] = [dir.path('data'), { name: 'CONTROLLER', host, port: ports.CONTROLLER }];
+  dir.write('server.properties', {
     ...{ 'process.roles': ROLES.join(), 'node.id': '1', 'log.dirs': data },
     ...{ listeners: listeners(ports), 'advertised.listeners': listeners(ports, host) },
     ...{ 'controller.listener.names': 'CONTROLLER', 'controller.quorum.bootstrap.servers': endpointText(endpoint) },
     'admin.listeners': listeners({ GRPC: 9644, HTTP: 8080 }),
     'zookeeper.listeners': listeners({ ZOOKEEPER: 2181, GRPC: 9095 }),
-    ...folder.serverKeys({ name: 'node-1', clients: 'CLIENTS' }),
+    ...dir.serverKeys({ name: 'node-1', clients: 'CLIENTS' }),
     ...(replicationFactor !== undefined &&
       Object.fromEntries(INTERNAL_TOPIC_KEYS.map((keys) => [`${keys}.replication.factor`, `${replicationFactor}`]))),
   });
@@ -75,20 +74,20 @@ export async function initCommand(
   await formatStorage({
     ...{
       platform: storagePlatform(),
-      logFolders: [data],
-      metadataLogFolder: data,
+      logDirs: [data],
+      metadataLogDir: data,
       clusterId,
       nodeId: 1,
       ignoreFormatted: false,
     },
     voters: { kind: 'standalone', endpoint },
-    bootstrapRecords: folder.adminRecords(),
+    bootstrapRecords: dir.adminRecords(),
   });
   output.write(`Cluster ${clusterId}. The password of admin, stored only in the two client files below: ${password}
 
-  milena server --config ${folder.path('server.properties')}
-  milena topic list --command-config ${folder.path('admin.properties')}
-  kcat -F ${folder.path('admin.kcat.conf')} -b ${host} -L
+  milena server --config ${dir.path('server.properties')}
+  milena topic list --command-config ${dir.path('admin.properties')}
+  kcat -F ${dir.path('admin.kcat.conf')} -b ${host} -L
 
 ${CA_ADVICE}`);
 }
@@ -100,18 +99,18 @@ export async function certificateCommand(
   { host, role, days, force = false }: CertificateOptions,
   output: Output = process.stdout,
 ): Promise<void> {
-  const folder = new SecurityDirectory(path);
-  if (!existsSync(folder.path('ca.key')))
+  const dir = new SecurityDirectory(path);
+  if (!existsSync(dir.path('ca.key')))
     throw new CommandFailure(3, `${path} has no ca.key; create a certificate authority with milena init`);
   if (!/^\w[\w.@-]{0,63}$/.test(name))
     throw new CommandFailure(2, 'the name must have at most 64 characters: letters, digits and . @ _ -');
   const roles = SERVICE_ROLES.filter((each) => role.includes(each));
   if (roles.length < new Set(role).size)
     throw new CommandFailure(2, `--role must be one of ${SERVICE_ROLES.join(', ')}`);
-  const file = folder.path(`${name}.pem`);
+  const file = dir.path(`${name}.pem`);
   if (!force && existsSync(file))
     throw new CommandFailure(1, `${file} already exists; add --force to replace its key and certificate`);
   const isNode = ROLES.some((each) => role.includes(each));
-  await folder.issue(name, { roles, days, hosts: [...host, ...(isNode ? LOOPBACK_HOSTS : [])] });
+  await dir.issue(name, { roles, days, hosts: [...host, ...(isNode ? LOOPBACK_HOSTS : [])] });
   output.write(`${file}\n`);
 }

@@ -2,7 +2,7 @@ import { chmodSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, wri
 import { resolve } from 'node:path';
 import { propertiesText, STANDARD_AUTHORIZER } from '@milena/config';
 import { roleUri, type ServiceRole } from '@milena/security';
-import { issueCertificate, makeAuthority } from '@milena/tls';
+import { issueCertificate, createCertificateAuthority } from '@milena/tls';
 import { clientSecurity } from '../../kafka/client-security';
 import { DEFAULT_MECHANISM, bootstrapScramRecord, newPassword, salted, SCRAM_MECHANISMS } from './credentials';
 
@@ -21,14 +21,14 @@ export const LOOPBACK_HOSTS = ['localhost', '127.0.0.1'];
  * it.
  */
 export class SecurityDirectory {
-  constructor(private readonly folder: string) {}
+  constructor(private readonly dir: string) {}
 
   get isMade(): boolean {
     return existsSync(this.path('admin.properties'));
   }
 
   path(name: string): string {
-    return resolve(this.folder, name);
+    return resolve(this.dir, name);
   }
 
   /** Replaces a file atomically, because a running server reloads it. */
@@ -45,9 +45,9 @@ export class SecurityDirectory {
 
   /** Creates the CA, the operator certificate and the client configs. Resolves to the generated password of `admin`. */
   async make(): Promise<string> {
-    mkdirSync(this.folder, { recursive: true });
-    chmodSync(this.folder, 0o700);
-    const { key, certificate } = await makeAuthority({
+    mkdirSync(this.dir, { recursive: true });
+    chmodSync(this.dir, 0o700);
+    const { key, certificate } = await createCertificateAuthority({
       name: `Milena ${newPassword().slice(0, 8)}`,
       days: CA_VALIDITY_DAYS,
     });

@@ -1,11 +1,11 @@
 import { endpointText } from '@milena/model';
 import {
-  metadataFolder,
+  metadataDir,
   readBootstrapCheckpoint,
   readMetaProperties,
   readQuorumState,
   UnusableBootstrapCheckpoint,
-  UnusableLogFolder,
+  UnusableLogDirectory,
   UnusableQuorumState,
   type BootstrapCheckpoint,
   type MetaProperties,
@@ -23,18 +23,18 @@ export async function storageInfo(
   const { config } = loadNodeConfig(options.config, environment);
   const { disk } = storagePlatform();
   const found = readable(() => {
-    const folder = metadataFolder(config.metadataFolder);
+    const dir = metadataDir(config.metadataDir);
     return {
-      properties: readMetaProperties(disk, config.metadataFolder),
-      logFolders: config.dataFolders.map((path) => folderText(path, readMetaProperties(disk, path))),
-      quorumState: readQuorumState(disk, folder),
-      checkpoint: readBootstrapCheckpoint(disk, folder),
+      properties: readMetaProperties(disk, config.metadataDir),
+      logDirs: config.dataDirs.map((path) => directoryText(path, readMetaProperties(disk, path))),
+      quorumState: readQuorumState(disk, dir),
+      checkpoint: readBootstrapCheckpoint(disk, dir),
     };
   });
-  if (found.properties === undefined) throw new CommandFailure(3, `${config.metadataFolder} is not formatted`);
+  if (found.properties === undefined) throw new CommandFailure(3, `${config.metadataDir} is not formatted`);
   await printObject(options.output, {
-    logFolders: found.logFolders,
-    metadataLogFolder: config.metadataFolder,
+    logFolders: found.logDirs,
+    metadataLogFolder: config.metadataDir,
     ...found.properties,
     ...(found.checkpoint === undefined ? {} : { firstVoters: voterTexts(found.checkpoint) }),
     ...(found.quorumState === undefined ? {} : { quorumState: found.quorumState }),
@@ -46,7 +46,7 @@ function readable<T>(read: () => T): T {
     return read();
   } catch (cause) {
     const isKnown =
-      cause instanceof UnusableLogFolder ||
+      cause instanceof UnusableLogDirectory ||
       cause instanceof UnusableQuorumState ||
       cause instanceof UnusableBootstrapCheckpoint;
     if (!isKnown) throw cause;
@@ -54,7 +54,7 @@ function readable<T>(read: () => T): T {
   }
 }
 
-function folderText(path: string, properties: MetaProperties | undefined): string {
+function directoryText(path: string, properties: MetaProperties | undefined): string {
   return `${path} ${properties?.directoryId ?? 'not formatted'}`;
 }
 

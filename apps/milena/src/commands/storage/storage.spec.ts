@@ -22,16 +22,16 @@ const ASKING = 'controller.quorum.bootstrap.servers=one.example:19093';
 const STATIC = 'controller.quorum.voters=1@one.example:19093';
 
 describe('storage format', () => {
-  let folder: string;
-  beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'milena-format-'))));
-  afterEach(() => rmSync(folder, { recursive: true }));
+  let dir: string;
+  beforeEach(() => (dir = mkdtempSync(join(tmpdir(), 'milena-format-'))));
+  afterEach(() => rmSync(dir, { recursive: true }));
 
-  const data = () => join(folder, 'data');
+  const data = () => join(dir, 'data');
   const logFile = (name: string) => join(data(), '__cluster_metadata-0', name);
   const checkpoint = () => logFile('00000000000000000000-0000000000.checkpoint');
 
   function configured(...lines: readonly string[]): string {
-    const config = join(folder, 'server.properties');
+    const config = join(dir, 'server.properties');
     writeFileSync(config, [...lines, `log.dirs=${data()}`].join('\n'));
     return config;
   }

@@ -8,7 +8,7 @@ import {
   randomUuid,
   ZERO_UUID,
 } from '@milena/model';
-import { formatStorage, UnusableLogFolder, type FirstVoter, type FirstVoters } from '@milena/raft-driver';
+import { formatStorage, UnusableLogDirectory, type FirstVoter, type FirstVoters } from '@milena/raft-driver';
 import { CommandFailure } from '../../command-failure';
 import { printRows, type OutputFormat } from '../../output/printer';
 import { addScramRecord } from '../security/credentials';
@@ -55,18 +55,18 @@ export async function formatStorageCommand(options: FormatOptions, environment: 
   }
   const formatted = await formatStorage({
     platform: storagePlatform(),
-    logFolders: [...new Set([config.metadataFolder, ...config.dataFolders])],
-    metadataLogFolder: config.metadataFolder,
+    logDirs: [...new Set([config.metadataDir, ...config.dataDirs])],
+    metadataLogDir: config.metadataDir,
     clusterId: options.clusterId,
     nodeId: config.nodeId,
     voters,
     bootstrapRecords,
     ignoreFormatted: options.ignoreFormatted === true,
   }).catch((cause: unknown) => {
-    if (!(cause instanceof UnusableLogFolder)) throw cause;
+    if (!(cause instanceof UnusableLogDirectory)) throw cause;
     throw new CommandFailure(1, cause.message, { cause });
   });
-  const rows = formatted.map(({ logFolder, properties, written }) => ({ logFolder, written, ...properties }));
+  const rows = formatted.map(({ logDir, properties, written }) => ({ logFolder: logDir, written, ...properties }));
   await printRows(options.output, rows, [
     { heading: 'FOLDER', cell: ({ logFolder }) => logFolder },
     { heading: 'NODE', cell: ({ nodeId }) => nodeId },

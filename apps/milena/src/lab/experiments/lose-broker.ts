@@ -33,7 +33,7 @@ async function loseBroker(
     what: `a leader other than broker ${broker.id} for every partition`,
     holds: (topic: ReportedTopic) => isLed(topic, topic.partitions.length, leaders),
   };
-  const [controllerMs, told] = await Promise.all([
+  const [controllerMs, reported] = await Promise.all([
     signal === 'SIGKILL' ? cluster.controller().then(() => performance.now() - began) : undefined,
     awaitMetadataOnAllBrokers(others, expectation, cluster.waitLimits),
   ]);
@@ -41,7 +41,7 @@ async function loseBroker(
   await stopped;
   return {
     ...(controllerMs === undefined ? {} : { controllerMs }),
-    ...agreement(told.map((at) => at - began)),
+    ...agreement(reported.map((at) => at - began)),
     requests: after.requests - before.requests,
     znodes: after.znodes - before.znodes,
   };

@@ -13,27 +13,27 @@ const PARTITIONS = 1_000;
 export async function topicCreated(cluster: LabCluster): Promise<Observed> {
   const { brokers, waitLimits } = cluster;
   const leaders = new Set(brokers.map(({ id }) => id));
-  const asked = await cluster.controller();
+  const requested = await cluster.controller();
   const topics = [TOPIC];
   const before = await trafficOf(brokers);
   const began = performance.now();
-  const [told] = await Promise.all([
+  const [reported] = await Promise.all([
     awaitMetadataOnAllBrokers(
       brokers,
       { topics, what: 'a new topic', holds: (topic) => isLed(topic, PARTITIONS, leaders) },
       waitLimits,
     ),
-    createTopic(asked, TOPIC, PARTITIONS),
+    createTopic(requested, TOPIC, PARTITIONS),
   ]);
   const after = await trafficOf(brokers);
-  await deleteTopic(asked, TOPIC);
+  await deleteTopic(requested, TOPIC);
   await awaitMetadataOnAllBrokers(
     brokers,
     { topics, what: 'the deletion of a topic', holds: ({ errorCode }) => errorCode !== 0 },
     waitLimits,
   );
   return {
-    ...agreement(told.map((at) => at - began)),
+    ...agreement(reported.map((at) => at - began)),
     requests: after.requests - before.requests,
     znodes: after.znodes - before.znodes,
   };

@@ -19,8 +19,8 @@ function joined(contents: readonly unknown[], bytesMax: number): Decompressed {
   const buffers = contents.filter((content) => Buffer.isBuffer(content));
   const [first] = buffers;
   if (first === undefined || buffers.length < contents.length) return 'damaged';
-  const whole = buffers.length === 1 ? first : Buffer.concat(buffers);
-  return whole.length > bytesMax ? 'too large' : whole;
+  const complete = buffers.length === 1 ? first : Buffer.concat(buffers);
+  return complete.length > bytesMax ? 'too large' : complete;
 }
 
 function blockCodec({ split, openSync, open, compress }: BlockCodec): Codec {

@@ -48,8 +48,8 @@ describe('createNodeCompressor', () => {
       const opened = await compressor.decompress(codec, frame, content.length);
       expect(Buffer.isBuffer(opened) && opened.equals(content)).toBe(true);
       expect(await compressor.decompress(codec, frame, content.length - 1)).toBe('too large');
-      for (const damaged of [frame.subarray(0, -1), Buffer.concat([frame, Buffer.from('more')])])
-        expect(await compressor.decompress(codec, damaged, 64 * MIB)).toBe('damaged');
+      for (const corrupt of [frame.subarray(0, -1), Buffer.concat([frame, Buffer.from('more')])])
+        expect(await compressor.decompress(codec, corrupt, 64 * MIB)).toBe('damaged');
     });
 
     it('reports the time of each task only to the view that submitted it', async () => {
@@ -86,8 +86,8 @@ describe('createNodeCompressor', () => {
       write: false,
       platform: 'node',
     });
-    const said = execFileSync(process.execPath, ['--permission', '-e', built.outputFiles[0]!.text]);
-    expect(Number(said)).toBe(MIB);
+    const text = execFileSync(process.execPath, ['--permission', '-e', built.outputFiles[0]!.text]);
+    expect(Number(text)).toBe(MIB);
   });
 
   it('compresses better at a higher level', async () => {

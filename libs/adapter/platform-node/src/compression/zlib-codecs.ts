@@ -23,17 +23,17 @@ function failureOf(error: unknown): Decompressed {
   return (error as ZlibError).code === 'ERR_BUFFER_TOO_LARGE' ? 'too large' : 'damaged';
 }
 
-/** Builds a codec on zlib. `isWhole` is an additional integrity check on output that zlib has accepted. */
+/** Builds a codec on zlib. `isIntact` is an additional integrity check on output that zlib has accepted. */
 function zlibCodec(
   name: 'gunzip' | 'zstdDecompress',
   compress: Codec['compress'],
-  isWhole: (bytes: Buffer, content: Buffer) => boolean = () => true,
+  isIntact: (bytes: Buffer, content: Buffer) => boolean = () => true,
 ): Codec {
   const checked = (bytes: Buffer, result: unknown): Decompressed => {
     // zlib ignores bytes after the frame. With `info` it also returns the engine, which shows how much input was
     // consumed.
     const { buffer, engine } = result as ZlibResult;
-    return engine.bytesWritten === bytes.length && isWhole(bytes, buffer) ? buffer : 'damaged';
+    return engine.bytesWritten === bytes.length && isIntact(bytes, buffer) ? buffer : 'damaged';
   };
   const decompress: Codec['decompress'] = (bytes, bytesMax) =>
     promisify<Buffer, DecompressOptions, unknown>(zlib[name])(bytes, optionsFor(bytes, bytesMax)).then(

@@ -15,15 +15,15 @@ const SOCKET_NAMES: Partial<Record<NodeJS.Platform, string>> = { linux: '\0', wi
  * Creates a directory and locks it until the lock is released or this thread ends for any reason. Returns undefined if
  * the directory is already locked.
  */
-export async function claimDirectory(folder: string): Promise<DiskLock | undefined> {
-  mkdirSync(folder, { recursive: true });
+export async function claimDirectory(dir: string): Promise<DiskLock | undefined> {
+  mkdirSync(dir, { recursive: true });
   const prefix = SOCKET_NAMES[process.platform];
   try {
     if (prefix === undefined) {
-      const file = openSync(`${folder}/.lock`, constants.O_CREAT | constants.O_NONBLOCK | O_EXLOCK);
+      const file = openSync(`${dir}/.lock`, constants.O_CREAT | constants.O_NONBLOCK | O_EXLOCK);
       return { release: () => closeSync(file) };
     }
-    const name = createHash('sha256').update(realpathSync(folder)).digest('hex');
+    const name = createHash('sha256').update(realpathSync(dir)).digest('hex');
     // Pad the name to the full 108 bytes, because only some Node.js versions pad it with zeros.
     const server = createServer((socket) => socket.destroy()).listen(`${prefix}milena-${name}`.padEnd(108, '-'));
     await once(server, 'listening');

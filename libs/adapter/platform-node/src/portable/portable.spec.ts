@@ -30,9 +30,9 @@ describe.each(['snappy', 'lz4', 'zstd'] as const)('portable %s', (codec) => {
     const text = Buffer.from('again and '.repeat(20));
     const frame = await native.compress(codec, text);
     for (let count = 0; count < 2_000; count += 1) {
-      const damaged = Buffer.from(frame);
-      damaged[6 + (count % (frame.length - 6))]! ^= 1 + (count % 251);
-      await portable.decompress(codec, damaged, 1_000);
+      const corrupt = Buffer.from(frame);
+      corrupt[6 + (count % (frame.length - 6))]! ^= 1 + (count % 251);
+      await portable.decompress(codec, corrupt, 1_000);
     }
     expect(await portable.decompress(codec, frame, 1_000)).toEqual(text);
   });
@@ -43,10 +43,10 @@ it('the portable CRC is Castagnoli', () => {
 });
 
 it('a directory can be claimed only once at a time, even through another path', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'milena-claim-'));
-  const claim = await claimDirectory(folder);
-  expect(await claimDirectory(`${folder}/.`)).toBeUndefined();
+  const dir = mkdtempSync(join(tmpdir(), 'milena-claim-'));
+  const claim = await claimDirectory(dir);
+  expect(await claimDirectory(`${dir}/.`)).toBeUndefined();
   claim!.release();
-  (await claimDirectory(folder))!.release();
-  rmSync(folder, { recursive: true });
+  (await claimDirectory(dir))!.release();
+  rmSync(dir, { recursive: true });
 });

@@ -4,6 +4,6 @@ declare module 'snappyjs' {
 }
 
 declare module 'lz4js' {
-  const lz4: Readonly<Record<'compress' | 'decompress', (bytes: Uint8Array, roomBytes?: number) => Uint8Array>>;
+  const lz4: Readonly<Record<'compress' | 'decompress', (bytes: Uint8Array, capacityBytes?: number) => Uint8Array>>;
   export = lz4;
 }

@@ -37,8 +37,8 @@ export function decodeCall(message: Uint8Array): { readonly request: Buffer; rea
 }
 
 /** Encodes a unary response or error as a message of a framed stream. */
-export function encodeCallResponse(answer: Result<Uint8Array>): Buffer {
-  return answer.ok ? withHead('', answer.value) : withHead(answer.error.code, Buffer.from(answer.error.message));
+export function encodeCallResponse(handler: Result<Uint8Array>): Buffer {
+  return handler.ok ? withHead('', handler.value) : withHead(handler.error.code, Buffer.from(handler.error.message));
 }
 
 /** Decodes a unary response to the outcome that gRPC would have produced. Copies `bytes`. Throws MalformedInput. */

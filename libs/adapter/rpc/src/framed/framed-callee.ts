@@ -13,7 +13,7 @@ export class FramedCallee implements StreamHandlers {
 
   constructor(
     private readonly stream: ChannelStream,
-    private readonly answer: FramedCallHandler,
+    private readonly handler: FramedCallHandler,
     private readonly onGone: () => void,
   ) {
     stream.send(new Uint8Array());
@@ -25,10 +25,10 @@ export class FramedCallee implements StreamHandlers {
     if (this.#isEnding) return;
     const { request, origin } = decodeCall(message);
     this.#isHandling = true;
-    void this.answer(request, origin).then((answer) => {
+    void this.handler(request, origin).then((handler) => {
       this.#isHandling = false;
-      if (answer === undefined) return this.stream.cancel();
-      this.stream.send(encodeCallResponse(answer));
+      if (handler === undefined) return this.stream.cancel();
+      this.stream.send(encodeCallResponse(handler));
       if (this.#isEnding) this.stream.end();
     });
   }

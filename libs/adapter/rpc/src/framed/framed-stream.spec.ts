@@ -17,11 +17,11 @@ const LARGE_BYTES = 12 * 1024 * 1024;
 let server: GrpcServer | undefined;
 afterEach(() => server?.stop());
 
-async function serve(answer: (stream: ChannelStream, message: Uint8Array) => void) {
+async function serve(handler: (stream: ChannelStream, message: Uint8Array) => void) {
   const ends: (ChannelFailure | undefined)[] = [];
   server = createGrpcServer({ host: '127.0.0.1', port: 0 });
   server.stream(METHOD, (stream) => ({
-    onMessage: (message) => answer(stream, message),
+    onMessage: (message) => handler(stream, message),
     onClosed(failure) {
       ends.push(failure);
       stream.end();

@@ -11,13 +11,13 @@ it('corrupt frames are either parsed or rejected', () =>
   fuzzFraming({
     preface: PREFACE,
     isAllowed: (length) => length <= BYTES_MAX,
-    open(onFrame, onRefused) {
+    open(onFrame, onRejected) {
       const events = {
         onPreface() {},
         onFrame,
-        onEnd: onRefused,
-        onProtocolMismatch: onRefused,
-        onTooLarge: onRefused,
+        onEnd: onRejected,
+        onProtocolMismatch: onRejected,
+        onTooLarge: onRejected,
       };
       const reader = new FrameReader(events, BYTES_MAX);
       return (chunk) => reader.push(chunk);

@@ -10,11 +10,11 @@ export class ReusedBuffer {
   bytes = Buffer.allocUnsafeSlow(LEAST_BYTES);
   #smallUses = 0;
 
-  /** Grows the buffer to at least `size` bytes and preserves its first `kept` bytes. */
-  grow(size: number, kept = 0): void {
+  /** Grows the buffer to at least `size` bytes and preserves its first `retainedLength` bytes. */
+  grow(size: number, retainedLength = 0): void {
     if (size <= this.bytes.length) return;
     const larger = Buffer.allocUnsafeSlow(Math.max(size, 2 * this.bytes.length));
-    this.bytes.copy(larger, 0, 0, kept);
+    this.bytes.copy(larger, 0, 0, retainedLength);
     this.bytes = larger;
   }
 

@@ -20,7 +20,7 @@ type Question = ServerReflectionRequest['messageRequest'];
 describe.each(REFLECTION_METHODS)('server reflection, %s', (reflectionMethod) => {
   const connector = createGrpcConnector();
   let server: GrpcServer;
-  let answers: MessageInitShape<typeof ServerReflectionResponseSchema>['messageResponse'][];
+  let responses: MessageInitShape<typeof ServerReflectionResponseSchema>['messageResponse'][];
   let ended: { isClosed: boolean };
   let stream: ChannelStream;
   let close: () => void;
@@ -32,11 +32,11 @@ describe.each(REFLECTION_METHODS)('server reflection, %s', (reflectionMethod) =>
     server.stream(methodPath(RaftService.method.fetch), () => ({ onMessage() {}, onClosed() {} }));
     const channel = connector.connect(await server.start(), 'reflection');
     close = () => channel.close();
-    answers = [];
+    responses = [];
     const closing = { isClosed: false };
     ended = closing;
     stream = channel.openStream(reflectionMethod, {
-      onMessage: (bytes) => answers.push(fromBinary(ServerReflectionResponseSchema, bytes).messageResponse),
+      onMessage: (bytes) => responses.push(fromBinary(ServerReflectionResponseSchema, bytes).messageResponse),
       onClosed: () => (closing.isClosed = true),
     });
   });
@@ -46,20 +46,22 @@ describe.each(REFLECTION_METHODS)('server reflection, %s', (reflectionMethod) =>
     await server.stop();
   });
 
-  function ask(messageRequest: Question): void {
+  function send(messageRequest: Question): void {
     const request = create(ServerReflectionRequestSchema, { host: 'here', messageRequest });
     stream.send(toBinary(ServerReflectionRequestSchema, request));
   }
 
-  async function answered(count: number): Promise<void> {
-    await waitUntil(() => answers.length >= count);
+  async function responded(count: number): Promise<void> {
+    await waitUntil(() => responses.length >= count);
   }
 
   /** Links the files of a response as a strict client does: each file after its imports. */
   function linked(index: number) {
-    const answer = answers[index];
-    if (answer?.case !== 'fileDescriptorResponse') throw new Error(`answered ${answer?.case}`);
-    const files = (answer.value.fileDescriptorProto ?? []).map((bytes) => fromBinary(FileDescriptorProtoSchema, bytes));
+    const response = responses[index];
+    if (response?.case !== 'fileDescriptorResponse') throw new Error(`answered ${response?.case}`);
+    const files = (response.value.fileDescriptorProto ?? []).map((bytes) =>
+      fromBinary(FileDescriptorProtoSchema, bytes),
+    );
     const ordered = new Set<FileDescriptorProto>();
     const link = (name: string): void => {
       const file = files.find((each) => each.name === name);
@@ -72,10 +74,10 @@ describe.each(REFLECTION_METHODS)('server reflection, %s', (reflectionMethod) =>
   }
 
   it('lists the registered services, the health service and itself', async () => {
-    ask({ case: 'listServices', value: '' });
-    await answered(1);
-    const [answer] = answers;
-    const names = answer?.case === 'listServicesResponse' ? answer.value.service?.map(({ name }) => name) : [];
+    send({ case: 'listServices', value: '' });
+    await responded(1);
+    const [response] = responses;
+    const names = response?.case === 'listServicesResponse' ? response.value.service?.map(({ name }) => name) : [];
     expect(names).toEqual([
       'grpc.health.v1.Health',
       'grpc.reflection.v1.ServerReflection',
@@ -87,9 +89,9 @@ describe.each(REFLECTION_METHODS)('server reflection, %s', (reflectionMethod) =>
 
   it('describes services whose messages hold maps and well-known types, with everything they import', async () => {
     for (const symbol of ['milena.admin.v1.TopicService', 'grpc.health.v1.Health', 'milena.admin.v1.QuorumService']) {
-      ask({ case: 'fileContainingSymbol', value: symbol });
+      send({ case: 'fileContainingSymbol', value: symbol });
     }
-    await answered(3);
+    await responded(3);
     expect(linked(0).getMessage('milena.admin.v1.Topic')?.field['configs']).toMatchObject({ fieldKind: 'map' });
     expect(linked(1).getMessage('grpc.health.v1.HealthListResponse')?.field['statuses']?.fieldKind).toBe('map');
     expect(linked(2).getMessage('google.protobuf.Timestamp')).toBeDefined();
@@ -101,9 +103,9 @@ describe.each(REFLECTION_METHODS)('server reflection, %s', (reflectionMethod) =>
       'milena.admin.v1.Topic.uid',
       'milena.admin.v1.Broker.State',
     ];
-    for (const value of symbols) ask({ case: 'fileContainingSymbol', value });
-    ask({ case: 'fileByFilename', value: 'google/protobuf/timestamp.proto' });
-    await answered(4);
+    for (const value of symbols) send({ case: 'fileContainingSymbol', value });
+    send({ case: 'fileByFilename', value: 'google/protobuf/timestamp.proto' });
+    await responded(4);
     expect(linked(0).getService('milena.admin.v1.TopicService')).toBeDefined();
     expect(linked(1).getMessage('milena.admin.v1.Topic')).toBeDefined();
     expect(linked(2).getEnum('milena.admin.v1.Broker.State')).toBeDefined();
@@ -111,26 +113,26 @@ describe.each(REFLECTION_METHODS)('server reflection, %s', (reflectionMethod) =>
   });
 
   it('carries the comments of the protos', async () => {
-    ask({ case: 'fileContainingSymbol', value: 'milena.admin.v1.TopicService' });
-    await answered(1);
+    send({ case: 'fileContainingSymbol', value: 'milena.admin.v1.TopicService' });
+    await responded(1);
     const { sourceCodeInfo } = linked(0).getFile('milena/admin/v1/topic.proto')!.proto;
     expect(sourceCodeInfo?.location.map(({ leadingComments }) => leadingComments)).toContain(' Creates a topic.\n');
   });
 
   it('returns an error response for an unknown name and keeps the stream open', async () => {
-    ask({ case: 'fileContainingSymbol', value: 'milena.admin.v1.NoService' });
-    ask({ case: 'fileByFilename', value: '../../etc/passwd' });
-    ask({
+    send({ case: 'fileContainingSymbol', value: 'milena.admin.v1.NoService' });
+    send({ case: 'fileByFilename', value: '../../etc/passwd' });
+    send({
       case: 'fileContainingExtension',
       value: { $typeName: 'grpc.reflection.v1.ExtensionRequest', containingType: 'x', extensionNumber: 1 },
     });
-    ask({ case: 'allExtensionNumbersOfType', value: 'x' });
-    ask({ case: undefined });
-    ask({ case: 'allExtensionNumbersOfType', value: 'milena.admin.v1.Topic' });
+    send({ case: 'allExtensionNumbersOfType', value: 'x' });
+    send({ case: undefined });
+    send({ case: 'allExtensionNumbersOfType', value: 'milena.admin.v1.Topic' });
     stream.end();
     await waitUntil(() => ended.isClosed);
-    expect(answers.map((answer) => (answer?.case === 'errorResponse' ? answer.value.errorCode : answer?.case))).toEqual(
-      [5, 5, 5, 5, 3, 'allExtensionNumbersResponse'],
-    );
+    expect(
+      responses.map((response) => (response?.case === 'errorResponse' ? response.value.errorCode : response?.case)),
+    ).toEqual([5, 5, 5, 5, 3, 'allExtensionNumbersResponse']);
   });
 });

@@ -52,7 +52,7 @@ const outcomes = {
     },
   ],
 };
-const refused = failure('STALE_BROKER_EPOCH', 'broker 1 is registered with epoch 7');
+const rejected = failure('STALE_BROKER_EPOCH', 'broker 1 is registered with epoch 7');
 
 function requests<Request, Response>(rpc: Rpc<Request, Response>, ...values: Request[]) {
   return values.map((value) => ({ name: rpc.method, value, again: () => rpc.decodeRequest(rpc.encodeRequest(value)) }));
@@ -89,9 +89,9 @@ const CASES = [
     wantShutDown: false,
     offlineLogDirectories: [id],
   }),
-  ...responses(brokerHeartbeatRpc, success({ isCaughtUp: true, isFenced: false, shouldShutDown: true }), refused),
+  ...responses(brokerHeartbeatRpc, success({ isCaughtUp: true, isFenced: false, shouldShutDown: true }), rejected),
   ...requests(unregisterControllerRpc, { principal, controllerId: 102, timeoutMs: 5 }),
-  ...responses(unregisterControllerRpc, { result: refused, metadataOffset: NO_OFFSET }),
+  ...responses(unregisterControllerRpc, { result: rejected, metadataOffset: NO_OFFSET }),
   ...requests(alterClientQuotasRpc, {
     principal,
     entries: [
@@ -101,7 +101,7 @@ const CASES = [
     validateOnly: true,
     timeoutMs: 5,
   }),
-  ...responses(alterClientQuotasRpc, { outcomes: [success(null), refused], metadataOffset: offset(7) }),
+  ...responses(alterClientQuotasRpc, { outcomes: [success(null), rejected], metadataOffset: offset(7) }),
   ...requests(alterUserScramCredentialsRpc, {
     principal,
     deletions: [{ user: 'bob', mechanism: 'SCRAM-SHA-512' }],
@@ -116,12 +116,12 @@ const CASES = [
   ...responses(alterUserScramCredentialsRpc, {
     users: [
       { user: 'alice', result: success(null) },
-      { user: 'bob', result: refused },
+      { user: 'bob', result: rejected },
     ],
     metadataOffset: offset(7),
   }),
   ...requests(allocateProducerIdsRpc, { principal, brokerId: 1, brokerEpoch: 7 }),
-  ...responses(allocateProducerIdsRpc, success({ firstProducerId: producerId(0), count: 1000 }), refused),
+  ...responses(allocateProducerIdsRpc, success({ firstProducerId: producerId(0), count: 1000 }), rejected),
   ...requests(
     attachZookeeperSessionRpc,
     { timeoutMs: 4000, password: Buffer.from('secret') },
@@ -180,7 +180,7 @@ const CASES = [
   }),
   ...responses(
     alterPartitionRpc,
-    refused,
+    rejected,
     success({
       metadataOffset: offset(41),
       topics: [
@@ -311,7 +311,7 @@ const CASES = [
     brokerEpoch: 3,
     assignments: [{ topicId: id, partition: 2, directoryId: id }],
   }),
-  ...responses(assignDirectoriesRpc, success(null), refused),
+  ...responses(assignDirectoriesRpc, success(null), rejected),
   ...requests(unregisterBrokerRpc, { principal, brokerId: 7, timeoutMs: 5000 }),
   ...responses(
     unregisterBrokerRpc,

@@ -224,16 +224,16 @@ const cases = [
 describe.each(cases)('$rpc.method', ({ rpc, request, response }) => {
   it('round-trips every request and response', () => {
     fc.assert(
-      fc.property(request, response, (sent, answered) => {
+      fc.property(request, response, (sent, responded) => {
         expect(rpc.decodeRequest(rpc.encodeRequest(sent))).toEqual(sent);
-        expect(rpc.decodeResponse(rpc.encodeResponse(answered))).toEqual(answered);
+        expect(rpc.decodeResponse(rpc.encodeResponse(responded))).toEqual(responded);
       }),
       { seed: SEED, numRuns: 60 },
     );
   });
 
   it('throws only MalformedInput for truncated or arbitrary bytes', () => {
-    const decodesOrRefuses = (decode: () => unknown): void => {
+    const decodesOrRejects = (decode: () => unknown): void => {
       try {
         decode();
       } catch (error) {
@@ -243,9 +243,9 @@ describe.each(cases)('$rpc.method', ({ rpc, request, response }) => {
     fc.assert(
       fc.property(request, fc.uint8Array({ maxLength: 80 }), fc.nat(200), (sent, noise, cut) => {
         const bytes = rpc.encodeRequest(sent);
-        decodesOrRefuses(() => rpc.decodeRequest(bytes.subarray(0, cut % bytes.length)));
-        decodesOrRefuses(() => rpc.decodeRequest(noise));
-        decodesOrRefuses(() => rpc.decodeResponse(noise));
+        decodesOrRejects(() => rpc.decodeRequest(bytes.subarray(0, cut % bytes.length)));
+        decodesOrRejects(() => rpc.decodeRequest(noise));
+        decodesOrRejects(() => rpc.decodeResponse(noise));
       }),
       { seed: SEED, numRuns: 100 },
     );

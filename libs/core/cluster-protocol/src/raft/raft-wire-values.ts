@@ -21,7 +21,7 @@ import {
   type KraftVersions,
   type ReplicaKey,
   replicaKey,
-  type ResponseFacts,
+  type RaftResponseBase,
   type VoterChangeOutcome,
 } from '@milena/raft';
 import { hostFromWire, naturalFromWire, offsetFromWire, uuidFromWire } from '../wire-values';
@@ -97,7 +97,7 @@ export function kraftVersionsFromWire(range: KraftVersionRange | undefined): Kra
 }
 
 /** Converts the fields that all Raft responses share (error, epoch, leader) to message fields. */
-export function responseHeaderToWire(facts: ResponseFacts): {
+export function responseHeaderToWire(facts: RaftResponseBase): {
   errorCode: number;
   epoch: number;
   leaderId: number;
@@ -118,7 +118,7 @@ export function responseHeaderFromWire(message: {
   readonly epoch: number;
   readonly leaderId: number;
   readonly leaderEndpoint?: NodeEndpoint | undefined;
-}): ResponseFacts {
+}): RaftResponseBase {
   if (message.leaderId < NO_NODE) throw new MalformedInput(`invalid leader id ${message.leaderId}`);
   return {
     error: errorName(message.errorCode),

@@ -43,8 +43,8 @@ export const offsetForLeaderEpochRpc = {
     };
   },
 
-  encodeResponse({ answers }: ReplicaEpochEndResponse): Uint8Array {
-    const topics = groupByTopic(answers, ({ partition, error, leaderEpoch, endOffset }) => ({
+  encodeResponse({ responses }: ReplicaEpochEndResponse): Uint8Array {
+    const topics = groupByTopic(responses, ({ partition, error, leaderEpoch, endOffset }) => ({
       index: partition,
       errorCode: errorCode(error),
       leaderEpoch,
@@ -56,7 +56,7 @@ export const offsetForLeaderEpochRpc = {
   decodeResponse(bytes: Uint8Array): ReplicaEpochEndResponse {
     const message = decodeMessage(OffsetForLeaderEpochResponseSchema, bytes);
     return {
-      answers: message.topics.flatMap(({ topicId, partitions }) =>
+      responses: message.topics.flatMap(({ topicId, partitions }) =>
         partitions.map((partition) => ({
           topicId: uuidFromWire(topicId),
           partition: naturalFromWire(partition.index, 'partition'),

@@ -60,8 +60,8 @@ describe('the RPCs from a ZooKeeper-mode controller to brokers', () => {
       const [rpc, request] = [rpcs[type], { type, ...facts, records } satisfies PushRequest];
       expect(rpc.method).toBe(`/milena.replica.v1.ReplicaControlService/${type}`);
       expect(rpc.decodeRequest(rpc.encodeRequest(request))).toMatchObject(request);
-      for (const answer of [success(null), failure('STALE_CONTROLLER_EPOCH', 'there is a newer one')])
-        expect(rpc.decodeResponse(rpc.encodeResponse(answer))).toEqual(answer);
+      for (const response of [success(null), failure('STALE_CONTROLLER_EPOCH', 'there is a newer one')])
+        expect(rpc.decodeResponse(rpc.encodeResponse(response))).toEqual(response);
     }
   });
 

@@ -14,10 +14,10 @@ const orNone = (values: fc.Arbitrary<number>) => fc.oneof(values, fc.constant(-1
 // Use few topics, so that consecutive partitions share a topic and a topic can recur later in the list.
 const topicId = fc.integer({ min: 0, max: 3 }).map((id) => uuidFromBytes(Buffer.alloc(16, id)));
 const error = fc.constantFrom<ErrorName>('NONE', 'FENCED_LEADER_EPOCH', 'OFFSET_OUT_OF_RANGE');
-const asker = { clusterId: topicId, replicaId: natural, brokerEpoch: offset };
+const requester = { clusterId: topicId, replicaId: natural, brokerEpoch: offset };
 
 const fetchRequest = fc.record({
-  ...asker,
+  ...requester,
   maxWaitMs: natural,
   isIncremental: fc.boolean(),
   minBytes: natural,
@@ -55,13 +55,13 @@ const fetchResponse: fc.Arbitrary<ReplicaFetchResponse> = fc.record({
   partitions: fc.array(result) as fc.Arbitrary<ReplicaFetchResponse['partitions']>,
 });
 const epochRequest = fc.record({
-  ...asker,
+  ...requester,
   queries: fc.array(
     fc.record({ topicId, partition: natural, currentLeaderEpoch: orNone(natural), leaderEpoch: natural }),
   ),
 });
 const epochResponse = fc.record({
-  answers: fc.array(
+  responses: fc.array(
     fc.record({ topicId, partition: natural, error, leaderEpoch: orNone(natural), endOffset: orNone(offset) }),
   ),
 });
@@ -120,7 +120,7 @@ describe('replica RPCs', () => {
   });
 
   it('throw only MalformedInput for truncated or arbitrary bytes', () => {
-    const decodesOrRefuses = (decode: () => unknown): void => {
+    const decodesOrRejects = (decode: () => unknown): void => {
       try {
         decode();
       } catch (thrown) {
@@ -133,14 +133,14 @@ describe('replica RPCs', () => {
         fetchResponse,
         fc.uint8Array({ maxLength: 60 }),
         fc.nat(400),
-        (sent, told, noise, cut) => {
+        (sent, reported, noise, cut) => {
           const request = replicaFetchRpc.encodeRequest(sent);
-          const response = replicaFetchRpc.encodeResponse(told);
-          decodesOrRefuses(() => replicaFetchRpc.decodeRequest(request.subarray(0, cut % request.length)));
-          decodesOrRefuses(() => replicaFetchRpc.decodeResponse(response.subarray(0, cut % (response.length + 1))));
+          const response = replicaFetchRpc.encodeResponse(reported);
+          decodesOrRejects(() => replicaFetchRpc.decodeRequest(request.subarray(0, cut % request.length)));
+          decodesOrRejects(() => replicaFetchRpc.decodeResponse(response.subarray(0, cut % (response.length + 1))));
           for (const rpc of [replicaFetchRpc, offsetForLeaderEpochRpc]) {
-            decodesOrRefuses(() => rpc.decodeRequest(noise));
-            decodesOrRefuses(() => rpc.decodeResponse(noise));
+            decodesOrRejects(() => rpc.decodeRequest(noise));
+            decodesOrRejects(() => rpc.decodeResponse(noise));
           }
         },
       ),

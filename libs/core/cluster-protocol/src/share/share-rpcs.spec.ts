@@ -20,8 +20,8 @@ describe('RPCs of share groups', () => {
       leaderEpoch: -1,
     });
     expect(readShareStateRpc.decodeResponse(readShareStateRpc.encodeResponse(success(state)))).toEqual(success(state));
-    const refused = readShareStateRpc.encodeResponse(failure('FENCED_LEADER_EPOCH', 'why'));
-    expect(readShareStateRpc.decodeResponse(refused)).toMatchObject({ error: { code: 'FENCED_LEADER_EPOCH' } });
+    const rejected = readShareStateRpc.encodeResponse(failure('FENCED_LEADER_EPOCH', 'why'));
+    expect(readShareStateRpc.decodeResponse(rejected)).toMatchObject({ error: { code: 'FENCED_LEADER_EPOCH' } });
   });
 
   it('round-trip the initialization and deletion of a state', () => {

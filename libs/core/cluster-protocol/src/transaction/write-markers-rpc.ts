@@ -1,12 +1,12 @@
 import { errorCode, errorName, type ErrorName, type ProducerId } from '@milena/model';
 import { WriteMarkersRequestSchema, WriteMarkersResponseSchema } from '@milena/proto';
-import type { OfferedMarker } from '@milena/replication';
+import type { TransactionMarker } from '@milena/replication';
 import { defineRpc } from '../rpc';
 import { naturalFromWire, offsetFromWire } from '../wire-values';
 import { producerIdFromWire, topicsFromWire, topicsToWire, type TransactionTopicPartitions } from './transaction-wire';
 
 /** The commit or abort marker of one transaction, with the partitions to which it must be written. */
-export interface TxnMarkerEntry extends OfferedMarker {
+export interface TxnMarkerEntry extends TransactionMarker {
   readonly producerId: ProducerId;
   readonly outcome: 'commit' | 'abort';
   /** Sequence number of the commit or abort decision within the coordinator epoch; 0 if there is none. */

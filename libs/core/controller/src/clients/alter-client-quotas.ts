@@ -90,8 +90,8 @@ function changesOf(
 function quotaValueError(range: QuotaRange | undefined, value: number): string | undefined {
   if (range === undefined) return 'unknown quota key for this entity type';
   if (!(value > 0 && value < Infinity)) return `${value} is not a positive finite number`;
-  if (range.wholeMax === undefined) return undefined;
-  return Number.isInteger(value) && value <= range.wholeMax
+  if (range.integerMax === undefined) return undefined;
+  return Number.isInteger(value) && value <= range.integerMax
     ? undefined
     : `${value} is not an integer in the allowed range`;
 }

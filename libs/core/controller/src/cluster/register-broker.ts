@@ -82,8 +82,8 @@ export function registerBroker(
   context: RegisterBrokerContext,
 ): Decision<Result<RegistrationStep>> {
   const { brokerId, logDirectories } = request;
-  const refusal = registrationError(image, request, context);
-  if (refusal !== undefined) return decide([], { ok: false, error: refusal });
+  const rejection = registrationError(image, request, context);
+  if (rejection !== undefined) return decide([], { ok: false, error: rejection });
   const existing = image.broker(brokerId);
   if (existing?.incarnationId === request.incarnationId) {
     return decide([], { ok: true, value: { kind: 'registered', brokerEpoch: existing.epoch } });

@@ -37,16 +37,16 @@ export function unregisterBroker(
   { brokerId }: UnregisterBrokerRequest,
   { defaults, voterIds }: UnregisterBrokerContext,
 ): Decision<UnregisterBrokerResponse> {
-  const refuse = (result: Result<null>) => decide([], { result, metadataOffset: NO_OFFSET });
+  const reject = (result: Result<null>) => decide([], { result, metadataOffset: NO_OFFSET });
   const broker = image.broker(brokerId);
   const controllerRecords: MetadataRecord[] = image.controllers().some(({ id }) => id === brokerId)
     ? [{ type: 'UnregisterControllerRecord', controllerId: brokerId }]
     : [];
   if (broker === undefined && controllerRecords.length === 0) {
-    return refuse(failure('BROKER_ID_NOT_REGISTERED', `broker ${brokerId} is not registered`));
+    return reject(failure('BROKER_ID_NOT_REGISTERED', `broker ${brokerId} is not registered`));
   }
   if (voterIds.includes(brokerId)) {
-    return refuse(
+    return reject(
       failure('INVALID_REQUEST', `node ${brokerId} is a voter of the metadata quorum; remove the voter first`),
     );
   }

@@ -26,12 +26,12 @@ export function unregisterController(
   { controllerId }: UnregisterControllerRequest,
   { voterIds }: { readonly voterIds: readonly number[] },
 ): Decision<UnregisterControllerResponse> {
-  const refuse = (result: Result<null>) => decide([], { result, metadataOffset: NO_OFFSET });
+  const reject = (result: Result<null>) => decide([], { result, metadataOffset: NO_OFFSET });
   if (!image.controllers().some(({ id }) => id === controllerId)) {
-    return refuse(failure('CONTROLLER_ID_NOT_REGISTERED', `controller ${controllerId} is not registered`));
+    return reject(failure('CONTROLLER_ID_NOT_REGISTERED', `controller ${controllerId} is not registered`));
   }
   if (voterIds.includes(controllerId)) {
-    return refuse(
+    return reject(
       failure('INVALID_REQUEST', `controller ${controllerId} is a voter of the quorum; remove the voter first`),
     );
   }

@@ -60,10 +60,11 @@ export function updateFeatures(
   { updates, validateOnly }: UpdateFeaturesRequest,
   context: UpdateFeaturesContext,
 ): Decision<UpdateFeaturesResponse> {
-  const refusal =
+  const rejection =
     duplicateFeatureError(updates) ??
     updates.map((update) => featureUpdateError(image, update, context)).find(isFailure);
-  if (refusal !== undefined) return decide([], { result: { ok: false, error: refusal }, metadataOffset: NO_OFFSET });
+  if (rejection !== undefined)
+    return decide([], { result: { ok: false, error: rejection }, metadataOffset: NO_OFFSET });
   const records = validateOnly ? [] : updates.flatMap((update) => recordsOf(image, update, context.defaults));
   return {
     records,
@@ -94,16 +95,16 @@ function featureUpdateError(
 ): Failure | undefined {
   const { name, level } = update;
   const { supportedFeatures } = defaults;
-  const refuse = (why: string): Failure =>
+  const reject = (why: string): Failure =>
     failure('INVALID_UPDATE_VERSION', `feature ${name} cannot be set to level ${level}: ${why}`).error;
-  if (!supportedFeatures.some((feature) => feature.name === name)) return refuse('there is no such feature');
-  if (level < 0) return refuse('the level must not be negative');
+  if (!supportedFeatures.some((feature) => feature.name === name)) return reject('there is no such feature');
+  if (level < 0) return reject('the level must not be negative');
   if (level === image.featureLevel(name)) return undefined;
   const unsupported = supportInCluster(image, supportedFeatures)
     .map((support) => featureSupportError(support, name, level))
     .find((why) => why !== undefined);
   const why = unsupported ?? unregisteredVoterError(image, update, voterIds) ?? directionError(image, update);
-  return why === undefined ? undefined : refuse(why);
+  return why === undefined ? undefined : reject(why);
 }
 
 function unregisteredVoterError(
@@ -150,6 +151,6 @@ function emptyIsrError(image: MetadataImage): string | undefined {
   return undefined;
 }
 
-function isFailure(refusal: Failure | undefined): refusal is Failure {
-  return refusal !== undefined;
+function isFailure(rejection: Failure | undefined): rejection is Failure {
+  return rejection !== undefined;
 }

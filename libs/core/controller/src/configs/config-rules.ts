@@ -81,8 +81,8 @@ function brokerRules(image: MetadataImage, name: string, server: ServerConfig): 
   }
   return success({
     check: (entries) => {
-      const refusal = isElrEnabled(image) ? minIsrError(image, name, entries) : undefined;
-      return refusal ?? validateBrokerConfig(entries, name === '' ? 'all' : 'one');
+      const rejection = isElrEnabled(image) ? minIsrError(image, name, entries) : undefined;
+      return rejection ?? validateBrokerConfig(entries, name === '' ? 'all' : 'one');
     },
     isList: (key) => serverKey(key)?.type === 'list',
     inherited: (key) => (serverKey(key) === undefined ? undefined : clusterServer(image, server).text(key as never)),

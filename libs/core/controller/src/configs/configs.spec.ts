@@ -73,13 +73,13 @@ describe('altering configurations', () => {
 
   it('validates the keys before checking that the topic exists', () => {
     const { scenario } = setUp();
-    const refusal = (name: string, value: string) => {
+    const rejection = (name: string, value: string) => {
       const altered = scenario.alterConfigs(topic(name), [set('retention.ms', value)]);
       return !altered.ok && altered.error.code;
     };
-    expect(refusal('nosuch', 'x')).toBe('INVALID_CONFIG');
-    expect(refusal('nosuch', '5')).toBe('UNKNOWN_TOPIC_OR_PARTITION');
-    expect(refusal('no such', '5')).toBe('INVALID_TOPIC_EXCEPTION');
+    expect(rejection('nosuch', 'x')).toBe('INVALID_CONFIG');
+    expect(rejection('nosuch', '5')).toBe('UNKNOWN_TOPIC_OR_PARTITION');
+    expect(rejection('no such', '5')).toBe('INVALID_TOPIC_EXCEPTION');
   });
 
   it('rejects appending an empty value to a list that does not allow one', () => {

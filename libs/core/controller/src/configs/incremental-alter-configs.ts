@@ -60,10 +60,10 @@ function changed(
   const after = new Map(image.config(resource));
   const seen = new Set<string>();
   for (const change of changes) {
-    const refusal = seen.has(change.name)
+    const rejection = seen.has(change.name)
       ? failure('INVALID_REQUEST', `duplicate config key ${change.name}`).error
       : applyChange(after, change, rules.value);
-    if (refusal !== undefined) return { ok: false, error: refusal };
+    if (rejection !== undefined) return { ok: false, error: rejection };
     seen.add(change.name);
   }
   const checked = rules.value.check(after);

@@ -90,10 +90,10 @@ function changeOf(
   }
   const change = { topicId: topic.id, partition, before, rules };
   if (target === undefined) return cancellation(change);
-  const refusal =
+  const rejection =
     replicaListError(image, { partition, brokerIds: target }) ??
     (allowReplicationFactorChange ? undefined : replicationFactorError(before, target));
-  if (refusal !== undefined) return { ok: false, error: refusal };
+  if (rejection !== undefined) return { ok: false, error: rejection };
   const assignment = reassignmentTo(before, target);
   const isr = before.isr.filter((id) => assignment.replicas.includes(id));
   return changed(change, { ...assignment, isr });

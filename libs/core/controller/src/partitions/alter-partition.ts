@@ -82,14 +82,14 @@ export function alterPartition(
     partitions: partitions.map((proposal): AlterPartitionOutcome => {
       const { partition } = proposal;
       const name = `${topicId}-${partition}`;
-      const refusal = decided.has(name)
+      const rejection = decided.has(name)
         ? errorOf('INVALID_REQUEST', `duplicate partition ${name} in the request`)
         : proposalError(image, request.brokerId, topicId, proposal);
       decided.add(name);
-      if (refusal?.code === 'INELIGIBLE_REPLICA' && mayBecomeEligible(image, proposal)) {
+      if (rejection?.code === 'INELIGIBLE_REPLICA' && mayBecomeEligible(image, proposal)) {
         records.push({ type: 'PartitionChangeRecord', topicId, partitionId: partition });
       }
-      if (refusal !== undefined) return { partition, result: { ok: false, error: refusal } };
+      if (rejection !== undefined) return { partition, result: { ok: false, error: rejection } };
       return { partition, result: accept(image, topicId, proposal, defaults, records) };
     }),
   }));

@@ -57,9 +57,9 @@ describe('a requested election', () => {
 });
 
 describe('elections for partitions led by their second replica', () => {
-  function elected(length: number, asked: Partial<ElectLeadersRequest>) {
+  function elected(length: number, requested: Partial<ElectLeadersRequest>) {
     const { scenario } = clusterWith(Array.from({ length }, () => ({ leader: 2 })));
-    const request = { ...REQUEST_DEFAULTS, electionType: 'PREFERRED', topics: undefined, ...asked } as const;
+    const request = { ...REQUEST_DEFAULTS, electionType: 'PREFERRED', topics: undefined, ...requested } as const;
     const { records, respond } = electLeaders(scenario.image, request, scenario);
     const errors = respond(undefined).topics.map(({ partitions }) =>
       partitions.map(({ result }) => (result.ok ? 'NONE' : result.error.code)),

@@ -35,7 +35,7 @@ export interface ElectLeadersContext {
  */
 export function electLeaders(
   image: MetadataImage,
-  { electionType, topics: asked, validateOnly }: ElectLeadersRequest,
+  { electionType, topics: requested, validateOnly }: ElectLeadersRequest,
   { defaults, logsOf }: ElectLeadersContext,
 ): Decision<PartitionOutcomes> {
   const rulesOf = partitionRules(image, defaults);
@@ -55,7 +55,7 @@ export function electLeaders(
       return failure('POLICY_VIOLATION', `more than ${MAX_CHANGED_PARTITIONS} elections in one request`);
     }
     // A request for all partitions has no duplicates, and there may be millions, so do not track them.
-    if (asked !== undefined) seen.add(key);
+    if (requested !== undefined) seen.add(key);
     const rules = rulesOf(name);
     const logs = (logsOf?.({ topic: name, partition }) ?? []).filter(({ brokerId }) => rules.isActive(brokerId));
     const record = partitionChange({
@@ -73,9 +73,9 @@ export function electLeaders(
     return success(null);
   };
   const topics =
-    asked === undefined
+    requested === undefined
       ? electAll(image, elect)
-      : asked.map(({ name, partitions }) => {
+      : requested.map(({ name, partitions }) => {
           const topic = image.topicByName(name);
           return {
             name,

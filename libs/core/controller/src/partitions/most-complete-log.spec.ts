@@ -70,7 +70,7 @@ it('is certain only of a log that has every committed record that any replica st
     had: fc.nat(6),
     tail: fc.nat(3),
     later: fc.nat(2),
-    kept: fc.nat(9),
+    retained: fc.nat(9),
   });
   fc.assert(
     fc.property(
@@ -79,10 +79,10 @@ it('is certain only of a log that has every committed record that any replica st
       (drawn, replicas) => {
         // Committed records have epochs that are multiples of 10; each replica's uncommitted tail has an epoch of its own.
         const committed = drawn.map((epoch) => epoch * 10).sort((left, right) => left - right);
-        const logs = replicas.map(({ isKnown, had, tail, later, kept }, brokerId) => {
+        const logs = replicas.map(({ isKnown, had, tail, later, retained }, brokerId) => {
           const prefix = isKnown ? committed : committed.slice(0, had);
           const tailEpoch = (prefix.at(-1) ?? 0) + later * 10 + brokerId + 1;
-          return [...prefix, ...Array<number>(tail).fill(tailEpoch)].slice(0, kept);
+          return [...prefix, ...Array<number>(tail).fill(tailEpoch)].slice(0, retained);
         });
         const counts = logs.map((epochs) => epochs.filter((epoch) => epoch % 10 === 0).length);
         const known = replicas.flatMap(({ isKnown }, brokerId) => (isKnown ? [brokerId] : []));

@@ -235,7 +235,7 @@ export class Scenario {
     return this.commit(
       createTopics(this.image, request, {
         defaults: this.defaults,
-        topicConfigs: { refusal: () => undefined, effective: () => [] },
+        topicConfigs: { rejection: () => undefined, effective: () => [] },
         draw: () => 0,
         newTopicId: () => idNamed(`topic${this.#topicSerial++}`),
         ...context,

@@ -99,12 +99,12 @@ function addedReplicas(
     if (assignments.length !== added) {
       return invalid(`${added} partition(s) would be added, but ${assignments.length} assignment(s) were given`);
     }
-    const refusal = assignments
+    const rejection = assignments
       .map((brokerIds, index) =>
         manualAssignmentError(image, { partition: current + index, brokerIds }, replicationFactor),
       )
       .find((each) => each !== undefined);
-    return refusal === undefined ? success({ topic, assignment: assignments }) : { ok: false, error: refusal };
+    return rejection === undefined ? success({ topic, assignment: assignments }) : { ok: false, error: rejection };
   }
   const brokers = placementBrokers(image, replicationFactor);
   if (!brokers.ok) return brokers;

@@ -173,10 +173,10 @@ describe('creating topics', () => {
   });
 
   it('validates the topic configuration', () => {
-    const refusal = failure('INVALID_CONFIG', 'unknown topic config nosuch').error;
-    const topicConfigs = { refusal: () => refusal, effective: () => [] };
+    const rejection = failure('INVALID_CONFIG', 'unknown topic config nosuch').error;
+    const topicConfigs = { rejection: () => rejection, effective: () => [] };
     const [topic] = cluster(1).createTopics([{ configs: [{ name: 'nosuch', value: '1' }] }], { topicConfigs }).topics;
-    expect(topic?.result).toEqual({ ok: false, error: refusal });
+    expect(topic?.result).toEqual({ ok: false, error: rejection });
   });
 
   it('writes nothing and returns no topic id for a validate-only request', () => {

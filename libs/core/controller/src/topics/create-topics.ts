@@ -60,7 +60,7 @@ export interface CreateTopicsResponse {
 /** Validates and resolves the configuration of new topics. */
 export interface TopicConfigRules {
   /** The validation error for these topic config entries; undefined if they are valid. */
-  refusal(entries: ReadonlyMap<string, string>): Failure | undefined;
+  rejection(entries: ReadonlyMap<string, string>): Failure | undefined;
   /** The effective configuration of a topic with these entries. */
   effective(entries: ReadonlyMap<string, string>): readonly TopicConfigLine[];
 }
@@ -145,8 +145,8 @@ function planTopic(
   taken: TakenNames,
   context: CreateTopicsContext,
 ): Result<TopicPlan> {
-  const refusal = topicNameError(topic.name) ?? nameCollisionError(topic.name, taken) ?? excess;
-  if (refusal !== undefined) return { ok: false, error: refusal };
+  const rejection = topicNameError(topic.name) ?? nameCollisionError(topic.name, taken) ?? excess;
+  if (rejection !== undefined) return { ok: false, error: rejection };
   const assignment = topic.assignments.length > 0 ? assigned(image, topic) : placed(image, topic, context);
   if (!assignment.ok) return assignment;
   const withoutValue = topic.configs.filter(({ value }) => value === undefined).map(({ name }) => name);
@@ -154,7 +154,7 @@ function planTopic(
     return failure('INVALID_CONFIG', `topic config values must not be null: ${withoutValue.join(', ')}`);
   }
   const configs = new Map(topic.configs.map(({ name, value }) => [name, value ?? '']));
-  const badConfig = context.topicConfigs.refusal(configs);
+  const badConfig = context.topicConfigs.rejection(configs);
   if (badConfig !== undefined) return { ok: false, error: badConfig };
   return success({ assignment: assignment.value, configs });
 }

@@ -17,8 +17,8 @@ export function checkManualAssignment(
   for (const [index, assignment] of byPartition.entries()) {
     if (assignment.partition !== index)
       return invalid('partitions must be numbered from 0 without a gap or repetition');
-    const refusal = manualAssignmentError(image, assignment, factor);
-    if (refusal !== undefined) return { ok: false, error: refusal };
+    const rejection = manualAssignmentError(image, assignment, factor);
+    if (rejection !== undefined) return { ok: false, error: rejection };
   }
   return success(byPartition.map(({ brokerIds }) => brokerIds));
 }
@@ -32,8 +32,8 @@ export function manualAssignmentError(
   if (brokerIds.length !== factor && brokerIds.length > 0) {
     return invalid(`partition ${partition} has ${brokerIds.length} replicas, partition 0 has ${factor}`).error;
   }
-  const refusal = replicaListError(image, { partition, brokerIds });
-  if (refusal !== undefined) return refusal;
+  const rejection = replicaListError(image, { partition, brokerIds });
+  if (rejection !== undefined) return rejection;
   if (!brokerIds.some((id) => isActiveBroker(image.broker(id)))) {
     return invalid(`all brokers of partition ${partition} are fenced or shutting down`).error;
   }

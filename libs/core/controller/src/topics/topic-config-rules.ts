@@ -12,7 +12,7 @@ export function topicConfigRules(image: MetadataImage, server: ServerConfig): To
   const cluster = image.config({ type: 'BROKER', name: '' });
   const broker = image.config({ type: 'BROKER', name: String(server.number('node.id')) });
   return {
-    refusal(entries) {
+    rejection(entries) {
       const checked = validateTopicConfig(entries);
       return checked.ok ? undefined : checked.error;
     },

@@ -26,10 +26,10 @@ export function includesPartition(partitions: AnyPartitions, topicId: Uuid, part
   return partitions.get(topicId)?.has(partition) === true;
 }
 
-/** Whether `part` is a subset of `whole`. */
-export function isPartitionSubset(part: AnyPartitions, whole: AnyPartitions): boolean {
+/** Whether `part` is a subset of `superset`. */
+export function isPartitionSubset(part: AnyPartitions, superset: AnyPartitions): boolean {
   for (const [topicId, partition] of eachPartition(part))
-    if (!includesPartition(whole, topicId, partition)) return false;
+    if (!includesPartition(superset, topicId, partition)) return false;
   return true;
 }
 

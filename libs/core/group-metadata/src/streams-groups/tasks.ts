@@ -50,9 +50,9 @@ export function hasSameTasks(left: AnyTasks, right: AnyTasks): boolean {
   return TASK_ROLES.every((role) => hasSamePartitions(left[role], right[role]));
 }
 
-/** Whether all tasks of `part` are in `whole`, in the same roles. */
-export function areTasksWithin(part: AnyTasks, whole: AnyTasks): boolean {
-  for (const task of eachTask(part)) if (!includesTask(whole, ...task)) return false;
+/** Whether all tasks of `part` are in `superset`, in the same roles. */
+export function areTasksWithin(part: AnyTasks, superset: AnyTasks): boolean {
+  for (const task of eachTask(part)) if (!includesTask(superset, ...task)) return false;
   return true;
 }
 

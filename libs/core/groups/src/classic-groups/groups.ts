@@ -27,12 +27,13 @@ export class Groups {
   find(groupId: string): ClassicGroup | undefined {
     const known = this.#known.get(groupId);
     if (known !== undefined) return known;
-    const kept = this.context.image().group(groupId);
-    const isOther = kept?.consumer !== undefined || kept?.share !== undefined || kept?.streams !== undefined;
-    if (kept === undefined || isOther) return undefined;
-    if (kept.metadata === undefined) return this.create(groupId);
+    const persisted = this.context.image().group(groupId);
+    const isOther =
+      persisted?.consumer !== undefined || persisted?.share !== undefined || persisted?.streams !== undefined;
+    if (persisted === undefined || isOther) return undefined;
+    if (persisted.metadata === undefined) return this.create(groupId);
     // The group has just been downgraded from the KIP-848 protocol.
-    const group = loadedGroup(this.context, groupId, kept.metadata);
+    const group = loadedGroup(this.context, groupId, persisted.metadata);
     this.#known.set(groupId, group);
     return group;
   }
@@ -53,8 +54,8 @@ export class Groups {
   releaseAbandoned(): void {
     for (const group of this.#known.values()) {
       const isEmpty = group.state === 'Empty' && group.pendingMembers.size === 0;
-      const isKept = this.context.image().group(group.groupId) !== undefined;
-      if (group.isVacant || (isEmpty && !isKept)) this.#known.delete(group.groupId);
+      const isPersisted = this.context.image().group(group.groupId) !== undefined;
+      if (group.isVacant || (isEmpty && !isPersisted)) this.#known.delete(group.groupId);
     }
   }
 

@@ -26,9 +26,9 @@ export function joinGroup(
   request: JoinGroupRequest,
   respond: Respond<JoinGroupResponse>,
 ): void {
-  const refuse = (error: ErrorName, memberId = request.memberId): void =>
+  const reject = (error: ErrorName, memberId = request.memberId): void =>
     context.outbox.addResponse(respond, failedJoin(memberId, error));
-  if (group.state === 'Dead') return refuse('COORDINATOR_NOT_AVAILABLE');
+  if (group.state === 'Dead') return reject('COORDINATOR_NOT_AVAILABLE');
   if (!acceptsJoiningMember(context, group, request.memberId)) {
     expirePendingMember(context, group, request.memberId);
     const member = group.members.get(request.memberId);
@@ -36,17 +36,17 @@ export function joinGroup(
       removeMember(context, group, member);
       onMembersRemoved(context, group, 'group exceeds group.max.size');
     }
-    return refuse('GROUP_MAX_SIZE_REACHED', '');
+    return reject('GROUP_MAX_SIZE_REACHED', '');
   }
-  if (!group.supports(request.protocolType, request.protocols)) return refuse('INCONSISTENT_GROUP_PROTOCOL');
+  if (!group.supports(request.protocolType, request.protocols)) return reject('INCONSISTENT_GROUP_PROTOCOL');
   if (request.memberId === '') return joinWithoutId(context, group, request, respond);
   if (group.pendingMembers.has(request.memberId)) {
-    if (request.groupInstanceId !== undefined) return refuse('UNKNOWN_MEMBER_ID');
+    if (request.groupInstanceId !== undefined) return reject('UNKNOWN_MEMBER_ID');
     return addMember(context, group, request, respond);
   }
   const error = memberError(group, request);
   const member = group.members.get(request.memberId);
-  if (error !== undefined || member === undefined) return refuse(error ?? 'UNKNOWN_MEMBER_ID');
+  if (error !== undefined || member === undefined) return reject(error ?? 'UNKNOWN_MEMBER_ID');
   return rejoin(context, group, { member, request, respond });
 }
 

@@ -22,11 +22,11 @@ export function newGroup(context: GroupContext, groupId: string): ClassicGroup {
 export function loadedGroup(context: GroupContext, groupId: string, persisted: PersistedGroup): ClassicGroup {
   const group = newGroup(context, groupId);
   const { protocolType, generation, protocol, leader, stateTimestamp, members } = persisted;
-  for (const kept of members) {
-    const { clientId, clientHost, rebalanceTimeoutMs, sessionTimeoutMs, subscription, assignment } = kept;
+  for (const stored of members) {
+    const { clientId, clientHost, rebalanceTimeoutMs, sessionTimeoutMs, subscription, assignment } = stored;
     const protocols = [{ name: protocol ?? '', metadata: subscription }];
     const traits = { clientId, clientHost, rebalanceTimeoutMs, sessionTimeoutMs, protocols };
-    const member = newMember(context, group, kept, traits);
+    const member = newMember(context, group, stored, traits);
     member.assignment = assignment;
     group.add(member, protocolType);
     keepAlive(context, member);

@@ -55,7 +55,7 @@ function rejoinWithoutRebalance(
   group: ClassicGroup,
   { former, member, formerLeader, supportsSkippingAssignment }: StaticRejoin & { readonly formerLeader: string },
 ): void {
-  const answer = (): JoinGroupResponse => {
+  const response = (): JoinGroupResponse => {
     const joined = joinedResponse(group, member);
     if (supportsSkippingAssignment) return { ...joined, skipAssignment: group.leaderId === member.memberId };
     // Report the old leader id, so that a client without KIP-814 does not compute an assignment (KIP-345).
@@ -65,7 +65,7 @@ function rejoinWithoutRebalance(
     if (group.members.get(member.memberId) !== member) return;
     if (error === undefined) {
       if (group.state !== 'Stable') return;
-      completeJoinRequest(context, member, answer());
+      completeJoinRequest(context, member, response());
       keepAlive(context, member);
       return;
     }

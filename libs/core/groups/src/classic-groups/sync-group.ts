@@ -20,13 +20,13 @@ export function syncGroup(
   request: SyncGroupRequest,
   respond: Respond<SyncGroupResponse>,
 ): void {
-  const refuse = (error: ErrorName): void => context.outbox.addResponse(respond, failedSync(error));
+  const reject = (error: ErrorName): void => context.outbox.addResponse(respond, failedSync(error));
   const error = syncError(group, request);
   const member = group.members.get(request.memberId);
-  if (error !== undefined || member === undefined) return refuse(error ?? 'UNKNOWN_MEMBER_ID');
+  if (error !== undefined || member === undefined) return reject(error ?? 'UNKNOWN_MEMBER_ID');
   switch (group.state) {
     case 'PreparingRebalance':
-      return refuse('REBALANCE_IN_PROGRESS');
+      return reject('REBALANCE_IN_PROGRESS');
     case 'Stable':
       noteSync(context, group, member);
       return context.outbox.addResponse(respond, assignmentOf(group, member));
@@ -37,7 +37,7 @@ export function syncGroup(
       if (group.leaderId === member.memberId) assign(context, group, request);
       return;
     default:
-      return refuse('UNKNOWN_MEMBER_ID');
+      return reject('UNKNOWN_MEMBER_ID');
   }
 }
 

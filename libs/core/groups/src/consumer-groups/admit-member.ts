@@ -54,9 +54,9 @@ function validateExistingMember(
   const position = edit.group.positions.get(memberId) ?? INITIAL_ASSIGNMENT;
   if (memberEpoch === position.epoch) return success(undefined);
   // The response with the new epoch may have been lost. That is safe if the member owns only partitions assigned to it.
-  const missedAnswer =
+  const missedResponse =
     memberEpoch === position.previousEpoch && owned !== undefined && isPartitionSubset(owned, position.assigned);
-  if (memberEpoch < position.epoch && missedAnswer) return success(undefined);
+  if (memberEpoch < position.epoch && missedResponse) return success(undefined);
   return failure(
     'FENCED_MEMBER_EPOCH',
     `Member ${memberId} has epoch ${position.epoch}, not ${memberEpoch}. It must abandon its partitions and rejoin.`,

@@ -128,9 +128,9 @@ export class ConsumerGroups {
     respond: Respond<Response>,
     outcome: DeferredResponse<Response>,
   ): void {
-    const { operation, response, errorResponse: refuse } = outcome;
+    const { operation, response, errorResponse: reject } = outcome;
     this.write(edit, operation, (error) =>
-      this.context.outbox.addResponse(respond, error === undefined ? response : refuse(groupWriteError(error))),
+      this.context.outbox.addResponse(respond, error === undefined ? response : reject(groupWriteError(error))),
     );
   }
 
@@ -169,11 +169,13 @@ export class ConsumerGroups {
     if (existing !== undefined) return success({ edit: existing });
     if (this.classicGroups.size + this.deadlines.groupCount >= GROUPS_MAX)
       return failure('COORDINATOR_NOT_AVAILABLE', 'The coordinator has reached its maximum number of groups.');
-    const kept = this.context.image().group(groupId);
-    const isOther = kept?.share !== undefined || kept?.streams !== undefined;
+    const persisted = this.context.image().group(groupId);
+    const isOther = persisted?.share !== undefined || persisted?.streams !== undefined;
     if (isOther) return failure('GROUP_ID_NOT_FOUND', `Group ${groupId} is not a consumer group.`);
-    const isKept = kept?.metadata !== undefined;
-    const gone: readonly CoordinatorRecord[] = isKept ? [{ type: 'GroupMetadata', groupId, value: undefined }] : [];
+    const isPersisted = persisted?.metadata !== undefined;
+    const gone: readonly CoordinatorRecord[] = isPersisted
+      ? [{ type: 'GroupMetadata', groupId, value: undefined }]
+      : [];
     const edit = new GroupEdit(groupId, NEW_GROUP, this.#environment(groupId), gone);
     const classic = this.classicGroups.find(groupId);
     if (classic === undefined) return success({ edit });

@@ -35,19 +35,20 @@ export function handleHeartbeat(
   changeMember(edit, memberId, describedMember(edit.group.members.get(memberId), request));
   maybeUpdateTargetAssignment(edit);
   const position = reconcileMember(edit, memberId, owned);
-  const saysWhatItReads = topicNames !== undefined || topicPattern !== undefined;
-  const isComplete = rebalanceTimeoutMs !== undefined && saysWhatItReads && owned !== undefined;
-  const isNews =
+  const hasSubscription = topicNames !== undefined || topicPattern !== undefined;
+  const isComplete = rebalanceTimeoutMs !== undefined && hasSubscription && owned !== undefined;
+  const hasChanged =
     memberEpoch === JOIN_GROUP_MEMBER_EPOCH || isComplete || !hasSamePartitions(hadBefore, position.assigned);
-  const isTold = isNews || deadlines.shouldResendAssignment(edit.groupId, memberId, edit.around.times.sessionTimeoutMs);
+  const sendsAssignment =
+    hasChanged || deadlines.shouldResendAssignment(edit.groupId, memberId, edit.around.times.sessionTimeoutMs);
   const hasIt = owned !== undefined && hasSamePartitions(owned, position.assigned);
-  deadlines.recordResponse(edit.groupId, memberId, { isTold, hasIt });
+  deadlines.recordResponse(edit.groupId, memberId, { sendsAssignment, hasIt });
   return success({
     error: 'NONE',
     memberId,
     memberEpoch: position.epoch,
     heartbeatIntervalMs: edit.around.times.heartbeatIntervalMs,
-    ...(isTold ? { assigned: visiblePartitions(edit, request, position.assigned) } : {}),
+    ...(sendsAssignment ? { assigned: visiblePartitions(edit, request, position.assigned) } : {}),
   });
 }
 

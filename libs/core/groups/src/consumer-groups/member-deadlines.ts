@@ -11,7 +11,7 @@ interface Deadlines {
   /** The rebalance timeout, within which the member must revoke partitions, rejoin or send SyncGroup. */
   readonly step: Deadline;
   /** Monotonic time at which the member was last sent an assignment that it has not acknowledged. */
-  toldAtMs?: number;
+  assignmentSentMs?: number;
 }
 
 /** The session and rebalance timeouts of heartbeat-based groups (KIP-848 and its relatives). Not persisted. */
@@ -50,13 +50,17 @@ export class MemberDeadlines {
   }
 
   /**
-   * Records whether a heartbeat response carried the assignment (`isTold`) and whether the member has acknowledged it
+   * Records whether a heartbeat response carried the assignment (`sendsAssignment`) and whether the member has acknowledged it
    * (`hasIt`).
    */
-  recordResponse(groupId: string, memberId: string, { isTold, hasIt }: { isTold: boolean; hasIt: boolean }): void {
+  recordResponse(
+    groupId: string,
+    memberId: string,
+    { sendsAssignment, hasIt }: { sendsAssignment: boolean; hasIt: boolean },
+  ): void {
     const member = this.#of(groupId, memberId);
-    if (hasIt) delete member.toldAtMs;
-    else if (isTold) member.toldAtMs = this.context.now().monotonicMs;
+    if (hasIt) delete member.assignmentSentMs;
+    else if (sendsAssignment) member.assignmentSentMs = this.context.now().monotonicMs;
   }
 
   /**
@@ -64,8 +68,8 @@ export class MemberDeadlines {
    * had abandoned that request, its partitions would never be consumed.
    */
   shouldResendAssignment(groupId: string, memberId: string, sessionTimeoutMs: number): boolean {
-    const toldAtMs = this.#groups.get(groupId)?.get(memberId)?.toldAtMs;
-    return toldAtMs !== undefined && this.context.now().monotonicMs - toldAtMs >= sessionTimeoutMs;
+    const assignmentSentMs = this.#groups.get(groupId)?.get(memberId)?.assignmentSentMs;
+    return assignmentSentMs !== undefined && this.context.now().monotonicMs - assignmentSentMs >= sessionTimeoutMs;
   }
 
   /**

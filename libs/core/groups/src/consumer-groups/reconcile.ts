@@ -47,11 +47,11 @@ function nextAssignment(
   const target = group.targets.get(memberId) ?? NO_PARTITIONS;
   const isWanted = (topicId: Uuid, partition: number): boolean =>
     topicIds.has(topicId) && includesPartition(target, topicId, partition);
-  const kept = new PartitionsBuilder<number>();
+  const retained = new PartitionsBuilder<number>();
   const revoking = new PartitionsBuilder<number>();
   for (const [topicId, ofTopic] of position.assigned) {
     for (const [partition, since] of ofTopic) {
-      (isWanted(topicId, partition) ? kept : revoking).set(topicId, partition, since);
+      (isWanted(topicId, partition) ? retained : revoking).set(topicId, partition, since);
     }
   }
   // Carry over earlier revocations that the member has not completed.
@@ -65,7 +65,7 @@ function nextAssignment(
     return {
       ...inEpoch(position, position.epoch),
       state: 'unrevoked',
-      assigned: kept.finish(),
+      assigned: retained.finish(),
       revoking: revoking.finish(),
     };
   }
@@ -74,13 +74,13 @@ function nextAssignment(
   for (const [topicId, partition] of eachPartition(target)) {
     if (!topicIds.has(topicId) || includesPartition(position.assigned, topicId, partition)) continue;
     const owner = group.owners.get(ownerKey(topicId, partition)) ?? memberId;
-    if (owner === memberId) kept.set(topicId, partition, epoch);
+    if (owner === memberId) retained.set(topicId, partition, epoch);
     else awaitsOthers = true;
   }
   return {
     ...inEpoch(position, epoch),
     state: awaitsOthers ? 'unreleased' : 'stable',
-    assigned: kept.finish(),
+    assigned: retained.finish(),
     revoking: NO_PARTITIONS,
   };
 }

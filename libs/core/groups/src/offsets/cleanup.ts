@@ -17,10 +17,10 @@ export function expireOffsets(context: GroupContext, groups: Groups): boolean {
   const { wallMs } = context.now();
   const retention = { wallMs, retentionMs: context.settings.offsetsRetentionMs };
   let budget = PASS_RECORDS_MAX;
-  for (const [groupId, kept] of context.image().entries()) {
+  for (const [groupId, persisted] of context.image().entries()) {
     if (budget <= 0) return true;
-    if (kept.consumer !== undefined || kept.streams !== undefined) {
-      budget -= expireConsumerOffsets(context, groupId, kept);
+    if (persisted.consumer !== undefined || persisted.streams !== undefined) {
+      budget -= expireConsumerOffsets(context, groupId, persisted);
       continue;
     }
     const group = groups.find(groupId);
@@ -29,7 +29,7 @@ export function expireOffsets(context: GroupContext, groups: Groups): boolean {
       isOffsetExpired(group, { topic, committed }, retention),
     );
     budget -= expired.length;
-    const isUnused = group.state === 'Empty' && group.pendingMembers.size === 0 && kept.pending.isEmpty();
+    const isUnused = group.state === 'Empty' && group.pendingMembers.size === 0 && persisted.pending.isEmpty();
     const isOver = remaining === 0 && isUnused;
     if (isOver) {
       budget -= 1;
@@ -47,8 +47,8 @@ export function expireOffsets(context: GroupContext, groups: Groups): boolean {
  * Deletes the expired offsets of one consumer or streams group, and the group if it is unused. Returns the record count
  * to charge to the pass.
  */
-function expireConsumerOffsets(context: GroupContext, groupId: string, kept: GroupImage): number {
-  const { consumer, streams } = kept;
+function expireConsumerOffsets(context: GroupContext, groupId: string, persisted: GroupImage): number {
+  const { consumer, streams } = persisted;
   const retention = { wallMs: context.now().wallMs, retentionMs: context.settings.offsetsRetentionMs };
   const ofStreams = streams === undefined ? new Set<string>() : streamsInputTopics(streams);
   const subscribed = consumer === undefined ? ofStreams : subscribedNames(consumer);
@@ -57,11 +57,11 @@ function expireConsumerOffsets(context: GroupContext, groupId: string, kept: Gro
   );
   if (expired.length > 0) context.outbox.count('offset expiration', expired.length);
   const hasMembers = (consumer ?? streams)?.members.isEmpty() === false;
-  if (remaining > 0 || hasMembers || !kept.pending.isEmpty()) {
+  if (remaining > 0 || hasMembers || !persisted.pending.isEmpty()) {
     writeTombstones(context, 'offset expiration', expired);
     return expired.length;
   }
-  deleteModernGroup(context, groupId, kept, (error) => {
+  deleteModernGroup(context, groupId, persisted, (error) => {
     if (error !== 'NONE') context.logger.warn('failed to delete expired group', { groupId, error });
   });
   return expired.length + 1;
@@ -70,9 +70,9 @@ function expireConsumerOffsets(context: GroupContext, groupId: string, kept: Gro
 /** Deletes the committed and pending offsets of deleted topics. True when more remains. */
 export function deleteOffsetsOfTopics(context: GroupContext, topics: ReadonlySet<string>): boolean {
   let budget = PASS_RECORDS_MAX;
-  for (const [groupId, kept] of context.image().entries()) {
+  for (const [groupId, persisted] of context.image().entries()) {
     if (budget <= 0) return true;
-    const tombstones = offsetTombstones(groupId, kept, (topic) => topics.has(topic));
+    const tombstones = offsetTombstones(groupId, persisted, (topic) => topics.has(topic));
     budget -= tombstones.length;
     writeTombstones(context, 'offsets of deleted topics', tombstones);
     if (tombstones.length > 0) context.outbox.count('offset deletion', tombstones.length);

@@ -55,7 +55,7 @@ export function writeOffsets(
         ...(request.transaction === undefined ? {} : { transaction: request.transaction }),
       })),
   );
-  const answer = (outcome: ErrorName): CommitOffsetsResponse => ({
+  const response = (outcome: ErrorName): CommitOffsetsResponse => ({
     topics: request.topics.map(({ topic, partitions }) => ({
       topic,
       partitions: partitions.map((wanted) => ({
@@ -64,13 +64,13 @@ export function writeOffsets(
       })),
     })),
   });
-  if (records.length === 0) return context.outbox.addResponse(respond, answer('NONE'));
+  if (records.length === 0) return context.outbox.addResponse(respond, response('NONE'));
   return context.outbox.write({
     operation: 'offset commit',
     records,
     settled: (failed) => {
       if (failed === undefined) context.outbox.count('offset commit', records.length);
-      context.outbox.addResponse(respond, answer(failed === undefined ? 'NONE' : offsetWriteError(failed)));
+      context.outbox.addResponse(respond, response(failed === undefined ? 'NONE' : offsetWriteError(failed)));
     },
   });
 }

@@ -29,12 +29,12 @@ export function deleteGroup(context: GroupContext, group: ClassicGroup, done: (e
 export function deleteModernGroup(
   context: GroupContext,
   groupId: string,
-  kept: GroupImage,
+  persisted: GroupImage,
   done: (error: ErrorName) => void,
 ): void {
-  const members = kept.consumer?.members ?? kept.share?.members ?? kept.streams?.members;
+  const members = persisted.consumer?.members ?? persisted.share?.members ?? persisted.streams?.members;
   if (members?.isEmpty() === false) return done('NON_EMPTY_GROUP');
-  return writeAll(context, groupTombstones(groupId, kept), done);
+  return writeAll(context, groupTombstones(groupId, persisted), done);
 }
 
 function writeAll(
@@ -62,18 +62,18 @@ function writeAll(
  * Returns the tombstones that delete a group. The group's own come last, so that an interrupted deletion can be
  * retried.
  */
-function groupTombstones(groupId: string, kept: GroupImage | undefined): CoordinatorRecord[] {
-  const records = kept === undefined ? [] : offsetTombstones(groupId, kept, () => true);
-  if (kept?.metadata !== undefined) records.push({ type: 'GroupMetadata', groupId, value: undefined });
-  if (kept?.consumer !== undefined) {
-    records.push(...consumerGroupTombstones(kept.consumer).map((change) => ({ ...change, groupId })));
+function groupTombstones(groupId: string, persisted: GroupImage | undefined): CoordinatorRecord[] {
+  const records = persisted === undefined ? [] : offsetTombstones(groupId, persisted, () => true);
+  if (persisted?.metadata !== undefined) records.push({ type: 'GroupMetadata', groupId, value: undefined });
+  if (persisted?.consumer !== undefined) {
+    records.push(...consumerGroupTombstones(persisted.consumer).map((change) => ({ ...change, groupId })));
   }
-  if (kept?.share !== undefined) {
-    const changes = shareGroupTombstones(kept.share);
+  if (persisted?.share !== undefined) {
+    const changes = shareGroupTombstones(persisted.share);
     records.push(...changes.map((change) => ({ type: 'ShareGroup', groupId, change }) as const));
   }
-  if (kept?.streams !== undefined) {
-    records.push(...streamsGroupTombstones(kept.streams).map((change) => ({ ...change, groupId })));
+  if (persisted?.streams !== undefined) {
+    records.push(...streamsGroupTombstones(persisted.streams).map((change) => ({ ...change, groupId })));
   }
   return records;
 }

@@ -53,7 +53,7 @@ export function deleteOffsets(
         .filter((partition) => hasOffset(image, { groupId, topic, partition }))
         .map((partition) => offsetTombstone(groupId, topic, partition)),
     );
-  const answer = (outcome: ErrorName): DeleteOffsetsResponse => ({
+  const response = (outcome: ErrorName): DeleteOffsetsResponse => ({
     error: 'NONE',
     topics: topics.map(({ topic, partitions }) => ({
       topic,
@@ -63,15 +63,15 @@ export function deleteOffsets(
       })),
     })),
   });
-  if (records.length === 0) return context.outbox.addResponse(respond, answer('NONE'));
-  const refused = answer('NONE');
+  if (records.length === 0) return context.outbox.addResponse(respond, response('NONE'));
+  const rejected = response('NONE');
   return context.outbox.write({
     operation: 'offset deletion',
     records,
     settled: (failed) => {
       if (failed === undefined) context.outbox.count('offset deletion', records.length);
       const failure = failed === undefined ? undefined : { error: offsetWriteError(failed), topics: [] };
-      context.outbox.addResponse(respond, failure ?? refused);
+      context.outbox.addResponse(respond, failure ?? rejected);
     },
   });
 }

@@ -30,7 +30,7 @@ export function handleShareHeartbeat(
   if (position !== before) edit.write({ kind: 'position', memberId, value: position });
   // A member that sends its previous epoch has missed the response with the current one.
   const hasMissed = memberEpoch !== before.epoch;
-  const isNews =
+  const hasChanged =
     memberEpoch === JOIN_GROUP_MEMBER_EPOCH ||
     hasMissed ||
     topicNames !== undefined ||
@@ -40,7 +40,7 @@ export function handleShareHeartbeat(
     memberId,
     memberEpoch: position.epoch,
     heartbeatIntervalMs: edit.around.settings.heartbeatIntervalMs,
-    ...(isNews ? { assigned: position.assigned } : {}),
+    ...(hasChanged ? { assigned: position.assigned } : {}),
   });
 }
 

@@ -35,17 +35,17 @@ export class ShareGroups {
   }
 
   heartbeat(request: ShareHeartbeatRequest, respond: Respond<ConsumerHeartbeatResponse>): void {
-    const refuse = (error: ErrorName, message: string): void =>
+    const reject = (error: ErrorName, message: string): void =>
       this.context.outbox.addResponse(respond, failedHeartbeat({ error, message }));
     const problem = shareHeartbeatProblem(request);
-    if (problem !== undefined) return refuse(problem.error, problem.message);
+    if (problem !== undefined) return reject(problem.error, problem.message);
     const { groupId, memberId, memberEpoch } = request;
     const found = this.#findOrCreate(groupId, memberEpoch);
-    if (!found.ok) return refuse(found.error.code, found.error.message);
+    if (!found.ok) return reject(found.error.code, found.error.message);
     const edit = found.value;
     if (memberEpoch === LEAVE_GROUP_MEMBER_EPOCH) {
       if (!edit.group.members.has(memberId))
-        return refuse('UNKNOWN_MEMBER_ID', `Member ${memberId} is not a member of the group.`);
+        return reject('UNKNOWN_MEMBER_ID', `Member ${memberId} is not a member of the group.`);
       remove(edit, memberId);
       return this.#respondWhenCommitted(edit, respond, {
         error: 'NONE',
@@ -55,7 +55,7 @@ export class ShareGroups {
       });
     }
     const followed = handleShareHeartbeat(edit, request);
-    if (!followed.ok) return refuse(followed.error.code, followed.error.message);
+    if (!followed.ok) return reject(followed.error.code, followed.error.message);
     this.#resetSessionTimeout(groupId, memberId);
     this.#respondWhenCommitted(edit, respond, followed.value);
   }
@@ -87,9 +87,9 @@ export class ShareGroups {
   }
 
   #findOrCreate(groupId: string, memberEpoch: number): Result<ShareGroupEdit> {
-    const kept = this.context.image().group(groupId);
-    const isNew = kept === undefined && memberEpoch === JOIN_GROUP_MEMBER_EPOCH;
-    const group = isNew ? NEW_SHARE_GROUP : kept?.share;
+    const persisted = this.context.image().group(groupId);
+    const isNew = persisted === undefined && memberEpoch === JOIN_GROUP_MEMBER_EPOCH;
+    const group = isNew ? NEW_SHARE_GROUP : persisted?.share;
     if (group === undefined) return failure('GROUP_ID_NOT_FOUND', `Share group ${groupId} not found.`);
     if (isNew && this.#deadlines.groupCount >= GROUPS_MAX) {
       return failure('COORDINATOR_NOT_AVAILABLE', 'The coordinator has reached its maximum number of groups.');

@@ -17,6 +17,6 @@ export function shareHeartbeatProblem(request: ShareHeartbeatRequest): Heartbeat
   if (memberId === '') return invalid('MemberId must not be empty.');
   if (rackId === '') return invalid('RackId must not be empty.');
   if (memberEpoch < LEAVE_GROUP_MEMBER_EPOCH) return invalid(`MemberEpoch ${memberEpoch} is invalid.`);
-  const saysNothing = memberEpoch === 0 && (topicNames === undefined || topicNames.length === 0);
-  return saysNothing ? invalid('SubscribedTopicNames must be provided when joining.') : undefined;
+  const lacksSubscription = memberEpoch === 0 && (topicNames === undefined || topicNames.length === 0);
+  return lacksSubscription ? invalid('SubscribedTopicNames must be provided when joining.') : undefined;
 }

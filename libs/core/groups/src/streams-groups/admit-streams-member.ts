@@ -52,8 +52,8 @@ function validateExistingMember(
   const { epoch, previousEpoch, assigned } = edit.group.positions.get(memberId) ?? INITIAL_STREAMS_ASSIGNMENT;
   if (memberEpoch === epoch) return success(undefined);
   // The response with the new epoch may have been lost. That is safe if the member owns only tasks assigned to it.
-  const missedAnswer = memberEpoch === previousEpoch && owned !== undefined && areTasksWithin(owned, assigned);
-  if (memberEpoch < epoch && missedAnswer) return success(undefined);
+  const missedResponse = memberEpoch === previousEpoch && owned !== undefined && areTasksWithin(owned, assigned);
+  if (memberEpoch < epoch && missedResponse) return success(undefined);
   return failure(
     'FENCED_MEMBER_EPOCH',
     `Member ${memberId} has epoch ${epoch}, not ${memberEpoch}. It must abandon its tasks and rejoin.`,
@@ -90,13 +90,13 @@ export function writeStreamsMemberTombstones(edit: StreamsEdit, memberId: string
 export function leaveStreamsTemporarily(edit: StreamsEdit, memberId: string): void {
   const position = edit.group.positions.get(memberId) ?? INITIAL_STREAMS_ASSIGNMENT;
   if (position.epoch === LEAVE_GROUP_STATIC_MEMBER_EPOCH) return;
-  const kept = new TasksBuilder();
-  for (const task of eachTask(position.assigned)) kept.add(...task);
+  const retained = new TasksBuilder();
+  for (const task of eachTask(position.assigned)) retained.add(...task);
   edit.writeCurrentAssignment(memberId, {
     epoch: LEAVE_GROUP_STATIC_MEMBER_EPOCH,
     previousEpoch: position.epoch,
     state: 'stable',
-    assigned: kept.finish(),
+    assigned: retained.finish(),
     revoking: NO_TASKS,
   });
 }

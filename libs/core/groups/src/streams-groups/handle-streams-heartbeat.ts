@@ -47,14 +47,15 @@ export function handleStreamsHeartbeat(
   const hasIt = owned !== undefined && hasSameTasks(owned, position.assigned);
   // The response with its tasks may have been lost in a coordinator failover.
   const hasMissed = memberEpoch !== before.epoch || (owned !== undefined && !hasIt);
-  const isNews = memberEpoch === JOIN_GROUP_MEMBER_EPOCH || isMoved || hasMissed;
-  const isTold = isNews || deadlines.shouldResendAssignment(groupId, memberId, around.times.sessionTimeoutMs);
-  deadlines.recordResponse(groupId, memberId, { isTold, hasIt });
+  const hasChanged = memberEpoch === JOIN_GROUP_MEMBER_EPOCH || isMoved || hasMissed;
+  const sendsAssignment =
+    hasChanged || deadlines.shouldResendAssignment(groupId, memberId, around.times.sessionTimeoutMs);
+  deadlines.recordResponse(groupId, memberId, { sendsAssignment, hasIt });
   return success({
     error: 'NONE',
     memberId,
     memberEpoch: position.epoch,
-    ...(isTold ? { assigned: tasksOf(position.assigned) } : {}),
+    ...(sendsAssignment ? { assigned: tasksOf(position.assigned) } : {}),
     heartbeatIntervalMs: around.times.heartbeatIntervalMs,
     statuses: [...statusesOf(edit, request, { configured, notes })],
     endpointEpoch: notes.endpointEpoch,

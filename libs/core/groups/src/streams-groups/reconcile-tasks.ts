@@ -35,19 +35,24 @@ export function reconcileTasks(
   const hasFollowed = state === 'stable' && epoch === group.assignmentEpoch;
   if (hasFollowed || (state === 'unrevoked' && stillHas(revoking))) return position;
   const target = group.targets.get(memberId) ?? NO_TASKS;
-  const { kept, unwanted } = splitByTarget(position, target);
+  const { retained, unwanted } = splitByTarget(position, target);
   if (stillHas(unwanted)) {
-    return { ...inEpoch(position, epoch), state: 'unrevoked', assigned: buildTasks(kept.values()), revoking: unwanted };
+    return {
+      ...inEpoch(position, epoch),
+      state: 'unrevoked',
+      assigned: buildTasks(retained.values()),
+      revoking: unwanted,
+    };
   }
   let awaitsOthers = false;
   for (const [role, ...task] of eachTask(target)) {
     const key = taskKey(...task);
-    if (kept.get(key)?.[0] === role) continue;
-    if (isFree(group, { key, role, memberId })) kept.set(key, [role, ...task, group.assignmentEpoch]);
+    if (retained.get(key)?.[0] === role) continue;
+    if (isFree(group, { key, role, memberId })) retained.set(key, [role, ...task, group.assignmentEpoch]);
     else awaitsOthers = true;
   }
   const next = awaitsOthers ? 'unreleased' : 'stable';
-  const now = buildTasks(kept.values());
+  const now = buildTasks(retained.values());
   if (next === state && epoch === group.assignmentEpoch && hasSameTasks(now, position.assigned)) return position;
   return { ...inEpoch(position, group.assignmentEpoch), state: next, assigned: now, revoking: NO_TASKS };
 }
@@ -55,7 +60,7 @@ export function reconcileTasks(
 /** Splits a member's tasks into those it keeps and those it must revoke. */
 function splitByTarget({ assigned }: StreamsCurrentAssignment, target: Tasks) {
   const wanted = new Map([...eachTask(target)].map(([role, ...task]) => [taskKey(...task), role]));
-  const kept = new Map<string, OwnedTask>();
+  const retained = new Map<string, OwnedTask>();
   const unwanted: OwnedTask[] = [];
   for (const [role, ...task] of eachTask(assigned)) {
     const [subtopologyId, partition] = task;
@@ -63,9 +68,9 @@ function splitByTarget({ assigned }: StreamsCurrentAssignment, target: Tasks) {
     const next = wanted.get(taskKey(...task));
     const stopsProcessing = role === 'active' && next !== 'active';
     if (next === undefined || stopsProcessing) unwanted.push([role, ...task, since]);
-    if (next !== undefined) kept.set(taskKey(...task), [next === 'active' ? role : next, ...task, since]);
+    if (next !== undefined) retained.set(taskKey(...task), [next === 'active' ? role : next, ...task, since]);
   }
-  return { kept, unwanted: buildTasks(unwanted) };
+  return { retained, unwanted: buildTasks(unwanted) };
 }
 
 function buildTasks(held: Iterable<OwnedTask>): StreamsCurrentAssignment['assigned'] {

@@ -132,16 +132,18 @@ export class StreamsGroups {
    * one.
    */
   #findOrCreate(groupId: string): Result<Joined> {
-    const kept = this.context.image().group(groupId);
-    if (kept?.streams !== undefined) return this.#existing(groupId);
+    const persisted = this.context.image().group(groupId);
+    if (persisted?.streams !== undefined) return this.#existing(groupId);
     const classic = this.classicGroups.find(groupId);
-    const isOther = kept?.consumer !== undefined || (classic !== undefined && classic.members.size > 0);
+    const isOther = persisted?.consumer !== undefined || (classic !== undefined && classic.members.size > 0);
     if (isOther) return failure('GROUP_ID_NOT_FOUND', `Group ${groupId} is not a streams group.`);
     if (classic?.state === 'Dead') return failure('COORDINATOR_NOT_AVAILABLE', 'The group is being deleted.');
     if (this.classicGroups.size + this.#deadlines.groupCount >= GROUPS_MAX)
       return failure('COORDINATOR_NOT_AVAILABLE', 'The coordinator has reached its maximum number of groups.');
-    const isKept = kept?.metadata !== undefined;
-    const gone: readonly CoordinatorRecord[] = isKept ? [{ type: 'GroupMetadata', groupId, value: undefined }] : [];
+    const isPersisted = persisted?.metadata !== undefined;
+    const gone: readonly CoordinatorRecord[] = isPersisted
+      ? [{ type: 'GroupMetadata', groupId, value: undefined }]
+      : [];
     const edit = new StreamsEdit(groupId, NEW_STREAMS_GROUP, this.#environment(groupId), gone);
     return success(classic === undefined ? { edit } : { edit, classic });
   }
@@ -203,8 +205,8 @@ export class StreamsGroups {
     response: StreamsHeartbeatResponse,
   ): void {
     this.#write(edit, 'streams heartbeat', (error) => {
-      const refused = error === undefined ? undefined : failedStreamsHeartbeat({ error: groupWriteError(error) });
-      this.context.outbox.addResponse(respond, refused ?? response);
+      const rejected = error === undefined ? undefined : failedStreamsHeartbeat({ error: groupWriteError(error) });
+      this.context.outbox.addResponse(respond, rejected ?? response);
     });
   }
 

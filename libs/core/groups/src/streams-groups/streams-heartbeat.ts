@@ -78,6 +78,6 @@ export function failedStreamsHeartbeat({
   error,
   message,
 }: Partial<HeartbeatError> & Pick<HeartbeatError, 'error'>): StreamsHeartbeatResponse {
-  const nobody = { memberId: '', memberEpoch: 0, heartbeatIntervalMs: 0, endpointEpoch: 0 };
-  return { error, ...(message === undefined ? {} : { message }), ...nobody, statuses: [], missingTopics: [] };
+  const noMember = { memberId: '', memberEpoch: 0, heartbeatIntervalMs: 0, endpointEpoch: 0 };
+  return { error, ...(message === undefined ? {} : { message }), ...noMember, statuses: [], missingTopics: [] };
 }

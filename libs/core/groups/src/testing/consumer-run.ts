@@ -17,10 +17,10 @@ interface Client {
   /** The partitions it consumes, as `topicId|partition`. */
   reads: ReadonlySet<string>;
   /** Whether its next heartbeat must report its full state. */
-  hasNews: boolean;
+  hasChanges: boolean;
   topicNames: readonly string[];
   isWaiting: boolean;
-  answeredMs: number;
+  respondedMs: number;
 }
 
 /**
@@ -43,7 +43,7 @@ export class ConsumerRun {
     this.#clients = ['a', 'b', 'c', 'd'].map((memberId, index) => ({
       memberId,
       ...(index === 3 ? { instanceId: 'static' } : {}),
-      ...{ epoch: 0, reads: new Set(), hasNews: true, topicNames: TOPICS, isWaiting: false, answeredMs: 0 },
+      ...{ epoch: 0, reads: new Set(), hasChanges: true, topicNames: TOPICS, isWaiting: false, respondedMs: 0 },
     }));
     this.#tried = new FaultInjectingCoordinator(random, () => this.#topics);
   }
@@ -66,7 +66,7 @@ export class ConsumerRun {
   /** Stops injecting faults, then checks that the assignment becomes complete, balanced and stable. */
   finish(): void {
     for (const client of this.#clients) client.topicNames = TOPICS;
-    for (const client of this.#clients) client.hasNews = true;
+    for (const client of this.#clients) client.hasChanges = true;
     for (let round = 0; round < 200; round += 1) this.#runRound();
     const { state } = describeConsumerGroup(this.#tried.committed, GROUP, CONSUMER_GROUPS.assignors);
     if (state !== 'Stable') this.violations.push(`the group is ${state} at the end`);
@@ -89,37 +89,37 @@ export class ConsumerRun {
 
   #beat(client: Client): void {
     if (client.isWaiting) return;
-    const { memberId, epoch, instanceId, hasNews, topicNames } = client;
-    const isComplete = epoch === 0 || hasNews;
+    const { memberId, epoch, instanceId, hasChanges, topicNames } = client;
+    const isComplete = epoch === 0 || hasChanges;
     const owned = new Map<string, Set<number>>();
     for (const place of client.reads) {
       const [topicId = '', partition] = place.split('|');
       owned.set(topicId, (owned.get(topicId) ?? new Set()).add(Number(partition)));
     }
-    const said = isComplete ? { rebalanceTimeoutMs: 8_000, topicNames, owned } : {};
+    const text = isComplete ? { rebalanceTimeoutMs: 8_000, topicNames, owned } : {};
     const instance = instanceId === undefined ? {} : { instanceId };
     const request = {
       groupId: GROUP,
       memberId,
       memberEpoch: epoch,
       ...instance,
-      ...said,
+      ...text,
       clientId: memberId,
       clientHost: '/',
     };
     client.isWaiting = true;
-    client.hasNews = false;
+    client.hasChanges = false;
     this.#tried.groups.consumerHeartbeat(request, this.#tried.now, ({ error, memberEpoch, assigned }) => {
       client.isWaiting = false;
       if (error !== 'NONE') return this.#onError(client, error);
-      client.answeredMs = this.#tried.nowMs;
+      client.respondedMs = this.#tried.nowMs;
       client.epoch = memberEpoch;
       if (assigned === undefined) return;
       const places = [...assigned].flatMap(([topicId, partitions]) =>
         [...partitions].map((each) => `${topicId}|${each}`),
       );
-      client.hasNews = places.length !== client.reads.size || places.some((place) => !client.reads.has(place));
-      if (client.hasNews) client.reads = new Set(places);
+      client.hasChanges = places.length !== client.reads.size || places.some((place) => !client.reads.has(place));
+      if (client.hasChanges) client.reads = new Set(places);
       this.#checkReaders();
     });
   }
@@ -128,7 +128,7 @@ export class ConsumerRun {
     this.marks.add(error);
     if (error === 'NOT_COORDINATOR' || error === 'COORDINATOR_NOT_AVAILABLE') {
       // The client does not know what the coordinator received, so it sends its full state again.
-      client.hasNews = true;
+      client.hasChanges = true;
       return;
     }
     this.#stopReading(client);
@@ -148,7 +148,7 @@ export class ConsumerRun {
   #stopReading(client: Client): void {
     client.epoch = 0;
     client.reads = new Set();
-    client.hasNews = true;
+    client.hasChanges = true;
   }
 
   #leave(client: Client): void {
@@ -170,7 +170,7 @@ export class ConsumerRun {
 
   #readOthers(client: Client): void {
     client.topicNames = [['t'], ['u'], TOPICS][this.random.below(3)] ?? TOPICS;
-    client.hasNews = true;
+    client.hasChanges = true;
   }
 
   #addPartition(): void {
@@ -196,7 +196,7 @@ export class ConsumerRun {
   #pass(ms: number): void {
     this.#tried.nowMs += ms;
     for (const client of this.#clients) {
-      if (this.#tried.nowMs - client.answeredMs > GIVES_UP_MS && client.reads.size > 0) this.#stopReading(client);
+      if (this.#tried.nowMs - client.respondedMs > GIVES_UP_MS && client.reads.size > 0) this.#stopReading(client);
     }
     this.#tried.advance();
   }

@@ -142,8 +142,8 @@ export class Scenario {
   }
 
   /** Sends a StreamsGroupHeartbeat for a stream thread. */
-  stream(name: string, said: Parameters<StreamsThreads['beat']>[2]): void {
-    this.threads.beat({ coordinator: this.#coordinator, now: this.#now() }, name, said);
+  stream(name: string, text: Parameters<StreamsThreads['beat']>[2]): void {
+    this.threads.beat({ coordinator: this.#coordinator, now: this.#now() }, name, text);
     this.#settle();
   }
 

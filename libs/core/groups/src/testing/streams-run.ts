@@ -21,9 +21,9 @@ interface Thread {
   epoch: number;
   has: Tasks;
   /** Whether its next heartbeat must report its tasks. */
-  hasNews: boolean;
+  hasChanges: boolean;
   isWaiting: boolean;
-  answeredMs: number;
+  respondedMs: number;
 }
 
 /**
@@ -49,7 +49,7 @@ export class StreamsRun {
       memberId,
       processId: memberId.slice(0, 1),
       ...(index === 3 ? { instanceId: 'static' } : {}),
-      ...{ epoch: 0, has: NO_TASKS, hasNews: true, isWaiting: false, answeredMs: 0 },
+      ...{ epoch: 0, has: NO_TASKS, hasChanges: true, isWaiting: false, respondedMs: 0 },
     }));
     const times = () => ({ ...STREAMS_TIMES, standbyReplicas: this.#copies, initialRebalanceDelayMs: 500 });
     this.#tried = new FaultInjectingCoordinator(random, () => this.#topics, times);
@@ -72,7 +72,7 @@ export class StreamsRun {
   /** Stops injecting faults, then checks that the assignment becomes complete, balanced and stable. */
   finish(): void {
     this.#copies = 1;
-    for (const thread of this.#threads) thread.hasNews = true;
+    for (const thread of this.#threads) thread.hasChanges = true;
     for (let round = 0; round < 300; round += 1) this.#runRound();
     const { state } = this.#tried.groups.describeStreamsGroup(GROUP, this.#tried.committed);
     if (state !== 'Stable') this.violations.push(`the group is ${state} at the end`);
@@ -95,23 +95,23 @@ export class StreamsRun {
 
   #beat(thread: Thread): void {
     if (thread.isWaiting) return;
-    const { epoch, hasNews, has, processId } = thread;
+    const { epoch, hasChanges, has, processId } = thread;
     const joins = { rebalanceTimeoutMs: 8_000, topology: APPLICATION, processId, owned: NO_TASKS };
-    const said = epoch === 0 ? joins : hasNews ? { owned: has } : {};
+    const text = epoch === 0 ? joins : hasChanges ? { owned: has } : {};
     thread.isWaiting = true;
-    thread.hasNews = false;
-    this.#tried.groups.streamsHeartbeat(this.#request(thread, said), this.#tried.now, (response) => {
+    thread.hasChanges = false;
+    this.#tried.groups.streamsHeartbeat(this.#request(thread, text), this.#tried.now, (response) => {
       thread.isWaiting = false;
       this.#onResponse(thread, response);
     });
   }
 
-  #request({ memberId, epoch, instanceId }: Thread, said: Partial<StreamsHeartbeatRequest>): StreamsHeartbeatRequest {
+  #request({ memberId, epoch, instanceId }: Thread, text: Partial<StreamsHeartbeatRequest>): StreamsHeartbeatRequest {
     return {
       ...{ groupId: GROUP, memberId, memberEpoch: epoch, endpointEpoch: 0, clientId: memberId, clientHost: '/' },
       ...{ shutsDown: false, knowsClientTagStatus: true },
       ...(instanceId === undefined ? {} : { instanceId }),
-      ...said,
+      ...text,
     };
   }
 
@@ -119,7 +119,7 @@ export class StreamsRun {
     if (error !== 'NONE') return this.#onError(thread, error);
     for (const { name, partitions } of missingTopics) this.#counts.set(name, partitions);
     if (missingTopics.length > 0) this.#topics = topicsView(this.#counts, this.#topics.version + 1);
-    thread.answeredMs = this.#tried.nowMs;
+    thread.respondedMs = this.#tried.nowMs;
     thread.epoch = memberEpoch;
     if (assigned === undefined) return;
     const shown = (tasks: Tasks): string =>
@@ -127,15 +127,15 @@ export class StreamsRun {
         .map((task) => task.join())
         .sort()
         .join(' ');
-    thread.hasNews = shown(assigned) !== shown(thread.has);
-    if (thread.hasNews) thread.has = assigned;
+    thread.hasChanges = shown(assigned) !== shown(thread.has);
+    if (thread.hasChanges) thread.has = assigned;
     this.#checkTasks();
   }
 
   #onError(thread: Thread, error: ErrorName): void {
     this.marks.add(error);
     // The thread does not know what the coordinator received, so it reports its tasks again.
-    if (error === 'NOT_COORDINATOR' || error === 'COORDINATOR_NOT_AVAILABLE') thread.hasNews = true;
+    if (error === 'NOT_COORDINATOR' || error === 'COORDINATOR_NOT_AVAILABLE') thread.hasChanges = true;
     else this.#stop(thread);
   }
 
@@ -159,7 +159,7 @@ export class StreamsRun {
     if (thread.isWaiting) return;
     thread.epoch = 0;
     thread.has = NO_TASKS;
-    thread.hasNews = true;
+    thread.hasChanges = true;
   }
 
   #leave(thread: Thread): void {
@@ -181,7 +181,7 @@ export class StreamsRun {
   #pass(ms: number): void {
     this.#tried.nowMs += ms;
     for (const thread of this.#threads) {
-      const isSilent = this.#tried.nowMs - thread.answeredMs > GIVES_UP_MS;
+      const isSilent = this.#tried.nowMs - thread.respondedMs > GIVES_UP_MS;
       if (isSilent && [...eachTask(thread.has)].length > 0) this.#stop(thread);
     }
     this.#tried.advance();

@@ -30,7 +30,7 @@ export class StreamsThreads {
     {
       joins,
       saysTasks,
-      ...said
+      ...text
     }: Partial<StreamsHeartbeatRequest> & {
       readonly groupId: string;
       readonly joins?: string;
@@ -39,14 +39,14 @@ export class StreamsThreads {
   ): void {
     const thread = this.#threads.get(name) ?? { epoch: 0, endpointEpoch: -1, assigned: NO_TASKS };
     this.#threads.set(name, thread);
-    const topology = this.#applications.get(said.groupId);
+    const topology = this.#applications.get(text.groupId);
     const joining = { memberEpoch: 0, rebalanceTimeoutMs: 5_000, processId: joins ?? '', owned: NO_TASKS };
     const request: StreamsHeartbeatRequest = {
       ...{ memberId: name, memberEpoch: thread.epoch, endpointEpoch: thread.endpointEpoch },
       ...{ clientId: name, clientHost: `/${name}`, shutsDown: false, knowsClientTagStatus: true },
       ...(joins === undefined ? {} : { ...joining, ...(topology === undefined ? {} : { topology }) }),
       ...(saysTasks ? { owned: thread.assigned } : {}),
-      ...said,
+      ...text,
     };
     coordinator.streamsHeartbeat(request, now, (response) => {
       if (response.error === 'NONE') {

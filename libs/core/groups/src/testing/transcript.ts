@@ -189,22 +189,22 @@ function run(scenario: Scenario, command: Command): void {
 /** Builds the heartbeat fields for a `thread`, `tick` or `halt` command. */
 function streamsHeartbeatFields(command: Command): Omit<Parameters<Scenario['stream']>[1], 'groupId'> {
   const { host } = command.text('endpoint', 'host');
-  const said = {
+  const text = {
     ...command.number('epoch', 'memberEpoch'),
     ...command.text('instance', 'instanceId'),
     ...(host === undefined ? {} : { userEndpoint: { host, port: 80 } }),
     saysTasks: command.has('has'),
     shutsDown: command.has('stop'),
   };
-  if (command.name === 'halt') return { ...said, memberEpoch: command.has('away') ? -2 : -1 };
+  if (command.name === 'halt') return { ...text, memberEpoch: command.has('away') ? -2 : -1 };
   const [, process = ''] = command.words;
-  return command.name === 'thread' ? { ...said, joins: process } : said;
+  return command.name === 'thread' ? { ...text, joins: process } : text;
 }
 
 /** Builds the heartbeat fields for a `consume`, `beat` or `quit` command. */
 function heartbeat(scenario: Scenario, command: Command, name: string): Partial<ConsumerHeartbeatRequest> {
   const topics = command.list('topics');
-  const said = {
+  const text = {
     ...command.number('epoch', 'memberEpoch'),
     ...command.text('instance', 'instanceId'),
     ...command.text('assignor', 'serverAssignor'),
@@ -212,11 +212,11 @@ function heartbeat(scenario: Scenario, command: Command, name: string): Partial<
     mayDescribe: (topic: string) => !command.list('denied').includes(topic),
     ...(topics.length === 0 ? {} : { topicNames: topics }),
   };
-  if (command.name === 'quit') return { ...said, memberEpoch: command.has('away') ? -2 : -1 };
+  if (command.name === 'quit') return { ...text, memberEpoch: command.has('away') ? -2 : -1 };
   if (command.name === 'beat')
-    return { ...said, ...(command.has('owned') ? { owned: scenario.consumer(name).assigned } : {}) };
+    return { ...text, ...(command.has('owned') ? { owned: scenario.consumer(name).assigned } : {}) };
   const joining = { memberEpoch: 0, rebalanceTimeoutMs: 5_000, topicNames: topics, owned: new Map() };
-  return { ...joining, ...command.number('rebalance', 'rebalanceTimeoutMs'), ...said };
+  return { ...joining, ...command.number('rebalance', 'rebalanceTimeoutMs'), ...text };
 }
 
 function assignmentOf(text: string): Buffer {

@@ -35,8 +35,8 @@ function aclOf(given: GivenAcl): Result<Acl> {
   const acl: Record<string, string> = { resourceName, principal, host };
   for (const [field, words] of Object.entries(ACL_CODES)) {
     const value = given[field as AclEnumField];
-    const said = typeof value === 'string' ? value.toUpperCase().replaceAll('-', '_') : value;
-    const [word] = Object.entries<number>(words).find((entry) => entry.includes(said)) ?? [];
+    const text = typeof value === 'string' ? value.toUpperCase().replaceAll('-', '_') : value;
+    const [word] = Object.entries<number>(words).find((entry) => entry.includes(text)) ?? [];
     if (word === undefined)
       return failure('INVALID_REQUEST', `${field} must be one of ${Object.keys(words).join(', ')}`);
     acl[field] = word;

@@ -128,11 +128,11 @@ describe('the fast path for partition records', () => {
     const anything = fc.uint8Array({ maxLength: 40 }).map((bytes) => Buffer.from(bytes));
     fc.assert(
       fc.property(anything, (bytes) => {
-        const [whole, change] = [
+        const [complete, change] = [
           read(() => decodePlainPartition(bytes)),
           read(() => decodePlainPartitionChange(bytes)),
         ];
-        if (whole !== undefined) expect(whole).toStrictEqual(read(() => partitionMessage.decode(bytes)));
+        if (complete !== undefined) expect(complete).toStrictEqual(read(() => partitionMessage.decode(bytes)));
         if (change !== undefined) expect(change).toStrictEqual(read(() => partitionChangeMessage.decode(bytes)));
       }),
       { seed: 3, numRuns: 3_000 },

@@ -1,4 +1,4 @@
-import { askBootstrapServers } from '../replication/fetching';
+import { fetchFromBootstrapServers } from '../replication/fetching';
 import { becomeLeader } from '../replication/leadership';
 import type { VoteRequest, VoteResponse } from '../messages';
 import type { OutgoingRequest } from '../raft-effects';
@@ -18,14 +18,14 @@ export function pollProspective(context: RaftContext, role: Prospective): number
   }
   const isHopeless = outcome === 'lost' || (outcome === 'stalled' && quorum.eagerAttemptsLeft > 0);
   if (isHopeless || nowMs >= role.electionDeadlineMs) {
-    giveUp(context, role);
+    abandonElection(context, role);
     return nowMs;
   }
-  return Math.min(role.electionDeadlineMs, askForVotes(context, role), askBootstrapServers(context, role));
+  return Math.min(role.electionDeadlineMs, sendVoteRequests(context, role), fetchFromBootstrapServers(context, role));
 }
 
 /** Ends a failed pre-vote. The voter follows its previous leader again, if any, since it may still be alive. */
-function giveUp(context: RaftContext, role: Prospective): void {
+function abandonElection(context: RaftContext, role: Prospective): void {
   const { quorum, nowMs } = context;
   if (role.leader === undefined) {
     quorum.becomeUnattached(role.epoch, undefined, nowMs);
@@ -54,18 +54,18 @@ export function pollCandidate(context: RaftContext, role: Candidate): number {
     quorum.becomeProspective(nowMs);
     return nowMs;
   }
-  return Math.min(role.electionDeadlineMs, outcome === 'lost' ? Infinity : askForVotes(context, role));
+  return Math.min(role.electionDeadlineMs, outcome === 'lost' ? Infinity : sendVoteRequests(context, role));
 }
 
 /**
  * Sends a Vote request to each voter that has not responded and is not in backoff. Returns the time of the next poll.
  */
-function askForVotes(context: RaftContext, role: Prospective | Candidate): number {
+function sendVoteRequests(context: RaftContext, role: Prospective | Candidate): number {
   let nextMs = Infinity;
-  for (const id of role.ballot.unansweredIds) {
+  for (const id of role.ballot.unrecordedIds) {
     const voter = context.history.latest.voter(id);
     if (voter === undefined) continue;
-    if (context.outbox.isResting(id, context.nowMs)) role.ballot.recordFailure(id);
+    if (context.outbox.isBackingOff(id, context.nowMs)) role.ballot.recordFailure(id);
     const readyAtMs = context.outbox.readyAtMs(id, 'vote');
     if (readyAtMs > context.nowMs) {
       nextMs = Math.min(nextMs, readyAtMs);
@@ -87,7 +87,7 @@ function askForVotes(context: RaftContext, role: Prospective | Candidate): numbe
 }
 
 /** Handles the response to a Vote request that was sent in the current role. */
-export function receiveVote(context: RaftContext, sent: OutgoingRequest, response: VoteResponse): void {
+export function handleVoteResponse(context: RaftContext, sent: OutgoingRequest, response: VoteResponse): void {
   const { role } = context.quorum;
   if (role.name !== 'prospective' && role.name !== 'candidate') return;
   if (response.error === 'NONE') {
@@ -99,11 +99,11 @@ export function receiveVote(context: RaftContext, sent: OutgoingRequest, respons
     context.quorum.becomeCandidate(context.nowMs);
     return;
   }
-  failVote(context, sent);
+  handleVoteFailure(context, sent);
 }
 
 /** Handles a failed Vote request. It is retried after a short backoff, because the voter may be just starting. */
-export function failVote(context: RaftContext, sent: OutgoingRequest): void {
+export function handleVoteFailure(context: RaftContext, sent: OutgoingRequest): void {
   const { role } = context.quorum;
   if (role.name !== 'prospective' && role.name !== 'candidate') return;
   role.ballot.recordFailure(sent.nodeId);

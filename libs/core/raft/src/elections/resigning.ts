@@ -14,7 +14,7 @@ export function pollResigned(context: RaftContext, role: Resigned): number {
     return nowMs;
   }
   let nextMs = role.electionDeadlineMs;
-  for (const id of role.untold) {
+  for (const id of role.unnotified) {
     const voter = context.history.latest.voter(id);
     if (voter === undefined) continue;
     const readyAtMs = context.outbox.readyAtMs(id, 'endQuorumEpoch');
@@ -40,17 +40,17 @@ export function pollResigned(context: RaftContext, role: Resigned): number {
  * BeginQuorumEpoch, so it has to discover the next leader itself.
  */
 function isDone({ quorum }: RaftContext, role: Resigned): boolean {
-  return !quorum.mayStand && role.preferredCandidates.length > 0 && role.untold.size === 0;
+  return !quorum.canBecomeCandidate && role.preferredCandidates.length > 0 && role.unnotified.size === 0;
 }
 
 /** Handles an EndQuorumEpoch response. The voter counts as notified even if it returned an error. */
-export function receiveFarewell(context: RaftContext, sent: OutgoingRequest): void {
+export function handleEndQuorumEpochResponse(context: RaftContext, sent: OutgoingRequest): void {
   const { role } = context.quorum;
-  if (role.name === 'resigned') role.untold.delete(sent.nodeId);
+  if (role.name === 'resigned') role.unnotified.delete(sent.nodeId);
 }
 
 /** Handles a failed EndQuorumEpoch request. It is retried with backoff for as long as this replica is resigned. */
-export function failFarewell(context: RaftContext, sent: OutgoingRequest): void {
+export function handleEndQuorumEpochFailure(context: RaftContext, sent: OutgoingRequest): void {
   const { role } = context.quorum;
   if (role.name !== 'resigned') return;
   role.unreachable.add(sent.nodeId);
@@ -65,6 +65,6 @@ export function mayStop(context: RaftContext, { deadlineMs, isHandingOver }: Sto
   const { role } = context.quorum;
   if (!isHandingOver || context.nowMs >= deadlineMs) return true;
   if (role.name !== 'resigned') return role.name !== 'unattached';
-  const isNobodyTold = role.untold.size === role.preferredCandidates.length;
-  return isNobodyTold && [...role.untold].every((id) => role.unreachable.has(id));
+  const isNoVoterNotified = role.unnotified.size === role.preferredCandidates.length;
+  return isNoVoterNotified && [...role.unnotified].every((id) => role.unreachable.has(id));
 }

@@ -9,26 +9,26 @@ import type { Prospective } from '../roles/prospective';
  * moves this replica to that epoch. So does a pre-vote, which carries the sender's current epoch and therefore never
  * inflates epochs.
  */
-export function answerVote(context: RaftContext, request: VoteRequest): VoteResponse {
-  const error = refusal(context, request);
-  if (error !== undefined) return { ...context.facts(error), type: 'vote', voteGranted: false };
+export function handleVoteRequest(context: RaftContext, request: VoteRequest): VoteResponse {
+  const error = voteRequestError(context, request);
+  if (error !== undefined) return { ...context.responseBase(error), type: 'vote', voteGranted: false };
   context.observe(request.epoch, -1, undefined);
-  if (!isMeant(context, request)) {
-    return { ...context.facts('INVALID_VOTER_KEY'), type: 'vote', voteGranted: false };
+  if (!isAddressedToThisVoter(context, request)) {
+    return { ...context.responseBase('INVALID_VOTER_KEY'), type: 'vote', voteGranted: false };
   }
   const voteGranted = request.preVote ? grantsPreVote(context, request) : grantsVote(context, request);
-  return { ...context.facts('NONE'), type: 'vote', voteGranted };
+  return { ...context.responseBase('NONE'), type: 'vote', voteGranted };
 }
 
 /**
  * Whether the Vote request is addressed to this replica. A key without a directory id addresses a static voter. A
  * non-voter with the same node id does not match: its disk was replaced and lacks what that voter acknowledged.
  */
-function isMeant({ self, quorum }: RaftContext, { voter }: VoteRequest): boolean {
+function isAddressedToThisVoter({ self, quorum }: RaftContext, { voter }: VoteRequest): boolean {
   return matchesReplica(voter, self) && (voter.directoryId !== undefined || quorum.isVoter);
 }
 
-function refusal(context: RaftContext, request: VoteRequest): ErrorName | undefined {
+function voteRequestError(context: RaftContext, request: VoteRequest): ErrorName | undefined {
   if (request.clusterId !== context.clusterId) return 'INCONSISTENT_CLUSTER_ID';
   const { lastEpoch, lastOffset, epoch, preVote } = request;
   if (lastOffset < 0 || lastEpoch < 0 || (preVote ? lastEpoch > epoch : lastEpoch >= epoch)) return 'INVALID_REQUEST';
@@ -52,7 +52,7 @@ function grantsPreVote(context: RaftContext, request: VoteRequest): boolean {
   if (role.name === 'leader') return false;
   if (role.name === 'follower' && role.hasFetched && !role.isLeaderSuspect) return false;
   if (role.name === 'prospective') {
-    meetRival(context, role, request);
+    handleRivalPreVote(context, role, request);
     // This replica is about to become a candidate. If the rival also won its pre-vote, they would split the vote.
     if (role.ballot.outcome === 'won' && !role.outranked) return false;
   }
@@ -64,7 +64,7 @@ function grantsPreVote(context: RaftContext, request: VoteRequest): boolean {
  * yields. The higher-ranked one counts the rival's pre-vote as granted, because a prospective voter rejects only logs
  * that are behind its own.
  */
-function meetRival(context: RaftContext, role: Prospective, { candidate, ...request }: VoteRequest): void {
+function handleRivalPreVote(context: RaftContext, role: Prospective, { candidate, ...request }: VoteRequest): void {
   if (!context.history.latest.includes(candidate)) return;
   const order = rank(context, request);
   if (order > 0 || (order === 0 && candidate.id > context.self.id)) role.outranked = true;

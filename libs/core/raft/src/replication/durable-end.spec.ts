@@ -33,7 +33,7 @@ describe('flushed offset', () => {
 
   test('the first flush of an epoch is urgent, because the quorum is unavailable until it completes', () => {
     const durable = new DurableEnd(offset(0));
-    const asked = [1, 1, 2, 2].map((epoch, index) => durable.flush(offset(index + 1), epoch).isUrgent);
-    expect(asked).toEqual([true, false, true, false]);
+    const requested = [1, 1, 2, 2].map((epoch, index) => durable.flush(offset(index + 1), epoch).isUrgent);
+    expect(requested).toEqual([true, false, true, false]);
   });
 });

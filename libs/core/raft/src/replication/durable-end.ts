@@ -6,7 +6,7 @@ export class DurableEnd {
   private generation = 0;
   private truncating = false;
   /** Epoch of the last record for which a flush was requested. */
-  private askedForEpoch: number | undefined;
+  private flushRequestedForEpoch: number | undefined;
 
   constructor(private end: Offset) {}
 
@@ -24,8 +24,8 @@ export class DurableEnd {
 
   /** Creates the flush request for all records before `endOffset`. `lastEpoch` is the epoch of the last of them. */
   flush(endOffset: Offset, lastEpoch: number): LogFlush {
-    const isUrgent = lastEpoch !== this.askedForEpoch;
-    this.askedForEpoch = lastEpoch;
+    const isUrgent = lastEpoch !== this.flushRequestedForEpoch;
+    this.flushRequestedForEpoch = lastEpoch;
     return { endOffset, generation: this.generation, isUrgent };
   }
 

@@ -11,7 +11,7 @@ export function followsLeader(context: RaftContext, role: Follower): void {
   role.hasFetched = true;
   role.isLeaderSuspect = false;
   role.suspicionDeadlineMs = undefined;
-  role.asksElsewhere = false;
+  role.triesOtherNodes = false;
   context.quorum.eagerAttemptsLeft = 0;
 }
 
@@ -24,10 +24,10 @@ export function pauseFetch(context: RaftContext, sent: OutgoingRequest): void {
  * Handles a failed fetch: backs off and, if the leader did not respond at all, sends the next fetch to another node to
  * discover a newer leader.
  */
-export function failFetch(context: RaftContext, sent: OutgoingRequest, how: 'answered' | 'silent'): void {
+export function handleFetchFailure(context: RaftContext, sent: OutgoingRequest, how: 'answered' | 'silent'): void {
   const { role } = context.quorum;
   pauseFetch(context, sent);
   if (role.name !== 'follower') return;
   // Overrides the flag even if the fetch timeout has just set it: after one fetch elsewhere, retry the leader.
-  role.asksElsewhere = how === 'silent' && sent.nodeId === role.leader.id;
+  role.triesOtherNodes = how === 'silent' && sent.nodeId === role.leader.id;
 }

@@ -3,7 +3,7 @@ import { decideFetch } from './fetch-decision';
 import { majorityOffset } from './majority-offset';
 import type { FetchRequest, FetchResponse, RaftRequest } from '../messages';
 import type { RaftContext } from '../raft-context';
-import { confirmReads, isAskedToConfirm } from './read-index';
+import { confirmReads, needsReadConfirmation } from './read-index';
 import { recordContact, recordFetch, REPLICAS_MAX, type Leader } from '../roles/leader';
 
 const NO_RECORDS = new Uint8Array(0);
@@ -11,11 +11,11 @@ const NO_RECORDS = new Uint8Array(0);
 /**
  * Handles a Fetch request on the leader. Responds at once, or parks the request until there is new data (kraft.md 3.6).
  */
-export function receiveFetch(context: RaftContext, requestId: number, request: FetchRequest): void {
+export function handleFetchRequest(context: RaftContext, requestId: number, request: FetchRequest): void {
   const { role } = context.quorum;
-  const refused = refusal(context, request);
-  if (refused !== undefined || role.name !== 'leader') {
-    context.effects.answer(requestId, bare(context, refused ?? 'NOT_LEADER_OR_FOLLOWER'));
+  const rejected = validateFetchRequest(context, request);
+  if (rejected !== undefined || role.name !== 'leader') {
+    context.effects.respond(requestId, emptyResponse(context, rejected ?? 'NOT_LEADER_OR_FOLLOWER'));
     return;
   }
   const progress = role.fetcher(request, context.history.latest, context.nowMs);
@@ -27,7 +27,7 @@ export function receiveFetch(context: RaftContext, requestId: number, request: F
   if (decideFetch(context.log, request).type !== 'records') {
     // The replica's log no longer has what it acknowledged in this epoch, if anything: it may have lost its disk.
     if (progress !== undefined) progress.logEndOffset = undefined;
-    context.effects.answer(requestId, response(context, request));
+    context.effects.respond(requestId, response(context, request));
     return;
   }
   if (progress !== undefined) {
@@ -35,8 +35,8 @@ export function receiveFetch(context: RaftContext, requestId: number, request: F
     maybeAdvanceHighWatermark(context, role);
   }
   const waitMs = Math.min(request.maxWaitMs, context.settings.fetchMaxWaitMs);
-  if (waitMs <= 0 || hasNews(context, role, request) || role.parked.size >= REPLICAS_MAX) {
-    context.effects.answer(requestId, response(context, request));
+  if (waitMs <= 0 || canCompleteFetch(context, role, request) || role.parked.size >= REPLICAS_MAX) {
+    context.effects.respond(requestId, response(context, request));
     return;
   }
   role.parked.set(requestId, { requestId, request, deadlineMs: context.nowMs + waitMs });
@@ -45,7 +45,7 @@ export function receiveFetch(context: RaftContext, requestId: number, request: F
 /**
  * Validates a Fetch or FetchSnapshot request, which only the leader of its epoch may serve. Returns the error, if any.
  */
-export function leaderOnlyRefusal(
+export function validateLeaderOnlyRequest(
   context: RaftContext,
   request: Extract<RaftRequest, { readonly type: 'fetch' | 'fetchSnapshot' }>,
 ): ErrorName | undefined {
@@ -59,17 +59,17 @@ export function leaderOnlyRefusal(
   return request.replica.id === context.self.id ? 'INVALID_REQUEST' : undefined;
 }
 
-function refusal(context: RaftContext, request: FetchRequest): ErrorName | undefined {
+function validateFetchRequest(context: RaftContext, request: FetchRequest): ErrorName | undefined {
   const { role } = context.quorum;
   const { fetchOffset, lastFetchedEpoch, epoch, readRound = 0 } = request;
   const isPossible = fetchOffset >= 0 && lastFetchedEpoch >= 0 && lastFetchedEpoch <= epoch;
   // Reject a read round that the leader has not issued yet: it would confirm a future ReadIndex request.
   const isRepeated = role.name !== 'leader' || (readRound >= 0 && readRound <= role.readRound);
-  return leaderOnlyRefusal(context, request) ?? (isPossible && isRepeated ? undefined : 'INVALID_REQUEST');
+  return validateLeaderOnlyRequest(context, request) ?? (isPossible && isRepeated ? undefined : 'INVALID_REQUEST');
 }
 
-function hasNews(context: RaftContext, leader: Leader, request: FetchRequest): boolean {
-  if (context.log.endOffset() > request.fetchOffset || isAskedToConfirm(context, leader, request)) return true;
+function canCompleteFetch(context: RaftContext, leader: Leader, request: FetchRequest): boolean {
+  if (context.log.endOffset() > request.fetchOffset || needsReadConfirmation(context, leader, request)) return true;
   return leader.highWatermark !== undefined && leader.highWatermark > (request.highWatermark ?? -1);
 }
 
@@ -77,7 +77,7 @@ function hasNews(context: RaftContext, leader: Leader, request: FetchRequest): b
 function response(context: RaftContext, request: FetchRequest): FetchResponse {
   const { log, settings } = context;
   const { fetchOffset } = request;
-  const empty = bare(context, 'NONE');
+  const empty = emptyResponse(context, 'NONE');
   const decision = decideFetch(log, request);
   switch (decision.type) {
     case 'records':
@@ -89,16 +89,16 @@ function response(context: RaftContext, request: FetchRequest): FetchResponse {
     case 'snapshot':
       return { ...empty, snapshotId: decision.snapshotId };
     case 'nothing':
-      return bare(context, 'OFFSET_OUT_OF_RANGE');
+      return emptyResponse(context, 'OFFSET_OUT_OF_RANGE');
     default:
       return unreachable(decision);
   }
 }
 
-function bare(context: RaftContext, error: ErrorName): FetchResponse {
+function emptyResponse(context: RaftContext, error: ErrorName): FetchResponse {
   const { role } = context.quorum;
   const logStartOffset = context.log.startOffset();
-  const base: FetchResponse = { ...context.facts(error), type: 'fetch', logStartOffset, records: NO_RECORDS };
+  const base: FetchResponse = { ...context.responseBase(error), type: 'fetch', logStartOffset, records: NO_RECORDS };
   if (role.name !== 'leader') return base;
   const { highWatermark, readRound } = role;
   return {
@@ -109,20 +109,20 @@ function bare(context: RaftContext, error: ErrorName): FetchResponse {
 }
 
 /** Completes the parked fetches that have new data or whose wait has expired. */
-export function answerParkedFetches(context: RaftContext, leader: Leader): void {
+export function completeDelayedFetches(context: RaftContext, leader: Leader): void {
   for (const { requestId, request, deadlineMs } of leader.parked.values()) {
-    if (!hasNews(context, leader, request) && context.nowMs < deadlineMs) continue;
+    if (!canCompleteFetch(context, leader, request) && context.nowMs < deadlineMs) continue;
     leader.parked.delete(requestId);
-    context.effects.answer(requestId, response(context, request));
+    context.effects.respond(requestId, response(context, request));
   }
 }
 
 /**
  * Fails all parked fetches with NOT_LEADER_OR_FOLLOWER when leadership ends, so that replicas look for the new leader.
  */
-export function dismissParkedFetches(context: RaftContext, leader: Leader): void {
+export function failDelayedFetches(context: RaftContext, leader: Leader): void {
   for (const { requestId } of leader.parked.values()) {
-    context.effects.answer(requestId, bare(context, 'NOT_LEADER_OR_FOLLOWER'));
+    context.effects.respond(requestId, emptyResponse(context, 'NOT_LEADER_OR_FOLLOWER'));
   }
   leader.parked.clear();
 }
@@ -144,5 +144,5 @@ export function maybeAdvanceHighWatermark(context: RaftContext, leader: Leader):
   if (leader.highWatermark !== undefined && committed <= leader.highWatermark) return;
   leader.highWatermark = committed;
   context.raiseHighWatermark(committed);
-  answerParkedFetches(context, leader);
+  completeDelayedFetches(context, leader);
 }

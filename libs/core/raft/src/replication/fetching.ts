@@ -1,16 +1,16 @@
 import { invariant, minOffset, NO_NODE, type Offset } from '@milena/model';
 import { MalformedInput } from '@milena/bytes';
 import { endOffsetForEpoch } from './epoch-ends';
-import { failFetch, followsLeader, pauseFetch } from './fetch-outcome';
+import { handleFetchFailure, followsLeader, pauseFetch } from './fetch-outcome';
 import type { DivergingEpoch, FetchRequest, FetchResponse, FetchSnapshotRequest } from '../messages';
-import type { Destination } from '../outbox';
+import type { Destination } from '../request-manager';
 import type { OutgoingRequest } from '../raft-effects';
 import type { RaftBatch } from '../raft-batches';
 import type { RaftContext } from '../raft-context';
 import type { Role } from '../role';
 import type { Follower } from '../roles/follower';
 import type { Prospective } from '../roles/prospective';
-import { beginSnapshotFetch, dropSnapshotFetch, nextPiece } from '../snapshots/snapshot-fetching';
+import { beginSnapshotFetch, dropSnapshotFetch, nextChunkRequest } from '../snapshots/snapshot-fetching';
 
 /** Sends the next Fetch or FetchSnapshot request if one is due. Returns the time of the next poll. */
 export function pollFetch(context: RaftContext): number {
@@ -24,7 +24,7 @@ export function pollFetch(context: RaftContext): number {
   const destination = chooseDestination(context);
   if (destination === undefined) return Infinity;
   const { highWatermark, softwareVersion } = context;
-  const piece = nextPiece(context, destination);
+  const piece = nextChunkRequest(context, destination);
   const request: FetchRequest | FetchSnapshotRequest = piece ?? {
     type: 'fetch',
     clusterId: context.clusterId,
@@ -49,7 +49,7 @@ function readRoundOf(role: Role): { readonly readRound?: number } {
  * Fetches from the bootstrap servers to discover the leader once a pre-vote has lasted half an election timeout: the
  * voter endpoints in the local log may be stale. Returns the time of the next poll.
  */
-export function askBootstrapServers(context: RaftContext, { sinceMs }: Prospective): number {
+export function fetchFromBootstrapServers(context: RaftContext, { sinceMs }: Prospective): number {
   const { bootstrapServers, nowMs, settings } = context;
   const dueMs = sinceMs + settings.electionTimeoutMs / 2;
   if (bootstrapServers.length === 0 || nowMs < dueMs) return bootstrapServers.length === 0 ? Infinity : dueMs;
@@ -62,7 +62,7 @@ export function askBootstrapServers(context: RaftContext, { sinceMs }: Prospecti
  */
 function chooseDestination(context: RaftContext): Destination | undefined {
   const { role, isVoter } = context.quorum;
-  if (role.name === 'follower' && !role.asksElsewhere)
+  if (role.name === 'follower' && !role.triesOtherNodes)
     return { nodeId: role.leader.id, endpoint: role.leader.endpoint };
   const voters = role.name !== 'follower' && isVoter ? [] : context.history.latest.voters;
   const others: Destination[] = voters
@@ -73,10 +73,10 @@ function chooseDestination(context: RaftContext): Destination | undefined {
 }
 
 /** Handles the response to a Fetch request sent in the current role, and therefore in the current epoch. */
-export function receiveRecords(context: RaftContext, sent: OutgoingRequest, response: FetchResponse): void {
+export function handleFetchResponse(context: RaftContext, sent: OutgoingRequest, response: FetchResponse): void {
   const { role } = context.quorum;
   if (role.name !== 'follower' || response.error !== 'NONE') {
-    failFetch(context, sent, 'answered');
+    handleFetchFailure(context, sent, 'answered');
     return;
   }
   if (response.readRound !== undefined) role.readRound = Math.max(role.readRound ?? 0, response.readRound);
@@ -123,7 +123,7 @@ function truncate(context: RaftContext, diverging: DivergingEpoch): void {
   log.truncateTo(target);
   context.durable.truncatedTo(target);
   if (context.history.truncateTo(target)) context.votersChanged();
-  context.wantFlush();
+  context.scheduleFlush();
 }
 
 /**
@@ -154,7 +154,7 @@ function appendFetched(context: RaftContext, role: Follower, records: Uint8Array
   context.log.append(records.subarray(0, size));
   const isOtherSet = sound.map((batch) => rememberVoters(context, batch)).includes(true);
   if (isOtherSet) context.votersChanged();
-  if (context.mayVote) context.wantFlush();
+  if (context.mayVote) context.scheduleFlush();
   return isSound;
 }
 

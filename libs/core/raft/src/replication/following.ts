@@ -10,9 +10,9 @@ import type { Follower } from '../roles/follower';
 export function pollFollower(context: RaftContext, role: Follower): number {
   const { quorum, nowMs } = context;
   if (context.installing !== undefined) return Infinity;
-  if (!quorum.mayStand) {
+  if (!quorum.canBecomeCandidate) {
     if (nowMs >= role.fetchDeadlineMs) {
-      role.asksElsewhere = true;
+      role.triesOtherNodes = true;
       // Other replicas may already count this one as a voter and need its pre-vote.
       role.hasFetched = false;
       role.fetchDeadlineMs = nowMs + context.settings.fetchTimeoutMs;
@@ -24,7 +24,7 @@ export function pollFollower(context: RaftContext, role: Follower): number {
     if (nowMs >= role.fetchDeadlineMs) {
       // Treat a fetch timeout like a broken connection: do not wait for the old leader's vote, and retry soon after a
       // split vote.
-      context.outbox.rest(role.leader.id, nowMs + context.settings.suspectRestMs);
+      context.outbox.backOff(role.leader.id, nowMs + context.settings.suspectRestMs);
       quorum.beginEagerAttempts(role.hasFetched);
     }
     quorum.becomeProspective(nowMs);
@@ -41,7 +41,8 @@ export function pollFollower(context: RaftContext, role: Follower): number {
 function suspect(context: RaftContext, nodeId: number, delayMs: number): void {
   const { quorum, nowMs } = context;
   const { role } = quorum;
-  if (role.name !== 'follower' || role.leader.id !== nodeId || !quorum.mayStand || role.isLeaderSuspect) return;
+  if (role.name !== 'follower' || role.leader.id !== nodeId || !quorum.canBecomeCandidate || role.isLeaderSuspect)
+    return;
   if (!quorum.beginEagerAttempts(role.hasFetched)) return;
   role.isLeaderSuspect = true;
   role.suspicionDeadlineMs = nowMs + delayMs;
@@ -52,7 +53,8 @@ function suspect(context: RaftContext, nodeId: number, delayMs: number): void {
  * once, and leaves the leader out so that connecting to it does not delay the election.
  */
 export function suspectDead(context: RaftContext, nodeId: number): void {
-  if (context.quorum.leaderId === nodeId) context.outbox.rest(nodeId, context.nowMs + context.settings.suspectRestMs);
+  if (context.quorum.leaderId === nodeId)
+    context.outbox.backOff(nodeId, context.nowMs + context.settings.suspectRestMs);
   suspect(context, nodeId, 0);
 }
 
@@ -66,19 +68,19 @@ export function suspectResigned(context: RaftContext, nodeId: number): void {
 }
 
 /** Handles a BeginQuorumEpoch request, by which a leader announces itself. */
-export function answerBeginQuorumEpoch(
+export function handleBeginQuorumEpochRequest(
   context: RaftContext,
   request: BeginQuorumEpochRequest,
 ): BeginQuorumEpochResponse {
-  const answer = (error: BeginQuorumEpochResponse['error']): BeginQuorumEpochResponse => {
-    return { ...context.facts(error), type: 'beginQuorumEpoch' };
+  const response = (error: BeginQuorumEpochResponse['error']): BeginQuorumEpochResponse => {
+    return { ...context.responseBase(error), type: 'beginQuorumEpoch' };
   };
-  if (request.clusterId !== context.clusterId) return answer('INCONSISTENT_CLUSTER_ID');
-  if (request.epoch < context.quorum.epoch) return answer('FENCED_LEADER_EPOCH');
-  if (!matchesReplica(request.voter, context.self)) return answer('INVALID_VOTER_KEY');
-  if (request.leaderId < 0 || request.leaderId === context.self.id) return answer('INVALID_REQUEST');
+  if (request.clusterId !== context.clusterId) return response('INCONSISTENT_CLUSTER_ID');
+  if (request.epoch < context.quorum.epoch) return response('FENCED_LEADER_EPOCH');
+  if (!matchesReplica(request.voter, context.self)) return response('INVALID_VOTER_KEY');
+  if (request.leaderId < 0 || request.leaderId === context.self.id) return response('INVALID_REQUEST');
   const fits = context.observe(request.epoch, request.leaderId, request.leaderEndpoint);
-  return answer(fits ? 'NONE' : 'INVALID_REQUEST');
+  return response(fits ? 'NONE' : 'INVALID_REQUEST');
 }
 
 /**
@@ -86,33 +88,36 @@ export function answerBeginQuorumEpoch(
  * delay. The first skips the pre-vote, whose only purpose is to protect a live leader (Raft dissertation, section
  * 3.10).
  */
-export function answerEndQuorumEpoch(context: RaftContext, request: EndQuorumEpochRequest): EndQuorumEpochResponse {
+export function handleEndQuorumEpochRequest(
+  context: RaftContext,
+  request: EndQuorumEpochRequest,
+): EndQuorumEpochResponse {
   const { quorum } = context;
-  const answer = (error: EndQuorumEpochResponse['error']): EndQuorumEpochResponse => {
-    return { ...context.facts(error), type: 'endQuorumEpoch' };
+  const response = (error: EndQuorumEpochResponse['error']): EndQuorumEpochResponse => {
+    return { ...context.responseBase(error), type: 'endQuorumEpoch' };
   };
-  if (request.clusterId !== context.clusterId) return answer('INCONSISTENT_CLUSTER_ID');
-  if (request.epoch < quorum.epoch) return answer('FENCED_LEADER_EPOCH');
-  if (!matchesReplica(request.voter, context.self)) return answer('INVALID_VOTER_KEY');
-  if (request.leaderId < 0 || request.leaderId === context.self.id) return answer('INVALID_REQUEST');
-  if (!context.observe(request.epoch, request.leaderId, undefined)) return answer('INVALID_REQUEST');
-  succeed(context, request);
-  return answer('NONE');
+  if (request.clusterId !== context.clusterId) return response('INCONSISTENT_CLUSTER_ID');
+  if (request.epoch < quorum.epoch) return response('FENCED_LEADER_EPOCH');
+  if (!matchesReplica(request.voter, context.self)) return response('INVALID_VOTER_KEY');
+  if (request.leaderId < 0 || request.leaderId === context.self.id) return response('INVALID_REQUEST');
+  if (!context.observe(request.epoch, request.leaderId, undefined)) return response('INVALID_REQUEST');
+  scheduleSuccession(context, request);
+  return response('NONE');
 }
 
 /**
  * Schedules this voter's election by its position among the preferred candidates, even if it is already prospective.
  */
-function succeed(context: RaftContext, { leaderId, preferredCandidates }: EndQuorumEpochRequest): void {
+function scheduleSuccession(context: RaftContext, { leaderId, preferredCandidates }: EndQuorumEpochRequest): void {
   const { quorum, nowMs } = context;
   const { role } = quorum;
-  if ((role.name !== 'follower' && role.name !== 'prospective') || !quorum.mayStand) return;
+  if ((role.name !== 'follower' && role.name !== 'prospective') || !quorum.canBecomeCandidate) return;
   const position = preferredCandidates.findIndex((key) => matchesReplica(key, context.self));
   // The leader's view of the logs may be stale and the first candidate may lose, so retry with short backoffs.
   quorum.beginEagerAttempts(role.name === 'follower' && role.hasFetched);
   if (position === 0) {
     // The old leader is busy shutting down, and its vote is seldom needed.
-    context.outbox.rest(leaderId, nowMs + context.settings.suspectRestMs);
+    context.outbox.backOff(leaderId, nowMs + context.settings.suspectRestMs);
     if (role.name === 'follower') quorum.becomeProspective(nowMs);
     quorum.becomeCandidate(nowMs);
   } else if (role.name === 'prospective') {

@@ -8,7 +8,7 @@ import {
   type Offset,
   type Result,
 } from '@milena/model';
-import { answerParkedFetches } from './fetch-requests';
+import { completeDelayedFetches } from './fetch-requests';
 import { DYNAMIC_VOTERS, SUPPORTED_KRAFT_VERSIONS } from '../voters/kraft-versions';
 import type { BeginQuorumEpochRequest } from '../messages';
 import type { OutgoingRequest } from '../raft-effects';
@@ -37,7 +37,7 @@ export function becomeLeader(context: RaftContext, grantingVoterIds: readonly nu
     history.append(offset(leader.epochStartOffset + records.length - 1), voters);
   }
   log.append(context.batches.encodeControl({ baseOffset: leader.epochStartOffset, epoch: leader.epoch, records }));
-  context.wantFlush();
+  context.scheduleFlush();
 }
 
 /**
@@ -75,8 +75,8 @@ export function appendAsLeader(
   log.append(encode(baseOffset));
   const lastOffset = offset(log.endOffset() - 1);
   invariant(lastOffset >= baseOffset, 'an appended batch must contain at least one record', { baseOffset });
-  context.wantFlush();
-  answerParkedFetches(context, role);
+  context.scheduleFlush();
+  completeDelayedFetches(context, role);
   return success({ baseOffset, lastOffset });
 }
 
@@ -97,7 +97,7 @@ function successors(context: RaftContext, leader: Leader): readonly ReplicaKey[]
  */
 export function pollLeader(context: RaftContext, leader: Leader): number {
   const { nowMs } = context;
-  if (nowMs >= contactDeadlineMs(context, leader)) {
+  if (nowMs >= checkQuorumDeadlineMs(context, leader)) {
     resign(context, leader);
     return nowMs;
   }
@@ -107,8 +107,13 @@ export function pollLeader(context: RaftContext, leader: Leader): number {
     return nowMs;
   }
   const readsMs = pollReads(context, leader);
-  answerParkedFetches(context, leader);
-  let nextMs = Math.min(contactDeadlineMs(context, leader), changeMs, readsMs, announceEpoch(context, leader));
+  completeDelayedFetches(context, leader);
+  let nextMs = Math.min(
+    checkQuorumDeadlineMs(context, leader),
+    changeMs,
+    readsMs,
+    sendBeginQuorumEpochRequests(context, leader),
+  );
   for (const { deadlineMs } of leader.parked.values()) nextMs = Math.min(nextMs, deadlineMs);
   return nextMs;
 }
@@ -117,7 +122,7 @@ export function pollLeader(context: RaftContext, leader: Leader): number {
  * Returns the check-quorum deadline: the leader resigns unless a majority has fetched by then (KAFKA-15489). Infinity
  * for the only voter.
  */
-function contactDeadlineMs(context: RaftContext, leader: Leader): number {
+function checkQuorumDeadlineMs(context: RaftContext, leader: Leader): number {
   const voters = context.history.latest;
   const contacts = voters.voters
     .map(({ key }) => {
@@ -129,7 +134,7 @@ function contactDeadlineMs(context: RaftContext, leader: Leader): number {
 }
 
 /** Sends BeginQuorumEpoch to voters that are not fetching (KAFKA-16926). Returns the time of the next poll. */
-function announceEpoch(context: RaftContext, leader: Leader): number {
+function sendBeginQuorumEpochRequests(context: RaftContext, leader: Leader): number {
   const leaderEndpoint = context.ownEndpoint;
   let nextMs = Infinity;
   if (leaderEndpoint === undefined) return nextMs;
@@ -156,7 +161,7 @@ function announceEpoch(context: RaftContext, leader: Leader): number {
 }
 
 /** Handles a failed BeginQuorumEpoch request. It is retried with a backoff that grows to the regular interval. */
-export function failAnnouncement(context: RaftContext, sent: OutgoingRequest): void {
+export function handleBeginQuorumEpochFailure(context: RaftContext, sent: OutgoingRequest): void {
   const { role } = context.quorum;
   const voter = context.history.latest.voter(sent.nodeId);
   if (role.name !== 'leader' || voter === undefined) return;

@@ -14,9 +14,9 @@ function loneLeader(): TestCluster {
 
 /** Sends a ReadIndex request. The response is added to the returned array. */
 function read(cluster: TestCluster, timeoutMs = 400): RaftResponse[] {
-  const answers: RaftResponse[] = [];
-  cluster.node(3).serve({ type: 'readIndex', timeoutMs }, (response) => answers.push(response));
-  return answers;
+  const responses: RaftResponse[] = [];
+  cluster.node(3).serve({ type: 'readIndex', timeoutMs }, (response) => responses.push(response));
+  return responses;
 }
 
 function serveFetch(cluster: TestCluster, request: FetchRequest): void {
@@ -27,23 +27,23 @@ function serveFetch(cluster: TestCluster, request: FetchRequest): void {
 describe('leadership confirmation for a ReadIndex request', () => {
   test('comes from a fetch that echoes its read round', () => {
     const cluster = loneLeader();
-    const answers = read(cluster);
+    const responses = read(cluster);
     serveFetch(cluster, { ...fetch, readRound: 1 });
-    expect(answers).toMatchObject([{ error: 'NONE', readIndex: 2, epoch: 1 }]);
+    expect(responses).toMatchObject([{ error: 'NONE', readIndex: 2, epoch: 1 }]);
   });
 
   test('comes from such a fetch even if the voter has lost its log', () => {
     const cluster = loneLeader();
-    const answers = read(cluster);
+    const responses = read(cluster);
     serveFetch(cluster, { ...fetch, fetchOffset: 99 as FetchRequest['fetchOffset'], readRound: 1 });
-    expect(answers).toMatchObject([{ error: 'NONE', readIndex: 2 }]);
+    expect(responses).toMatchObject([{ error: 'NONE', readIndex: 2 }]);
   });
 
   test('comes from a fetch that echoes a later read round', () => {
     const cluster = loneLeader();
-    const answers = [read(cluster), read(cluster), read(cluster)];
+    const responses = [read(cluster), read(cluster), read(cluster)];
     serveFetch(cluster, { ...fetch, readRound: 2 });
-    expect(answers.map(({ length }) => length)).toEqual([1, 1, 0]);
+    expect(responses.map(({ length }) => length)).toEqual([1, 1, 0]);
   });
 
   test('does not come from a fetch that was in flight when the request arrived, in any arrival order', () => {
@@ -60,17 +60,17 @@ describe('leadership confirmation for a ReadIndex request', () => {
 
   test('does not come from an observer', () => {
     const cluster = loneLeader();
-    const answers = read(cluster);
+    const responses = read(cluster);
     serveFetch(cluster, { ...fetch, replica: { id: 101 }, readRound: 1 });
-    expect(answers).toEqual([]);
+    expect(responses).toEqual([]);
   });
 
   test('does not come from a read round that has not been issued yet', () => {
     const cluster = loneLeader();
-    expect(cluster.ask(3, { ...fetch, readRound: 1 }).error).toBe('INVALID_REQUEST');
-    const answers = read(cluster);
+    expect(cluster.send(3, { ...fetch, readRound: 1 }).error).toBe('INVALID_REQUEST');
+    const responses = read(cluster);
     cluster.run(5);
-    expect(answers).toEqual([]);
+    expect(responses).toEqual([]);
   });
 });
 
@@ -86,10 +86,10 @@ describe('pending ReadIndex requests are bounded', () => {
 
   test('in number', () => {
     const cluster = loneLeader();
-    const answers = Array.from({ length: 1001 }, () => read(cluster));
+    const responses = Array.from({ length: 1001 }, () => read(cluster));
     cluster.run(1);
-    expect(answers.flat()).toMatchObject([{ error: 'THROTTLING_QUOTA_EXCEEDED' }]);
-    expect(answers[1000]).toHaveLength(1);
+    expect(responses.flat()).toMatchObject([{ error: 'THROTTLING_QUOTA_EXCEEDED' }]);
+    expect(responses[1000]).toHaveLength(1);
   });
 
   test("in cost: a voter's fetch is parked again once it has confirmed, while the leader waits for other voters", () => {
@@ -99,7 +99,7 @@ describe('pending ReadIndex requests are bounded', () => {
       observer: {
         effects: () => undefined,
         received: (_node, message) => (fetches += message.type === 'fetch' && !('error' in message) ? 1 : 0),
-        answers: () => undefined,
+        responses: () => undefined,
       },
     });
     for (const node of cluster.nodes.values()) node.start();
@@ -108,26 +108,26 @@ describe('pending ReadIndex requests are bounded', () => {
     const leader = cluster.leader?.id ?? 0;
     const others = [1, 2, 3, 4, 5].filter((id) => id !== leader);
     for (const other of others.slice(1)) cluster.network.isolate(leader, other);
-    const answers: RaftResponse[] = [];
+    const responses: RaftResponse[] = [];
     fetches = 0;
-    cluster.node(leader).serve({ type: 'readIndex', timeoutMs: 400 }, (response) => answers.push(response));
+    cluster.node(leader).serve({ type: 'readIndex', timeoutMs: 400 }, (response) => responses.push(response));
     cluster.run(410);
-    expect(answers).toMatchObject([{ error: 'REQUEST_TIMED_OUT' }]);
+    expect(responses).toMatchObject([{ error: 'REQUEST_TIMED_OUT' }]);
     expect(fetches).toBeLessThan(4);
   });
 
   test('a cancelled request is dropped', () => {
     const cluster = loneLeader();
-    const answers = read(cluster);
+    const responses = read(cluster);
     cluster.node(3).input((raft) => {
-      for (let requestId = 0; requestId < 1000; requestId += 1) raft.requestGone(requestId);
+      for (let requestId = 0; requestId < 1000; requestId += 1) raft.requestCancelled(requestId);
     });
     cluster.run(500);
-    expect(answers).toEqual([]);
+    expect(responses).toEqual([]);
   });
 });
 
 test('a ReadIndex request with another cluster id is rejected', () => {
   const request = { type: 'readIndex', clusterId: 'other', timeoutMs: 100 } as const;
-  expect(startedQuorum({ settleMs: 0 }).ask(3, request).error).toBe('INCONSISTENT_CLUSTER_ID');
+  expect(startedQuorum({ settleMs: 0 }).send(3, request).error).toBe('INCONSISTENT_CLUSTER_ID');
 });

@@ -37,13 +37,13 @@ const READS_MAX = 1_000;
  * takes one round trip to a majority, shared by all requests that arrived before it began. A single voter is a
  * majority.
  */
-export function receiveReadIndex(context: RaftContext, requestId: number, request: ReadIndexRequest): void {
+export function handleReadIndexRequest(context: RaftContext, requestId: number, request: ReadIndexRequest): void {
   const { role } = context.quorum;
   if (request.clusterId !== undefined && request.clusterId !== context.clusterId) {
-    return answer(context, requestId, 'INCONSISTENT_CLUSTER_ID');
+    return completeRead(context, requestId, 'INCONSISTENT_CLUSTER_ID');
   }
-  if (role.name !== 'leader') return answer(context, requestId, 'NOT_LEADER_OR_FOLLOWER');
-  if (role.reads.size >= READS_MAX) return answer(context, requestId, 'THROTTLING_QUOTA_EXCEEDED');
+  if (role.name !== 'leader') return completeRead(context, requestId, 'NOT_LEADER_OR_FOLLOWER');
+  if (role.reads.size >= READS_MAX) return completeRead(context, requestId, 'THROTTLING_QUOTA_EXCEEDED');
   role.readRound += 1;
   const timeoutMs = Math.min(request.timeoutMs, context.settings.requestTimeoutMs);
   const deadlineMs = context.nowMs + timeoutMs;
@@ -56,7 +56,7 @@ export function confirmReads(progress: Progress, { readRound = 0 }: FetchRequest
 }
 
 /** Whether to respond to a voter's fetch at once, so that its next fetch confirms the pending ReadIndex requests. */
-export function isAskedToConfirm(
+export function needsReadConfirmation(
   context: RaftContext,
   leader: Leader,
   { replica, readRound = 0 }: FetchRequest,
@@ -72,10 +72,10 @@ export function pollReads(context: RaftContext, leader: Leader): number {
   for (const { requestId, round, readIndex = leader.highWatermark, deadlineMs } of leader.reads.values()) {
     if (round <= confirmed && readIndex !== undefined) {
       leader.reads.delete(requestId);
-      answer(context, requestId, 'NONE', readIndex);
+      completeRead(context, requestId, 'NONE', readIndex);
     } else if (context.nowMs >= deadlineMs) {
       leader.reads.delete(requestId);
-      answer(context, requestId, 'REQUEST_TIMED_OUT');
+      completeRead(context, requestId, 'REQUEST_TIMED_OUT');
     } else nextMs = Math.min(nextMs, deadlineMs);
   }
   return nextMs;
@@ -89,12 +89,12 @@ function confirmedRound({ history }: RaftContext, leader: Leader): number {
 }
 
 /** Fails all pending ReadIndex requests with NOT_LEADER_OR_FOLLOWER when leadership ends. */
-export function dismissReads(context: RaftContext, leader: Leader): void {
-  for (const requestId of leader.reads.keys()) answer(context, requestId, 'NOT_LEADER_OR_FOLLOWER');
+export function failPendingReads(context: RaftContext, leader: Leader): void {
+  for (const requestId of leader.reads.keys()) completeRead(context, requestId, 'NOT_LEADER_OR_FOLLOWER');
   leader.reads.clear();
 }
 
-function answer(context: RaftContext, requestId: number, error: ErrorName, readIndex?: Offset): void {
-  const response: ReadIndexResponse = { ...context.facts(error), type: 'readIndex' };
-  context.effects.answer(requestId, readIndex === undefined ? response : { ...response, readIndex });
+function completeRead(context: RaftContext, requestId: number, error: ErrorName, readIndex?: Offset): void {
+  const response: ReadIndexResponse = { ...context.responseBase(error), type: 'readIndex' };
+  context.effects.respond(requestId, readIndex === undefined ? response : { ...response, readIndex });
 }

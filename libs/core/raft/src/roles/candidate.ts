@@ -1,10 +1,10 @@
-import type { Ballot } from '../elections/ballot';
+import type { EpochElection } from '../elections/epoch-election';
 
 /** The role of a voter that has started a new epoch, has voted for itself, and is requesting votes. */
 export interface Candidate {
   readonly name: 'candidate';
   readonly epoch: number;
-  readonly ballot: Ballot;
+  readonly ballot: EpochElection;
   /**
    * When the election times out. Even a candidate that has lost waits for it, so that rivals do not collide again at
    * once (KAFKA-18345).

@@ -22,7 +22,7 @@ export interface Follower {
   /** When this voter starts a pre-vote because it suspects the leader; undefined if no eager attempt is scheduled. */
   suspicionDeadlineMs: number | undefined;
   /** Whether the next fetch goes to another node, to learn whether there is a newer leader. */
-  asksElsewhere: boolean;
+  triesOtherNodes: boolean;
   /** Whether this static voter has reported its directory id to the leader with UpdateVoter. */
   isAnnounced: boolean;
   /** When this replica may next send a request to add, update or remove its own entry in the voter set. */

@@ -34,14 +34,14 @@ export interface VoterAnnouncement {
 }
 
 /** A Fetch request that the leader delays until there is new data or `deadlineMs` passes. */
-export interface ParkedFetch {
+export interface DelayedFetch {
   readonly requestId: number;
   readonly request: FetchRequest;
   readonly deadlineMs: number;
 }
 
 /** A pending ReadIndex request, waiting for a majority of voters to confirm this replica's leadership. */
-export interface ReadQuestion {
+export interface PendingRead {
   readonly requestId: number;
   /** The request's read round. A fetch that echoes this round or a higher one was sent after the request arrived. */
   readonly round: number;
@@ -77,11 +77,11 @@ export class Leader {
   readonly name = 'leader';
   /** The high watermark. Undefined until a record of this epoch is committed (KAFKA-12619). */
   highWatermark: Offset | undefined;
-  readonly parked = new Map<number, ParkedFetch>();
+  readonly parked = new Map<number, DelayedFetch>();
   /** The read round of the latest ReadIndex request. */
   readRound = 0;
   /** Pending ReadIndex requests by request id, in arrival order. */
-  readonly reads = new Map<number, ReadQuestion>();
+  readonly reads = new Map<number, PendingRead>();
   /** The voter set change in progress, if any. */
   change: VoterChange | undefined;
   /** What static voters have reported to this leader with UpdateVoter, by node id. */

@@ -1,4 +1,4 @@
-import type { Ballot } from '../elections/ballot';
+import type { EpochElection } from '../elections/epoch-election';
 import type { KnownLeader } from './follower';
 
 /** The role of a voter that runs a pre-vote, to learn whether it could win without raising the epoch (KIP-996). */
@@ -7,7 +7,7 @@ export interface Prospective {
   readonly epoch: number;
   /** The previous leader, which the voter follows again if it loses the pre-vote. */
   readonly leader: KnownLeader | undefined;
-  readonly ballot: Ballot;
+  readonly ballot: EpochElection;
   /** When the pre-vote started. */
   readonly sinceMs: number;
   readonly electionDeadlineMs: number;

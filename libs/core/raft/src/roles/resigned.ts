@@ -8,7 +8,7 @@ export interface Resigned {
   /** The preferred successors, most up to date first. */
   readonly preferredCandidates: readonly ReplicaKey[];
   /** Voters that have not yet responded to EndQuorumEpoch. Empty after a restart. */
-  readonly untold: Set<number>;
+  readonly unnotified: Set<number>;
   /** Voters to which an EndQuorumEpoch request has failed. */
   readonly unreachable: Set<number>;
 }

@@ -13,16 +13,16 @@ export function checkNewSnapshot(
   id: OffsetAndEpoch,
 ): Result<undefined> {
   const { log, batches, highWatermark = 0 } = replica;
-  if (id.offset > highWatermark) return refuse(`ends above the high watermark ${highWatermark}`);
-  if (id.offset < log.startOffset() || !continuesSnapshot(log, id)) return refuse('id matches no record in the log');
+  if (id.offset > highWatermark) return reject(`ends above the high watermark ${highWatermark}`);
+  if (id.offset < log.startOffset() || !continuesSnapshot(log, id)) return reject('id matches no record in the log');
   const latest = log.latestSnapshot();
   if (id.offset <= (latest?.offset ?? 0))
-    return refuse(`is not newer than the latest snapshot, which ends at offset ${latest?.offset ?? 0}`);
+    return reject(`is not newer than the latest snapshot, which ends at offset ${latest?.offset ?? 0}`);
   const [next] = id.offset === log.endOffset() ? [] : batches.read(log.read(id.offset, 1));
-  if (next !== undefined && next.baseOffset !== id.offset) return refuse('ends inside a batch');
+  if (next !== undefined && next.baseOffset !== id.offset) return reject('ends inside a batch');
   return success(undefined);
 }
 
-function refuse(why: string): Result<undefined> {
+function reject(why: string): Result<undefined> {
   return failure('INVALID_REQUEST', `the snapshot ${why}`);
 }

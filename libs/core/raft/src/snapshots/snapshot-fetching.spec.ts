@@ -24,10 +24,10 @@ class Follower {
   readonly cluster: TestCluster;
   readonly node: TestNode;
   /** The requests that the follower sent, oldest first: `fetch 0` or `piece 20`. */
-  readonly asked: string[] = [];
+  readonly requested: string[] = [];
 
   constructor(
-    script: (request: RaftRequest, asked: readonly string[]) => RaftResponse | undefined,
+    script: (request: RaftRequest, requested: readonly string[]) => RaftResponse | undefined,
     { log = [], flushMs = 1 }: Pick<TestClusterOptions, 'flushMs'> & { readonly log?: readonly number[] } = {},
   ) {
     const settings = { requestTimeoutMs: 300 };
@@ -40,11 +40,11 @@ class Follower {
     this.node.file = { leaderEpoch: 4, leaderId: 3, votedId: -1, votedDirectoryId: this.node.file.votedDirectoryId };
     this.cluster.network.peers.set(3, {
       isUp: () => true,
-      life: () => 1,
+      incarnation: () => 1,
       serve: (request, reply) => {
-        if (request.type === 'fetch') this.asked.push(`fetch ${request.fetchOffset}`);
-        if (request.type === 'fetchSnapshot') this.asked.push(`piece ${request.position}`);
-        const response = script(request, this.asked);
+        if (request.type === 'fetch') this.requested.push(`fetch ${request.fetchOffset}`);
+        if (request.type === 'fetchSnapshot') this.requested.push(`piece ${request.position}`);
+        const response = script(request, this.requested);
         if (response !== undefined) reply(response);
       },
     });
@@ -55,9 +55,9 @@ class Follower {
 /**
  * Responds to the first fetch with the snapshot id, to later fetches with no records, and to FetchSnapshot with `give`.
  */
-function offering(give: (position: number, asked: readonly string[]) => RaftResponse | undefined) {
-  return (request: RaftRequest, asked: readonly string[]): RaftResponse | undefined => {
-    if (request.type === 'fetchSnapshot') return give(request.position, asked);
+function offering(give: (position: number, requested: readonly string[]) => RaftResponse | undefined) {
+  return (request: RaftRequest, requested: readonly string[]): RaftResponse | undefined => {
+    if (request.type === 'fetchSnapshot') return give(request.position, requested);
     if (request.type !== 'fetch') return undefined;
     return request.fetchOffset < id.offset ? fetched({ snapshotId: id }) : undefined;
   };
@@ -66,7 +66,7 @@ function offering(give: (position: number, asked: readonly string[]) => RaftResp
 test('fetches the chunks in order, then the records after the snapshot', () => {
   const follower = new Follower(offering((position) => piece(position, 50)));
   follower.cluster.run(60);
-  expect(follower.asked).toEqual(['fetch 0', 'piece 0', 'piece 50', 'fetch 5']);
+  expect(follower.requested).toEqual(['fetch 0', 'piece 0', 'piece 50', 'fetch 5']);
   expect(follower.node.log.history()).toEqual(records);
   expect(follower.node.raft?.highWatermark).toBe(5);
 });
@@ -77,9 +77,9 @@ test('a voter does not fetch past a snapshot until the snapshot is durably insta
     { flushMs: 100 },
   );
   follower.cluster.run(290);
-  expect(follower.asked).toEqual(['fetch 0', 'piece 0']);
+  expect(follower.requested).toEqual(['fetch 0', 'piece 0']);
   follower.cluster.run(30);
-  expect(follower.asked).toEqual(['fetch 0', 'piece 0', 'fetch 5']);
+  expect(follower.requested).toEqual(['fetch 0', 'piece 0', 'fetch 5']);
 });
 
 test('the flushed offset of a longer previous log does not apply to records after the snapshot', () => {
@@ -90,15 +90,17 @@ test('the flushed offset of a longer previous log does not apply to records afte
     return fetched(request.fetchOffset === 7 ? { snapshotId: id } : { records: behind });
   };
   const follower = new Follower(script, { flushMs: 100, log: [1, 1, 1, 1, 1, 1, 1] });
-  follower.cluster.runUntil(() => follower.asked.at(-1) === 'fetch 5');
+  follower.cluster.runUntil(() => follower.requested.at(-1) === 'fetch 5');
   follower.cluster.run(90);
-  expect(follower.asked.slice(2)).toEqual(['fetch 5']);
+  expect(follower.requested.slice(2)).toEqual(['fetch 5']);
 });
 
 test('resumes at the last received byte after a chunk is lost', () => {
-  const follower = new Follower(offering((position, asked) => (asked.length === 3 ? undefined : piece(position, 50))));
+  const follower = new Follower(
+    offering((position, requested) => (requested.length === 3 ? undefined : piece(position, 50))),
+  );
   follower.cluster.run(1000);
-  expect(follower.asked.filter((what) => what.startsWith('piece'))).toEqual(['piece 0', 'piece 50', 'piece 50']);
+  expect(follower.requested.filter((what) => what.startsWith('piece'))).toEqual(['piece 0', 'piece 50', 'piece 50']);
   expect(follower.node.log.history()).toEqual(records);
 });
 
@@ -112,33 +114,37 @@ describe('a mismatched response abandons the download', () => {
     ['SNAPSHOT_NOT_FOUND', { error: 'SNAPSHOT_NOT_FOUND' }],
     ['POSITION_OUT_OF_RANGE', { error: 'POSITION_OUT_OF_RANGE' }],
   ])('%s', (_, wrong) => {
-    const follower = new Follower(offering((position, asked) => piece(position, 50, asked.length === 3 ? wrong : {})));
+    const follower = new Follower(
+      offering((position, requested) => piece(position, 50, requested.length === 3 ? wrong : {})),
+    );
     follower.cluster.run(100);
     const again = ['fetch 0', 'piece 0', 'piece 50', 'fetch 5'];
-    expect(follower.asked).toEqual(['fetch 0', 'piece 0', 'piece 50', ...again]);
+    expect(follower.requested).toEqual(['fetch 0', 'piece 0', 'piece 50', ...again]);
     expect(follower.node.log.history()).toEqual(records);
   });
 });
 
 test('a corrupt snapshot is fetched again', () => {
-  const damaged = Buffer.from(file.toString().replace('3 2:d', '2 2:d'));
+  const corrupt = Buffer.from(file.toString().replace('3 2:d', '2 2:d'));
   const follower = new Follower(
-    offering((position, asked) => piece(position, 100, asked.length === 2 ? { bytes: damaged } : {})),
+    offering((position, requested) => piece(position, 100, requested.length === 2 ? { bytes: corrupt } : {})),
   );
   follower.cluster.run(60);
-  expect(follower.asked).toHaveLength(2); // the leader gets time to check its own copy
+  expect(follower.requested).toHaveLength(2); // the leader gets time to check its own copy
   follower.cluster.run(1000);
-  expect(follower.asked).toEqual(['fetch 0', 'piece 0', 'fetch 0', 'piece 0', 'fetch 5']);
+  expect(follower.requested).toEqual(['fetch 0', 'piece 0', 'fetch 0', 'piece 0', 'fetch 5']);
   expect(follower.node.log.history()).toEqual(records);
 });
 
 test('a partial download survives a fetch timeout if the leader stays the same', () => {
   const follower = new Follower(
-    offering((position, asked) => (asked.length >= 3 && asked.length < 5 ? undefined : piece(position, 50))),
+    offering((position, requested) =>
+      requested.length >= 3 && requested.length < 5 ? undefined : piece(position, 50),
+    ),
   );
   // Longer than the fetch timeout: the follower starts a pre-vote, gets no votes, and returns to its leader.
   follower.cluster.run(9000);
-  expect(follower.asked.filter((what) => what === 'piece 0')).toHaveLength(1);
+  expect(follower.requested.filter((what) => what === 'piece 0')).toHaveLength(1);
   expect(follower.node.log.history()).toEqual(records);
 });
 
@@ -153,7 +159,7 @@ test('the snapshot replaces the entire log, including records beyond its end off
     { log: [1, 1, 1, 1, 1, 1, 1] },
   );
   follower.cluster.run(60);
-  expect(follower.asked).toEqual(['fetch 7', 'piece 0', 'fetch 5']);
+  expect(follower.requested).toEqual(['fetch 7', 'piece 0', 'fetch 5']);
   expect(follower.node.log.history()).toEqual(records);
 });
 
@@ -171,7 +177,8 @@ describe('committed records are never removed', () => {
 
   test('KAFKA-12460: a truncation below the high watermark is fatal', () => {
     const follower = new Follower(
-      (_, asked) => (asked.length === 1 ? committed : fetched({ divergingEpoch: { epoch: 1, endOffset: offset(6) } })),
+      (_, requested) =>
+        requested.length === 1 ? committed : fetched({ divergingEpoch: { epoch: 1, endOffset: offset(6) } }),
       { log: [1, 1, 1, 1, 1, 1, 1] },
     );
     expect(() => {
@@ -180,9 +187,12 @@ describe('committed records are never removed', () => {
   });
 
   test('a snapshot older than the high watermark is fatal', () => {
-    const follower = new Follower((_, asked) => (asked.length === 1 ? committed : fetched({ snapshotId: id })), {
-      log: [1, 1, 1, 1, 1, 1, 1],
-    });
+    const follower = new Follower(
+      (_, requested) => (requested.length === 1 ? committed : fetched({ snapshotId: id })),
+      {
+        log: [1, 1, 1, 1, 1, 1, 1],
+      },
+    );
     expect(() => {
       follower.cluster.run(60);
     }).toThrow("the leader's snapshot must end above the local high watermark");

@@ -1,7 +1,7 @@
 import { invariant, type OffsetAndEpoch } from '@milena/model';
-import { failFetch, followsLeader, pauseFetch } from '../replication/fetch-outcome';
+import { handleFetchFailure, followsLeader, pauseFetch } from '../replication/fetch-outcome';
 import type { FetchSnapshotRequest, FetchSnapshotResponse } from '../messages';
-import type { Destination } from '../outbox';
+import type { Destination } from '../request-manager';
 import type { OutgoingRequest } from '../raft-effects';
 import type { RaftContext } from '../raft-context';
 import type { Follower } from '../roles/follower';
@@ -20,7 +20,7 @@ export function beginSnapshotFetch(context: RaftContext, role: Follower, id: Off
 }
 
 /** Builds the request for the next snapshot chunk; undefined if no download from that node is in progress. */
-export function nextPiece(context: RaftContext, { nodeId }: Destination): FetchSnapshotRequest | undefined {
+export function nextChunkRequest(context: RaftContext, { nodeId }: Destination): FetchSnapshotRequest | undefined {
   const { snapshotFetch, quorum, settings } = context;
   if (snapshotFetch === undefined || nodeId !== snapshotFetch.leaderId) return undefined;
   return {
@@ -35,21 +35,25 @@ export function nextPiece(context: RaftContext, { nodeId }: Destination): FetchS
 }
 
 /** Handles a FetchSnapshot response. After the last chunk, requests the installation of the snapshot. */
-export function receivePiece(context: RaftContext, sent: OutgoingRequest, response: FetchSnapshotResponse): void {
+export function handleFetchSnapshotResponse(
+  context: RaftContext,
+  sent: OutgoingRequest,
+  response: FetchSnapshotResponse,
+): void {
   const { role } = context.quorum;
   const { snapshotFetch } = context;
   const { error, position, size, bytes } = response;
-  if (role.name !== 'follower' || snapshotFetch === undefined) return failFetch(context, sent, 'answered');
+  if (role.name !== 'follower' || snapshotFetch === undefined) return handleFetchFailure(context, sent, 'answered');
   if (error === 'SNAPSHOT_NOT_FOUND' || error === 'POSITION_OUT_OF_RANGE') {
     // The leader has deleted the snapshot. The next Fetch returns the id of a newer one.
     dropSnapshotFetch(context);
     followsLeader(context, role);
     return pauseFetch(context, sent);
   }
-  if (error !== 'NONE') return failFetch(context, sent, 'answered');
+  if (error !== 'NONE') return handleFetchFailure(context, sent, 'answered');
   const end = position + bytes.length;
-  const isSizeKept = snapshotFetch.size === undefined || snapshotFetch.size === size;
-  const fits = isSame(snapshotFetch.id, response.snapshotId) && position === snapshotFetch.position && isSizeKept;
+  const isSizeUnchanged = snapshotFetch.size === undefined || snapshotFetch.size === size;
+  const fits = isSame(snapshotFetch.id, response.snapshotId) && position === snapshotFetch.position && isSizeUnchanged;
   if (!fits || bytes.length === 0 || end > size) {
     dropSnapshotFetch(context);
     return pauseFetch(context, sent);

@@ -28,7 +28,7 @@ export function snapshotInstalled(context: RaftContext, id: OffsetAndEpoch): voi
  * Handles a downloaded snapshot that turned out to be corrupt. The replica fetches again after a delay, which gives the
  * leader time to check its own copy.
  */
-export function snapshotRefused(context: RaftContext, id: OffsetAndEpoch): void {
+export function snapshotRejected(context: RaftContext, id: OffsetAndEpoch): void {
   endInstall(context, id);
   context.outbox.pauseFetches(context.nowMs + context.settings.fetchTimeoutMs / 2);
 }

@@ -41,19 +41,19 @@ describe('FetchSnapshot validation order', () => {
     ['POSITION_OUT_OF_RANGE', { ...piece, position: -1 }],
     ['POSITION_OUT_OF_RANGE', { ...piece, position: 81 }],
   ])('%s', (error, request) => {
-    expect(quorum().ask(3, request)).toMatchObject({ error, size: 0, bytes: new Uint8Array(0) });
+    expect(quorum().send(3, request)).toMatchObject({ error, size: 0, bytes: new Uint8Array(0) });
   });
 
   test('a non-leader returns the current leader', () => {
-    expect(quorum().ask(2, piece)).toMatchObject({ error: 'NOT_LEADER_OR_FOLLOWER', leaderId: 3 });
+    expect(quorum().send(2, piece)).toMatchObject({ error: 'NOT_LEADER_OR_FOLLOWER', leaderId: 3 });
   });
 });
 
 test("chunks are limited by the request and by the leader's maximum, and add up to the file", () => {
   const cluster = quorum({ settings: { fetchSnapshotMaxBytes: 50 } });
-  const first = cluster.ask(3, piece);
-  const second = cluster.ask(3, { ...piece, position: 50, maxBytes: 20 });
-  const third = cluster.ask(3, { ...piece, position: 70 });
+  const first = cluster.send(3, piece);
+  const second = cluster.send(3, { ...piece, position: 50, maxBytes: 20 });
+  const third = cluster.send(3, { ...piece, position: 70 });
   expect([first, second, third].map(({ size, position, bytes }) => [size, position, bytes.length])).toEqual([
     [81, 0, 50],
     [81, 50, 20],
@@ -71,7 +71,7 @@ describe('FetchSnapshot counts as contact', () => {
     const leader = cluster.node(3);
     for (let position = 0; position < 81; position += 1) {
       cluster.run(200);
-      expect(cluster.ask(3, { ...piece, position })).toMatchObject({ error: 'NONE' });
+      expect(cluster.send(3, { ...piece, position })).toMatchObject({ error: 'NONE' });
     }
     expect(leader.raft?.leadership).toMatchObject({ role: 'leader', epoch: 1 });
     cluster.run(3100);
@@ -80,12 +80,12 @@ describe('FetchSnapshot counts as contact', () => {
 
   test('an observer that fetches a snapshot is tracked, without a log end offset', () => {
     const cluster = quorum();
-    cluster.ask(3, { ...piece, replica: { id: 101 } });
+    cluster.send(3, { ...piece, replica: { id: 101 } });
     cluster.run(299_000);
-    const told = () => cluster.node(3).raft?.describe().observers;
-    expect(told()).toMatchObject([{ replica: { id: 101 }, logEndOffset: -1, lastFetchTimestamp: -1 }]);
+    const reported = () => cluster.node(3).raft?.describe().observers;
+    expect(reported()).toMatchObject([{ replica: { id: 101 }, logEndOffset: -1, lastFetchTimestamp: -1 }]);
     cluster.run(2000);
-    expect(told()).toEqual([]);
+    expect(reported()).toEqual([]);
   });
 });
 
@@ -96,9 +96,9 @@ test('KAFKA-12181: the earlier acknowledgements of a voter that lost its disk no
   leader.append(['a']);
   leader.makeSnapshot();
   const voter = () => leader.raft?.describe().voters.find(({ replica }) => replica.id === 1);
-  cluster.ask(3, { ...fetch, fetchOffset: offset(1), lastFetchedEpoch: 1 });
+  cluster.send(3, { ...fetch, fetchOffset: offset(1), lastFetchedEpoch: 1 });
   expect(voter()?.logEndOffset).toBe(1);
-  expect(cluster.ask(3, { ...fetch, fetchOffset: offset(0), lastFetchedEpoch: 0 })).toMatchObject({
+  expect(cluster.send(3, { ...fetch, fetchOffset: offset(0), lastFetchedEpoch: 0 })).toMatchObject({
     error: 'NONE',
     snapshotId: { offset: 1, epoch: 1 },
   });
@@ -110,20 +110,20 @@ test('a fetch that is parked while the log is cleaned still gets the appended re
   const leader = cluster.node(3);
   leader.append(['e']);
   cluster.run(50);
-  const answers: RaftResponse[] = [];
+  const responses: RaftResponse[] = [];
   leader.serve(
     { ...fetch, replica: { id: 101 }, fetchOffset: offset(6), maxWaitMs: 400, highWatermark: offset(6) },
     (response) => {
-      answers.push(response);
+      responses.push(response);
     },
   );
   leader.makeSnapshot();
   leader.clean();
-  expect(answers).toEqual([]);
+  expect(responses).toEqual([]);
   leader.append(['f']);
-  expect(answers).toMatchObject([{ error: 'NONE', logStartOffset: 6 }]);
-  const [answer] = answers;
-  expect(decodeTextBatches(answer?.type === 'fetch' ? answer.records : Buffer.alloc(0))).toMatchObject([
+  expect(responses).toMatchObject([{ error: 'NONE', logStartOffset: 6 }]);
+  const [reply] = responses;
+  expect(decodeTextBatches(reply?.type === 'fetch' ? reply.records : Buffer.alloc(0))).toMatchObject([
     { baseOffset: 6, values: ['f'] },
   ]);
 });

@@ -1,11 +1,11 @@
 import type { RaftResponse } from '../messages';
 import { replicaKeyText } from '../voters/replica-key';
-import { demand } from './safety-violation';
+import { assertSafety } from './safety-violation';
 import { SnapshotInvariants } from './snapshot-invariants';
 import type { TestCluster } from './test-cluster';
 import type { TestNode } from './test-node';
 import { VoterInvariants } from './voter-invariants';
-import { rulingVoters } from './voters-in-log';
+import { effectiveVoters } from './voters-in-log';
 
 /**
  * Checks Raft's safety properties across a test cluster: election safety, leader completeness, log matching, the
@@ -53,9 +53,9 @@ export class ClusterInvariants {
   /**
    * Checks that the epoch in a response, and so any vote that it grants, was persisted before the response was sent.
    */
-  checkAnswer(node: TestNode, response: RaftResponse): void {
+  checkResponse(node: TestNode, response: RaftResponse): void {
     const { file } = node;
-    demand(response.epoch <= file.leaderEpoch, `${node.id} sent epoch ${response.epoch} before persisting it`);
+    assertSafety(response.epoch <= file.leaderEpoch, `${node.id} sent epoch ${response.epoch} before persisting it`);
   }
 
   /**
@@ -68,7 +68,10 @@ export class ClusterInvariants {
         let offset = Math.min(left.length, right.length) - 1;
         while (offset >= 0 && epochOf(left[offset]) !== epochOf(right[offset])) offset -= 1;
         for (; offset >= 0; offset -= 1) {
-          demand(left[offset] === right[offset], `logs differ at ${offset}: ${left[offset]} and ${right[offset]}`);
+          assertSafety(
+            left[offset] === right[offset],
+            `logs differ at ${offset}: ${left[offset]} and ${right[offset]}`,
+          );
         }
       }
     }
@@ -77,7 +80,7 @@ export class ClusterInvariants {
   private checkDisk(node: TestNode): void {
     const { leaderEpoch } = node.file;
     const disk = replicaKeyText(node.self);
-    demand(leaderEpoch >= (this.diskEpoch.get(disk) ?? 0), `the persisted epoch of ${disk} decreased`);
+    assertSafety(leaderEpoch >= (this.diskEpoch.get(disk) ?? 0), `the persisted epoch of ${disk} decreased`);
     this.diskEpoch.set(disk, leaderEpoch);
   }
 
@@ -85,7 +88,7 @@ export class ClusterInvariants {
     const { role, epoch } = node.raft?.leadership ?? {};
     if (role !== 'leader' || epoch === undefined) return;
     const known = this.leaderOfEpoch.get(epoch);
-    demand(known === undefined || known === node.id, `${known} and ${node.id} both lead epoch ${epoch}`);
+    assertSafety(known === undefined || known === node.id, `${known} and ${node.id} both lead epoch ${epoch}`);
     if (known !== undefined) return;
     this.leaderOfEpoch.set(epoch, node.id);
     this.checkPrefix(node, this.committed.length, 'a leader lacks a committed record');
@@ -94,11 +97,11 @@ export class ClusterInvariants {
   private checkHighWatermark(node: TestNode): void {
     const { raft } = node;
     const highWatermark = raft?.highWatermark;
-    const life = `${node.id}/${node.life()}`;
-    const seen = this.seenHighWatermark.get(life) ?? 0;
+    const incarnation = `${node.id}/${node.incarnation()}`;
+    const seen = this.seenHighWatermark.get(incarnation) ?? 0;
     if (raft === undefined || highWatermark === undefined || highWatermark === seen) return;
-    demand(highWatermark > seen, `the high watermark of ${node.id} decreased`);
-    this.seenHighWatermark.set(life, highWatermark);
+    assertSafety(highWatermark > seen, `the high watermark of ${node.id} decreased`);
+    this.seenHighWatermark.set(incarnation, highWatermark);
     const log = node.log.history();
     for (let offset = this.committed.length; offset < highWatermark; offset += 1) {
       this.committed.push(log[offset] ?? 'nothing');
@@ -112,19 +115,19 @@ export class ClusterInvariants {
   private checkPrefix(node: TestNode, end: number, complaint: string): void {
     const log = node.log.history();
     for (let offset = 0; offset < end; offset += 1) {
-      demand(log[offset] === this.committed[offset], `${complaint}: ${node.id} at ${offset}`);
+      assertSafety(log[offset] === this.committed[offset], `${complaint}: ${node.id} at ${offset}`);
     }
   }
 
   private checkCommit(node: TestNode, highWatermark: number): void {
     const { epochStartOffset } = node.raft?.leadership ?? {};
-    demand(highWatermark > (epochStartOffset ?? 0), `${node.id} committed records of older epochs only`);
-    const { voters } = rulingVoters(node);
+    assertSafety(highWatermark > (epochStartOffset ?? 0), `${node.id} committed records of older epochs only`);
+    const { voters } = effectiveVoters(node);
     const having = voters.filter(({ key }) => {
       const durable = this.cluster.node(key.id).durableHistory(key);
       return durable[highWatermark - 1] === this.committed[highWatermark - 1];
     });
-    demand(
+    assertSafety(
       having.length * 2 > voters.length,
       `committed up to ${highWatermark} with ${having.length} of ${voters.length} disks`,
     );

@@ -27,15 +27,15 @@ export class ClusterTrace implements NodeObserver {
 
   effects(node: TestNode, effects: RaftEffects): void {
     const end = node.log.endOffset();
-    const life = `${node.id}/${node.life()}`;
-    if (this.installing.get(life) === node.log.startOffset()) {
-      this.installing.delete(life);
+    const incarnation = `${node.id}/${node.incarnation()}`;
+    if (this.installing.get(incarnation) === node.log.startOffset()) {
+      this.installing.delete(incarnation);
       this.write('roles', node, `has installed the snapshot: its log is empty and starts at ${end}`);
-    } else if (end < (this.ends.get(life) ?? 0)) this.write('roles', node, `truncates its log to ${end}`);
-    this.ends.set(life, end);
+    } else if (end < (this.ends.get(incarnation) ?? 0)) this.write('roles', node, `truncates its log to ${end}`);
+    this.ends.set(incarnation, end);
     const { leadership, highWatermark, persist, stopped, installSnapshot } = effects;
     if (installSnapshot !== undefined) {
-      this.installing.set(life, installSnapshot.offset);
+      this.installing.set(incarnation, installSnapshot.offset);
       this.write('roles', node, `has downloaded snapshot ${installSnapshot.offset}-${installSnapshot.epoch}`);
     }
     if (persist !== undefined) {
@@ -47,7 +47,7 @@ export class ClusterTrace implements NodeObserver {
       this.write('roles', node, `is ${leadership.role}${whom} in epoch ${leadership.epoch}`);
     }
     if (highWatermark !== undefined) this.write('commits', node, `has high watermark ${highWatermark}`);
-    this.tellVoters(node, life);
+    this.traceVoters(node, incarnation);
     if (stopped) this.write('roles', node, 'stops');
   }
 
@@ -59,20 +59,20 @@ export class ClusterTrace implements NodeObserver {
     );
   }
 
-  answers(): void {
+  responses(): void {
     // Not traced: the response is shown when it is received.
   }
 
   /** Records a line regardless of the enabled topics. */
-  tell(line: string): void {
+  trace(line: string): void {
     this.lines.push(`${this.time()}  ${line}`);
   }
 
   /** Records a line if the node's voter set has changed since its previous effects. */
-  private tellVoters(node: TestNode, life: string): void {
+  private traceVoters(node: TestNode, incarnation: string): void {
     const voters = node.raft?.voters.voters.map(({ key }) => replicaKeyText(key)).join(' ') ?? '';
-    const before = this.voters.get(life);
-    this.voters.set(life, voters);
+    const before = this.voters.get(incarnation);
+    this.voters.set(incarnation, voters);
     if (before !== undefined && before !== voters) this.write('voters', node, `has the voters ${voters}`);
   }
 

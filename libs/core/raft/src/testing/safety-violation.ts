@@ -4,6 +4,6 @@ export class SafetyViolation extends Error {
 }
 
 /** Throws a SafetyViolation unless the condition holds. */
-export function demand(condition: boolean, complaint: string): void {
+export function assertSafety(condition: boolean, complaint: string): void {
   if (!condition) throw new SafetyViolation(complaint);
 }

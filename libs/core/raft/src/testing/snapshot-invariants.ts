@@ -1,5 +1,5 @@
 import type { OffsetAndEpoch } from '@milena/model';
-import { demand } from './safety-violation';
+import { assertSafety } from './safety-violation';
 import type { TestNode } from './test-node';
 
 /**
@@ -13,15 +13,15 @@ export class SnapshotInvariants {
   /** `committed` is the growing list of all committed records, as `epoch:value`. */
   constructor(private readonly committed: readonly string[]) {}
 
-  check({ id: nodeId, log, installsRefused }: TestNode): void {
-    demand(
-      installsRefused === 0,
+  check({ id: nodeId, log, installsRejected }: TestNode): void {
+    assertSafety(
+      installsRejected === 0,
       `the snapshot that ${nodeId} received is corrupt, although no corruption was injected`,
     );
     const start = log.startOffset();
     const ids = log.snapshotIds;
-    const isKept = start === 0 || ids.some(({ offset }) => offset === start);
-    demand(isKept, `the log of ${nodeId} starts at ${start}, where no snapshot ends`);
+    const isPersisted = start === 0 || ids.some(({ offset }) => offset === start);
+    assertSafety(isPersisted, `the log of ${nodeId} starts at ${start}, where no snapshot ends`);
     if (this.checked.get(nodeId) === ids) return;
     this.checked.set(nodeId, ids);
     for (const { offset, epoch } of ids) {
@@ -29,14 +29,17 @@ export class SnapshotInvariants {
       if (this.seen.has(name)) continue;
       this.seen.add(name);
       const records = log.recordsIn({ offset, epoch });
-      demand(records.length === offset, `snapshot ${name} holds ${records.length} records`);
-      demand(
+      assertSafety(records.length === offset, `snapshot ${name} holds ${records.length} records`);
+      assertSafety(
         offset <= this.committed.length,
         `snapshot ${name} ends above the committed offset ${this.committed.length}`,
       );
-      demand(this.committed[offset - 1]?.startsWith(`${epoch}:`) === true, `snapshot ${name} has the wrong epoch`);
+      assertSafety(
+        this.committed[offset - 1]?.startsWith(`${epoch}:`) === true,
+        `snapshot ${name} has the wrong epoch`,
+      );
       const isEqual = records.every((record, at) => record === this.committed[at]);
-      demand(isEqual, `snapshot ${name} differs from the committed records`);
+      assertSafety(isEqual, `snapshot ${name} differs from the committed records`);
     }
   }
 }

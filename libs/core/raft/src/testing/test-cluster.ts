@@ -4,7 +4,7 @@ import type { RaftSettings } from '../raft-options';
 import { replicaKey, type ReplicaKey } from '../voters/replica-key';
 import { VoterSet, type Voter } from '../voters/voter-set';
 import { EventQueue } from './event-queue';
-import { TestNetwork, type Weather } from './test-network';
+import { TestNetwork, type NetworkConditions } from './test-network';
 import { testDirectory, testEndpoint, TestNode, type NodeObserver } from './test-node';
 
 /** Options of a TestCluster. Voters have the ids 1 to n, joiners the following ids, and observers start at 101. */
@@ -24,14 +24,14 @@ export interface TestClusterOptions {
    * them.
    */
   readonly directories?: boolean;
-  readonly weather?: Weather;
+  readonly weather?: NetworkConditions;
   readonly persistMs?: number;
   readonly flushMs?: number;
   readonly settings?: Partial<RaftSettings>;
   readonly observer?: NodeObserver;
 }
 
-const NOBODY: NodeObserver = { effects: () => undefined, received: () => undefined, answers: () => undefined };
+const NOBODY: NodeObserver = { effects: () => undefined, received: () => undefined, responses: () => undefined };
 
 /** Creates the voter set 1 to `count`: static, or with directory ids for `checkpoint`. */
 export function testVoters(count: number, how: 'static' | 'checkpoint' = 'static'): VoterSet {
@@ -99,17 +99,17 @@ export class TestCluster {
   }
 
   /** Sends a client request to a node and runs the cluster until the response arrives. */
-  ask<Request extends RaftRequest>(
+  send<Request extends RaftRequest>(
     id: number,
     request: Request,
     withinMs = 5000,
   ): Extract<RaftResponse, { readonly type: Request['type'] }> {
-    let answer: RaftResponse | undefined;
+    let reply: RaftResponse | undefined;
     this.node(id).serve(request, (response) => {
-      answer = response;
+      reply = response;
     });
-    this.runUntil(() => answer !== undefined, withinMs);
-    return answer as unknown as Extract<RaftResponse, { readonly type: Request['type'] }>;
+    this.runUntil(() => reply !== undefined, withinMs);
+    return reply as unknown as Extract<RaftResponse, { readonly type: Request['type'] }>;
   }
 
   run(ms: number, afterEach?: () => void): void {

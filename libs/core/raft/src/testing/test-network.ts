@@ -9,12 +9,12 @@ export interface NetworkPeer {
   /** The port that the node listens on; undefined to accept any port. */
   readonly port?: number | undefined;
   /** Returns the node's incarnation: its number of starts. Requests to an earlier incarnation never get a response. */
-  life(): number;
+  incarnation(): number;
   serve(request: RaftRequest, reply: (response: RaftResponse) => void): void;
 }
 
 /** Latency and message loss of the test network. */
-export interface Weather {
+export interface NetworkConditions {
   readonly latencyMs: { readonly min: number; readonly max: number };
   /** Probability that a message is lost. The request then fails with a timeout. */
   readonly loss: number;
@@ -26,7 +26,7 @@ interface Call {
   readonly port: number;
   readonly request: RaftRequest;
   readonly timeoutMs: number;
-  readonly answered: (response: RaftResponse) => void;
+  readonly responded: (response: RaftResponse) => void;
   readonly failed: (reason: ChannelFailureReason) => void;
 }
 
@@ -39,7 +39,7 @@ export class TestNetwork {
   constructor(
     private readonly events: EventQueue,
     private readonly random: SeededRandom,
-    public weather: Weather,
+    public weather: NetworkConditions,
   ) {}
 
   /** Partitions two nodes: messages between them are dropped silently. */
@@ -87,7 +87,7 @@ export class TestNetwork {
       }
       peer.serve(call.request, (response) => {
         this.deliver(call.to, call.from, () => {
-          if (entry.settle()) call.answered(response);
+          if (entry.settle()) call.responded(response);
         });
       });
     });

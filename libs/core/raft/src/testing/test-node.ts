@@ -20,7 +20,7 @@ export interface NodeObserver {
   /** Called when the node receives a request, or a response from node `from`. */
   received(node: TestNode, message: RaftRequest | RaftResponse, from?: number): void;
   /** Called when the node sends a response. */
-  answers(node: TestNode, response: RaftResponse): void;
+  responses(node: TestNode, response: RaftResponse): void;
 }
 
 /** Settings of one node. */
@@ -60,10 +60,10 @@ export class TestNode implements NetworkPeer {
   private readonly lostDisks = new Map<string, readonly string[]>();
   /** Numbers of snapshots that the node has installed, and rejected as corrupt, across restarts. */
   installs = 0;
-  installsRefused = 0;
+  installsRejected = 0;
   /** Whether a snapshot has replaced the log but the state machine has not been notified yet. */
   isInstalling = false;
-  private lives = 0;
+  private incarnations = 0;
   private nextRequestId = 1;
   private readonly replies = new Map<number, (response: RaftResponse) => void>();
   private held: RaftEffects[] = [];
@@ -101,12 +101,12 @@ export class TestNode implements NetworkPeer {
     return this.raft !== undefined;
   }
 
-  life(): number {
-    return this.lives;
+  incarnation(): number {
+    return this.incarnations;
   }
 
   start(): void {
-    this.lives += 1;
+    this.incarnations += 1;
     this.held = [];
     this.isPersisting = false;
     this.tickAtMs = Infinity;
@@ -220,17 +220,17 @@ export class TestNode implements NetworkPeer {
   }
 
   /** Schedules a callback that is skipped if the node is killed or restarted first. */
-  private inThisLife(delayMs: number, run: () => void): void {
-    const life = this.lives;
+  private inThisIncarnation(delayMs: number, run: () => void): void {
+    const incarnation = this.incarnations;
     this.events.after(delayMs, () => {
-      if (this.lives === life && this.raft !== undefined) run();
+      if (this.incarnations === incarnation && this.raft !== undefined) run();
     });
   }
 
   private beginFlush({ flush }: RaftEffects): void {
     if (flush === undefined) return;
     const complete = this.log.beginFlush();
-    this.inThisLife(this.options.flushMs, () => {
+    this.inThisIncarnation(this.options.flushMs, () => {
       complete();
       this.input((raft) => {
         raft.flushed(flush);
@@ -240,18 +240,18 @@ export class TestNode implements NetworkPeer {
 
   private beginInstall({ installSnapshot: id }: RaftEffects): void {
     if (id === undefined) return;
-    this.inThisLife(this.options.flushMs, () => {
+    this.inThisIncarnation(this.options.flushMs, () => {
       if (!this.log.placeReceived()) {
-        this.installsRefused += 1;
+        this.installsRejected += 1;
         this.input((raft) => {
-          raft.snapshotRefused(id);
+          raft.snapshotRejected(id);
         });
         return;
       }
-      this.inThisLife(this.options.flushMs, () => {
+      this.inThisIncarnation(this.options.flushMs, () => {
         this.log.restartAt(id);
         this.isInstalling = true;
-        this.inThisLife(this.options.flushMs, () => {
+        this.inThisIncarnation(this.options.flushMs, () => {
           this.isInstalling = false;
           this.installs += 1;
           this.input((raft) => {
@@ -265,7 +265,7 @@ export class TestNode implements NetworkPeer {
   private scheduleTick(atMs: number): void {
     this.tickAtMs = atMs;
     if (atMs === Infinity) return;
-    this.inThisLife(atMs - this.events.nowMs, () => {
+    this.inThisIncarnation(atMs - this.events.nowMs, () => {
       if (this.tickAtMs !== atMs) return;
       this.input((raft) => {
         raft.tick();
@@ -283,7 +283,7 @@ export class TestNode implements NetworkPeer {
         continue;
       }
       this.isPersisting = true;
-      this.inThisLife(this.options.persistMs, () => {
+      this.inThisIncarnation(this.options.persistMs, () => {
         this.file = persist;
         this.isPersisting = false;
         this.carryOut(effects);
@@ -293,8 +293,8 @@ export class TestNode implements NetworkPeer {
   }
 
   private carryOut(effects: RaftEffects): void {
-    for (const { requestId, response } of effects.answers) {
-      this.observer.answers(this, response);
+    for (const { requestId, response } of effects.responses) {
+      this.observer.responses(this, response);
       this.replies.get(requestId)?.(response);
       this.replies.delete(requestId);
     }
@@ -303,9 +303,9 @@ export class TestNode implements NetworkPeer {
   }
 
   private send({ endpoint, correlationId, request, timeoutMs }: RaftEffects['requests'][number]): void {
-    const life = this.lives;
+    const incarnation = this.incarnations;
     const settle = (give: (raft: Raft) => void): void => {
-      if (this.lives === life) this.input(give);
+      if (this.incarnations === incarnation) this.input(give);
     };
     const to = Number(endpoint.host.slice('node'.length));
     this.network.call({
@@ -314,8 +314,8 @@ export class TestNode implements NetworkPeer {
       port: endpoint.port,
       request,
       timeoutMs,
-      answered: (response) => {
-        if (this.lives === life && this.raft !== undefined) this.observer.received(this, response, to);
+      responded: (response) => {
+        if (this.incarnations === incarnation && this.raft !== undefined) this.observer.received(this, response, to);
         settle((raft) => {
           raft.response(correlationId, response);
         });

@@ -1,9 +1,9 @@
 import { matchesReplica, replicaKeyText } from '../voters/replica-key';
 import type { VoterSet } from '../voters/voter-set';
-import { demand } from './safety-violation';
+import { assertSafety } from './safety-violation';
 import type { TestCluster } from './test-cluster';
 import type { TestNode } from './test-node';
-import { rulingVoters, votersInLog } from './voters-in-log';
+import { effectiveVoters, votersInLog } from './voters-in-log';
 
 /**
  * Checks the voter rules. R9: the effective voter set is the last one in the log, consecutive sets differ by at most
@@ -35,7 +35,7 @@ export class VoterInvariants {
     if (role === 'leader') this.ledBy.set(epoch, node.id);
     if (epoch <= this.highestEpoch) return;
     const isRaisedByElection = role === 'candidate' || role === 'leader' || this.ledBy.get(epoch - 1) === node.id;
-    demand(isRaisedByElection, `${node.id} is ${role} in epoch ${epoch}, for which no election was started`);
+    assertSafety(isRaisedByElection, `${node.id} is ${role} in epoch ${epoch}, for which no election was started`);
     this.highestEpoch = epoch;
   }
 
@@ -45,7 +45,7 @@ export class VoterInvariants {
     const sets = votersInLog(node);
     const isUncommitted = (sets.at(-1)?.offset ?? -1) >= (node.raft?.highWatermark ?? 0);
     const mayStand = sets.slice(isUncommitted ? -2 : -1).some(({ voters }) => voters.includes(node.self));
-    demand(mayStand, `${replicaKeyText(node.self)} is ${role} but not a voter`);
+    assertSafety(mayStand, `${replicaKeyText(node.self)} is ${role} but not a voter`);
   }
 
   private checkSets(node: TestNode): void {
@@ -54,8 +54,8 @@ export class VoterInvariants {
     const before = this.checked.get(node.id);
     if (before?.ruling === ruling && before?.contents === contents) return;
     this.checked.set(node.id, { ruling, contents });
-    const isLogs = ruling !== undefined && changedKeys(ruling, rulingVoters(node)) === 0;
-    demand(isLogs, `the voter set of ${node.id} differs from the last one in its log`);
+    const isLogs = ruling !== undefined && changedKeys(ruling, effectiveVoters(node)) === 0;
+    assertSafety(isLogs, `the voter set of ${node.id} differs from the last one in its log`);
     this.checkHistory(node);
   }
 
@@ -67,11 +67,11 @@ export class VoterInvariants {
       // A new replica may not know the voter set that applied before the start of its log.
       if (before === undefined || before.voters.size === 0 || before.offset < 0) continue;
       const difference = changedKeys(before.voters, voters);
-      demand(difference <= 1, `two sets in the log of ${node.id} differ by ${difference} voters`);
+      assertSafety(difference <= 1, `two sets in the log of ${node.id} differ by ${difference} voters`);
       if (difference > 0 && offset >= this.committedCount()) uncommitted += 1;
     }
     const leads = node.raft?.leadership.role === 'leader';
-    demand(!leads || uncommitted <= 1, `leader ${node.id} has ${uncommitted} uncommitted voter set changes`);
+    assertSafety(!leads || uncommitted <= 1, `leader ${node.id} has ${uncommitted} uncommitted voter set changes`);
   }
 }
 

@@ -18,7 +18,7 @@ export function votersInLog(node: TestNode): readonly [VotersInLog, ...VotersInL
 }
 
 /** Returns the latest voter set in a node's log, committed or not. */
-export function rulingVoters(node: TestNode): VoterSet {
+export function effectiveVoters(node: TestNode): VoterSet {
   return writtenVoters(node.log.contents).at(-1)?.voters ?? votersBeforeLog(node);
 }
 

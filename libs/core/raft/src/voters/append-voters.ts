@@ -16,7 +16,7 @@ export function appendVoters(
   const { log, batches, history } = context;
   const baseOffset = log.endOffset();
   log.append(batches.encodeControl({ baseOffset, epoch, records: [...before, { type: 'voters', voters }] }));
-  context.wantFlush();
+  context.scheduleFlush();
   history.append(addOffset(baseOffset, before.length), voters);
   context.votersChanged();
 }

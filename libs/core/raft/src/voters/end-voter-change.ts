@@ -1,21 +1,21 @@
 import type { RaftContext } from '../raft-context';
-import type { RefusedChange } from './refused-change';
+import type { VoterChangeError } from './voter-change-error';
 import type { Leader, VoterChange } from '../roles/leader';
 
 /** Sends the response to a voter change request. `refused` is the error, or undefined on success. */
-export function answerVoterChange(
+export function respondToVoterChange(
   context: RaftContext,
   { requestId, request }: Pick<VoterChange, 'requestId' | 'request'>,
-  refused?: RefusedChange,
+  rejected?: VoterChangeError,
 ): void {
-  const facts = context.facts(refused?.error ?? 'NONE');
-  const message = refused === undefined ? {} : { message: refused.message };
-  context.effects.answer(requestId, { ...facts, ...message, type: request.type });
+  const facts = context.responseBase(rejected?.error ?? 'NONE');
+  const message = rejected === undefined ? {} : { message: rejected.message };
+  context.effects.respond(requestId, { ...facts, ...message, type: request.type });
 }
 
 /** Ends the voter change in progress, if any, and responds to its request. */
-export function endVoterChange(context: RaftContext, leader: Leader, refused?: RefusedChange): void {
+export function endVoterChange(context: RaftContext, leader: Leader, rejected?: VoterChangeError): void {
   const { change } = leader;
   leader.change = undefined;
-  if (change !== undefined) answerVoterChange(context, change, refused);
+  if (change !== undefined) respondToVoterChange(context, change, rejected);
 }

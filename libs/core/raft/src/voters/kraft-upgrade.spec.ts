@@ -42,11 +42,11 @@ describe('kraft.version is upgraded (KAFKA-16538)', () => {
   test('not while a voter does not support it', () => {
     const cluster = quorum();
     const old: UpdateVoterRequest = { ...updateVoter, kraftVersions: { min: 0, max: 0 } };
-    expect(cluster.ask(3, old)).toMatchObject({ error: 'NONE' });
+    expect(cluster.send(3, old)).toMatchObject({ error: 'NONE' });
     expect(upgrade(cluster, 3)).toMatchObject({
       error: { code: 'INVALID_UPDATE_VERSION', message: 'voter 1 supports only kraft.version 0 to 0' },
     });
-    expect(cluster.ask(3, updateVoter)).toMatchObject({ error: 'NONE' });
+    expect(cluster.send(3, updateVoter)).toMatchObject({ error: 'NONE' });
     expect(upgrade(cluster, 3)).toMatchObject({ ok: true });
   });
 });
@@ -58,7 +58,7 @@ describe('a static voter', () => {
     const leader = cluster.node(3);
     cluster.network.peers.set(3, {
       isUp: () => true,
-      life: () => 1,
+      incarnation: () => 1,
       serve: (request, reply) => {
         if (request.type === 'updateVoter') announced.push(cluster.events.nowMs);
         if (request.type !== 'updateVoter' || announced.length > 2) leader.serve(request, reply);
@@ -76,7 +76,7 @@ describe('a static voter', () => {
     ['VOTER_NOT_FOUND', { ...updateVoter, voter: { id: 4, directoryId: testDirectory(4) } }],
     ['INVALID_REQUEST', { ...updateVoter, voter: { id: 1 } }],
   ])('gets %s for its UpdateVoter request', (error, request) => {
-    expect(quorum().ask(3, request)).toMatchObject({ error });
+    expect(quorum().send(3, request)).toMatchObject({ error });
   });
 });
 
@@ -90,9 +90,9 @@ describe('after the upgrade a voter is identified by node id and directory id (K
     const fetched = { ...fetch, fetchOffset: leader.log.endOffset() };
     expect(upgrade(cluster, 3)).toMatchObject({ ok: true });
     cluster.run(10);
-    cluster.ask(3, { ...fetched, replica: { id: 1, directoryId: 'another' } });
+    cluster.send(3, { ...fetched, replica: { id: 1, directoryId: 'another' } });
     expect(leader.raft?.highWatermark).toBe(1);
-    cluster.ask(3, { ...fetched, replica: { id: 1, directoryId: testDirectory(1) } });
+    cluster.send(3, { ...fetched, replica: { id: 1, directoryId: testDirectory(1) } });
     expect(leader.raft?.highWatermark).toBe(2);
   });
 
@@ -115,7 +115,7 @@ describe('after the upgrade a voter is identified by node id and directory id (K
     cluster.node(3).kill({ losesUnflushed: false });
     cluster.node(2).kill({ losesUnflushed: false });
     cluster.node(1).start();
-    const asked = { ...vote, voter: { id: 1 }, candidate: { id: 2 } };
-    expect(cluster.ask(1, asked)).toMatchObject({ error: 'INVALID_VOTER_KEY', voteGranted: false });
+    const requested = { ...vote, voter: { id: 1 }, candidate: { id: 2 } };
+    expect(cluster.send(1, requested)).toMatchObject({ error: 'INVALID_VOTER_KEY', voteGranted: false });
   });
 });

@@ -1,6 +1,6 @@
 import { failure, success, type Result } from '@milena/model';
 import { appendVoters } from './append-voters';
-import { answerParkedFetches, maybeAdvanceHighWatermark } from '../replication/fetch-requests';
+import { completeDelayedFetches, maybeAdvanceHighWatermark } from '../replication/fetch-requests';
 import { DYNAMIC_VOTERS, SUPPORTED_KRAFT_VERSIONS, supportsDynamicVoters } from './kraft-versions';
 import type { UpdateVoterRequest } from '../messages';
 import type { RaftContext } from '../raft-context';
@@ -55,7 +55,7 @@ export function upgradeKraftVersion(
   if (!voters.ok || validateOnly) return voters.ok ? success(undefined) : voters;
   appendVoters(context, epoch, voters.value, [{ type: 'kraftVersion', version }]);
   maybeAdvanceHighWatermark(context, role);
-  answerParkedFetches(context, role);
+  completeDelayedFetches(context, role);
   return success(undefined);
 }
 

@@ -24,7 +24,7 @@ export function pollOwnVoter(context: RaftContext, role: Follower): number {
 }
 
 /** Handles an UpdateVoter response. A static voter stops sending once the leader accepts it or does not support it. */
-export function receiveAnnouncement({ quorum, history }: RaftContext, { error }: UpdateVoterResponse): void {
+export function handleOwnVoterResponse({ quorum, history }: RaftContext, { error }: UpdateVoterResponse): void {
   const { role } = quorum;
   const isSettled = error === 'NONE' || error === 'UNSUPPORTED_VERSION';
   if (role.name === 'follower' && !history.isWritten && isSettled) role.isAnnounced = true;

@@ -4,7 +4,7 @@ import { SUPPORTED_KRAFT_VERSIONS, supportsDynamicVoters } from './kraft-version
 import type { DescribeReplicaRequest, DescribeReplicaResponse } from '../messages';
 import type { OutgoingRequest } from '../raft-effects';
 import type { RaftContext } from '../raft-context';
-import { refusedChange } from './refused-change';
+import { voterChangeError } from './voter-change-error';
 import { matchesReplica } from './replica-key';
 import type { VoterChange } from '../roles/leader';
 
@@ -24,7 +24,11 @@ export function sendProbe(context: RaftContext, change: VoterChange): number {
 }
 
 /** Handles the DescribeReplica response of the endpoint being verified. */
-export function receiveProbe(context: RaftContext, sent: OutgoingRequest, response: DescribeReplicaResponse): void {
+export function handleProbeResponse(
+  context: RaftContext,
+  sent: OutgoingRequest,
+  response: DescribeReplicaResponse,
+): void {
   const { role } = context.quorum;
   context.outbox.succeeded(sent);
   if (role.name !== 'leader' || role.change?.stage !== 'probing' || role.change.probe !== sent.request) return;
@@ -33,14 +37,14 @@ export function receiveProbe(context: RaftContext, sent: OutgoingRequest, respon
   const isExpected = response.error === 'NONE' && matchesReplica(voter, response.replica);
   if (!isExpected) {
     const message = `voter identity mismatch at endpoint: replica ${response.replica.id} responded, not voter ${voter.id} with the given directory id`;
-    endVoterChange(context, role, refusedChange('INVALID_VOTER_KEY', message));
+    endVoterChange(context, role, voterChangeError('INVALID_VOTER_KEY', message));
     return;
   }
   if (!supportsDynamicVoters(response.kraftVersions)) {
     endVoterChange(
       context,
       role,
-      refusedChange('INVALID_REQUEST', `voter ${voter.id} does not support kraft.version 1`),
+      voterChangeError('INVALID_REQUEST', `voter ${voter.id} does not support kraft.version 1`),
     );
     return;
   }
@@ -51,17 +55,20 @@ export function receiveProbe(context: RaftContext, sent: OutgoingRequest, respon
 /**
  * Handles a DescribeReplica request that failed or reached another cluster. It is retried until the change times out.
  */
-export function failProbe(context: RaftContext, sent: OutgoingRequest): void {
+export function handleProbeFailure(context: RaftContext, sent: OutgoingRequest): void {
   context.outbox.failed(sent, context.nowMs, context.settings.fetchTimeoutMs / 2);
 }
 
 /** Handles a DescribeReplica request. */
-export function answerDescribeReplica(context: RaftContext, request: DescribeReplicaRequest): DescribeReplicaResponse {
+export function handleDescribeReplicaRequest(
+  context: RaftContext,
+  request: DescribeReplicaRequest,
+): DescribeReplicaResponse {
   const isSelf = matchesReplica(request.replica, context.self);
   const isOfCluster = request.clusterId === context.clusterId;
   const error = isOfCluster ? (isSelf ? 'NONE' : 'INVALID_VOTER_KEY') : 'INCONSISTENT_CLUSTER_ID';
   return {
-    ...context.facts(error),
+    ...context.responseBase(error),
     type: 'describeReplica',
     replica: context.self,
     kraftVersions: SUPPORTED_KRAFT_VERSIONS,

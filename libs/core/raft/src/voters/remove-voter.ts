@@ -1,16 +1,16 @@
 import type { RemoveVoterRequest } from '../messages';
-import { refusedChange, type RefusedChange } from './refused-change';
+import { voterChangeError, type VoterChangeError } from './voter-change-error';
 import type { VoterSet } from './voter-set';
 
 /** Validates a RemoveVoter request against the voter set. Returns the error, if any. */
-export function removalRefusal(voters: VoterSet, { voter }: RemoveVoterRequest): RefusedChange | undefined {
+export function validateRemoveVoter(voters: VoterSet, { voter }: RemoveVoterRequest): VoterChangeError | undefined {
   if (!voters.includes(voter)) {
-    return refusedChange(
+    return voterChangeError(
       'VOTER_NOT_FOUND',
       `the voter set has no voter with id ${voter.id} and the given directory id`,
     );
   }
-  if (voters.size === 1) return refusedChange('INVALID_REQUEST', 'the only voter cannot be removed');
+  if (voters.size === 1) return voterChangeError('INVALID_REQUEST', 'the only voter cannot be removed');
   return undefined;
 }
 

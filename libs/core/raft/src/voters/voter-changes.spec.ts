@@ -27,7 +27,7 @@ describe('voter change validation', () => {
   ])('%s: %j', (error, request) => {
     const cluster = quorum();
     const end = cluster.node(3).log.endOffset();
-    expect(cluster.ask(3, request)).toMatchObject({ type: request.type, error });
+    expect(cluster.send(3, request)).toMatchObject({ type: request.type, error });
     expect(cluster.node(3).log.endOffset()).toBe(end);
   });
 
@@ -39,14 +39,14 @@ describe('voter change validation', () => {
     const cluster = quorum('static');
     const { voters } = cluster.node(3).raft ?? {};
     expect(cluster.node(3).raft?.kraftVersion).toBe(0);
-    expect(cluster.ask(3, request)).toMatchObject({ error });
+    expect(cluster.send(3, request)).toMatchObject({ error });
     expect(cluster.node(3).raft?.voters).toBe(voters);
   });
 
   test('a non-leader returns the current leader', () => {
     const cluster = quorum();
-    const answer = cluster.ask(1, add);
-    expect(answer).toMatchObject({ error: 'NOT_LEADER_OR_FOLLOWER', leaderId: 3, leaderEndpoint: testEndpoint(3) });
+    const response = cluster.send(1, add);
+    expect(response).toMatchObject({ error: 'NOT_LEADER_OR_FOLLOWER', leaderId: 3, leaderEndpoint: testEndpoint(3) });
   });
 
   test('the only voter cannot be removed', () => {
@@ -54,14 +54,14 @@ describe('voter change validation', () => {
     cluster.node(1).start();
     cluster.run(50);
     const request: RaftRequest = { type: 'removeVoter', voter: { id: 1, directoryId: 'disk1' } };
-    expect(cluster.ask(1, request)).toMatchObject({ error: 'INVALID_REQUEST' });
+    expect(cluster.send(1, request)).toMatchObject({ error: 'INVALID_REQUEST' });
   });
 
   test('nothing changes before the leader has committed a record of its epoch', () => {
     const cluster = new TestCluster({ voters: 1, joiners: 1, source: 'checkpoint', flushMs: 1000 });
     cluster.node(1).start();
     cluster.run(100);
-    expect(cluster.ask(1, { ...add, voter: { id: 2, directoryId: 'disk2' } })).toMatchObject({
+    expect(cluster.send(1, { ...add, voter: { id: 2, directoryId: 'disk2' } })).toMatchObject({
       error: 'REQUEST_TIMED_OUT',
       message: 'the leader has not committed a record of its epoch yet',
     });
@@ -72,20 +72,20 @@ describe('the voter set', () => {
   test('KAFKA-20661: never gets an unreachable endpoint', () => {
     const cluster = quorum();
     const unreachable = { ...update, endpoint: { ...testEndpoint(1), port: 9999 } };
-    expect(cluster.ask(3, unreachable)).toMatchObject({ error: 'REQUEST_TIMED_OUT' });
+    expect(cluster.send(3, unreachable)).toMatchObject({ error: 'REQUEST_TIMED_OUT' });
     expect(cluster.node(3).raft?.voters.endpoint(1)).toEqual(testEndpoint(1));
   });
 
   test('KAFKA-17751, KAFKA-19605: a voter retries a failed UpdateVoter once per two fetch timeouts', () => {
     const cluster = quorum();
-    const asked: number[] = [];
+    const requested: number[] = [];
     const leader = cluster.node(3);
     cluster.network.peers.set(3, {
       isUp: () => true,
-      life: () => 1,
+      incarnation: () => 1,
       serve: (request, reply) => {
         if (request.type !== 'updateVoter') return leader.serve(request, reply);
-        asked.push(cluster.events.nowMs);
+        requested.push(cluster.events.nowMs);
         reply({ type: 'updateVoter', error: 'REQUEST_TIMED_OUT', epoch: 1, leaderId: 3 });
       },
     });
@@ -93,8 +93,10 @@ describe('the voter set', () => {
     cluster.node(1).move(9094);
     cluster.node(1).start();
     cluster.run(20_000);
-    expect(asked.length).toBe(5);
-    expect(asked.slice(1).map((at, index) => Math.round(at - (asked[index] ?? 0)))).toEqual([4000, 4000, 4000, 4000]);
+    expect(requested.length).toBe(5);
+    expect(requested.slice(1).map((at, index) => Math.round(at - (requested[index] ?? 0)))).toEqual([
+      4000, 4000, 4000, 4000,
+    ]);
   });
 
   test('KAFKA-17604: a voter that was added is described with the endpoint it was added with', () => {
@@ -104,7 +106,7 @@ describe('the voter set', () => {
     cluster.node(4).move(moved.port);
     cluster.node(4).start();
     cluster.run(600);
-    expect(cluster.ask(3, { ...add, endpoint: moved })).toMatchObject({ error: 'NONE' });
+    expect(cluster.send(3, { ...add, endpoint: moved })).toMatchObject({ error: 'NONE' });
     for (const id of [1, 3, 4]) expect(cluster.node(id).raft?.voters.endpoint(4)).toEqual(moved);
     const { voters } = cluster.node(3).raft?.describe() ?? {};
     expect(voters?.find(({ replica }) => replica.id === 4)).toMatchObject({ endpoint: moved });
@@ -113,7 +115,7 @@ describe('the voter set', () => {
   test('of a snapshot is the last one written before its end offset', () => {
     const cluster = quorum();
     const { raft } = cluster.node(3);
-    expect(cluster.ask(3, add)).toMatchObject({ error: 'NONE' });
+    expect(cluster.send(3, add)).toMatchObject({ error: 'NONE' });
     expect(raft?.voters.ids).toEqual([1, 2, 3, 4]);
     expect(raft?.votersAt(offset(2))).toBeUndefined();
     expect(raft?.votersAt(offset(3))).toMatchObject({ kraftVersion: 1, voters: { ids: [1, 2, 3] } });
@@ -123,10 +125,13 @@ describe('the voter set', () => {
   test('a removed voter is described as an observer, and dropped after five minutes without a fetch', () => {
     const cluster = quorum();
     const request: RaftRequest = { type: 'removeVoter', voter: { id: 1, directoryId: 'disk1' } };
-    expect(cluster.ask(3, request)).toMatchObject({ error: 'NONE' });
-    const told = () => cluster.node(3).raft?.describe();
-    const ids = (list: 'voters' | 'observers') => told()?.[list].map(({ replica }) => replica.id);
-    expect(told()?.voters[0]).toMatchObject({ replica: { id: 2, directoryId: 'disk2' }, endpoint: testEndpoint(2) });
+    expect(cluster.send(3, request)).toMatchObject({ error: 'NONE' });
+    const reported = () => cluster.node(3).raft?.describe();
+    const ids = (list: 'voters' | 'observers') => reported()?.[list].map(({ replica }) => replica.id);
+    expect(reported()?.voters[0]).toMatchObject({
+      replica: { id: 2, directoryId: 'disk2' },
+      endpoint: testEndpoint(2),
+    });
     expect([ids('voters'), ids('observers')]).toEqual([
       [2, 3],
       [1, 4, 101],
@@ -141,8 +146,8 @@ describe('the voter set', () => {
   test('an observer, which may be a voter without knowing it, grants pre-votes when its leader stops responding', () => {
     const cluster = quorum();
     const { raft, log } = cluster.node(4);
-    const ask = () =>
-      cluster.ask(4, {
+    const send = () =>
+      cluster.send(4, {
         ...sampleRequests.vote,
         voter: { id: 4, directoryId: testDirectory(4) },
         epoch: raft?.leadership.epoch ?? 0,
@@ -150,12 +155,12 @@ describe('the voter set', () => {
         lastOffset: log.endOffset(),
         preVote: true,
       });
-    expect(ask()).toMatchObject({ error: 'NONE', voteGranted: false });
+    expect(send()).toMatchObject({ error: 'NONE', voteGranted: false });
     for (const id of [1, 2, 3]) cluster.node(id).kill({ losesUnflushed: false });
     cluster.run(1000);
-    expect(ask()).toMatchObject({ error: 'NONE', voteGranted: false });
+    expect(send()).toMatchObject({ error: 'NONE', voteGranted: false });
     cluster.run(3000);
-    expect(ask()).toMatchObject({ error: 'NONE', voteGranted: true });
+    expect(send()).toMatchObject({ error: 'NONE', voteGranted: true });
   });
 
   test('an observer without an endpoint does not auto-join and rejects a probe for another replica', () => {
@@ -163,9 +168,9 @@ describe('the voter set', () => {
     cluster.run(2000);
     expect(cluster.leader?.raft?.voters.ids).toEqual([1, 2, 3, 4]);
     const probe: RaftRequest = { type: 'describeReplica', clusterId: 'test-cluster', replica: { id: 4 } };
-    expect(cluster.ask(101, probe)).toMatchObject({ error: 'INVALID_VOTER_KEY', replica: { id: 101 } });
-    expect(cluster.ask(4, probe)).toMatchObject({ error: 'NONE', kraftVersions: { min: 0, max: 1 } });
+    expect(cluster.send(101, probe)).toMatchObject({ error: 'INVALID_VOTER_KEY', replica: { id: 101 } });
+    expect(cluster.send(4, probe)).toMatchObject({ error: 'NONE', kraftVersions: { min: 0, max: 1 } });
     const foreign = { ...probe, clusterId: 'other' };
-    expect(cluster.ask(4, foreign)).toMatchObject({ error: 'INCONSISTENT_CLUSTER_ID', leaderId: -1 });
+    expect(cluster.send(4, foreign)).toMatchObject({ error: 'INCONSISTENT_CLUSTER_ID', leaderId: -1 });
   });
 });

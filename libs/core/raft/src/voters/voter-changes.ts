@@ -1,17 +1,17 @@
 import { unreachable } from '@milena/model';
 import { appendVoters } from './append-voters';
-import { newcomerRefusal, withNewcomer } from './add-voter';
-import { answerVoterChange, endVoterChange } from './end-voter-change';
-import { answerParkedFetches, maybeAdvanceHighWatermark } from '../replication/fetch-requests';
+import { validateAddVoter, withAddedVoter } from './add-voter';
+import { respondToVoterChange, endVoterChange } from './end-voter-change';
+import { completeDelayedFetches, maybeAdvanceHighWatermark } from '../replication/fetch-requests';
 import { announceVoter } from './kraft-upgrade';
 import type { VoterChangeRequest } from '../messages';
 import { sendProbe } from './probe-voter';
 import type { RaftContext } from '../raft-context';
 import type { RaftSettings } from '../raft-options';
-import { refusedChange, type RefusedChange } from './refused-change';
-import { removalRefusal, withoutVoter } from './remove-voter';
+import { voterChangeError, type VoterChangeError } from './voter-change-error';
+import { validateRemoveVoter, withoutVoter } from './remove-voter';
 import type { Leader, VoterChange } from '../roles/leader';
-import { updateRefusal, withUpdate } from './update-voter';
+import { validateUpdateVoter, withUpdate } from './update-voter';
 import type { VoterSet } from './voter-set';
 
 /** Upper limit on the timeout of an AddVoter request, which blocks all other voter changes while it runs. */
@@ -22,20 +22,20 @@ const ADD_TIMEOUT_MAX_MS = 60_000;
  * has committed a record of its own epoch. So two voter sets that can be in effect at once differ by one voter, and
  * their majorities always overlap (Raft dissertation, section 4.1).
  */
-export function receiveVoterChange(context: RaftContext, requestId: number, request: VoterChangeRequest): void {
+export function handleVoterChangeRequest(context: RaftContext, requestId: number, request: VoterChangeRequest): void {
   const { role } = context.quorum;
-  const refused = refusal(context, request);
-  if (refused !== undefined || role.name !== 'leader') {
-    answerVoterChange(
+  const rejected = validateVoterChange(context, request);
+  if (rejected !== undefined || role.name !== 'leader') {
+    respondToVoterChange(
       context,
       { requestId, request },
-      refused ?? refusedChange('NOT_LEADER_OR_FOLLOWER', 'another node is the quorum leader'),
+      rejected ?? voterChangeError('NOT_LEADER_OR_FOLLOWER', 'another node is the quorum leader'),
     );
     return;
   }
   if (request.type === 'updateVoter' && !context.history.isWritten) {
     announceVoter(role, request);
-    answerVoterChange(context, { requestId, request });
+    respondToVoterChange(context, { requestId, request });
     return;
   }
   role.change = {
@@ -57,45 +57,45 @@ function timeoutOf(request: VoterChangeRequest, { requestTimeoutMs }: RaftSettin
   return request.type === 'updateVoter' ? requestTimeoutMs / 2 : requestTimeoutMs;
 }
 
-function refusal(context: RaftContext, request: VoterChangeRequest): RefusedChange | undefined {
+function validateVoterChange(context: RaftContext, request: VoterChangeRequest): VoterChangeError | undefined {
   const { clusterId, history, quorum } = context;
   if (request.clusterId !== undefined && request.clusterId !== clusterId) {
-    return refusedChange('INCONSISTENT_CLUSTER_ID', "the request's cluster id does not match this cluster");
+    return voterChangeError('INCONSISTENT_CLUSTER_ID', "the request's cluster id does not match this cluster");
   }
   if (quorum.role.name !== 'leader')
-    return refusedChange('NOT_LEADER_OR_FOLLOWER', 'this node is not the quorum leader');
+    return voterChangeError('NOT_LEADER_OR_FOLLOWER', 'this node is not the quorum leader');
   if (!history.isWritten && request.type !== 'updateVoter') {
-    return refusedChange(
+    return voterChangeError(
       'UNSUPPORTED_VERSION',
       'the voter set is static (kraft.version 0); upgrade kraft.version to 1 to change it',
     );
   }
   if (request.voter.directoryId === undefined) {
-    return refusedChange('INVALID_REQUEST', "the request must include the voter's directory id");
+    return voterChangeError('INVALID_REQUEST', "the request must include the voter's directory id");
   }
-  if (!history.isWritten) return specificRefusal(context, request);
+  if (!history.isWritten) return validateByType(context, request);
   if (quorum.role.change !== undefined) {
-    return refusedChange('REQUEST_TIMED_OUT', 'another voter set change is in progress; retry later');
+    return voterChangeError('REQUEST_TIMED_OUT', 'another voter set change is in progress; retry later');
   }
   const { highWatermark } = quorum.role;
   if (highWatermark === undefined) {
-    return refusedChange('REQUEST_TIMED_OUT', 'the leader has not committed a record of its epoch yet');
+    return voterChangeError('REQUEST_TIMED_OUT', 'the leader has not committed a record of its epoch yet');
   }
   if ((history.latestOffset ?? 0) >= highWatermark) {
-    return refusedChange('REQUEST_TIMED_OUT', 'the previous voter set change is not committed yet; retry later');
+    return voterChangeError('REQUEST_TIMED_OUT', 'the previous voter set change is not committed yet; retry later');
   }
-  return specificRefusal(context, request);
+  return validateByType(context, request);
 }
 
-function specificRefusal(context: RaftContext, request: VoterChangeRequest): RefusedChange | undefined {
+function validateByType(context: RaftContext, request: VoterChangeRequest): VoterChangeError | undefined {
   const { latest } = context.history;
   switch (request.type) {
     case 'addVoter':
-      return newcomerRefusal(latest, request);
+      return validateAddVoter(latest, request);
     case 'removeVoter':
-      return removalRefusal(latest, request);
+      return validateRemoveVoter(latest, request);
     case 'updateVoter':
-      return updateRefusal(context, request);
+      return validateUpdateVoter(context, request);
     default:
       return unreachable(request);
   }
@@ -112,7 +112,7 @@ export function pollVoterChange(context: RaftContext, leader: Leader): number {
     return Infinity;
   }
   if (context.nowMs >= change.deadlineMs) {
-    endVoterChange(context, leader, refusedChange('REQUEST_TIMED_OUT', overdue(change)));
+    endVoterChange(context, leader, voterChangeError('REQUEST_TIMED_OUT', overdue(change)));
     return Infinity;
   }
   return Math.min(change.deadlineMs, change.stage === 'probing' ? sendProbe(context, change) : Infinity);
@@ -133,13 +133,13 @@ function append(context: RaftContext, leader: Leader, change: VoterChange): void
   change.stage = 'committing';
   if (change.request.type === 'addVoter' && !change.request.ackWhenCommitted) endVoterChange(context, leader);
   maybeAdvanceHighWatermark(context, leader);
-  answerParkedFetches(context, leader);
+  completeDelayedFetches(context, leader);
 }
 
 function changed(voters: VoterSet, { request, kraftVersions }: VoterChange): VoterSet {
   switch (request.type) {
     case 'addVoter':
-      return withNewcomer(voters, request, kraftVersions);
+      return withAddedVoter(voters, request, kraftVersions);
     case 'removeVoter':
       return withoutVoter(voters, request);
     case 'updateVoter':
@@ -163,11 +163,11 @@ function overdue({ stage, request }: VoterChange): string {
  * Fails the voter change in progress when leadership ends. The next leader may still commit an appended change, or
  * truncate it.
  */
-export function dismissVoterChange(context: RaftContext, leader: Leader): void {
+export function abortVoterChange(context: RaftContext, leader: Leader): void {
   endVoterChange(
     context,
     leader,
-    refusedChange('NOT_LEADER_OR_FOLLOWER', 'this node lost the quorum leadership during the voter set change'),
+    rejectedChange('NOT_LEADER_OR_FOLLOWER', 'this node lost the quorum leadership during the voter set change'),
   );
 }
 

@@ -60,7 +60,7 @@ export class VoterSetHistory {
 
   /** Removes the voter sets written before `start` except the last, which snapshots at or after `start` still need. */
   forgetBefore(start: Offset): void {
-    const kept = this.written.findLastIndex((entry) => entry.offset < start);
-    if (kept > 0) this.written.splice(0, kept);
+    const firstRetained = this.written.findLastIndex((entry) => entry.offset < start);
+    if (firstRetained > 0) this.written.splice(0, firstRetained);
   }
 }

@@ -12,5 +12,5 @@ function judged(more: string) {
 
 it('DIGEST-MD5 accepts an authorization id only if it equals the authenticated user', () => {
   expect(judged(',authzid=ann')).toMatchObject({ proven: { user: 'ann' } });
-  expect(judged(',authzid=bob')).toEqual({ refusal: AUTHORIZATION_ID_MISMATCH, claimed: 'ann' });
+  expect(judged(',authzid=bob')).toEqual({ rejection: AUTHORIZATION_ID_MISMATCH, claimed: 'ann' });
 });

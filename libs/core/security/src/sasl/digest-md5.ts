@@ -15,7 +15,7 @@ const REALM = 'zk-sasl-md5';
 const URI = `zookeeper/${REALM}`;
 const MESSAGE_CHARACTERS_MAX = 4_096;
 const DIRECTIVE = /[\s,]*([\w-]+)\s*=\s*(?:"((?:\\.|[^"\\])*)"|([^\s",]+))\s*(?:,|$)/gy;
-const MALFORMED = { refusal: 'malformed or unexpected DIGEST-MD5 message' };
+const MALFORMED = { rejection: 'malformed or unexpected DIGEST-MD5 message' };
 
 /**
  * The server side of one DIGEST-MD5 authentication as in ZooKeeper (RFC 2831, without integrity or encryption). Call
@@ -37,19 +37,20 @@ function directivesOf(message: string): Readonly<Record<string, string>> {
   const byName = new Map(
     found.map(([, name = '', quoted, bare = '']) => [name.toLowerCase(), quoted?.replace(/\\(.)/g, '$1') ?? bare]),
   );
-  const isWhole = found.map(([text]) => text).join('') === message && byName.size === found.length;
-  return isWhole ? Object.fromEntries(byName) : {};
+  const isValid = found.map(([text]) => text).join('') === message && byName.size === found.length;
+  return isValid ? Object.fromEntries(byName) : {};
 }
 
 function verifyDigestResponse(
-  said: Readonly<Record<string, string>>,
+  directives: Readonly<Record<string, string>>,
   { md5, isSame, nonce, passwordOf }: DigestOptions,
 ): SaslStep {
-  const { username: user, cnonce, response, authzid, qop = 'auth', 'digest-uri': uri } = said;
+  const { username: user, cnonce, response, authzid, qop = 'auth', 'digest-uri': uri } = directives;
   if (!user || !cnonce || response === undefined) return MALFORMED;
-  const isOfThisLogin = said['nonce'] === nonce && said['nc'] === '00000001' && said['realm'] === REALM;
+  const isOfThisLogin =
+    directives['nonce'] === nonce && directives['nc'] === '00000001' && directives['realm'] === REALM;
   if (!isOfThisLogin || qop !== 'auth' || uri?.toLowerCase() !== URI) return { ...MALFORMED, claimed: user };
-  if ((authzid ?? user) !== user) return { refusal: AUTHORIZATION_ID_MISMATCH, claimed: user };
+  if ((authzid ?? user) !== user) return { rejection: AUTHORIZATION_ID_MISMATCH, claimed: user };
   const password = passwordOf(user);
   const hex = (...parts: readonly (Buffer | string)[]): string =>
     md5(Buffer.concat(parts.map((part) => Buffer.from(part)))).toString('hex');
@@ -59,7 +60,7 @@ function verifyDigestResponse(
   const isRight = isSame(Buffer.from(proof('AUTHENTICATE')), Buffer.from(response));
   return isRight && password
     ? { reply: `rspauth=${proof('')}`, proven: { user } }
-    : { refusal: WRONG_PASSWORD, claimed: user };
+    : { rejection: WRONG_PASSWORD, claimed: user };
 }
 
 /**

@@ -4,8 +4,10 @@ import { AUTHORIZATION_ID_MISMATCH, type SaslFailure } from './sasl-step';
 export function parsePlain(message: string): { readonly user: string; readonly password: string } | SaslFailure {
   const [actsAs, user, password, ...rest] = message.split('\0', 4);
   if (!user || !password || rest.length > 0)
-    return { refusal: 'malformed PLAIN message: expected a user name and a password' };
-  return actsAs === '' || actsAs === user ? { user, password } : { refusal: AUTHORIZATION_ID_MISMATCH, claimed: user };
+    return { rejection: 'malformed PLAIN message: expected a user name and a password' };
+  return actsAs === '' || actsAs === user
+    ? { user, password }
+    : { rejection: AUTHORIZATION_ID_MISMATCH, claimed: user };
 }
 
 /** Unescapes a name in a GS2 header or SCRAM message (RFC 5802, section 5.1); undefined if an escape is invalid. */
@@ -22,6 +24,6 @@ export function parseBearer(message: string): { readonly token: string; readonly
   const actsAs = gs2 === null ? undefined : unescapedName(gs2[1] ?? '');
   const token = /^auth=Bearer +([\w.~+/=-]+)$/i.exec(pairs.find((pair) => pair.startsWith('auth=')) ?? '')?.[1];
   return actsAs === undefined || token === undefined
-    ? { refusal: 'malformed OAUTHBEARER message: expected a bearer token' }
+    ? { rejection: 'malformed OAUTHBEARER message: expected a bearer token' }
     : { token, actsAs };
 }

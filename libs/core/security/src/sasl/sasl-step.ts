@@ -8,7 +8,7 @@ export interface SaslSuccess {
 /** A failed SASL authentication. */
 export interface SaslFailure {
   /** The error message, which is sent to the client and logged. */
-  readonly refusal: string;
+  readonly rejection: string;
   /** The user name that the client claimed. */
   readonly claimed?: string;
   /** Set if the credentials were not checked, so that a retry may succeed. */

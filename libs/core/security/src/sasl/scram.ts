@@ -15,7 +15,7 @@ const CLIENT_FINAL = /^(c=([^,]*),r=([^,]*)(?:,.*)?),p=([\w+/=]+)$/;
 const SERVER_FIRST = /^r=([^,]+),s=([\w+/=]*),i=(\d{4,6})(,|$)/;
 const MESSAGE_CHARACTERS_MAX = 4_096;
 const ITERATIONS_MIN = 4_096;
-const MALFORMED = { refusal: 'malformed or unexpected SCRAM message' };
+const MALFORMED = { rejection: 'malformed or unexpected SCRAM message' };
 
 const base64 = (bytes: Buffer | string): string => Buffer.from(bytes).toString('base64');
 const xor = (left: Buffer, right: Buffer): Buffer => Buffer.from(left.map((byte, at) => byte ^ (right[at] ?? 0)));
@@ -34,9 +34,9 @@ export function scramServer(
     const [, header = '', actsAs, bare, name, clientNonce, extensions = ''] = CLIENT_FIRST.exec(first) ?? [];
     const user = name === undefined ? undefined : unescapedName(name);
     if (user === undefined) return MALFORMED;
-    if ((actsAs ?? name) !== name) return { refusal: AUTHORIZATION_ID_MISMATCH, claimed: user };
+    if ((actsAs ?? name) !== name) return { rejection: AUTHORIZATION_ID_MISMATCH, claimed: user };
     if (extensions.includes(',tokenauth=true'))
-      return { refusal: 'delegation tokens are not supported', claimed: user };
+      return { rejection: 'delegation tokens are not supported', claimed: user };
     const { salt, iterations } = credentialOf(user);
     const nonce = `${clientNonce}${serverNonce}`;
     const reply = `r=${nonce},s=${base64(salt)},i=${iterations}`;
@@ -46,10 +46,10 @@ export function scramServer(
       const isFresh = repeated === nonce || repeated === `${clientNonce}${nonce}`;
       if (!isFresh || binding !== base64(header)) return { ...MALFORMED, claimed: user };
       const { storedKey, serverKey } = credentialOf(user);
-      const said = `${bare},${reply},${unproven}`;
-      const clientKey = xor(Buffer.from(proof, 'base64'), hmac(storedKey, said));
-      if (!isSame(hash(clientKey), storedKey)) return { refusal: WRONG_PASSWORD, claimed: user };
-      return { reply: `v=${base64(hmac(serverKey, said))}`, proven: { user } };
+      const authMessage = `${bare},${reply},${unproven}`;
+      const clientKey = xor(Buffer.from(proof, 'base64'), hmac(storedKey, authMessage));
+      if (!isSame(hash(clientKey), storedKey)) return { rejection: WRONG_PASSWORD, claimed: user };
+      return { reply: `v=${base64(hmac(serverKey, authMessage))}`, proven: { user } };
     };
     return { reply };
   };
@@ -71,12 +71,12 @@ export function* scramClient(
 ): Generator<string, boolean, string> {
   const bare = `n=${user.replaceAll('=', '=3D').replaceAll(',', '=2C')},r=${nonce}`;
   const challenge = yield `n,,${bare}`;
-  const [, whole, salt = '', iterations] = SERVER_FIRST.exec(challenge) ?? [];
-  if (whole?.startsWith(nonce) !== true || Number(iterations) < ITERATIONS_MIN) return false;
+  const [, combinedNonce, salt = '', iterations] = SERVER_FIRST.exec(challenge) ?? [];
+  if (combinedNonce?.startsWith(nonce) !== true || Number(iterations) < ITERATIONS_MIN) return false;
   const password = salted(Buffer.from(salt, 'base64'), Number(iterations));
-  const unproven = `c=${base64('n,,')},r=${whole}`;
-  const said = `${bare},${challenge},${unproven}`;
+  const unproven = `c=${base64('n,,')},r=${combinedNonce}`;
+  const authMessage = `${bare},${challenge},${unproven}`;
   const clientKey = hmac(password, 'Client Key');
-  const verifier = yield `${unproven},p=${base64(xor(clientKey, hmac(hash(clientKey), said)))}`;
-  return verifier === `v=${base64(hmac(hmac(password, 'Server Key'), said))}`;
+  const verifier = yield `${unproven},p=${base64(xor(clientKey, hmac(hash(clientKey), authMessage)))}`;
+  return verifier === `v=${base64(hmac(hmac(password, 'Server Key'), authMessage))}`;
 }

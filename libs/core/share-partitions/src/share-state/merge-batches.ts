@@ -12,11 +12,11 @@ export function mergeBatches(
 ): readonly StateBatch[] {
   let merged: readonly StateBatch[] = before;
   for (const batch of after) merged = withBatch(merged, batch);
-  const kept = merged
+  const retained = merged
     .filter(({ lastOffset }) => lastOffset >= startOffset)
     .map((each) => ({ ...each, firstOffset: Math.max(each.firstOffset, startOffset) }))
     .sort((left, right) => left.firstOffset - right.firstOffset);
-  return joined(kept);
+  return joined(retained);
 }
 
 function withBatch(batches: readonly StateBatch[], batch: StateBatch): readonly StateBatch[] {

@@ -99,8 +99,8 @@ export function writeShareState(
 
 /** Handles DeleteShareGroupState. */
 export function deleteShareState(image: ShareStatesImage, key: SharePartitionKey): Decided {
-  const isKept = image.find(key) !== undefined;
-  return { records: isKept ? shareStateTombstones(key) : [], response: success(undefined) };
+  const isPersisted = image.find(key) !== undefined;
+  return { records: isPersisted ? shareStateTombstones(key) : [], response: success(undefined) };
 }
 
 /**

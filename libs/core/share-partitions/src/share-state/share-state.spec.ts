@@ -43,36 +43,36 @@ class ShareStateFixture {
 
 describe('persisted share state', () => {
   it('is serialized as in Kafka 4.4', () => {
-    const kept = new ShareStateFixture();
-    kept.initialize(2, -1);
-    kept.write('acknowledged', 0, 6);
-    const [first, second] = kept.records.map(encodeShareStateRecord);
+    const retained = new ShareStateFixture();
+    retained.initialize(2, -1);
+    retained.write('acknowledged', 0, 6);
+    const [first, second] = retained.records.map(encodeShareStateRecord);
     // The sizes that kafka-dump-log shows for a Kafka broker's records: 25 and 40 bytes, then 25 and 46.
     expect([first?.key.length, first?.value?.length]).toEqual([25, 40]);
     expect([second?.key.length, second?.value?.length]).toEqual([25, 46]);
   });
 
   it('is merged with the state batches of each write', () => {
-    const kept = new ShareStateFixture();
-    kept.initialize(2, 0);
-    kept.write('available', 0, 9);
-    kept.write('acknowledged', 3, 4);
-    expect(kept.image.find(key)?.batches).toEqual([
+    const retained = new ShareStateFixture();
+    retained.initialize(2, 0);
+    retained.write('available', 0, 9);
+    retained.write('acknowledged', 3, 4);
+    expect(retained.image.find(key)?.batches).toEqual([
       { firstOffset: 0, lastOffset: 2, state: 'available', deliveryCount: 1 },
       { firstOffset: 3, lastOffset: 4, state: 'acknowledged', deliveryCount: 1 },
       { firstOffset: 5, lastOffset: 9, state: 'available', deliveryCount: 1 },
     ]);
-    const inAnyOrder = [...kept.records].sort((left, right) => (left.type < right.type ? -1 : 1));
+    const inAnyOrder = [...retained.records].sort((left, right) => (left.type < right.type ? -1 : 1));
     const last = new Map(inAnyOrder.map((record) => [record.type, record])).values();
-    expect(ShareStatesImage.empty.replay(last).find(key)?.batches).toEqual(kept.image.find(key)?.batches);
+    expect(ShareStatesImage.empty.replay(last).find(key)?.batches).toEqual(retained.image.find(key)?.batches);
   });
 
   it('is not set back by a delayed write of the same leader', () => {
-    const kept = new ShareStateFixture();
-    kept.initialize(2, 0);
+    const retained = new ShareStateFixture();
+    retained.initialize(2, 0);
     const write = (deliveryCompleteCount: number, ...batches: StateBatch[]) => {
       const request = { startOffset: 0, stateEpoch: 2, leaderEpoch: 0, deliveryCompleteCount, batches };
-      kept.decide((image) => writeShareState(image, key, request, moment));
+      retained.decide((image) => writeShareState(image, key, request, moment));
     };
     const newer: StateBatch[] = [
       { firstOffset: 0, lastOffset: 2, state: 'available', deliveryCount: 3 },
@@ -81,54 +81,54 @@ describe('persisted share state', () => {
     ];
     write(3, ...newer);
     write(0, { firstOffset: 0, lastOffset: 7, state: 'available', deliveryCount: 2 });
-    expect(kept.image.find(key)?.batches).toEqual([
+    expect(retained.image.find(key)?.batches).toEqual([
       ...newer,
       { firstOffset: 6, lastOffset: 7, state: 'available', deliveryCount: 2 },
     ]);
   });
 
   it('is snapshotted after the configured number of updates, and earlier updates are then ignored', () => {
-    const kept = new ShareStateFixture();
-    kept.initialize(2, 0);
-    for (let offset = 0; offset < 3; offset += 1) kept.write('acknowledged', offset, offset);
-    expect(kept.records.map(({ type }) => type)).toEqual([
+    const retained = new ShareStateFixture();
+    retained.initialize(2, 0);
+    for (let offset = 0; offset < 3; offset += 1) retained.write('acknowledged', offset, offset);
+    expect(retained.records.map(({ type }) => type)).toEqual([
       'ShareSnapshot',
       'ShareUpdate',
       'ShareUpdate',
       'ShareSnapshot',
     ]);
-    const [old] = kept.records.slice(1);
-    expect(kept.image.replay(old === undefined ? [] : [old]).find(key)).toEqual(kept.image.find(key));
-    const { updates: _, ...state } = ShareStatesImage.empty.replay(snapshotsOf(kept.image, 0)).find(key) ?? {};
-    expect(state).toMatchObject({ snapshotEpoch: 2, stateEpoch: 2, batches: kept.image.find(key)?.batches });
+    const [old] = retained.records.slice(1);
+    expect(retained.image.replay(old === undefined ? [] : [old]).find(key)).toEqual(retained.image.find(key));
+    const { updates: _, ...state } = ShareStatesImage.empty.replay(snapshotsOf(retained.image, 0)).find(key) ?? {};
+    expect(state).toMatchObject({ snapshotEpoch: 2, stateEpoch: 2, batches: retained.image.find(key)?.batches });
   });
 
   it('fences older leader epochs and older state epochs', () => {
-    const kept = new ShareStateFixture();
-    kept.initialize(2, 0);
-    expect(kept.decide((image) => readShareState(image, key, { leaderEpoch: 4 }, moment)).ok).toBe(true);
-    expect(kept.write('acknowledged', 0, 0, 3)).toMatchObject({ error: { code: 'FENCED_LEADER_EPOCH' } });
-    expect(kept.initialize(1, 5)).toMatchObject({ error: { code: 'FENCED_STATE_EPOCH' } });
-    kept.initialize(3, 5);
-    expect(kept.write('acknowledged', 0, 0, 4)).toMatchObject({ error: { code: 'FENCED_STATE_EPOCH' } });
-    expect(kept.image.find(key)).toMatchObject({ startOffset: 5, stateEpoch: 3, leaderEpoch: 4 });
+    const retained = new ShareStateFixture();
+    retained.initialize(2, 0);
+    expect(retained.decide((image) => readShareState(image, key, { leaderEpoch: 4 }, moment)).ok).toBe(true);
+    expect(retained.write('acknowledged', 0, 0, 3)).toMatchObject({ error: { code: 'FENCED_LEADER_EPOCH' } });
+    expect(retained.initialize(1, 5)).toMatchObject({ error: { code: 'FENCED_STATE_EPOCH' } });
+    retained.initialize(3, 5);
+    expect(retained.write('acknowledged', 0, 0, 4)).toMatchObject({ error: { code: 'FENCED_STATE_EPOCH' } });
+    expect(retained.image.find(key)).toMatchObject({ startOffset: 5, stateEpoch: 3, leaderEpoch: 4 });
   });
 
   it('is not reset by a repeated initialization', () => {
-    const kept = new ShareStateFixture();
-    kept.initialize(2, -1);
-    kept.write('acknowledged', 0, 6);
-    expect(kept.initialize(2, -1).ok).toBe(true);
-    expect(kept.image.find(key)?.batches).toHaveLength(1);
+    const retained = new ShareStateFixture();
+    retained.initialize(2, -1);
+    retained.write('acknowledged', 0, 6);
+    expect(retained.initialize(2, -1).ok).toBe(true);
+    expect(retained.image.find(key)?.batches).toHaveLength(1);
   });
 
   it('is deleted together with its updates', () => {
-    const kept = new ShareStateFixture();
-    kept.initialize(2, 0);
-    kept.write('acknowledged', 0, 0);
-    const before = [...kept.records];
-    kept.decide((image) => deleteShareState(image, key));
-    expect([kept.image.size, kept.records.length - before.length]).toEqual([0, 2]);
-    expect(kept.write('acknowledged', 0, 0)).toMatchObject({ error: { code: 'INVALID_REQUEST' } });
+    const retained = new ShareStateFixture();
+    retained.initialize(2, 0);
+    retained.write('acknowledged', 0, 0);
+    const before = [...retained.records];
+    retained.decide((image) => deleteShareState(image, key));
+    expect([retained.image.size, retained.records.length - before.length]).toEqual([0, 2]);
+    expect(retained.write('acknowledged', 0, 0)).toMatchObject({ error: { code: 'INVALID_REQUEST' } });
   });
 });

@@ -10,7 +10,7 @@ export interface FoundZnode {
 
 /** Thrown when the data of a znode is not valid Kafka metadata. */
 export class CorruptZnode extends Error {
-  override readonly name = 'DamagedZnode';
+  override readonly name = 'CorruptZnode';
 
   constructor(
     readonly path: string,

@@ -82,8 +82,10 @@ describe('loading a cluster', () => {
     store.put('/config/groups/%zz', name, 53);
     const controller = new TestController(store);
     const found = store.found();
-    const kept = found.children('/config/damaged').map((each) => [each, found.find(`/config/damaged/${each}`)?.data]);
-    expect(kept).toEqual([
+    const retained = found
+      .children('/config/damaged')
+      .map((each) => [each, found.find(`/config/damaged/${each}`)?.data]);
+    expect(retained).toEqual([
       ['TOPIC:t:52', topic],
       ['BROKER:1:51', broker],
       ['GROUP:%zz:53', name],
@@ -98,8 +100,8 @@ describe('loading a cluster', () => {
   });
 
   it('fails on corrupt topics, features and producer ids, and names the znode', () => {
-    const damaged = ['/brokers/topics/t', '/feature', '/latest_producer_id_block'];
-    for (const path of damaged) {
+    const corrupt = ['/brokers/topics/t', '/feature', '/latest_producer_id_block'];
+    for (const path of corrupt) {
       const store = newCluster();
       store.put(path, Buffer.from('{'), 50);
       const load = () => loadCluster(store.found(), noTopicId);

@@ -23,12 +23,12 @@ export interface LoadedCluster {
 export function loadCluster(znodes: ClusterZnodes, newTopicId: () => Uuid): LoadedCluster {
   const leftOut: CorruptZnode[] = [];
   const intact = <Item extends object>(items: Iterable<Item | CorruptZnode>): readonly Item[] => {
-    const kept: Item[] = [];
+    const retained: Item[] = [];
     for (const item of items) {
       if (item instanceof CorruptZnode) leftOut.push(item);
-      else kept.push(item);
+      else retained.push(item);
     }
-    return kept;
+    return retained;
   };
   const brokers = intact(brokersIn(znodes));
   const liveBrokers = new Map(brokers.map(({ brokerId, brokerEpoch = NO_OFFSET }) => [brokerId, brokerEpoch]));

@@ -65,8 +65,8 @@ export class PushInbox {
    * does not apply to the current image; the next request must then start a full image.
    */
   take(request: PushRequest): Result<PushedChange | undefined> {
-    const refusal = this.#validate(request);
-    if (refusal !== undefined) return { ok: false, error: refusal };
+    const rejection = this.#validate(request);
+    if (rejection !== undefined) return { ok: false, error: rejection };
     const { controllerEpoch, brokerEpoch, sequence } = request;
     if (controllerEpoch > this.#controllerEpoch || brokerEpoch > this.#brokerEpoch) {
       this.#begin(controllerEpoch, brokerEpoch);
@@ -81,22 +81,22 @@ export class PushInbox {
 
   #validate(request: PushRequest): Failure | undefined {
     const { controllerId, controllerEpoch, brokerId, brokerEpoch, sequence, isFull } = request;
-    const refuse = (code: Failure['code'], message: string): Failure => failure(code, message).error;
+    const reject = (code: Failure['code'], message: string): Failure => failure(code, message).error;
     if (brokerId !== this.#brokerId)
-      return refuse('INVALID_REQUEST', `request for broker ${brokerId} was sent to broker ${this.#brokerId}`);
+      return reject('INVALID_REQUEST', `request for broker ${brokerId} was sent to broker ${this.#brokerId}`);
     if (controllerEpoch < this.#controllerEpoch) {
       const message = `controller ${controllerId} has stale epoch ${controllerEpoch}; the current epoch is ${this.#controllerEpoch}`;
-      return refuse('STALE_CONTROLLER_EPOCH', message);
+      return reject('STALE_CONTROLLER_EPOCH', message);
     }
     if (brokerEpoch < this.#brokerEpoch) {
       const message = `stale epoch ${brokerEpoch} for broker ${brokerId}; the current epoch is ${this.#brokerEpoch}`;
-      return refuse('STALE_BROKER_EPOCH', message);
+      return reject('STALE_BROKER_EPOCH', message);
     }
     const isNew = controllerEpoch > this.#controllerEpoch || brokerEpoch > this.#brokerEpoch;
     const next = isNew ? 0 : this.#sequence;
     const isExpected = sequence === next ? isFull || (!isNew && this.#isCurrent) : sequence === next - 1;
     if (isExpected) return undefined;
-    return refuse('OUT_OF_ORDER_SEQUENCE_NUMBER', `received sequence number ${sequence}, expected ${next}`);
+    return reject('OUT_OF_ORDER_SEQUENCE_NUMBER', `received sequence number ${sequence}, expected ${next}`);
   }
 
   #begin(controllerEpoch: number, brokerEpoch: Offset): void {

@@ -75,9 +75,9 @@ function contents(image: MetadataImage): readonly MetadataRecord[] {
 describe('brokers that receive pushed changes', () => {
   it("converge on the controller's image despite missed, late and stale requests", () => {
     const happening = fc.record({ kind: fc.nat(8), topic: fc.nat(3), partition: fc.nat(5), how: fc.nat(99) });
-    const story = fc.array(fc.tuple(happening, fc.nat(9), fc.nat(99)), { minLength: 5, maxLength: 40, size: 'max' });
+    const scenario = fc.array(fc.tuple(happening, fc.nat(9), fc.nat(99)), { minLength: 5, maxLength: 40, size: 'max' });
     fc.assert(
-      fc.property(story, (happenings) => {
+      fc.property(scenario, (happenings) => {
         const store = new ZnodeStore();
         registerBrokers(store);
         let controller = new TestController(store);
@@ -88,11 +88,11 @@ describe('brokers that receive pushed changes', () => {
             for (const broker of brokers) broker.failOver(serial + 2);
           }
           const change = controller.write(recordsOf(controller.image, each, serial));
-          const told = contents(controller.image);
+          const reported = contents(controller.image);
           for (const [index, broker] of brokers.entries()) {
             if (chance === index) continue;
             broker.push(change, luck);
-            expect(contents(broker.image)).toEqual(told);
+            expect(contents(broker.image)).toEqual(reported);
           }
         }
       }),

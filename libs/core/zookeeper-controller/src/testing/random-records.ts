@@ -97,11 +97,11 @@ function election({ replicas, isr }: PartitionState, how: number): Partial<Parti
 
 /** Starts a reassignment, or completes one by removing a replica and setting the leader again. */
 function reassignment({ replicas, removingReplicas }: PartitionState, how: number): Partial<PartitionState> {
-  const kept = replicas.filter((id) => !removingReplicas.includes(id));
+  const retained = replicas.filter((id) => !removingReplicas.includes(id));
   if (removingReplicas.length > 0) {
-    const directories = kept.map(() => ZERO_UUID);
-    const done = { addingReplicas: [], removingReplicas: [], replicas: kept, directories };
-    return { ...done, isr: kept, leader: kept[0] ?? -1 };
+    const directories = retained.map(() => ZERO_UUID);
+    const done = { addingReplicas: [], removingReplicas: [], replicas: retained, directories };
+    return { ...done, isr: retained, leader: retained[0] ?? -1 };
   }
   const added = BROKER_IDS.filter((id) => !replicas.includes(id));
   const all = [...replicas, ...added];

@@ -56,16 +56,16 @@ function* topicCompletion(topic: TopicImage, found: ClusterZnodes, context: Writ
  * removed or reset too, after their data is copied to `CORRUPT_CONFIG_PATH` for manual recovery.
  */
 function* configCompletion(image: MetadataImage, found: ClusterZnodes, context: WriteContext): Iterable<WriteGroup> {
-  const kept = new Set<string>();
-  for (const { name } of image.topics()) kept.add(configPath({ type: 'TOPIC', name }));
-  for (const resource of image.configuredResources()) kept.add(configPath(resource));
+  const retained = new Set<string>();
+  for (const { name } of image.topics()) retained.add(configPath({ type: 'TOPIC', name }));
+  for (const resource of image.configuredResources()) retained.add(configPath(resource));
   for (const type of Object.keys(CONFIG_PATHS) as ConfigResourceType[]) {
     for (const name of found.children(CONFIG_PATHS[type])) {
       const path = `${CONFIG_PATHS[type]}/${name}`;
-      const isDamaged = tryReadZnode(() => configOf(found, type, name)) instanceof CorruptZnode;
-      const copies = isDamaged ? [corruptZnodeCopy(found.find(path), `${type}:${name}`, context)] : [];
-      if (!kept.has(path)) yield [...copies, deletion(path)];
-      else if (isDamaged) yield [...copies, update(path, configBody(new Map()))];
+      const isCorrupt = tryReadZnode(() => configOf(found, type, name)) instanceof CorruptZnode;
+      const copies = isCorrupt ? [corruptZnodeCopy(found.find(path), `${type}:${name}`, context)] : [];
+      if (!retained.has(path)) yield [...copies, deletion(path)];
+      else if (isCorrupt) yield [...copies, update(path, configBody(new Map()))];
     }
   }
 }

@@ -76,9 +76,9 @@ describe('a cluster in ZooKeeper', () => {
   });
 
   it('is recovered by the next controller after a crash between any two multis', () => {
-    const story = fc.array(fc.tuple(happening, fc.nat(9)), { minLength: 5, maxLength: 30, size: 'max' });
+    const scenario = fc.array(fc.tuple(happening, fc.nat(9)), { minLength: 5, maxLength: 30, size: 'max' });
     fc.assert(
-      fc.property(story, (happenings) => {
+      fc.property(scenario, (happenings) => {
         const store = newCluster();
         let controller = new TestController(store);
         for (const [serial, [each, multisMax]] of happenings.entries()) {

@@ -114,19 +114,19 @@ export const callTo = {
   },
 } as const;
 
-function step<Answer>(
+function step<Response>(
   request: TransactionStep,
-  readAnswer: (body: ByteReader, chroot: string) => Answer,
-): ZookeeperStep<Answer> {
+  readResponse: (body: ByteReader, chroot: string) => Response,
+): ZookeeperStep<Response> {
   return {
     request,
-    readResponse: readAnswer,
-    readResult: (body, chroot) => ({ ok: true, value: readAnswer(body, chroot) }),
+    readResponse,
+    readResult: (body, chroot) => ({ ok: true, value: readResponse(body, chroot) }),
   };
 }
 
-function read<Answer>(request: WatchableRead, readAnswer: (body: ByteReader) => Answer): ZookeeperCall<Answer> {
-  return { request, readResult: (body) => ({ ok: true, value: readAnswer(body) }) };
+function read<Response>(request: WatchableRead, readResponse: (body: ByteReader) => Response): ZookeeperCall<Response> {
+  return { request, readResult: (body) => ({ ok: true, value: readResponse(body) }) };
 }
 
 function watchOf({ watch = false }: ReadOptions = {}): Pick<WatchableRead, 'watch'> {

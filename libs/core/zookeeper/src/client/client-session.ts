@@ -133,7 +133,7 @@ export class ClientSession {
    * Submits a call; `onResult` is called exactly once. Requests run in submission order, and are queued while there is
    * no connection.
    */
-  submit<Answer>(call: ZookeeperCall<Answer>, onResult: (result: ZookeeperResult<Answer>) => void): void {
+  submit<Response>(call: ZookeeperCall<Response>, onResult: (result: ZookeeperResult<Response>) => void): void {
     const onFailure = (error: ZookeeperError): void => onResult({ ok: false, error });
     if (this.#phase === 'over') return onFailure(this.#end);
     const { chroot, requestBytesMax } = this.options;
@@ -141,7 +141,7 @@ export class ClientSession {
     const packet = encodeRequest(0, request);
     if (packet.length > requestBytesMax) return onFailure('BadArguments');
     const onReply = (error: number, body: ByteReader): void => {
-      let result: ZookeeperResult<Answer>;
+      let result: ZookeeperResult<Response>;
       try {
         result = resultOf(call, { error, body, chroot });
       } catch (malformed) {

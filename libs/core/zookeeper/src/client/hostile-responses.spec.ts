@@ -38,8 +38,8 @@ function corrupted(packet: Buffer, [at, byte]: readonly [number, number]): Buffe
 describe('corrupt responses', () => {
   it('are rejected as malformed or parsed as a different response, and the caller is called back once', () => {
     fc.assert(
-      fc.property(fc.array(corruption, { minLength: 1, maxLength: 5 }), (damages) => {
-        const answers = calls.map(() => 0);
+      fc.property(fc.array(corruption, { minLength: 1, maxLength: 5 }), (corruptions) => {
+        const responses = calls.map(() => 0);
         const session = new ClientSession({
           ...{ chroot: '', credentials: [], timeoutMs: 6_000, connectionTimeoutMs: 6_000 },
           ...{ inFlightMax: 10, requestsMax: 10, requestBytesMax: 1_000 },
@@ -48,17 +48,17 @@ describe('corrupt responses', () => {
         });
         session.connected(() => undefined);
         session.receive(encodeConnectResponse({ timeoutMs: 6_000, sessionId: 1n, password: Buffer.alloc(16) }));
-        for (const [index, call] of calls.entries()) session.submit(call, () => (answers[index]! += 1));
+        for (const [index, call] of calls.entries()) session.submit(call, () => (responses[index]! += 1));
         try {
           for (const [index, reply] of replies.entries()) {
             const packet = encodeReply({ xid: index + 1, zxid: 5 }, reply);
-            session.receive(corrupted(packet, damages[index] ?? [0, 0]));
+            session.receive(corrupted(packet, corruptions[index] ?? [0, 0]));
           }
         } catch (error) {
           if (!(error instanceof MalformedInput)) throw error;
         }
         session.end();
-        expect(answers).toEqual([1, 1, 1, 1, 1]);
+        expect(responses).toEqual([1, 1, 1, 1, 1]);
       }),
       { numRuns: 3_000, seed: 1 },
     );

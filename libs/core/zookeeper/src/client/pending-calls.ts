@@ -17,7 +17,7 @@ export interface PendingCall {
 }
 
 interface Entry {
-  readonly asked: PendingCall;
+  readonly call: PendingCall;
   xid: number;
   timesSent: number;
 }
@@ -42,9 +42,9 @@ export class PendingCalls {
   }
 
   /** Queues a request. Returns false if `requestsMax` is reached. */
-  offer(asked: PendingCall): boolean {
-    const hasRoom = this.#waiting.size + this.#inFlight.size < this.limits.requestsMax;
-    return hasRoom && this.#waiting.offer({ asked, xid: 0, timesSent: 0 });
+  offer(call: PendingCall): boolean {
+    const hasCapacity = this.#waiting.size + this.#inFlight.size < this.limits.requestsMax;
+    return hasCapacity && this.#waiting.offer({ call, xid: 0, timesSent: 0 });
   }
 
   /** Returns the next packet to send, or undefined if none is queued or `inFlightMax` is reached. */
@@ -55,8 +55,8 @@ export class PendingCalls {
     this.#lastXid = this.#lastXid === 0x7fffffff ? 1 : this.#lastXid + 1;
     entry.xid = this.#lastXid;
     entry.timesSent += 1;
-    entry.asked.packet.writeInt32BE(entry.xid, 0);
-    return entry.asked.packet;
+    entry.call.packet.writeInt32BE(entry.xid, 0);
+    return entry.call.packet;
   }
 
   /** Removes and returns the request for a reply. Throws MalformedInput unless it is the oldest request in flight. */
@@ -65,7 +65,7 @@ export class PendingCalls {
     if (entry?.xid !== xid)
       throw new MalformedInput(`received reply with xid ${xid}, expected ${entry?.xid ?? 'none'}`);
     this.#inFlight.poll();
-    return entry.asked;
+    return entry.call;
   }
 
   /**
@@ -73,14 +73,14 @@ export class PendingCalls {
    * sent or not, because a later write must not be applied when an earlier one may have been lost.
    */
   takeLost(): readonly PendingCall[] {
-    const isKept = ({ asked, timesSent }: Entry): boolean => asked.isRead && timesSent < TIMES_SENT_MAX;
-    const lost = this.#takeEntries().filter((entry) => !isKept(entry) || !this.#waiting.offer(entry));
-    return lost.map(({ asked }) => asked);
+    const isPersisted = ({ call, timesSent }: Entry): boolean => call.isRead && timesSent < TIMES_SENT_MAX;
+    const lost = this.#takeEntries().filter((entry) => !isPersisted(entry) || !this.#waiting.offer(entry));
+    return lost.map(({ call }) => call);
   }
 
   /** Removes and returns all pending requests. */
   takeAll(): readonly PendingCall[] {
-    return this.#takeEntries().map(({ asked }) => asked);
+    return this.#takeEntries().map(({ call }) => call);
   }
 
   #takeEntries(): readonly Entry[] {

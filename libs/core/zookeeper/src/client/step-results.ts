@@ -7,7 +7,7 @@ import type { ZookeeperResult, ZookeeperStep } from './zookeeper-call';
 
 /** The result types of the steps of a multi, as a tuple. */
 export type StepResults<Steps extends readonly ZookeeperStep<unknown>[]> = {
-  -readonly [Index in keyof Steps]: Steps[Index] extends ZookeeperStep<infer Answer> ? Answer : never;
+  -readonly [Index in keyof Steps]: Steps[Index] extends ZookeeperStep<infer Response> ? Response : never;
 };
 
 /**
@@ -19,20 +19,20 @@ export function readStepResults<const Steps extends readonly ZookeeperStep<unkno
   body: ByteReader,
   chroot: string,
 ): ZookeeperResult<StepResults<Steps>> {
-  const answers: unknown[] = [];
+  const responses: unknown[] = [];
   for (const [index, step] of steps.entries()) {
     const type = body.int32();
     if (body.boolean()) throw new MalformedInput(`multi response has ${index} results for ${steps.length} steps`);
     body.int32();
     if (type !== -1) {
-      answers.push(step.readResponse(body, chroot));
+      responses.push(step.readResponse(body, chroot));
       continue;
     }
     const error = body.int32();
     if (error !== 0) return { ok: false, error: errorOf(error), step: index };
   }
-  if (answers.length < steps.length) throw new MalformedInput('multi response has error results but no error code');
-  return { ok: true, value: answers as StepResults<Steps> };
+  if (responses.length < steps.length) throw new MalformedInput('multi response has error results but no error code');
+  return { ok: true, value: responses as StepResults<Steps> };
 }
 
 /** Skips the result of one multi step: the path of a created znode and the Stat, where present. */

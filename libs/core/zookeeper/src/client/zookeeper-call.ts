@@ -18,25 +18,25 @@ export type ZookeeperResult<Value> =
 export type CallRequest = WatchableRead | TransactionStep | SetAclRequest | MultiRequest | RequestOf<'closeSession'>;
 
 /** A request and the parser of its response. Paths are relative to the session's chroot. */
-export interface ZookeeperCall<Answer> {
+export interface ZookeeperCall<Response> {
   readonly request: CallRequest;
   /** Reads the body of a reply without an error. Throws MalformedInput. */
-  readResult(body: ByteReader, chroot: string): ZookeeperResult<Answer>;
+  readResult(body: ByteReader, chroot: string): ZookeeperResult<Response>;
   /** If set, the result to return in place of a NoNode error. */
-  readonly ifMissing?: ZookeeperResult<Answer>;
+  readonly ifMissing?: ZookeeperResult<Response>;
 }
 
 /** A call that can also be a step of a multi. */
-export interface ZookeeperStep<Answer> extends ZookeeperCall<Answer> {
+export interface ZookeeperStep<Response> extends ZookeeperCall<Response> {
   readonly request: TransactionStep;
-  readResponse(body: ByteReader, chroot: string): Answer;
+  readResponse(body: ByteReader, chroot: string): Response;
 }
 
 /** Converts a reply into the result of a call. `error` is the error code of the reply header. Throws MalformedInput. */
-export function resultOf<Answer>(
-  call: ZookeeperCall<Answer>,
+export function resultOf<Response>(
+  call: ZookeeperCall<Response>,
   { error, body, chroot }: { readonly error: number; readonly body: ByteReader; readonly chroot: string },
-): ZookeeperResult<Answer> {
+): ZookeeperResult<Response> {
   if (error === 0) return call.readResult(body, chroot);
   const name = errorOf(error);
   return name === 'NoNode' && call.ifMissing !== undefined ? call.ifMissing : { ok: false, error: name };

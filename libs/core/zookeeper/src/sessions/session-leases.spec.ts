@@ -19,22 +19,23 @@ describe('session leases', () => {
     fc.assert(
       fc.property(fc.array(actions, { maxLength: 60 }), fc.nat(10_000), (script, startMs) => {
         const leases = new SessionLeases();
-        const heardMs = new Map<number, number>();
+        const lastContactMs = new Map<number, number>();
         let znodes = noZnodes;
         let nowMs = startMs;
         leases.restart(znodes, nowMs);
-        const overdueBy = (id: number): number => nowMs - (heardMs.get(id) ?? 0) - (znodes.session(id)?.timeoutMs ?? 0);
+        const overdueBy = (id: number): number =>
+          nowMs - (lastContactMs.get(id) ?? 0) - (znodes.session(id)?.timeoutMs ?? 0);
         for (const action of script) {
           if (action.do === 'attach') {
             znodes = attached(znodes, action.id, action.timeoutMs);
             leases.extend(znodes.session(action.id)!, nowMs);
-            heardMs.set(action.id, nowMs);
+            lastContactMs.set(action.id, nowMs);
           } else if (action.do === 'renew') {
             const session = znodes.session(action.id);
             const isLive = session !== undefined && !action.isFormer;
             const sign = { sessionId: action.id, attachment: (session?.attachment ?? 1) - (action.isFormer ? 1 : 0) };
             expect(leases.renew(znodes, [{ ...sign, idleMs: action.idleMs }], nowMs)).toEqual(isLive ? [] : [sign]);
-            if (isLive) heardMs.set(action.id, Math.max(heardMs.get(action.id)!, nowMs - action.idleMs));
+            if (isLive) lastContactMs.set(action.id, Math.max(lastContactMs.get(action.id)!, nowMs - action.idleMs));
           } else {
             nowMs += action.ms;
             const silent = leases.expired(znodes, nowMs, 10);

@@ -17,7 +17,7 @@ export interface Session {
    */
   readonly attached: AttachedSession | undefined;
   /** Monotonic time of the connect request. The session is guaranteed to live for `timeoutMs` from then. */
-  readonly askedMs: number;
+  readonly requestedMs: number;
   /** Whether the handshake reported to the client that this server is read-only. */
   readonly isReadOnly: boolean;
   /** Identities of the connection. The first is its IP address. */
@@ -25,6 +25,6 @@ export interface Session {
 }
 
 /** Clamps the requested session timeout to the configured bounds. */
-export function negotiatedTimeoutMs(askedMs: number, { minMs, maxMs }: SessionTimeouts): number {
-  return Math.min(maxMs, Math.max(minMs, askedMs));
+export function negotiatedTimeoutMs(requestedMs: number, { minMs, maxMs }: SessionTimeouts): number {
+  return Math.min(maxMs, Math.max(minMs, requestedMs));
 }

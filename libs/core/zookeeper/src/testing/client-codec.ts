@@ -28,8 +28,8 @@ export type ParsedConnectResponse = ConnectResponse & { readonly password: Buffe
 
 /** Parses a ConnectResponse. */
 export function parseConnectResponse(packet: Buffer): ParsedConnectResponse {
-  const answer = readConnectResponse(packet);
-  return { ...answer, password: Buffer.from(answer.password) };
+  const response = readConnectResponse(packet);
+  return { ...response, password: Buffer.from(response.password) };
 }
 
 /** Encodes a request with a named operation or an arbitrary opcode. */

@@ -43,12 +43,12 @@ export class TreeScenario implements TranscriptScenario {
     const read = this.#read(command, words);
     if (read !== undefined) return read;
     this.#events = [];
-    const answer = this.#clients.run(command, words) ?? this.#change(command, words);
-    const told: string[] = [];
+    const response = this.#clients.run(command, words) ?? this.#change(command, words);
+    const reported: string[] = [];
     for (const event of this.#events) {
-      this.#watches.fire(event, (who, { type, path }) => told.push(`${who}: ${type} ${path}`));
+      this.#watches.fire(event, (who, { type, path }) => reported.push(`${who}: ${type} ${path}`));
     }
-    return [...answer, ...told];
+    return [...response, ...reported];
   }
 
   #change(command: string, words: Words): readonly string[] {

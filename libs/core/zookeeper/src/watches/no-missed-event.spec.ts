@@ -21,7 +21,7 @@ class Shim {
     for (; this.#applied < upTo; this.#applied += 1) {
       const events: ZnodeEvent[] = [];
       this.tree.apply(log[this.#applied]!, (event) => events.push(event));
-      for (const event of events) this.watches.fire(event, (client, told) => client.told(told));
+      for (const event of events) this.watches.fire(event, (client, reported) => client.reported(reported));
     }
   }
 }
@@ -36,7 +36,7 @@ class Client {
   #isWatching = { ids: false, broker: false };
   toldCount = 0;
 
-  told({ path }: WatchEvent): void {
+  reported({ path }: WatchEvent): void {
     this.toldCount += 1;
     if (path === IDS) this.#isWatching.ids = false;
     else this.#isWatching.broker = false;
@@ -79,7 +79,7 @@ class Client {
     };
     const { missed, armed } = catchUpWatches(shim.tree, request);
     for (const { kind, path } of armed) shim.watches.tryAdd(this, kind, path);
-    for (const event of missed) this.told(event);
+    for (const event of missed) this.reported(event);
   }
 }
 

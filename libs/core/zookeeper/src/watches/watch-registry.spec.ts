@@ -6,9 +6,9 @@ import { WatchRegistry, type WatchKind } from './watch-registry';
 const PLENTY = { watcherBytesMax: 1_000_000, totalBytesMax: 1_000_000 };
 
 function fired(registry: WatchRegistry<string>, event: ZnodeEvent): readonly string[] {
-  const told: string[] = [];
-  registry.fire(event, (who, { type, path }: WatchEvent) => told.push(`${who} ${type} ${path}`));
-  return told;
+  const reported: string[] = [];
+  registry.fire(event, (who, { type, path }: WatchEvent) => reported.push(`${who} ${type} ${path}`));
+  return reported;
 }
 
 describe('watches', () => {
@@ -85,8 +85,8 @@ describe('watches', () => {
           else registry.forget(each.who);
         }
         for (const each of ['ann', 'bob', 'cid']) registry.forget(each);
-        const isRoomAgain = registry.tryAdd('ann', 'data', `/${'x'.repeat(499_800)}`);
-        return registry.count === 1 && isRoomAgain;
+        const hasFreeSpaceAgain = registry.tryAdd('ann', 'data', `/${'x'.repeat(499_800)}`);
+        return registry.count === 1 && hasFreeSpaceAgain;
       }),
       { seed: 1 },
     );

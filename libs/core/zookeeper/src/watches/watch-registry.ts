@@ -121,23 +121,23 @@ export class WatchRegistry<Watcher> {
    * Notifies the watchers of a change, at most once per watcher and path, and removes the one-time watches that fired.
    */
   fire({ type, path }: ZnodeEvent, deliver: DeliverEvent<Watcher>): void {
-    const told = new Set<Watcher>(this.#take('data', path));
-    if (type === 'NodeDeleted') for (const watcher of this.#take('child', path)) told.add(watcher);
-    this.#addLasting(told, path);
-    for (const watcher of told) deliver(watcher, { type, path });
+    const notified = new Set<Watcher>(this.#take('data', path));
+    if (type === 'NodeDeleted') for (const watcher of this.#take('child', path)) notified.add(watcher);
+    this.#addLasting(notified, path);
+    for (const watcher of notified) deliver(watcher, { type, path });
     const parent = type === 'NodeDataChanged' ? undefined : parentPath(path);
     if (parent === undefined) return;
-    const tellParent = new Set<Watcher>(this.#take('child', parent));
-    for (const watcher of this.#tables.persistent.watchers(parent)) tellParent.add(watcher);
-    for (const watcher of tellParent) deliver(watcher, { type: 'NodeChildrenChanged', path: parent });
+    const parentWatchers = new Set<Watcher>(this.#take('child', parent));
+    for (const watcher of this.#tables.persistent.watchers(parent)) parentWatchers.add(watcher);
+    for (const watcher of parentWatchers) deliver(watcher, { type: 'NodeChildrenChanged', path: parent });
   }
 
-  #addLasting(told: Set<Watcher>, path: string): void {
+  #addLasting(notified: Set<Watcher>, path: string): void {
     const { persistent, recursive } = this.#tables;
-    for (const watcher of persistent.watchers(path)) told.add(watcher);
+    for (const watcher of persistent.watchers(path)) notified.add(watcher);
     if (recursive.count === 0) return;
     for (let at: string | undefined = path; at !== undefined; at = parentPath(at)) {
-      for (const watcher of recursive.watchers(at)) told.add(watcher);
+      for (const watcher of recursive.watchers(at)) notified.add(watcher);
     }
   }
 

@@ -56,17 +56,17 @@ export function normalizeAcl(
   identities: readonly ClientIdentity[],
 ): readonly AclEntry[] | undefined {
   if (acl.length === 0 || acl.length > ENTRIES_MAX) return undefined;
-  const kept = new Map<string, AclEntry>();
+  const retained = new Map<string, AclEntry>();
   const expanded = new Set<number>();
   for (const entry of acl) {
     if (entry.scheme === 'auth' && expanded.has(entry.permissions)) continue;
     if (entry.scheme === 'auth') expanded.add(entry.permissions);
     const entries = entry.scheme === 'auth' ? authenticated(entry, identities) : [entry];
     if (entries.length === 0 || !entries.every((each) => isPossible(each, identities))) return undefined;
-    for (const each of entries) kept.set(`${each.permissions} ${each.scheme} ${each.id}`, each);
-    if (kept.size > ENTRIES_MAX) return undefined;
+    for (const each of entries) retained.set(`${each.permissions} ${each.scheme} ${each.id}`, each);
+    if (retained.size > ENTRIES_MAX) return undefined;
   }
-  return [...kept.values()];
+  return [...retained.values()];
 }
 
 function authenticated({ permissions }: AclEntry, identities: readonly ClientIdentity[]): readonly AclEntry[] {

@@ -207,6 +207,6 @@ function statOf({ znodes }: ZnodeDraft, path: string): ZnodeStat {
   return znodeStat(new ClientZnode(znodes, path));
 }
 
-function isVersion(asked: number, version: number): boolean {
-  return asked === -1 || asked === version;
+function isVersion(expected: number, version: number): boolean {
+  return expected === -1 || expected === version;
 }

@@ -68,72 +68,72 @@ const MIB = 1024 * 1024;
 
 describe('clients whose writes are batched', () => {
   it('fail independently, and see the writes of earlier clients', () => {
-    const scene = new WritesFixture();
-    const [ann, bob, gone] = [scene.attach(), scene.attach(), scene.attach()];
-    scene.write(gone, close);
+    const fixture = new WritesFixture();
+    const [ann, bob, gone] = [fixture.attach(), fixture.attach(), fixture.attach()];
+    fixture.write(gone, close);
     expect(
-      scene.writeTogether([ann, create('/a'), create('/no/parent')], [gone, create('/late')], [bob, create('/a/b')]),
+      fixture.writeTogether([ann, create('/a'), create('/no/parent')], [gone, create('/late')], [bob, create('/a/b')]),
     ).toEqual([[0, -101], 'expired', [0]]);
-    expect(scene.image.znodes.existing('/').children.sorted).toEqual(['a', 'consumers', 'zookeeper']);
+    expect(fixture.image.znodes.existing('/').children.sorted).toEqual(['a', 'consumers', 'zookeeper']);
   });
 
   it('can take a lock only after the session that held it has closed', () => {
-    const scene = new WritesFixture();
-    const [ann, bob, eve] = [scene.attach(), scene.attach(), scene.attach()];
-    scene.write(ann, create('/lock', 1));
-    expect(scene.writeTogether([eve, create('/lock', 1)], [ann, close], [bob, create('/lock', 1)])).toEqual([
+    const fixture = new WritesFixture();
+    const [ann, bob, eve] = [fixture.attach(), fixture.attach(), fixture.attach()];
+    fixture.write(ann, create('/lock', 1));
+    expect(fixture.writeTogether([eve, create('/lock', 1)], [ann, close], [bob, create('/lock', 1)])).toEqual([
       [-110],
       [0],
       [0],
     ]);
-    expect(scene.image.znodes.existing('/lock').lifetime.sessionId).toBe(bob.sessionId);
+    expect(fixture.image.znodes.existing('/lock').lifetime.sessionId).toBe(bob.sessionId);
   });
 
   it('are deferred to the next decision, not rejected, if others filled the batch', () => {
-    const scene = new WritesFixture();
-    const [ann, bob, eve] = [scene.attach(), scene.attach(), scene.attach()];
+    const fixture = new WritesFixture();
+    const [ann, bob, eve] = [fixture.attach(), fixture.attach(), fixture.attach()];
     const large = (path: string): Buffer => create(path, 0, Buffer.alloc(2 * MIB));
-    expect(scene.writeTogether([ann, large('/1')], [bob, large('/2')], [eve, create('/3')])).toEqual([[0]]);
-    expect(scene.writeTogether([bob, large('/2')], [eve, create('/3')])).toEqual([[0], [0]]);
+    expect(fixture.writeTogether([ann, large('/1')], [bob, large('/2')], [eve, create('/3')])).toEqual([[0]]);
+    expect(fixture.writeTogether([bob, large('/2')], [eve, create('/3')])).toEqual([[0], [0]]);
   });
 });
 
 describe('requests that change znodes', () => {
   it('are separate transactions with their own zxids, and see earlier ones', () => {
-    const scene = new WritesFixture();
-    const session = scene.attach();
-    expect(scene.write(session, create('/a'), create('/a/b-', 3), create('/a'), create('/a/b-', 2))).toEqual([
+    const fixture = new WritesFixture();
+    const session = fixture.attach();
+    expect(fixture.write(session, create('/a'), create('/a/b-', 3), create('/a'), create('/a/b-', 2))).toEqual([
       { zxid: 2, error: 0 },
       { zxid: 3, error: 0 },
       { zxid: 3, error: -110 },
       { zxid: 4, error: 0 },
     ]);
-    expect(scene.image.znodes.existing('/a').children.sorted).toEqual(['b-0000000000', 'b-0000000001']);
-    expect(scene.image.znodes.existing('/a/b-0000000000').czxid).toBe(3);
+    expect(fixture.image.znodes.existing('/a').children.sorted).toEqual(['b-0000000000', 'b-0000000001']);
+    expect(fixture.image.znodes.existing('/a/b-0000000000').czxid).toBe(3);
   });
 
   it('fail with the zxid of the preceding change, counting control records', () => {
-    const scene = new WritesFixture();
-    const session = scene.attach();
+    const fixture = new WritesFixture();
+    const session = fixture.attach();
     const request = { clients: [{ session, identities: [], packets: [create('/no/parent'), create('/a')] }] };
-    const decision = decideWrites(scene.image.znodes, request, { nowMs: 5, sizeInBytesMax: 10_000, lastZxid: 1 });
+    const decision = decideWrites(fixture.image.znodes, request, { nowMs: 5, sizeInBytesMax: 10_000, lastZxid: 1 });
     const zxids = decision.respond(7).clients[0]!.packets.map((reply) => Number(reply.readBigInt64BE(4)));
     expect(zxids).toEqual([7, 8]);
   });
 
   it('delete the ephemeral znodes on closeSession, and are dropped after it', () => {
-    const scene = new WritesFixture();
-    const session = scene.attach();
-    scene.write(session, create('/mine', 1), create('/stays'));
-    expect(scene.write(session, close, create('/late'))).toEqual([{ zxid: 4, error: 0 }]);
-    expect(scene.image.znodes.existing('/').children.sorted).toEqual(['consumers', 'stays', 'zookeeper']);
-    expect(scene.write(session, create('/late'))).toEqual([]);
+    const fixture = new WritesFixture();
+    const session = fixture.attach();
+    fixture.write(session, create('/mine', 1), create('/stays'));
+    expect(fixture.write(session, close, create('/late'))).toEqual([{ zxid: 4, error: 0 }]);
+    expect(fixture.image.znodes.existing('/').children.sorted).toEqual(['consumers', 'stays', 'zookeeper']);
+    expect(fixture.write(session, create('/late'))).toEqual([]);
   });
 
   it('cannot change projected znodes or exceed the total size limit', () => {
-    const scene = new WritesFixture();
-    const session = scene.attach();
-    const errors = scene.write(
+    const fixture = new WritesFixture();
+    const session = fixture.attach();
+    const errors = fixture.write(
       session,
       create('/brokers/ids/9'),
       create('/brokersX'),

@@ -132,8 +132,8 @@ class WritesDraft {
   }
 
   #transact(request: ParsedWrite['request'], context: StepContext): Reply {
-    const room = { ...this.limits, changeBytesMax: this.limits.changeBytesMax - this.#changeBytes };
-    const draft = new ZnodeDraft(this.znodes, this.#nextMoment(), room);
+    const remaining = { ...this.limits, changeBytesMax: this.limits.changeBytesMax - this.#changeBytes };
+    const draft = new ZnodeDraft(this.znodes, this.#nextMoment(), remaining);
     const reply = applyWrite(draft, request, context);
     if (draft.changes.length > 0) {
       this.records.push({ type: 'ZnodeTransactionRecord', timeMs: this.timeMs, changes: draft.changes });

@@ -30,7 +30,7 @@ export class ZnodeDraft {
   constructor(
     image: ZnodesImage,
     private readonly moment: { readonly zxid: number; readonly timeMs: number },
-    private readonly room: DraftLimits,
+    private readonly remaining: DraftLimits,
   ) {
     this.znodes = image.edit();
   }
@@ -51,7 +51,7 @@ export class ZnodeDraft {
 
   /** Applies a change. Returns false if the change exceeds a limit; the caller must then abort the draft. */
   make(change: ZnodeChange): boolean {
-    const { sizeInBytesMax, changeBytesMax } = this.room;
+    const { sizeInBytesMax, changeBytesMax } = this.remaining;
     const changeBytes = this.#changeBytes + bytesOf(change);
     const sizeBefore = this.znodes.sizeInBytes;
     this.znodes.change(change, this.moment);

@@ -37,10 +37,10 @@ export const NO_INTACT_INCARNATIONS: IntactIncarnations = { brokerEpoch: undefin
  * An I/O error is only logged: the next start then assumes that writes may have been lost.
  */
 export function writeBootMarker(
-  { disk, path: folder, logger }: { readonly disk: Disk; readonly path: string; readonly logger: Logger },
+  { disk, path: dir, logger }: { readonly disk: Disk; readonly path: string; readonly logger: Logger },
   { brokerEpoch = -1, incarnationIds }: IntactIncarnations,
 ): void {
-  const path = `${folder}/${BOOT_MARKER_FILE}`;
+  const path = `${dir}/${BOOT_MARKER_FILE}`;
   // The boot id comes last, so that a partial write cannot attribute another boot's incarnations to this boot.
   const note = {
     version: 0,
@@ -63,8 +63,8 @@ export function writeBootMarker(
 }
 
 /** Reads the boot marker. Returns no incarnations if the marker is missing, corrupt or from an earlier boot. */
-export function readBootMarker(disk: Disk, folder: string): IntactIncarnations {
-  const text = readTextFile(disk, `${folder}/${BOOT_MARKER_FILE}`);
+export function readBootMarker(disk: Disk, dir: string): IntactIncarnations {
+  const text = readTextFile(disk, `${dir}/${BOOT_MARKER_FILE}`);
   const note = text === undefined ? undefined : parsed(text);
   if (note?.['bootId'] !== disk.bootId()) return NO_INTACT_INCARNATIONS;
   const { brokerEpoch, incarnationIds } = note;

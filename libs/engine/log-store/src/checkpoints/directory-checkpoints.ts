@@ -20,7 +20,7 @@ export class DirectoryCheckpoints {
 
   constructor(
     private readonly disk: Disk,
-    private readonly folder: string,
+    private readonly dir: string,
     private readonly logger: Logger,
   ) {}
 
@@ -61,6 +61,6 @@ export class DirectoryCheckpoints {
   }
 
   #path(kind: CheckpointKind): string {
-    return `${this.folder}/${kind}-offset-checkpoint`;
+    return `${this.dir}/${kind}-offset-checkpoint`;
   }
 }

@@ -9,9 +9,9 @@ const FAILED_SYNC_FILE = 'sync-failed';
 const CHUNK_BYTES = 1024 * 1024;
 
 /** Creates the `sync-failed` marker. Best effort: the failing disk may reject this too. */
-export function markFailedSync(disk: Disk, folder: string): void {
+export function markFailedSync(disk: Disk, dir: string): void {
   try {
-    disk.open(`${folder}/${FAILED_SYNC_FILE}`, { create: true }).close();
+    disk.open(`${dir}/${FAILED_SYNC_FILE}`, { create: true }).close();
   } catch (error) {
     if (!(error instanceof DiskError)) throw error;
   }
@@ -21,8 +21,8 @@ export function markFailedSync(disk: Disk, folder: string): void {
  * If the `sync-failed` marker exists, rewrites the files with their own contents, so that the next fsync writes every
  * page, and deletes the marker. Throws DiskError.
  */
-export function rewriteAfterFailedSync(disk: Disk, folder: string, unsynced: readonly DiskFile[]): void {
-  const path = `${folder}/${FAILED_SYNC_FILE}`;
+export function rewriteAfterFailedSync(disk: Disk, dir: string, unsynced: readonly DiskFile[]): void {
+  const path = `${dir}/${FAILED_SYNC_FILE}`;
   if (unsynced.length === 0 || !disk.exists(path)) return;
   const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
   for (const file of unsynced) {

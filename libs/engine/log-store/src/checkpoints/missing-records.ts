@@ -12,11 +12,11 @@ const MISSING_RECORDS_FILE = 'missing-records';
 export class MissingRecords {
   constructor(
     private readonly disk: Disk,
-    readonly folder: string,
+    readonly dir: string,
   ) {}
 
   get path(): string {
-    return `${this.folder}/${MISSING_RECORDS_FILE}`;
+    return `${this.dir}/${MISSING_RECORDS_FILE}`;
   }
 
   get isMarked(): boolean {

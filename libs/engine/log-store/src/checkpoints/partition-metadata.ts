@@ -28,7 +28,7 @@ export class PartitionMetadata {
   /** `topicId` is the id in partition.metadata, or the id to write once the partition directory exists. */
   constructor(
     private readonly disk: Disk,
-    private readonly folder: string,
+    private readonly dir: string,
     { topicId, isDurable }: { readonly topicId: Uuid | undefined; readonly isDurable: boolean },
   ) {
     this.#topicId = topicId;
@@ -39,10 +39,10 @@ export class PartitionMetadata {
    * Reads partition.metadata. The file counts as durable only after a clean shutdown; otherwise it may exist only in
    * the page cache.
    */
-  static read(disk: Disk, folder: string, wasCleanShutdown: boolean): PartitionMetadata {
-    const text = readTextFile(disk, `${folder}/${PARTITION_METADATA_FILE}`);
+  static read(disk: Disk, dir: string, wasCleanShutdown: boolean): PartitionMetadata {
+    const text = readTextFile(disk, `${dir}/${PARTITION_METADATA_FILE}`);
     const topicId = text === undefined ? undefined : parsePartitionMetadata(text);
-    return new PartitionMetadata(disk, folder, { topicId, isDurable: wasCleanShutdown });
+    return new PartitionMetadata(disk, dir, { topicId, isDurable: wasCleanShutdown });
   }
 
   get topicId(): Uuid | undefined {
@@ -55,7 +55,7 @@ export class PartitionMetadata {
     if (this.#topicId !== undefined) {
       return failure(
         'INCONSISTENT_TOPIC_ID',
-        `partition directory ${this.folder} has topic id ${this.#topicId}, expected ${topicId}`,
+        `partition directory ${this.dir} has topic id ${this.#topicId}, expected ${topicId}`,
       );
     }
     this.#topicId = topicId;
@@ -79,6 +79,6 @@ export class PartitionMetadata {
   }
 
   get #path(): string {
-    return `${this.folder}/${PARTITION_METADATA_FILE}`;
+    return `${this.dir}/${PARTITION_METADATA_FILE}`;
   }
 }

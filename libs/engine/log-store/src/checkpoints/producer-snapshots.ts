@@ -19,14 +19,14 @@ export interface LoadedProducers {
 export class ProducerSnapshots {
   constructor(
     private readonly disk: Disk,
-    private readonly folder: string,
+    private readonly dir: string,
     private readonly logger: Logger,
   ) {}
 
   /** Returns the offsets of all producer snapshots, in ascending order. */
   offsets(): readonly Offset[] {
     const offsets: Offset[] = [];
-    for (const name of this.disk.list(this.folder)) {
+    for (const name of this.disk.list(this.dir)) {
       const file = parseSegmentFileName(name);
       if (file?.kind === 'snapshot') offsets.push(file.offset);
     }
@@ -50,7 +50,7 @@ export class ProducerSnapshots {
         return { offset: at, entries: this.#read(at) };
       } catch (error) {
         if (!(error instanceof MalformedInput)) throw error;
-        this.logger.warn('deleted corrupt producer snapshot', { folder: this.folder, offset: at });
+        this.logger.warn('deleted corrupt producer snapshot', { directory: this.dir, offset: at });
         this.#remove(at);
       }
     }
@@ -77,6 +77,6 @@ export class ProducerSnapshots {
   }
 
   #path(at: Offset): string {
-    return `${this.folder}/${segmentFileName(at, 'snapshot')}`;
+    return `${this.dir}/${segmentFileName(at, 'snapshot')}`;
   }
 }

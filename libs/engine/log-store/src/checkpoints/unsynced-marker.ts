@@ -16,7 +16,7 @@ export class UnsyncedMarker {
 
   /** `names` are the files in the partition directory. */
   constructor(
-    private readonly options: Pick<PartitionLogOptions, 'disk' | 'folder' | 'isCheckpointed'>,
+    private readonly options: Pick<PartitionLogOptions, 'disk' | 'dir' | 'isCheckpointed'>,
     names: readonly string[],
   ) {
     // The names are sorted, so the lowest offset comes first. A directory that was copied over another may have several.
@@ -57,6 +57,6 @@ export class UnsyncedMarker {
   }
 
   #path(at: Offset): string {
-    return `${this.options.folder}/${segmentFileName(at, 'unsynced')}`;
+    return `${this.options.dir}/${segmentFileName(at, 'unsynced')}`;
   }
 }

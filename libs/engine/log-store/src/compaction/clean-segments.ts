@@ -32,8 +32,8 @@ export async function cleanSegments(
         const { header, records } = batch;
         bytesLeft -= header.sizeInBytes;
         const filtered = filter.filter(header, records, bytesLeft === 0);
-        const roomLeft = INT32_MAX - cleaned.size - bytesLeft;
-        const rewritten = rewrite(run, batch, filtered, roomLeft);
+        const bytesAvailable = INT32_MAX - cleaned.size - bytesLeft;
+        const rewritten = rewrite(run, batch, filtered, bytesAvailable);
         if (rewritten === undefined) return true;
         if (!(rewritten instanceof Promise)) return append(rewritten);
         return rewritten.then((bytes) => {
@@ -65,14 +65,14 @@ function rewrite(
   run: CompactionRun,
   { header, bytes, records }: StoredBatch,
   filtered: FilteredBatch,
-  roomLeft: number,
+  bytesAvailable: number,
 ): Buffer | Promise<Buffer> | undefined {
   if (filtered.kind === 'gone') return undefined;
   if (filtered.kind === 'whole') return bytes;
   if (filtered.kind === 'empty') return emptyBatch(bytes, header);
   const { retained, deleteHorizon } = filtered;
   // Segment positions are int32. If the delete horizon could overflow them, a later compaction sets it instead.
-  const isTight = header.sizeInBytes + retained.places.length * HORIZON_BYTES_MAX > roomLeft;
+  const isTight = header.sizeInBytes + retained.places.length * HORIZON_BYTES_MAX > bytesAvailable;
   const rewritten = retainRecords(bytes, header, records, retained, isTight ? undefined : deleteHorizon);
   const { compression } = header;
   if (compression === 'none') return rewritten;

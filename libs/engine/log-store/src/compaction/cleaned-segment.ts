@@ -35,7 +35,7 @@ export class CleanedSegment {
     private readonly indexIntervalBytes: number,
   ) {
     this.#discard();
-    this.#segment = new LogSegment(disk, like.folder, like.baseOffset, like.createdAt, CLEANED);
+    this.#segment = new LogSegment(disk, like.dir, like.baseOffset, like.createdAt, CLEANED);
   }
 
   get size(): number {
@@ -73,7 +73,7 @@ export class CleanedSegment {
     this.#segment.deactivate();
     await this.#segment.sync(true);
     await this.#close();
-    await this.disk.fsyncDirectory(this.like.folder);
+    await this.disk.fsyncDirectory(this.like.dir);
   }
 
   /** Closes and deletes any files of the cleaned segment. */
@@ -90,7 +90,7 @@ export class CleanedSegment {
 
   #discard(): void {
     for (const kind of RENAMED_KINDS) {
-      this.disk.removeFile(`${this.like.folder}/${segmentFileName(this.like.baseOffset, kind)}${CLEANED}`);
+      this.disk.removeFile(`${this.like.dir}/${segmentFileName(this.like.baseOffset, kind)}${CLEANED}`);
     }
   }
 }

@@ -90,9 +90,8 @@ describe('compaction of a random history', () => {
         const before = factsOf(log);
         disk.crash(mode);
         // Force a full recovery that rebuilds all state from the batches.
-        disk.removeFile(`${log.folder}/leader-epoch-checkpoint`);
-        for (const name of disk.list(log.folder))
-          if (name.endsWith('.snapshot')) disk.removeFile(`${log.folder}/${name}`);
+        disk.removeFile(`${log.dir}/leader-epoch-checkpoint`);
+        for (const name of disk.list(log.dir)) if (name.endsWith('.snapshot')) disk.removeFile(`${log.dir}/${name}`);
         log = open(disk);
         expect(log.recovery.truncatedBytes).toBe(0);
         expect(factsOf(log)).toEqual(before);

@@ -62,7 +62,7 @@ export async function compactLog(
     // The caller that closed the log may also have renamed or deleted its directory.
     if (error instanceof CompactionInterrupted || !isOpen()) return outcome(false);
     if (error instanceof MalformedInput) {
-      return failure('CORRUPT_MESSAGE', `the log in ${log.options.folder} is corrupt: ${error.message}`);
+      return failure('CORRUPT_MESSAGE', `the log in ${log.options.dir} is corrupt: ${error.message}`);
     }
     throw error;
   }
@@ -73,11 +73,11 @@ export async function compactLog(
  * as failed.
  */
 async function syncPartitionDirectory(
-  { options: { disk, folder }, flusher }: LogState,
+  { options: { disk, dir }, flusher }: LogState,
   isOpen: () => boolean,
 ): Promise<void> {
   try {
-    await disk.fsyncDirectory(folder);
+    await disk.fsyncDirectory(dir);
   } catch (error) {
     if (error instanceof DiskError && isOpen()) flusher.fail(error);
     throw error;

@@ -3,7 +3,7 @@ import { limitOpenFiles, type Compressor } from '@milena/platform';
 import { createMemoryDisk, memoryCompressor, type MemoryDisk } from '@milena/platform/testing';
 import { BATCH_HEADER_BYTES, batchesOf } from '@milena/record-batch';
 import { compact, recordsOf, TableWriter } from '../testing/keyed-log';
-import { at, batch, FOLDER, open, SMALL, valueOf } from '../testing/log-fixture';
+import { at, batch, DIR, open, SMALL, valueOf } from '../testing/log-fixture';
 import type { PartitionLog } from '../partition-log';
 
 const SEGMENTS = { ...SMALL, segmentBytes: 600 };
@@ -30,8 +30,8 @@ describe('a log during compaction', () => {
     await update(log, 20, 'a', writer);
     const ranges = [];
     for (const key of ['b', 'c']) {
-      const whole = { from: at(0), upTo: log.logEndOffset, maxBytes: 1 << 20, minOneBatch: true };
-      ranges.push({ bytes: valueOf(log.read(whole)).records, late: valueOf(log.locate(whole, 0)).records });
+      const complete = { from: at(0), upTo: log.logEndOffset, maxBytes: 1 << 20, minOneBatch: true };
+      ranges.push({ bytes: valueOf(log.read(complete)).records, late: valueOf(log.locate(complete, 0)).records });
       await update(log, 10, key, writer);
       await compact(log);
     }
@@ -82,7 +82,7 @@ describe('a log during compaction', () => {
     ['trimmed by DeleteRecords', (log) => valueOf(log.deleteRecordsBefore(at(7)))],
     ['closed', (log) => log.close()],
     ['abandoned', (log) => log.abandon()],
-    ['deleted', (log, disk) => (void log.abandon(), disk.rename(FOLDER, `${FOLDER}.1-delete`))],
+    ['deleted', (log, disk) => (void log.abandon(), disk.rename(DIR, `${DIR}.1-delete`))],
   ])('is not modified by the compaction if it is %s at any point during it', async (_, change) => {
     let isDone = false;
     let interruptions = 0;
@@ -116,7 +116,7 @@ describe('a log during compaction', () => {
         interruptions += 1;
         await change(other, otherDisk);
         expect([log.logStartOffset, log.logEndOffset]).toEqual([other.logStartOffset, other.logEndOffset]);
-        expect(disk.list(FOLDER).filter((name) => /cleaned|swap/.test(name))).toEqual([]);
+        expect(disk.list(DIR).filter((name) => /cleaned|swap/.test(name))).toEqual([]);
       }
     }
     expect(interruptions).toBeGreaterThan(20);
@@ -131,7 +131,7 @@ describe('a log during compaction', () => {
     await expect(compact(log)).rejects.toMatchObject({ code: 'ENOSPC' });
     expect(log.failure).toBeUndefined();
     expect(await offsetsOf(log)).toEqual(before);
-    expect(disk.list(FOLDER).filter((name) => name.endsWith('.cleaned'))).toEqual([]);
+    expect(disk.list(DIR).filter((name) => name.endsWith('.cleaned'))).toEqual([]);
     disk.setCapacity(Infinity);
     await compact(log);
     expect((await offsetsOf(log)).length).toBeLessThan(before.length);
@@ -156,7 +156,7 @@ describe('a log during compaction', () => {
     const disk = createMemoryDisk();
     const log = open(disk, { config: SEGMENTS });
     await update(log, 20);
-    disk.flipBits(`${FOLDER}/00000000000000000000.log`, 100, 1);
+    disk.flipBits(`${DIR}/00000000000000000000.log`, 100, 1);
     await expect(compact(log)).rejects.toThrow('CORRUPT_MESSAGE');
     expect(log.failure).toBeUndefined();
   });

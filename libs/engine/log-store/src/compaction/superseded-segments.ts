@@ -9,7 +9,7 @@ export class SupersededSegments {
   #pendingDeletion: { readonly segment: LogSegment; readonly untilMs: number }[] = [];
   #count = 0;
 
-  constructor(private readonly options: { readonly clock: Clock; readonly logger: Logger; readonly folder: string }) {}
+  constructor(private readonly options: { readonly clock: Clock; readonly logger: Logger; readonly dir: string }) {}
 
   /** Renames the files of replaced segments to `.deleted` and schedules their deletion. Throws DiskError. */
   add(segments: readonly LogSegment[]): void {
@@ -25,13 +25,15 @@ export class SupersededSegments {
 
   /** Deletes the files of the replaced segments whose delay has expired. */
   expire(): void {
-    const { clock, logger, folder } = this.options;
+    const { clock, logger, dir } = this.options;
     const now = clock.monotonicMs();
     const due = this.#pendingDeletion.filter(({ untilMs }) => untilMs <= now);
     if (due.length === 0) return;
     this.#pendingDeletion = this.#pendingDeletion.filter(({ untilMs }) => untilMs > now);
     for (const { segment } of due) {
-      segment.remove().catch((error: unknown) => logger.error('failed to delete segment files', { folder, error }));
+      segment
+        .remove()
+        .catch((error: unknown) => logger.error('failed to delete segment files', { directory: dir, error }));
     }
   }
 

@@ -13,22 +13,22 @@ import { CLEANED, RENAMED_KINDS, SWAP } from './cleaned-segment';
  * can finish. Throws DiskError, after which the log is marked as failed.
  */
 export function swapIn(log: LogState, replaced: readonly LogSegment[]): void {
-  const { disk, folder } = log.options;
+  const { disk, dir } = log.options;
   const [first] = replaced;
   if (first === undefined) return;
   const { baseOffset, createdAt } = first;
   failLogOnError(log, () => {
-    renameFiles(disk, folder, baseOffset, CLEANED, SWAP);
+    renameFiles(disk, dir, baseOffset, CLEANED, SWAP);
     log.superseded.add(replaced);
-    renameFiles(disk, folder, baseOffset, SWAP, '');
-    log.segments.replace(replaced, new LogSegment(disk, folder, baseOffset, createdAt));
+    renameFiles(disk, dir, baseOffset, SWAP, '');
+    log.segments.replace(replaced, new LogSegment(disk, dir, baseOffset, createdAt));
   });
   log.flusher.directoryChanged();
 }
 
-function renameFiles(disk: Disk, folder: string, base: Offset, from: string, to: string): void {
+function renameFiles(disk: Disk, dir: string, base: Offset, from: string, to: string): void {
   for (const kind of RENAMED_KINDS) {
-    const path = `${folder}/${segmentFileName(base, kind)}`;
+    const path = `${dir}/${segmentFileName(base, kind)}`;
     if (disk.exists(`${path}${from}`)) disk.rename(`${path}${from}`, `${path}${to}`);
   }
 }
@@ -36,29 +36,29 @@ function renameFiles(disk: Disk, folder: string, base: Offset, from: string, to:
 /**
  * Completes the committed segment swaps that a crash interrupted, and deletes the `.swap` files of uncommitted ones.
  */
-export function finishSwaps(disk: Disk, folder: string, logger: Logger): void {
-  const swapped = disk.list(folder).filter((name) => name.endsWith(SWAP));
+export function finishSwaps(disk: Disk, dir: string, logger: Logger): void {
+  const swapped = disk.list(dir).filter((name) => name.endsWith(SWAP));
   for (const name of swapped) {
     const file = parseSegmentFileName(name.slice(0, -SWAP.length));
     if (file?.kind !== 'log') continue;
-    const end = endOf(disk, `${folder}/${name}`);
-    for (const old of disk.list(folder)) {
+    const end = endOf(disk, `${dir}/${name}`);
+    for (const old of disk.list(dir)) {
       const at = parseSegmentFileName(old);
       const isReplaced = at !== undefined && at.kind === 'log' && at.offset >= file.offset && at.offset < end;
-      if (isReplaced) removeFiles(disk, folder, at.offset);
+      if (isReplaced) removeFiles(disk, dir, at.offset);
     }
-    renameFiles(disk, folder, file.offset, SWAP, '');
-    logger.info('completed interrupted compaction segment swap', { folder, baseOffset: file.offset });
+    renameFiles(disk, dir, file.offset, SWAP, '');
+    logger.info('completed interrupted compaction segment swap', { directory: dir, baseOffset: file.offset });
   }
-  for (const name of disk.list(folder)) if (name.endsWith(SWAP)) disk.removeFile(`${folder}/${name}`);
+  for (const name of disk.list(dir)) if (name.endsWith(SWAP)) disk.removeFile(`${dir}/${name}`);
 }
 
 /**
  * Deletes a segment's files, the log file last: recovery would treat indexes without a log file as a sign of lost
  * records.
  */
-function removeFiles(disk: Disk, folder: string, base: Offset): void {
-  for (const kind of RENAMED_KINDS) disk.removeFile(`${folder}/${segmentFileName(base, kind)}`);
+function removeFiles(disk: Disk, dir: string, base: Offset): void {
+  for (const kind of RENAMED_KINDS) disk.removeFile(`${dir}/${segmentFileName(base, kind)}`);
 }
 
 /** Returns the offset after the last batch of a log file. */

@@ -15,7 +15,7 @@ const ORDERS: TopicPartition = { topic: 'orders', partition: 0 };
 const random = createSeededRandom(22);
 
 /** The ways to corrupt a file. Random bytes preserve its length, so that only the content reveals the corruption. */
-const DAMAGES = {
+const CORRUPTIONS = {
   removed: () => undefined,
   emptied: () => Buffer.alloc(0),
   'cut in half': (bytes: Buffer) => bytes.subarray(0, bytes.length >>> 1),
@@ -36,7 +36,7 @@ async function openDirectory(
 }
 
 /** Creates the log directory of a stopped or killed broker, with several segments, epochs and producers. */
-async function leaveFolder(how: 'stopped' | 'killed'): Promise<MemoryDisk> {
+async function leaveDir(how: 'stopped' | 'killed'): Promise<MemoryDisk> {
   const disk = createMemoryDisk();
   const directory = await openDirectory(disk);
   const log = valueOf(directory.getOrCreate(ORDERS, TOPIC_ID));
@@ -53,22 +53,22 @@ async function leaveFolder(how: 'stopped' | 'killed'): Promise<MemoryDisk> {
 }
 
 const filesOf = (disk: MemoryDisk): readonly string[] =>
-  ['/data', '/data/orders-0'].flatMap((folder) =>
+  ['/data', '/data/orders-0'].flatMap((dir) =>
     disk
-      .list(folder)
-      .map((name) => `${folder}/${name}`)
+      .list(dir)
+      .map((name) => `${dir}/${name}`)
       .filter((path) => !disk.isDirectory(path)),
   );
 
-function damageFile(disk: MemoryDisk, path: string, change: (bytes: Buffer) => Buffer | undefined): void {
+function corruptFile(disk: MemoryDisk, path: string, change: (bytes: Buffer) => Buffer | undefined): void {
   const file = disk.open(path);
   const bytes = Buffer.alloc(file.size());
   file.pread(bytes, 0);
-  const damaged = change(bytes);
-  if (damaged === undefined) disk.removeFile(path);
+  const corrupt = change(bytes);
+  if (corrupt === undefined) disk.removeFile(path);
   else {
-    file.truncate(damaged.length);
-    file.pwrite(damaged, 0);
+    file.truncate(corrupt.length);
+    file.pwrite(corrupt, 0);
   }
   file.close();
 }
@@ -105,39 +105,39 @@ async function startAgain(disk: MemoryDisk, logger = createRecordingLogger()): P
 }
 
 describe.each(['stopped', 'killed'] as const)('the log directory of a %s broker', (how) => {
-  it.each(Object.entries(DAMAGES))(
+  it.each(Object.entries(CORRUPTIONS))(
     "serves all records when any file other than a segment's log file is %s",
     async (_, change) => {
-      const intact = visible(await openDirectory(await leaveFolder(how)));
-      const files = filesOf(await leaveFolder(how)).filter((path) => !HOLDS_RECORDS(path));
+      const intact = visible(await openDirectory(await leaveDir(how)));
+      const files = filesOf(await leaveDir(how)).filter((path) => !HOLDS_RECORDS(path));
       expect(files.length).toBeGreaterThan(15);
       for (const path of files) {
-        const disk = await leaveFolder(how);
-        damageFile(disk, path, change);
+        const disk = await leaveDir(how);
+        corruptFile(disk, path, change);
         expect([path, visible(await startAgain(disk))]).toEqual([path, intact]);
       }
     },
   );
 
-  it.each(Object.entries(DAMAGES))("reports lost records when a segment's log file is %s", async (_, change) => {
-    const intact = contents((await openDirectory(await leaveFolder(how))).get(ORDERS)!);
-    const files = filesOf(await leaveFolder(how)).filter(HOLDS_RECORDS);
+  it.each(Object.entries(CORRUPTIONS))("reports lost records when a segment's log file is %s", async (_, change) => {
+    const intact = contents((await openDirectory(await leaveDir(how))).get(ORDERS)!);
+    const files = filesOf(await leaveDir(how)).filter(HOLDS_RECORDS);
     expect(files.length).toBeGreaterThan(3);
     for (const path of files) {
-      const disk = await leaveFolder(how);
-      damageFile(disk, path, change);
+      const disk = await leaveDir(how);
+      corruptFile(disk, path, change);
       const logger = createRecordingLogger();
       const left = readable((await startAgain(disk, logger)).get(ORDERS)!);
-      const said = logger.lines.filter(
+      const text = logger.lines.filter(
         ({ level, facts }) => level !== 'info' && String(Object.values(facts)).includes('/data/orders-0'),
       );
-      expect([path, left.length < intact.length, said.length > 0]).toEqual([path, true, true]);
+      expect([path, left.length < intact.length, text.length > 0]).toEqual([path, true, true]);
       expect(intact).toEqual(expect.arrayContaining([...left]));
     }
   });
 
   it('keeps the missing-records marker across restarts until it is resolved', async () => {
-    const disk = await leaveFolder(how);
+    const disk = await leaveDir(how);
     disk.removeDirectory('/data/orders-0');
     for (let start = 0; start < 2; start += 1) {
       const directory = await startAgain(disk);
@@ -155,7 +155,7 @@ describe('loading a log directory', () => {
   it.each(['stopped', 'killed'] as const)(
     'does not report a partition as lost if its directory was renamed for deletion (%s)',
     async (how) => {
-      const disk = await leaveFolder(how);
+      const disk = await leaveDir(how);
       disk.rename('/data/orders-0', `/data/orders-0.${'0'.repeat(32)}-delete`);
       expect((await openDirectory(disk)).size).toBe(0);
     },
@@ -167,14 +167,14 @@ describe('loading a log directory', () => {
   ] as const)(
     'with a deleted partition of the same name, after the broker was %s, yields high watermark %s',
     async (how, highWatermark) => {
-      const disk = await leaveFolder(how);
+      const disk = await leaveDir(how);
       disk.makeDirectory(`/data/orders-0.${'0'.repeat(32)}-delete`);
       expect((await openDirectory(disk)).checkpointedHighWatermark(ORDERS)).toBe(highWatermark);
     },
   );
 
   it('ignores a file named like a partition, and reports and deletes an interrupted future log', async () => {
-    const [disk, time] = [await leaveFolder('stopped'), createVirtualTime()];
+    const [disk, time] = [await leaveDir('stopped'), createVirtualTime()];
     const future = `/data/moved-3.${'0'.repeat(32)}-future`;
     disk.open('/data/notes-1', { create: true }).close();
     disk.makeDirectory(future);
@@ -188,7 +188,7 @@ describe('loading a log directory', () => {
     ['killed', 1],
   ] as const)('after the broker was %s logs a recovery %i times', async (how, times) => {
     const logger = createRecordingLogger();
-    await openDirectory(await leaveFolder(how), logger);
+    await openDirectory(await leaveDir(how), logger);
     expect(logger.lines.filter(({ message }) => message === 'recovered log')).toHaveLength(times);
   });
 
@@ -196,8 +196,8 @@ describe('loading a log directory', () => {
     ['stopped', true],
     ['killed', false],
   ] as const)('after the broker was %s treats a short log as missing records: %s', async (how, isMissing) => {
-    const disk = await leaveFolder(how);
-    damageFile(
+    const disk = await leaveDir(how);
+    corruptFile(
       disk,
       filesOf(disk).findLast((path) => path.endsWith('.log'))!,
       (bytes) => bytes.subarray(0, -1),
@@ -209,7 +209,7 @@ describe('loading a log directory', () => {
     ['stopped', 2],
     ['killed', 1],
   ] as const)('after the broker was %s opens %i logs if one has no topic id and no records', async (how, size) => {
-    const disk = await leaveFolder(how);
+    const disk = await leaveDir(how);
     disk.makeDirectory('/data/empty-0');
     expect((await openDirectory(disk)).size).toBe(size);
   });

@@ -132,9 +132,9 @@ describe('log directory', () => {
       fill(valueOf(directory.getOrCreate(ORDERS, TOPIC_ID)), 2);
       directory.beginIncarnation('first');
       change(disk, directory);
-      const next = async (life?: string) => {
+      const next = async (incarnation?: string) => {
         const reopened = await openDirectory(disk, time);
-        if (life !== undefined) reopened.beginIncarnation(life);
+        if (incarnation !== undefined) reopened.beginIncarnation(incarnation);
         return [...reopened.intactIncarnations.incarnationIds, reopened.lostNothing];
       };
       return { disk, time, next };
@@ -153,13 +153,13 @@ describe('log directory', () => {
 
     it('reports no data loss even if the disk is full at every start', async () => {
       const { disk, next } = await killed((before) => before.setCapacity(0));
-      const lives = Array.from({ length: 20 }, (_, index) => `${index}`.padStart(22, 'A'));
-      for (const life of lives) {
+      const incarnations = Array.from({ length: 20 }, (_, index) => `${index}`.padStart(22, 'A'));
+      for (const incarnation of incarnations) {
         disk.crash('keep');
-        await next(life);
+        await next(incarnation);
       }
       disk.crash('keep');
-      expect(await next()).toEqual([...lives.slice(-16), true]);
+      expect(await next()).toEqual([...incarnations.slice(-16), true]);
     });
 
     it('assumes data loss only once for a corrupt boot marker', async () => {
@@ -182,9 +182,9 @@ describe('log directory', () => {
     });
 
     it('assumes data loss if a batch is corrupt or a write had failed', async () => {
-      const damaged = await killed((disk) => disk.flipBits(segment, 70, 1));
-      damaged.disk.crash('keep');
-      expect(await damaged.next()).toEqual([false]);
+      const corrupt = await killed((disk) => disk.flipBits(segment, 70, 1));
+      corrupt.disk.crash('keep');
+      expect(await corrupt.next()).toEqual([false]);
       const failed = await killed((_, directory) => directory.deleteBootMarker());
       failed.disk.crash('keep');
       expect(await failed.next()).toEqual([false]);
@@ -205,7 +205,7 @@ describe('log directory', () => {
     const disk = createMemoryDisk();
     const open = () => openDirectory(disk, createVirtualTime());
     fill(valueOf((await open()).getOrCreate(ORDERS, TOPIC_ID)), 2);
-    for (let life = 0; life < times; life += 1) {
+    for (let incarnation = 0; incarnation < times; incarnation += 1) {
       disk.crash('keep');
       disk.fail({ operation: 'fdatasync', pathIncludes: '.log', code: 'EIO', times: 1 });
       await expect((await open()).get(ORDERS)?.flush()).rejects.toThrow('EIO');

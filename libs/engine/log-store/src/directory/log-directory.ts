@@ -77,9 +77,9 @@ export interface LoadedDirectory {
   readonly logs: ReadonlyMap<string, PartitionLog>;
   readonly highWatermarks: ReadonlyMap<string, Offset>;
   readonly wasCleanShutdown: boolean;
-  readonly formerLives: IntactIncarnations;
+  readonly intactIncarnations: IntactIncarnations;
   /** Directories of deleted partitions and of interrupted moves that still have to be removed. */
-  readonly deletedFolders: readonly string[];
+  readonly deletedDirs: readonly string[];
   /** Partitions whose move into this log directory was interrupted. */
   readonly interruptedMoves: readonly TopicPartition[];
 }
@@ -112,7 +112,7 @@ export class LogDirectory {
     }
     this.#hasCompacted = loaded.checkpoints.read('cleaner').size > 0;
     // Delete interrupted future logs immediately, to free space for the copy that replaces them.
-    for (const folder of loaded.deletedFolders) this.#removeLater(folder, folder.endsWith('-future') ? 0 : undefined);
+    for (const dir of loaded.deletedDirs) this.#removeLater(dir, dir.endsWith('-future') ? 0 : undefined);
     this.#checkpointLater();
   }
 
@@ -127,7 +127,7 @@ export class LogDirectory {
 
   /** The earlier broker incarnations whose writes are all still in this log directory. */
   get intactIncarnations(): IntactIncarnations {
-    return this.loaded.formerLives;
+    return this.loaded.intactIncarnations;
   }
 
   /**
@@ -184,7 +184,7 @@ export class LogDirectory {
   missingRecords(topicPartition: TopicPartition): MissingRecords | undefined {
     const log = this.get(topicPartition);
     if (log === undefined || log.segmentCount === 0) return undefined;
-    const missing = new MissingRecords(this.options.disk, log.folder);
+    const missing = new MissingRecords(this.options.disk, log.dir);
     return missing.isMarked ? missing : undefined;
   }
 
@@ -201,11 +201,11 @@ export class LogDirectory {
   getOrCreate(topicPartition: TopicPartition, topicId: Uuid, config = this.options.config): Result<PartitionLog> {
     const existing = this.get(topicPartition);
     if (existing !== undefined) {
-      const { folder, logEndOffset } = existing;
+      const { dir, logEndOffset } = existing;
       if (existing.topicId === undefined && logEndOffset > 0) {
         this.options.logger.warn(
           'partition has records but no topic id: re-creating partition.metadata with the id of the topic of the same name',
-          { folder, topicId },
+          { directory: dir, topicId },
         );
       }
       const assigned = existing.assignTopicId(topicId);
@@ -220,11 +220,11 @@ export class LogDirectory {
     return assigned.ok ? success(log) : assigned;
   }
 
-  #open(folder: string, log: NewLog, known: Partial<PartitionLogOptions> = {}): PartitionLog {
+  #open(dir: string, log: NewLog, known: Partial<PartitionLogOptions> = {}): PartitionLog {
     const { disk, clock, logger } = this.options;
-    const open = disk.exists(folder) ? openPartitionLog : newPartitionLog;
+    const open = disk.exists(dir) ? openPartitionLog : newPartitionLog;
     return open({
-      ...{ disk, clock, logger, folder, recoveryPoint: ZERO_OFFSET, cleanShutdown: false, isCheckpointed: true },
+      ...{ disk, clock, logger, dir, recoveryPoint: ZERO_OFFSET, cleanShutdown: false, isCheckpointed: true },
       onRecoveryPointLowered: () => this.checkpointSoon(),
       ...known,
       ...log,
@@ -244,10 +244,10 @@ export class LogDirectory {
    * directory until `adopt`.
    */
   openFuture(log: NewLog): PartitionLog {
-    const folder = `${this.path}/${this.#retiredName(log.topicPartition, 'future')}`;
+    const dir = `${this.path}/${this.#retiredName(log.topicPartition, 'future')}`;
     // Even an empty directory lets the next start detect the interrupted move.
-    this.options.disk.makeDirectory(folder);
-    return this.#open(folder, log);
+    this.options.disk.makeDirectory(dir);
+    return this.#open(dir, log);
   }
 
   /**
@@ -256,10 +256,10 @@ export class LogDirectory {
    */
   promoteFuture(future: PartitionLog, log: NewLog): PartitionLog {
     const name = topicPartitionName(log.topicPartition);
-    const folder = `${this.path}/${name}`;
-    this.options.disk.rename(future.folder, folder);
+    const dir = `${this.path}/${name}`;
+    this.options.disk.rename(future.dir, dir);
     const { recoveryPoint, logStartOffset } = future;
-    const adopted = this.#open(folder, log, { recoveryPoint, logStartOffset, cleanShutdown: true, isRenamed: true });
+    const adopted = this.#open(dir, log, { recoveryPoint, logStartOffset, cleanShutdown: true, isRenamed: true });
     this.#logs.set(name, adopted);
     this.checkpointSoon();
     return adopted;
@@ -268,15 +268,15 @@ export class LogDirectory {
   /** Closes a future log and deletes its directory. */
   async dropFuture(future: PartitionLog): Promise<void> {
     await future.abandon();
-    this.#removeLater(future.folder, 0);
+    this.#removeLater(future.dir, 0);
   }
 
   /**
    * Takes a partition out of use and renames its directory to `.<id>-delete`. The files are deleted after `delayMs`.
    */
   async delete(topicPartition: TopicPartition, delayMs?: number): Promise<void> {
-    const folder = await this.#retire(topicPartition, 'delete');
-    if (folder !== undefined) this.#removeLater(folder, delayMs);
+    const dir = await this.#retire(topicPartition, 'delete');
+    if (dir !== undefined) this.#removeLater(dir, delayMs);
   }
 
   /**
@@ -294,17 +294,17 @@ export class LogDirectory {
     this.#logs.delete(name);
     this.#highWatermarks.delete(name);
     const retiredAs = this.#retiredName(topicPartition, suffix);
-    const folder = `${this.path}/${retiredAs}`;
+    const dir = `${this.path}/${retiredAs}`;
     // Rename without waiting for the files to close, so that a partition of the same name can be created meanwhile.
     const closed = log.abandon();
-    if (!disk.exists(log.folder)) return undefined;
-    disk.rename(log.folder, folder);
+    if (!disk.exists(log.dir)) return undefined;
+    disk.rename(log.dir, dir);
     this.loaded.retired.add(retiredAs);
     this.checkpointSoon();
-    logger.info('renamed directory of deleted or stray partition', { folder });
+    logger.info('renamed directory of deleted or stray partition', { directory: dir });
     await closed;
     await disk.fsyncDirectory(this.path);
-    return folder;
+    return dir;
   }
 
   #retiredName(topicPartition: TopicPartition, suffix: 'delete' | 'stray' | 'future'): string {
@@ -312,32 +312,32 @@ export class LogDirectory {
     return retiredName(topicPartition, id, suffix);
   }
 
-  #removeLater(folder: string, delayMs = this.options.deleteDelayMs ?? 60_000): void {
+  #removeLater(dir: string, delayMs = this.options.deleteDelayMs ?? 60_000): void {
     if (this.#isClosed) return;
     const { timers, logger } = this.options;
     const remove = (): void => {
-      this.#removals.delete(folder);
+      this.#removals.delete(dir);
       try {
-        this.#remove(folder);
+        this.#remove(dir);
       } catch (error) {
-        logger.warn('failed to remove directory of deleted partition', { folder, error });
+        logger.warn('failed to remove directory of deleted partition', { directory: dir, error });
       }
     };
-    this.#removals.set(folder, timers.after(delayMs, remove));
+    this.#removals.set(dir, timers.after(delayMs, remove));
   }
 
-  #remove(folder: string): void {
+  #remove(dir: string): void {
     const { disk } = this.options;
     const { retired } = this.loaded;
-    const name = folder.slice(this.path.length + 1);
+    const name = dir.slice(this.path.length + 1);
     if (!retired.remembered.has(name)) {
-      disk.removeDirectory(folder);
+      disk.removeDirectory(dir);
       return retired.delete(name);
     }
     // Delete the files now: the checkpoints may need the disk space.
-    for (const file of disk.list(folder)) disk.removeFile(`${folder}/${file}`);
+    for (const file of disk.list(dir)) disk.removeFile(`${dir}/${file}`);
     this.checkpointSoon();
-    this.#removeLater(folder, REMOVE_AGAIN_MS);
+    this.#removeLater(dir, REMOVE_AGAIN_MS);
   }
 
   /** Flushes all logs, a limited number at a time. Rejects if a flush fails. */

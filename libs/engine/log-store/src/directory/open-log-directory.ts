@@ -23,7 +23,7 @@ const LOCK_FILE = '.lock';
 /** The logs and leftover directories found in a log directory. */
 interface LoadedPartitions {
   readonly logs: Map<string, PartitionLog>;
-  readonly deletedFolders: string[];
+  readonly deletedDirs: string[];
   readonly interruptedMoves: TopicPartition[];
 }
 
@@ -54,16 +54,16 @@ export async function openLogDirectory(options: LogDirectoryOptions): Promise<Re
     const read = (kind: CheckpointKind) =>
       wasCleanShutdown ? checkpoints.read(kind) : retired.withoutStaleEntries(checkpoints.read(kind));
     const holder: { directory?: LogDirectory } = {};
-    let formerLives = readBootMarker(disk, path);
+    let intactIncarnations = readBootMarker(disk, path);
     if (shutdown !== undefined) {
-      formerLives = { ...formerLives, brokerEpoch: shutdown.brokerEpoch };
+      intactIncarnations = { ...intactIncarnations, brokerEpoch: shutdown.brokerEpoch };
       // The clean shutdown marker is deleted now. Copy its epoch to the boot marker in case the process is killed
       // before it registers.
-      writeBootMarker(options, formerLives);
+      writeBootMarker(options, intactIncarnations);
     }
     // A broker that lost records must not register as one that has them all.
     const beforeLoss = (): void => {
-      formerLives = NO_INTACT_INCARNATIONS;
+      intactIncarnations = NO_INTACT_INCARNATIONS;
       // Delete the boot marker first: after a kill, the next start would find a valid log and trust the marker.
       disk.removeFile(`${path}/${BOOT_MARKER_FILE}`);
     };
@@ -81,7 +81,7 @@ export async function openLogDirectory(options: LogDirectoryOptions): Promise<Re
       retired,
       highWatermarks: read('replication'),
       wasCleanShutdown,
-      formerLives,
+      intactIncarnations,
     });
     holder.directory = directory;
     const strays = wasCleanShutdown ? [] : [...directory.logs()].filter((log) => isStray(directory, log));
@@ -95,12 +95,12 @@ export async function openLogDirectory(options: LogDirectoryOptions): Promise<Re
 
 async function markMissingRecords(
   { disk, logger }: LogDirectoryOptions,
-  { folder, logEndOffset }: PartitionLog,
+  { dir, logEndOffset }: PartitionLog,
 ): Promise<void> {
-  const missing = new MissingRecords(disk, folder);
+  const missing = new MissingRecords(disk, dir);
   await missing.markMissing();
   logger.error('replica has lost records: it cannot become leader until it has fetched them from other replicas', {
-    folder,
+    directory: dir,
     logEndOffset,
     otherwise: `restore the partition directory, or accept the loss: rm ${missing.path}; then restart the broker`,
   });
@@ -135,15 +135,15 @@ function openPartitions(
   const recoveryPoints = read('recovery-point');
   const logStarts = read('log-start');
   const firstDirty = read('cleaner');
-  const found: LoadedPartitions = { logs: new Map(), deletedFolders: [], interruptedMoves: [] };
+  const found: LoadedPartitions = { logs: new Map(), deletedDirs: [], interruptedMoves: [] };
   const names = disk.list(path);
   const lost = lostPartitions(names, recoveryPoints);
   for (const name of [...names, ...lost]) {
-    const folder = `${path}/${name}`;
-    if (!disk.isDirectory(folder) && !lost.includes(name)) continue;
+    const dir = `${path}/${name}`;
+    if (!disk.isDirectory(dir) && !lost.includes(name)) continue;
     const moving = parseTopicPartition(FUTURE_DIRECTORY.exec(name)?.[1] ?? '');
     if (moving !== undefined) found.interruptedMoves.push(moving);
-    if (moving !== undefined || name.endsWith('-delete')) found.deletedFolders.push(folder);
+    if (moving !== undefined || name.endsWith('-delete')) found.deletedDirs.push(dir);
     const topicPartition = parseTopicPartition(name);
     // Skip other directories: strays from an earlier start, the metadata log, lost+found.
     if (topicPartition === undefined || topicPartition.topic === '__cluster_metadata') continue;
@@ -151,7 +151,7 @@ function openPartitions(
       disk,
       clock,
       logger,
-      folder,
+      dir,
       topicPartition,
       config,
       recoveryPoint: recoveryPoints.get(name) ?? ZERO_OFFSET,
@@ -163,7 +163,8 @@ function openPartitions(
     });
     found.logs.set(topicPartitionName(topicPartition), log);
     const { scannedSegments, truncatedBytes, lostDurableData } = log.recovery;
-    if (scannedSegments > 0) logger.info('recovered log', { folder, scannedSegments, truncatedBytes, lostDurableData });
+    if (scannedSegments > 0)
+      logger.info('recovered log', { directory: dir, scannedSegments, truncatedBytes, lostDurableData });
   }
   return found;
 }

@@ -16,8 +16,8 @@ export class FileWindow {
     if (position + count > this.#start + this.#window.length) {
       const wanted = Math.min(this.size - position, Math.max(count, WINDOW_BYTES));
       if (this.#window.buffer.byteLength < wanted) this.#window = Buffer.allocUnsafeSlow(wanted);
-      const whole = Buffer.from(this.#window.buffer, 0, wanted);
-      this.#window = whole.subarray(0, this.file.pread(whole, position));
+      const complete = Buffer.from(this.#window.buffer, 0, wanted);
+      this.#window = complete.subarray(0, this.file.pread(complete, position));
       this.#start = position;
     }
     return this.#window.subarray(position - this.#start, position - this.#start + count);

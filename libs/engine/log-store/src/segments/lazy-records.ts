@@ -19,8 +19,8 @@ export class LazyRecords implements LazyBytes {
 
   read(target: Buffer, position: number): void {
     const { segment } = this;
-    const isWhole =
+    const isIntact =
       segment.generation === this.#cuts && segment.file.pread(target, this.position + position) === target.length;
-    if (!isWhole) throw new DiskError('ESTALE', segment.path('log'), 'read');
+    if (!isIntact) throw new DiskError('ESTALE', segment.path('log'), 'read');
   }
 }

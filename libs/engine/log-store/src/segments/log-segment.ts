@@ -80,7 +80,7 @@ export class LogSegment {
   /** Opens the files of the segment, or creates them. */
   constructor(
     disk: Disk,
-    readonly folder: string,
+    readonly dir: string,
     readonly baseOffset: Offset,
     /** When the files were created or, after a restart, opened. A segment without timestamps rolls by this time, as in Kafka. */
     readonly createdAt: TimestampMs,
@@ -98,7 +98,7 @@ export class LogSegment {
   }
 
   path(kind: 'log' | 'index' | 'timeindex' | 'txnindex'): string {
-    return `${this.folder}/${segmentFileName(this.baseOffset, kind)}${this.suffix}`;
+    return `${this.dir}/${segmentFileName(this.baseOffset, kind)}${this.suffix}`;
   }
 
   get file(): DiskFile {

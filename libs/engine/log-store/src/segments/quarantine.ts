@@ -14,14 +14,14 @@ const CHUNK_BYTES = 1024 * 1024;
  * only loses the copy, because the truncation frees the space that the start needs. Throws any other DiskError.
  */
 export function quarantine(
-  { disk, clock, logger, folder, recoveryRules }: PartitionLogOptions,
+  { disk, clock, logger, dir, recoveryRules }: PartitionLogOptions,
   segment: LogSegment,
   from: number | 'entire-file',
 ): void {
   const position = from === 'entire-file' ? 0 : from;
   if (recoveryRules !== undefined || isAllZeros(segment.file, position)) return;
   const path = `${segment.path('log')}.${position}-${clock.wallMs()}.quarantined`;
-  const fields = { folder, path, bytes: segment.size - position };
+  const fields = { dir, path, bytes: segment.size - position };
   try {
     if (from === 'entire-file') disk.rename(segment.path('log'), path);
     else copy(chunksOf(segment.file, position), disk.open(path, { create: true }));

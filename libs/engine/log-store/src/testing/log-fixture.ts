@@ -16,7 +16,7 @@ import type { PartitionLog, PartitionLogOptions } from '../partition-log';
 import { segmentFileName } from '../segments/segment-files';
 
 /** Partition directory of the log under test. */
-export const FOLDER = '/data/orders-0';
+export const DIR = '/data/orders-0';
 /** The fixed wall-clock time of the tests. */
 export const NOW = timestampMs(1_767_225_600_000);
 /** Topic id of the log under test. */
@@ -65,7 +65,7 @@ export function open(
     disk,
     clock: stillClock,
     logger: silentLogger,
-    folder: FOLDER,
+    dir: DIR,
     topicPartition: { topic: 'orders', partition: 0 },
     config: SMALL,
     recoveryPoint: ZERO_OFFSET,
@@ -107,7 +107,7 @@ export function contents(log: PartitionLog, from: Offset = log.logStartOffset): 
 
 /** Reads an entire file in the partition directory under test. */
 export function fileBytes(disk: MemoryDisk, name: string): Buffer {
-  const file = disk.open(`${FOLDER}/${name}`, { readOnly: true });
+  const file = disk.open(`${DIR}/${name}`, { readOnly: true });
   const bytes = Buffer.alloc(file.size());
   file.pread(bytes, 0);
   file.close();
@@ -117,7 +117,7 @@ export function fileBytes(disk: MemoryDisk, name: string): Buffer {
 /** Corrupts a file in the partition directory under test by applying `change` to its bytes. */
 export function corruptFile(disk: MemoryDisk, name: string, change: (bytes: Buffer) => Buffer): void {
   const bytes = change(fileBytes(disk, name));
-  const file = disk.open(`${FOLDER}/${name}`);
+  const file = disk.open(`${DIR}/${name}`);
   file.truncate(bytes.length);
   file.pwrite(bytes, 0);
   file.close();

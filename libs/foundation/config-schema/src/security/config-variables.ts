@@ -10,11 +10,11 @@ export interface ConfigVariable {
 
 /** Replaces the variables of a text in one pass, in linear time. Variables in a replacement are not resolved. */
 export function replaceConfigVariables(text: string, replace: (variable: ConfigVariable) => string): string {
-  return text.replace(/\$\{([^}]*)(\}?)/g, (whole, content: string, closing: string) => {
+  return text.replace(/\$\{([^}]*)(\}?)/g, (match, content: string, closing: string) => {
     const [provider = '', ...parts] = content.split(':');
-    if (closing === '' || parts.length === 0) return whole;
+    if (closing === '' || parts.length === 0) return match;
     const [path = '', ...key] = parts.length === 1 ? ['', ...parts] : parts;
-    return replace({ text: whole, provider, path, key: key.join(':') });
+    return replace({ text: match, provider, path, key: key.join(':') });
   });
 }
 

@@ -18,7 +18,7 @@ import { MemoryWire } from './memory-wire';
 
 /** A server that listens on an endpoint of the memory network, with its RPC handlers. */
 export interface MemoryListener {
-  readonly life: ProcessIncarnation;
+  readonly incarnation: ProcessIncarnation;
   readonly unary: ReadonlyMap<string, UnaryHandler>;
   readonly streams: ReadonlyMap<string, StreamAcceptor>;
 }
@@ -42,7 +42,7 @@ class MemoryChannel implements Channel {
 
   constructor(
     readonly network: NetworkCore,
-    readonly life: ProcessIncarnation,
+    readonly incarnation: ProcessIncarnation,
     readonly endpoint: Endpoint,
     readonly peer: string,
   ) {}
@@ -70,12 +70,12 @@ class MemoryChannel implements Channel {
     });
     const late: ChannelFailure = { reason: 'timeout', message: `no response within ${timeoutMs} ms` };
     const deadline = this.network.timers.after(timeoutMs, () => exchange.closeCaller(late));
-    this.network.sending(this.life.host);
-    if (!this.life.alive || this.network.isLost()) return;
+    this.network.sending(this.incarnation.host);
+    if (!this.incarnation.alive || this.network.isLost()) return;
     this.#duplicate(method, request, context);
     this.#open(exchange, (listener) => {
       const bytes = Buffer.from(request);
-      this.network.delivered({ from: this.life.host, to: this.endpoint.host, method, bytes });
+      this.network.delivered({ from: this.incarnation.host, to: this.endpoint.host, method, bytes });
       this.#handleUnary(exchange, listener, method, bytes, context);
     });
   }
@@ -96,8 +96,8 @@ class MemoryChannel implements Channel {
     this.#open(exchange, (listener) => {
       const accept = listener.streams.get(method);
       if (accept === undefined) return exchange.complete(unimplemented(method));
-      exchange.accepted(listener.life);
-      exchange.accepted(listener.life, accept(exchange.serverStream, { peer: this.peer }));
+      exchange.accepted(listener.incarnation);
+      exchange.accepted(listener.incarnation, accept(exchange.serverStream, { peer: this.peer }));
     });
     this.network.timers.after(this.network.connectTimeoutMs, () => {
       if (exchange.serverIncarnation !== undefined) return;
@@ -128,7 +128,7 @@ class MemoryChannel implements Channel {
       },
     };
     const { host } = this.endpoint;
-    const exchange: MemoryExchange = new MemoryExchange(this.network, method, this.life, host, watched, () => {
+    const exchange: MemoryExchange = new MemoryExchange(this.network, method, this.incarnation, host, watched, () => {
       this.#exchanges.delete(exchange);
       exchanges.delete(exchange);
     });
@@ -139,7 +139,7 @@ class MemoryChannel implements Channel {
   }
 
   #open(exchange: MemoryExchange, accept: (listener: MemoryListener) => void): void {
-    if (this.#closed || !this.life.alive) return;
+    if (this.#closed || !this.incarnation.alive) return;
     exchange.open(!this.#established, () => {
       const listener = this.network.listeners.get(endpointText(this.endpoint));
       this.#established = listener !== undefined;
@@ -159,7 +159,7 @@ class MemoryChannel implements Channel {
     context: CallContext,
   ): void {
     const handler = listener.unary.get(method);
-    exchange.accepted(listener.life);
+    exchange.accepted(listener.incarnation);
     if (handler === undefined) return exchange.complete(unimplemented(method));
     const run = async (): Promise<void> => {
       try {
@@ -169,7 +169,7 @@ class MemoryChannel implements Channel {
       } catch (error) {
         if (error instanceof MalformedInput) return exchange.complete(invalidRequest(error));
         this.network.timers.after(0, () => {
-          if (listener.life.alive) throw error;
+          if (listener.incarnation.alive) throw error;
         });
       }
     };
@@ -182,16 +182,16 @@ function unimplemented(method: string): ChannelFailure {
 }
 
 /** Creates the `Connector` of one process on the memory network. */
-export function createMemoryConnector(network: NetworkCore, life: ProcessIncarnation): Connector {
+export function createMemoryConnector(network: NetworkCore, incarnation: ProcessIncarnation): Connector {
   let lastPort = 40_000;
   return {
     connect: (endpoint) =>
-      new MemoryChannel(network, life, endpoint, endpointText({ host: life.host, port: ++lastPort })),
+      new MemoryChannel(network, incarnation, endpoint, endpointText({ host: incarnation.host, port: ++lastPort })),
     refuses: (endpoint, timeoutMs) =>
       new Promise((resolve) => {
-        network.timers.after(timeoutMs, () => network.whenAwake(life.host, () => resolve(false)));
-        const back = new MemoryWire(network, endpoint.host, life.host);
-        new MemoryWire(network, life.host, endpoint.host).send({
+        network.timers.after(timeoutMs, () => network.whenAwake(incarnation.host, () => resolve(false)));
+        const back = new MemoryWire(network, endpoint.host, incarnation.host);
+        new MemoryWire(network, incarnation.host, endpoint.host).send({
           bytes: 0,
           needsBothWays: true,
           deliver: () => {

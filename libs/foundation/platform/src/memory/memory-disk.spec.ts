@@ -8,7 +8,7 @@ describeDiskContract('the memory disk', () => {
   const time = createVirtualTime();
   const disk = createMemoryDisk({ timers: time.timers, syncLatencyMs: { min: 1, max: 5 } });
   disk.makeDirectory('/data');
-  return { disk, folder: '/data', settle: (promise) => time.resolve(promise), cleanUp: () => {} };
+  return { disk, dir: '/data', settle: (promise) => time.resolve(promise), cleanUp: () => {} };
 });
 
 const contentOf = (disk: MemoryDisk, path: string): string => {

@@ -27,7 +27,7 @@ export interface MemoryDisk extends Disk {
   /** The total size of all files, in bytes. */
   usedBytes(): number;
   /** The sorted entries of a directory that would survive a power failure. */
-  listDurable(folder: string): readonly string[];
+  listDurable(dir: string): readonly string[];
   /** The content of a file that would survive a power failure; undefined if its directory entry would not survive. */
   readDurable(path: string): Buffer | undefined;
   /** Erases everything, as if the disk were replaced. Call it only while no process uses the disk. */
@@ -120,8 +120,8 @@ class TreeDisk implements MemoryDisk {
     return this.#root.usedBytes();
   }
 
-  listDurable(folder: string): readonly string[] {
-    const entry = this.#findDurable(folder);
+  listDurable(dir: string): readonly string[] {
+    const entry = this.#findDurable(dir);
     return entry instanceof MemoryDirectory ? [...entry.durableNames.keys()].sort() : [];
   }
 
@@ -173,11 +173,11 @@ class TreeDisk implements MemoryDisk {
     return this.#find(path) !== undefined;
   }
 
-  list(folder: string): readonly string[] {
-    this.#faults.check('list', folder);
-    const entry = this.#find(folder);
+  list(dir: string): readonly string[] {
+    this.#faults.check('list', dir);
+    const entry = this.#find(dir);
     if (entry === undefined) return [];
-    if (entry instanceof MemoryFile) throw new DiskError('ENOTDIR', folder, 'list');
+    if (entry instanceof MemoryFile) throw new DiskError('ENOTDIR', dir, 'list');
     return [...entry.names.keys()].sort();
   }
 
@@ -197,16 +197,16 @@ class TreeDisk implements MemoryDisk {
   makeDirectory(path: string): void {
     this.#changes('makeDirectory', path);
     this.#faults.check('makeDirectory', path);
-    let folder = this.#root;
+    let dir = this.#root;
     for (const part of this.#parts.of(path)) {
-      let next = folder.names.get(part);
+      let next = dir.names.get(part);
       if (next instanceof MemoryFile) throw new DiskError('ENOTDIR', path, 'makeDirectory');
       if (next === undefined) {
         const made = new MemoryDirectory();
-        folder.change((names) => names.set(part, made));
+        dir.change((names) => names.set(part, made));
         next = made;
       }
-      folder = next;
+      dir = next;
     }
   }
 
@@ -266,11 +266,11 @@ class TreeDisk implements MemoryDisk {
   }
 
   lock(path: string): DiskLock | undefined {
-    const life = this.#incarnation;
-    if (life.locks.has(path)) return undefined;
+    const incarnation = this.#incarnation;
+    if (incarnation.locks.has(path)) return undefined;
     this.open(path, { create: true }).close();
-    life.locks.add(path);
-    return { release: () => void life.locks.delete(path) };
+    incarnation.locks.add(path);
+    return { release: () => void incarnation.locks.delete(path) };
   }
 
   lockHolder(path: string): string | undefined {
@@ -278,17 +278,17 @@ class TreeDisk implements MemoryDisk {
   }
 
   fsyncDirectory(path: string): Promise<void> {
-    const folder = this.#find(path);
-    if (!(folder instanceof MemoryDirectory)) return Promise.reject(new DiskError('ENOENT', path, 'fsyncDirectory'));
-    const makeDurable = folder.beginSync();
+    const dir = this.#find(path);
+    if (!(dir instanceof MemoryDirectory)) return Promise.reject(new DiskError('ENOENT', path, 'fsyncDirectory'));
+    const makeDurable = dir.beginSync();
     return this.#sync(path, this.#faults.next('fsyncDirectory', path), makeDurable, () => {});
   }
 
   #handle(path: string, file: MemoryFile, readOnly: boolean): DiskFile {
-    const life = this.#incarnation;
+    const incarnation = this.#incarnation;
     let open = true;
     const check = (operation: string, writes = false): void => {
-      if (!open || !life.alive || (writes && readOnly)) throw new DiskError('EBADF', path, operation);
+      if (!open || !incarnation.alive || (writes && readOnly)) throw new DiskError('EBADF', path, operation);
     };
     return {
       path,
@@ -316,9 +316,9 @@ class TreeDisk implements MemoryDisk {
         file.truncate(size);
       },
       fdatasync: () => {
-        if (!open || !life.alive) return Promise.reject(new DiskError('EBADF', path, 'fdatasync'));
+        if (!open || !incarnation.alive) return Promise.reject(new DiskError('EBADF', path, 'fdatasync'));
         this.options.onChange?.('fdatasync', path);
-        if (!life.alive) return Promise.reject(new DiskError('EBADF', path, 'fdatasync'));
+        if (!incarnation.alive) return Promise.reject(new DiskError('EBADF', path, 'fdatasync'));
         const error = this.#faults.next('fdatasync', path);
         const sync = file.beginSync();
         return this.#sync(
@@ -345,12 +345,12 @@ class TreeDisk implements MemoryDisk {
   /** Settles after the sync latency, or never if the process crashes first. */
   #sync(path: string, error: DiskError | undefined, succeed: () => void, fail: () => void): Promise<void> {
     const { timers, syncLatencyMs: { min, max } = { min: 0, max: 0 } } = this.options;
-    const life = this.#incarnation;
+    const incarnation = this.#incarnation;
     return new Promise((resolve, reject) => {
       const finish = (): void => {
-        if (!life.alive) return;
+        if (!incarnation.alive) return;
         this.options.onChange?.('synced', path);
-        if (!life.alive) return;
+        if (!incarnation.alive) return;
         if (error === undefined) {
           succeed();
           resolve();
@@ -372,9 +372,9 @@ class TreeDisk implements MemoryDisk {
   #changes(operation: DiskOperation, path: string): void {
     const { onChange } = this.options;
     if (onChange === undefined) return;
-    const life = this.#incarnation;
+    const incarnation = this.#incarnation;
     onChange(operation, path);
-    if (!life.alive) throw new DiskError('EBADF', path, operation);
+    if (!incarnation.alive) throw new DiskError('EBADF', path, operation);
   }
 
   #findDurable(path: string): MemoryEntry | undefined {
@@ -408,25 +408,25 @@ class TreeDisk implements MemoryDisk {
   #parent(path: string, operation: string): readonly [MemoryDirectory, string] {
     const parts = this.#parts.of(path);
     const name = parts.at(-1);
-    let folder: MemoryEntry | undefined = this.#root;
+    let dir: MemoryEntry | undefined = this.#root;
     for (let depth = 0; depth < parts.length - 1; depth++) {
-      folder = folder instanceof MemoryDirectory ? folder.names.get(parts[depth] ?? '') : undefined;
+      dir = dir instanceof MemoryDirectory ? dir.names.get(parts[depth] ?? '') : undefined;
     }
-    if (name === undefined || !(folder instanceof MemoryDirectory)) throw new DiskError('ENOENT', path, operation);
-    return [folder, name];
+    if (name === undefined || !(dir instanceof MemoryDirectory)) throw new DiskError('ENOENT', path, operation);
+    return [dir, name];
   }
 
   #create(path: string): MemoryFile {
-    const [folder, name] = this.#parent(path, 'open');
+    const [dir, name] = this.#parent(path, 'open');
     const file = new MemoryFile();
     this.#touch(file);
-    folder.change((names) => names.set(name, file));
+    dir.change((names) => names.set(name, file));
     return file;
   }
 
   #remove(path: string, operation: string): void {
-    const [folder, name] = this.#parent(path, operation);
-    folder.change((names) => names.delete(name));
+    const [dir, name] = this.#parent(path, operation);
+    dir.change((names) => names.delete(name));
   }
 }
 

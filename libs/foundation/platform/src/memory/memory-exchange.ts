@@ -47,15 +47,15 @@ export class MemoryExchange {
   constructor(
     readonly rules: ExchangeRules,
     readonly method: string,
-    readonly callerLife: ProcessIncarnation,
+    readonly callerIncarnation: ProcessIncarnation,
     readonly serverHost: string,
     caller: StreamHandlers,
     /** Called when both sides have closed. */
     readonly onDone: () => void,
   ) {
     this.#caller = caller;
-    this.#up = new MemoryWire(rules, callerLife.host, serverHost);
-    this.#down = new MemoryWire(rules, serverHost, callerLife.host);
+    this.#up = new MemoryWire(rules, callerIncarnation.host, serverHost);
+    this.#down = new MemoryWire(rules, serverHost, callerIncarnation.host);
   }
 
   get serverIncarnation(): ProcessIncarnation | undefined {
@@ -71,16 +71,16 @@ export class MemoryExchange {
    * Records that a server process accepted the call. `server` receives the caller's further messages; it is undefined
    * for a unary call.
    */
-  accepted(life: ProcessIncarnation, server?: StreamHandlers): void {
-    this.#serverIncarnation = life;
+  accepted(incarnation: ProcessIncarnation, server?: StreamHandlers): void {
+    this.#serverIncarnation = incarnation;
     this.#server = server;
   }
 
   /** The sending half of the caller. */
   readonly callerStream: ChannelStream = {
     send: (message) => {
-      this.rules.sending(this.callerLife.host);
-      if (this.#callerSends && this.callerLife.alive) this.#sendUp(message);
+      this.rules.sending(this.callerIncarnation.host);
+      if (this.#callerSends && this.callerIncarnation.alive) this.#sendUp(message);
     },
     end: () => {
       if (!this.#callerSends) return;
@@ -120,12 +120,12 @@ export class MemoryExchange {
     this.#later(() => this.closeCaller(failure));
   }
 
-  /** Ends the call from the server's side, whose handlers see `failure`; the caller sees `told`. */
-  cancelByServer(failure: ChannelFailure, told: ChannelFailure = RESET): void {
+  /** Ends the call from the server's side, whose handlers see `failure`; the caller sees `reported`. */
+  cancelByServer(failure: ChannelFailure, reported: ChannelFailure = RESET): void {
     const server = this.#server;
     if (server !== undefined) this.#server = { onMessage() {}, onClosed: (reason) => server.onClosed(reason) };
     this.#later(() => this.#closeServer(failure));
-    this.complete(told);
+    this.complete(reported);
   }
 
   /** Simulates a broken connection: in-flight messages are lost, and each side notices after its own delay. */
@@ -142,12 +142,12 @@ export class MemoryExchange {
    * Handles the crash of the process on one side. Messages that it already sent still arrive, and then the other side
    * sees a reset.
    */
-  processDied(life: ProcessIncarnation): void {
-    if (life === this.callerLife) {
+  processDied(incarnation: ProcessIncarnation): void {
+    if (incarnation === this.callerIncarnation) {
       this.#up.send({ bytes: 0, deliver: () => this.#closeServer(RESET) });
       this.closeCaller(RESET);
     }
-    if (life === this.#serverIncarnation) {
+    if (incarnation === this.#serverIncarnation) {
       this.complete(RESET);
       this.#closeServer(RESET);
     }
@@ -160,8 +160,8 @@ export class MemoryExchange {
     this.#callerSends = false;
     if (caller === undefined) return;
     if (this.#server === undefined) this.onDone();
-    this.rules.whenAwake(this.callerLife.host, () => {
-      if (this.callerLife.alive) caller.onClosed(failure);
+    this.rules.whenAwake(this.callerIncarnation.host, () => {
+      if (this.callerIncarnation.alive) caller.onClosed(failure);
     });
   }
 
@@ -205,7 +205,7 @@ export class MemoryExchange {
     this.#down.send({
       bytes: message.length,
       deliver: () => {
-        if (this.#caller === undefined || !this.callerLife.alive) return;
+        if (this.#caller === undefined || !this.callerIncarnation.alive) return;
         const bytes = Buffer.from(message);
         this.rules.delivered({ from, to, method: this.method, bytes });
         try {

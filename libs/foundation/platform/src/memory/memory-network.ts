@@ -119,14 +119,14 @@ class SimulatedNetwork implements MemoryNetwork, NetworkCore {
   }
 
   join(host: string): NetworkProcess {
-    const life: ProcessIncarnation = { host, alive: true };
+    const incarnation: ProcessIncarnation = { host, alive: true };
     return {
-      connector: createMemoryConnector(this, life),
-      server: (port) => this.#server(life, { host, port }),
+      connector: createMemoryConnector(this, incarnation),
+      server: (port) => this.#server(incarnation, { host, port }),
       crash: () => {
-        life.alive = false;
-        this.#stopListening((listener) => listener.life === life);
-        for (const exchange of [...this.exchanges]) exchange.processDied(life);
+        incarnation.alive = false;
+        this.#stopListening((listener) => listener.incarnation === incarnation);
+        for (const exchange of [...this.exchanges]) exchange.processDied(incarnation);
       },
     };
   }
@@ -153,7 +153,7 @@ class SimulatedNetwork implements MemoryNetwork, NetworkCore {
   resetConnections(left: string, right: string): void {
     for (const exchange of [...this.exchanges]) {
       if (exchange.serverIncarnation === undefined) continue;
-      const hosts = [exchange.callerLife.host, exchange.serverHost];
+      const hosts = [exchange.callerIncarnation.host, exchange.serverHost];
       if (hosts.includes(left) && hosts.includes(right)) exchange.reset();
     }
   }
@@ -240,21 +240,25 @@ class SimulatedNetwork implements MemoryNetwork, NetworkCore {
     return min + this.#random.fraction() * (max - min);
   }
 
-  #server(life: ProcessIncarnation, endpoint: Endpoint): MemoryServer {
+  #server(incarnation: ProcessIncarnation, endpoint: Endpoint): MemoryServer {
     const key = endpointText(endpoint);
-    const listener = { life, unary: new Map<string, UnaryHandler>(), streams: new Map<string, StreamAcceptor>() };
+    const listener = {
+      incarnation,
+      unary: new Map<string, UnaryHandler>(),
+      streams: new Map<string, StreamAcceptor>(),
+    };
     return {
       endpoint,
       unary: (method, handler) => void listener.unary.set(method, handler),
       stream: (method, accept) => void listener.streams.set(method, accept),
       start: () => {
-        invariant(life.alive, 'a process must be alive to listen', { key });
+        invariant(incarnation.alive, 'a process must be alive to listen', { key });
         invariant(!this.listeners.has(key), 'the port must be free', { key });
         this.listeners.set(key, listener);
       },
       stop: () => {
         this.#stopListening((other) => other === listener);
-        for (const exchange of [...this.exchanges]) if (exchange.serverIncarnation === life) exchange.reset();
+        for (const exchange of [...this.exchanges]) if (exchange.serverIncarnation === incarnation) exchange.reset();
       },
     };
   }

@@ -21,7 +21,7 @@ export interface MemoryStateStores extends StateStores {
   /** Makes the next `times` writes or flushes fail with IO. */
   failWrites(times?: number): void;
   /** Deletes a store that is not open, as if it had become unreadable. The next `open` finds it empty. */
-  lose(folder: string): void;
+  lose(dir: string): void;
 }
 
 /** Options of `createMemoryStateStores`. */
@@ -50,18 +50,18 @@ class MemoryStores implements MemoryStateStores {
     this.#random = options.random ?? createSeededRandom(0);
   }
 
-  has(folder: string): boolean {
-    return this.#tables.has(folder);
+  has(dir: string): boolean {
+    return this.#tables.has(dir);
   }
 
-  async open(folder: string): Promise<StateStore> {
-    if (this.#locked.has(folder)) throw new StateStoreError('LOCKED', folder, 'open');
-    this.#locked.add(folder);
-    const life = this.#incarnation;
-    const table = this.#tables.get(folder) ?? new MemoryStateTable();
-    this.#tables.set(folder, table);
-    await this.#simulateLatency(life);
-    return this.#store(folder, table, life);
+  async open(dir: string): Promise<StateStore> {
+    if (this.#locked.has(dir)) throw new StateStoreError('LOCKED', dir, 'open');
+    this.#locked.add(dir);
+    const incarnation = this.#incarnation;
+    const table = this.#tables.get(dir) ?? new MemoryStateTable();
+    this.#tables.set(dir, table);
+    await this.#simulateLatency(incarnation);
+    return this.#store(dir, table, incarnation);
   }
 
   crash(mode: CrashMode = 'lose-unsynced'): void {
@@ -75,29 +75,29 @@ class MemoryStores implements MemoryStateStores {
     this.#failuresLeft = times;
   }
 
-  lose(folder: string): void {
-    if (this.#locked.has(folder)) throw new StateStoreError('LOCKED', folder, 'lose');
-    this.#tables.delete(folder);
+  lose(dir: string): void {
+    if (this.#locked.has(dir)) throw new StateStoreError('LOCKED', dir, 'lose');
+    this.#tables.delete(dir);
   }
 
-  #store(folder: string, table: MemoryStateTable, life: StoreIncarnation): StateStore {
+  #store(dir: string, table: MemoryStateTable, incarnation: StoreIncarnation): StateStore {
     let closed: Promise<void> | undefined;
     let failed = false;
     let queue: Promise<unknown> = Promise.resolve();
     const enqueue = <T>(run: () => T): Promise<T> => {
-      const done = queue.then(() => this.#simulateLatency(life)).then(run);
+      const done = queue.then(() => this.#simulateLatency(incarnation)).then(run);
       queue = done.catch(() => undefined);
       return done;
     };
     const call = <T>(operation: string, run: () => T): Promise<T> =>
-      closed === undefined ? enqueue(run) : Promise.reject(new StateStoreError('CLOSED', folder, operation));
+      closed === undefined ? enqueue(run) : Promise.reject(new StateStoreError('CLOSED', dir, operation));
     const change = (operation: string, run: () => void): Promise<void> =>
       call(operation, () => {
         if (this.#failuresLeft > 0) {
           this.#failuresLeft -= 1;
           failed = true;
         }
-        if (failed) throw new StateStoreError('IO', folder, operation);
+        if (failed) throw new StateStoreError('IO', dir, operation);
         run();
       });
     return {
@@ -105,16 +105,16 @@ class MemoryStores implements MemoryStateStores {
       range: (range) => call('range', () => rangeOf(table, range)),
       write: (batch) => change('write', () => table.write(batch)),
       flush: () => change('flush', () => table.flush()),
-      close: () => (closed ??= enqueue(() => void this.#locked.delete(folder))),
+      close: () => (closed ??= enqueue(() => void this.#locked.delete(dir))),
     };
   }
 
   /** Waits for the simulated latency of one call, or forever if the process crashes first. */
-  #simulateLatency(life: StoreIncarnation): Promise<void> {
+  #simulateLatency(incarnation: StoreIncarnation): Promise<void> {
     const { timers, latencyMs: { min, max } = { min: 0, max: 0 } } = this.options;
     return new Promise((resolve) => {
       const finish = (): void => {
-        if (life.alive) resolve();
+        if (incarnation.alive) resolve();
       };
       if (timers === undefined) finish();
       else timers.after(min + this.#random.fraction() * (max - min), finish);

@@ -58,8 +58,8 @@ export class MemoryStateTable {
   /** Discards the unflushed batches that do not survive this kind of crash. */
   crash(mode: CrashMode, random: SeededRandom): void {
     if (mode === 'keep') return;
-    const kept = mode === 'tear' ? random.below(this.#unflushed.length + 1) : 0;
-    for (const batch of this.#unflushed.slice(0, kept)) apply(batch, this.#durable);
+    const retainedLength = mode === 'tear' ? random.below(this.#unflushed.length + 1) : 0;
+    for (const batch of this.#unflushed.slice(0, retainedLength)) apply(batch, this.#durable);
     this.#unflushed = [];
     this.#values = new Map(this.#durable);
     this.#keys = undefined;

@@ -4,7 +4,7 @@ import { DiskError, type Disk, type DiskFile } from '../disk';
 export interface DiskContractSubject {
   readonly disk: Disk;
   /** An empty directory for the test. */
-  readonly folder: string;
+  readonly dir: string;
   /** Awaits a promise of the disk, advancing virtual time if the implementation uses it. */
   settle<T>(promise: Promise<T>): Promise<T>;
   cleanUp(): void;
@@ -27,15 +27,15 @@ function textOf(file: DiskFile, position = 0, length = 100): string {
 type Current = () => DiskContractSubject;
 
 function describeFiles(current: Current): void {
-  const open = (name: string): DiskFile => current().disk.open(`${current().folder}/${name}`, { create: true });
+  const open = (name: string): DiskFile => current().disk.open(`${current().dir}/${name}`, { create: true });
 
   it('fails to open a missing file unless create is set', () => {
-    const { disk, folder } = current();
-    expect(codeOf(() => disk.open(`${folder}/missing`))).toBe('ENOENT');
-    expect(codeOf(() => disk.open(`${folder}/no/folder`, { create: true }))).toBe('ENOENT');
-    disk.open(`${folder}/made`, { create: true }).close();
-    expect(disk.exists(`${folder}/made`)).toBe(true);
-    expect(disk.open(`${folder}/made`).size()).toBe(0);
+    const { disk, dir } = current();
+    expect(codeOf(() => disk.open(`${dir}/missing`))).toBe('ENOENT');
+    expect(codeOf(() => disk.open(`${dir}/no/folder`, { create: true }))).toBe('ENOENT');
+    disk.open(`${dir}/made`, { create: true }).close();
+    expect(disk.exists(`${dir}/made`)).toBe(true);
+    expect(disk.open(`${dir}/made`).size()).toBe(0);
   });
 
   it('reads what was written, with a short read only at the end of the file', () => {
@@ -85,7 +85,7 @@ function describeFiles(current: Current): void {
 
   it('rejects writes to a read-only handle, and any use of a closed one', async () => {
     open('a').close();
-    const file = current().disk.open(`${current().folder}/a`, { readOnly: true });
+    const file = current().disk.open(`${current().dir}/a`, { readOnly: true });
     expect(codeOf(() => file.pwrite(Buffer.from('x'), 0))).toBe('EBADF');
     file.close();
     expect(codeOf(() => file.size())).toBe('EBADF');
@@ -94,110 +94,110 @@ function describeFiles(current: Current): void {
   });
 
   it('syncs files and directories', async () => {
-    const { disk, folder, settle } = current();
+    const { disk, dir, settle } = current();
     const file = open('a');
     file.pwrite(Buffer.from('x'), 0);
     await expect(settle(file.fdatasync())).resolves.toBeUndefined();
-    await expect(settle(disk.fsyncDirectory(folder))).resolves.toBeUndefined();
-    await expect(settle(disk.fsyncDirectory(`${folder}/missing`))).rejects.toMatchObject({ code: 'ENOENT' });
+    await expect(settle(disk.fsyncDirectory(dir))).resolves.toBeUndefined();
+    await expect(settle(disk.fsyncDirectory(`${dir}/missing`))).rejects.toMatchObject({ code: 'ENOENT' });
     file.close();
   });
 }
 
 function describeSpace(current: Current): void {
   it('reports total and free space', () => {
-    const { disk, folder } = current();
-    const { totalBytes, freeBytes } = disk.space(folder);
+    const { disk, dir } = current();
+    const { totalBytes, freeBytes } = disk.space(dir);
     expect(totalBytes).toBeGreaterThan(0);
     expect(freeBytes).toBeLessThanOrEqual(totalBytes);
-    expect(codeOf(() => disk.space(`${folder}/missing`))).toBe('ENOENT');
+    expect(codeOf(() => disk.space(`${dir}/missing`))).toBe('ENOENT');
   });
 }
 
 function describeModificationTimes(current: Current): void {
   it('retains the modification time of a file over a rename, until the next write', () => {
-    const { disk, folder } = current();
+    const { disk, dir } = current();
     const thenMs = 1_600_000_000_123;
-    disk.open(`${folder}/dated`, { create: true }).close();
-    disk.setModifiedMs(`${folder}/dated`, thenMs);
-    disk.rename(`${folder}/dated`, `${folder}/moved`);
-    const file = disk.open(`${folder}/moved`);
+    disk.open(`${dir}/dated`, { create: true }).close();
+    disk.setModifiedMs(`${dir}/dated`, thenMs);
+    disk.rename(`${dir}/dated`, `${dir}/moved`);
+    const file = disk.open(`${dir}/moved`);
     expect(disk.modifiedMs(file.path)).toBe(thenMs);
     file.pwrite(Buffer.from('new'), 0);
     file.close();
     expect(disk.modifiedMs(file.path)).not.toBe(thenMs);
-    expect(codeOf(() => disk.modifiedMs(`${folder}/dated`))).toBe('ENOENT');
+    expect(codeOf(() => disk.modifiedMs(`${dir}/dated`))).toBe('ENOENT');
   });
 }
 
 function describeNames(current: Current): void {
   it('lists entries in sorted order, and none for a missing directory', () => {
-    const { disk, folder } = current();
-    for (const name of ['b', 'a', 'c']) disk.open(`${folder}/${name}`, { create: true }).close();
-    disk.makeDirectory(`${folder}/aa/deep`);
-    expect(disk.list(folder)).toEqual(['a', 'aa', 'b', 'c']);
-    expect(disk.list(`${folder}/missing`)).toEqual([]);
-    expect(disk.isDirectory(`${folder}/aa`)).toBe(true);
-    expect(disk.isDirectory(`${folder}/a`)).toBe(false);
-    expect(disk.isDirectory(`${folder}/missing`)).toBe(false);
-    expect(codeOf(() => disk.list(`${folder}/a`))).toBe('ENOTDIR');
+    const { disk, dir } = current();
+    for (const name of ['b', 'a', 'c']) disk.open(`${dir}/${name}`, { create: true }).close();
+    disk.makeDirectory(`${dir}/aa/deep`);
+    expect(disk.list(dir)).toEqual(['a', 'aa', 'b', 'c']);
+    expect(disk.list(`${dir}/missing`)).toEqual([]);
+    expect(disk.isDirectory(`${dir}/aa`)).toBe(true);
+    expect(disk.isDirectory(`${dir}/a`)).toBe(false);
+    expect(disk.isDirectory(`${dir}/missing`)).toBe(false);
+    expect(codeOf(() => disk.list(`${dir}/a`))).toBe('ENOTDIR');
   });
 
   it('succeeds in creating a directory that already exists', () => {
-    const { disk, folder } = current();
-    disk.makeDirectory(`${folder}/x/y`);
-    disk.open(`${folder}/x/y/file`, { create: true }).close();
-    disk.makeDirectory(`${folder}/x/y`);
-    expect(disk.list(`${folder}/x/y`)).toEqual(['file']);
+    const { disk, dir } = current();
+    disk.makeDirectory(`${dir}/x/y`);
+    disk.open(`${dir}/x/y/file`, { create: true }).close();
+    disk.makeDirectory(`${dir}/x/y`);
+    expect(disk.list(`${dir}/x/y`)).toEqual(['file']);
   });
 
   it('renames a file over another one', () => {
-    const { disk, folder } = current();
-    const file = disk.open(`${folder}/new`, { create: true });
+    const { disk, dir } = current();
+    const file = disk.open(`${dir}/new`, { create: true });
     file.pwrite(Buffer.from('new'), 0);
-    disk.open(`${folder}/old`, { create: true }).close();
-    disk.rename(`${folder}/new`, `${folder}/old`);
-    expect(disk.list(folder)).toEqual(['old']);
-    expect(textOf(disk.open(`${folder}/old`))).toBe('new');
+    disk.open(`${dir}/old`, { create: true }).close();
+    disk.rename(`${dir}/new`, `${dir}/old`);
+    expect(disk.list(dir)).toEqual(['old']);
+    expect(textOf(disk.open(`${dir}/old`))).toBe('new');
     file.close();
   });
 
   it('renames and removes a read-only file', () => {
-    const { disk, folder } = current();
-    disk.open(`${folder}/frozen`, { create: true }).close();
-    disk.makeReadOnly(`${folder}/frozen`);
-    disk.rename(`${folder}/frozen`, `${folder}/moved`);
-    expect(disk.open(`${folder}/moved`, { readOnly: true }).size()).toBe(0);
-    disk.removeFile(`${folder}/moved`);
-    expect(codeOf(() => disk.makeReadOnly(`${folder}/moved`))).toBe('ENOENT');
+    const { disk, dir } = current();
+    disk.open(`${dir}/frozen`, { create: true }).close();
+    disk.makeReadOnly(`${dir}/frozen`);
+    disk.rename(`${dir}/frozen`, `${dir}/moved`);
+    expect(disk.open(`${dir}/moved`, { readOnly: true }).size()).toBe(0);
+    disk.removeFile(`${dir}/moved`);
+    expect(codeOf(() => disk.makeReadOnly(`${dir}/moved`))).toBe('ENOENT');
   });
 
   it('renames a directory with its content', () => {
-    const { disk, folder } = current();
-    disk.makeDirectory(`${folder}/t-0`);
-    disk.open(`${folder}/t-0/log`, { create: true }).close();
-    disk.rename(`${folder}/t-0`, `${folder}/t-0-delete`);
-    expect(disk.list(folder)).toEqual(['t-0-delete']);
-    expect(disk.list(`${folder}/t-0-delete`)).toEqual(['log']);
-    expect(codeOf(() => disk.rename(`${folder}/t-0`, `${folder}/other`))).toBe('ENOENT');
+    const { disk, dir } = current();
+    disk.makeDirectory(`${dir}/t-0`);
+    disk.open(`${dir}/t-0/log`, { create: true }).close();
+    disk.rename(`${dir}/t-0`, `${dir}/t-0-delete`);
+    expect(disk.list(dir)).toEqual(['t-0-delete']);
+    expect(disk.list(`${dir}/t-0-delete`)).toEqual(['log']);
+    expect(codeOf(() => disk.rename(`${dir}/t-0`, `${dir}/other`))).toBe('ENOENT');
   });
 
   it('removes files and directories, and ignores missing ones', () => {
-    const { disk, folder } = current();
-    disk.makeDirectory(`${folder}/x/y`);
-    disk.open(`${folder}/x/y/file`, { create: true }).close();
-    disk.open(`${folder}/file`, { create: true }).close();
-    disk.removeFile(`${folder}/file`);
-    disk.removeFile(`${folder}/file`);
-    disk.removeDirectory(`${folder}/x`);
-    disk.removeDirectory(`${folder}/x`);
-    expect(disk.list(folder)).toEqual([]);
+    const { disk, dir } = current();
+    disk.makeDirectory(`${dir}/x/y`);
+    disk.open(`${dir}/x/y/file`, { create: true }).close();
+    disk.open(`${dir}/file`, { create: true }).close();
+    disk.removeFile(`${dir}/file`);
+    disk.removeFile(`${dir}/file`);
+    disk.removeDirectory(`${dir}/x`);
+    disk.removeDirectory(`${dir}/x`);
+    expect(disk.list(dir)).toEqual([]);
   });
 
   it('keeps an open file usable after it is unlinked', () => {
-    const { disk, folder } = current();
-    const file = disk.open(`${folder}/a`, { create: true });
-    disk.removeFile(`${folder}/a`);
+    const { disk, dir } = current();
+    const file = disk.open(`${dir}/a`, { create: true });
+    disk.removeFile(`${dir}/a`);
     file.pwrite(Buffer.from('still here'), 0);
     expect(textOf(file)).toBe('still here');
     file.close();
@@ -206,8 +206,8 @@ function describeNames(current: Current): void {
 
 function describeLocks(current: Current): void {
   it('grants a lock to one holder at a time, and reports the holder', () => {
-    const { disk, folder } = current();
-    const path = `${folder}/.lock`;
+    const { disk, dir } = current();
+    const path = `${dir}/.lock`;
     expect(disk.lockHolder(path)).toBeUndefined();
     const lock = disk.lock(path);
     expect(lock).toBeDefined();
@@ -221,8 +221,8 @@ function describeLocks(current: Current): void {
   });
 
   it('fails to lock a file in a missing directory', () => {
-    const { disk, folder } = current();
-    expect(codeOf(() => disk.lock(`${folder}/missing/.lock`))).toBe('ENOENT');
+    const { disk, dir } = current();
+    expect(codeOf(() => disk.lock(`${dir}/missing/.lock`))).toBe('ENOENT');
   });
 }
 

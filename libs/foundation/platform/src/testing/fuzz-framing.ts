@@ -6,10 +6,10 @@ export interface FramingSubject {
   readonly preface?: Buffer;
   readonly isAllowed: (length: number) => boolean;
   /**
-   * Creates a decoder and returns the function that feeds it chunks. Chunks continue after `onRefused`, because a
+   * Creates a decoder and returns the function that feeds it chunks. Chunks continue after `onRejected`, because a
    * destroyed socket still delivers what it has read.
    */
-  readonly open: (onFrame: (frame: Buffer) => void, onRefused: () => void) => (chunk: Buffer) => void;
+  readonly open: (onFrame: (frame: Buffer) => void, onRejected: () => void) => (chunk: Buffer) => void;
 }
 
 const VALID_FRAMES = `\0\0\0\x05first\0\0\0\x012\0\0\0\x30${'3'.repeat(0x30)}`;

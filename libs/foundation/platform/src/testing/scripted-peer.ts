@@ -85,14 +85,14 @@ export class ScriptedPeer {
 
   /** The complete responses received so far. */
   responses(): readonly string[] {
-    const answers: string[] = [];
+    const responses: string[] = [];
     for (let at = 0; at + LENGTH_BYTES <= this.#taken.length;) {
       const end = at + LENGTH_BYTES + this.#taken.readInt32BE(at);
       if (end > this.#taken.length) break;
-      answers.push(this.#taken.toString('utf8', at + LENGTH_BYTES, end));
+      responses.push(this.#taken.toString('utf8', at + LENGTH_BYTES, end));
       at = end;
     }
-    return answers;
+    return responses;
   }
 }
 

@@ -10,7 +10,7 @@ import {
 export interface StateStoreContractSubject {
   readonly stateStores: StateStores;
   /** A directory that does not exist yet, but whose parent does. */
-  readonly folder: string;
+  readonly dir: string;
   /** Awaits a promise of a store, advancing virtual time if the implementation uses it. */
   settle<T>(promise: Promise<T>): Promise<T>;
   cleanUp(): void;
@@ -124,19 +124,19 @@ function describeRanges(current: Current): void {
 
 function describeLifecycle(current: Current): void {
   it('retains its data when it is closed and reopened', async () => {
-    const { store, stateStores, folder, settle } = current();
+    const { store, stateStores, dir, settle } = current();
     await settle(store.write([put('a', 'flushed')]));
     await settle(store.flush());
     await settle(store.write([put('b', 'not flushed')]));
     await settle(store.close());
-    const again = await settle(stateStores.open(folder));
+    const again = await settle(stateStores.open(dir));
     expect((await settle(again.get(bytes('a'))))?.toString()).toBe('flushed');
     expect((await settle(again.get(bytes('b'))))?.toString()).toBe('not flushed');
     await settle(again.close());
   });
 
   it('completes in-flight calls before it closes, and rejects later ones', async () => {
-    const { store, stateStores, folder, settle } = current();
+    const { store, stateStores, dir, settle } = current();
     const write = store.write([put('a', 'in flight')]);
     const [read, range, flush] = [
       store.get(bytes('a')),
@@ -147,23 +147,23 @@ function describeLifecycle(current: Current): void {
     await settle(Promise.all([write, read, range, flush, closed, store.close()]));
     const late: readonly Promise<unknown>[] = [store.get(bytes('a')), store.write([put('a', 'late')]), store.flush()];
     for (const call of late)
-      await expect(settle(call)).rejects.toMatchObject({ name: 'StateStoreError', code: 'CLOSED', folder });
-    const again = await settle(stateStores.open(folder));
+      await expect(settle(call)).rejects.toMatchObject({ name: 'StateStoreError', code: 'CLOSED', dir });
+    const again = await settle(stateStores.open(dir));
     expect((await settle(again.get(bytes('a'))))?.toString()).toBe('in flight');
     await settle(again.close());
   });
 
   it('locks its directory, and is independent of stores in other directories', async () => {
-    const { store, stateStores, folder, settle } = current();
+    const { store, stateStores, dir, settle } = current();
     await settle(store.write([put('a', 'mine')]));
-    await expect(settle(stateStores.open(folder))).rejects.toMatchObject({
+    await expect(settle(stateStores.open(dir))).rejects.toMatchObject({
       name: 'StateStoreError',
       code: 'LOCKED',
-      folder,
+      dir,
     });
-    expect([stateStores.has(folder), stateStores.has(`${folder}-other`)]).toEqual([true, false]);
-    const other = await settle(stateStores.open(`${folder}-other`));
-    expect(stateStores.has(`${folder}-other`)).toBe(true);
+    expect([stateStores.has(dir), stateStores.has(`${dir}-other`)]).toEqual([true, false]);
+    const other = await settle(stateStores.open(`${dir}-other`));
+    expect(stateStores.has(`${dir}-other`)).toBe(true);
     await expect(settle(other.get(bytes('a')))).resolves.toBeUndefined();
     await settle(other.close());
     await expect(textOf(current(), 'a')).resolves.toBe('mine');
@@ -177,7 +177,7 @@ export function describeStateStoreContract(name: string, makeSubject: () => Stat
     let store: StateStore;
     beforeEach(async () => {
       subject = makeSubject();
-      store = await subject.settle(subject.stateStores.open(subject.folder));
+      store = await subject.settle(subject.stateStores.open(subject.dir));
     });
     afterEach(async () => {
       await subject.settle(store.close());

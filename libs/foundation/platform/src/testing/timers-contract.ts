@@ -47,12 +47,12 @@ export function describeTimersContract(name: string, makeSubject: () => TimersCo
       const { timers, waitFor } = makeSubject();
       const ran: string[] = [];
       const cancelled = timers.after(1, () => void ran.push('cancelled'));
-      const kept = timers.after(1, () => void ran.push('kept'));
+      const retained = timers.after(1, () => void ran.push('kept'));
       cancelled.cancel();
       cancelled.cancel();
       timers.after(10, () => void ran.push('end'));
       await waitFor(() => ran.includes('end'));
-      kept.cancel();
+      retained.cancel();
       expect(ran).toEqual(['kept', 'end']);
     });
 

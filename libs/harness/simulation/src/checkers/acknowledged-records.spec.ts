@@ -90,11 +90,11 @@ function brokerWith(nodeId: number, held: Held, image?: MetadataImage): WatchedB
 }
 
 /** Returns the violated invariant, if any, when brokers 1, 2 and 3 hold these replicas. */
-function verdict(held: readonly Held[], scene: Fixture = {}): string | undefined {
+function verdict(held: readonly Held[], fixture: Fixture = {}): string | undefined {
   const world = createWorld(1);
-  const image = imageOf(scene);
+  const image = imageOf(fixture);
   const brokers = held.map((each, index) => brokerWith(index + 1, each));
-  const { survivesCrashes = true } = scene;
+  const { survivesCrashes = true } = fixture;
   new AcknowledgedRecords({ world, brokers, image: () => image, survivesCrashes }).check();
   return world.violation?.invariant;
 }
@@ -116,8 +116,8 @@ it.each<[string, readonly Held[], Fixture]>([
     [LEADER, { end: 4 }, { end: 1, brokerEpoch: 9 }],
     { isr: [1, 2, 3], survivesCrashes: false },
   ],
-])('accepts that %s', (_what, held, scene) => {
-  expect(verdict(held, scene)).toBeUndefined();
+])('accepts that %s', (_what, held, fixture) => {
+  expect(verdict(held, fixture)).toBeUndefined();
 });
 
 it.each<[string, string, readonly Held[], Fixture]>([
@@ -142,8 +142,8 @@ it.each<[string, string, readonly Held[], Fixture]>([
     [LEADER, { end: 4 }, { end: 6, epoch: 2 }],
     { isr: [1, 2, 3] },
   ],
-])('finds that %s', (_what, invariant, held, scene) => {
-  expect(verdict(held, scene)).toMatch(invariant);
+])('finds that %s', (_what, invariant, held, fixture) => {
+  expect(verdict(held, fixture)).toMatch(invariant);
 });
 
 describe('a replica that a reassignment removed', () => {

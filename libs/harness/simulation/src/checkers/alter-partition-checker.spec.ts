@@ -21,10 +21,10 @@ it.each<[string, readonly Answered[], string | undefined]>([
   ['a copy from before the rejection', [{ result: REFUSED }, { result: ACCEPTED, sentMs: -1 }], 'P9'],
   ['a stale broker epoch that is rejected', [{ result: REFUSED, brokerEpoch: 10 }], undefined],
   ['a stale broker epoch that is accepted', [{ result: ACCEPTED, brokerEpoch: 10 }], 'P13'],
-])('checks %s', (_name, answers, broken) => {
+])('checks %s', (_name, responses, broken) => {
   const world = createWorld(1);
   const verdicts = new AlterPartitionChecker(world);
-  for (const { result, sentMs = 0, brokerEpoch = 20 } of answers) {
+  for (const { result, sentMs = 0, brokerEpoch = 20 } of responses) {
     const newIsr = [
       { brokerId: 1, brokerEpoch: -1 },
       { brokerId: 2, brokerEpoch },

@@ -33,11 +33,11 @@ export class DeposedLeaders {
 
   /** Checks a node that leads `epoch`. It has had no pause and no disk stall since `worksSinceMs`. */
   leads(nodeId: number, epoch: number, worksSinceMs: number): void {
-    const heard = this.#highestSeen.get(nodeId);
-    if (heard === undefined || heard.epoch <= epoch) return;
-    const sinceMs = this.world.time.nowMs() - Math.max(heard.atMs, worksSinceMs);
+    const received = this.#highestSeen.get(nodeId);
+    if (received === undefined || received.epoch <= epoch) return;
+    const sinceMs = this.world.time.nowMs() - Math.max(received.atMs, worksSinceMs);
     if (sinceMs <= STEP_DOWN_GRACE_MS) return;
-    const text = `controller ${nodeId} still leads epoch ${epoch}, ${Math.round(sinceMs)} ms after it saw ${heard.epoch}`;
+    const text = `controller ${nodeId} still leads epoch ${epoch}, ${Math.round(sinceMs)} ms after it saw ${received.epoch}`;
     this.world.report('R12 a newer epoch ends a leadership', text);
   }
 

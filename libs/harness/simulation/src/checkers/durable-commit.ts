@@ -6,7 +6,7 @@ import type { World } from '../world';
 /** A voter's disk and the directory of its metadata log. */
 export interface VoterDisk {
   readonly disk: MemoryDisk;
-  readonly folder: string;
+  readonly dir: string;
 }
 
 /** A change of a node's high watermark. */
@@ -64,14 +64,14 @@ export class DurableCommit {
 }
 
 /** Returns the end offset of the last intact batch that would survive a power loss in a voter's active segment. */
-function durableEnd({ disk, folder }: VoterDisk): number {
+function durableEnd({ disk, dir }: VoterDisk): number {
   const name = disk
-    .listDurable(folder)
+    .listDurable(dir)
     .filter((each) => each.endsWith('.log'))
     .at(-1);
   if (name === undefined) return 0;
   let end = Number.parseInt(name, 10);
-  const bytes = disk.readDurable(`${folder}/${name}`);
+  const bytes = disk.readDurable(`${dir}/${name}`);
   if (bytes === undefined) return end;
   try {
     for (const { header } of batchesOf(bytes)) {

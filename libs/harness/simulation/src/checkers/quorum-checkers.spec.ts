@@ -38,13 +38,13 @@ it('R1: reports two leaders in one epoch', () => {
 describe('R4, R5: committed batches', () => {
   it('may be delivered from the start to every incarnation', () => {
     const { checkers, found } = setUp();
-    const tell = () => {
-      const life = checkers.committedPrefix.follow('node');
-      life.deliver(batch(0, 'a'));
-      life.deliver(batch(2, 'b'));
+    const report = () => {
+      const incarnation = checkers.committedPrefix.follow('node');
+      incarnation.deliver(batch(0, 'a'));
+      incarnation.deliver(batch(2, 'b'));
     };
-    expect(found(tell)).toBeUndefined();
-    expect(found(tell)).toBeUndefined();
+    expect(found(report)).toBeUndefined();
+    expect(found(report)).toBeUndefined();
   });
 
   it.each([
@@ -94,9 +94,9 @@ describe('R4: a leader that is seen after one of a later epoch', () => {
     const { checkers, found } = setUp();
     const { committedPrefix, leaderCompleteness } = checkers;
     const node = committedPrefix.follow('node');
-    const whole = { marks: [{ baseOffset: 0, lastOffset: 1, epoch: 2, crc: 0 }], snapshotEnd: 0 };
+    const complete = { marks: [{ baseOffset: 0, lastOffset: 1, epoch: 2, crc: 0 }], snapshotEnd: 0 };
     if (isCommittedBefore) node.deliver(batch(0, 'a', 2));
-    leaderCompleteness.leads('later', 7, () => whole);
+    leaderCompleteness.leads('later', 7, () => complete);
     if (!isCommittedBefore) node.deliver(batch(0, 'a', 2));
     const text = found(() => leaderCompleteness.leads('late', 6, () => lacks));
     if (expected === undefined) expect(text).toBeUndefined();

@@ -29,11 +29,11 @@ function snapshot(records: readonly MetadataRecord[], timestamp = 7): Buffer {
 function found(path: string, content: Buffer): string | undefined {
   const world = createWorld(1);
   const { committedPrefix, snapshotContents } = createQuorumCheckers(world);
-  const life = committedPrefix.follow('node');
+  const incarnation = committedPrefix.follow('node');
   for (const [at, name] of ['a', 'b'].entries()) {
     const records = [Buffer.from(encodeMetadataRecord(level(name)))];
     const [baseOffset, lastOffset] = [offset(at), offset(at)];
-    life.deliver({ baseOffset, lastOffset, epoch: 3, timestamp: timestampMs(7), records });
+    incarnation.deliver({ baseOffset, lastOffset, epoch: 3, timestamp: timestampMs(7), records });
   }
   snapshotContents.check('node', path, content);
   return world.violation?.message;

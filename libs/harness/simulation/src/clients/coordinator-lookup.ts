@@ -37,9 +37,9 @@ export class CoordinatorLookup {
     const { client, bootstrap, key, keyType } = this.options;
     const broker = bootstrap[this.#attempts++ % bootstrap.length];
     const request = { key, keyType: keyType === 'group' ? 0 : 1 };
-    const answer = broker && (await client.call(broker, findCoordinator, 3, request));
-    if (answer?.errorCode !== 0) return undefined;
-    const { nodeId, host, port } = answer;
+    const response = broker && (await client.call(broker, findCoordinator, 3, request));
+    if (response?.errorCode !== 0) return undefined;
+    const { nodeId, host, port } = response;
     return { nodeId, endpoint: { host, port } };
   }
 }

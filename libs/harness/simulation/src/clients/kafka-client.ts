@@ -67,11 +67,11 @@ export class KafkaClient {
   async refresh(topics: readonly string[]): Promise<void> {
     const broker = this.bootstrap[this.#nextBootstrap++ % this.bootstrap.length];
     if (broker === undefined) return;
-    const asked = topics.map((name) => ({ name, topicId: ZERO_UUID }));
-    const answer = await this.call(broker, metadata, 12, { topics: asked, allowAutoTopicCreation: false });
-    if (answer === undefined) return;
-    for (const { nodeId, host, port } of answer.brokers) this.#brokers.set(nodeId, { host, port });
-    for (const { name, topicId, errorCode, partitions } of answer.topics) {
+    const requested = topics.map((name) => ({ name, topicId: ZERO_UUID }));
+    const response = await this.call(broker, metadata, 12, { topics: requested, allowAutoTopicCreation: false });
+    if (response === undefined) return;
+    for (const { nodeId, host, port } of response.brokers) this.#brokers.set(nodeId, { host, port });
+    for (const { name, topicId, errorCode, partitions } of response.topics) {
       if (name === null || errorCode !== 0) continue;
       for (const partition of partitions) this.#learn(name, { topicId, ...partition });
     }
@@ -102,9 +102,9 @@ export class KafkaClient {
     const known = this.#connections.get(key);
     const connection = known === undefined || known.isOver ? new KafkaConnection(this.world, broker) : known;
     this.#connections.set(key, connection);
-    const answer = await connection.send(request, timeoutMs);
-    if (answer === undefined) return undefined;
-    const response = api.decodeResponse(apiVersion, answer);
+    const reply = await connection.send(request, timeoutMs);
+    if (reply === undefined) return undefined;
+    const response = api.decodeResponse(apiVersion, reply);
     if (response.correlationId !== correlationId) {
       this.world.violated(
         'S6 one response per request',

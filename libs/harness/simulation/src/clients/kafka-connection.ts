@@ -4,7 +4,7 @@ import type { World } from '../world';
 import { KAFKA_CONNECTION } from './serve-kafka-clients';
 
 interface InFlightRequest {
-  readonly answered: (frame: Buffer | undefined) => void;
+  readonly onResponse: (frame: Buffer | undefined) => void;
   readonly timer: Timer;
 }
 
@@ -35,9 +35,9 @@ export class KafkaConnection {
 
   /** Sends a request. Resolves to the response frame, or to undefined if the connection closes first. */
   send(request: Buffer, timeoutMs: number): Promise<Buffer | undefined> {
-    return new Promise((answered) => {
+    return new Promise((onResponse) => {
       const timer = this.world.time.timers.after(timeoutMs, () => this.close());
-      this.#inFlight.push({ answered, timer });
+      this.#inFlight.push({ onResponse, timer });
       this.#stream.send(request);
     });
   }
@@ -46,7 +46,7 @@ export class KafkaConnection {
     const first = this.#inFlight.shift();
     if (first === undefined) return this.world.violated('S6 one response per request', 'response without a request');
     first.timer.cancel();
-    first.answered(Buffer.from(frame));
+    first.onResponse(Buffer.from(frame));
   }
 
   /** Closes the connection; requests in flight get no response. */
@@ -55,9 +55,9 @@ export class KafkaConnection {
     this.#isOver = true;
     this.#stream.cancel();
     this.#channel.close();
-    for (const { answered, timer } of this.#inFlight.splice(0)) {
+    for (const { onResponse, timer } of this.#inFlight.splice(0)) {
       timer.cancel();
-      answered(undefined);
+      onResponse(undefined);
     }
   }
 }

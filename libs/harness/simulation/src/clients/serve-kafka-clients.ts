@@ -28,8 +28,8 @@ export function serveKafkaClients(host: ServiceHost, handle: RequestHandler): vo
       handle: (frame, turn) => handle(frame, connection, turn),
       // Overwrite the frame, because a real listener reuses the buffer for the next request.
       onReleased: (frame) => void frame.fill(0xff),
-      onResponse: (answer) => {
-        if (answer !== undefined) stream.send(joinFrame(answer));
+      onResponse: (response) => {
+        if (response !== undefined) stream.send(joinFrame(response));
       },
       onRejected: () => stream.cancel(),
     });

@@ -22,13 +22,13 @@ export type ZookeeperReply = ServerPacket & { readonly kind: 'reply' };
 export interface ConnectionListener {
   onEvent(event: WatchEvent): void;
   /** Called for each packet from the shim, with its send time in virtual milliseconds. */
-  onHeard(sentMs: number): void;
+  onPacketReceived(sentMs: number): void;
 }
 
 interface InFlightRequest {
   readonly xid: number;
   readonly take: (reply: ZookeeperReply) => void;
-  readonly done: (isAnswered: boolean) => void;
+  readonly done: (hasResponse: boolean) => void;
 }
 
 /**
@@ -43,7 +43,7 @@ export class ZookeeperConnection {
   readonly #channel: Channel;
   readonly #stream: ChannelStream;
   readonly #inFlight: InFlightRequest[] = [];
-  #onHandshake: ((answer: ParsedConnectResponse | undefined) => void) | undefined;
+  #onHandshake: ((response: ParsedConnectResponse | undefined) => void) | undefined;
   #onOver: () => void = () => undefined;
   #isOver = false;
   #lastReceivedMs: number;
@@ -76,12 +76,12 @@ export class ZookeeperConnection {
     this.world.time.timers.after(request.timeoutMs / 3, () => {
       if (this.#onHandshake !== undefined) this.end();
     });
-    const answer = await new Promise<ParsedConnectResponse | undefined>((resolve) => {
+    const response = await new Promise<ParsedConnectResponse | undefined>((resolve) => {
       this.#onHandshake = resolve;
       this.#stream.send(connectPacket(request));
     });
-    if (answer !== undefined && answer.timeoutMs > 0) this.#keepAlive(answer.timeoutMs);
-    return answer;
+    if (response !== undefined && response.timeoutMs > 0) this.#keepAlive(response.timeoutMs);
+    return response;
   }
 
   /**
@@ -118,7 +118,7 @@ export class ZookeeperConnection {
   #receive({ packet, sentMs }: SentPacket): void {
     if (this.#isOver) return;
     this.#lastReceivedMs = this.world.time.nowMs();
-    this.listener.onHeard(sentMs);
+    this.listener.onPacketReceived(sentMs);
     if (this.#onHandshake !== undefined) {
       const shaken = this.#onHandshake;
       this.#onHandshake = undefined;

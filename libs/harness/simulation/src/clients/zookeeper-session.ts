@@ -14,7 +14,7 @@ export interface ZookeeperSessionOptions {
   readonly shims: readonly Endpoint[];
   readonly timeoutMs: number;
   readonly view: ClientView;
-  readonly lives: SessionExpiryChecker;
+  readonly sessionExpiry: SessionExpiryChecker;
 }
 
 /**
@@ -72,7 +72,7 @@ export class ZookeeperSession {
   async end(): Promise<void> {
     const [connection, known] = [this.#connection, this.#known];
     if (connection?.isOver !== false || known === undefined) return;
-    this.options.lives.leaves(known.id);
+    this.options.sessionExpiry.leaves(known.id);
     // Without a reply, the next handshake shows whether the session has ended.
     if (!(await connection.send('closeSession', undefined, () => undefined))) return;
     this.#forget();
@@ -86,26 +86,26 @@ export class ZookeeperSession {
   }
 
   async #connect(): Promise<ZookeeperConnection | undefined> {
-    const { world, shims, timeoutMs, view, lives } = this.options;
+    const { world, shims, timeoutMs, view, sessionExpiry } = this.options;
     const shim = shims[this.#turn++ % shims.length];
     if (shim === undefined) return undefined;
     const connection = new ZookeeperConnection(world, shim, {
       onEvent: (event) => view.watches.checkEvent(event),
-      onHeard: (sentMs) => this.#known && lives.packetReceived(this.#known.id, sentMs, timeoutMs),
+      onPacketReceived: (sentMs) => this.#known && sessionExpiry.packetReceived(this.#known.id, sentMs, timeoutMs),
     });
     const known = this.#known;
     const claim = known === undefined ? {} : { sessionId: known.sessionId, password: known.password };
-    const answer = await connection.connect({ timeoutMs, lastZxidSeen: BigInt(view.zxid), ...claim });
-    const id = answer === undefined ? undefined : loggedSessionId(answer.sessionId);
-    if (answer === undefined || id === undefined || answer.timeoutMs <= 0) {
-      if (answer?.timeoutMs === 0 && known !== undefined) {
-        lives.checkReportedExpiry(known.id);
+    const response = await connection.connect({ timeoutMs, lastZxidSeen: BigInt(view.zxid), ...claim });
+    const id = response === undefined ? undefined : loggedSessionId(response.sessionId);
+    if (response === undefined || id === undefined || response.timeoutMs <= 0) {
+      if (response?.timeoutMs === 0 && known !== undefined) {
+        sessionExpiry.checkReportedExpiry(known.id);
         this.#forget();
       }
       connection.end();
       return undefined;
     }
-    this.#known = { ...answer, id };
+    this.#known = { ...response, id };
     const watches = view.watches.catchUp();
     const isReady =
       watches === undefined ||

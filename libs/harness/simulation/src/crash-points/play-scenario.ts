@@ -25,7 +25,7 @@ export interface CrashPoint {
 /** A change that a scenario requested. */
 interface Change {
   readonly what: string;
-  ask(): Promise<boolean>;
+  send(): Promise<boolean>;
 }
 
 /** The cluster and workload that exist before a scenario starts. */
@@ -45,8 +45,8 @@ export async function playScenario(
 ): Promise<CrashReport> {
   const script = scenario.cluster && { settings: {}, actions: scenario.cluster.actions };
   const world = createWorld(SEED, { ...(onLog && { onLog }), ...(script && { script }) });
-  const scene = createFixture(world, scenario);
-  const { quorum, workload } = scene;
+  const fixture = createFixture(world, scenario);
+  const { quorum, workload } = fixture;
   const effects = new Effects(world, quorum.machines, crash);
   const { marks, violation } = await playWorld(SEED, {
     name: 'crash points',
@@ -54,7 +54,7 @@ export async function playScenario(
     checkAfterEvent: () => quorum.checkAfterEvent(),
     acknowledged: () => workload.acknowledged,
     async play(run) {
-      const stage: Stage = { ...scene, run };
+      const stage: Stage = { ...fixture, run };
       await quorum.start();
       startBrokers(stage);
       await scenario.setUp(stage);
@@ -65,10 +65,10 @@ export async function playScenario(
       heal(stage, scenario);
       await run(RECOVERY_MS);
       const end = quorum.committedEnd;
-      await demandProgress(stage, scene.changes);
+      await demandProgress(stage, fixture.changes);
       quorum.checkConverged(end);
       workload.checkOutcome(quorum.checkers.truth.image);
-      scene.cluster?.checkOutcome(quorum);
+      fixture.cluster?.checkOutcome(quorum);
     },
   });
   return { effects: effects.count, marks, violation };
@@ -94,9 +94,9 @@ function createFixture(world: World, scenario: CrashScenario): CrashFixture {
   const burst = (count: number): void => {
     for (let index = 0; index < count; index += 1) void workload.create(`topic-${created++}`);
   };
-  const change = (what: string, ask: () => Promise<boolean>): void => {
-    changes.push({ what, ask });
-    void ask();
+  const change = (what: string, send: () => Promise<boolean>): void => {
+    changes.push({ what, send });
+    void send();
   };
   return { world, quorum, controllers, workload, cluster, changes, burst, change };
 }
@@ -121,15 +121,15 @@ async function demandProgress({ world, workload, run }: Stage, changes: readonly
   let isCreated = false;
   void workload.create('after-healing').then((outcome) => (isCreated = outcome));
   const undone = new Set(changes.map(({ what }) => what));
-  for (const { what, ask } of changes) void retryUntilDone(world, ask).then(() => undone.delete(what));
+  for (const { what, send } of changes) void retryUntilDone(world, send).then(() => undone.delete(what));
   await run(PROGRESS_MS);
   const report = (text: string): void => world.report('L1 progress after healing', text);
   if (!isCreated) report('no topic could be created within two seconds');
   for (const what of undone) report(`${what} was not done within two seconds`);
 }
 
-async function retryUntilDone({ time }: World, ask: () => Promise<boolean>): Promise<void> {
-  while (!(await ask())) await new Promise<void>((resolve) => time.timers.after(RETRY_PAUSE_MS, resolve));
+async function retryUntilDone({ time }: World, send: () => Promise<boolean>): Promise<void> {
+  while (!(await send())) await new Promise<void>((resolve) => time.timers.after(RETRY_PAUSE_MS, resolve));
 }
 
 /** Counts the effects of machines and crashes a machine at the chosen one. */

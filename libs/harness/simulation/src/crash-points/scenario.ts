@@ -18,10 +18,10 @@ export interface Stage {
   /** Creates `count` topics at once, numbered from `topic-0`, without waiting for the responses. */
   burst(count: number): void;
   /**
-   * Requests a change now. After healing it is retried and must complete soon. `ask` resolves to whether it is
+   * Requests a change now. After healing it is retried and must complete soon. `send` resolves to whether it is
    * complete.
    */
-  change(what: string, ask: () => Promise<boolean>): void;
+  change(what: string, send: () => Promise<boolean>): void;
   /** Advances virtual time by `forMs`. */
   run(forMs: number): Promise<void>;
 }

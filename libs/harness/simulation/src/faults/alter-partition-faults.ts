@@ -86,9 +86,9 @@ export class AlterPartitionFaults {
   async #deliver({ bytes, timeoutMs, sentMs }: Sent, channel: ActiveControllerChannel): Promise<UnaryOutcome> {
     const before = this.options.image();
     const outcome = await channel.unary(alterPartitionRpc.method, bytes, timeoutMs);
-    const answer = outcome.ok ? alterPartitionRpc.decodeResponse(outcome.value) : outcome;
+    const response = outcome.ok ? alterPartitionRpc.decodeResponse(outcome.value) : outcome;
     const request = alterPartitionRpc.decodeRequest(bytes);
-    if (answer.ok) this.options.verdicts.check({ request, response: answer.value, sentMs, before });
+    if (response.ok) this.options.verdicts.check({ request, response: response.value, sentMs, before });
     return outcome;
   }
 
@@ -97,7 +97,7 @@ export class AlterPartitionFaults {
   }
 }
 
-function isAccepted(answer: Uint8Array): boolean {
-  const response = alterPartitionRpc.decodeResponse(answer);
+function isAccepted(reply: Uint8Array): boolean {
+  const response = alterPartitionRpc.decodeResponse(reply);
   return response.ok && response.value.topics.every(({ partitions }) => partitions.every(({ result }) => result.ok));
 }

@@ -17,10 +17,10 @@ export type CorruptionKind = (typeof CORRUPTION_KINDS)[number];
  * `position`, 0 to 1, selects the place. Returns false if there is no batch. Base offsets and leader epochs stay
  * intact, because no checksum in Kafka's format covers them.
  */
-export function corruptReplica(disk: MemoryDisk, folder: string, kind: CorruptionKind, position: number): boolean {
-  const name = disk.list(folder).findLast((each) => each.endsWith('.log'));
+export function corruptReplica(disk: MemoryDisk, dir: string, kind: CorruptionKind, position: number): boolean {
+  const name = disk.list(dir).findLast((each) => each.endsWith('.log'));
   if (name === undefined) return false;
-  const path = `${folder}/${name}`;
+  const path = `${dir}/${name}`;
   const sizes = intactBatches(contentOf(disk, path)).map(({ sizeInBytes }) => sizeInBytes);
   const [index, within] = [Math.floor(position * sizes.length), (position * sizes.length) % 1];
   const size = sizes[index];

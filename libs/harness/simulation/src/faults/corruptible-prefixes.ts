@@ -19,20 +19,20 @@ export interface CorruptiblePrefix {
  */
 export function corruptiblePrefixes(
   disk: MemoryDisk,
-  folder: string,
+  dir: string,
   { isInUse }: { readonly isInUse: boolean },
 ): readonly CorruptiblePrefix[] {
-  const names = disk.listDurable(folder);
+  const names = disk.listDurable(dir);
   // Read the durable mark: what a running process wrote since may be lost in a power loss.
-  const mark = decodeCommittedMark(disk.readDurable(`${folder}/${COMMITTED_MARK_FILE}`) ?? Buffer.alloc(0));
+  const mark = decodeCommittedMark(disk.readDurable(`${dir}/${COMMITTED_MARK_FILE}`) ?? Buffer.alloc(0));
   return names.flatMap((name) => {
-    const path = `${folder}/${name}`;
+    const path = `${dir}/${name}`;
     const content = disk.readDurable(path);
     // A running process may have deleted the file without having synced the directory yet.
     if (content === undefined || !disk.exists(path)) return [];
     const named = snapshotNamed(name);
-    const isWhole = (name === QUORUM_STATE_FILE && !isInUse) || (named?.isComplete === true && named.endOffset > 0);
-    const sizeInBytes = isWhole ? content.length : name.endsWith('.log') ? committedBytes(content, mark) : 0;
+    const isIntact = (name === QUORUM_STATE_FILE && !isInUse) || (named?.isComplete === true && named.endOffset > 0);
+    const sizeInBytes = isIntact ? content.length : name.endsWith('.log') ? committedBytes(content, mark) : 0;
     return sizeInBytes === 0 ? [] : [{ path, sizeInBytes, content }];
   });
 }

@@ -11,7 +11,7 @@ const METADATA_DIRECTORY = '/data/__cluster_metadata-0';
 
 /** A broker had no free space for what it must write during log recovery. */
 export class NoSpaceForRecovery extends Error {
-  override readonly name = 'NoRoomToRecover';
+  override readonly name = 'NoSpaceForRecovery';
 }
 
 /**
@@ -116,12 +116,16 @@ export class DiskErrorInjector {
 
   /** Whether an injected disk fault explains a fatal error. If so, crashes the machine and restarts it later. */
   explains(error: unknown): boolean {
-    const told = this.#causeOf(error);
-    if (told === undefined && !this.decay.explains(error)) return false;
-    if (told !== undefined) this.world.mark(`a process ended for ${told}`);
-    this.world.logger.info('process exited after an injected disk fault', { host: this.machine.host, told, error });
+    const cause = this.#causeOf(error);
+    if (cause === undefined && !this.decay.explains(error)) return false;
+    if (cause !== undefined) this.world.mark(`a process ended for ${cause}`);
+    this.world.logger.info('process exited after an injected disk fault', {
+      host: this.machine.host,
+      told: cause,
+      error,
+    });
     // After a disk error an operator reboots the machine, because its page cache cannot be trusted.
-    this.machine.crash(told === 'no space' ? 'keep' : 'lose-unsynced');
+    this.machine.crash(cause === 'no space' ? 'keep' : 'lose-unsynced');
     this.world.time.timers.after(this.#random.below(DOWN_MS_MAX), () => this.machine.start());
     return true;
   }

@@ -13,9 +13,13 @@ const LATE_MS_MAX = 400;
  */
 export function withLateMarkers(
   host: ServiceHost,
-  { world, life, rate }: { readonly world: World; readonly life: ProcessIncarnation; readonly rate: number },
+  {
+    world,
+    incarnation,
+    rate,
+  }: { readonly world: World; readonly incarnation: ProcessIncarnation; readonly rate: number },
 ): ServiceHost {
-  const { random, timers } = life.platform;
+  const { random, timers } = incarnation.platform;
   const unary: ServiceHost['unary'] = (method, handler) => {
     if (method !== writeMarkersRpc.method) return host.unary(method, handler);
     host.unary(method, (bytes, context) => {

@@ -110,11 +110,11 @@ export class SingleLosses {
     if (broker === undefined || !this.#isTolerated(broker)) return;
     const { nodeId, machine } = broker;
     this.#victim = { nodeId, epoch: this.options.image().broker(nodeId)?.epoch ?? -1 };
-    const folders = broker.replicas().map(({ folder }) => folder);
-    const folder = folders[Math.floor(replica * folders.length)];
+    const dirs = broker.replicas().map(({ dir }) => dir);
+    const dir = dirs[Math.floor(replica * dirs.length)];
     machine.crash(mode);
-    if (rots !== undefined && folder !== undefined && corruptReplica(machine.disk, folder, rots, position)) {
-      world.note(`rot a ${rots} of ${host} ${folder}`);
+    if (rots !== undefined && dir !== undefined && corruptReplica(machine.disk, dir, rots, position)) {
+      world.note(`rot a ${rots} of ${host} ${dir}`);
       world.mark(rots === 'sector' ? 'a sector of a log was lost' : 'a bit of a log was flipped');
     }
     world.time.timers.after(downMs, () => machine.start());

@@ -10,7 +10,7 @@ import { simulatedConfig } from './simulated-config';
 
 /** Options of `attachControllerServer`. */
 export interface AttachControllerServerOptions {
-  readonly life: ProcessIncarnation;
+  readonly incarnation: ProcessIncarnation;
   readonly driver: RaftDriver;
   readonly server: MemoryServer;
   readonly nodeId: number;
@@ -25,7 +25,7 @@ export interface AttachControllerServerOptions {
 
 /** Creates the production controller server on the metadata log of one incarnation. */
 export function attachControllerServer(options: AttachControllerServerOptions): ControllerServer {
-  const { life, driver, server, nodeId, clusterId, triggers, onFatal, port, program } = options;
+  const { incarnation, driver, server, nodeId, clusterId, triggers, onFatal, port, program } = options;
   const config = simulatedConfig({
     'process.roles': 'controller',
     'node.id': `${nodeId}`,
@@ -38,11 +38,11 @@ export function attachControllerServer(options: AttachControllerServerOptions): 
     ...(port === 'unclean elections are always on' && { 'unclean.leader.election.enable': 'true' }),
   });
   const controller: ControllerServer = createControllerServer({
-    platform: life.platform,
+    platform: incarnation.platform,
     nodeId,
     config: { clusterId, server: config },
     metadataLog: plantInMetadataLog(driver, port),
-    connector: life.network.connector,
+    connector: incarnation.network.connector,
     serviceHost: plantInServices(server, () => controller, port),
     onFatal,
     ...(program && { supportedFeatures: program.supportedFeatures, bootstrapRecords: program.bootstrapRecords }),

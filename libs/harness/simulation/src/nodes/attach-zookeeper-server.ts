@@ -29,7 +29,7 @@ export interface AttachZookeeperServerOptions extends Pick<
   'metadataLog' | 'controllerChannel'
 > {
   readonly world: World;
-  readonly life: ProcessIncarnation;
+  readonly incarnation: ProcessIncarnation;
   readonly clusterId: Uuid;
   /** A bug to plant. */
   readonly bug?: ShimBug | undefined;
@@ -37,8 +37,8 @@ export interface AttachZookeeperServerOptions extends Pick<
 
 /** Starts the production ZooKeeper server on the metadata log of one incarnation. */
 export function attachZookeeperServer(options: AttachZookeeperServerOptions): void {
-  const { world, life, metadataLog, controllerChannel, clusterId, bug } = options;
-  const { platform, network } = life;
+  const { world, incarnation, metadataLog, controllerChannel, clusterId, bug } = options;
+  const { platform, network } = incarnation;
   const server = createZookeeperServer({
     platform,
     settings: SETTINGS,

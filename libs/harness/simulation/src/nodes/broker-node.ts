@@ -110,7 +110,7 @@ export class BrokerNode implements WatchedBroker {
     const { world, nodeId, syncLatencyMs, onRename } = options;
     const host = `broker-${nodeId}`;
     this.endpoint = { host, port: KAFKA_PORT };
-    const start = (life: ProcessIncarnation): void => this.#start(life);
+    const start = (incarnation: ProcessIncarnation): void => this.#start(incarnation);
     const logger = world.logger.child({ host });
     this.machine = new Machine({ world, host, syncLatencyMs, logger, start, ...(onRename && { onRename }) });
   }
@@ -132,8 +132,8 @@ export class BrokerNode implements WatchedBroker {
     const { world, clusterId, nodeId } = this.options;
     const formatted = await formatStorage({
       platform: { disk: this.machine.disk, clock: world.time.clock, random: world.random.fork(`format ${nodeId}`) },
-      logFolders: this.#logDirs,
-      metadataLogFolder: DATA_DIRECTORY,
+      logDirs: this.#logDirs,
+      metadataLogDir: DATA_DIRECTORY,
       clusterId,
       nodeId,
       voters: { kind: 'none' },
@@ -146,7 +146,7 @@ export class BrokerNode implements WatchedBroker {
    */
   log(topicPartition: TopicPartition): readonly BatchMark[] | undefined {
     const log = this.replica(topicPartition);
-    return log && readLog(this.machine.disk, log.folder);
+    return log && readLog(this.machine.disk, log.dir);
   }
 
   /** Whether the broker is ready, has all log directories online, and is not shutting down. */
@@ -189,9 +189,9 @@ export class BrokerNode implements WatchedBroker {
   batches(topicPartition: TopicPartition, what: 'written' | 'durable'): readonly BatchMark[] {
     const name = topicPartitionName(topicPartition);
     // An offline directory may still hold an earlier topic of the same name.
-    const used = this.replica(topicPartition)?.folder;
-    const folders = used === undefined ? this.#logDirs.map((folder) => `${folder}/${name}`) : [used];
-    return folders.flatMap((folder) => readIntactLog(this.machine.disk, folder, what));
+    const used = this.replica(topicPartition)?.dir;
+    const dirs = used === undefined ? this.#logDirs.map((dir) => `${dir}/${name}`) : [used];
+    return dirs.flatMap((dir) => readIntactLog(this.machine.disk, dir, what));
   }
 
   /** Returns the broker's metadata image; undefined while it is down or in log recovery. */
@@ -226,42 +226,42 @@ export class BrokerNode implements WatchedBroker {
     return true;
   }
 
-  #start(life: ProcessIncarnation): void {
+  #start(incarnation: ProcessIncarnation): void {
     this.#logs = [];
     this.#broker = undefined;
     this.#isStopping = false;
-    this.#run(life).catch((error: unknown) => this.machine.onFatalError(life, error));
+    this.#run(incarnation).catch((error: unknown) => this.machine.onFatalError(incarnation, error));
   }
 
-  async #run(life: ProcessIncarnation): Promise<void> {
-    const { network } = life;
-    const platform = plantInPlatform(life.platform, this.options.port);
+  async #run(incarnation: ProcessIncarnation): Promise<void> {
+    const { network } = incarnation;
+    const platform = plantInPlatform(incarnation.platform, this.options.port);
     const directories = await this.#openDirectories(platform);
-    if (!life.isAlive()) return;
+    if (!incarnation.isAlive()) return;
     this.#logs = directories.logDirectories.map(({ logs }) => logs);
     const peers = network.server(INTERNAL_PORT);
     const config = this.#config();
     const onFatal = (error: unknown): void => {
-      if (life.isAlive()) this.options.beforeChange?.(this);
-      this.machine.onFatalError(life, error);
+      if (incarnation.isAlive()) this.options.beforeChange?.(this);
+      this.machine.onFatalError(incarnation, error);
     };
     this.#onFatal = onFatal;
     const { nodeId, clusterId, listeners, server } = config;
     const { metadataLog, registrar, start } = this.options.follow({
-      ...{ life, nodeId, clusterId, listeners, server, peers, onFatal },
-      ...{ directoryId: this.#directoryIds[0] ?? '', folder: DATA_DIRECTORY },
+      ...{ incarnation, nodeId, clusterId, listeners, server, peers, onFatal },
+      ...{ directoryId: this.#directoryIds[0] ?? '', dir: DATA_DIRECTORY },
     });
     const broker = createBrokerServer({
       platform,
       config,
       metadataLog: withCheckBeforeBatches(metadataLog, () => this.options.beforeChange?.(this)),
       ...(registrar && { registrar }),
-      controllerChannel: this.#controllerChannel(life, metadataLog),
-      lifecycleChannel: this.#controllerChannel(life, metadataLog),
+      controllerChannel: this.#controllerChannel(incarnation, metadataLog),
+      lifecycleChannel: this.#controllerChannel(incarnation, metadataLog),
       connector: network.connector,
-      serviceHost: this.#peerServices(life, peers),
+      serviceHost: this.#peerServices(incarnation, peers),
       ...directories,
-      stateFolder: DATA_DIRECTORY,
+      stateDir: DATA_DIRECTORY,
       requestHandler: (context) => {
         const { port } = this.options;
         const groups = plantInGroups(context.groups, port);
@@ -276,9 +276,9 @@ export class BrokerNode implements WatchedBroker {
     serveKafkaClients(clients, broker.handleRequest);
     peers.start();
     await start();
-    if (!life.isAlive()) return;
+    if (!incarnation.isAlive()) return;
     await broker.start();
-    if (life.isAlive()) clients.start();
+    if (incarnation.isAlive()) clients.start();
   }
 
   /** Opens the log directories as a real broker does: only a failure of the one with the metadata log is fatal. */
@@ -303,9 +303,13 @@ export class BrokerNode implements WatchedBroker {
     return { logDirectories, unopenedDirectories };
   }
 
-  #peerServices(life: ProcessIncarnation, peers: ServiceHost): ServiceHost {
+  #peerServices(incarnation: ProcessIncarnation, peers: ServiceHost): ServiceHost {
     const { world, port, lateMarkerRate: rate = 0 } = this.options;
-    return plantInPeerServices(withLateMarkers(peers, { world, life, rate }), (place) => this.replica(place), port);
+    return plantInPeerServices(
+      withLateMarkers(peers, { world, incarnation, rate }),
+      (place) => this.replica(place),
+      port,
+    );
   }
 
   #controllerChannel({ platform, network, isAlive }: ProcessIncarnation, metadataLog: MetadataLog) {

@@ -5,7 +5,7 @@ import { uuidFromBytes, type Endpoint, type Uuid } from '@milena/model';
 import {
   createRaftDriver,
   formatStorage,
-  metadataFolder,
+  metadataDir,
   readQuorumState,
   type FirstVoter,
   type FirstVoters,
@@ -71,7 +71,7 @@ export class ControllerNode {
   driver: RaftDriver | undefined;
   /** The controller server of the current incarnation. */
   controller: ControllerServer | undefined;
-  readonly #metadataDirectory = metadataFolder(LOG_DIRECTORY);
+  readonly #metadataDirectory = metadataDir(LOG_DIRECTORY);
   readonly #snapshots: SnapshotWatch;
   readonly #watch: LeadershipWatch;
   #recovered = false;
@@ -85,12 +85,12 @@ export class ControllerNode {
     this.endpoint = controllerEndpoint(nodeId);
     const { host } = this.endpoint;
     this.#directoryId = uuidFromBytes(world.random.fork(`directory ${host}`).bytes(16));
-    const start = (life: ProcessIncarnation): void => this.#start(life);
+    const start = (incarnation: ProcessIncarnation): void => this.#start(incarnation);
     const logger = world.logger.child({ host });
     this.#snapshots = new SnapshotWatch({
       world,
       host,
-      folder: this.#metadataDirectory,
+      dir: this.#metadataDirectory,
       contents: checkers.snapshotContents,
     });
     this.machine = new Machine({
@@ -140,22 +140,22 @@ export class ControllerNode {
 
   /** The controller's disk, for checks of what would survive a power loss. */
   get disk(): VoterDisk {
-    return { disk: this.machine.disk, folder: this.#metadataDirectory };
+    return { disk: this.machine.disk, dir: this.#metadataDirectory };
   }
 
   /** Formats the disk, either with the initial voters, this one among them, or for joining an existing quorum. */
   async format(voters: FirstVoters): Promise<void> {
     const { world, clusterId, nodeId } = this.options;
     const random = world.random.fork(`format ${nodeId} ${this.#disks}`);
-    const [folder] = await formatStorage({
+    const [dir] = await formatStorage({
       platform: { disk: this.machine.disk, clock: world.time.clock, random },
-      logFolders: [LOG_DIRECTORY],
-      metadataLogFolder: LOG_DIRECTORY,
+      logDirs: [LOG_DIRECTORY],
+      metadataLogDir: LOG_DIRECTORY,
       clusterId,
       nodeId,
       voters,
     });
-    this.#directoryId = folder?.properties.directoryId ?? this.#directoryId;
+    this.#directoryId = dir?.properties.directoryId ?? this.#directoryId;
   }
 
   /** Replaces the disk with an empty one and restarts. The new directory id makes the node a different voter. */
@@ -217,7 +217,7 @@ export class ControllerNode {
   get #votingLog(): VotingLog {
     const { staticVoters } = this.options;
     const entries = staticVoters && (() => staticVoters().map((voter) => ({ ...voter, ...BOTH_VERSIONS })));
-    return { disk: this.machine.disk, folder: this.#metadataDirectory, staticVoters: entries };
+    return { disk: this.machine.disk, dir: this.#metadataDirectory, staticVoters: entries };
   }
 
   #leaderFiles(): LeaderFiles | undefined {
@@ -235,30 +235,30 @@ export class ControllerNode {
     }
   }
 
-  #start(life: ProcessIncarnation): void {
+  #start(incarnation: ProcessIncarnation): void {
     const { world, clusterId, nodeId, plant, checkers, habits = NO_SNAPSHOTS } = this.options;
     this.#snapshots.starts(this.machine.disk);
     const restored = this.#votes();
     if (restored !== undefined) checkers.durableVotes.starts(nodeId, this.directoryId, restored);
     if (restored?.leaderId === nodeId) checkers.whoVotes.hasLed(nodeId, restored.leaderEpoch);
     if (restored?.votedId === nodeId) checkers.whoVotes.wasCandidate(restored.leaderEpoch);
-    const server = life.network.server(CONTROLLER_PORT);
+    const server = incarnation.network.server(CONTROLLER_PORT);
     const gauge = new RoleGauge();
     const driver = createRaftDriver({
-      platform: { ...plantInPlatform(life.platform, plant.port), meter: gauge.meter },
+      platform: { ...plantInPlatform(incarnation.platform, plant.port), meter: gauge.meter },
       nodeId,
       directoryId: this.directoryId,
       clusterId,
       role: 'voter',
-      logFolder: LOG_DIRECTORY,
-      connector: life.network.connector,
+      logDir: LOG_DIRECTORY,
+      connector: incarnation.network.connector,
       serviceHost: this.#watched(server),
       bootstrapServers: this.options.bootstrapServers ?? (this.hasNewDisk ? this.options.controllers : undefined) ?? [],
       autoJoin: this.options.autoJoin ?? false,
       ...(this.options.staticVoters && { staticVoters: this.options.staticVoters().map(asStaticVoter) }),
       endpoint: this.endpoint,
       ...habits.driver,
-      onFatal: (error) => this.machine.onFatalError(life, error),
+      onFatal: (error) => this.machine.onFatalError(incarnation, error),
     });
     const seen = checkers.committedPrefix.follow(`${this.endpoint.host} of ${Math.round(world.time.nowMs())} ms`);
     this.driver = driver;
@@ -276,21 +276,21 @@ export class ControllerNode {
       onLeaderChange() {},
       onResigned() {},
     });
-    const onFatal = (error: unknown): void => this.machine.onFatalError(life, error);
+    const onFatal = (error: unknown): void => this.machine.onFatalError(incarnation, error);
     const program = this.options.program?.(this.endpoint.host);
     const { triggers } = habits;
-    const attached = { life, driver, server, nodeId, clusterId, triggers, program, onFatal, port: plant.port };
+    const attached = { incarnation, driver, server, nodeId, clusterId, triggers, program, onFatal, port: plant.port };
     const controller = attachControllerServer(attached);
     this.controller = controller;
     driver.start().then(
       () => {
-        if (!life.isAlive()) return;
+        if (!incarnation.isAlive()) return;
         this.machine.decay.loaded();
         this.#recovered = true;
         controller.start();
         server.start();
       },
-      (error: unknown) => this.machine.onFatalError(life, error),
+      (error: unknown) => this.machine.onFatalError(incarnation, error),
     );
   }
 

@@ -14,8 +14,8 @@ export interface FollowZookeeperOptions {
 
 /** Returns the metadata source of ZooKeeper mode: updates from the broker that is elected controller in ZooKeeper. */
 export function followZookeeper({ zookeeper, bug, onStart }: FollowZookeeperOptions): FollowMetadata {
-  return ({ life, nodeId, clusterId, listeners, server, peers, onFatal }) => {
-    const { platform, network } = life;
+  return ({ incarnation, nodeId, clusterId, listeners, server, peers, onFatal }) => {
+    const { platform, network } = incarnation;
     const node = createZookeeperNode({
       platform,
       nodeId,

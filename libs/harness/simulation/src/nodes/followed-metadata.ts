@@ -9,11 +9,11 @@ import { withMethods } from '../with-methods';
 
 /** The parts of a broker incarnation that its metadata source needs. */
 export interface FollowingBroker {
-  readonly life: ProcessIncarnation;
+  readonly incarnation: ProcessIncarnation;
   readonly nodeId: number;
   readonly clusterId: Uuid;
   readonly directoryId: Uuid;
-  readonly folder: string;
+  readonly dir: string;
   readonly listeners: readonly BrokerListener[];
   readonly server: ServerConfig;
   /** The broker's inter-broker listener. */
@@ -34,15 +34,15 @@ export type FollowMetadata = (broker: FollowingBroker) => FollowedMetadata;
 
 /** Returns the metadata source of KRaft mode: the broker observes the quorum's metadata log. */
 export function followQuorum(controllers: readonly Endpoint[]): FollowMetadata {
-  return ({ life, nodeId, clusterId, directoryId, folder, server, onFatal }) => {
+  return ({ incarnation, nodeId, clusterId, directoryId, dir, server, onFatal }) => {
     const metadataLog = createRaftDriver({
-      platform: life.platform,
+      platform: incarnation.platform,
       nodeId,
       directoryId,
       clusterId,
       role: 'observer',
-      logFolder: folder,
-      connector: life.network.connector,
+      logDir: dir,
+      connector: incarnation.network.connector,
       bootstrapServers: controllers,
       logConfig: { segmentBytes: 16 * 1024, segmentIndexBytes: server.number('log.index.size.max.bytes') },
       onFatal,

@@ -43,8 +43,8 @@ export class LeadershipWatch {
   constructor(private readonly options: LeadershipWatchOptions) {}
 
   /** Resets the state for a new incarnation. */
-  starts(life: WatchedIncarnation): void {
-    this.#incarnation = life;
+  starts(incarnation: WatchedIncarnation): void {
+    this.#incarnation = incarnation;
     this.#leadership = undefined;
     this.#highWatermark = 0;
     this.#logEnd = 0;
@@ -54,10 +54,10 @@ export class LeadershipWatch {
   /** Checks the controller after an event. */
   observe(): void {
     const { machine, world, voterId, checkers } = this.options;
-    const life = this.#incarnation;
+    const incarnation = this.#incarnation;
     // A corrupt disk cannot be trusted until the process has examined it.
-    if (life === undefined || !machine.isAwake || machine.decay.isCorrupt) return;
-    const { driver, standing } = life;
+    if (incarnation === undefined || !machine.isAwake || machine.decay.isCorrupt) return;
+    const { driver, standing } = incarnation;
     const { leaderId, epoch } = driver.leader();
     const highWatermark = driver.highWatermark() ?? 0;
     const isLeading = leaderId === voterId;
@@ -69,18 +69,20 @@ export class LeadershipWatch {
     this.#logEnd = logEnd;
     // Record the commit first: a leader may commit one change and begin the next in the same event.
     if (highWatermark !== this.#highWatermark) checkers.voterChanges.committed(highWatermark, sets);
-    if (sets !== before) this.#votersChange(life, sets, isLeading);
+    if (sets !== before) this.#votersChange(incarnation, sets, isLeading);
     if (isLeading) return this.#checkLeader({ epoch, highWatermark, before });
     // A leader may commit and resign in one event.
     if (highWatermark !== this.#highWatermark) this.#committed(highWatermark, before);
     if (this.#leadership !== undefined) this.#stepsDown(epoch);
   }
 
-  #votersChange(life: WatchedIncarnation, sets: readonly LoggedVoters[], isLeading: boolean): void {
+  #votersChange(incarnation: WatchedIncarnation, sets: readonly LoggedVoters[], isLeading: boolean): void {
     const { checkers, world } = this.options;
     this.#sets = sets;
     this.#setsChangedMs = world.time.nowMs();
-    checkers.voterChanges.changed(this.#replica(life, isLeading), () => this.#effectiveVoters(life.driver));
+    checkers.voterChanges.changed(this.#replica(incarnation, isLeading), () =>
+      this.#effectiveVoters(incarnation.driver),
+    );
   }
 
   #replica({ directoryId }: WatchedIncarnation, isLeading: boolean): ReplicaOfVoters {
@@ -96,11 +98,11 @@ export class LeadershipWatch {
     const { world, checkers, voterId, machine, files, log } = this.options;
     const { host } = machine;
     const { epoch, highWatermark } = now;
-    const life = this.#incarnation;
-    if (this.#leadership?.epoch !== epoch && life !== undefined) {
+    const incarnation = this.#incarnation;
+    if (this.#leadership?.epoch !== epoch && incarnation !== undefined) {
       this.#leadership = { epoch, sinceMs: world.time.nowMs() };
       checkers.electionSafety.leads(voterId, epoch);
-      checkers.whoVotes.leads(this.#replica(life, true), epoch, highWatermark);
+      checkers.whoVotes.leads(this.#replica(incarnation, true), epoch, highWatermark);
       checkers.leaderCompleteness.leads(host, epoch, files);
     }
     if (highWatermark !== this.#highWatermark) this.#committed(highWatermark, now.before);

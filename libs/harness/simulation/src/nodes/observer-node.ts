@@ -1,7 +1,7 @@
 import { MetadataFollower } from '@milena/metadata-follower';
 import type { MetadataImage } from '@milena/metadata';
 import type { Endpoint, Uuid } from '@milena/model';
-import { createRaftDriver, formatStorage, metadataFolder, type RaftDriver } from '@milena/raft-driver';
+import { createRaftDriver, formatStorage, metadataDir, type RaftDriver } from '@milena/raft-driver';
 import type { QuorumCheckers } from '../checkers/quorum-checkers';
 import type { ClockError } from '../faults/fault-mix';
 import { Machine, type ProcessIncarnation } from '../machine';
@@ -13,7 +13,7 @@ import type { StorageSettings } from './storage-settings';
 const LOG_DIRECTORY = '/data';
 
 /** A service that runs on an observer's metadata log. Called for each incarnation, before the log starts. */
-export type ObserverService = (life: ProcessIncarnation, metadataLog: RaftDriver) => void;
+export type ObserverService = (incarnation: ProcessIncarnation, metadataLog: RaftDriver) => void;
 
 /** Options of `ObserverNode`. */
 export interface ObserverNodeOptions {
@@ -31,7 +31,7 @@ export interface ObserverNodeOptions {
 /** A simulated Raft observer: it replicates the metadata log without voting, as brokers and gateways do. */
 export class ObserverNode {
   readonly machine: Machine;
-  readonly #metadataDirectory = metadataFolder(LOG_DIRECTORY);
+  readonly #metadataDirectory = metadataDir(LOG_DIRECTORY);
   readonly #snapshots: SnapshotWatch;
   #directoryId: Uuid = '';
   #disks = 0;
@@ -42,11 +42,11 @@ export class ObserverNode {
     const { world, nodeId, syncLatencyMs, clockError, checkers } = options;
     const host = `observer-${nodeId}`;
     const logger = world.logger.child({ host });
-    const start = (life: ProcessIncarnation): void => this.#start(life);
+    const start = (incarnation: ProcessIncarnation): void => this.#start(incarnation);
     this.#snapshots = new SnapshotWatch({
       world,
       host,
-      folder: this.#metadataDirectory,
+      dir: this.#metadataDirectory,
       contents: checkers.snapshotContents,
     });
     const onRename = (path: string): void => this.#snapshots.renames(this.machine.disk, path);
@@ -60,15 +60,15 @@ export class ObserverNode {
   async format(): Promise<void> {
     const { world, clusterId, nodeId } = this.options;
     const random = world.random.fork(`format ${nodeId} ${(this.#disks += 1)}`);
-    const [folder] = await formatStorage({
+    const [dir] = await formatStorage({
       platform: { disk: this.machine.disk, clock: world.time.clock, random },
-      logFolders: [LOG_DIRECTORY],
-      metadataLogFolder: LOG_DIRECTORY,
+      logDirs: [LOG_DIRECTORY],
+      metadataLogDir: LOG_DIRECTORY,
       clusterId,
       nodeId,
       voters: { kind: 'none' },
     });
-    this.#directoryId = folder?.properties.directoryId ?? '';
+    this.#directoryId = dir?.properties.directoryId ?? '';
   }
 
   /**
@@ -100,9 +100,9 @@ export class ObserverNode {
     if (isEnd) this.#snapshots.checkFiles(this.machine.disk, (path) => this.machine.decay.isChanged(path));
   }
 
-  #start(life: ProcessIncarnation): void {
+  #start(incarnation: ProcessIncarnation): void {
     const { world, clusterId, nodeId, bootstrapServers, checkers, habits } = this.options;
-    const { platform, network } = life;
+    const { platform, network } = incarnation;
     this.#recovered = false;
     this.#snapshots.starts(this.machine.disk);
     const driver = createRaftDriver({
@@ -111,11 +111,11 @@ export class ObserverNode {
       directoryId: this.#directoryId,
       clusterId,
       role: 'observer',
-      logFolder: LOG_DIRECTORY,
+      logDir: LOG_DIRECTORY,
       connector: network.connector,
       bootstrapServers,
       ...habits.driver,
-      onFatal: (error) => this.machine.onFatalError(life, error),
+      onFatal: (error) => this.machine.onFatalError(incarnation, error),
     });
     const seen = checkers.committedPrefix.follow(`${this.machine.host} of ${Math.round(world.time.nowMs())} ms`);
     driver.subscribe({
@@ -132,14 +132,14 @@ export class ObserverNode {
     const snapshots = { metadataLog: driver, triggers: habits.triggers, logger: platform.logger };
     this.#follower = new MetadataFollower({ platform, metadataLog: driver, publish() {}, snapshots });
     this.#follower.start();
-    this.options.service?.(life, driver);
+    this.options.service?.(incarnation, driver);
     driver.start().then(
       () => {
-        if (!life.isAlive()) return;
+        if (!incarnation.isAlive()) return;
         this.machine.decay.loaded();
         this.#recovered = true;
       },
-      (error: unknown) => this.machine.onFatalError(life, error),
+      (error: unknown) => this.machine.onFatalError(incarnation, error),
     );
   }
 }

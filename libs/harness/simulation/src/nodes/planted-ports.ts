@@ -139,14 +139,14 @@ function neverSyncingSnapshots(file: DiskFile): DiskFile {
 
 function committingAppends(log: MetadataLog): MetadataLog {
   let listener: MetadataLogListener | undefined;
-  let toldUpTo = -1;
+  let reportedUpTo = -1;
   return withMethods(log, {
     subscribe: (subscriber) => {
       listener = subscriber;
       log.subscribe(
         withMethods(subscriber, {
           onCommitted: (batch) => {
-            if (batch.lastOffset > toldUpTo) subscriber.onCommitted(batch);
+            if (batch.lastOffset > reportedUpTo) subscriber.onCommitted(batch);
           },
         }),
       );
@@ -156,7 +156,7 @@ function committingAppends(log: MetadataLog): MetadataLog {
       if (!appended.ok) return appended;
       const { baseOffset, lastOffset } = appended.value;
       void Promise.resolve().then(() => {
-        toldUpTo = lastOffset;
+        reportedUpTo = lastOffset;
         const values = records.map((record) => Buffer.from(record));
         listener?.onCommitted({ baseOffset, lastOffset, epoch, timestamp: 0 as never, records: values });
       });

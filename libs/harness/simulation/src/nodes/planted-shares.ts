@@ -33,12 +33,12 @@ export function plantInShares(shares: Shares, bug: PortBug | undefined): Shares 
 }
 
 function replaceType(request: Request, { from, to }: { readonly from: number; readonly to: number }): Request {
-  const said = request.said.map(({ batches, ...partition }) => ({
+  const acknowledgements = request.acknowledgements.map(({ batches, ...partition }) => ({
     ...partition,
     batches: batches.map((batch) => ({
       ...batch,
       acknowledgeTypes: batch.acknowledgeTypes.map((type) => (type === from ? to : type)),
     })),
   }));
-  return { ...request, said };
+  return { ...request, acknowledgements };
 }

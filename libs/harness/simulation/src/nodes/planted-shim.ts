@@ -58,8 +58,8 @@ export function plantInCalls(channel: SerialChannel, bug: ShimBug | undefined): 
       return rewritingResponses(channel, readIndexRpc, (response) => ({ ...response, readIndex: ZERO_OFFSET }));
     case 'renewals count when they are sent':
       return withCalls(channel, (calls) => (method, ...options) => {
-        const answer = calls.unary(method, ...options);
-        if (method !== renewZookeeperSessionsRpc.method) return answer;
+        const response = calls.unary(method, ...options);
+        if (method !== renewZookeeperSessionsRpc.method) return response;
         return Promise.resolve({ ok: true, value: Buffer.from(renewZookeeperSessionsRpc.encodeResponse([])) });
       });
     case 'slow calls are sent again':
@@ -76,13 +76,13 @@ export function plantInCalls(channel: SerialChannel, bug: ShimBug | undefined): 
 export function plantInFollowedLog(log: RaftDriver, bug: ShimBug | undefined): RaftDriver {
   if (bug !== 'ends of sessions are not heard of') return log;
   const nothing = encodeMetadataRecord({ type: 'NoOpRecord' });
-  const heard = (record: Buffer): Buffer =>
+  const received = (record: Buffer): Buffer =>
     decodeMetadataRecord(record).type === 'EndZookeeperSessionRecord' ? Buffer.from(nothing) : record;
   return withMethods(log, {
     subscribe: (listener) =>
       log.subscribe(
         withMethods(listener, {
-          onCommitted: (batch) => listener.onCommitted({ ...batch, records: batch.records.map(heard) }),
+          onCommitted: (batch) => listener.onCommitted({ ...batch, records: batch.records.map(received) }),
         }),
       ),
   });

@@ -86,13 +86,13 @@ export function plantInPushes(host: ServiceHost, bug: ZookeeperModeBug | undefin
 
 /** Replaces each incremental partition update with the previous state of that partition. */
 function lateLeaders(): (request: PushRequest) => PushRequest {
-  const told = new Map<string, PartitionRecord>();
+  const reported = new Map<string, PartitionRecord>();
   return (request) => {
     const records = request.records.map((record) => {
       if (record.type !== 'PartitionRecord') return record;
       const key = `${record.topicId}-${record.partitionId}`;
-      const former = told.get(key) ?? record;
-      told.set(key, record);
+      const former = reported.get(key) ?? record;
+      reported.set(key, record);
       return request.isFull ? record : { ...former, partitionEpoch: record.partitionEpoch };
     });
     return { ...request, records };

@@ -73,9 +73,9 @@ export class SimulatedQuorum {
     const ids = Array.from({ length: voters + joiners }, (_, index) => 101 + index);
     // A joiner, or a voter whose disk was replaced, can find the quorum only through bootstrap servers.
     const bootstrapServers = ids.map(controllerEndpoint);
-    const asked = { controllers: bootstrapServers, ...(joiners > 0 && { bootstrapServers }) };
+    const requested = { controllers: bootstrapServers, ...(joiners > 0 && { bootstrapServers }) };
     const staticVoters = isStatic ? () => this.#firstVoters.map(({ asVoter }) => asVoter) : undefined;
-    const controller = { ...shared, plant, program, autoJoin, staticVoters, ...asked };
+    const controller = { ...shared, plant, program, autoJoin, staticVoters, ...requested };
     this.isStatic = isStatic;
     this.nodes = ids.map((nodeId) => new ControllerNode({ ...controller, nodeId, clockError: clockError() }));
     this.#firstVoters = this.nodes.slice(0, voters);

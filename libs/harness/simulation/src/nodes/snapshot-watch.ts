@@ -8,7 +8,7 @@ export interface SnapshotWatchOptions {
   readonly world: World;
   readonly host: string;
   /** The directory of the metadata log. */
-  readonly folder: string;
+  readonly dir: string;
   readonly contents: SnapshotContents;
 }
 
@@ -32,8 +32,8 @@ export class SnapshotWatch {
 
   /** Called when the node starts. Marks snapshot fetches and installs that a crash interrupted. */
   starts(disk: Disk): void {
-    const { folder, world } = this.options;
-    const isPartLeft = disk.list(folder).some((name) => snapshotNamed(name)?.origin === 'received');
+    const { dir, world } = this.options;
+    const isPartLeft = disk.list(dir).some((name) => snapshotNamed(name)?.origin === 'received');
     if (isPartLeft) world.mark('a crash interrupted the fetch of a snapshot');
     if (this.#isInstalling) world.mark('a crash interrupted the install of a snapshot');
     this.#isInstalling = false;
@@ -47,8 +47,8 @@ export class SnapshotWatch {
 
   /** Checks R8: a snapshot covers everything before the log start offset. */
   checkStart(disk: Disk): void {
-    const { host, folder, world } = this.options;
-    const names = disk.list(folder);
+    const { host, dir, world } = this.options;
+    const names = disk.list(dir);
     const start = Number.parseInt(names.find((name) => name.endsWith('.log')) ?? '0', 10);
     if (start <= newestSnapshotEnd(names)) return;
     world.report('R8 snapshot', `the log of ${host} starts at ${start}, and no snapshot holds what came before`);
@@ -56,10 +56,10 @@ export class SnapshotWatch {
 
   /** Checks R8 again for all complete snapshots on the disk, except those that were corrupted on purpose. */
   checkFiles(disk: Disk, isChanged: (path: string) => boolean): void {
-    const { host, folder, contents } = this.options;
-    for (const name of disk.list(folder)) {
-      if (snapshotNamed(name)?.isComplete !== true || isChanged(`${folder}/${name}`)) continue;
-      contents.check(host, name, contentOf(disk, `${folder}/${name}`));
+    const { host, dir, contents } = this.options;
+    for (const name of disk.list(dir)) {
+      if (snapshotNamed(name)?.isComplete !== true || isChanged(`${dir}/${name}`)) continue;
+      contents.check(host, name, contentOf(disk, `${dir}/${name}`));
     }
   }
 }

@@ -26,7 +26,7 @@ export function drawStorageSettings({ random: root, choices }: World): StorageSe
   // No node can fetch a snapshot that is deleted sooner than its transfer completes.
   const intervalMs = random.chance(0.3) ? 1000 + random.below(3000) : 0;
   const segmentBytes = 512 * 2 ** random.below(6);
-  const keptBytes = random.chance(0.5) ? 1 : 2000 * 2 ** random.below(4);
+  const retentionBytes = random.chance(0.5) ? 1 : 2000 * 2 ** random.below(4);
   const periodMs = 50 + random.below(random.chance(0.5) ? 300 : 4000);
   const pieceBytes = random.chance(0.5) ? 500 + random.below(2000) : 1024 * 1024;
   const bytesBetween = choices.setting('bytes between snapshots', recordBytesMax, [0]);
@@ -39,7 +39,7 @@ export function drawStorageSettings({ random: root, choices }: World): StorageSe
         segmentIndexBytes: INDEX_BYTES,
       },
       retention: {
-        bytes: choices.setting('bytes kept', keptBytes, [1]),
+        bytes: choices.setting('bytes kept', retentionBytes, [1]),
         periodMs: choices.setting('cleaning period ms', periodMs, [50, 500]),
       },
       settings: { fetchSnapshotMaxBytes: choices.setting('snapshot piece bytes', pieceBytes, [1024 * 1024]) },

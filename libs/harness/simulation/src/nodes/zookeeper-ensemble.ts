@@ -64,7 +64,7 @@ export class ZookeeperEnsemble {
     this.machines = Array.from({ length: servers }, (_, index) => {
       const host = `zookeeper-${index + 1}`;
       const logger = world.logger.child({ host });
-      const start = (life: ProcessIncarnation): void => this.#serve(life);
+      const start = (incarnation: ProcessIncarnation): void => this.#serve(incarnation);
       return new Machine({ world, host, syncLatencyMs: { min: 0, max: 0 }, logger, start });
     });
   }
@@ -127,16 +127,16 @@ export class ZookeeperEnsemble {
     this.#isLed = true;
   }
 
-  #serve(life: ProcessIncarnation): void {
+  #serve(incarnation: ProcessIncarnation): void {
     const { world } = this.options;
     const calls: ControllerCalls = {
-      unary: (method, request, timeoutMs) => this.#call(life, method, request, timeoutMs),
+      unary: (method, request, timeoutMs) => this.#call(incarnation, method, request, timeoutMs),
     };
     attachZookeeperServer({
       world,
-      life,
+      incarnation,
       clusterId: 'ensemble',
-      metadataLog: this.#followed(life),
+      metadataLog: this.#followed(incarnation),
       controllerChannel: { ...calls, series: () => calls },
     });
   }
@@ -144,7 +144,7 @@ export class ZookeeperEnsemble {
   /** Returns the log of changes as one server receives it: in order, each with a random delay. */
   #followed({ platform, isAlive }: ProcessIncarnation): ZookeeperServerOptions['metadataLog'] {
     const { world } = this.options;
-    let heardMs = 0;
+    let lastContactMs = 0;
     return {
       health: () => this.#isLed,
       leaderHighWatermark: () => offset(this.#cluster.zxid),
@@ -153,8 +153,8 @@ export class ZookeeperEnsemble {
         this.#cluster.follow((deliver) => {
           if (!isAlive()) return;
           const nowMs = world.time.nowMs();
-          heardMs = Math.max(heardMs, nowMs + this.#random.fraction() * this.#lagMsMax);
-          platform.timers.after(heardMs - nowMs, () => deliver(listener));
+          lastContactMs = Math.max(lastContactMs, nowMs + this.#random.fraction() * this.#lagMsMax);
+          platform.timers.after(lastContactMs - nowMs, () => deliver(listener));
         }),
     };
   }
@@ -175,22 +175,22 @@ export class ZookeeperEnsemble {
       }
       await pause(STEP_MS);
     }
-    const answer =
+    const response =
       method === writeZnodesRpc.method ? this.#write(request) : this.#cluster.unary(method, request, timeoutMs);
     await pause(this.#random.fraction() * CALL_MS_MAX);
-    return answer;
+    return response;
   }
 
   /** Applies the writes one client at a time, so that observers know which session made each change. */
   async #write(request: Uint8Array): Promise<UnaryOutcome> {
-    const answers = writeZnodesRpc.decodeRequest(request).clients.map((client) => {
+    const replies = writeZnodesRpc.decodeRequest(request).clients.map((client) => {
       this.#writer = client.session.sessionId;
       return this.#cluster.unary(writeZnodesRpc.method, writeZnodesRpc.encodeRequest({ clients: [client] }), 0);
     });
     this.#writer = undefined;
-    const responses = (await Promise.all(answers)).map((answer) => {
-      invariant(answer.ok, 'a call within the ensemble must succeed', {});
-      return writeZnodesRpc.decodeResponse(answer.value);
+    const responses = (await Promise.all(replies)).map((response) => {
+      invariant(response.ok, 'a call within the ensemble must succeed', {});
+      return writeZnodesRpc.decodeResponse(response.value);
     });
     const zxid = Math.max(...responses.map((response) => response.zxid));
     return {

@@ -84,8 +84,8 @@ export class ZookeeperModeCluster {
       onStart: (nodeId, node) => this.#starts(nodeId, node),
     });
     this.#brokers = BROKER_IDS.map((nodeId): BrokerNode => {
-      const kept = new ReplicaDeletionChecker(world, this.written);
-      const onRename = (path: string): void => kept.renames(nodeId, broker.machine.disk, path);
+      const retained = new ReplicaDeletionChecker(world, this.written);
+      const onRename = (path: string): void => retained.renames(nodeId, broker.machine.disk, path);
       const broker = new BrokerNode({
         ...{ world, clusterId, nodeId, syncLatencyMs, follow, onRename },
         controllers: [],

@@ -135,8 +135,8 @@ class SimulatedCluster {
       survivesCrashes: this.#guarantee.name !== 'one power cut',
     });
     this.#checkers.truth.watch((records, after) => markUnevenElections(world, this.brokers, records, after));
-    const onTold: RecordTrafficOptions['onTold'] = (...what) => this.records.checkSeenByClient(...what);
-    this.traffic = new RecordTraffic({ world, random, bootstrap, countMax: 3, onTold });
+    const onReported: RecordTrafficOptions['onReported'] = (...what) => this.records.checkSeenByClient(...what);
+    this.traffic = new RecordTraffic({ world, random, bootstrap, countMax: 3, onReported });
     this.#committers = this.#createCommitters();
     this.#group = this.#createGroup();
     this.#transactions = this.#createTransactions();
@@ -240,10 +240,10 @@ class SimulatedCluster {
 
   /** Every partition of a topic that clients use. */
   get #allPartitions(): readonly TopicPartition[] {
-    return [...this.#keptPartitions, ...this.#compactedPartitions];
+    return [...this.#retainedPartitions, ...this.#compactedPartitions];
   }
 
-  get #keptPartitions(): readonly TopicPartition[] {
+  get #retainedPartitions(): readonly TopicPartition[] {
     return [
       ...this.traffic.partitions,
       ...(this.#transactions?.written ?? []),
@@ -343,7 +343,7 @@ class SimulatedCluster {
   /** Checks R3 on the metadata log, P4 on each partition and R5 on each broker's image, for running nodes. */
   #checkState(): void {
     checkLogMatching(this.world, logsOf(this.controllers.map((node) => [node.endpoint.host, node.log()])));
-    checkReplicasMatch(this.world, this.brokers, this.#keptPartitions);
+    checkReplicasMatch(this.world, this.brokers, this.#retainedPartitions);
     checkCompactedReplicasMatch(this.world, this.brokers, this.#compactedPartitions);
     for (const node of this.brokers) {
       const image = node.image();

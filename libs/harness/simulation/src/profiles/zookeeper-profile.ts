@@ -42,7 +42,8 @@ export async function runZookeeperSeed(seed: number, options: ProfileOptions = {
     slowDisks: choices.setting('slow disks', random.chance(0.3), [false]),
     habits: drawStorageSettings(world),
     plant: options.plant ?? {},
-    observerService: (life, metadataLog) => serveShim({ world, quorum, bug: options.plant?.shim }, life, metadataLog),
+    observerService: (incarnation, metadataLog) =>
+      serveShim({ world, quorum, bug: options.plant?.shim }, incarnation, metadataLog),
   });
   const { machines } = quorum;
   const clients = new ZookeeperClients({
@@ -97,15 +98,15 @@ function serveShim(
     quorum,
     bug,
   }: { readonly world: World; readonly quorum: SimulatedQuorum; readonly bug: ShimBug | undefined },
-  life: ProcessIncarnation,
+  incarnation: ProcessIncarnation,
   metadataLog: RaftDriver,
 ): void {
-  const { platform, network } = life;
+  const { platform, network } = incarnation;
   const bootstrap = quorum.nodes.map(({ endpoint }) => endpoint);
   const channel = createActiveControllerChannel({ platform, connector: network.connector, metadataLog, bootstrap });
   attachZookeeperServer({
     world,
-    life,
+    incarnation,
     metadataLog: plantInFollowedLog(metadataLog, bug),
     controllerChannel: plantInCalls(channel, bug),
     clusterId: quorum.clusterId,

@@ -76,11 +76,11 @@ describe('shrinking a failing run', () => {
 
   it('tries other seeds before it concludes that a choice is needed', async () => {
     // With all choices the first seed fails; with any left out only seed 3 does.
-    const whole = machine(new Set([5]));
+    const complete = machine(new Set([5]));
     const later = machine(new Set([5]), (seed) => seed === 3);
     const play = (seed: number, script: Script): Promise<ScenarioRun> => later(seed, script);
     const failed = await failedRun(
-      whole,
+      complete,
       Array.from({ length: 20 }, (_, id) => id),
     );
     const { run, script } = await shrinkScenario(failed, { play, isOver });

@@ -43,8 +43,8 @@ export function countChoices({ settings, actions }: ChoicesMade): number {
 
 /** Converts a run's choices to a script, omitting settings that are at their simplest value. */
 export function scriptOf({ settings, actions }: ChoicesMade): Script {
-  const told = settings.filter((setting) => !isSimplest(setting));
-  return { settings: Object.fromEntries(told.map(({ name, value }) => [name, value])), actions };
+  const reported = settings.filter((setting) => !isSimplest(setting));
+  return { settings: Object.fromEntries(reported.map(({ name, value }) => [name, value])), actions };
 }
 
 function isSimplest({ value, simpler }: Setting): boolean {
@@ -143,11 +143,11 @@ class Search {
   }
 
   #script({ settings = {}, actions }: Partial<Script>): Script {
-    const whole = scriptOf(this.#best.choices);
+    const complete = scriptOf(this.#best.choices);
     return {
-      settings: { ...whole.settings, ...settings },
+      settings: { ...complete.settings, ...settings },
       untilMs: this.#untilMs,
-      actions: (actions ?? whole.actions).toSorted((left, right) => left.atMs - right.atMs),
+      actions: (actions ?? complete.actions).toSorted((left, right) => left.atMs - right.atMs),
     };
   }
 }

@@ -5,9 +5,9 @@ const CALL_TIMEOUT_MS = 2000;
 
 /** The response of a controller call, or what is known about a call without a response. */
 export type CallOutcome<Response> =
-  | { readonly isAnswered: true; readonly answer: Response }
+  | { readonly hasResponse: true; readonly response: Response }
   | {
-      readonly isAnswered: false;
+      readonly hasResponse: false;
       /** Whether the request certainly had no effect. */
       readonly didNothing: boolean;
     };
@@ -19,10 +19,10 @@ export async function callController<Request, Response>(
   request: Request,
 ): Promise<CallOutcome<Response>> {
   const outcome = await controllers.unary(rpc.method, rpc.encodeRequest(request), CALL_TIMEOUT_MS);
-  if (outcome.ok) return { isAnswered: true, answer: rpc.decodeResponse(outcome.value) };
+  if (outcome.ok) return { hasResponse: true, response: rpc.decodeResponse(outcome.value) };
   const { reason, failure } = outcome.error;
   const didNothing = reason === 'refused' || (reason === 'status' && isRejection(failure?.code));
-  return { isAnswered: false, didNothing };
+  return { hasResponse: false, didNothing };
 }
 
 function isRejection(code: string | undefined): boolean {

@@ -85,7 +85,7 @@ export class ClusterOperator {
       case 'unregister': {
         const request = { principal: SHARED.principal, brokerId: action.broker, timeoutMs: SHARED.timeoutMs };
         const outcome = await callController(controllers, unregisterBrokerRpc, request);
-        if (outcome.isAnswered && outcome.answer.result.ok) world.mark('a broker was unregistered');
+        if (outcome.hasResponse && outcome.response.result.ok) world.mark('a broker was unregistered');
         return;
       }
       default:
@@ -113,11 +113,11 @@ export class ClusterOperator {
   async #setOnce(topic: string, value: string): Promise<void> {
     this.configs.requested(value);
     const outcome = await this.#configure(topic, UNIQUE_KEY, value);
-    if (!outcome.isAnswered) this.configs.ended(value, outcome.didNothing ? 'nothing done' : 'unknown');
-    else this.configs.ended(value, outcome.answer.resources[0]?.result.ok === true ? 'acknowledged' : 'nothing done');
+    if (!outcome.hasResponse) this.configs.ended(value, outcome.didNothing ? 'nothing done' : 'unknown');
+    else this.configs.ended(value, outcome.response.resources[0]?.result.ok === true ? 'acknowledged' : 'nothing done');
   }
 }
 
 function isCertain(outcome: CallOutcome<unknown>): boolean {
-  return outcome.isAnswered || outcome.didNothing;
+  return outcome.hasResponse || outcome.didNothing;
 }

@@ -6,11 +6,11 @@ const record = (value: string): ConfigRecord => {
   return { type: 'ConfigRecord', resourceType: 'TOPIC', resourceName: 't', name: 'retention.ms', value };
 };
 
-function verdict(tell: (history: ConfigHistory) => void): World['violation'] {
+function verdict(report: (history: ConfigHistory) => void): World['violation'] {
   const world = createWorld(1);
   const history = new ConfigHistory(world);
   history.requested('1');
-  tell(history);
+  report(history);
   return world.violation;
 }
 

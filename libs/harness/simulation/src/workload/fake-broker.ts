@@ -161,12 +161,12 @@ export class FakeBroker {
     if (present === undefined || present <= oldEpoch) return;
     const { world, brokerId } = this.options;
     const identity = { principal: PRINCIPAL, brokerId, brokerEpoch: oldEpoch };
-    const heard = [
+    const received = [
       await this.#heartbeat(oldEpoch),
       await this.#call(alterPartitionRpc, { ...identity, topics: [] }),
       await this.#call(allocateProducerIdsRpc, identity),
     ];
-    if (!heard.some((answer) => answer?.ok === true)) return;
+    if (!received.some((response) => response?.ok === true)) return;
     const text = `a request of broker ${brokerId} with epoch ${oldEpoch} was accepted after it registered with ${present}`;
     world.report('P13 broker epoch', text);
   }
@@ -175,7 +175,7 @@ export class FakeBroker {
     const { clusterId, brokerId, world } = this.options;
     const incarnationId = this.#incarnation;
     const isHeld = this.options.image().broker(brokerId)?.fenced === false;
-    const answer = await this.#call(registerBrokerRpc, {
+    const response = await this.#call(registerBrokerRpc, {
       principal: PRINCIPAL,
       clusterId,
       brokerId,
@@ -186,16 +186,16 @@ export class FakeBroker {
       previousBrokerEpoch: this.#previousEpoch,
       formerIncarnationIds: [],
     });
-    if (answer?.ok !== true || incarnationId !== this.#incarnation) return;
+    if (response?.ok !== true || incarnationId !== this.#incarnation) return;
     if (isHeld) world.mark('a broker took over its own registration');
-    this.#epoch = answer.value.brokerEpoch;
+    this.#epoch = response.value.brokerEpoch;
   }
 
   /** Sends a heartbeat. Resolves to whether the broker epoch is still valid; no response counts as valid. */
   async #isEpochValid(epoch: number): Promise<boolean> {
-    const answer = await this.#heartbeat(epoch);
-    if (answer === undefined || answer.ok) return true;
-    const { code } = answer.error;
+    const response = await this.#heartbeat(epoch);
+    if (response === undefined || response.ok) return true;
+    const { code } = response.error;
     if (code !== 'STALE_BROKER_EPOCH' && code !== 'BROKER_ID_NOT_REGISTERED') return true;
     this.#epoch = undefined;
     return false;
@@ -223,9 +223,9 @@ export class FakeBroker {
   ): Promise<void> {
     const { world, brokerId, truth } = this.options;
     let mayStop = false;
-    for (let asked = 0; asked < SHUTDOWN_HEARTBEATS_MAX && !mayStop; asked += 1) {
-      const answer = await this.#heartbeat(epoch, true);
-      mayStop = answer?.ok === true && answer.value.shouldShutDown;
+    for (let attempt = 0; attempt < SHUTDOWN_HEARTBEATS_MAX && !mayStop; attempt += 1) {
+      const response = await this.#heartbeat(epoch, true);
+      mayStop = response?.ok === true && response.value.shouldShutDown;
       if (!mayStop) await this.#pause(HEARTBEAT_PAUSE_MS / 2);
     }
     this.#restart(epoch, hauntsAfterMs);
@@ -242,8 +242,8 @@ export class FakeBroker {
 
   async #allocateProducerIds(brokerEpoch: number): Promise<void> {
     const { brokerId, producerIds } = this.options;
-    const answer = await this.#call(allocateProducerIdsRpc, { principal: PRINCIPAL, brokerId, brokerEpoch });
-    if (answer?.ok === true) producerIds.given(brokerId, answer.value.firstProducerId, answer.value.count);
+    const response = await this.#call(allocateProducerIdsRpc, { principal: PRINCIPAL, brokerId, brokerEpoch });
+    if (response?.ok === true) producerIds.given(brokerId, response.value.firstProducerId, response.value.count);
   }
 
   /** Sends AlterPartition for the proposed ISR changes that `isChosen` selects. */
@@ -256,14 +256,14 @@ export class FakeBroker {
     const proposed = isrProposals(this.#image, brokerId, wish);
     const topics = proposed.filter((_, index) => isChosen(index, proposed.length));
     if (topics.length === 0) return;
-    const answer = await this.#call(alterPartitionRpc, { principal: PRINCIPAL, brokerId, brokerEpoch, topics });
-    if (answer !== undefined) world.note(`alter partition by ${brokerId}`);
+    const response = await this.#call(alterPartitionRpc, { principal: PRINCIPAL, brokerId, brokerEpoch, topics });
+    if (response !== undefined) world.note(`alter partition by ${brokerId}`);
   }
 
   /** Calls the controller. Resolves to undefined if there was no response. */
   async #call<Request, Value>(rpc: Rpc<Request, Result<Value>>, request: Request): Promise<Result<Value> | undefined> {
     const outcome = await callController(this.options.controllers, rpc, request);
-    return outcome.isAnswered ? outcome.answer : undefined;
+    return outcome.hasResponse ? outcome.response : undefined;
   }
 
   #newId(): Uuid {

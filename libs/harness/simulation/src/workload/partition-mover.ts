@@ -76,6 +76,6 @@ export class PartitionMover {
     const how = { principal: 'User:simulation', validateOnly: false, allowReplicationFactorChange: true };
     const request = { ...how, topics, timeoutMs: 2_000 };
     const outcome = await callController(this.options.controllers, alterPartitionReassignmentsRpc, request);
-    return outcome.isAnswered && outcome.answer.topics[0]?.partitions[0]?.result.ok === true;
+    return outcome.hasResponse && outcome.response.topics[0]?.partitions[0]?.result.ok === true;
   }
 }

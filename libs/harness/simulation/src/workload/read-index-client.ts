@@ -33,10 +33,10 @@ export class ReadIndexClient {
     const end = this.committedEnd();
     const channel = world.outside.connect(endpoint, 'admin');
     const request = readIndexRpc.encodeRequest({ type: 'readIndex', timeoutMs: READ_TIMEOUT_MS });
-    const answer = await channel.unary(readIndexRpc.method, request, { timeoutMs: CALL_TIMEOUT_MS });
+    const response = await channel.unary(readIndexRpc.method, request, { timeoutMs: CALL_TIMEOUT_MS });
     channel.close();
-    if (!answer.ok) return undefined;
-    const { error, readIndex } = readIndexRpc.decodeResponse(answer.value);
+    if (!response.ok) return undefined;
+    const { error, readIndex } = readIndexRpc.decodeResponse(response.value);
     if (error === 'REQUEST_TIMED_OUT') world.mark('a leader could not tell a reader in time that it leads');
     if (error === 'NOT_LEADER_OR_FOLLOWER' && this.#trusted === endpoint.host) this.#trusted = undefined;
     if (readIndex === undefined) return undefined;

@@ -95,9 +95,9 @@ export class RecreatedTopics {
       if (isMade && !isDoomed && !isThere) world.report('R11 acknowledged write present', `topic ${name} is lost`);
       if (isGone && isThere) world.report('R11 acknowledged write present', `deleted topic ${name} is back`);
     }
-    const life = idNow === undefined ? undefined : this.#incarnations.get(idNow);
-    for (const partition of new Set(life?.records.map(([each]) => each))) {
-      const records = life?.records.filter(([at]) => at === partition) ?? [];
+    const incarnation = idNow === undefined ? undefined : this.#incarnations.get(idNow);
+    for (const partition of new Set(incarnation?.records.map(([each]) => each))) {
+      const records = incarnation?.records.filter(([at]) => at === partition) ?? [];
       const end = Math.max(...records.map(([, offset]) => offset + 1));
       const found = await readToEnd(world, this.#client, { topic: name, partition }, end);
       for (const [, offset, value] of records) {
@@ -146,9 +146,9 @@ export class RecreatedTopics {
   #incarnation(topicId: Uuid): TopicIncarnation {
     const known = this.#incarnations.get(topicId);
     if (known !== undefined) return known;
-    const life = { partitions: 1, isMade: false, isDoomed: false, isGone: false, records: [] };
-    this.#incarnations.set(topicId, life);
-    return life;
+    const incarnation = { partitions: 1, isMade: false, isDoomed: false, isGone: false, records: [] };
+    this.#incarnations.set(topicId, incarnation);
+    return incarnation;
   }
 
   async #create(partitions: number, replicationFactor: number): Promise<void> {
@@ -156,7 +156,7 @@ export class RecreatedTopics {
     const configs = Object.entries(this.options.configs).map(([key, value]) => ({ name: key, value }));
     const topics = [{ name, partitions, replicationFactor, assignments: [], configs }];
     const outcome = await callController(controllers, createTopicsRpc, { ...SHARED, topics, validateOnly: false });
-    const result = outcome.isAnswered ? outcome.answer.topics[0]?.result : undefined;
+    const result = outcome.hasResponse ? outcome.response.topics[0]?.result : undefined;
     if (result?.ok !== true || result.value.topicId === undefined) return;
     this.acknowledged += 1;
     if (this.#incarnations.size > 0) this.options.world.mark('a topic was made again under its name');
@@ -165,20 +165,20 @@ export class RecreatedTopics {
 
   /** Deletes by topic id, so that a delayed request cannot delete a later topic of the same name. */
   async #delete(topicId: Uuid): Promise<void> {
-    const life = this.#incarnation(topicId);
-    life.isDoomed = true;
+    const incarnation = this.#incarnation(topicId);
+    incarnation.isDoomed = true;
     const topics = [{ topicId }];
     const outcome = await callController(this.options.controllers, deleteTopicsRpc, { ...SHARED, topics });
-    if (!outcome.isAnswered || outcome.answer.topics[0]?.result.ok !== true) return;
+    if (!outcome.hasResponse || outcome.response.topics[0]?.result.ok !== true) return;
     this.acknowledged += 1;
-    life.isGone = true;
+    incarnation.isGone = true;
   }
 
-  async #extend(life: TopicIncarnation): Promise<void> {
+  async #extend(incarnation: TopicIncarnation): Promise<void> {
     const { name, controllers } = this.options;
-    const topics = [{ name, count: life.partitions + 1, assignments: undefined }];
+    const topics = [{ name, count: incarnation.partitions + 1, assignments: undefined }];
     const outcome = await callController(controllers, createPartitionsRpc, { ...SHARED, topics, validateOnly: false });
-    if (outcome.isAnswered && outcome.answer.topics[0]?.result.ok === true) life.partitions += 1;
+    if (outcome.hasResponse && outcome.response.topics[0]?.result.ok === true) incarnation.partitions += 1;
   }
 
   async #move(partition: number, target: readonly number[]): Promise<void> {
@@ -202,8 +202,8 @@ export class RecreatedTopics {
     });
     const topicData = [{ topicId, partitionData: [{ index: partition, records }] }];
     const request = { transactionalId: null, acks: -1, timeoutMs: 1_000, topicData };
-    const answer = await this.#client.call(leader, produce, 13, request);
-    const written = answer?.responses[0]?.partitionResponses[0];
+    const response = await this.#client.call(leader, produce, 13, request);
+    const written = response?.responses[0]?.partitionResponses[0];
     if (written?.errorCode === 0) this.#incarnation(topicId).records.push([partition, written.baseOffset, value]);
   }
 }

@@ -164,8 +164,8 @@ export class RollingUpgrade {
         validateOnly: false,
         timeoutMs: 2000,
       });
-      if (!outcome.isAnswered) continue;
-      if (outcome.answer.result.ok) next += 1;
+      if (!outcome.hasResponse) continue;
+      if (outcome.response.result.ok) next += 1;
       else world.mark('a level was refused because some node did not know it');
     }
   }

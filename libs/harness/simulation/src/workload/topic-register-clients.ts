@@ -144,16 +144,16 @@ export class TopicRegisterClients {
       if (input === 'create') {
         const topic = { name, partitions: 1, replicationFactor: 1, assignments: [], configs: [] };
         const request = createTopicsRpc.encodeRequest({ ...shared, topics: [topic], validateOnly: false });
-        const answer = await channel.unary(createTopicsRpc.method, request, options);
-        if (!answer.ok) return failed(answer.error);
-        const result = createTopicsRpc.decodeResponse(answer.value).topics[0]?.result;
+        const response = await channel.unary(createTopicsRpc.method, request, options);
+        if (!response.ok) return failed(response.error);
+        const result = createTopicsRpc.decodeResponse(response.value).topics[0]?.result;
         if (result?.ok === true) return { output: { type: 'created', topicId: result.value.topicId ?? '' } };
         return rejectedOutcome(result?.error.code, 'TOPIC_ALREADY_EXISTS', { type: 'exists' });
       }
       const request = deleteTopicsRpc.encodeRequest({ ...shared, topics: [{ name }] });
-      const answer = await channel.unary(deleteTopicsRpc.method, request, options);
-      if (!answer.ok) return failed(answer.error);
-      const topic = deleteTopicsRpc.decodeResponse(answer.value).topics[0];
+      const response = await channel.unary(deleteTopicsRpc.method, request, options);
+      if (!response.ok) return failed(response.error);
+      const topic = deleteTopicsRpc.decodeResponse(response.value).topics[0];
       if (topic?.result.ok === true) return { output: { type: 'deleted', topicId: topic.topicId ?? '' } };
       const code = topic?.result.ok === false ? topic.result.error.code : undefined;
       return rejectedOutcome(code, 'UNKNOWN_TOPIC_OR_PARTITION', { type: 'missing' });

@@ -38,8 +38,8 @@ export async function createTopics(
   });
   for (;;) {
     const outcome = await channel.unary(createTopicsRpc.method, request, 1_000);
-    const answers = outcome.ok ? createTopicsRpc.decodeResponse(outcome.value).topics : [];
-    const isThere = answers.map(({ result }) => result.ok || result.error.code === 'TOPIC_ALREADY_EXISTS');
+    const responses = outcome.ok ? createTopicsRpc.decodeResponse(outcome.value).topics : [];
+    const isThere = responses.map(({ result }) => result.ok || result.error.code === 'TOPIC_ALREADY_EXISTS');
     if (isThere.length === topics.length && !isThere.includes(false)) return channel.close();
     await new Promise<void>((resolve) => timers.after(100, resolve));
   }

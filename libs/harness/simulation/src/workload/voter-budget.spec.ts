@@ -11,10 +11,10 @@ function set(offset: number, ...ids: readonly number[]): LoggedVoters {
   return { offset, isInherited: false, voters: ids.map(voter) };
 }
 
-function node(voterId: number, isWhole: boolean, ...sets: readonly LoggedVoters[]): BudgetedNode {
+function node(voterId: number, isComplete: boolean, ...sets: readonly LoggedVoters[]): BudgetedNode {
   return {
     asVoter: voter(voterId),
-    hasAllData: isWhole,
+    hasAllData: isComplete,
     votersOnDisk: () => sets,
   };
 }
@@ -30,8 +30,8 @@ describe('VoterBudget', () => {
   const three = set(2, 1, 2, 3);
 
   it('tolerates one loss among three voters, but not two', () => {
-    const whole = [node(1, true, three), node(2, true, three), node(3, true, three)];
-    expect(verdict(whole, three)).toEqual({ remove: true, lose: true });
+    const complete = [node(1, true, three), node(2, true, three), node(3, true, three)];
+    expect(verdict(complete, three)).toEqual({ remove: true, lose: true });
     const hurt = [node(1, true, three), node(2, true, three), node(3, false, three)];
     expect(verdict(hurt, three)).toEqual({ remove: false, lose: false });
   });

@@ -90,7 +90,7 @@ export class VoterBudget {
     });
     const names = voters.map(voterName);
     const newcomers = this.nodes.filter(
-      ({ hasAllData: isWhole, asVoter }) => !isWhole && !names.includes(voterName(asVoter)),
+      ({ hasAllData: isIntact, asVoter }) => !isIntact && !names.includes(voterName(asVoter)),
     ).length;
     const unsure = intact.filter((voter) => (this.#unsure.get(voterName(voter)) ?? 0) > nowMs).length;
     return (intact.length - unsure) * 2 > voters.length + newcomers - unsure;

@@ -87,10 +87,10 @@ export class VoterOperator {
   async repairQuorum(): Promise<void> {
     const { quorum, world, changesVoters } = this.options;
     for (let attempt = 0; attempt < ATTEMPTS; attempt += 1) {
-      const refused = [...this.#replaceable, ...quorum.observers].filter(
+      const rejected = [...this.#replaceable, ...quorum.observers].filter(
         ({ machine }) => machine.decay.needsReplacement,
       );
-      for (const node of refused) void this.#replace(node);
+      for (const node of rejected) void this.#replace(node);
       const repair = changesVoters ? undefined : this.#nextRepair();
       if (repair?.do === 'remove voter') await this.#removeById(repair.id);
       if (repair?.do === 'add voter') await this.#add(repair.id);
@@ -139,8 +139,8 @@ export class VoterOperator {
       quorum.observers.find(({ machine }) => machine.decay.needsReplacement) ?? this.#pick(quorum.observers);
     const ofObserver = observer && { do: 'replace observer disk' as const, id: observer.nodeId };
     if (quorum.isStatic && this.#random.chance(0.1)) return { do: 'raise kraft.version' };
-    const refused = this.#replaceable.find(({ machine }) => machine.decay.needsReplacement);
-    if (refused !== undefined && this.#random.chance(0.5)) return { do: 'replace disk', id: refused.nodeId };
+    const rejected = this.#replaceable.find(({ machine }) => machine.decay.needsReplacement);
+    if (rejected !== undefined && this.#random.chance(0.5)) return { do: 'replace disk', id: rejected.nodeId };
     if (!changesVoters && this.#random.chance(0.7)) return this.#nextRepair() ?? ofObserver;
     if (!changesVoters || this.#random.chance(0.1)) return ofObserver;
     const ruling = this.#ruling;

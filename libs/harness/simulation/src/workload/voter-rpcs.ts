@@ -1,6 +1,6 @@
 import { addVoterRpc, removeVoterRpc, updateFeaturesRpc, type Rpc } from '@milena/cluster-protocol';
 import type { ErrorName } from '@milena/model';
-import type { ResponseFacts } from '@milena/raft';
+import type { RaftResponseBase } from '@milena/raft';
 import {
   createQuorumLeaderChannel,
   type ActiveControllerChannel,
@@ -64,14 +64,14 @@ export class VoterRpcs {
       validateOnly: false,
       timeoutMs: CALL_TIMEOUT_MS,
     });
-    return outcome.isAnswered && outcome.answer.result.ok;
+    return outcome.hasResponse && outcome.response.result.ok;
   }
 
-  async #call<Request, Response extends ResponseFacts>(
+  async #call<Request, Response extends RaftResponseBase>(
     rpc: Rpc<Request, Response>,
     request: Request,
   ): Promise<ErrorName> {
-    const outcome = await this.#channel.ask(rpc, request, { kind: 'change', timeoutMs: CALL_TIMEOUT_MS });
+    const outcome = await this.#channel.send(rpc, request, { kind: 'change', timeoutMs: CALL_TIMEOUT_MS });
     return outcome.ok ? outcome.value.error : outcome.error.code;
   }
 }

@@ -29,15 +29,15 @@ import { serveBrokerAdmin } from './broker-admin-service';
 
 /** Calls a broker over the fixture's network. */
 async function callBroker<Request, Response>(
-  scene: BrokerFixture,
+  fixture: BrokerFixture,
   id: number,
   rpc: Rpc<Request, Response>,
   request: Request,
   timeoutMs = 1000,
 ): Promise<Response | string> {
-  const channel = scene.network.join('gateway').connector.connect({ host: `host${id}`, port: 9094 }, 'admin');
+  const channel = fixture.network.join('gateway').connector.connect({ host: `host${id}`, port: 9094 }, 'admin');
   const call = channel.unary(rpc.method, rpc.encodeRequest(request), { timeoutMs });
-  const outcome = await scene.time.resolve(call, timeoutMs);
+  const outcome = await fixture.time.resolve(call, timeoutMs);
   if (outcome.ok) return rpc.decodeResponse(outcome.value);
   return outcome.error.failure?.code ?? outcome.error.message;
 }
@@ -63,8 +63,8 @@ function administered(scripted: Partial<GroupCoordinators>) {
     waitForMetadataEnd: unused,
   });
   return async <Request, Response>(rpc: Rpc<Request, Response>, request: Request): Promise<Response | string> => {
-    const answer: Result<Uint8Array> = await handlers.get(rpc.method)!(rpc.encodeRequest(request), { peer: 'spec' });
-    return answer.ok ? rpc.decodeResponse(answer.value) : answer.error.code;
+    const response: Result<Uint8Array> = await handlers.get(rpc.method)!(rpc.encodeRequest(request), { peer: 'spec' });
+    return response.ok ? rpc.decodeResponse(response.value) : response.error.code;
   };
 }
 
@@ -72,12 +72,12 @@ describe('BrokerAdminService: logs and configs', () => {
   const partition = { topic: TOPIC.name, partition: 0 };
 
   it('reports the start and end offsets of its replicas, and which of them it leads', async () => {
-    const scene = new BrokerFixture();
-    await scene.start(1, 2);
-    scene.createTopic([1, 2]);
-    await scene.time.advance(100);
-    await scene.produced(1, ['a', 'b', 'c']);
-    await scene.time.advance(1000);
+    const fixture = new BrokerFixture();
+    await fixture.start(1, 2);
+    fixture.createTopic([1, 2]);
+    await fixture.time.advance(100);
+    await fixture.produced(1, ['a', 'b', 'c']);
+    await fixture.time.advance(1000);
     const log = {
       topicPartition: partition,
       logStartOffset: 0,
@@ -87,58 +87,60 @@ describe('BrokerAdminService: logs and configs', () => {
       lastEpoch: 0,
       isWhole: true,
     };
-    expect(await callBroker(scene, 1, listReplicaLogsRpc, { limit: 10 })).toEqual({
+    expect(await callBroker(fixture, 1, listReplicaLogsRpc, { limit: 10 })).toEqual({
       logs: [{ ...log, isLeader: true }],
     });
-    expect(await callBroker(scene, 2, describeReplicaLogsRpc, { partitions: [partition] })).toEqual({
+    expect(await callBroker(fixture, 2, describeReplicaLogsRpc, { partitions: [partition] })).toEqual({
       logs: [{ ...log, isLeader: false, epochStarts: [{ epoch: 0, startOffset: 0 }] }],
     });
   });
 
   it('reports the leader epochs that have records, newest first', async () => {
-    const scene = new BrokerFixture();
-    await scene.start(1, 2);
-    scene.createTopic([1, 2]);
+    const fixture = new BrokerFixture();
+    await fixture.start(1, 2);
+    fixture.createTopic([1, 2]);
     // Epochs 1 and 4 have no record.
     for (const [epoch, values] of [['a', 'b'], [], ['c'], ['d', 'e'], []].entries()) {
       const leader = 1 + (epoch % 2);
-      if (epoch > 0) scene.changePartition({ leader });
-      await scene.time.advance(1000);
-      if (values.length > 0) await scene.produced(leader, values);
+      if (epoch > 0) fixture.changePartition({ leader });
+      await fixture.time.advance(1000);
+      if (values.length > 0) await fixture.produced(leader, values);
     }
     const epochStarts = [
       { epoch: 3, startOffset: 3 },
       { epoch: 2, startOffset: 2 },
       { epoch: 0, startOffset: 0 },
     ];
-    expect(await callBroker(scene, 1, describeReplicaLogsRpc, { partitions: [partition] })).toMatchObject({
+    expect(await callBroker(fixture, 1, describeReplicaLogsRpc, { partitions: [partition] })).toMatchObject({
       logs: [{ lastEpoch: 3, logEndOffset: 5, epochStarts }],
     });
   });
 
   it('finds the first offset at or after a timestamp, or the end offset, on the leader', async () => {
-    const scene = new BrokerFixture();
-    await scene.start(1, 2);
-    scene.createTopic([1, 2]);
-    await scene.time.advance(100);
-    await scene.produced(1, ['a', 'b', 'c']);
+    const fixture = new BrokerFixture();
+    await fixture.start(1, 2);
+    fixture.createTopic([1, 2]);
+    await fixture.time.advance(100);
+    await fixture.produced(1, ['a', 'b', 'c']);
     const find = (id: number, timestamp: number) =>
-      callBroker(scene, id, findOffsetsRpc, { topic: TOPIC.name, partitions: [0], timestamp });
+      callBroker(fixture, id, findOffsetsRpc, { topic: TOPIC.name, partitions: [0], timestamp });
     expect(await find(1, 0)).toEqual({ offsets: [{ partition: 0, offset: 0 }] });
     expect(await find(1, 2 ** 50)).toEqual({ offsets: [{ partition: 0, offset: 3 }] });
     expect(await find(2, 0)).toBe('NOT_LEADER_OR_FOLLOWER');
   });
 
   it('omits unknown partitions and continues a listing after the given partition', async () => {
-    const scene = new BrokerFixture();
-    await scene.start(1);
-    scene.createTopic([1]);
-    await scene.time.advance(100);
+    const fixture = new BrokerFixture();
+    await fixture.start(1);
+    fixture.createTopic([1]);
+    await fixture.time.advance(100);
     const strange = { topic: TOPIC.name, partition: 7 };
-    expect(await callBroker(scene, 1, describeReplicaLogsRpc, { partitions: [strange] })).toEqual({ logs: [] });
-    expect(await callBroker(scene, 1, listReplicaLogsRpc, { after: partition, limit: 10 })).toEqual({ logs: [] });
+    expect(await callBroker(fixture, 1, describeReplicaLogsRpc, { partitions: [strange] })).toEqual({ logs: [] });
+    expect(await callBroker(fixture, 1, listReplicaLogsRpc, { after: partition, limit: 10 })).toEqual({ logs: [] });
     const before = { topic: 'a', partition: 3 };
-    expect(await callBroker(scene, 1, listReplicaLogsRpc, { after: before, limit: 10 })).toMatchObject({ logs: [{}] });
+    expect(await callBroker(fixture, 1, listReplicaLogsRpc, { after: before, limit: 10 })).toMatchObject({
+      logs: [{}],
+    });
   });
 
   it('returns the replication configuration of this broker', async () => {
@@ -147,9 +149,9 @@ describe('BrokerAdminService: logs and configs', () => {
       'offsets.topic.replication.factor': '4',
       'transaction.state.log.replication.factor': '5',
     };
-    const scene = new BrokerFixture({ config });
-    await scene.start(1);
-    expect(await callBroker(scene, 1, getReplicationConfigRpc, {})).toEqual({
+    const fixture = new BrokerFixture({ config });
+    await fixture.start(1);
+    expect(await callBroker(fixture, 1, getReplicationConfigRpc, {})).toEqual({
       minInsyncReplicas: 2,
       offsetsReplicationFactor: 4,
       transactionStateReplicationFactor: 5,
@@ -158,31 +160,34 @@ describe('BrokerAdminService: logs and configs', () => {
   });
 
   it('returns the effective configuration of a topic on this broker', async () => {
-    const scene = new BrokerFixture({ config: { 'log.retention.ms': '5000' } });
-    await scene.start(1);
-    scene.createTopic([1], {}, { 'segment.bytes': '2000000' });
-    await scene.time.advance(100);
+    const fixture = new BrokerFixture({ config: { 'log.retention.ms': '5000' } });
+    await fixture.start(1);
+    fixture.createTopic([1], {}, { 'segment.bytes': '2000000' });
+    await fixture.time.advance(100);
     const now = { metadataEnd: ZERO_OFFSET };
-    const answer = await callBroker(scene, 1, listTopicConfigsRpc, { topic: TOPIC.name, ...now });
-    const configs = typeof answer === 'string' ? [] : answer.configs;
+    const response = await callBroker(fixture, 1, listTopicConfigsRpc, { topic: TOPIC.name, ...now });
+    const configs = typeof response === 'string' ? [] : response.configs;
     expect(configs).toContainEqual({ key: 'segment.bytes', value: '2000000', source: 1 });
     expect(configs).toContainEqual({ key: 'retention.ms', value: '5000', source: 4 });
     expect(configs).toContainEqual({ key: 'compression.type', value: 'producer', source: 5 });
     expect(configs.map(({ key }) => key)).toEqual(configs.map(({ key }) => key).sort());
-    expect(await callBroker(scene, 1, listTopicConfigsRpc, { topic: 'none', ...now })).toBe(
+    expect(await callBroker(fixture, 1, listTopicConfigsRpc, { topic: 'none', ...now })).toBe(
       'UNKNOWN_TOPIC_OR_PARTITION',
     );
   });
 
   it('waits, with a timeout, for the requested metadata offset before it returns topic configs', async () => {
-    const scene = new BrokerFixture();
-    await scene.start(1);
-    const { offset: last } = scene.log.image.provenance;
-    const asked = callBroker(scene, 1, listTopicConfigsRpc, { topic: TOPIC.name, metadataEnd: addOffset(last, 2) });
-    scene.createTopic([1]);
-    expect(await asked).toMatchObject({ configs: expect.anything() });
+    const fixture = new BrokerFixture();
+    await fixture.start(1);
+    const { offset: last } = fixture.log.image.provenance;
+    const requested = callBroker(fixture, 1, listTopicConfigsRpc, {
+      topic: TOPIC.name,
+      metadataEnd: addOffset(last, 2),
+    });
+    fixture.createTopic([1]);
+    expect(await requested).toMatchObject({ configs: expect.anything() });
     const later = { topic: TOPIC.name, metadataEnd: addOffset(last, 1000) };
-    expect(await callBroker(scene, 1, listTopicConfigsRpc, later, 3_000)).toBe('BROKER_NOT_AVAILABLE');
+    expect(await callBroker(fixture, 1, listTopicConfigsRpc, later, 3_000)).toBe('BROKER_NOT_AVAILABLE');
   });
 });
 
@@ -323,9 +328,9 @@ describe('BrokerAdminService: groups', () => {
     });
     const positions = async (after?: { topic: string; partition: number }) => {
       const request = { groupId: 'g', ...(after === undefined ? {} : { after }), limit: 2 };
-      const answer = await call(listGroupOffsetsRpc, request);
-      if (typeof answer === 'string') return answer;
-      return answer.offsets.map(({ topicPartition: { topic, partition }, offset }) => [topic, partition, offset]);
+      const response = await call(listGroupOffsetsRpc, request);
+      if (typeof response === 'string') return response;
+      return response.offsets.map(({ topicPartition: { topic, partition }, offset }) => [topic, partition, offset]);
     };
     expect(await positions()).toEqual([
       ['a', 2, 2],
@@ -336,10 +341,10 @@ describe('BrokerAdminService: groups', () => {
 });
 
 it('BrokerAdminService reports why the offsets of a non-empty group cannot be changed', async () => {
-  const refused = (error: ErrorName) => [{ topic: 't', partitions: [{ partition: 0, error }] }];
+  const rejected = (error: ErrorName) => [{ topic: 't', partitions: [{ partition: 0, error }] }];
   const call = administered({
-    commitOffsets: () => Promise.resolve({ topics: refused('UNKNOWN_MEMBER_ID') }),
-    deleteOffsets: () => Promise.resolve({ error: 'NONE', topics: refused('GROUP_SUBSCRIBED_TO_TOPIC') }),
+    commitOffsets: () => Promise.resolve({ topics: rejected('UNKNOWN_MEMBER_ID') }),
+    deleteOffsets: () => Promise.resolve({ error: 'NONE', topics: rejected('GROUP_SUBSCRIBED_TO_TOPIC') }),
   });
   const names = { groupId: 'g', topic: 't' };
   expect(await call(commitGroupOffsetsRpc, { ...names, offsets: [{ partition: 0, offset: ZERO_OFFSET }] })).toBe(

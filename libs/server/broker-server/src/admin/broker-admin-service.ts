@@ -89,7 +89,7 @@ function serve<Request, Response>(
   handle: (request: Request) => Result<Response> | Promise<Result<Response>>,
 ): void {
   host.unary(rpc.method, async (bytes) => {
-    const answer = await handle(rpc.decodeRequest(bytes));
-    return answer.ok ? success(rpc.encodeResponse(answer.value)) : answer;
+    const response = await handle(rpc.decodeRequest(bytes));
+    return response.ok ? success(rpc.encodeResponse(response.value)) : response;
   });
 }

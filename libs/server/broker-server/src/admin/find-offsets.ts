@@ -8,13 +8,13 @@ export async function findOffsets(
   replicas: Pick<BrokerContext['replicaManager'], 'listOffsets'>,
   { topic, partitions, timestamp }: FindOffsetsRequest,
 ): Promise<Result<FindOffsetsResponse>> {
-  const ask = (spec: OffsetSpec) => {
+  const send = (spec: OffsetSpec) => {
     const how = { spec, currentLeaderEpoch: NO_EPOCH, isolation: 'uncommitted' } as const;
     const queries = partitions.map((partition) => ({ ...how, topicPartition: { topic, partition } }));
     return new Promise<readonly OffsetQueryResult[]>((resolve) => replicas.listOffsets(queries, resolve));
   };
   // Get the end offsets first: a record appended between the two lookups is then either found or past that end.
-  const [ends, found] = [await ask('latest'), await ask(timestamp)];
+  const [ends, found] = [await send('latest'), await send(timestamp)];
   const failed = [...ends, ...found].find(({ error }) => error !== 'NONE');
   if (failed !== undefined && failed.error !== 'NONE')
     return failure(failed.error, `${topicPartitionName(failed.topicPartition)}: ${errorInfo(failed.error).text}`);

@@ -169,7 +169,7 @@ export class BrokerFixture {
       connector: process.connector,
       serviceHost: host,
       ...opened,
-      stateFolder: this.#directories[0] ?? DATA,
+      stateDir: this.#directories[0] ?? DATA,
       requestHandler: () => () => Promise.resolve(undefined),
       onConfigured: (inForce) => connectionsMax.push(inForce.number('max.connections')),
       onFatal: (error) => fatal.push(error),
@@ -290,7 +290,7 @@ export class BrokerFixture {
       onWaiting?: () => void;
     } = {},
   ): { outcome: AppendOutcome | undefined } {
-    const answer: { outcome: AppendOutcome | undefined } = { outcome: undefined };
+    const response: { outcome: AppendOutcome | undefined } = { outcome: undefined };
     const batches = encodeBatch({
       baseOffset: offset(0),
       partitionLeaderEpoch: NO_EPOCH,
@@ -301,21 +301,21 @@ export class BrokerFixture {
         : { producerId: producer.id as never, producerEpoch: 0, baseSequence: producer.sequence }),
     });
     const request = { acks, timeoutMs, entries: [{ topicPartition: PARTITION, batches }], onWaiting };
-    this.broker(id).server.context.replicaManager.append(request, ([outcome]) => (answer.outcome = outcome));
-    return answer;
+    this.broker(id).server.context.replicaManager.append(request, ([outcome]) => (response.outcome = outcome));
+    return response;
   }
 
   /** Produces values to a broker and waits for the response. */
   async produced(...args: Parameters<BrokerFixture['produce']>): Promise<AppendOutcome> {
-    const answer = this.produce(...args);
-    await this.time.runUntil(() => answer.outcome !== undefined, 60_000);
-    if (answer.outcome === undefined) throw new Error('the produce request got no response');
-    return answer.outcome;
+    const response = this.produce(...args);
+    await this.time.runUntil(() => response.outcome !== undefined, 60_000);
+    if (response.outcome === undefined) throw new Error('the produce request got no response');
+    return response.outcome;
   }
 
   /** Fetches from a broker without waiting. `outcome` is undefined until the broker responds. */
   fetch(id: number, fetchOffset: number, { maxWaitMs = 0, minBytes = 1, currentLeaderEpoch = NO_EPOCH } = {}) {
-    const answer: { outcome: FetchOutcome | undefined } = { outcome: undefined };
+    const response: { outcome: FetchOutcome | undefined } = { outcome: undefined };
     const entry = {
       fetchOffset: offset(fetchOffset),
       currentLeaderEpoch,
@@ -330,9 +330,9 @@ export class BrokerFixture {
         isolation: 'uncommitted',
         entries: [{ topicPartition: PARTITION, ...entry }],
       },
-      ([outcome]) => (answer.outcome = outcome),
+      ([outcome]) => (response.outcome = outcome),
     );
-    return answer;
+    return response;
   }
 
   /** Returns the values that a consumer reads from offset 0. */
@@ -347,9 +347,9 @@ export class BrokerFixture {
       currentLeaderEpoch: NO_EPOCH,
       isolation: 'uncommitted',
     } as const;
-    let answer: OffsetQueryResult | undefined;
-    this.broker(id).server.context.replicaManager.listOffsets([query], (answers) => void (answer = answers[0]));
-    return answer;
+    let response: OffsetQueryResult | undefined;
+    this.broker(id).server.context.replicaManager.listOffsets([query], (responses) => void (response = responses[0]));
+    return response;
   }
 
   epochEnd(id: number, leaderEpoch: number) {

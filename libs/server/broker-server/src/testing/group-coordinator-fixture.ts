@@ -127,7 +127,7 @@ export function committing({
 
 /** Exposes the result of a promise, so that a spec can check it without awaiting it. */
 export function pending<T>(promise: Promise<T>): Pending<T> {
-  const answer: Pending<T> = { value: undefined };
-  void promise.then((value) => (answer.value = value));
-  return answer;
+  const response: Pending<T> = { value: undefined };
+  void promise.then((value) => (response.value = value));
+  return response;
 }

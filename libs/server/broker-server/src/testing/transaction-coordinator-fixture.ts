@@ -40,8 +40,8 @@ export class TransactionCoordinatorFixture extends GroupCoordinatorFixture {
     for (let attempt = 0; attempt < 100; attempt += 1) {
       const coordinator = this.transactions(this.transactionCoordinatorId);
       const request = { transactionalId: ID, timeoutMs: 60_000 };
-      const answer = await this.time.resolve(coordinator.initProducerId(request), 60_000);
-      if (answer.error === 'NONE') return answer;
+      const response = await this.time.resolve(coordinator.initProducerId(request), 60_000);
+      if (response.error === 'NONE') return response;
       await this.time.advance(20);
     }
     throw new Error('the producer was not initialized');
@@ -66,11 +66,11 @@ export class TransactionCoordinatorFixture extends GroupCoordinatorFixture {
     });
     const entries = [{ topicPartition: PARTITION, batches }];
     const transaction = { transactionalId: ID, addsPartitions };
-    const answer = new Promise<AppendOutcome | undefined>((resolve) => {
+    const response = new Promise<AppendOutcome | undefined>((resolve) => {
       const request = { acks: -1, timeoutMs: 30_000, entries, transaction } as const;
       this.broker(id).server.context.replicaManager.append(request, ([outcome]) => resolve(outcome));
     });
-    const outcome = await this.time.resolve(answer, 60_000);
+    const outcome = await this.time.resolve(response, 60_000);
     if (outcome === undefined) throw new Error('no outcome');
     return outcome;
   }
@@ -101,7 +101,7 @@ export class TransactionCoordinatorFixture extends GroupCoordinatorFixture {
 
   /** Fetches with `read_committed` without waiting. `outcome` is undefined until the broker responds. */
   readCommitted(id: number, maxWaitMs = 0): { outcome: FetchOutcome | undefined } {
-    const answer: { outcome: FetchOutcome | undefined } = { outcome: undefined };
+    const response: { outcome: FetchOutcome | undefined } = { outcome: undefined };
     const entry = {
       topicPartition: PARTITION,
       fetchOffset: offset(0),
@@ -111,9 +111,9 @@ export class TransactionCoordinatorFixture extends GroupCoordinatorFixture {
     };
     this.broker(id).server.context.replicaManager.fetch(
       { maxWaitMs, minBytes: 1, maxBytes: 1 << 20, isolation: 'committed', entries: [entry] },
-      ([outcome]) => (answer.outcome = outcome),
+      ([outcome]) => (response.outcome = outcome),
     );
-    return answer;
+    return response;
   }
 
   /** Returns the values that a `read_committed` consumer would deliver. */

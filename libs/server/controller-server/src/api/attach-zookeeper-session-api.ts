@@ -10,8 +10,8 @@ export const attachZookeeperSessionApi: ControllerApi<AttachSessionRequest, Atta
   async handle(controller, request, origin) {
     const { zookeeper, latestImage } = controller;
     if (request.timeoutMs === 0) return failure('INVALID_REQUEST', 'the session timeout must not be 0');
-    const refusal = zookeeper.unsupportedError();
-    if (refusal !== undefined) return { ok: false, error: refusal };
+    const rejection = zookeeper.unsupportedError();
+    if (rejection !== undefined) return { ok: false, error: rejection };
     if (request.sessionId === undefined && latestImage.znodes.sessionCount >= CONTROLLER_LIMITS.zookeeperSessionsMax) {
       return failure('THROTTLING_QUOTA_EXCEEDED', 'too many ZooKeeper sessions');
     }

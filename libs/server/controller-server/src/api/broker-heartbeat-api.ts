@@ -25,8 +25,8 @@ export const brokerHeartbeatApi: ControllerApi<BrokerHeartbeatRequest, Result<Br
       sessions.contact(before, controller.nowMs(), request.currentMetadataOffset);
     }
     const decision = brokerHeartbeat(controller.latestImage, request, contextOf(controller, request));
-    const answer = immediateResponse(controller, request, decision);
-    if (answer !== undefined) return success(success(answer));
+    const response = immediateResponse(controller, request, decision);
+    if (response !== undefined) return success(success(response));
     const outcome = controller.submit(() => decision, {
       operation: 'broker heartbeat',
       timeoutMs: sessions.sessionTimeoutMs / 2,
@@ -55,9 +55,9 @@ function immediateResponse(
 ): BrokerHeartbeatResponse | undefined {
   const committed = controller.committedImage.broker(brokerId);
   if (!controller.isActive || records.length > 0 || committed?.epoch !== brokerEpoch) return undefined;
-  const answer = respond(undefined);
-  if (!answer.ok || answer.value.shouldShutDown || committed.inControlledShutdown) return undefined;
-  return { ...answer.value, isFenced: committed.fenced };
+  const response = respond(undefined);
+  if (!response.ok || response.value.shouldShutDown || committed.inControlledShutdown) return undefined;
+  return { ...response.value, isFenced: committed.fenced };
 }
 
 /** Updates the broker's session and logs its state change right after the append, before the commit. */

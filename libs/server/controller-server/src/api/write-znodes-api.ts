@@ -9,8 +9,8 @@ export const writeZnodesApi: ControllerApi<WriteZnodesRequest, WriteZnodesRespon
   rpc: writeZnodesRpc,
   async handle(controller, request, origin) {
     const { zookeeper, options } = controller;
-    const refusal = zookeeper.unsupportedError();
-    if (refusal !== undefined) return { ok: false, error: refusal };
+    const rejection = zookeeper.unsupportedError();
+    if (rejection !== undefined) return { ok: false, error: rejection };
     if (!isKafkaChroot(request.kafkaChroot ?? '/'))
       return failure('INVALID_REQUEST', 'kafka_chroot must be unset or a path outside /zookeeper');
     const packets = request.clients.flatMap((client) => client.packets);

@@ -57,11 +57,11 @@ export class TestClient {
       timeoutMs: this.timeoutMs,
       ...(former === undefined ? {} : { sessionId: former.session.sessionId }),
     };
-    const answer = await this.cluster.time.resolve(
+    const response = await this.cluster.time.resolve(
       this.cluster.send(nodeId, attachZookeeperSessionRpc, request, origin),
     );
-    if ('response' in answer && answer.response.session !== undefined) this.session = answer.response.session;
-    return answer;
+    if ('response' in response && response.response.session !== undefined) this.session = response.response.session;
+    return response;
   }
 
   /** Sends write requests without advancing the time. */
@@ -72,9 +72,9 @@ export class TestClient {
 
   /** Sends write requests and returns their error codes, or the reason why there was no reply. */
   async write(nodeId: number, ...packets: readonly Buffer[]): Promise<readonly number[] | string> {
-    const answer = await this.cluster.time.resolve(this.send(nodeId, packets));
-    if ('failed' in answer) return answer.failed;
-    const [own] = answer.response.clients;
+    const response = await this.cluster.time.resolve(this.send(nodeId, packets));
+    if ('failed' in response) return response.failed;
+    const [own] = response.response.clients;
     if (own?.sessionState !== 'live') return own?.sessionState ?? 'not answered';
     return own.packets.map((packet) => {
       const reply = readServerPacket(packet);
@@ -84,7 +84,7 @@ export class TestClient {
 
   /** Renews the session. Returns whether this client still owns it, or the error name. */
   async renew(nodeId: number): Promise<boolean | string> {
-    const answer = await this.cluster.call(nodeId, renewZookeeperSessionsRpc, [this.session]);
-    return 'failed' in answer ? answer.failed : answer.response.length === 0;
+    const response = await this.cluster.call(nodeId, renewZookeeperSessionsRpc, [this.session]);
+    return 'failed' in response ? response.failed : response.response.length === 0;
   }
 }

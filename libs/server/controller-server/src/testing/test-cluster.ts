@@ -146,8 +146,8 @@ export class TestCluster {
     const process = this.network.join(`broker${brokerId}`);
     const port = process.server(PEER_PORT);
     port.start();
-    const answer = await this.call(nodeId, registerBrokerRpc, registration(brokerId, overrides));
-    const outcome = 'response' in answer ? answer.response : undefined;
+    const response = await this.call(nodeId, registerBrokerRpc, registration(brokerId, overrides));
+    const outcome = 'response' in response ? response.response : undefined;
     this.brokers.set(brokerId, { process, port, epoch: outcome?.ok === true ? outcome.value.brokerEpoch : -1 });
     await this.heartbeat(nodeId, brokerId);
   }

@@ -32,8 +32,8 @@ describe('znode changes', () => {
     const cluster = await ledBy101({ 'zookeeper.tree.bytes.max': `${noZnodes.sizeInBytes + 1_000}` });
     await cluster.startBroker(101, 1);
     const client = await TestClient.of(cluster);
-    const answers = await client.write(101, create('/a'), create('/b'), create('/c'), create('/d'));
-    expect([answers[0], answers[3]]).toEqual([0, QUOTA_EXCEEDED]);
+    const responses = await client.write(101, create('/a'), create('/b'), create('/c'), create('/d'));
+    expect([responses[0], responses[3]]).toEqual([0, QUOTA_EXCEEDED]);
     expect(await client.write(101, create('/d'))).toEqual([QUOTA_EXCEEDED]);
     expect(await cluster.createTopic(101, 'orders')).toMatchObject(created);
     cluster.quorum.elect(102);

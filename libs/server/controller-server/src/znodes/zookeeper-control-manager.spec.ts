@@ -27,6 +27,6 @@ it('returns the last zxid for a rejected write, which may be that of a leader ch
   const client = await TestClient.of(cluster);
   await client.write(101, create('/a'));
   cluster.quorum.elect(102);
-  const answer = await cluster.time.resolve(client.send(102, [create('/a')]));
-  expect(answer).toMatchObject({ response: { zxid: cluster.quorum.nextOffset } });
+  const response = await cluster.time.resolve(client.send(102, [create('/a')]));
+  expect(response).toMatchObject({ response: { zxid: cluster.quorum.nextOffset } });
 });

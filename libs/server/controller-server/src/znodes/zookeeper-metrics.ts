@@ -14,9 +14,9 @@ export function registerZookeeperMetrics(meter: Meter, controller: QuorumControl
   gauge('tree_bytes_max', 'Size limit of all znodes in bytes (zookeeper.tree.bytes.max).', () => sizeInBytesMax);
   const expired = 'milena_zookeeper_sessions_expired_total';
   meter.total(expired, 'ZooKeeper sessions that this node expired.', () => sessions.ended);
-  const refused = 'milena_zookeeper_calls_refused_total';
+  const rejectedMetric = 'milena_zookeeper_calls_refused_total';
   meter.total(
-    refused,
+    rejectedMetric,
     'Calls this node rejected because too many znode changes were in flight.',
     () => admission.throttledCalls,
   );

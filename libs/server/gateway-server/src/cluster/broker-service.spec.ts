@@ -5,19 +5,19 @@ import { broker, GatewayFixture, served, testUuid, topic } from '../testing/gate
 
 describe('BrokerService', () => {
   it('lists the registered brokers by id, including fenced ones', async () => {
-    const scene = await GatewayFixture.with([broker(10), broker(2, { fenced: true }), ...topic('t', 1, [1, 2])]);
-    const first = await scene.call('BrokerService/ListBrokers', { pageSize: 1 });
+    const fixture = await GatewayFixture.with([broker(10), broker(2, { fenced: true }), ...topic('t', 1, [1, 2])]);
+    const first = await fixture.call('BrokerService/ListBrokers', { pageSize: 1 });
     expect(first['brokers']).toMatchObject([
       { name: 'brokers/2', brokerId: 2, state: 'STATE_FENCED', replicaCount: 2, leaderCount: 1 },
     ]);
-    const second = await scene.call('BrokerService/ListBrokers', { pageToken: first['nextPageToken'] });
+    const second = await fixture.call('BrokerService/ListBrokers', { pageToken: first['nextPageToken'] });
     expect(second['brokers']).toMatchObject([{ name: 'brokers/10', state: 'STATE_ACTIVE' }]);
     expect(second['nextPageToken']).toBeUndefined();
   });
 
   it('describes a broker with its listeners and features', async () => {
-    const scene = await GatewayFixture.with([broker(1)]);
-    const { broker: found } = await scene.call('BrokerService/GetBroker', { name: 'brokers/1' });
+    const fixture = await GatewayFixture.with([broker(1)]);
+    const { broker: found } = await fixture.call('BrokerService/GetBroker', { name: 'brokers/1' });
     expect(found).toMatchObject({
       incarnationId: testUuid(101),
       listeners: [
@@ -29,19 +29,19 @@ describe('BrokerService', () => {
   });
 
   it('names the broker that is not registered', async () => {
-    const scene = await GatewayFixture.with();
+    const fixture = await GatewayFixture.with();
     for (const [path, request] of [
       ['BrokerService/GetBroker', { name: 'brokers/7' }],
       ['BrokerService/ListReplicaLogs', { parent: 'brokers/7' }],
     ] as const) {
-      const { failure: failed } = await scene.call(path, request);
+      const { failure: failed } = await fixture.call(path, request);
       expect(failed).toMatchObject({ code: 'BROKER_ID_NOT_REGISTERED', about: { broker: 'brokers/7' } });
     }
   });
 
   it('queries a broker for its replica logs, page by page', async () => {
-    const scene = await GatewayFixture.with([broker(1)]);
-    const asked: unknown[] = [];
+    const fixture = await GatewayFixture.with([broker(1)]);
+    const requested: unknown[] = [];
     const log = (partition: number) => ({
       topicPartition: { topic: 'orders', partition },
       logStartOffset: offset(1),
@@ -51,11 +51,11 @@ describe('BrokerService', () => {
       isLeader: partition === 0,
     });
     const handler = served(listReplicaLogsRpc, (request) => {
-      asked.push(request);
+      requested.push(request);
       return success({ logs: request.after === undefined ? [log(0), log(1)] : [log(1)] });
     });
-    scene.server('broker1', 9094, handler);
-    const first = await scene.call('BrokerService/ListReplicaLogs', { parent: 'brokers/1', pageSize: 1 });
+    fixture.server('broker1', 9094, handler);
+    const first = await fixture.call('BrokerService/ListReplicaLogs', { parent: 'brokers/1', pageSize: 1 });
     expect(first['replicaLogs']).toEqual([
       {
         topic: 'orders',
@@ -67,14 +67,14 @@ describe('BrokerService', () => {
       },
     ]);
     const pageToken = first['nextPageToken'];
-    const second = await scene.call('BrokerService/ListReplicaLogs', { parent: 'brokers/1', pageSize: 1, pageToken });
+    const second = await fixture.call('BrokerService/ListReplicaLogs', { parent: 'brokers/1', pageSize: 1, pageToken });
     expect(second['replicaLogs']).toMatchObject([{ partition: 1 }]);
     expect(second['nextPageToken']).toBeUndefined();
-    expect(asked).toEqual([{ limit: 2 }, { after: { topic: 'orders', partition: 0 }, limit: 2 }]);
+    expect(requested).toEqual([{ limit: 2 }, { after: { topic: 'orders', partition: 0 }, limit: 2 }]);
   });
 
   it('rejects a forged page token that has a valid checksum', async () => {
-    const scene = await GatewayFixture.with([broker(1), ...topic('t', 1, [1])]);
+    const fixture = await GatewayFixture.with([broker(1), ...topic('t', 1, [1])]);
     const lists = [
       ['BrokerService/ListBrokers', {}, 'brokers'],
       ['BrokerService/ListReplicaLogs', { parent: 'brokers/1' }, 'brokers/1/logs'],
@@ -85,27 +85,27 @@ describe('BrokerService', () => {
       for (const key of ['x', 't/1e9', 't/99999999999', '-']) {
         const page = requestedPage({ pageSize: 0, pageToken: '' }, listing);
         const pageToken = page.ok ? page.value.tokenAfter(key) : '';
-        const { failure: failed } = await scene.call(path, { ...request, pageToken });
+        const { failure: failed } = await fixture.call(path, { ...request, pageToken });
         expect(failed).toMatchObject({ code: 'INVALID_REQUEST', violations: [{ field: 'page_token' }] });
       }
     }
   });
 
   it('fails within a bounded time if a broker does not respond', async () => {
-    const scene = await GatewayFixture.with([broker(1), broker(2)]);
-    scene.network.join('broker1');
-    const gone = await scene.call('BrokerService/ListReplicaLogs', { parent: 'brokers/1' });
+    const fixture = await GatewayFixture.with([broker(1), broker(2)]);
+    fixture.network.join('broker1');
+    const gone = await fixture.call('BrokerService/ListReplicaLogs', { parent: 'brokers/1' });
     expect(gone.failure).toMatchObject({ code: 'BROKER_NOT_AVAILABLE', about: { broker: 'brokers/1' } });
-    scene.server(
+    fixture.server(
       'broker2',
       9094,
       served(listReplicaLogsRpc, () => success({ logs: [] })),
     );
-    scene.network.block('gateway', 'broker2');
-    const startedMs = scene.time.nowMs();
-    const silent = await scene.call('BrokerService/ListReplicaLogs', { parent: 'brokers/2' });
+    fixture.network.block('gateway', 'broker2');
+    const startedMs = fixture.time.nowMs();
+    const silent = await fixture.call('BrokerService/ListReplicaLogs', { parent: 'brokers/2' });
     expect(silent.failure?.code).toBe('REQUEST_TIMED_OUT');
-    expect(scene.time.nowMs() - startedMs).toBeLessThanOrEqual(3_000);
+    expect(fixture.time.nowMs() - startedMs).toBeLessThanOrEqual(3_000);
   });
 });
 
@@ -119,8 +119,8 @@ describe('QuorumService', () => {
   });
 
   it('describes the quorum as the leader sees it, with the lag, fetch times and version of each node', async () => {
-    const scene = await GatewayFixture.with();
-    const answer = served(describeQuorumRpc, () =>
+    const fixture = await GatewayFixture.with();
+    const response = served(describeQuorumRpc, () =>
       success({
         ...facts,
         error: 'NONE',
@@ -130,8 +130,8 @@ describe('QuorumService', () => {
         observers: [replica(1, -1)],
       }),
     );
-    scene.server('controller', 9093, answer);
-    expect(await scene.call('QuorumService/GetQuorum')).toEqual({
+    fixture.server('controller', 9093, response);
+    expect(await fixture.call('QuorumService/GetQuorum')).toEqual({
       quorum: {
         leaderId: 101,
         leaderEpoch: 3,
@@ -152,23 +152,23 @@ describe('QuorumService', () => {
   });
 
   it('follows the leader hint of a controller that is not the leader', async () => {
-    const scene = await GatewayFixture.with();
+    const fixture = await GatewayFixture.with();
     const empty = { voters: [], observers: [] };
     const hint = { leaderId: 102, leaderEndpoint: { host: 'other', port: 9093 } };
-    const refused = served(describeQuorumRpc, () =>
+    const rejected = served(describeQuorumRpc, () =>
       success({ ...facts, ...empty, ...hint, error: 'NOT_LEADER_OR_FOLLOWER' }),
     );
-    scene.server('controller', 9093, refused);
+    fixture.server('controller', 9093, rejected);
     const leads = served(describeQuorumRpc, () => success({ ...facts, ...empty, error: 'NONE', leaderId: 102 }));
-    scene.server('other', 9093, leads);
-    expect(await scene.call('QuorumService/GetQuorum')).toMatchObject({ quorum: { leaderId: 102 } });
+    fixture.server('other', 9093, leads);
+    expect(await fixture.call('QuorumService/GetQuorum')).toMatchObject({ quorum: { leaderId: 102 } });
   });
 
   it('reports that the quorum has no leader', async () => {
-    const scene = await GatewayFixture.with();
-    const refused = served(describeQuorumRpc, () => failure('BROKER_NOT_AVAILABLE', 'stopping'));
-    scene.server('controller', 9093, refused);
-    expect((await scene.call('QuorumService/GetQuorum')).failure?.code).toBe('BROKER_NOT_AVAILABLE');
+    const fixture = await GatewayFixture.with();
+    const rejected = served(describeQuorumRpc, () => failure('BROKER_NOT_AVAILABLE', 'stopping'));
+    fixture.server('controller', 9093, rejected);
+    expect((await fixture.call('QuorumService/GetQuorum')).failure?.code).toBe('BROKER_NOT_AVAILABLE');
     const alone = await GatewayFixture.with();
     alone.isControllerUp = false;
     alone.network.join('controller');

@@ -76,10 +76,10 @@ async function unregisterBroker(
   const found = await getBroker(context, { name, readConsistency: ReadConsistency.LINEARIZABLE }, call);
   if (!found.ok) return found;
   if (validateOnly) return success({});
-  const answer = await context.change(unregisterBrokerRpc, { brokerId: id.value }, call);
-  const outcome = answer.ok ? answer.value.result : answer;
+  const response = await context.change(unregisterBrokerRpc, { brokerId: id.value }, call);
+  const outcome = response.ok ? response.value.result : response;
   if (!outcome.ok) return { ok: false, error: { ...outcome.error, about: { broker: name } } };
-  return success(answer.ok ? { metadataOffset: BigInt(answer.value.metadataOffset) } : {});
+  return success(response.ok ? { metadataOffset: BigInt(response.value.metadataOffset) } : {});
 }
 
 async function listReplicaLogs(
@@ -95,9 +95,14 @@ async function listReplicaLogs(
   if (!metadata.ok) return metadata;
   if (metadata.value.image.broker(id.value) === undefined) return unknownBroker(id.value);
   const after = page.value.after === undefined ? {} : { after: parsePartitionKey(page.value.after) };
-  const answer = await context.callBroker(id.value, listReplicaLogsRpc, { ...after, limit: page.value.size + 1 }, call);
-  if (!answer.ok) return answer;
-  const { items, nextPageToken } = pageOf(answer.value.logs, page.value, ({ topicPartition }) =>
+  const response = await context.callBroker(
+    id.value,
+    listReplicaLogsRpc,
+    { ...after, limit: page.value.size + 1 },
+    call,
+  );
+  if (!response.ok) return response;
+  const { items, nextPageToken } = pageOf(response.value.logs, page.value, ({ topicPartition }) =>
     partitionKey(topicPartition),
   );
   const replicaLogs = items.map(({ topicPartition, isLeader, ...log }) => ({

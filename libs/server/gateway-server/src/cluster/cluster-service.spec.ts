@@ -4,11 +4,11 @@ import { broker, GatewayFixture, served, testUuid, topic, topicConfig } from '..
 
 describe('ClusterService', () => {
   it('describes the cluster as of the newest record', async () => {
-    const scene = await GatewayFixture.with([broker(1), broker(2), ...topic('orders', 1, [1, 2, 1])]);
-    scene.log.commit([{ type: 'FeatureLevelRecord', name: 'metadata.version', featureLevel: 27 }], {
+    const fixture = await GatewayFixture.with([broker(1), broker(2), ...topic('orders', 1, [1, 2, 1])]);
+    fixture.log.commit([{ type: 'FeatureLevelRecord', name: 'metadata.version', featureLevel: 27 }], {
       timeMs: 1_750_000_000_500,
     });
-    expect(await scene.call('ClusterService/GetCluster')).toEqual({
+    expect(await fixture.call('ClusterService/GetCluster')).toEqual({
       cluster: {
         clusterId: 'cluster',
         activeControllerId: 101,
@@ -24,11 +24,11 @@ describe('ClusterService', () => {
   });
 
   it('lists features with the levels that every registered broker supports', async () => {
-    const scene = await GatewayFixture.with([broker(1)]);
+    const fixture = await GatewayFixture.with([broker(1)]);
     const pages: unknown[] = [];
     let pageToken: unknown = '';
     do {
-      const page = await scene.call('ClusterService/ListFeatures', { pageSize: 1, pageToken });
+      const page = await fixture.call('ClusterService/ListFeatures', { pageSize: 1, pageToken });
       pages.push(...(page['features'] as unknown[]));
       pageToken = page['nextPageToken'];
     } while (pageToken !== undefined);
@@ -47,19 +47,19 @@ describe('ClusterService', () => {
   });
 
   describe('cluster health', () => {
-    const health = async (scene: GatewayFixture) => (await scene.call('ClusterService/GetClusterHealth'))['health'];
+    const health = async (fixture: GatewayFixture) => (await fixture.call('ClusterService/GetClusterHealth'))['health'];
 
     it('is healthy if all replicas are in sync', async () => {
-      const scene = await GatewayFixture.with([broker(1), broker(2), ...topic('orders', 1, [1, 2])]);
-      expect(await health(scene)).toEqual({ status: 'STATUS_HEALTHY' });
+      const fixture = await GatewayFixture.with([broker(1), broker(2), ...topic('orders', 1, [1, 2])]);
+      expect(await health(fixture)).toEqual({ status: 'STATUS_HEALTHY' });
     });
 
     it('is degraded by an internal topic with too few replicas, once there are enough brokers', async () => {
       const records = [broker(1), broker(2), ...topic('__consumer_offsets', 1, [1]), ...topic('orders', 2, [1])];
-      const scene = await GatewayFixture.with(records);
-      expect(await health(scene)).toEqual({ status: 'STATUS_HEALTHY' });
-      scene.log.commit([broker(3), broker(4)]);
-      expect(await health(scene)).toEqual({
+      const fixture = await GatewayFixture.with(records);
+      expect(await health(fixture)).toEqual({ status: 'STATUS_HEALTHY' });
+      fixture.log.commit([broker(3), broker(4)]);
+      expect(await health(fixture)).toEqual({
         status: 'STATUS_DEGRADED',
         reasons: [
           '__consumer_offsets has replication factor 2, but offsets.topic.replication.factor is 3: reassign its partitions to add replicas',
@@ -73,7 +73,7 @@ describe('ClusterService', () => {
 
     it("compares with the brokers' configuration, not with the gateway's", async () => {
       const records = [broker(1), broker(2), broker(3), ...topic('__consumer_offsets', 1, [1])];
-      const scene = await GatewayFixture.with(records);
+      const fixture = await GatewayFixture.with(records);
       const config = {
         minInsyncReplicas: 2,
         offsetsReplicationFactor: 2,
@@ -81,23 +81,23 @@ describe('ClusterService', () => {
         shareStateReplicationFactor: 3,
       };
       // Broker 1 is unreachable.
-      scene.server(
+      fixture.server(
         'broker2',
         9094,
         served(getReplicationConfigRpc, () => success(config)),
       );
-      expect(await health(scene)).toEqual({ status: 'STATUS_HEALTHY' });
-      scene.log.commit([{ type: 'PartitionChangeRecord', topicId: testUuid(1), partitionId: 0, isr: [1] }]);
-      expect(await health(scene)).toMatchObject({ underMinIsrPartitionCount: 1 });
+      expect(await health(fixture)).toEqual({ status: 'STATUS_HEALTHY' });
+      fixture.log.commit([{ type: 'PartitionChangeRecord', topicId: testUuid(1), partitionId: 0, isr: [1] }]);
+      expect(await health(fixture)).toMatchObject({ underMinIsrPartitionCount: 1 });
     });
 
     it('is degraded by a fenced broker and replicas out of sync', async () => {
-      const scene = await GatewayFixture.with([broker(1), broker(2, { fenced: true }), ...topic('orders', 1, [1])]);
-      scene.log.commit([
+      const fixture = await GatewayFixture.with([broker(1), broker(2, { fenced: true }), ...topic('orders', 1, [1])]);
+      fixture.log.commit([
         topicConfig('orders', 'min.insync.replicas', '2'),
-        { type: 'PartitionChangeRecord', topicId: (await topicId(scene)) as never, partitionId: 0, isr: [1] },
+        { type: 'PartitionChangeRecord', topicId: (await topicId(fixture)) as never, partitionId: 0, isr: [1] },
       ]);
-      expect(await health(scene)).toEqual({
+      expect(await health(fixture)).toEqual({
         status: 'STATUS_DEGRADED',
         reasons: [
           '1 partition with fewer replicas in sync than min.insync.replicas',
@@ -116,10 +116,10 @@ describe('ClusterService', () => {
       ['the ELR', { isr: [], elr: [2], lastKnownElr: [1] }],
       ['any replica', { isr: [], elr: [], lastKnownElr: [1] }],
     ])('names the broker that an offline partition is waiting for, and the override: %s', async (_name, sets) => {
-      const scene = await GatewayFixture.with([broker(1), broker(2, { fenced: true }), ...topic('orders', 1, [1])]);
-      const id = (await topicId(scene)) as never;
-      scene.log.commit([{ type: 'PartitionChangeRecord', topicId: id, partitionId: 0, leader: -1, ...sets }]);
-      const { reasons } = (await health(scene)) as { reasons: string[] };
+      const fixture = await GatewayFixture.with([broker(1), broker(2, { fenced: true }), ...topic('orders', 1, [1])]);
+      const id = (await topicId(fixture)) as never;
+      fixture.log.commit([{ type: 'PartitionChangeRecord', topicId: id, partitionId: 0, leader: -1, ...sets }]);
+      const { reasons } = (await health(fixture)) as { reasons: string[] };
       expect(reasons.slice(0, 3)).toEqual([
         '1 partition without a leader',
         '1 partition waiting for broker 2 to return with its log',
@@ -128,8 +128,8 @@ describe('ClusterService', () => {
     });
 
     it('is unavailable if a partition has no leader or there is no active controller', async () => {
-      const scene = await GatewayFixture.with([broker(1), broker(2), ...topic('orders', 1, [1, -1])]);
-      expect(await health(scene)).toMatchObject({ status: 'STATUS_UNAVAILABLE', leaderlessPartitionCount: 1 });
+      const fixture = await GatewayFixture.with([broker(1), broker(2), ...topic('orders', 1, [1, -1])]);
+      expect(await health(fixture)).toMatchObject({ status: 'STATUS_UNAVAILABLE', leaderlessPartitionCount: 1 });
       const headless = await GatewayFixture.with([broker(1), broker(2), ...topic('orders', 1, [1])]);
       headless.log.isLive = false;
       expect(await health(headless)).toEqual({
@@ -140,7 +140,7 @@ describe('ClusterService', () => {
   });
 });
 
-async function topicId(scene: GatewayFixture): Promise<unknown> {
-  const { topic: found } = await scene.call('TopicService/GetTopic', { name: 'topics/orders' });
+async function topicId(fixture: GatewayFixture): Promise<unknown> {
+  const { topic: found } = await fixture.call('TopicService/GetTopic', { name: 'topics/orders' });
   return (found as { uid: string }).uid;
 }

@@ -65,12 +65,12 @@ export async function updateFeature(
   }
   if (level < 0) return invalidField('level', 'must not be negative');
   const updates = [{ name: parsed.value, level, upgradeType }];
-  const answer = await context.change(updateFeaturesRpc, { updates, validateOnly }, call);
-  const outcome = answer.ok ? answer.value.result : answer;
+  const response = await context.change(updateFeaturesRpc, { updates, validateOnly }, call);
+  const outcome = response.ok ? response.value.result : response;
   if (!outcome.ok) {
     return { ok: false, error: { ...outcome.error, about: { feature: name, ...outcome.error.about } } };
   }
-  const metadataOffset = answer.ok ? answer.value.metadataOffset : -1;
+  const metadataOffset = response.ok ? response.value.metadataOffset : -1;
   const metadata = context.metadata();
   if (!metadata.ok) return metadata;
   const feature = featureIn(metadata.value.image, parsed.value);

@@ -8,15 +8,15 @@ const newcomer = { nodeId: 104, directoryId: testUuid(4), host: 'new', port: 909
 
 describe('voter changes', () => {
   it('forwards AddVoter to the leader', async () => {
-    const scene = await GatewayFixture.with();
-    let asked: AddVoterRequest | undefined;
-    const answer = served(addVoterRpc, (request) => {
-      asked = request;
+    const fixture = await GatewayFixture.with();
+    let requested: AddVoterRequest | undefined;
+    const response = served(addVoterRpc, (request) => {
+      requested = request;
       return success({ type: 'addVoter', ...facts });
     });
-    scene.server('controller', 9093, answer);
-    expect(await scene.call('QuorumService/AddVoter', newcomer)).toEqual({});
-    expect(asked).toEqual({
+    fixture.server('controller', 9093, response);
+    expect(await fixture.call('QuorumService/AddVoter', newcomer)).toEqual({});
+    expect(requested).toEqual({
       type: 'addVoter',
       voter: { id: 104, directoryId: testUuid(4) },
       endpoint: { host: 'new', port: 9093 },
@@ -26,15 +26,15 @@ describe('voter changes', () => {
   });
 
   it("returns the leader's error", async () => {
-    const scene = await GatewayFixture.with();
-    const refusal = { type: 'removeVoter', ...facts, error: 'VOTER_NOT_FOUND', message: 'no such voter' } as const;
-    scene.server(
+    const fixture = await GatewayFixture.with();
+    const rejection = { type: 'removeVoter', ...facts, error: 'VOTER_NOT_FOUND', message: 'no such voter' } as const;
+    fixture.server(
       'controller',
       9093,
-      served(removeVoterRpc, () => success(refusal)),
+      served(removeVoterRpc, () => success(rejection)),
     );
     const request = { nodeId: 104, directoryId: testUuid(4) };
-    expect((await scene.call('QuorumService/RemoveVoter', request)).failure).toMatchObject({
+    expect((await fixture.call('QuorumService/RemoveVoter', request)).failure).toMatchObject({
       code: 'VOTER_NOT_FOUND',
       message: 'no such voter',
     });
@@ -46,7 +46,7 @@ describe('voter changes', () => {
     ['port', { ...newcomer, port: 70_000 }],
     ['timeout_ms', { ...newcomer, timeoutMs: -1 }],
   ])('rejects a request with an invalid %s without contacting the leader', async (field, request) => {
-    const scene = await GatewayFixture.with();
-    expect((await scene.call('QuorumService/AddVoter', request)).failure?.violations).toMatchObject([{ field }]);
+    const fixture = await GatewayFixture.with();
+    expect((await fixture.call('QuorumService/AddVoter', request)).failure?.violations).toMatchObject([{ field }]);
   });
 });

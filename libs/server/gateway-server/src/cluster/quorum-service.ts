@@ -17,7 +17,7 @@ const GRACE_MS = 2_000;
 export function quorumService(context: GatewayContext): readonly AdminMethod[] {
   return adminMethods(QuorumService, {
     async getQuorum(_request, call) {
-      const described = await context.quorum.ask(
+      const described = await context.quorum.send(
         describeQuorumRpc,
         { type: 'describeQuorum' },
         leaderCall('question', DESCRIBE_TIMEOUT_MS, call),
@@ -37,13 +37,13 @@ export function quorumService(context: GatewayContext): readonly AdminMethod[] {
         timeoutMs,
         ackWhenCommitted: true,
       } as const;
-      return changed(await context.quorum.ask(addVoterRpc, request, leaderCall('change', timeoutMs + GRACE_MS, call)));
+      return changed(await context.quorum.send(addVoterRpc, request, leaderCall('change', timeoutMs + GRACE_MS, call)));
     },
     async removeVoter({ nodeId, directoryId }, call) {
       if (!isUuid(directoryId)) return invalidField('directory_id', 'must be a uuid of 22 characters');
       const request = { type: 'removeVoter', voter: { id: nodeId, directoryId } } as const;
       const limits = leaderCall('change', CHANGE_TIMEOUT_MS.default, call);
-      return changed(await context.quorum.ask(removeVoterRpc, request, limits));
+      return changed(await context.quorum.send(removeVoterRpc, request, limits));
     },
   });
 }
@@ -52,9 +52,9 @@ function leaderCall(kind: 'question' | 'change', timeoutMs: number, { trace }: A
   return { kind, timeoutMs, ...(trace === undefined ? {} : { trace }) };
 }
 
-function changed(answer: Result<VoterChangeResponse>): Result<Record<string, never>> {
-  if (!answer.ok) return answer;
-  const { error, message } = answer.value;
+function changed(response: Result<VoterChangeResponse>): Result<Record<string, never>> {
+  if (!response.ok) return response;
+  const { error, message } = response.value;
   return error === 'NONE' ? success({}) : failure(error, message ?? errorInfo(error).text);
 }
 

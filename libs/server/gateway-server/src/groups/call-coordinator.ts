@@ -37,18 +37,18 @@ export async function callCoordinator<Request, Response>(
 ): Promise<Result<GroupCoordinatorReply<Response>>> {
   const { clock, timers } = context.platform;
   const deadline = clock.monotonicMs() + RETRY_TIMEOUT_MS;
-  const askBroker = async (coordinatorId: number): Promise<Result<GroupCoordinatorReply<Response>>> => {
-    const answer = await context.callBroker(coordinatorId, rpc, request, call);
-    return answer.ok ? success({ coordinatorId, response: answer.value }) : answer;
+  const callBroker = async (coordinatorId: number): Promise<Result<GroupCoordinatorReply<Response>>> => {
+    const response = await context.callBroker(coordinatorId, rpc, request, call);
+    return response.ok ? success({ coordinatorId, response: response.value }) : response;
   };
   for (;;) {
     const metadata = context.metadata();
     if (!metadata.ok) return metadata;
     const coordinator = coordinatorOf(metadata.value.image, groupId);
-    const answer = coordinator.ok ? await askBroker(coordinator.value) : coordinator;
-    if (answer.ok) return answer;
-    if (!RETRIABLE_ERRORS.has(answer.error.code) || clock.monotonicMs() >= deadline)
-      return ofGroup(answer.error, groupId);
+    const response = coordinator.ok ? await callBroker(coordinator.value) : coordinator;
+    if (response.ok) return response;
+    if (!RETRIABLE_ERRORS.has(response.error.code) || clock.monotonicMs() >= deadline)
+      return ofGroup(response.error, groupId);
     await pause(timers);
   }
 }

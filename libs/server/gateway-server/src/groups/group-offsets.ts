@@ -61,9 +61,9 @@ async function visibleOffsets(
   const visible: BrokerGroupOffset[] = [];
   let request = first;
   for (let count = 0; count < REQUESTS_MAX; count += 1) {
-    const answer = await callCoordinator(context, groupId, listGroupOffsetsRpc, request, call);
-    if (!answer.ok) return answer;
-    const { offsets } = answer.value.response;
+    const response = await callCoordinator(context, groupId, listGroupOffsetsRpc, request, call);
+    if (!response.ok) return response;
+    const { offsets } = response.value.response;
     visible.push(...offsets.filter(isVisible));
     const last = offsets.at(-1);
     if (last === undefined || offsets.length < request.limit || visible.length >= first.limit) return success(visible);

@@ -34,68 +34,68 @@ const stable = { state: 'Stable', protocolType: 'consumer', protocolName: 'range
 
 describe('GroupService', () => {
   it('lists the groups of all coordinators by id, page by page', async () => {
-    const scene = await GatewayFixture.with(cluster);
+    const fixture = await GatewayFixture.with(cluster);
     const at = (...ids: string[]) =>
       served(listGroupsRpc, ({ after, limit }) => {
         const groups = ids.map((groupId) => ({ groupId, protocolType: 'consumer', state: 'Empty' }));
         return success({ error: 'NONE', groups: groups.filter(({ groupId }) => groupId > after).slice(0, limit) });
       });
-    scene.server('broker1', 9094, at('a', 'd'));
-    scene.server('broker2', 9094, at('b', 'c'));
-    const first = await scene.call('GroupService/ListGroups', { pageSize: 3 });
+    fixture.server('broker1', 9094, at('a', 'd'));
+    fixture.server('broker2', 9094, at('b', 'c'));
+    const first = await fixture.call('GroupService/ListGroups', { pageSize: 3 });
     expect(first['groups']).toMatchObject([
       { name: 'groups/a', groupId: 'a', state: 'GROUP_STATE_EMPTY', coordinator: 'brokers/1' },
       { groupId: 'b', coordinator: 'brokers/2' },
       { groupId: 'c' },
     ]);
-    const second = await scene.call('GroupService/ListGroups', { pageSize: 3, pageToken: first['nextPageToken'] });
+    const second = await fixture.call('GroupService/ListGroups', { pageSize: 3, pageToken: first['nextPageToken'] });
     expect(second).toMatchObject({ groups: [{ groupId: 'd' }] });
     expect(second).not.toHaveProperty('nextPageToken');
   });
 
   it('forwards the state filter, and rejects unknown states', async () => {
-    const scene = await GatewayFixture.with(cluster);
-    const asked: unknown[] = [];
+    const fixture = await GatewayFixture.with(cluster);
+    const requested: unknown[] = [];
     const handler = served(listGroupsRpc, ({ states }) => {
-      asked.push(states);
+      requested.push(states);
       return success({ error: 'NONE', groups: [] });
     });
-    scene.server('broker1', 9094, handler);
-    scene.server('broker2', 9094, handler);
-    await scene.call('GroupService/ListGroups', { states: [4, 1] });
-    expect(asked).toEqual([
+    fixture.server('broker1', 9094, handler);
+    fixture.server('broker2', 9094, handler);
+    await fixture.call('GroupService/ListGroups', { states: [4, 1] });
+    expect(requested).toEqual([
       ['Empty', 'Stable'],
       ['Empty', 'Stable'],
     ]);
-    const { failure: failed } = await scene.call('GroupService/ListGroups', { states: [99] });
+    const { failure: failed } = await fixture.call('GroupService/ListGroups', { states: [99] });
     expect(failed?.violations).toMatchObject([{ field: 'states[0]' }]);
   });
 
   it('reports missing groups: unresponsive brokers, loading brokers, and partitions without a leader', async () => {
-    const scene = await GatewayFixture.with([broker(1), broker(2), ...topic('__consumer_offsets', 9, [1, 2, -1])]);
-    scene.network.join('broker1');
+    const fixture = await GatewayFixture.with([broker(1), broker(2), ...topic('__consumer_offsets', 9, [1, 2, -1])]);
+    fixture.network.join('broker1');
     const loading = served(listGroupsRpc, () => success({ error: 'COORDINATOR_LOAD_IN_PROGRESS', groups: [] }));
-    scene.server('broker2', 9094, loading);
-    expect(await scene.call('GroupService/ListGroups')).toEqual({
+    fixture.server('broker2', 9094, loading);
+    expect(await fixture.call('GroupService/ListGroups')).toEqual({
       unreachable: ['brokers/1', 'brokers/2', 'topics/__consumer_offsets/partitions/2'],
     });
   });
 
   it('lists no groups in a cluster that has never had one', async () => {
-    const scene = await GatewayFixture.with([broker(1)]);
-    expect(await scene.call('GroupService/ListGroups')).toEqual({});
-    const { failure: failed } = await scene.call('GroupService/GetGroup', { name: 'groups/a' });
+    const fixture = await GatewayFixture.with([broker(1)]);
+    expect(await fixture.call('GroupService/ListGroups')).toEqual({});
+    const { failure: failed } = await fixture.call('GroupService/GetGroup', { name: 'groups/a' });
     expect(failed).toMatchObject({ code: 'GROUP_ID_NOT_FOUND', about: { group: 'groups/a' } });
   });
 
   it("describes a group with its members' subscriptions and assignments", async () => {
-    const scene = await GatewayFixture.with(cluster);
-    scene.server(
+    const fixture = await GatewayFixture.with(cluster);
+    fixture.server(
       'broker2',
       9094,
       served(describeGroupRpc, () => success(stable)),
     );
-    expect(await scene.call('GroupService/GetGroup', { name: `groups/${atTwo}` })).toEqual({
+    expect(await fixture.call('GroupService/GetGroup', { name: `groups/${atTwo}` })).toEqual({
       group: {
         name: `groups/${atTwo}`,
         groupId: atTwo,
@@ -118,37 +118,37 @@ describe('GroupService', () => {
   });
 
   it('omits member metadata and assignments that cannot be decoded', async () => {
-    const scene = await GatewayFixture.with(cluster);
+    const fixture = await GatewayFixture.with(cluster);
     const garbage = {
       ...member,
       metadata: Buffer.from('garbage'),
       assignment: Buffer.from([0, 0, 127, 255, 255, 255]),
     };
-    scene.server(
+    fixture.server(
       'broker1',
       9094,
       served(describeGroupRpc, () => success({ ...stable, members: [garbage] })),
     );
-    const { group } = await scene.call('GroupService/GetGroup', { name: `groups/${atOne}` });
+    const { group } = await fixture.call('GroupService/GetGroup', { name: `groups/${atOne}` });
     expect((group as { members: unknown[] }).members).toEqual([
       { memberId: 'm-1', groupInstanceId: 'static-1', clientId: 'app', clientHost: '/10.0.0.1' },
     ]);
   });
 
   it('follows a coordinator that moves, and times out if it keeps moving', async () => {
-    const scene = await GatewayFixture.with(cluster);
+    const fixture = await GatewayFixture.with(cluster);
     const moved = served(describeGroupRpc, () => failure('NOT_COORDINATOR', 'moved'));
-    scene.server('broker1', 9094, moved);
-    scene.server(
+    fixture.server('broker1', 9094, moved);
+    fixture.server(
       'broker2',
       9094,
       served(describeGroupRpc, () => success(stable)),
     );
-    scene.time.timers.after(300, () => {
+    fixture.time.timers.after(300, () => {
       const leader = { type: 'PartitionChangeRecord', topicId: testUuid(9), partitionId: 0, leader: 2 } as const;
-      scene.log.commit([leader]);
+      fixture.log.commit([leader]);
     });
-    const { group } = await scene.call('GroupService/GetGroup', { name: `groups/${atOne}` });
+    const { group } = await fixture.call('GroupService/GetGroup', { name: `groups/${atOne}` });
     expect(group).toMatchObject({ coordinator: 'brokers/2' });
 
     const stuck = await GatewayFixture.with(cluster);
@@ -160,9 +160,9 @@ describe('GroupService', () => {
   });
 
   it('deletes a group, or only validates the deletion', async () => {
-    const scene = await GatewayFixture.with(cluster);
+    const fixture = await GatewayFixture.with(cluster);
     const deleted: string[] = [];
-    scene.server(
+    fixture.server(
       'broker1',
       9094,
       served(describeGroupRpc, () => success(stable)),
@@ -172,15 +172,15 @@ describe('GroupService', () => {
       }),
     );
     const name = `groups/${atOne}`;
-    const checked = await scene.call('GroupService/DeleteGroup', { name, validateOnly: true });
+    const checked = await fixture.call('GroupService/DeleteGroup', { name, validateOnly: true });
     expect(checked.failure).toMatchObject({ code: 'NON_EMPTY_GROUP', about: { group: name } });
     expect(deleted).toEqual([]);
-    expect(await scene.call('GroupService/DeleteGroup', { name })).toEqual({});
+    expect(await fixture.call('GroupService/DeleteGroup', { name })).toEqual({});
     expect(deleted).toEqual([atOne]);
   });
 
   it('lists offsets with their lag behind the high watermark', async () => {
-    const scene = await GatewayFixture.with(cluster);
+    const fixture = await GatewayFixture.with(cluster);
     const committed = (partition: number, next: number, leaderEpoch: number) => ({
       topicPartition: { topic: 'orders', partition },
       offset: offset(next),
@@ -188,7 +188,7 @@ describe('GroupService', () => {
       metadata: '',
     });
     const gone = { ...committed(0, 3, NO_EPOCH), topicPartition: { topic: 'deleted', partition: 0 } };
-    scene.server(
+    fixture.server(
       'broker1',
       9094,
       served(listGroupOffsetsRpc, () => success({ offsets: [gone, committed(0, 5, 4), committed(1, 6, NO_EPOCH)] })),
@@ -205,8 +205,8 @@ describe('GroupService', () => {
         }),
       ),
     );
-    scene.network.join('broker2');
-    expect(await scene.call('GroupService/ListGroupOffsets', { parent: `groups/${atOne}` })).toEqual({
+    fixture.network.join('broker2');
+    expect(await fixture.call('GroupService/ListGroupOffsets', { parent: `groups/${atOne}` })).toEqual({
       offsets: [
         { topic: 'deleted', committedOffset: '3' },
         { topic: 'orders', committedOffset: '5', leaderEpoch: 4, highWatermark: '11', lag: '6' },
@@ -222,7 +222,7 @@ describe('the offsets of a group', () => {
 
   /** Starts a fixture whose partitions hold offsets 10 to 19, and in which every timestamp resolves to offset 15. */
   async function start() {
-    const scene = await GatewayFixture.with(cluster);
+    const fixture = await GatewayFixture.with(cluster);
     const changes: unknown[] = [];
     const log = {
       logStartOffset: offset(10),
@@ -241,7 +241,7 @@ describe('the offsets of a group', () => {
     ];
     const note = (change: object) => success({ count: changes.push(change) });
     const empty = served(describeGroupRpc, () => success({ ...stable, members: [] }));
-    scene.server(
+    fixture.server(
       'broker1',
       9094,
       ...ofLeader,
@@ -249,8 +249,8 @@ describe('the offsets of a group', () => {
       served(commitGroupOffsetsRpc, note),
       served(deleteGroupOffsetsRpc, note),
     );
-    scene.server('broker2', 9094, ...ofLeader);
-    return { scene, changes };
+    fixture.server('broker2', 9094, ...ofLeader);
+    return { fixture, changes };
   }
 
   it.each([
@@ -261,9 +261,15 @@ describe('the offsets of a group', () => {
     ['offset', 2n ** 62n, 20],
     ['time', { seconds: 5n }, 15],
   ])('are reset by %s (%#), within the range of the log', async (kind, value, at) => {
-    const { scene, changes } = await start();
-    const answer = await scene.call('GroupService/ResetGroupOffsets', { ...request, target: { case: kind, value } });
-    expect(answer['offsets']).toMatchObject([{ committedOffset: `${at}` }, { partition: 1, committedOffset: `${at}` }]);
+    const { fixture, changes } = await start();
+    const response = await fixture.call('GroupService/ResetGroupOffsets', {
+      ...request,
+      target: { case: kind, value },
+    });
+    expect(response['offsets']).toMatchObject([
+      { committedOffset: `${at}` },
+      { partition: 1, committedOffset: `${at}` },
+    ]);
     expect(changes).toEqual([
       { groupId: atOne, topic: 'orders', offsets: [0, 1].map((partition) => ({ partition, offset: at })) },
     ]);
@@ -280,16 +286,16 @@ describe('the offsets of a group', () => {
     [{ target, partitionIndexes: [0, 2] }, 'UNKNOWN_TOPIC_OR_PARTITION'],
     [{ target, partitionIndexes: [-1] }, 'UNKNOWN_TOPIC_OR_PARTITION'],
   ])('are unchanged if a reset is only validated or is rejected (%#)', async (fields, code) => {
-    const { scene, changes } = await start();
-    expect((await scene.call('GroupService/ResetGroupOffsets', { ...request, ...fields })).failure?.code).toBe(code);
+    const { fixture, changes } = await start();
+    expect((await fixture.call('GroupService/ResetGroupOffsets', { ...request, ...fields })).failure?.code).toBe(code);
     expect(changes).toEqual([]);
   });
 
   it('are not reset at all while one partition has no leader', async () => {
-    const { scene, changes } = await start();
-    scene.log.commit(topic('wide', 2, [1, -1]));
+    const { fixture, changes } = await start();
+    fixture.log.commit(topic('wide', 2, [1, -1]));
     for (const to of [target, { case: 'time', value: {} }]) {
-      const { failure: failed } = await scene.call('GroupService/ResetGroupOffsets', {
+      const { failure: failed } = await fixture.call('GroupService/ResetGroupOffsets', {
         ...request,
         topic: 'topics/wide',
         target: to,
@@ -300,37 +306,37 @@ describe('the offsets of a group', () => {
   });
 
   it('are deleted for the given partitions', async () => {
-    const { scene, changes } = await start();
-    expect(await scene.call('GroupService/DeleteGroupOffsets', { ...request, partitionIndexes: [1, 1] })).toEqual({});
+    const { fixture, changes } = await start();
+    expect(await fixture.call('GroupService/DeleteGroupOffsets', { ...request, partitionIndexes: [1, 1] })).toEqual({});
     expect(changes).toEqual([{ groupId: atOne, topic: 'orders', partitions: [1] }]);
   });
 });
 
 describe('topics that the caller may not describe', () => {
   async function start() {
-    const scene = new GatewayFixture({ 'authorizer.class.name': 'any' });
+    const fixture = new GatewayFixture({ 'authorizer.class.name': 'any' });
     const acl = { type: 'AccessControlEntryRecord', patternType: 'LITERAL', principal: 'User:*', host: '*' } as const;
     const allow = (resourceType: 'GROUP' | 'TOPIC', resourceName: string) =>
       ({ ...acl, resourceType, resourceName, operation: 'DESCRIBE', permissionType: 'ALLOW' }) as const;
-    scene.log.commit([...cluster, allow('GROUP', atOne), allow('TOPIC', 'audit'), allow('TOPIC', 'visits')]);
-    await scene.pollReadiness(2);
-    return scene;
+    fixture.log.commit([...cluster, allow('GROUP', atOne), allow('TOPIC', 'audit'), allow('TOPIC', 'visits')]);
+    await fixture.pollReadiness(2);
+    return fixture;
   }
 
   it('are omitted from the members of a group', async () => {
-    const scene = await start();
-    scene.server(
+    const fixture = await start();
+    fixture.server(
       'broker1',
       9094,
       served(describeGroupRpc, () => success({ error: 'NONE', ...stable })),
     );
-    const response = await scene.call('GroupService/GetGroup', { name: `groups/${atOne}` });
+    const response = await fixture.call('GroupService/GetGroup', { name: `groups/${atOne}` });
     expect(response).toMatchObject({ group: { members: [{ subscribedTopics: ['audit'] }] } });
     expect(JSON.stringify(response)).not.toContain('orders');
   });
 
   it('are omitted from the page tokens of ListGroupOffsets', async () => {
-    const scene = await start();
+    const fixture = await start();
     const offsets = ['accounts', 'audit', 'orders', 'salaries', 'visits', 'wages'].map((name) => ({
       ...{ topicPartition: { topic: name, partition: 0 }, offset: offset(1), leaderEpoch: NO_EPOCH, metadata: '' },
     }));
@@ -338,9 +344,9 @@ describe('topics that the caller may not describe', () => {
       const rest = offsets.filter(({ topicPartition }) => topicPartition.topic > (after?.topic ?? ''));
       return success({ error: 'NONE', offsets: rest.slice(0, limit) });
     });
-    scene.server('broker1', 9094, handler);
+    fixture.server('broker1', 9094, handler);
     const list = (pageToken: unknown) =>
-      scene.call('GroupService/ListGroupOffsets', { parent: `groups/${atOne}`, pageSize: 1, pageToken });
+      fixture.call('GroupService/ListGroupOffsets', { parent: `groups/${atOne}`, pageSize: 1, pageToken });
     const first = await list('');
     expect(Buffer.from(String(first['nextPageToken']), 'base64url').toString()).toContain('audit');
     expect(first).toMatchObject({ offsets: [{ topic: 'audit' }] });

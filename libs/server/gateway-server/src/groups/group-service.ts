@@ -27,9 +27,9 @@ export function groupService(context: GatewayContext): readonly AdminMethod[] {
 async function getGroup(context: GatewayContext, name: string, call: AdminCall) {
   const groupId = parseGroupName(name, 'name');
   if (!groupId.ok) return groupId;
-  const answer = await callCoordinator(context, groupId.value, describeGroupRpc, { groupId: groupId.value }, call);
-  if (!answer.ok) return answer;
-  const { coordinatorId, response } = answer.value;
+  const reply = await callCoordinator(context, groupId.value, describeGroupRpc, { groupId: groupId.value }, call);
+  if (!reply.ok) return reply;
+  const { coordinatorId, response } = reply.value;
   const { state, protocolType, protocolName, members } = response;
   const group = {
     name: groupName(groupId.value),

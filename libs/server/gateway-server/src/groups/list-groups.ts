@@ -35,12 +35,12 @@ export async function listGroups(
   if (!metadata.ok) return metadata;
   const { coordinators, leaderless } = coordinatorsOf(metadata.value.image);
   const request = { after: page.value.after ?? '', limit: page.value.size + 1, states: wanted };
-  const answers = await Promise.all(
-    coordinators.map(async (id) => ({ id, answer: await context.callBroker(id, listGroupsRpc, request, call) })),
+  const responses = await Promise.all(
+    coordinators.map(async (id) => ({ id, response: await context.callBroker(id, listGroupsRpc, request, call) })),
   );
-  const incomplete = answers.filter(({ answer }) => !answer.ok || answer.value.error !== 'NONE');
-  const found = answers.flatMap(({ id, answer }) =>
-    answer.ok ? answer.value.groups.map((group) => ({ ...group, coordinatorId: id })) : [],
+  const incomplete = responses.filter(({ response }) => !response.ok || response.value.error !== 'NONE');
+  const found = responses.flatMap(({ id, response }) =>
+    response.ok ? response.value.groups.map((group) => ({ ...group, coordinatorId: id })) : [],
   );
   found.sort((left, right) => Buffer.compare(Buffer.from(left.groupId), Buffer.from(right.groupId)));
   const { items, nextPageToken } = pageOf(found, page.value, ({ groupId }) => groupId);

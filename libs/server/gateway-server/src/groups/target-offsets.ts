@@ -61,9 +61,9 @@ async function atTime(
     const led = partitions
       .filter(({ leaderId }) => leaderId === leader)
       .map(({ topicPartition }) => topicPartition.partition);
-    const answer = await context.callBroker(leader, findOffsetsRpc, { topic, partitions: led, timestamp }, call);
-    if (!answer.ok) return answer;
-    offsets.push(answer.value.offsets);
+    const response = await context.callBroker(leader, findOffsetsRpc, { topic, partitions: led, timestamp }, call);
+    if (!response.ok) return response;
+    offsets.push(response.value.offsets);
   }
   return success(offsets.flat().sort((left, right) => left.partition - right.partition));
 }

@@ -28,8 +28,8 @@ export function aclService(context: GatewayContext): readonly AdminMethod[] {
     call: AdminCall,
     { creations = [], deletions = [] }: Partial<Record<'creations' | 'deletions', Acl[]>>,
   ) {
-    const answer = await context.change(alterAclsRpc, { creations, deletions: deletions.map(numberedAcl) }, call);
-    return answer.ok ? answer.value.deleted : answer;
+    const response = await context.change(alterAclsRpc, { creations, deletions: deletions.map(numberedAcl) }, call);
+    return response.ok ? response.value.deleted : response;
   }
   return adminMethods(AclService, {
     async listAcls(request, { access }) {

@@ -12,44 +12,44 @@ const acl = {
 } as const;
 
 it('denies every method to a caller without ACLs, except for the features and an empty list of topics', async () => {
-  const scene = new GatewayFixture({ 'authorizer.class.name': 'any' });
-  scene.log.commit(topic('orders', 1, [1]));
-  await scene.pollReadiness(2);
+  const fixture = new GatewayFixture({ 'authorizer.class.name': 'any' });
+  fixture.log.commit(topic('orders', 1, [1]));
+  await fixture.pollReadiness(2);
   const open = [];
-  for (const { method } of scene.gateway.methods) {
-    const { failure } = await scene.call(`${method.parent.name}/${method.name}`);
+  for (const { method } of fixture.gateway.methods) {
+    const { failure } = await fixture.call(`${method.parent.name}/${method.name}`);
     if (failure?.code.endsWith('_AUTHORIZATION_FAILED') !== true) open.push(method.name);
   }
   expect(open.sort()).toEqual(['GetFeature', 'ListFeatures', 'ListTopics']);
-  expect(await scene.call('TopicService/ListTopics')).not.toHaveProperty('topics');
+  expect(await fixture.call('TopicService/ListTopics')).not.toHaveProperty('topics');
 });
 
 it('returns no configs to a caller who may alter but not describe them', async () => {
-  const scene = new GatewayFixture({ 'authorizer.class.name': 'any' });
-  const metadataOffset = scene.log.commit([
+  const fixture = new GatewayFixture({ 'authorizer.class.name': 'any' });
+  const metadataOffset = fixture.log.commit([
     ...topic('orders', 1, [1]),
     { type: 'ConfigRecord', resourceType: 'TOPIC', resourceName: 'orders', name: 'retention.ms', value: '5' },
     { ...acl, operation: 'ALL', permissionType: 'ALLOW' },
   ]);
-  scene.controller(incrementalAlterConfigsRpc, ({ resources }) =>
+  fixture.controller(incrementalAlterConfigsRpc, ({ resources }) =>
     success({ resources: resources.map(({ resource }) => ({ resource, result: success(null) })), metadataOffset }),
   );
-  await scene.pollReadiness(2);
+  await fixture.pollReadiness(2);
   const request = { name: 'topics/orders', alterations: [{ key: 'flush.ms', operation: 2 }], validateOnly: true };
-  expect(await scene.call('TopicService/UpdateTopicConfigs', request)).toHaveProperty('configs');
-  scene.log.commit([{ ...acl, operation: 'DESCRIBE_CONFIGS', permissionType: 'DENY' }]);
-  await scene.pollReadiness(2);
-  expect(await scene.call('TopicService/UpdateTopicConfigs', request)).not.toHaveProperty('configs');
+  expect(await fixture.call('TopicService/UpdateTopicConfigs', request)).toHaveProperty('configs');
+  fixture.log.commit([{ ...acl, operation: 'DESCRIBE_CONFIGS', permissionType: 'DENY' }]);
+  await fixture.pollReadiness(2);
+  expect(await fixture.call('TopicService/UpdateTopicConfigs', request)).not.toHaveProperty('configs');
 });
 
 it.each(['Reset', 'Delete'])('also requires READ on the topic for %sGroupOffsets', async (verb) => {
-  const scene = new GatewayFixture({ 'authorizer.class.name': 'any' });
-  scene.log.commit([
+  const fixture = new GatewayFixture({ 'authorizer.class.name': 'any' });
+  fixture.log.commit([
     ...topic('orders', 1, [1]),
     { ...acl, resourceType: 'GROUP', operation: 'ALL', permissionType: 'ALLOW' },
   ]);
-  await scene.pollReadiness(2);
-  const { failure } = await scene.call(`GroupService/${verb}GroupOffsets`, {
+  await fixture.pollReadiness(2);
+  const { failure } = await fixture.call(`GroupService/${verb}GroupOffsets`, {
     name: 'groups/orders',
     topic: 'topics/orders',
   });
@@ -57,10 +57,10 @@ it.each(['Reset', 'Delete'])('also requires READ on the topic for %sGroupOffsets
 });
 
 it('rejects changes, but not reads, of a principal whose audit budget is used up', async () => {
-  const scene = new GatewayFixture({}, () => false);
-  scene.log.commit(topic('orders', 1, [1]));
-  await scene.pollReadiness(2);
-  const { failure } = await scene.call('TopicService/DeleteTopic', { name: 'topics/orders' });
+  const fixture = new GatewayFixture({}, () => false);
+  fixture.log.commit(topic('orders', 1, [1]));
+  await fixture.pollReadiness(2);
+  const { failure } = await fixture.call('TopicService/DeleteTopic', { name: 'topics/orders' });
   expect(failure?.code).toBe('THROTTLING_QUOTA_EXCEEDED');
-  expect(await scene.call('TopicService/ListTopics')).toHaveProperty('topics');
+  expect(await fixture.call('TopicService/ListTopics')).toHaveProperty('topics');
 });

@@ -63,13 +63,13 @@ interface Named {
 }
 
 /** Removes topic configs from a response unless the caller has DESCRIBE_CONFIGS on the topic. */
-function withoutForbiddenConfigs(answer: Named, request: Named, access: Access): Named {
+function withoutForbiddenConfigs(response: Named, request: Named, access: Access): Named {
   const shown = (one: Named, { name = '' } = one) =>
     access.may('DESCRIBE_CONFIGS', 'TOPIC', topicOf(name)) ? one : { ...one, configs: {} };
   return {
-    ...('configs' in answer && request.name !== undefined ? shown(answer, request) : answer),
-    ...(answer.topic && { topic: shown(answer.topic) }),
-    ...(answer.topics && { topics: answer.topics.map((each) => shown(each)) }),
+    ...('configs' in response && request.name !== undefined ? shown(response, request) : response),
+    ...(response.topic && { topic: shown(response.topic) }),
+    ...(response.topics && { topics: response.topics.map((each) => shown(each)) }),
   };
 }
 
@@ -86,7 +86,7 @@ export interface GuardOptions {
  * not in `PERMISSIONS`.
  */
 export function guarded(
-  { method, handle: answer }: AdminMethod,
+  { method, handle: response }: AdminMethod,
   { authorizer, audit, admitChange, metadata }: GuardOptions,
 ): AdminMethod<AdminCaller> {
   const permission = PERMISSIONS.get(method.name);
@@ -110,7 +110,7 @@ export function guarded(
           'THROTTLING_QUOTA_EXCEEDED',
           `${principal} exceeded audit.log.principal.bytes.per.hour; retry later`,
         );
-      const outcome = await answer(request, { ...caller, access });
+      const outcome = await response(request, { ...caller, access });
       if (change !== undefined) audit({ ...change, errors: outcome.ok ? [] : [outcome.error.code] });
       return outcome.ok
         ? success({ ...withoutForbiddenConfigs(outcome.value as Named, request as Named, access) })

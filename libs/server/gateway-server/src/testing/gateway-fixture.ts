@@ -70,10 +70,10 @@ export class GatewayFixture {
 
   /** Creates a fixture whose gateway has caught up with `records`. */
   static async with(records: readonly MetadataRecord[] = []): Promise<GatewayFixture> {
-    const scene = new GatewayFixture();
-    if (records.length > 0) scene.log.commit(records);
-    await scene.pollReadiness(2);
-    return scene;
+    const fixture = new GatewayFixture();
+    if (records.length > 0) fixture.log.commit(records);
+    await fixture.pollReadiness(2);
+    return fixture;
   }
 
   /** Advances time and checks the gateway's readiness, as its process does. */
@@ -92,8 +92,8 @@ export class GatewayFixture {
     handle: (request: Request, trace: TraceContext | undefined) => Result<Response>,
   ): void {
     this.#controller.set(rpc.method, (bytes, trace) => {
-      const answer = handle(rpc.decodeRequest(bytes), trace);
-      return answer.ok ? success(rpc.encodeResponse(answer.value)) : answer;
+      const response = handle(rpc.decodeRequest(bytes), trace);
+      return response.ok ? success(rpc.encodeResponse(response.value)) : response;
     });
   }
 
@@ -105,10 +105,10 @@ export class GatewayFixture {
     const server = this.network.join(host).server(port);
     if (host === 'controller') {
       this.#hasController = true;
-      const { method, answer } = this.log.readIndex;
-      server.unary(method, () => Promise.resolve(answer()));
+      const { method, response } = this.log.readIndex;
+      server.unary(method, () => Promise.resolve(response()));
     }
-    for (const { method, answer } of handlers) server.unary(method, (bytes) => Promise.resolve(answer(bytes)));
+    for (const { method, response } of handlers) server.unary(method, (bytes) => Promise.resolve(response(bytes)));
     server.start();
   }
 
@@ -117,22 +117,22 @@ export class GatewayFixture {
     const found = this.gateway.methods.find(({ method }) => `${method.parent.name}/${method.name}` === path);
     if (found === undefined) throw new Error(`no method ${path}`);
     if (this.isControllerUp && !this.#hasController) this.server('controller', 9093);
-    const { method, handle: answer } = found;
+    const { method, handle: response } = found;
     const call = {
       principal: 'User:ANONYMOUS',
       remoteAddress: '127.0.0.1:1',
       ...(trace === undefined ? {} : { trace }),
     };
-    const outcome = await this.time.resolve(answer(create(method.input, request as never), call), 60_000);
+    const outcome = await this.time.resolve(response(create(method.input, request as never), call), 60_000);
     if (!outcome.ok) return { failure: outcome.error };
     return toJson(method.output, create(method.output, outcome.value)) as Json;
   }
 
   #unary(method: string, bytes: Uint8Array, trace: TraceContext | undefined): Promise<UnaryOutcome> {
     const handler = this.#controller.get(method);
-    const answer = handler?.(bytes, trace) ?? failure('NOT_CONTROLLER', 'nobody leads');
-    if (answer.ok) return Promise.resolve({ ok: true, value: answer.value });
-    const { error } = answer;
+    const response = handler?.(bytes, trace) ?? failure('NOT_CONTROLLER', 'nobody leads');
+    if (response.ok) return Promise.resolve({ ok: true, value: response.value });
+    const { error } = response;
     return Promise.resolve({ ok: false, error: { reason: 'status', failure: error, message: error.message } });
   }
 }
@@ -140,7 +140,7 @@ export class GatewayFixture {
 /** An RPC with the handler that a spec provides. */
 export interface ServedRpc {
   readonly method: string;
-  readonly answer: (bytes: Uint8Array) => Result<Uint8Array>;
+  readonly response: (bytes: Uint8Array) => Result<Uint8Array>;
 }
 
 /** Pairs an RPC with a handler. */
@@ -150,9 +150,9 @@ export function served<Request, Response>(
 ): ServedRpc {
   return {
     method: rpc.method,
-    answer: (bytes) => {
-      const answer = handle(rpc.decodeRequest(bytes));
-      return answer.ok ? success(rpc.encodeResponse(answer.value)) : answer;
+    response: (bytes) => {
+      const response = handle(rpc.decodeRequest(bytes));
+      return response.ok ? success(rpc.encodeResponse(response.value)) : response;
     },
   };
 }

@@ -22,7 +22,7 @@ export class ScriptedLog implements Pick<GatewayServerOptions, 'metadataLog'> {
   /** The leader's ReadIndex handler. Returns the log end offset, or an error while the quorum is down. */
   readonly readIndex = {
     method: readIndexRpc.method,
-    answer: (): Result<Uint8Array> => {
+    response: (): Result<Uint8Array> => {
       const { leaderId = NO_NODE, epoch } = this.leaderInfo;
       const facts = { type: 'readIndex', epoch, leaderId } as const;
       const isLeading = this.isLive && leaderId !== NO_NODE;
@@ -39,20 +39,20 @@ export class ScriptedLog implements Pick<GatewayServerOptions, 'metadataLog'> {
   }
 
   /**
-   * Commits one batch and returns the offset of its last record. With `isTold` false, listeners are notified only by
+   * Commits one batch and returns the offset of its last record. With `sendsAssignment` false, listeners are notified only by
    * `catchUp`.
    */
-  commit(records: readonly MetadataRecord[], { timeMs = 1_700_000_000_123, isTold = true } = {}): Offset {
+  commit(records: readonly MetadataRecord[], { timeMs = 1_700_000_000_123, sendsAssignment = true } = {}): Offset {
     const baseOffset = offset(this.#end);
     this.#end += records.length;
     const lastOffset = offset(this.#end - 1);
     const batch = { baseOffset, lastOffset, epoch: 3, timestamp: timestampMs(timeMs) };
-    const tell = (): void => {
+    const report = (): void => {
       for (const listener of this.#listeners)
         listener.onCommitted({ ...batch, records: records.map(encodeMetadataRecord) });
     };
-    if (isTold) tell();
-    else this.#late.push(tell);
+    if (sendsAssignment) report();
+    else this.#late.push(report);
     return lastOffset;
   }
 
@@ -65,7 +65,7 @@ export class ScriptedLog implements Pick<GatewayServerOptions, 'metadataLog'> {
 
   /** Notifies the listeners of the batches that were held back. */
   catchUp(): void {
-    for (const tell of this.#late.splice(0)) tell();
+    for (const report of this.#late.splice(0)) report();
   }
 
   readonly #late: (() => void)[] = [];

@@ -12,14 +12,14 @@ const MUTATIONS = {
 };
 
 it.each(Object.entries(MUTATIONS))('%s counts against controller_mutation_rate', async (method, request) => {
-  const scene = await GatewayFixture.with([
+  const fixture = await GatewayFixture.with([
     ...topic('orders', 1, Array<number>(PARTITIONS).fill(1)),
     { type: 'ClientQuotaRecord', entity: { user: 'ANONYMOUS' }, key: 'controller_mutation_rate', value: 1 },
   ]);
-  const errorOf = async () => (await scene.call(`TopicService/${method}`, request)).failure?.code;
+  const errorOf = async () => (await fixture.call(`TopicService/${method}`, request)).failure?.code;
   // The fixture has no active controller, so NOT_CONTROLLER means that the gateway has forwarded the request.
   expect(await errorOf()).toBe('NOT_CONTROLLER');
   expect(await errorOf()).toBe('THROTTLING_QUOTA_EXCEEDED');
-  await scene.time.advance(10_000);
+  await fixture.time.advance(10_000);
   expect(await errorOf()).toBe('NOT_CONTROLLER');
 });

@@ -51,8 +51,8 @@ export async function createTopic(
   const partitions = assignments.length || wanted.partitionCount || context.server.number('num.partitions');
   const admitted = context.mutationQuota(call.principal, partitions);
   if (!admitted.ok) return admitted;
-  const answer = await context.change(createTopicsRpc, { topics: [topic], validateOnly }, call);
-  const outcome = onlyOutcome(answer, name.value, ({ topics }) => topics[0]?.result);
+  const response = await context.change(createTopicsRpc, { topics: [topic], validateOnly }, call);
+  const outcome = onlyOutcome(response, name.value, ({ topics }) => topics[0]?.result);
   if (!outcome.ok) return withViolation(outcome.error, wanted);
   const { value: created, offset } = outcome.value;
   const message = createdMessage(context, name.value, created, wanted.configs);
@@ -111,8 +111,8 @@ export async function deleteTopic(
     applied.value.image.topicByName(parsed.value)?.partitionCount ?? 0,
   );
   if (!admitted.ok) return admitted;
-  const answer = await context.change(deleteTopicsRpc, { topics: [{ name: parsed.value }] }, call);
-  const outcome = onlyOutcome(answer, parsed.value, ({ topics }) => topics[0]?.result);
+  const response = await context.change(deleteTopicsRpc, { topics: [{ name: parsed.value }] }, call);
+  const outcome = onlyOutcome(response, parsed.value, ({ topics }) => topics[0]?.result);
   return outcome.ok ? success(outcome.value.offset) : outcome;
 }
 
@@ -132,8 +132,8 @@ export async function addPartitions(
   if (!admitted.ok) return admitted;
   const brokerIds = assignments.map((assignment) => assignment.brokerIds);
   const wanted = { name: parsed.value, count, assignments: brokerIds.length === 0 ? undefined : brokerIds };
-  const answer = await context.change(createPartitionsRpc, { topics: [wanted], validateOnly }, call);
-  const outcome = onlyOutcome(answer, parsed.value, ({ topics }) => topics[0]?.result);
+  const response = await context.change(createPartitionsRpc, { topics: [wanted], validateOnly }, call);
+  const outcome = onlyOutcome(response, parsed.value, ({ topics }) => topics[0]?.result);
   if (!outcome.ok) return outcome;
   const topic = currentTopic(context, name);
   if (!topic.ok) return topic;
@@ -166,12 +166,12 @@ export async function updateTopicConfigs(
     changes.push(change.value);
   }
   const resource = { type: 'TOPIC' as const, name: parsed.value };
-  const answer = await context.change(
+  const response = await context.change(
     incrementalAlterConfigsRpc,
     { resources: [{ resource, changes }], validateOnly },
     call,
   );
-  const outcome = onlyOutcome(answer, parsed.value, ({ resources }) => resources[0]?.result);
+  const outcome = onlyOutcome(response, parsed.value, ({ resources }) => resources[0]?.result);
   if (!outcome.ok) return outcome;
   const topic = currentTopic(context, name);
   return topic.ok ? success({ configs: topic.value.configs ?? {}, ...outcome.value.offset }) : topic;
@@ -193,12 +193,12 @@ const OPERATION_NAMES: ReadonlyMap<ConfigOperation, ConfigChange['operation']> =
 
 /** Extracts the result for the single topic of a write, with the metadata offset at which the change took effect. */
 function onlyOutcome<Response extends MetadataChange, T>(
-  answer: Result<Response>,
+  reply: Result<Response>,
   topic: string,
   resultIn: (response: Response) => Result<T> | undefined,
 ): Result<{ readonly value: T; readonly offset: { readonly metadataOffset?: bigint } }> {
-  if (!answer.ok) return ofTopic(answer.error, topic);
-  const result = resultIn(answer.value);
+  if (!reply.ok) return ofTopic(reply.error, topic);
+  const result = resultIn(reply.value);
   if (result === undefined) {
     return failure(
       'UNKNOWN_SERVER_ERROR',
@@ -207,6 +207,6 @@ function onlyOutcome<Response extends MetadataChange, T>(
     );
   }
   if (!result.ok) return ofTopic(result.error, topic);
-  const { metadataOffset } = answer.value;
+  const { metadataOffset } = reply.value;
   return success({ value: result.value, offset: metadataOffset < 0 ? {} : { metadataOffset: BigInt(metadataOffset) } });
 }

@@ -72,9 +72,9 @@ async function topicConfigs(
   const request = { topic: topic.value.name, metadataEnd };
   let outcome: Result<readonly BrokerTopicConfig[]> = failure('BROKER_NOT_AVAILABLE', 'no broker is active');
   for (const brokerId of brokersToTry(image, topic.value)) {
-    const answer = await context.callBroker(brokerId, listTopicConfigsRpc, request, call);
-    if (answer.ok) return success(answer.value.configs);
-    outcome = answer;
+    const response = await context.callBroker(brokerId, listTopicConfigsRpc, request, call);
+    if (response.ok) return success(response.value.configs);
+    outcome = response;
   }
   return outcome;
 }

@@ -32,11 +32,11 @@ export async function listPartitions(
   const { after } = page.value;
   const behind = statesFrom(topic.value, after === undefined ? 0 : Number(after) + 1);
   const { items, nextPageToken } = pageOf(behind, page.value, ({ index }) => String(index));
-  const asked = items.map(({ index, state }) => ({
+  const requested = items.map(({ index, state }) => ({
     topicPartition: { topic: topic.value.name, partition: index },
     leaderId: state.leader,
   }));
-  const { logs, unreachable } = await leaderLogs(context, includeLogs ? asked : [], call);
+  const { logs, unreachable } = await leaderLogs(context, includeLogs ? requested : [], call);
   const partitions = items.map(({ index, state }) => {
     const topicPartition = { topic: topic.value.name, partition: index };
     return partitionMessage(topicPartition, state, logs.get(partitionKey(topicPartition)));
@@ -74,16 +74,16 @@ export async function leaderLogs(
   const logs = new Map<string, ReplicaLogState>();
   const unreachable: string[] = [];
   const leaders = [...byLeader].sort(([left], [right]) => left - right);
-  const answers = await Promise.all(
+  const responses = await Promise.all(
     leaders.map(async ([leaderId, led]) => ({
       leaderId,
-      answer: await context.callBroker(leaderId, describeReplicaLogsRpc, { partitions: led }, call),
+      response: await context.callBroker(leaderId, describeReplicaLogsRpc, { partitions: led }, call),
     })),
   );
-  for (const { leaderId, answer } of answers) {
-    if (!answer.ok) unreachable.push(brokerName(leaderId));
+  for (const { leaderId, response } of responses) {
+    if (!response.ok) unreachable.push(brokerName(leaderId));
     // Ignore a broker that has just lost leadership: its offsets may be behind the new leader's.
-    else for (const log of answer.value.logs) if (log.isLeader) logs.set(partitionKey(log.topicPartition), log);
+    else for (const log of response.value.logs) if (log.isLeader) logs.set(partitionKey(log.topicPartition), log);
   }
   return { logs, unreachable };
 }

@@ -18,8 +18,8 @@ const partition = (index: number) => `topics/orders/partitions/${index}`;
 
 describe('TopicService, reassignments and elections', () => {
   it('reassigns partitions, and reports which reassignments started and which failed', async () => {
-    const scene = await GatewayFixture.with(orders);
-    scene.controller(alterPartitionReassignmentsRpc, (request) => {
+    const fixture = await GatewayFixture.with(orders);
+    fixture.controller(alterPartitionReassignmentsRpc, (request) => {
       expect(request).toMatchObject({
         principal: 'User:ANONYMOUS',
         allowReplicationFactorChange: false,
@@ -40,7 +40,7 @@ describe('TopicService, reassignments and elections', () => {
         { partition: 1, result: success(null) },
         { partition: 9, result: failure('UNKNOWN_TOPIC_OR_PARTITION', 'no such partition') },
       ];
-      const metadataOffset = scene.log.commit([moving(0, [3], [1])]);
+      const metadataOffset = fixture.log.commit([moving(0, [3], [1])]);
       return success({ topics: [{ name: 'orders', partitions }], metadataOffset });
     });
     const placements = [
@@ -48,12 +48,12 @@ describe('TopicService, reassignments and elections', () => {
       { index: 1, brokerIds: [1, 2] },
       { index: 9, brokerIds: [1, 2] },
     ];
-    const answer = await scene.call('TopicService/ReassignPartitions', {
+    const response = await fixture.call('TopicService/ReassignPartitions', {
       name,
       placements,
       keepReplicationFactor: true,
     });
-    expect(answer).toMatchObject({
+    expect(response).toMatchObject({
       reassignments: [
         {
           partition: partition(0),
@@ -65,19 +65,19 @@ describe('TopicService, reassignments and elections', () => {
       ],
       failures: [{ partition: partition(9), reason: 'UNKNOWN_TOPIC_OR_PARTITION', message: 'no such partition' }],
     });
-    const none = await scene.call('TopicService/ReassignPartitions', { name });
+    const none = await fixture.call('TopicService/ReassignPartitions', { name });
     expect(none.failure?.violations).toMatchObject([{ field: 'placements' }]);
   });
 
   it('fails with the first error if no partition succeeded', async () => {
-    const scene = await GatewayFixture.with(orders);
-    scene.controller(alterPartitionReassignmentsRpc, () => {
+    const fixture = await GatewayFixture.with(orders);
+    fixture.controller(alterPartitionReassignmentsRpc, () => {
       const partitions = [
         { partition: 1, result: failure('NO_REASSIGNMENT_IN_PROGRESS', 'nothing is being reassigned') },
       ];
       return success({ topics: [{ name: 'orders', partitions }], metadataOffset: NO_OFFSET });
     });
-    const { failure: failed } = await scene.call('TopicService/CancelReassignments', { name, partitionIndexes: [1] });
+    const { failure: failed } = await fixture.call('TopicService/CancelReassignments', { name, partitionIndexes: [1] });
     expect(failed).toMatchObject({
       code: 'NO_REASSIGNMENT_IN_PROGRESS',
       about: { topic: 'topics/orders', partition: partition(1) },
@@ -85,9 +85,9 @@ describe('TopicService, reassignments and elections', () => {
   });
 
   it('rejects more than 10,000 elements in a repeated field, and names the field', async () => {
-    const scene = await GatewayFixture.with(orders);
+    const fixture = await GatewayFixture.with(orders);
     const partitionIndexes = Array<number>(10_001).fill(0);
-    const { failure: failed } = await scene.call('TopicService/CancelReassignments', { name, partitionIndexes });
+    const { failure: failed } = await fixture.call('TopicService/CancelReassignments', { name, partitionIndexes });
     expect(failed).toMatchObject({
       code: 'INVALID_REQUEST',
       message: 'partition_indexes: has 10001 elements; send at most 10000 in one request',
@@ -95,35 +95,35 @@ describe('TopicService, reassignments and elections', () => {
   });
 
   it("cancels a topic's reassignments in progress, and does nothing if there are none", async () => {
-    const scene = await GatewayFixture.with(orders);
-    expect(await scene.call('TopicService/CancelReassignments', { name })).toEqual({});
-    scene.log.commit([moving(2, [3], [])]);
-    await scene.pollReadiness();
-    scene.controller(alterPartitionReassignmentsRpc, ({ topics }) => {
+    const fixture = await GatewayFixture.with(orders);
+    expect(await fixture.call('TopicService/CancelReassignments', { name })).toEqual({});
+    fixture.log.commit([moving(2, [3], [])]);
+    await fixture.pollReadiness();
+    fixture.controller(alterPartitionReassignmentsRpc, ({ topics }) => {
       expect(topics).toEqual([{ name: 'orders', partitions: [{ partition: 2, target: undefined }] }]);
       const partitions = [{ partition: 2, result: success(null) }];
       return success({ topics: [{ name: 'orders', partitions }], metadataOffset: NO_OFFSET });
     });
-    expect(await scene.call('TopicService/CancelReassignments', { name })).toEqual({ partitions: [partition(2)] });
+    expect(await fixture.call('TopicService/CancelReassignments', { name })).toEqual({ partitions: [partition(2)] });
   });
 
   it('lists the reassignments of one topic or of all topics, page by page', async () => {
-    const scene = await GatewayFixture.with([...orders, moving(0, [3], []), moving(2, [3], [2])]);
-    const first = await scene.call('TopicService/ListReassignments', { parent: 'topics/-', pageSize: 1 });
+    const fixture = await GatewayFixture.with([...orders, moving(0, [3], []), moving(2, [3], [2])]);
+    const first = await fixture.call('TopicService/ListReassignments', { parent: 'topics/-', pageSize: 1 });
     expect(first['reassignments']).toMatchObject([{ partition: partition(0) }]);
     const pageToken = first['nextPageToken'];
-    const second = await scene.call('TopicService/ListReassignments', { parent: 'topics/-', pageSize: 1, pageToken });
+    const second = await fixture.call('TopicService/ListReassignments', { parent: 'topics/-', pageSize: 1, pageToken });
     expect(second).toMatchObject({ reassignments: [{ partition: partition(2), removingReplicaIds: [2] }] });
     expect(second['nextPageToken']).toBeUndefined();
-    const { reassignments } = await scene.call('TopicService/ListReassignments', { parent: name });
+    const { reassignments } = await fixture.call('TopicService/ListReassignments', { parent: name });
     expect(reassignments).toHaveLength(2);
-    const { failure: failed } = await scene.call('TopicService/ListReassignments', { parent: 'topics/none' });
+    const { failure: failed } = await fixture.call('TopicService/ListReassignments', { parent: 'topics/none' });
     expect(failed?.code).toBe('UNKNOWN_TOPIC_OR_PARTITION');
   });
 
   it('elects leaders and, for an entire topic, reports only the partitions that needed an election', async () => {
-    const scene = await GatewayFixture.with(orders);
-    scene.controller(electLeadersRpc, ({ electionType, topics }) => {
+    const fixture = await GatewayFixture.with(orders);
+    fixture.controller(electLeadersRpc, ({ electionType, topics }) => {
       expect([electionType, topics]).toEqual(['PREFERRED', [{ name: 'orders', partitions: [0, 1, 2] }]]);
       const partitions = [
         { partition: 0, result: failure('ELECTION_NOT_NEEDED', '') },
@@ -133,18 +133,18 @@ describe('TopicService, reassignments and elections', () => {
       return success({ topics: [{ name: 'orders', partitions }], metadataOffset: NO_OFFSET });
     });
     const electionType = 1;
-    expect(await scene.call('TopicService/ElectLeaders', { name, electionType })).toEqual({
+    expect(await fixture.call('TopicService/ElectLeaders', { name, electionType })).toEqual({
       partitions: [partition(1)],
       failures: [
         { partition: partition(2), reason: 'PREFERRED_LEADER_NOT_AVAILABLE', message: 'broker 1 is not in sync' },
       ],
     });
-    scene.controller(electLeadersRpc, ({ electionType: type, topics }) => {
+    fixture.controller(electLeadersRpc, ({ electionType: type, topics }) => {
       expect([type, topics]).toEqual(['UNCLEAN', undefined]);
       return success({ topics: [], metadataOffset: NO_OFFSET });
     });
-    expect(await scene.call('TopicService/ElectLeaders', { name: 'topics/-', electionType: 2 })).toEqual({});
-    const unspecified = await scene.call('TopicService/ElectLeaders', { name });
+    expect(await fixture.call('TopicService/ElectLeaders', { name: 'topics/-', electionType: 2 })).toEqual({});
+    const unspecified = await fixture.call('TopicService/ElectLeaders', { name });
     expect(unspecified.failure?.violations).toMatchObject([{ field: 'election_type' }]);
   });
 });

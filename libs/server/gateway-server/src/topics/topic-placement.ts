@@ -54,12 +54,12 @@ export async function cancelReassignments(
 /** Triggers preferred or unclean leader elections. */
 export async function electLeaders(
   context: GatewayContext,
-  { name, partitionIndexes, electionType: asked, validateOnly }: Request<'electLeaders'>,
+  { name, partitionIndexes, electionType: requested, validateOnly }: Request<'electLeaders'>,
   call: AdminCall,
 ): AdminResponse<typeof TopicService, 'electLeaders'> {
   const parsed = parseTopicName(name, 'name');
   if (!parsed.ok) return parsed;
-  const electionType = ELECTION_TYPES.get(asked);
+  const electionType = ELECTION_TYPES.get(requested);
   if (electionType === undefined) return invalidField('election_type', 'must be PREFERRED or UNCLEAN');
   const isAll = parsed.value === ALL_TOPICS;
   if (isAll && partitionIndexes.length > 0)
@@ -67,11 +67,11 @@ export async function electLeaders(
   const topics = isAll ? undefined : await electionTopics(context, { name, partitionIndexes }, call);
   if (topics?.ok === false) return topics;
   const request = { electionType, topics: topics?.value, validateOnly };
-  const answer = await context.change(electLeadersRpc, request, call);
-  if (!answer.ok) return isAll ? answer : ofTopic(answer.error, parsed.value);
+  const response = await context.change(electLeadersRpc, request, call);
+  if (!response.ok) return isAll ? response : ofTopic(response.error, parsed.value);
   // If the request names no partitions, omit those that did not need an election.
   const isWorthAWord = ({ code }: Failure): boolean => partitionIndexes.length > 0 || code !== 'ELECTION_NOT_NEEDED';
-  const outcome = outcomesOf(answer.value, isWorthAWord);
+  const outcome = outcomesOf(response.value, isWorthAWord);
   if (!outcome.ok) return outcome;
   const { done, failures, offset } = outcome.value;
   return success({ partitions: done.map(partitionName), failures, ...offset });
@@ -110,8 +110,8 @@ async function alter(
   const parsed = parseTopicName(name, 'name');
   if (!parsed.ok) return parsed;
   const request = { ...rest, topics: [{ name: parsed.value, partitions }] };
-  const answer = await context.change(alterPartitionReassignmentsRpc, request, call);
-  return answer.ok ? outcomesOf(answer.value) : ofTopic(answer.error, parsed.value);
+  const response = await context.change(alterPartitionReassignmentsRpc, request, call);
+  return response.ok ? outcomesOf(response.value) : ofTopic(response.error, parsed.value);
 }
 
 /** The partitions for which a request succeeded and failed. */

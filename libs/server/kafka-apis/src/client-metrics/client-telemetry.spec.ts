@@ -18,15 +18,15 @@ const subscribe = (broker: FakeBroker, clientInstanceId = ZERO_UUID) =>
 /** Sends PushTelemetry; by default with empty metrics, which are a valid MetricsData. */
 async function push(broker: FakeBroker, more: Partial<Parameters<typeof broker.call<typeof pushTelemetry>>[2]>) {
   const request = { subscriptionId: 0, terminating: false, compressionType: 0, metrics: Buffer.alloc(0) };
-  const answer = await broker.call(pushTelemetry, 0, { clientInstanceId: ZERO_UUID, ...request, ...more });
-  return errorName(answer.errorCode);
+  const response = await broker.call(pushTelemetry, 0, { clientInstanceId: ZERO_UUID, ...request, ...more });
+  return errorName(response.errorCode);
 }
 
 describe('GetTelemetrySubscriptions', () => {
   it('requests no metrics if no subscription is configured, and assigns a client instance id', async () => {
-    const answer = await subscribe(new FakeBroker());
-    expect(answer).toMatchObject({ errorCode: 0, requestedMetrics: [], pushIntervalMs: 300_000 });
-    expect(answer.clientInstanceId).not.toBe(ZERO_UUID);
+    const response = await subscribe(new FakeBroker());
+    expect(response).toMatchObject({ errorCode: 0, requestedMetrics: [], pushIntervalMs: 300_000 });
+    expect(response.clientInstanceId).not.toBe(ZERO_UUID);
   });
 
   it('combines the subscriptions that match the client, at their shortest interval', async () => {

@@ -29,14 +29,14 @@ export interface AssignedSubscription extends MetricSubscription {
 }
 
 interface ClientInstance {
-  askedMs: number;
+  requestedMs: number;
   pushedMs: number;
   intervalMs: number;
   /**
    * Set for a new client and after UNKNOWN_SUBSCRIPTION_ID: the client may request its subscription without waiting for
    * the interval.
    */
-  mayAsk: boolean;
+  mayRequest: boolean;
   hasEnded: boolean;
 }
 
@@ -92,10 +92,10 @@ export class ClientTelemetry {
     const id = instanceId === ZERO_UUID ? randomUuid((count) => random.bytes(count)) : instanceId;
     const nowMs = this.#nowMs();
     const instance = this.#instance(id);
-    const lastMs = Math.max(instance.askedMs, instance.pushedMs);
-    if (!instance.mayAsk && nowMs - lastMs < instance.intervalMs) return tooOften();
+    const lastMs = Math.max(instance.requestedMs, instance.pushedMs);
+    if (!instance.mayRequest && nowMs - lastMs < instance.intervalMs) return tooOften();
     const subscription = this.#subscriptions.of(this.#identity(id, caller), nowMs);
-    Object.assign(instance, { askedMs: nowMs, mayAsk: false, intervalMs: subscription.intervalMs });
+    Object.assign(instance, { requestedMs: nowMs, mayRequest: false, intervalMs: subscription.intervalMs });
     return success({ ...subscription, instanceId: id });
   }
 
@@ -106,12 +106,12 @@ export class ClientTelemetry {
     const nowMs = this.#nowMs();
     const instance = this.#instance(instanceId);
     if (instance.hasEnded) return failure('INVALID_REQUEST', 'the client has already sent its terminating push');
-    const isFirst = instance.askedMs > instance.pushedMs;
+    const isFirst = instance.requestedMs > instance.pushedMs;
     if (!isLast && !isFirst && nowMs - instance.pushedMs < instance.intervalMs) return tooOften();
     Object.assign(instance, { pushedMs: nowMs, hasEnded: isLast });
     const subscription = this.#subscriptions.of(this.#identity(instanceId, caller), nowMs);
     if (subscription.id !== subscriptionId) {
-      instance.mayAsk = true;
+      instance.mayRequest = true;
       return failure('UNKNOWN_SUBSCRIPTION_ID', 'the subscription has changed');
     }
     if (metrics.length > this.pushBytesMax) return failure('TELEMETRY_TOO_LARGE', `${metrics.length} bytes`);
@@ -148,7 +148,7 @@ export class ClientTelemetry {
     if (known !== undefined) return known;
     const [oldest] = this.#instances.keys();
     if (this.#instances.size >= INSTANCES_MAX && oldest !== undefined) this.#instances.delete(oldest);
-    const instance = { askedMs: -Infinity, pushedMs: -Infinity, intervalMs: 0, mayAsk: true, hasEnded: false };
+    const instance = { requestedMs: -Infinity, pushedMs: -Infinity, intervalMs: 0, mayRequest: true, hasEnded: false };
     this.#instances.set(id, instance);
     return instance;
   }

@@ -49,10 +49,10 @@ describe('readMetricsData', () => {
   it('throws only MalformedInput on corrupt bytes', () => {
     fc.assert(
       fc.property(fc.nat(data.length - 1), fc.integer({ min: 0, max: 255 }), (at, byte) => {
-        const damaged = Buffer.from(data);
-        damaged[at] = byte;
+        const corrupt = Buffer.from(data);
+        corrupt[at] = byte;
         try {
-          readMetricsData(damaged, 10);
+          readMetricsData(corrupt, 10);
         } catch (error) {
           expect(error).toBeInstanceOf(MalformedInput);
         }
@@ -65,16 +65,16 @@ describe('readMetricsData', () => {
 it('exposes the latest push of a client until it expires', () => {
   let nowMs = 0;
   let read: ReadMetric = () => [];
-  const meter = { ...noMeter, gauge: (_name: string, _help: string, asked: ReadMetric) => void (read = asked) };
+  const meter = { ...noMeter, gauge: (_name: string, _help: string, requested: ReadMetric) => void (read = requested) };
   const pushed = new PushedMetrics(meter, () => nowMs);
   const client = { instanceId: 'AAAAAAAAAAAAAAAAAAAABQ', clientId: 'app' };
-  const room = pushed.capacityFor(client.instanceId);
+  const capacity = pushed.capacityFor(client.instanceId);
   pushed.replace(client, SAMPLES, 100);
   pushed.replace(client, SAMPLES.slice(0, 1), 100);
   const labels = { node_id: 'n1', metric: 'a.rate', client_id: 'app', client_instance_id: client.instanceId };
   expect(read()).toEqual([{ labels, value: 1.5 }]);
-  expect(pushed.capacityFor('AAAAAAAAAAAAAAAAAAAABg')).toBe(room - 1);
+  expect(pushed.capacityFor('AAAAAAAAAAAAAAAAAAAABg')).toBe(capacity - 1);
   nowMs = 100;
   expect(read()).toEqual([]);
-  expect(pushed.capacityFor(client.instanceId)).toBe(room);
+  expect(pushed.capacityFor(client.instanceId)).toBe(capacity);
 });

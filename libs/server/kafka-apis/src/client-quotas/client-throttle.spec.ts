@@ -88,10 +88,10 @@ it('a client that exceeds its rate gets a throttle time, and its next requests a
   const partition = { partition: 0, fetchOffset: 0, partitionMaxBytes: 10_000 };
   const request = { maxWaitMs: 0, minBytes: 0, topics: [{ topic: EVENTS.name, partitions: [partition] }] };
   expect((await broker.call(fetch, 4, { ...request, maxBytes: 10_000, isolationLevel: 0 })).throttleTimeMs).toBe(500);
-  let isAnswered = false;
-  const next = broker.call(metadata, 1, { topics: null }).then(() => (isAnswered = true));
+  let hasResponse = false;
+  const next = broker.call(metadata, 1, { topics: null }).then(() => (hasResponse = true));
   await broker.passTime(499);
-  expect(isAnswered).toBe(false);
+  expect(hasResponse).toBe(false);
   await broker.passTime(1);
   await next;
 });
@@ -111,9 +111,9 @@ describe('the controller mutation quota', () => {
 
   it('allows the first request that exceeds it, and rejects later ones until it has refilled', async () => {
     const broker = limited();
-    const answer = await create(broker, 7, topic('a', 5), topic('b', 1));
-    expect(answer.throttleTimeMs).toBe(1000);
-    expect(answer.topics.map(({ name, errorCode: code }) => [name, code === exceeded])).toEqual([
+    const response = await create(broker, 7, topic('a', 5), topic('b', 1));
+    expect(response.throttleTimeMs).toBe(1000);
+    expect(response.topics.map(({ name, errorCode: code }) => [name, code === exceeded])).toEqual([
       ['b', true],
       ['a', false],
     ]);

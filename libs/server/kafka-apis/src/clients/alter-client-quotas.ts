@@ -17,7 +17,7 @@ export const alterClientQuotasApi: NodeApiHandler<typeof alterClientQuotas> = {
   async handle({ entries, validateOnly }, context) {
     const { principal } = context.connection;
     const named = entries.map(({ entity }) => namedEntity(entity));
-    const asked = entries.flatMap(({ ops }, index) => {
+    const requested = entries.flatMap(({ ops }, index) => {
       const entity = named[index];
       if (entity?.ok !== true) return [];
       return [
@@ -27,14 +27,14 @@ export const alterClientQuotasApi: NodeApiHandler<typeof alterClientQuotas> = {
         },
       ];
     });
-    const change = { principal, entries: asked, validateOnly, timeoutMs: TIMEOUT_MS };
-    const answer = asked.length === 0 ? undefined : await changeMetadata(context, alterClientQuotasRpc, change);
-    const decided = answer?.ok === true ? answer.value.outcomes.values() : undefined;
+    const change = { principal, entries: requested, validateOnly, timeoutMs: TIMEOUT_MS };
+    const response = requested.length === 0 ? undefined : await changeMetadata(context, alterClientQuotasRpc, change);
+    const decided = response?.ok === true ? response.value.outcomes.values() : undefined;
     // Keyed by entity, so that a duplicate entity gets a single error.
     const results = new Map<string, ResponseInputOf<typeof alterClientQuotas>['entries'][number]>();
     for (const [index, { entity }] of entries.entries()) {
-      const refused = named[index]?.ok === false ? named[index] : undefined;
-      const outcome = refused ?? decided?.next().value ?? answer ?? success(null);
+      const rejected = named[index]?.ok === false ? named[index] : undefined;
+      const outcome = rejected ?? decided?.next().value ?? response ?? success(null);
       results.set(JSON.stringify(entity), { ...errorFields(outcome), entity });
     }
     return { throttleTimeMs: 0, entries: [...results.values()] };

@@ -36,8 +36,8 @@ describe('DescribeClientQuotas', () => {
 
   it('rejects an invalid filter, with null entries', async () => {
     const components = [component('user', 2), component('user', 1)];
-    const answer = await broker.call(describeClientQuotas, 0, { components, strict: false });
-    expect(answer).toMatchObject({ errorCode: errorCode('INVALID_REQUEST'), entries: null });
+    const response = await broker.call(describeClientQuotas, 0, { components, strict: false });
+    expect(response).toMatchObject({ errorCode: errorCode('INVALID_REQUEST'), entries: null });
   });
 });
 

@@ -19,8 +19,8 @@ export function quotaFilter({ components, strict }: Request): Result<QuotaFilter
   const wanted = new Map<QuotaEntityType, Component>();
   for (const component of components) {
     const type = QUOTA_ENTITY_TYPES.find((each) => each === component.entityType);
-    const refusal = componentError(component, type, wanted);
-    if (refusal !== undefined) return { ok: false, error: refusal };
+    const rejection = componentError(component, type, wanted);
+    if (rejection !== undefined) return { ok: false, error: rejection };
     if (type !== undefined) wanted.set(type, component);
   }
   if (wanted.has('ip') && wanted.size > 1) {
@@ -42,11 +42,11 @@ function componentError(
   type: QuotaEntityType | undefined,
   wanted: ReadonlyMap<QuotaEntityType, Component>,
 ): Failure | undefined {
-  const refuse = (why: string) => failure('INVALID_REQUEST', why).error;
-  if (entityType === '') return refuse('the entity type of a filter component must not be empty');
+  const reject = (why: string) => failure('INVALID_REQUEST', why).error;
+  if (entityType === '') return reject('the entity type of a filter component must not be empty');
   if (type === undefined) return failure('UNSUPPORTED_VERSION', `unknown quota entity type '${entityType}'`).error;
-  if (wanted.has(type)) return refuse(`duplicate entity type ${type} in the filter`);
-  if (matchType === EXACT) return match === null ? refuse('an exact match requires an entity name') : undefined;
-  if (matchType !== DEFAULT && matchType !== ANY) return refuse(`unknown match type ${matchType}`);
-  return match === null ? undefined : refuse('only an exact match may specify an entity name');
+  if (wanted.has(type)) return reject(`duplicate entity type ${type} in the filter`);
+  if (matchType === EXACT) return match === null ? reject('an exact match requires an entity name') : undefined;
+  if (matchType !== DEFAULT && matchType !== ANY) return reject(`unknown match type ${matchType}`);
+  return match === null ? undefined : reject('only an exact match may specify an entity name');
 }

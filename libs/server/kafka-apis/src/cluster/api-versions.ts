@@ -37,8 +37,8 @@ function apiVersionsResponse(
   { broker, apiVersion, advertisedApis }: NodeRequestContext,
   features: readonly SupportedFeature[],
 ): ResponseInputOf<typeof apiVersions> {
-  const refusal = apiVersion >= NAMED_SINCE && !isNamed(request) ? 'INVALID_REQUEST' : misdirected(request, broker);
-  if (refusal !== undefined) return { errorCode: errorCode(refusal), apiKeys: [] };
+  const rejection = apiVersion >= NAMED_SINCE && !isNamed(request) ? 'INVALID_REQUEST' : misdirected(request, broker);
+  if (rejection !== undefined) return { errorCode: errorCode(rejection), apiKeys: [] };
   const image = broker.image();
   return {
     errorCode: 0,

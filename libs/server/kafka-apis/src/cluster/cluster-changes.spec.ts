@@ -49,8 +49,8 @@ describe('UpdateFeatures', () => {
       return { ok: true, value: updateFeaturesRpc.encodeResponse({ result, metadataOffset: NO_OFFSET }) };
     };
     const update = { feature: 'a', maxVersionLevel: 9 };
-    const refused = await broker.call(updateFeatures, 1, { featureUpdates: [{ ...update, upgradeType: 1 }] });
-    expect(refused).toMatchObject({
+    const rejected = await broker.call(updateFeatures, 1, { featureUpdates: [{ ...update, upgradeType: 1 }] });
+    expect(rejected).toMatchObject({
       errorCode: errorCode('FEATURE_UPDATE_FAILED'),
       errorMessage: 'no such level',
       results: [],
@@ -70,8 +70,8 @@ describe('UnregisterBroker', () => {
       const result = failure('BROKER_ID_NOT_REGISTERED', `broker ${brokerId} is not registered`);
       return { ok: true, value: unregisterBrokerRpc.encodeResponse({ result, metadataOffset: NO_OFFSET }) };
     };
-    const answer = await broker.call(unregisterBroker, 0, { brokerId: 7 });
-    expect(answer).toMatchObject({
+    const response = await broker.call(unregisterBroker, 0, { brokerId: 7 });
+    expect(response).toMatchObject({
       errorCode: errorCode('BROKER_ID_NOT_REGISTERED'),
       errorMessage: 'broker 7 is not registered',
     });
@@ -82,13 +82,13 @@ describe('DescribeLogDirs', () => {
   it('lists the log directories with all replicas or with the requested ones', async () => {
     const broker = new FakeBroker();
     broker.logDirectories = [directory('/a', replica(0, 70), replica(1, 80)), directory('/b')];
-    const told = (partitionIndex: number, partitionSize: number) => {
+    const reported = (partitionIndex: number, partitionSize: number) => {
       return { partitionIndex, partitionSize, offsetLag: 2, isFutureKey: partitionIndex === 1 };
     };
     const all = await broker.call(describeLogDirs, 4, { topics: null });
     const disk = { errorCode: 0, totalBytes: 1000, usableBytes: 400, isCordoned: false };
     expect(all.results).toEqual([
-      { ...disk, logDir: '/a', topics: [{ name: EVENTS.name, partitions: [told(0, 70), told(1, 80)] }] },
+      { ...disk, logDir: '/a', topics: [{ name: EVENTS.name, partitions: [reported(0, 70), reported(1, 80)] }] },
       { ...disk, logDir: '/b', topics: [] },
     ]);
     const topics = [
@@ -97,7 +97,7 @@ describe('DescribeLogDirs', () => {
       { topic: 'nothing', partitions: [0] },
     ];
     const { results } = await broker.call(describeLogDirs, 1, { topics });
-    expect(results[0]?.topics).toEqual([{ name: EVENTS.name, partitions: [told(1, 80)] }]);
+    expect(results[0]?.topics).toEqual([{ name: EVENTS.name, partitions: [reported(1, 80)] }]);
   });
 
   it('reports an offline directory, and a disk of unknown size', async () => {
@@ -119,8 +119,8 @@ it("UnregisterController returns the controller's result", async () => {
     const result = failure('CONTROLLER_ID_NOT_REGISTERED', `no controller ${controllerId}`);
     return { ok: true, value: unregisterControllerRpc.encodeResponse({ result, metadataOffset: NO_OFFSET }) };
   };
-  const answer = await broker.call(unregisterController, 0, { controllerId: 7 });
-  expect(answer).toMatchObject({ errorCode: 136, errorMessage: 'no controller 7' });
+  const response = await broker.call(unregisterController, 0, { controllerId: 7 });
+  expect(response).toMatchObject({ errorCode: 136, errorMessage: 'no controller 7' });
 });
 
 it('AlterReplicaLogDirs returns one result per partition, for the last directory that lists it', async () => {

@@ -14,20 +14,20 @@ type TopicLogs = DirectoryResult['topics'][number];
  */
 export const describeLogDirsApi: ApiHandler<typeof describeLogDirs> = {
   api: describeLogDirs,
-  handle({ topics: asked }, { broker }) {
-    const isAsked = filterOf(asked);
-    const results = broker.logDirectories.describe().map((directory) => resultOf(directory, isAsked));
+  handle({ topics: requested }, { broker }) {
+    const isRequested = filterOf(requested);
+    const results = broker.logDirectories.describe().map((directory) => resultOf(directory, isRequested));
     return { throttleTimeMs: 0, errorCode: 0, results };
   },
 };
 
 function resultOf(
   { path: logDir, space, replicas }: DirectoryState,
-  isAsked: (replica: DescribedReplica) => boolean,
+  isRequested: (replica: DescribedReplica) => boolean,
 ): DirectoryResult {
   if (space === undefined) return { errorCode: errorCode('KAFKA_STORAGE_ERROR'), logDir, topics: [] };
   const topics = new Map<string, TopicLogs['partitions'][number][]>();
-  for (const { topicPartition, sizeInBytes, offsetLag, isFuture } of replicas.filter(isAsked)) {
+  for (const { topicPartition, sizeInBytes, offsetLag, isFuture } of replicas.filter(isRequested)) {
     const { topic, partition: partitionIndex } = topicPartition;
     const partitions = topics.get(topic) ?? [];
     topics.set(topic, partitions);
@@ -47,8 +47,8 @@ function knownBytes(bytes: number): number {
   return Number.isFinite(bytes) ? bytes : -1;
 }
 
-function filterOf(asked: RequestedTopics): (replica: DescribedReplica) => boolean {
-  if (asked === null) return () => true;
-  const topics = new Map([...distinctPartitions(asked)].map(([topic, partitions]) => [topic, new Set(partitions)]));
+function filterOf(requested: RequestedTopics): (replica: DescribedReplica) => boolean {
+  if (requested === null) return () => true;
+  const topics = new Map([...distinctPartitions(requested)].map(([topic, partitions]) => [topic, new Set(partitions)]));
   return ({ topicPartition: { topic, partition } }) => topics.get(topic)?.has(partition) === true;
 }

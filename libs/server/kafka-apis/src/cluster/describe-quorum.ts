@@ -21,23 +21,23 @@ export const describeQuorumApi: NodeApiHandler<typeof describeQuorum> = {
   async handle({ topics }, { broker, trace }) {
     if (!requestsMetadataLog(topics)) return { errorCode: 0, topics: topics.map(unknownTopic), nodes: [] };
     const call = { kind: 'question', timeoutMs: TIMEOUT_MS, ...(trace === undefined ? {} : { trace }) } as const;
-    const answer = await broker.quorum.ask(describeQuorumRpc, { type: 'describeQuorum' }, call);
-    if (!answer.ok) {
-      return { errorCode: errorCode(answer.error.code), errorMessage: answer.error.message, topics: [], nodes: [] };
+    const response = await broker.quorum.send(describeQuorumRpc, { type: 'describeQuorum' }, call);
+    if (!response.ok) {
+      return { errorCode: errorCode(response.error.code), errorMessage: response.error.message, topics: [], nodes: [] };
     }
     const listenerName = controllerListenerName(broker.config.server);
-    const nodes = answer.value.voters.flatMap(({ replica, endpoint }) =>
+    const nodes = response.value.voters.flatMap(({ replica, endpoint }) =>
       endpoint === undefined ? [] : [{ nodeId: replica.id, listeners: [{ name: listenerName, ...endpoint }] }],
     );
-    return { errorCode: 0, topics: [metadataLog(answer.value)], nodes };
+    return { errorCode: 0, topics: [metadataLog(response.value)], nodes };
   },
 };
 
 function requestsMetadataLog(topics: RequestOf<typeof describeQuorum>['topics']): boolean {
   const [topic, ...others] = topics;
   const { topic: name, partition } = METADATA_PARTITION;
-  const [asked, ...more] = topic?.partitions ?? [];
-  return others.length + more.length === 0 && topic?.topicName === name && asked?.partitionIndex === partition;
+  const [requested, ...more] = topic?.partitions ?? [];
+  return others.length + more.length === 0 && topic?.topicName === name && requested?.partitionIndex === partition;
 }
 
 function unknownTopic({ topicName, partitions }: RequestOf<typeof describeQuorum>['topics'][number]): TopicResponse {

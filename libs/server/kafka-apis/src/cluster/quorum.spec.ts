@@ -23,7 +23,7 @@ describe('DescribeQuorum', () => {
   }
 
   it("returns the leader's view of the quorum and the endpoints of the voters", async () => {
-    const answer = await withQuorum().call(describeQuorum, 2, { topics: [LOG] });
+    const response = await withQuorum().call(describeQuorum, 2, { topics: [LOG] });
     const times = { logEndOffset: 10, lastFetchTimestamp: 500, lastCaughtUpTimestamp: 400 };
     const partition = {
       partitionIndex: 0,
@@ -35,7 +35,7 @@ describe('DescribeQuorum', () => {
       currentVoters: [{ replicaId: 101, replicaDirectoryId: testUuid(101), ...times }],
       observers: [{ replicaId: 1, replicaDirectoryId: ZERO_UUID, ...times }],
     };
-    expect(answer).toEqual({
+    expect(response).toEqual({
       errorCode: 0,
       errorMessage: null,
       topics: [{ topicName: LOG.topicName, partitions: [partition] }],
@@ -44,20 +44,22 @@ describe('DescribeQuorum', () => {
   });
 
   it('omits fields that older versions lack', async () => {
-    const answer = await withQuorum().call(describeQuorum, 0, { topics: [LOG] });
-    expect(answer.topics[0]?.partitions[0]?.currentVoters).toMatchObject([{ replicaId: 101, lastFetchTimestamp: -1 }]);
-    expect(answer.nodes).toEqual([]);
+    const response = await withQuorum().call(describeQuorum, 0, { topics: [LOG] });
+    expect(response.topics[0]?.partitions[0]?.currentVoters).toMatchObject([
+      { replicaId: 101, lastFetchTimestamp: -1 },
+    ]);
+    expect(response.nodes).toEqual([]);
   });
 
   it('rejects any partition other than the metadata log', async () => {
     const other = { topicName: 'events', partitions: [{ partitionIndex: 0 }] };
-    const answer = await withQuorum().call(describeQuorum, 2, { topics: [other] });
-    expect(answer.topics[0]?.partitions[0]?.errorCode).toBe(errorCode('UNKNOWN_TOPIC_OR_PARTITION'));
+    const response = await withQuorum().call(describeQuorum, 2, { topics: [other] });
+    expect(response.topics[0]?.partitions[0]?.errorCode).toBe(errorCode('UNKNOWN_TOPIC_OR_PARTITION'));
   });
 
   it('returns an error if the quorum has no leader', async () => {
-    const answer = await new FakeBroker().call(describeQuorum, 2, { topics: [LOG] });
-    expect(answer).toMatchObject({ errorCode: errorCode('LEADER_NOT_AVAILABLE'), topics: [] });
+    const response = await new FakeBroker().call(describeQuorum, 2, { topics: [LOG] });
+    expect(response).toMatchObject({ errorCode: errorCode('LEADER_NOT_AVAILABLE'), topics: [] });
   });
 });
 
@@ -72,14 +74,14 @@ describe('AddRaftVoter', () => {
 
   it('forwards the voter to the leader with the endpoint of its controller listener', async () => {
     const broker = new FakeBroker();
-    let asked: unknown;
+    let requested: unknown;
     broker.onQuorum = (_method, bytes) => {
-      asked = addVoterRpc.decodeRequest(Buffer.from(bytes));
+      requested = addVoterRpc.decodeRequest(Buffer.from(bytes));
       return success(addVoterRpc.encodeResponse({ type: 'addVoter', ...facts }));
     };
-    const answer = await broker.call(addRaftVoter, 0, request);
-    expect(answer).toEqual({ throttleTimeMs: 0, errorCode: 0, errorMessage: null });
-    expect(asked).toEqual({
+    const response = await broker.call(addRaftVoter, 0, request);
+    expect(response).toEqual({ throttleTimeMs: 0, errorCode: 0, errorMessage: null });
+    expect(requested).toEqual({
       type: 'addVoter',
       voter: { id: 104, directoryId: testUuid(4) },
       endpoint: { host: 'new', port: 9093 },
@@ -90,8 +92,8 @@ describe('AddRaftVoter', () => {
 
   it('rejects a voter without a controller listener', async () => {
     const listeners = [{ name: 'OTHER', host: 'new', port: 9093 }];
-    const answer = await new FakeBroker().call(addRaftVoter, 1, { ...request, listeners, ackWhenCommitted: false });
-    expect(answer.errorCode).toBe(errorCode('INVALID_REQUEST'));
+    const response = await new FakeBroker().call(addRaftVoter, 1, { ...request, listeners, ackWhenCommitted: false });
+    expect(response.errorCode).toBe(errorCode('INVALID_REQUEST'));
   });
 });
 

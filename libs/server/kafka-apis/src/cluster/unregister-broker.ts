@@ -15,7 +15,7 @@ export const unregisterBrokerApi: NodeApiHandler<typeof unregisterBroker> = {
   api: unregisterBroker,
   async handle({ brokerId }, context) {
     const { principal } = context.connection;
-    const answer = await changeMetadata(context, unregisterBrokerRpc, { principal, brokerId, timeoutMs: TIMEOUT_MS });
-    return { throttleTimeMs: 0, ...errorFields(answer.ok ? answer.value.result : answer) };
+    const response = await changeMetadata(context, unregisterBrokerRpc, { principal, brokerId, timeoutMs: TIMEOUT_MS });
+    return { throttleTimeMs: 0, ...errorFields(response.ok ? response.value.result : response) };
   },
 };

@@ -12,7 +12,7 @@ export const unregisterControllerApi: NodeApiHandler<typeof unregisterController
   api: unregisterController,
   async handle({ controllerId }, context) {
     const request = { principal: context.connection.principal, controllerId, timeoutMs: TIMEOUT_MS };
-    const answer = await changeMetadata(context, unregisterControllerRpc, request);
-    return { throttleTimeMs: 0, ...errorFields(answer.ok ? answer.value.result : answer) };
+    const response = await changeMetadata(context, unregisterControllerRpc, request);
+    return { throttleTimeMs: 0, ...errorFields(response.ok ? response.value.result : response) };
   },
 };

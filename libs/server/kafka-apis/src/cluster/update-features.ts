@@ -46,7 +46,7 @@ async function update(
     updates.push({ name, level, upgradeType });
   }
   if (updates.length === 0) return success(null);
-  const answer = await change(updates);
-  if (!answer.ok) return answer;
-  return answer.value.result.ok ? success(null) : answer.value.result;
+  const response = await change(updates);
+  if (!response.ok) return response;
+  return response.value.result.ok ? success(null) : response.value.result;
 }

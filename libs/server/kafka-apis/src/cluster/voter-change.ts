@@ -25,14 +25,14 @@ export async function changeVoters<Request, Response extends VoterChangeResponse
   request: Request,
   { timeoutMs, alreadyMade }: { readonly timeoutMs: number; readonly alreadyMade: ErrorName },
 ): Promise<VoterChangeApiResponse> {
-  const answer = await broker.quorum.ask(rpc, request, {
+  const response = await broker.quorum.send(rpc, request, {
     kind: 'change',
     timeoutMs: Math.min(timeoutMs, QUORUM_WAIT_MAX_MS),
     alreadyMade,
     ...(trace === undefined ? {} : { trace }),
   });
-  if (!answer.ok) return voterChangeError(answer.error.code, answer.error.message);
-  const { error, message } = answer.value;
+  if (!response.ok) return voterChangeError(response.error.code, response.error.message);
+  const { error, message } = response.value;
   return { throttleTimeMs: 0, errorCode: errorCode(error), errorMessage: error === 'NONE' ? null : (message ?? null) };
 }
 

@@ -96,8 +96,8 @@ function linesOf(
 function topicLines(name: string, broker: NodeContext): Result<readonly DescribedConfig[]> {
   const image = broker.image();
   if (image.topicByName(name) === undefined) {
-    const refusal = topicNameError(name);
-    if (refusal !== undefined) return { ok: false, error: refusal };
+    const rejection = topicNameError(name);
+    if (rejection !== undefined) return { ok: false, error: rejection };
     return failure('UNKNOWN_TOPIC_OR_PARTITION', `topic '${name}' does not exist`);
   }
   return success(

@@ -41,18 +41,18 @@ export async function forwardConfigChanges<Change>(
   validateOnly: boolean,
 ): Promise<readonly ResourceResponse[]> {
   if (requested.length > RESOURCES_MAX) {
-    const refused = failure('POLICY_VIOLATION', `more than ${RESOURCES_MAX} resources in one request`);
-    return requested.map((resource) => resourceResponse(resource, refused));
+    const rejected = failure('POLICY_VIOLATION', `more than ${RESOURCES_MAX} resources in one request`);
+    return requested.map((resource) => resourceResponse(resource, rejected));
   }
-  const asked = requested.map((resource) => {
+  const request = requested.map((resource) => {
     const addressed = addressedResource(resource, context);
     if (!addressed.ok) return { resource, change: addressed };
     const named = addressed.value;
     return { resource, key: configResourceKey(named), change: resource.change(named) };
   });
-  const resources = asked.flatMap(({ change }) => (change.ok ? [change.value] : []));
+  const resources = request.flatMap(({ change }) => (change.ok ? [change.value] : []));
   const outcomes = resources.length === 0 ? undefined : await sendToController(context, rpc, resources, validateOnly);
-  return asked.map(({ resource, key = '', change }) => {
+  return request.map(({ resource, key = '', change }) => {
     if (!change.ok) return resourceResponse(resource, change);
     const missing = failure('UNKNOWN_SERVER_ERROR', 'the controller returned no result for this resource');
     const outcome = outcomes?.ok === false ? outcomes : (outcomes?.value.get(key) ?? missing);
@@ -86,9 +86,11 @@ async function sendToController<Change>(
   validateOnly: boolean,
 ): Promise<Result<ReadonlyMap<string, Result<null>>>> {
   const { principal } = context.connection;
-  const answer = await changeMetadata(context, rpc, { principal, resources, validateOnly, timeoutMs: TIMEOUT_MS });
-  if (!answer.ok) return answer;
-  const outcomes = answer.value.resources.map(({ resource, result }) => [configResourceKey(resource), result] as const);
+  const response = await changeMetadata(context, rpc, { principal, resources, validateOnly, timeoutMs: TIMEOUT_MS });
+  if (!response.ok) return response;
+  const outcomes = response.value.resources.map(
+    ({ resource, result }) => [configResourceKey(resource), result] as const,
+  );
   return { ok: true, value: new Map(outcomes) };
 }
 

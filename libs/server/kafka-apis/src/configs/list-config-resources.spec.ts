@@ -23,7 +23,7 @@ describe('ListConfigResources', () => {
   });
 
   it('rejects unknown resource types', async () => {
-    const answer = await new FakeBroker().call(listConfigResources, 1, { resourceTypes: [7] });
-    expect(answer.errorCode).toBe(errorCode('UNSUPPORTED_VERSION'));
+    const response = await new FakeBroker().call(listConfigResources, 1, { resourceTypes: [7] });
+    expect(response.errorCode).toBe(errorCode('UNSUPPORTED_VERSION'));
   });
 });

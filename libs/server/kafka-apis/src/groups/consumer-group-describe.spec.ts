@@ -18,16 +18,16 @@ const GROUP: ConsumerGroupDescription = {
 describe('ConsumerGroupDescribe', () => {
   it('lists members with their assignments, and omits deleted topics', async () => {
     const fake = new FakeBroker();
-    const asked: string[] = [];
+    const requested: string[] = [];
     fake.groups = {
       describeConsumerGroup: (groupId) => {
-        asked.push(groupId);
+        requested.push(groupId);
         return Promise.resolve(groupId === 'g' ? GROUP : missingConsumerGroup(groupId, 'GROUP_ID_NOT_FOUND'));
       },
     };
     const request = { groupIds: ['g', 'g', 'gone', ''], includeAuthorizedOperations: false };
     const { groups } = await fake.call(consumerGroupDescribe, 1, request);
-    expect(asked).toEqual(['g', 'gone']);
+    expect(requested).toEqual(['g', 'gone']);
     expect(groups).toMatchObject([
       {
         ...{

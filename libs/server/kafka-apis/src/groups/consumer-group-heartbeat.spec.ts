@@ -15,19 +15,19 @@ const JOIN = { groupId: 'g', memberId: 'm', memberEpoch: 0, rebalanceTimeoutMs: 
 function broker(response: ConsumerHeartbeatResponse, groupVersion = 1, config = {}) {
   const fake = new FakeBroker(config);
   fake.commit([{ type: 'FeatureLevelRecord', name: 'group.version', featureLevel: groupVersion }]);
-  const asked: ConsumerHeartbeatRequest[] = [];
+  const requested: ConsumerHeartbeatRequest[] = [];
   fake.groups = {
     consumerHeartbeat: (request) => {
-      asked.push(request);
+      requested.push(request);
       return Promise.resolve(response);
     },
   };
-  return { fake, asked };
+  return { fake, requested };
 }
 
 describe('ConsumerGroupHeartbeat', () => {
   it("passes on the changed fields, and returns the member's assignment", async () => {
-    const { fake, asked } = broker(JOINED);
+    const { fake, requested } = broker(JOINED);
     const topicPartitions = [{ topicId: EVENTS.id, partitions: [3] }];
     expect(await fake.call(consumerGroupHeartbeat, 1, { ...JOIN, topicPartitions })).toMatchObject({
       errorCode: 0,
@@ -38,7 +38,7 @@ describe('ConsumerGroupHeartbeat', () => {
     });
     await fake.call(consumerGroupHeartbeat, 1, { groupId: 'g', memberId: 'm', memberEpoch: 2 });
     const client = { clientId: expect.any(String), clientHost: expect.stringMatching(/^\//) };
-    expect(asked).toEqual([
+    expect(requested).toEqual([
       {
         ...{ groupId: 'g', memberId: 'm', memberEpoch: 0, rebalanceTimeoutMs: 9, topicNames: ['t'] },
         owned: new Map([[EVENTS.id, new Set([3])]]),
@@ -49,21 +49,25 @@ describe('ConsumerGroupHeartbeat', () => {
   });
 
   it('passes the topic ACLs of the member to the coordinator', async () => {
-    const { fake, asked } = broker(JOINED, 1, { 'authorizer.class.name': 'any' });
+    const { fake, requested } = broker(JOINED, 1, { 'authorizer.class.name': 'any' });
     const acl = { type: 'AccessControlEntryRecord', patternType: 'LITERAL', principal: 'User:*', host: '*' } as const;
     fake.commit([
       { ...acl, resourceType: 'GROUP', resourceName: 'g', operation: 'READ', permissionType: 'ALLOW' },
       { ...acl, resourceType: 'TOPIC', resourceName: 't', operation: 'DESCRIBE', permissionType: 'ALLOW' },
     ]);
     await fake.call(consumerGroupHeartbeat, 1, { ...JOIN, subscribedTopicRegex: '.*' });
-    expect(['t', 'salaries'].map((name) => asked[0]?.mayDescribe?.(name))).toEqual([true, false]);
+    expect(['t', 'salaries'].map((name) => requested[0]?.mayDescribe?.(name))).toEqual([true, false]);
   });
 
   it("returns the coordinator's error and message", async () => {
-    const refused = { error: 'FENCED_MEMBER_EPOCH', message: 'why', memberId: '', memberEpoch: 0 } as const;
-    const { fake } = broker({ ...refused, heartbeatIntervalMs: 0 });
-    const answer = await fake.call(consumerGroupHeartbeat, 1, JOIN);
-    expect(answer).toMatchObject({ errorCode: errorCode('FENCED_MEMBER_EPOCH'), errorMessage: 'why', memberId: null });
+    const rejected = { error: 'FENCED_MEMBER_EPOCH', message: 'why', memberId: '', memberEpoch: 0 } as const;
+    const { fake } = broker({ ...rejected, heartbeatIntervalMs: 0 });
+    const response = await fake.call(consumerGroupHeartbeat, 1, JOIN);
+    expect(response).toMatchObject({
+      errorCode: errorCode('FENCED_MEMBER_EPOCH'),
+      errorMessage: 'why',
+      memberId: null,
+    });
   });
 
   it('requires a client-generated member id from version 1 on (KIP-1082)', async () => {
@@ -76,9 +80,9 @@ describe('ConsumerGroupHeartbeat', () => {
   });
 
   it('is rejected if group.version is not finalized', async () => {
-    const { fake, asked } = broker(JOINED, 0);
-    const answer = await fake.call(consumerGroupHeartbeat, 1, JOIN);
-    expect(answer.errorCode).toBe(errorCode('UNSUPPORTED_VERSION'));
-    expect(asked).toEqual([]);
+    const { fake, requested } = broker(JOINED, 0);
+    const response = await fake.call(consumerGroupHeartbeat, 1, JOIN);
+    expect(response.errorCode).toBe(errorCode('UNSUPPORTED_VERSION'));
+    expect(requested).toEqual([]);
   });
 });

@@ -2,7 +2,7 @@ import { createVirtualTime } from '@milena/platform/testing';
 import type { ClientConnection } from '../client-connection';
 import { DisconnectedMembers } from './disconnected-members';
 
-function scene(timeoutMs = 500) {
+function fixture(timeoutMs = 500) {
   const time = createVirtualTime();
   const members = new DisconnectedMembers(time.timers, timeoutMs);
   const left: string[] = [];
@@ -26,7 +26,7 @@ describe('members whose connection has closed', () => {
   ])(
     'with a timeout of %i: %j are removed, but not static members or those that reconnected',
     async (timeoutMs, gone) => {
-      const { time, left, first, second } = scene(timeoutMs);
+      const { time, left, first, second } = fixture(timeoutMs);
       first.join('a');
       first.join('b');
       first.beat('static');
@@ -40,7 +40,7 @@ describe('members whose connection has closed', () => {
   );
 
   it('are also removed if it closed during the join, and only a bounded number is tracked', async () => {
-    const { time, left, first } = scene();
+    const { time, left, first } = fixture();
     first.close();
     for (let count = 0; count < 10_000; count += 1) first.join(`${count}`);
     await time.advance(500);

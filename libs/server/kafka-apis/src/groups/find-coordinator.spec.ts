@@ -4,14 +4,14 @@ import { FakeBroker } from '../testing/fake-broker';
 
 function broker(nodeId = 2) {
   const fake = new FakeBroker();
-  const asked: string[] = [];
+  const requested: string[] = [];
   fake.groups = {
     locate: (groupId) => {
-      asked.push(groupId);
+      requested.push(groupId);
       return Promise.resolve(groupId === '' ? failure('INVALID_GROUP_ID', 'empty') : success({ nodeId }));
     },
   };
-  return { fake, asked };
+  return { fake, requested };
 }
 
 describe('FindCoordinator', () => {
@@ -24,9 +24,9 @@ describe('FindCoordinator', () => {
   });
 
   it('returns one result per distinct group from version 4 on', async () => {
-    const { fake, asked } = broker();
+    const { fake, requested } = broker();
     const { coordinators } = await fake.call(findCoordinator, 4, { coordinatorKeys: ['g', '', 'g'] });
-    expect(asked).toEqual(['g', '']);
+    expect(requested).toEqual(['g', '']);
     expect(coordinators).toMatchObject([
       { key: 'g', errorCode: 0, nodeId: 2 },
       { key: '', errorCode: errorCode('INVALID_GROUP_ID'), errorMessage: 'empty', nodeId: -1 },
@@ -34,13 +34,13 @@ describe('FindCoordinator', () => {
   });
 
   it('finds the coordinator of a transactional id', async () => {
-    const { fake, asked } = broker();
+    const { fake, requested } = broker();
     fake.transactions = { locate: () => Promise.resolve(success({ nodeId: 1 })) };
     const expected = { errorCode: 0, nodeId: 1 };
     expect(await fake.call(findCoordinator, 2, { key: 't', keyType: 1 })).toMatchObject(expected);
     const { coordinators } = await fake.call(findCoordinator, 4, { keyType: 1, coordinatorKeys: ['t'] });
     expect(coordinators).toMatchObject([expected]);
-    expect(asked).toEqual([]);
+    expect(requested).toEqual([]);
   });
 
   it('returns a non-retriable error for an invalid share partition key', async () => {
@@ -51,7 +51,7 @@ describe('FindCoordinator', () => {
 
   it("returns a retriable error while the coordinator's broker is not in the image", async () => {
     const { fake } = broker(9);
-    const answer = await fake.call(findCoordinator, 0, { key: 'g' });
-    expect(answer.errorCode).toBe(errorCode('COORDINATOR_NOT_AVAILABLE'));
+    const response = await fake.call(findCoordinator, 0, { key: 'g' });
+    expect(response.errorCode).toBe(errorCode('COORDINATOR_NOT_AVAILABLE'));
   });
 });

@@ -72,10 +72,10 @@ describe('DescribeGroups', () => {
 describe('ListGroups', () => {
   it('passes on the filters that the version supports', async () => {
     const broker = new FakeBroker();
-    const asked: unknown[] = [];
+    const requested: unknown[] = [];
     broker.groups = {
       listGroups: (request) => {
-        asked.push(request);
+        requested.push(request);
         const group = { groupId: 'g', protocolType: 'consumer', state: 'Stable', type: 'classic' } as const;
         return Promise.resolve({ error: 'NONE', groups: [group] });
       },
@@ -86,7 +86,7 @@ describe('ListGroups', () => {
       groups: [{ groupId: 'g', protocolType: 'consumer', groupState: 'Stable', groupType: 'classic' }],
     });
     await broker.call(listGroups, 0, {});
-    expect(asked).toEqual([
+    expect(requested).toEqual([
       { states: ['Stable'], types: ['classic'] },
       { states: [], types: [] },
     ]);
@@ -123,10 +123,10 @@ describe('OffsetDelete', () => {
 
   it('passes on existing partitions, and rejects the others', async () => {
     const broker = new FakeBroker();
-    const asked: unknown[] = [];
+    const requested: unknown[] = [];
     broker.groups = {
       deleteOffsets: (request) => {
-        asked.push(request);
+        requested.push(request);
         const partitions = [{ partition: 0, error: 'GROUP_SUBSCRIBED_TO_TOPIC' as const }];
         return Promise.resolve({ error: 'NONE', topics: [{ topic: AUDIT.name, partitions }] });
       },
@@ -139,7 +139,7 @@ describe('OffsetDelete', () => {
         { partitions: [{ errorCode: unknown }] },
       ],
     });
-    expect(asked).toEqual([{ groupId: 'g', topics: [{ topic: AUDIT.name, partitions: [0] }] }]);
+    expect(requested).toEqual([{ groupId: 'g', topics: [{ topic: AUDIT.name, partitions: [0] }] }]);
   });
 
   it('returns a top-level error for an unknown group', async () => {

@@ -7,11 +7,11 @@ const MEMBER = { groupId: 'g', generationId: 3, memberId: 'm1' };
 describe('SyncGroup', () => {
   it('passes on the assignments, and the protocol if the version has it', async () => {
     const broker = new FakeBroker();
-    const asked: unknown[] = [];
+    const requested: unknown[] = [];
     const assignment = Buffer.from('a');
     broker.groups = {
       syncGroup: (request) => {
-        asked.push(request);
+        requested.push(request);
         return Promise.resolve({ error: 'NONE', protocolType: 'consumer', protocolName: 'range', assignment });
       },
     };
@@ -19,7 +19,7 @@ describe('SyncGroup', () => {
     const protocol = { protocolType: 'consumer', protocolName: 'range' };
     expect(await broker.call(syncGroup, 5, { ...request, ...protocol })).toMatchObject({ ...protocol, assignment });
     expect(await broker.call(syncGroup, 0, request)).toMatchObject({ errorCode: 0, assignment });
-    expect(asked).toEqual([{ ...request, ...protocol }, request]);
+    expect(requested).toEqual([{ ...request, ...protocol }, request]);
   });
 
   it('is rejected from version 5 on without the protocol type and name (KIP-559)', async () => {
@@ -32,27 +32,27 @@ describe('SyncGroup', () => {
 describe('Heartbeat', () => {
   it('notifies the member when it must rejoin', async () => {
     const broker = new FakeBroker();
-    const asked: unknown[] = [];
+    const requested: unknown[] = [];
     broker.groups = {
       heartbeat: (request) => {
-        asked.push(request);
+        requested.push(request);
         return Promise.resolve({ error: 'REBALANCE_IN_PROGRESS' });
       },
     };
-    const answer = await broker.call(heartbeat, 3, { ...MEMBER, groupInstanceId: 'static' });
+    const response = await broker.call(heartbeat, 3, { ...MEMBER, groupInstanceId: 'static' });
     await broker.call(heartbeat, 0, MEMBER);
-    expect(answer.errorCode).toBe(errorCode('REBALANCE_IN_PROGRESS'));
-    expect(asked).toEqual([{ ...MEMBER, groupInstanceId: 'static' }, MEMBER]);
+    expect(response.errorCode).toBe(errorCode('REBALANCE_IN_PROGRESS'));
+    expect(requested).toEqual([{ ...MEMBER, groupInstanceId: 'static' }, MEMBER]);
   });
 });
 
 describe('LeaveGroup', () => {
   function broker() {
     const fake = new FakeBroker();
-    const asked: unknown[] = [];
+    const requested: unknown[] = [];
     fake.groups = {
       leaveGroup: (request) => {
-        asked.push(request);
+        requested.push(request);
         const members = request.members.map(({ memberId, groupInstanceId }) => ({
           memberId,
           ...(groupInstanceId === undefined ? {} : { groupInstanceId }),
@@ -61,7 +61,7 @@ describe('LeaveGroup', () => {
         return Promise.resolve({ error: 'NONE', members });
       },
     };
-    return { fake, asked };
+    return { fake, requested };
   }
 
   it('of one member returns its error at the top level before version 3', async () => {
@@ -72,7 +72,7 @@ describe('LeaveGroup', () => {
   });
 
   it('of several members returns a result for each', async () => {
-    const { fake, asked } = broker();
+    const { fake, requested } = broker();
     const members = [
       { memberId: 'm1', reason: 'bye' },
       { memberId: '', groupInstanceId: 'static' },
@@ -84,7 +84,7 @@ describe('LeaveGroup', () => {
         { memberId: '', groupInstanceId: 'static', errorCode: errorCode('UNKNOWN_MEMBER_ID') },
       ],
     });
-    expect(asked).toEqual([{ groupId: 'g', members }]);
+    expect(requested).toEqual([{ groupId: 'g', members }]);
   });
 
   it('returns a top-level error if another broker coordinates the group', async () => {

@@ -24,21 +24,21 @@ const REFUSED: JoinGroupResponse = {
 
 function broker(response: JoinGroupResponse = REFUSED) {
   const fake = new FakeBroker();
-  const asked: JoinGroupRequest[] = [];
+  const requested: JoinGroupRequest[] = [];
   fake.groups = {
     joinGroup: (request) => {
-      asked.push(request);
+      requested.push(request);
       return Promise.resolve(response);
     },
   };
-  return { fake, asked };
+  return { fake, requested };
 }
 
 describe('JoinGroup', () => {
   it('passes on every field of the latest version', async () => {
-    const { fake, asked } = broker();
+    const { fake, requested } = broker();
     await fake.call(joinGroup, 9, REQUEST);
-    expect(asked).toEqual([
+    expect(requested).toEqual([
       {
         ...REQUEST,
         clientId: 'spec',
@@ -50,23 +50,23 @@ describe('JoinGroup', () => {
   });
 
   it('uses defaults for fields that old versions lack', async () => {
-    const { fake, asked } = broker();
+    const { fake, requested } = broker();
     await fake.call(joinGroup, 0, REQUEST);
-    expect(asked[0]).toMatchObject({
+    expect(requested[0]).toMatchObject({
       rebalanceTimeoutMs: 6000,
       requiresKnownMemberId: false,
       supportsSkippingAssignment: false,
     });
-    expect(asked[0]).not.toHaveProperty('groupInstanceId');
+    expect(requested[0]).not.toHaveProperty('groupInstanceId');
     await fake.call(joinGroup, 4, REQUEST);
-    expect(asked[1]).toMatchObject({ rebalanceTimeoutMs: 60_000, requiresKnownMemberId: true });
+    expect(requested[1]).toMatchObject({ rebalanceTimeoutMs: 60_000, requiresKnownMemberId: true });
   });
 
   it('without a generation, returns an empty protocol name before version 7 and null from then on', async () => {
     const { fake } = broker();
-    const refused = { errorCode: errorCode('MEMBER_ID_REQUIRED'), generationId: -1, memberId: 'm1', members: [] };
-    expect(await fake.call(joinGroup, 6, REQUEST)).toMatchObject({ ...refused, protocolName: '' });
-    expect(await fake.call(joinGroup, 7, REQUEST)).toMatchObject({ ...refused, protocolName: null });
+    const rejected = { errorCode: errorCode('MEMBER_ID_REQUIRED'), generationId: -1, memberId: 'm1', members: [] };
+    expect(await fake.call(joinGroup, 6, REQUEST)).toMatchObject({ ...rejected, protocolName: '' });
+    expect(await fake.call(joinGroup, 7, REQUEST)).toMatchObject({ ...rejected, protocolName: null });
   });
 
   it('returns all members to the group leader', async () => {

@@ -7,10 +7,10 @@ const MEMBER = { groupId: 'g', generationIdOrMemberEpoch: 3, memberId: 'm1' };
 
 function broker(error: ErrorName = 'NONE') {
   const fake = new FakeBroker();
-  const asked: CommitOffsetsRequest[] = [];
+  const requested: CommitOffsetsRequest[] = [];
   fake.groups = {
     commitOffsets: (request) => {
-      asked.push(request);
+      requested.push(request);
       const topics = request.topics.map(({ topic, partitions }) => ({
         topic,
         partitions: partitions.map(({ partition }) => ({ partition, error })),
@@ -18,7 +18,7 @@ function broker(error: ErrorName = 'NONE') {
       return Promise.resolve({ topics });
     },
   };
-  return { fake, asked };
+  return { fake, requested };
 }
 
 function commitOf(partitionIndex: number) {
@@ -27,14 +27,14 @@ function commitOf(partitionIndex: number) {
 
 describe('OffsetCommit', () => {
   it('commits existing partitions and rejects the rest, in request order', async () => {
-    const { fake, asked } = broker();
+    const { fake, requested } = broker();
     const topics = [
       { name: 'nosuch', partitions: [commitOf(0)] },
       { name: EVENTS.name, partitions: [commitOf(9), commitOf(1)] },
     ];
-    const answer = await fake.call(offsetCommit, 8, { ...MEMBER, groupInstanceId: 'static', topics });
+    const response = await fake.call(offsetCommit, 8, { ...MEMBER, groupInstanceId: 'static', topics });
     const unknown = errorCode('UNKNOWN_TOPIC_OR_PARTITION');
-    expect(answer.topics).toMatchObject([
+    expect(response.topics).toMatchObject([
       { name: 'nosuch', partitions: [{ partitionIndex: 0, errorCode: unknown }] },
       {
         name: EVENTS.name,
@@ -46,36 +46,36 @@ describe('OffsetCommit', () => {
     ]);
     const partitions = [{ partition: 1, offset: 41, leaderEpoch: -1, metadata: '' }];
     const committed = { groupId: 'g', generationId: 3, memberId: 'm1', topics: [{ topic: EVENTS.name, partitions }] };
-    expect(asked).toEqual([{ ...committed, groupInstanceId: 'static', knowsMemberEpochs: false }]);
+    expect(requested).toEqual([{ ...committed, groupInstanceId: 'static', knowsMemberEpochs: false }]);
   });
 
   it('does not call the coordinator if no partition exists', async () => {
-    const { fake, asked } = broker();
+    const { fake, requested } = broker();
     await fake.call(offsetCommit, 8, { ...MEMBER, topics: [{ name: 'nosuch', partitions: [commitOf(0)] }] });
-    expect(asked).toEqual([]);
+    expect(requested).toEqual([]);
   });
 
   it('identifies topics by id in version 10', async () => {
-    const { fake, asked } = broker();
+    const { fake, requested } = broker();
     const topics = [
       { topicId: AUDIT.id, partitions: [commitOf(0)] },
       { topicId: testUuid(99), partitions: [commitOf(0)] },
     ];
-    const answer = await fake.call(offsetCommit, 10, { ...MEMBER, topics });
-    expect(answer.topics).toMatchObject([
+    const response = await fake.call(offsetCommit, 10, { ...MEMBER, topics });
+    expect(response.topics).toMatchObject([
       { topicId: AUDIT.id, partitions: [{ errorCode: 0 }] },
       { topicId: testUuid(99), partitions: [{ errorCode: errorCode('UNKNOWN_TOPIC_ID') }] },
     ]);
-    expect(asked[0]?.topics).toMatchObject([{ topic: AUDIT.name }]);
+    expect(requested[0]?.topics).toMatchObject([{ topic: AUDIT.name }]);
   });
 
   it('passes on the retention time of old versions, unless it is the default', async () => {
-    const { fake, asked } = broker();
+    const { fake, requested } = broker();
     const topics = [{ name: AUDIT.name, partitions: [commitOf(0)] }];
     await fake.call(offsetCommit, 2, { ...MEMBER, retentionTimeMs: 5000, topics });
     await fake.call(offsetCommit, 4, { ...MEMBER, topics });
-    expect(asked[0]).toMatchObject({ retentionTimeMs: 5000 });
-    expect(asked[1]).not.toHaveProperty('retentionTimeMs');
+    expect(requested[0]).toMatchObject({ retentionTimeMs: 5000 });
+    expect(requested[1]).not.toHaveProperty('retentionTimeMs');
   });
 
   it('maps GROUP_ID_NOT_FOUND to ILLEGAL_GENERATION before version 9', async () => {

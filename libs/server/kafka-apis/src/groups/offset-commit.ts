@@ -18,10 +18,10 @@ export const offsetCommitApi: ApiHandler<typeof offsetCommit> = {
   async handle({ topics, ...request }, context) {
     const { broker, apiVersion } = context;
     const image = broker.image();
-    const asked = await mapInSlices(context, topics, (topic) =>
+    const requested = await mapInSlices(context, topics, (topic) =>
       offsetsToCommit(topic, image, apiVersion >= TOPIC_IDS_SINCE),
     );
-    const known = asked.flatMap(({ known: commit }) => (commit.partitions.length === 0 ? [] : [commit]));
+    const known = requested.flatMap(({ known: commit }) => (commit.partitions.length === 0 ? [] : [commit]));
     const { groupInstanceId, retentionTimeMs } = request;
     const committed =
       known.length === 0
@@ -39,11 +39,11 @@ export const offsetCommitApi: ApiHandler<typeof offsetCommit> = {
           ).topics;
     const outcomeOf = outcomesByPartition(committed);
     return {
-      topics: asked.map(({ topic, known: { topic: name }, refused }): TopicResponse => ({
+      topics: requested.map(({ topic, known: { topic: name }, rejected }): TopicResponse => ({
         name: topic.name,
         topicId: topic.topicId,
         partitions: topic.partitions.map(({ partitionIndex }) => {
-          const error = refused.get(partitionIndex) ?? outcomeOf(name, partitionIndex);
+          const error = rejected.get(partitionIndex) ?? outcomeOf(name, partitionIndex);
           return { partitionIndex, errorCode: errorCode(forVersion(error, apiVersion)) };
         }),
       })),

@@ -8,14 +8,14 @@ const SHOWN = { partitionIndex: 0, committedOffset: 42, metadata: 'm', errorCode
 
 function broker(response: FetchOffsetsResponse) {
   const fake = new FakeBroker();
-  const asked: FetchOffsetsRequest[] = [];
+  const requested: FetchOffsetsRequest[] = [];
   fake.groups = {
     fetchOffsets: (request) => {
-      asked.push(request);
+      requested.push(request);
       return Promise.resolve(response);
     },
   };
-  return { fake, asked };
+  return { fake, requested };
 }
 
 const found = (topic = AUDIT.name): FetchOffsetsResponse => ({
@@ -26,7 +26,7 @@ const LOADING: FetchOffsetsResponse = { error: 'COORDINATOR_LOAD_IN_PROGRESS', t
 
 describe('OffsetFetch of one group', () => {
   it('returns the requested partitions', async () => {
-    const { fake, asked } = broker(found());
+    const { fake, requested } = broker(found());
     const topics = [{ name: AUDIT.name, partitionIndexes: [0] }];
     expect(await fake.call(offsetFetch, 1, { groupId: 'g', topics })).toMatchObject({
       topics: [{ name: AUDIT.name, partitions: [{ ...SHOWN, committedLeaderEpoch: -1 }] }],
@@ -35,24 +35,28 @@ describe('OffsetFetch of one group', () => {
       topics: [{ name: AUDIT.name, partitions: [{ ...SHOWN, committedLeaderEpoch: 5 }] }],
       errorCode: 0,
     });
-    expect(asked[0]).toEqual({ groupId: 'g', requireStable: false, topics: [{ topic: AUDIT.name, partitions: [0] }] });
+    expect(requested[0]).toEqual({
+      groupId: 'g',
+      requireStable: false,
+      topics: [{ topic: AUDIT.name, partitions: [0] }],
+    });
     await fake.call(offsetFetch, 7, { groupId: 'g', topics, requireStable: true });
-    expect(asked.at(-1)?.requireStable).toBe(true);
+    expect(requested.at(-1)?.requireStable).toBe(true);
   });
 
   it('returns a repeated topic or partition once', async () => {
-    const { fake, asked } = broker(found());
+    const { fake, requested } = broker(found());
     const topics = [[0, 0], [0]].map((partitionIndexes) => ({ name: AUDIT.name, partitionIndexes }));
     expect((await fake.call(offsetFetch, 7, { groupId: 'g', topics })).topics).toHaveLength(1);
-    expect(asked[0]?.topics).toEqual([{ topic: AUDIT.name, partitions: [0] }]);
+    expect(requested[0]?.topics).toEqual([{ topic: AUDIT.name, partitions: [0] }]);
   });
 
   it('returns all offsets if no topics are requested, including those of deleted topics', async () => {
-    const { fake, asked } = broker(found('gone'));
+    const { fake, requested } = broker(found('gone'));
     expect(await fake.call(offsetFetch, 2, { groupId: 'g', topics: null })).toMatchObject({
       topics: [{ name: 'gone', partitions: [SHOWN] }],
     });
-    expect(asked).toEqual([{ groupId: 'g', requireStable: false }]);
+    expect(requested).toEqual([{ groupId: 'g', requireStable: false }]);
   });
 
   it('returns a group error at the top level, or in every partition before version 2', async () => {
@@ -68,17 +72,17 @@ describe('OffsetFetch of one group', () => {
 
 describe('OffsetFetch of several groups', () => {
   it('returns a result per group', async () => {
-    const { fake, asked } = broker(found());
+    const { fake, requested } = broker(found());
     const groups = [
       { groupId: 'g', topics: [{ name: AUDIT.name, partitionIndexes: [0] }] },
       { groupId: 'h', topics: null },
     ];
-    const answer = await fake.call(offsetFetch, 8, { groups });
-    expect(answer.groups).toMatchObject([
+    const response = await fake.call(offsetFetch, 8, { groups });
+    expect(response.groups).toMatchObject([
       { groupId: 'g', errorCode: 0, topics: [{ name: AUDIT.name, partitions: [SHOWN] }] },
       { groupId: 'h', errorCode: 0, topics: [{ name: AUDIT.name, partitions: [SHOWN] }] },
     ]);
-    expect(asked.map(({ groupId }) => groupId)).toEqual(['g', 'h']);
+    expect(requested.map(({ groupId }) => groupId)).toEqual(['g', 'h']);
   });
 
   it('identifies topics by id in version 10', async () => {
@@ -91,8 +95,8 @@ describe('OffsetFetch of several groups', () => {
       { groupId: 'g', topics },
       { groupId: 'h', topics: null },
     ];
-    const answer = await fake.call(offsetFetch, 10, { groups });
-    expect(answer.groups).toMatchObject([
+    const response = await fake.call(offsetFetch, 10, { groups });
+    expect(response.groups).toMatchObject([
       {
         topics: [
           { topicId: AUDIT.id, partitions: [SHOWN] },
@@ -101,7 +105,7 @@ describe('OffsetFetch of several groups', () => {
       },
       { topics: [{ topicId: AUDIT.id, partitions: [SHOWN] }] },
     ]);
-    expect(answer.groups[1]?.topics).toHaveLength(1);
+    expect(response.groups[1]?.topics).toHaveLength(1);
   });
 
   it('returns an error per group', async () => {

@@ -10,19 +10,19 @@ type RequestedTopic = RequestOf<typeof offsetCommit>['topics'][number];
 export interface RequestedOffsets {
   readonly topic: RequestedTopic;
   readonly known: OffsetsToCommit;
-  readonly refused: ReadonlyMap<number, ErrorName>;
+  readonly rejected: ReadonlyMap<number, ErrorName>;
 }
 
 /** Splits the partitions of a requested topic into those that exist and those that are rejected. */
 export function offsetsToCommit(topic: RequestedTopic, image: MetadataImage, isById: boolean): RequestedOffsets {
   const naming = isById ? { topicId: topic.topicId } : { name: topic.name };
-  const refused = new Map<number, ErrorName>();
+  const rejected = new Map<number, ErrorName>();
   const partitions: OffsetToCommit[] = [];
   let { name } = topic;
   for (const partition of topic.partitions) {
     const found = requestedPartition(image, naming, partition.partitionIndex);
     if (!found.ok) {
-      refused.set(partition.partitionIndex, found.error.code);
+      rejected.set(partition.partitionIndex, found.error.code);
       continue;
     }
     name = found.value.name;
@@ -33,5 +33,5 @@ export function offsetsToCommit(topic: RequestedTopic, image: MetadataImage, isB
       metadata: partition.committedMetadata ?? '',
     });
   }
-  return { topic, known: { topic: name, partitions }, refused };
+  return { topic, known: { topic: name, partitions }, rejected };
 }

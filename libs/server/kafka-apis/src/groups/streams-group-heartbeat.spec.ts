@@ -23,54 +23,54 @@ const JOIN = { ...BEAT, memberEpoch: 0, rebalanceTimeoutMs: 9, topology: { epoch
 function broker(response: Partial<StreamsHeartbeatResponse> = {}, streamsVersion = 1) {
   const fake = new FakeBroker();
   fake.commit([{ type: 'FeatureLevelRecord', name: 'streams.version', featureLevel: streamsVersion }]);
-  const asked: StreamsHeartbeatRequest[] = [];
+  const requested: StreamsHeartbeatRequest[] = [];
   fake.groups = {
     streamsHeartbeat: (request) => {
-      asked.push(request);
+      requested.push(request);
       return Promise.resolve({ ...ANSWER, ...response });
     },
   };
-  return { fake, asked };
+  return { fake, requested };
 }
 
 describe('StreamsGroupHeartbeat', () => {
   it("passes on the changed fields, and returns the member's tasks and the partitions by endpoint", async () => {
     const endpoint = { host: 'h', port: 80 };
-    const { fake, asked } = broker({
+    const { fake, requested } = broker({
       assigned: { ...NO_TASKS, active: new Map([['0', new Set([1, 0])]]) },
       endpoints: [{ endpoint, active: [{ topic: 't', partitions: [0] }], standby: [] }],
     });
     const tasks = { activeTasks: [{ subtopologyId: '0', partitions: [3] }], standbyTasks: [], warmupTasks: [] };
     const offsets = { taskOffsets: [{ subtopologyId: '0', partition: 3, offset: 7 }] };
-    const answer = await fake.call(streamsGroupHeartbeat, 1, { ...BEAT, ...tasks, ...offsets });
-    expect(answer).toMatchObject({
+    const response = await fake.call(streamsGroupHeartbeat, 1, { ...BEAT, ...tasks, ...offsets });
+    expect(response).toMatchObject({
       ...{ errorCode: 0, memberId: 'm', memberEpoch: 2, heartbeatIntervalMs: 5_000, endpointInformationEpoch: 1 },
       activeTasks: [{ subtopologyId: '0', partitions: [0, 1] }],
       standbyTasks: [],
       partitionsByUserEndpoint: [{ userEndpoint: endpoint, activePartitions: [{ topic: 't', partitions: [0] }] }],
     });
-    expect(asked).toMatchObject([
+    expect(requested).toMatchObject([
       {
         ...{ groupId: 'g', memberId: 'm', memberEpoch: 2, endpointEpoch: 0, knowsClientTagStatus: true },
         owned: { ...NO_TASKS, active: new Map([['0', new Set([3])]]) },
         taskOffsets: new Map([['0', new Map([[3, 7]])]]),
       },
     ]);
-    expect(asked[0]).not.toHaveProperty('topology');
+    expect(requested[0]).not.toHaveProperty('topology');
   });
 
   it('starts creating missing topics once, and reports why an earlier attempt failed', async () => {
-    const topic = { name: 'kept', partitions: 2, replicationFactor: 0, topicConfigs: [{ key: 'a', value: 'b' }] };
+    const topic = { name: 'retained', partitions: 2, replicationFactor: 0, topicConfigs: [{ key: 'a', value: 'b' }] };
     const statuses = [{ code: 'MISSING_INTERNAL_TOPICS', detail: 'missing' }] as const;
     const { fake } = broker({ missingTopics: [topic], statuses });
     fake.onController = () => {
-      const refused = {
-        name: 'kept',
+      const rejected = {
+        name: 'retained',
         result: { ok: false, error: { code: 'POLICY_VIOLATION', message: 'no' } },
       } as const;
       const response = createTopicsRpc.encodeResponse({
         metadataOffset: fake.image.provenance.offset,
-        topics: [refused],
+        topics: [rejected],
       });
       return { ok: true, value: response };
     };
@@ -78,7 +78,7 @@ describe('StreamsGroupHeartbeat', () => {
     expect(first.status).toEqual([{ statusCode: 3, statusDetail: 'missing' }]);
     const [call] = fake.controllerCalls;
     expect(createTopicsRpc.decodeRequest(call?.request ?? Buffer.alloc(0)).topics).toMatchObject([
-      { name: 'kept', partitions: 2, replicationFactor: -1, configs: [{ name: 'a', value: 'b' }] },
+      { name: 'retained', partitions: 2, replicationFactor: -1, configs: [{ name: 'a', value: 'b' }] },
     ]);
     const second = await fake.call(streamsGroupHeartbeat, 1, BEAT);
     expect(second.status?.[0]?.statusDetail).toBe('missing; Creation failed: kept (no).');
@@ -87,26 +87,26 @@ describe('StreamsGroupHeartbeat', () => {
   });
 
   it('rejects internal and invalid topic names', async () => {
-    const { fake, asked } = broker();
+    const { fake, requested } = broker();
     for (const name of ['__consumer_offsets', 'a b']) {
       const topology = { epoch: 0, subtopologies: [{ ...SUBTOPOLOGY, repartitionSinkTopics: [name] }] };
-      const answer = await fake.call(streamsGroupHeartbeat, 1, { ...JOIN, topology });
-      expect(answer.errorCode).toBe(errorCode('STREAMS_INVALID_TOPOLOGY'));
+      const response = await fake.call(streamsGroupHeartbeat, 1, { ...JOIN, topology });
+      expect(response.errorCode).toBe(errorCode('STREAMS_INVALID_TOPOLOGY'));
     }
-    expect(asked).toEqual([]);
+    expect(requested).toEqual([]);
   });
 
   it("returns the coordinator's error and message", async () => {
     const { fake } = broker({ error: 'FENCED_MEMBER_EPOCH', message: 'why' });
-    const answer = await fake.call(streamsGroupHeartbeat, 0, BEAT);
-    expect(answer).toMatchObject({ errorCode: errorCode('FENCED_MEMBER_EPOCH'), errorMessage: 'why', memberId: '' });
+    const response = await fake.call(streamsGroupHeartbeat, 0, BEAT);
+    expect(response).toMatchObject({ errorCode: errorCode('FENCED_MEMBER_EPOCH'), errorMessage: 'why', memberId: '' });
   });
 
   it('is rejected if streams.version is not finalized', async () => {
-    const { fake, asked } = broker({}, 0);
-    const answer = await fake.call(streamsGroupHeartbeat, 1, JOIN);
-    expect(answer.errorCode).toBe(errorCode('UNSUPPORTED_VERSION'));
-    expect(asked).toEqual([]);
+    const { fake, requested } = broker({}, 0);
+    const response = await fake.call(streamsGroupHeartbeat, 1, JOIN);
+    expect(response.errorCode).toBe(errorCode('UNSUPPORTED_VERSION'));
+    expect(requested).toEqual([]);
   });
 });
 
@@ -114,7 +114,7 @@ describe('StreamsGroupTopologyDescriptionUpdate', () => {
   it('is rejected because there is no topology description plugin', async () => {
     const topologyDescription = { subtopologies: [], globalStores: [] };
     const request = { groupId: 'g', memberId: 'm', topologyEpoch: 0, topologyDescription };
-    const answer = await new FakeBroker().call(streamsGroupTopologyDescriptionUpdate, 0, request);
-    expect(answer.errorCode).toBe(errorCode('UNSUPPORTED_VERSION'));
+    const response = await new FakeBroker().call(streamsGroupTopologyDescriptionUpdate, 0, request);
+    expect(response.errorCode).toBe(errorCode('UNSUPPORTED_VERSION'));
   });
 });

@@ -45,7 +45,7 @@ export const streamsGroupHeartbeatApi: ApiHandler<typeof streamsGroupHeartbeat> 
       );
     const problem = topicProblem(request);
     if (problem !== undefined) return errorResponse('STREAMS_INVALID_TOPOLOGY', problem);
-    const answer = await broker.groups.streamsHeartbeat({
+    const response = await broker.groups.streamsHeartbeat({
       ...changedFields(request),
       groupId: request.groupId,
       memberId: request.memberId,
@@ -56,14 +56,14 @@ export const streamsGroupHeartbeatApi: ApiHandler<typeof streamsGroupHeartbeat> 
       clientId: clientId ?? '',
       clientHost: clientHost(connection.remoteAddress),
     });
-    if (answer.error !== 'NONE') return errorResponse(answer.error, answer.message);
-    const missing = answer.missingTopics.map(creatable);
+    if (response.error !== 'NONE') return errorResponse(response.error, response.message);
+    const missing = response.missingTopics.map(creatable);
     const forbidden = new Set(missing.filter(({ name }) => access.topicDenial('CREATE', name)));
     const failures = topicAutoCreation.begin(
       missing.filter((topic) => !forbidden.has(topic)),
       { connection, clientId },
     );
-    return accepted(answer, [...failures, ...[...forbidden].map(({ name }) => `${name} (not allowed)`)]);
+    return accepted(response, [...failures, ...[...forbidden].map(({ name }) => `${name} (not allowed)`)]);
   },
 };
 
@@ -71,8 +71,8 @@ function errorResponse(error: StreamsHeartbeatResponse['error'], message?: strin
   return { errorCode: errorCode(error), errorMessage: message ?? errorInfo(error).text, status: [] };
 }
 
-function accepted(answer: StreamsHeartbeatResponse, failures: readonly string[]): Response {
-  const { memberId, memberEpoch, heartbeatIntervalMs, statuses, assigned, endpointEpoch, endpoints } = answer;
+function accepted(response: StreamsHeartbeatResponse, failures: readonly string[]): Response {
+  const { memberId, memberEpoch, heartbeatIntervalMs, statuses, assigned, endpointEpoch, endpoints } = response;
   const failed = failures.length === 0 ? '' : `; Creation failed: ${failures.join(', ')}.`;
   const isMember = memberEpoch >= 0;
   return {

@@ -9,9 +9,9 @@ import { TRANSACTION_PERMISSIONS } from './transaction-permissions';
 
 const PERMISSIONS = [...TOPIC_PERMISSIONS, ...GROUP_PERMISSIONS, ...TRANSACTION_PERMISSIONS, ...CLUSTER_PERMISSIONS];
 
-function errorsIn(answer: unknown): readonly string[] {
-  if (typeof answer !== 'object' || answer === null) return [];
-  return Object.entries(answer).flatMap(([name, value]) =>
+function errorsIn(response: unknown): readonly string[] {
+  if (typeof response !== 'object' || response === null) return [];
+  return Object.entries(response).flatMap(([name, value]) =>
     name === 'errorCode' && value !== 0 ? [errorName(value as number)] : errorsIn(value),
   );
 }
@@ -42,9 +42,9 @@ export function guarded<Context extends NodeRequestContext>(
     } as const;
     if (context.ports.admitChange?.(change) === false)
       return errorResponseOf(api, context.apiVersion, request, 'THROTTLING_QUOTA_EXCEEDED');
-    const answer = await handler.handle(request, context);
-    context.ports.audit?.({ ...change, errors: [...new Set(errorsIn(answer))] });
-    return answer;
+    const response = await handler.handle(request, context);
+    context.ports.audit?.({ ...change, errors: [...new Set(errorsIn(response))] });
+    return response;
   };
   const carryOut: Handle = (request, context) =>
     (permission.isChange && context.ports.audit ? audited : unchecked)(request, context);

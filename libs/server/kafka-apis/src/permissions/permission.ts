@@ -28,7 +28,7 @@ export type Guard<A extends Api = Api> = (
 ) => HandlerResult<A>;
 
 /** An authorization check. Returns undefined if the operation is allowed, otherwise the error. */
-export type Check<Asked> = (asked: Asked, context: NodeRequestContext) => ErrorName | undefined;
+export type Check<Request> = (requested: Request, context: NodeRequestContext) => ErrorName | undefined;
 
 /**
  * The ACL rule of one API: its guards, in the order in which they run. An API without guards is open to every
@@ -68,7 +68,7 @@ export class Permission<A extends Api> {
       request: RequestOf<A>,
     ) => ErrorName | undefined,
   ): this {
-    const answered = Object.keys(RESPONSE_ITEM_SOURCES[this.api.name] ?? {}).filter(
+    const responded = Object.keys(RESPONSE_ITEM_SOURCES[this.api.name] ?? {}).filter(
       (name) => name in this.api.response,
     );
     return this.by(async (request, context, next) => {
@@ -78,29 +78,29 @@ export class Permission<A extends Api> {
       const errors = items.length <= SHORT_LIST_MAX ? items.map(errorOf) : await mapInSlices(context, items, errorOf);
       if (errors.every((error) => error === undefined)) return next(request);
       const part = (error?: ErrorName) => ({ ...request, [list]: items.filter((_, index) => errors[index] === error) });
-      const answer = await next(part());
-      const refusals = [...new Set(errors)].flatMap((error) =>
+      const response = await next(part());
+      const rejections = [...new Set(errors)].flatMap((error) =>
         error ? [this.#errorResponse(part(error), context, error)] : [],
       );
-      const joined = answered.map((name) => [
+      const joined = responded.map((name) => [
         name,
-        ([] as unknown[]).concat(...[answer, ...refusals].map((each) => (each as Lists)[name] ?? [])),
+        ([] as unknown[]).concat(...[response, ...rejections].map((each) => (each as Lists)[name] ?? [])),
       ]);
-      return { ...answer, ...Object.fromEntries(joined) } as ResponseInputOf<A>;
+      return { ...response, ...Object.fromEntries(joined) } as ResponseInputOf<A>;
     });
   }
 
   /** Adds a filter that removes from the response what the caller may not see. */
   filtersResponse(
     shown: (
-      answer: ResponseInputOf<A>,
+      response: ResponseInputOf<A>,
       context: NodeRequestContext,
       request: RequestOf<A>,
     ) => Partial<ResponseInputOf<A>> | Promise<Partial<ResponseInputOf<A>>>,
   ): this {
     return this.by(async (request, context, next) => {
-      const answer = await next(request);
-      return answer && { ...answer, ...(await shown(answer, context, request)) };
+      const response = await next(request);
+      return response && { ...response, ...(await shown(response, context, request)) };
     });
   }
 
@@ -156,6 +156,6 @@ export const cluster =
 
 /** Allows a caller who may perform `operation` on the cluster resource; applies `check` to every other caller. */
 export const clusterOr =
-  <Asked>(operation: Operation, check: Check<Asked>): Check<Asked> =>
-  (asked, context) =>
-    context.access.may(operation, 'CLUSTER') ? undefined : check(asked, context);
+  <Request>(operation: Operation, check: Check<Request>): Check<Request> =>
+  (requested, context) =>
+    context.access.may(operation, 'CLUSTER') ? undefined : check(requested, context);

@@ -15,9 +15,9 @@ describe('DeleteRecords', () => {
       },
       { name: AUDIT.name, partitions: [{ partitionIndex: 0, offset: -1 }] },
     ];
-    const answer = await broker.call(deleteRecords, 2, { topics, timeoutMs: 900 });
+    const response = await broker.call(deleteRecords, 2, { topics, timeoutMs: 900 });
     const unknown = errorCode('UNKNOWN_TOPIC_OR_PARTITION');
-    expect(answer.topics).toMatchObject([
+    expect(response.topics).toMatchObject([
       {
         partitions: [
           { errorCode: 0, lowWatermark: 5 },
@@ -39,8 +39,8 @@ describe('DeleteRecords', () => {
     broker.commit(topicRecords({ name: '__consumer_offsets', id: testUuid(60) }, [1]));
     const partitions = [{ partitionIndex: 0, offset: 5 }];
     const topics = [AUDIT.name, '__consumer_offsets'].map((name) => ({ name, partitions }));
-    const answer = await broker.call(deleteRecords, 0, { topics, timeoutMs: 900 });
-    expect(answer.topics).toMatchObject([
+    const response = await broker.call(deleteRecords, 0, { topics, timeoutMs: 900 });
+    expect(response.topics).toMatchObject([
       { partitions: [{ errorCode: errorCode('POLICY_VIOLATION') }] },
       { partitions: [{ errorCode: errorCode('INVALID_TOPIC_EXCEPTION') }] },
     ]);

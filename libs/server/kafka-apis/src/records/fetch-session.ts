@@ -7,7 +7,7 @@ type Position = Topics[number]['partitions'][number];
 /** A partition in a fetch session: its fetch position, and the offsets last sent to the client. */
 interface CachedPartition extends Pick<Topics[number], 'topic' | 'topicId'> {
   readonly position: Position;
-  told?: { readonly highWatermark: number; readonly logStartOffset: number | undefined } | undefined;
+  lastSent?: { readonly highWatermark: number; readonly logStartOffset: number | undefined } | undefined;
 }
 
 /**
@@ -42,7 +42,7 @@ export class FetchSession {
     for (const { topic, topicId, partitions } of topics) {
       for (const position of partitions) {
         const key = keyOf({ topic, topicId }, position.partition);
-        this.#partitions.set(key, { topic, topicId, position, told: this.#partitions.get(key)?.told });
+        this.#partitions.set(key, { topic, topicId, position, lastSent: this.#partitions.get(key)?.lastSent });
       }
     }
     for (const topic of forgottenTopicsData) {
@@ -64,22 +64,27 @@ export class FetchSession {
   /** Reduces a full response to the partitions that changed, and records their state as sent. */
   incrementalResponse(responses: Responses): Responses {
     return responses.flatMap((topic) => {
-      const partitions = topic.partitions.filter((answer) =>
-        this.#mustRespond(keyOf(topic, answer.partitionIndex), answer),
+      const partitions = topic.partitions.filter((response) =>
+        this.#mustRespond(keyOf(topic, response.partitionIndex), response),
       );
       return partitions.length === 0 ? [] : [{ ...topic, partitions }];
     });
   }
 
-  #mustRespond(key: string, answer: Responses[number]['partitions'][number]): boolean {
-    const kept = this.#partitions.get(key);
-    if (kept === undefined) return false;
-    const { told } = kept;
-    const { errorCode, divergingEpoch, records, highWatermark, logStartOffset } = answer;
-    const isRefused = errorCode !== 0 || (divergingEpoch ?? null) !== null;
+  #mustRespond(key: string, response: Responses[number]['partitions'][number]): boolean {
+    const retained = this.#partitions.get(key);
+    if (retained === undefined) return false;
+    const { lastSent } = retained;
+    const { errorCode, divergingEpoch, records, highWatermark, logStartOffset } = response;
+    const isRejected = errorCode !== 0 || (divergingEpoch ?? null) !== null;
     const hasRecords = (records?.length ?? 0) > 0;
-    kept.told = isRefused ? undefined : { highWatermark, logStartOffset };
-    if (hasRecords && this.#partitions.delete(key)) this.#partitions.set(key, kept);
-    return isRefused || hasRecords || told?.highWatermark !== highWatermark || told.logStartOffset !== logStartOffset;
+    retained.lastSent = isRejected ? undefined : { highWatermark, logStartOffset };
+    if (hasRecords && this.#partitions.delete(key)) this.#partitions.set(key, retained);
+    return (
+      isRejected ||
+      hasRecords ||
+      lastSent?.highWatermark !== highWatermark ||
+      lastSent.logStartOffset !== logStartOffset
+    );
   }
 }

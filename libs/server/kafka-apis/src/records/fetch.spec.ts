@@ -31,7 +31,7 @@ describe('Fetch', () => {
   it.each([4, 11, 12, 18])('passes on the request and returns the records, version %i', async (version) => {
     const broker = new FakeBroker();
     broker.onFetch = ({ entries }) => entries.map((entry) => fetched(entry, Buffer.from('batches')));
-    const answer = await broker.call(fetch, version, request([first]));
+    const response = await broker.call(fetch, version, request([first]));
     expect(broker.fetches).toEqual([
       {
         maxWaitMs: 500,
@@ -50,20 +50,20 @@ describe('Fetch', () => {
         ],
       },
     ]);
-    expect(answer).toMatchObject({ errorCode: 0, sessionId: 0, throttleTimeMs: 0 });
-    expect(answer.responses[0]).toMatchObject({
+    expect(response).toMatchObject({ errorCode: 0, sessionId: 0, throttleTimeMs: 0 });
+    expect(response.responses[0]).toMatchObject({
       topic: version < 13 ? EVENTS.name : '',
       topicId: version < 13 ? ZERO_UUID : EVENTS.id,
       partitions: [{ partitionIndex: 0, errorCode: 0, highWatermark: 7, lastStableOffset: 6 }],
     });
-    expect(answer.responses[0]?.partitions[0]?.records?.toString()).toBe('batches');
+    expect(response.responses[0]?.partitions[0]?.records?.toString()).toBe('batches');
   });
 
   it.each([4, 12, 18])(
     'never sends null records, with data or without or with an error, version %i',
     async (version) => {
-      const answer = await new FakeBroker().call(fetch, version, request([first, { ...first, partition: 9 }]));
-      expect(answer.responses[0]?.partitions.map(({ records }) => records?.length)).toEqual([0, 0]);
+      const response = await new FakeBroker().call(fetch, version, request([first, { ...first, partition: 9 }]));
+      expect(response.responses[0]?.partitions.map(({ records }) => records?.length)).toEqual([0, 0]);
     },
   );
 
@@ -81,12 +81,12 @@ describe('Fetch', () => {
 
   it('responds immediately if one partition fails, and still reads the others', async () => {
     const broker = new FakeBroker();
-    const answer = await broker.call(
+    const response = await broker.call(
       fetch,
       12,
       request([{ ...first, partition: 9 }, first, { ...first, fetchOffset: -5 }]),
     );
-    expect(answer.responses[0]?.partitions.map((partition) => partition.errorCode)).toEqual([
+    expect(response.responses[0]?.partitions.map((partition) => partition.errorCode)).toEqual([
       errorCode('UNKNOWN_TOPIC_OR_PARTITION'),
       0,
       errorCode('OFFSET_OUT_OF_RANGE'),
@@ -97,15 +97,15 @@ describe('Fetch', () => {
   it('clamps a huge fetch offset to the safe integer range', async () => {
     const broker = new FakeBroker();
     await broker.call(fetch, 11, request([{ ...first, fetchOffset: Number.MAX_SAFE_INTEGER }]));
-    const asked = broker.fetches[0]?.entries[0]?.fetchOffset ?? 0;
-    expect(asked).toBeGreaterThan(2 ** 52);
-    expect(Number.isSafeInteger(asked + 2 ** 32)).toBe(true);
+    const requested = broker.fetches[0]?.entries[0]?.fetchOffset ?? 0;
+    expect(requested).toBeGreaterThan(2 ** 52);
+    expect(Number.isSafeInteger(requested + 2 ** 32)).toBe(true);
   });
 
   it('identifies topics by id from version 13 on', async () => {
     const topics = [{ topicId: testUuid(99), partitions: [first] }];
-    const answer = await new FakeBroker().call(fetch, 13, request([], { topics }));
-    expect(answer.responses).toMatchObject([
+    const response = await new FakeBroker().call(fetch, 13, request([], { topics }));
+    expect(response.responses).toMatchObject([
       { topicId: testUuid(99), partitions: [{ errorCode: errorCode('UNKNOWN_TOPIC_ID') }] },
     ]);
   });
@@ -124,14 +124,14 @@ describe('Fetch', () => {
       const next = async (named: readonly (typeof first)[], withRecords?: number, more: Partial<FetchInput> = {}) => {
         broker.onFetch = ({ entries }) =>
           entries.map((entry) => fetched(entry, Buffer.alloc(entry.topicPartition.partition === withRecords ? 1 : 0)));
-        const answer = await broker.call(fetch, version, request(named, { sessionId, sessionEpoch, ...more }));
-        [sessionId, sessionEpoch] = [answer.sessionId, sessionEpoch + 1];
+        const response = await broker.call(fetch, version, request(named, { sessionId, sessionEpoch, ...more }));
+        [sessionId, sessionEpoch] = [response.sessionId, sessionEpoch + 1];
         const read = broker.fetches
           .at(-1)!
           .entries.map((each) => `${each.topicPartition.partition}@${each.fetchOffset}`);
         return [
           read.join(),
-          answer.responses.flatMap(({ partitions }) => partitions.map((each) => each.partitionIndex)),
+          response.responses.flatMap(({ partitions }) => partitions.map((each) => each.partitionIndex)),
         ];
       };
       expect(await next([first, { ...first, partition: 1 }])).toEqual(['0@3,1@3', [0, 1]]);
@@ -152,8 +152,8 @@ describe('Fetch', () => {
     ['an isolation level nobody knows', { isolationLevel: 2 }, 'INVALID_REQUEST'],
   ] as const)('rejects %s', async (_name, session, error) => {
     const broker = new FakeBroker();
-    const answer = await broker.call(fetch, 11, request([], session));
-    expect(answer).toMatchObject({ errorCode: errorCode(error), sessionId: 0, responses: [] });
+    const response = await broker.call(fetch, 11, request([], session));
+    expect(response).toMatchObject({ errorCode: errorCode(error), sessionId: 0, responses: [] });
     expect(broker.fetches).toEqual([]);
   });
 
@@ -161,8 +161,8 @@ describe('Fetch', () => {
     [14, { replicaId: 2 }],
     [15, { replicaState: { replicaId: 2, replicaEpoch: 1 } }],
   ])('rejects a follower fetch, version %i: followers fetch over gRPC', async (version, replica) => {
-    const answer = await new FakeBroker().call(fetch, version, request([first], replica));
-    expect(answer.errorCode).toBe(errorCode('INVALID_REQUEST'));
+    const response = await new FakeBroker().call(fetch, version, request([first], replica));
+    expect(response.errorCode).toBe(errorCode('INVALID_REQUEST'));
   });
 
   it('returns the diverging epoch, and the leader with its endpoint, in tagged fields', async () => {
@@ -173,12 +173,12 @@ describe('Fetch', () => {
           ? { ...fetched(entry), divergingEpoch: { epoch: 4, endOffset: 2 } }
           : { ...fetched(entry), error: 'FENCED_LEADER_EPOCH', currentLeader: { leaderId: 2, leaderEpoch: 9 } },
       );
-    const answer = await broker.call(fetch, 16, request([first, { ...first, partition: 1 }]));
-    expect(answer.responses[0]?.partitions).toMatchObject([
+    const response = await broker.call(fetch, 16, request([first, { ...first, partition: 1 }]));
+    expect(response.responses[0]?.partitions).toMatchObject([
       { divergingEpoch: { epoch: 4, endOffset: 2 }, currentLeader: null },
       { divergingEpoch: null, currentLeader: { leaderId: 2, leaderEpoch: 9 } },
     ]);
-    expect(answer.nodeEndpoints).toEqual([{ nodeId: 2, host: 'host2', port: 9092, rack: 'rack2' }]);
+    expect(response.nodeEndpoints).toEqual([{ nodeId: 2, host: 'host2', port: 9092, rack: 'rack2' }]);
   });
 
   it('does not send zstd to clients from before version 10', async () => {

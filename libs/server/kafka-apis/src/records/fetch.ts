@@ -39,18 +39,18 @@ const NO_RECORDS = Buffer.alloc(0);
 export const fetchApi: ApiHandler<typeof fetch> = {
   api: fetch,
   async handle(request, context) {
-    const refuse = (error: ErrorName): FetchResponse => ({ errorCode: errorCode(error), responses: [] });
-    if (request.replicaId >= 0 || (request.replicaState?.replicaId ?? -1) >= 0) return refuse('INVALID_REQUEST');
+    const reject = (error: ErrorName): FetchResponse => ({ errorCode: errorCode(error), responses: [] });
+    if (request.replicaId >= 0 || (request.replicaState?.replicaId ?? -1) >= 0) return reject('INVALID_REQUEST');
     const isolation = isolationOf(request.isolationLevel);
-    if (!isolation.ok) return refuse(isolation.error.code);
+    if (!isolation.ok) return reject(isolation.error.code);
     const found = context.fetchSessions.of(request, context.apiVersion >= TOPIC_IDS_SINCE);
-    if (!found.ok) return refuse(found.error.code);
+    if (!found.ok) return reject(found.error.code);
     const session = found.value;
     if (session === undefined) return fullFetch(request, isolation.value, context);
     const { id, epoch } = session;
     const full = await fullFetch({ ...request, topics: session.topics() }, isolation.value, context);
     // The client has continued the session on another connection, and will not read this response.
-    if (session.epoch !== epoch) return refuse('INVALID_FETCH_SESSION_EPOCH');
+    if (session.epoch !== epoch) return reject('INVALID_FETCH_SESSION_EPOCH');
     return { ...full, sessionId: id, responses: session.incrementalResponse(full.responses) };
   },
 };
@@ -74,11 +74,11 @@ async function fullFetch(
     broker.config.server.number('fetch.max.bytes'),
     apiVersion < ZSTD_SINCE ? INSPECTED_BYTES_MAX : Infinity,
   );
-  const isAnsweredAtOnce = readable.length < entries.length;
+  const respondsImmediately = readable.length < entries.length;
   const read = await new Promise<readonly FetchOutcome[]>((resolve) =>
     broker.replicaManager.fetch(
       {
-        maxWaitMs: isAnsweredAtOnce ? 0 : Math.max(0, request.maxWaitMs),
+        maxWaitMs: respondsImmediately ? 0 : Math.max(0, request.maxWaitMs),
         minBytes: Math.min(Math.max(0, request.minBytes), maxBytes),
         maxBytes,
         isolation,

@@ -7,7 +7,7 @@ function request(timestamp: number, partitionIndex = 0, isolationLevel = 0) {
   return { replicaId: -1, isolationLevel, topics: [{ name: EVENTS.name, partitions }], timeoutMs: 1000 };
 }
 
-async function answer(broker: FakeBroker, version: number, input: ReturnType<typeof request>) {
+async function response(broker: FakeBroker, version: number, input: ReturnType<typeof request>) {
   return (await broker.call(listOffsets, version, input)).topics[0]?.partitions[0];
 }
 
@@ -20,7 +20,7 @@ describe('ListOffsets', () => {
     [1234, 1, 1234],
   ])('timestamp %i in version %i queries the log for %s', async (timestamp, version, spec) => {
     const broker = new FakeBroker();
-    expect(await answer(broker, version, request(timestamp))).toMatchObject({ errorCode: 0, offset: 42 });
+    expect(await response(broker, version, request(timestamp))).toMatchObject({ errorCode: 0, offset: 42 });
     expect(broker.offsetQueries).toMatchObject([
       { topicPartition: { topic: EVENTS.name, partition: 0 }, topicId: EVENTS.id, spec, isolation: 'uncommitted' },
     ]);
@@ -34,7 +34,7 @@ describe('ListOffsets', () => {
     [-7, 11],
   ])('timestamp %i is not supported in version %i', async (timestamp, version) => {
     const broker = new FakeBroker();
-    expect(await answer(broker, version, request(timestamp))).toMatchObject({
+    expect(await response(broker, version, request(timestamp))).toMatchObject({
       errorCode: errorCode('UNSUPPORTED_VERSION'),
       offset: -1,
     });
@@ -46,10 +46,10 @@ describe('ListOffsets', () => {
     [-6, 11],
   ])('timestamp %i, version %i: nothing is in tiered storage', async (timestamp, version) => {
     const none = { errorCode: 0, timestamp: -1, offset: -1, leaderEpoch: -1 };
-    expect(await answer(new FakeBroker(), version, request(timestamp))).toMatchObject(none);
+    expect(await response(new FakeBroker(), version, request(timestamp))).toMatchObject(none);
     const fenced = new FakeBroker();
     fenced.onListOffsets = () => ({ error: 'FENCED_LEADER_EPOCH', timestamp: -1, offset: -1, leaderEpoch: -1 });
-    expect(await answer(fenced, version, request(timestamp))).toMatchObject({
+    expect(await response(fenced, version, request(timestamp))).toMatchObject({
       errorCode: errorCode('FENCED_LEADER_EPOCH'),
     });
   });
@@ -57,7 +57,9 @@ describe('ListOffsets', () => {
   it('passes the leader epoch and isolation level to the log, and returns its error', async () => {
     const broker = new FakeBroker();
     broker.onListOffsets = () => ({ error: 'UNKNOWN_LEADER_EPOCH', timestamp: -1, offset: -1, leaderEpoch: -1 });
-    expect(await answer(broker, 4, request(-1, 0, 1))).toMatchObject({ errorCode: errorCode('UNKNOWN_LEADER_EPOCH') });
+    expect(await response(broker, 4, request(-1, 0, 1))).toMatchObject({
+      errorCode: errorCode('UNKNOWN_LEADER_EPOCH'),
+    });
     expect(broker.offsetQueries).toMatchObject([{ currentLeaderEpoch: 5, isolation: 'committed' }]);
   });
 
@@ -67,22 +69,22 @@ describe('ListOffsets', () => {
   ] as const)('makes a client of version %i retry with %s', async (version, error) => {
     const broker = new FakeBroker();
     broker.onListOffsets = () => ({ error: 'OFFSET_NOT_AVAILABLE', timestamp: -1, offset: -1, leaderEpoch: -1 });
-    expect(await answer(broker, version, request(-1))).toMatchObject({ errorCode: errorCode(error) });
+    expect(await response(broker, version, request(-1))).toMatchObject({ errorCode: errorCode(error) });
   });
 
   it('rejects an unknown isolation level and a duplicate partition', async () => {
     const broker = new FakeBroker();
-    const refused = { partitionIndex: 0, errorCode: errorCode('INVALID_REQUEST'), offset: -1 };
-    expect(await answer(broker, 7, request(-1, 0, 2))).toMatchObject(refused);
+    const rejected = { partitionIndex: 0, errorCode: errorCode('INVALID_REQUEST'), offset: -1 };
+    expect(await response(broker, 7, request(-1, 0, 2))).toMatchObject(rejected);
     const { topics, ...rest } = request(-1);
     const twice = await broker.call(listOffsets, 7, { ...rest, topics: [...topics, ...topics] });
-    expect(twice.topics).toMatchObject([{ name: EVENTS.name, partitions: [refused] }]);
+    expect(twice.topics).toMatchObject([{ name: EVENTS.name, partitions: [rejected] }]);
     expect(twice.topics.flatMap(({ partitions }) => partitions)).toHaveLength(1);
     expect(broker.offsetQueries).toEqual([]);
   });
 
   it('returns a retriable error for an unknown partition', async () => {
-    expect(await answer(new FakeBroker(), 7, request(-1, 8))).toMatchObject({
+    expect(await response(new FakeBroker(), 7, request(-1, 8))).toMatchObject({
       errorCode: errorCode('UNKNOWN_TOPIC_OR_PARTITION'),
     });
   });

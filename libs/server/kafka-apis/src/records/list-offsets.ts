@@ -40,23 +40,23 @@ export const listOffsetsApi: ApiHandler<typeof listOffsets> = {
     const { broker, apiVersion } = context;
     const image = broker.image();
     const isolation = isolationOf(request.isolationLevel);
-    const answerOf = (query: OffsetQuery) =>
+    const responseOf = (query: OffsetQuery) =>
       new Promise<OffsetQueryResult | undefined>((resolve) =>
-        broker.replicaManager.listOffsets([query], ([answer]) => resolve(answer)),
+        broker.replicaManager.listOffsets([query], ([response]) => resolve(response)),
       );
     const topics = await mapInSlices(context, markDuplicates(request.topics), async ({ name, partitions }) => {
-      const answers = await mapInSlices(
+      const responses = await mapInSlices(
         context,
         partitions,
         async ([partitionIndex, partition]): Promise<PartitionResponse> => {
           if (partition === 'repeated') return errorResponse(partitionIndex, 'INVALID_REQUEST');
           if (!isolation.ok) return errorResponse(partitionIndex, isolation.error.code);
-          const asked = offsetQuery(name, partition, image, apiVersion, isolation.value);
-          if (!asked.ok) return errorResponse(partitionIndex, asked.error.code);
-          return partitionResponse(partitionIndex, partition.timestamp, await answerOf(asked.value), apiVersion);
+          const requested = offsetQuery(name, partition, image, apiVersion, isolation.value);
+          if (!requested.ok) return errorResponse(partitionIndex, requested.error.code);
+          return partitionResponse(partitionIndex, partition.timestamp, await responseOf(requested.value), apiVersion);
         },
       );
-      return { name, partitions: answers };
+      return { name, partitions: responses };
     });
     return { topics };
   },
@@ -69,16 +69,16 @@ interface RequestedTopic {
 
 /** Groups the partitions by topic and marks duplicates, which are rejected because they are ambiguous. */
 function markDuplicates(topics: readonly Topic[]): readonly RequestedTopic[] {
-  const asked = new Map<string, Map<number, Partition | 'repeated'>>();
+  const requested = new Map<string, Map<number, Partition | 'repeated'>>();
   for (const { name, partitions } of topics) {
-    const known = asked.get(name) ?? new Map<number, Partition | 'repeated'>();
-    asked.set(name, known);
+    const known = requested.get(name) ?? new Map<number, Partition | 'repeated'>();
+    requested.set(name, known);
     for (const partition of partitions) {
       const { partitionIndex } = partition;
       known.set(partitionIndex, known.has(partitionIndex) ? 'repeated' : partition);
     }
   }
-  return [...asked].map(([name, partitions]) => ({ name, partitions }));
+  return [...requested].map(([name, partitions]) => ({ name, partitions }));
 }
 
 function offsetQuery(
@@ -112,15 +112,15 @@ function errorResponse(partitionIndex: number, error: ErrorName): PartitionRespo
 
 function partitionResponse(
   partitionIndex: number,
-  asked: number,
-  answer: OffsetQueryResult | undefined,
+  requested: number,
+  response: OffsetQueryResult | undefined,
   version: number,
 ): PartitionResponse {
-  if (answer === undefined) return errorResponse(partitionIndex, 'UNKNOWN_SERVER_ERROR');
-  if (answer.error === 'NONE' && SPECIAL_TIMESTAMPS.get(asked)?.spec === 'none')
+  if (response === undefined) return errorResponse(partitionIndex, 'UNKNOWN_SERVER_ERROR');
+  if (response.error === 'NONE' && SPECIAL_TIMESTAMPS.get(requested)?.spec === 'none')
     return { partitionIndex, errorCode: 0 };
-  const { timestamp, offset, leaderEpoch } = answer;
-  const isUnknown = answer.error === 'OFFSET_NOT_AVAILABLE' && version < OFFSET_NOT_AVAILABLE_SINCE;
-  const error = isUnknown ? 'LEADER_NOT_AVAILABLE' : answer.error;
+  const { timestamp, offset, leaderEpoch } = response;
+  const isUnknown = response.error === 'OFFSET_NOT_AVAILABLE' && version < OFFSET_NOT_AVAILABLE_SINCE;
+  const error = isUnknown ? 'LEADER_NOT_AVAILABLE' : response.error;
   return { partitionIndex, errorCode: errorCode(error), timestamp, offset, leaderEpoch };
 }

@@ -16,8 +16,8 @@ export const offsetForLeaderEpochApi: ApiHandler<typeof offsetForLeaderEpoch> = 
   async handle({ topics }, context) {
     const { broker } = context;
     const image = broker.image();
-    const answerOne = (topic: string, asked: (typeof topics)[number]['partitions'][number]): EpochEnd => {
-      const { partition, currentLeaderEpoch, leaderEpoch } = asked;
+    const handlePartition = (topic: string, requested: (typeof topics)[number]['partitions'][number]): EpochEnd => {
+      const { partition, currentLeaderEpoch, leaderEpoch } = requested;
       const found = requestedPartition(image, { name: topic }, partition);
       if (!found.ok) return { partition, errorCode: errorCode(found.error.code) };
       const query = { topicPartition: { topic, partition }, currentLeaderEpoch, leaderEpoch };
@@ -26,14 +26,14 @@ export const offsetForLeaderEpochApi: ApiHandler<typeof offsetForLeaderEpoch> = 
     return {
       topics: await mapInSlices(context, topics, async ({ topic, partitions }) => ({
         topic,
-        partitions: await mapInSlices(context, partitions, (asked) => answerOne(topic, asked)),
+        partitions: await mapInSlices(context, partitions, (requested) => handlePartition(topic, requested)),
       })),
     };
   },
 };
 
-function epochEnd(partition: number, answer: EpochEndResult | undefined): EpochEnd {
-  if (answer === undefined) return { partition, errorCode: errorCode('UNKNOWN_SERVER_ERROR') };
-  const { error, leaderEpoch, endOffset } = answer;
+function epochEnd(partition: number, response: EpochEndResult | undefined): EpochEnd {
+  if (response === undefined) return { partition, errorCode: errorCode('UNKNOWN_SERVER_ERROR') };
+  const { error, leaderEpoch, endOffset } = response;
   return { partition, errorCode: errorCode(error), leaderEpoch, endOffset };
 }

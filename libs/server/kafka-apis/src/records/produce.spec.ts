@@ -112,16 +112,16 @@ describe('Produce', () => {
 
   it("passes on the transaction, and maps coordinator errors to the client's version", async () => {
     const broker = new FakeBroker();
-    const answers = async (version: number, error: ErrorName) => {
+    const responses = async (version: number, error: ErrorName) => {
       broker.onAppend = ({ entries }) => entries.map((entry) => ({ ...appended(entry, -1), error }));
       const topics = version < 13 ? toEvents : toEvents.map((topic) => ({ ...topic, topicId: EVENTS.id }));
       return errors(broker, version, request(topics, -1, 'tx'));
     };
-    expect(await answers(9, 'TRANSACTION_ABORTABLE')).toEqual([errorCode('INVALID_TXN_STATE')]);
-    expect(await answers(11, 'TRANSACTION_ABORTABLE')).toEqual([errorCode('TRANSACTION_ABORTABLE')]);
-    expect(await answers(9, 'PRODUCER_FENCED')).toEqual([errorCode('INVALID_PRODUCER_EPOCH')]);
-    expect(await answers(11, 'CONCURRENT_TRANSACTIONS')).toEqual([errorCode('NOT_ENOUGH_REPLICAS')]);
-    expect(await answers(12, 'CONCURRENT_TRANSACTIONS')).toEqual([errorCode('CONCURRENT_TRANSACTIONS')]);
+    expect(await responses(9, 'TRANSACTION_ABORTABLE')).toEqual([errorCode('INVALID_TXN_STATE')]);
+    expect(await responses(11, 'TRANSACTION_ABORTABLE')).toEqual([errorCode('TRANSACTION_ABORTABLE')]);
+    expect(await responses(9, 'PRODUCER_FENCED')).toEqual([errorCode('INVALID_PRODUCER_EPOCH')]);
+    expect(await responses(11, 'CONCURRENT_TRANSACTIONS')).toEqual([errorCode('NOT_ENOUGH_REPLICAS')]);
+    expect(await responses(12, 'CONCURRENT_TRANSACTIONS')).toEqual([errorCode('CONCURRENT_TRANSACTIONS')]);
     expect(broker.appends.map(({ transaction }) => transaction?.addsPartitions)).toEqual([
       false,
       false,
@@ -141,12 +141,17 @@ describe('Produce', () => {
 
   it('lists the invalid records, the first hundred with a message', async () => {
     const broker = new FakeBroker();
-    const refusedRecords = Array.from({ length: 150 }, (_, index) => ({ index: index * 2, message: 'no key' }));
+    const rejectedRecords = Array.from({ length: 150 }, (_, index) => ({ index: index * 2, message: 'no key' }));
     broker.onAppend = ({ entries }) =>
-      entries.map((entry) => ({ ...appended(entry, -1), error: 'INVALID_RECORD', message: 'refused', refusedRecords }));
+      entries.map((entry) => ({
+        ...appended(entry, -1),
+        error: 'INVALID_RECORD',
+        message: 'refused',
+        rejectedRecords,
+      }));
     const { responses } = await broker.call(produce, 8, request());
     const recordErrors = responses[0]?.partitionResponses[0]?.recordErrors;
-    expect(recordErrors?.map(({ batchIndex }) => batchIndex)).toEqual(refusedRecords.map(({ index }) => index));
+    expect(recordErrors?.map(({ batchIndex }) => batchIndex)).toEqual(rejectedRecords.map(({ index }) => index));
     expect(recordErrors?.filter(({ batchIndexErrorMessage }) => batchIndexErrorMessage === 'no key')).toHaveLength(100);
   });
 

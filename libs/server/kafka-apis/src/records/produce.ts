@@ -64,8 +64,8 @@ export const produceApi: ApiHandler<typeof produce> = {
   },
   rejectVersion(request) {
     if (request.acks === 0) throw new CloseConnection('Produce versions below 3 are not supported');
-    const refusal = errorOutcome(failure('UNSUPPORTED_VERSION', 'Produce versions below 3 are not supported'));
-    const outcomes = request.topicData.flatMap(({ partitionData }) => partitionData.map(() => refusal));
+    const rejection = errorOutcome(failure('UNSUPPORTED_VERSION', 'Produce versions below 3 are not supported'));
+    const outcomes = request.topicData.flatMap(({ partitionData }) => partitionData.map(() => rejection));
     return response(request, outcomes, undefined);
   },
 };
@@ -78,9 +78,9 @@ function forVersion(error: ErrorName, version: number): ErrorName {
 
 /** One result per partition, in request order: the entry to append, or the error that prevents it. */
 function translated(request: ProduceRequest, image: MetadataImage, version: number): readonly Result<AppendEntry>[] {
-  const refusal = requestError(request);
+  const rejection = requestError(request);
   return request.topicData.flatMap((topic) =>
-    topic.partitionData.map((data) => refusal ?? appendEntry(topic, data, image, version)),
+    topic.partitionData.map((data) => rejection ?? appendEntry(topic, data, image, version)),
   );
 }
 
@@ -116,8 +116,8 @@ function appendEntry(
   );
   if (!found.ok) return found;
   const batches = data.records ?? Buffer.alloc(0);
-  const refusal = batchError(batches, version);
-  if (refusal !== undefined) return refusal;
+  const rejection = batchError(batches, version);
+  if (rejection !== undefined) return rejection;
   const { name, id } = found.value;
   if (isInternalTopic(name)) return failure('INVALID_TOPIC_EXCEPTION', `cannot produce to internal topic '${name}'`);
   return success({ topicPartition: { topic: name, partition: data.index }, topicId: id, batches });
@@ -167,7 +167,7 @@ function response(
         baseOffset: outcome.baseOffset,
         logAppendTimeMs: outcome.appendTimestamp,
         logStartOffset: outcome.logStartOffset,
-        recordErrors: (outcome.refusedRecords ?? []).map(({ index: batchIndex, message }, position) => ({
+        recordErrors: (outcome.rejectedRecords ?? []).map(({ index: batchIndex, message }, position) => ({
           batchIndex,
           batchIndexErrorMessage: position < RECORD_MESSAGES_MAX ? message : null,
         })),

@@ -39,12 +39,12 @@ async function alter(
   change: Pick<AlterAclsRequest, 'creations' | 'deletions'>,
 ): Promise<Result<readonly Acl[]>> {
   if (change.creations.length + change.deletions.length === 0) return success([]);
-  const answer = await changeMetadata(context, alterAclsRpc, {
+  const response = await changeMetadata(context, alterAclsRpc, {
     ...change,
     principal: context.connection.principal,
     timeoutMs: TIMEOUT_MS,
   });
-  return answer.ok ? answer.value.deleted : answer;
+  return response.ok ? response.value.deleted : response;
 }
 
 /** DescribeAcls: served from this node's metadata image. */

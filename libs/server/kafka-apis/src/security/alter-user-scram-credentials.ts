@@ -19,30 +19,30 @@ const TIMEOUT_MS = 30_000;
 export const alterUserScramCredentialsApi: NodeApiHandler<typeof alterUserScramCredentials> = {
   api: alterUserScramCredentials,
   async handle(request, context) {
-    const refused = invalidUsers(request);
+    const rejected = invalidUsers(request);
     const { principal } = context.connection;
     const { deriveScramKeys } = context.ports;
     const deletions = request.deletions.flatMap(({ name: user, mechanism: number }) => {
       const mechanism = scramMechanism(number);
-      return mechanism === undefined || refused.has(user) ? [] : [{ user, mechanism }];
+      return mechanism === undefined || rejected.has(user) ? [] : [{ user, mechanism }];
     });
     const derived = await mapInSlices(
       context,
       request.upsertions,
       ({ name: user, mechanism: number, saltedPassword, ...rest }) => {
         const mechanism = scramMechanism(number);
-        if (mechanism === undefined || refused.has(user)) return [];
+        if (mechanism === undefined || rejected.has(user)) return [];
         return [{ user, mechanism, ...rest, ...deriveScramKeys(mechanism, saltedPassword) }];
       },
     );
     const upsertions = derived.flat();
     const change = { principal, deletions, upsertions, timeoutMs: TIMEOUT_MS };
-    const outcomes = new Map(refused);
-    const asked = [...deletions, ...upsertions];
-    if (asked.length > 0) {
-      const answer = await changeMetadata(context, alterUserScramCredentialsRpc, change);
-      if (answer.ok) for (const { user, result } of answer.value.users) outcomes.set(user, result);
-      else for (const { user } of asked) outcomes.set(user, answer);
+    const outcomes = new Map(rejected);
+    const requested = [...deletions, ...upsertions];
+    if (requested.length > 0) {
+      const response = await changeMetadata(context, alterUserScramCredentialsRpc, change);
+      if (response.ok) for (const { user, result } of response.value.users) outcomes.set(user, result);
+      else for (const { user } of requested) outcomes.set(user, response);
     }
     return { throttleTimeMs: 0, results: [...outcomes].map(([user, result]) => ({ user, ...errorFields(result) })) };
   },
@@ -50,15 +50,15 @@ export const alterUserScramCredentialsApi: NodeApiHandler<typeof alterUserScramC
 
 /** The errors of users whose request has an empty password or an unknown mechanism. */
 function invalidUsers({ deletions, upsertions }: Request): ReadonlyMap<string, Result<null>> {
-  const refused = new Map<string, Result<null>>();
+  const rejected = new Map<string, Result<null>>();
   for (const { name, saltedPassword } of upsertions) {
     if (saltedPassword.length === 0)
-      refused.set(name, failure('UNACCEPTABLE_CREDENTIAL', 'the salted password must not be empty'));
+      rejected.set(name, failure('UNACCEPTABLE_CREDENTIAL', 'the salted password must not be empty'));
   }
   for (const { name, mechanism } of [...deletions, ...upsertions]) {
     if (scramMechanism(mechanism) !== undefined) continue;
     const why = failure('UNSUPPORTED_SASL_MECHANISM', `unknown SCRAM mechanism ${mechanism}`);
-    refused.set(name, name === '' ? failure('UNACCEPTABLE_CREDENTIAL', 'the user name must not be empty') : why);
+    rejected.set(name, name === '' ? failure('UNACCEPTABLE_CREDENTIAL', 'the user name must not be empty') : why);
   }
-  return refused;
+  return rejected;
 }

@@ -4,7 +4,11 @@ import { fuzz } from '@milena/platform/testing';
 import { CloseConnection } from '../close-connection';
 import { FakeBroker } from '../testing/fake-broker';
 
-const logins = { mechanisms: ['NONE'], sessionMs: () => 0, begin: () => () => Promise.resolve({ refusal: 'nobody' }) };
+const logins = {
+  mechanisms: ['NONE'],
+  sessionMs: () => 0,
+  begin: () => () => Promise.resolve({ rejection: 'nobody' }),
+};
 const REQUESTS: readonly (readonly [Api, object])[] = [
   [apiVersions, { clientSoftwareName: 'name', clientSoftwareVersion: '1' }],
   [saslHandshake, { mechanism: 'NONE' }],

@@ -4,9 +4,9 @@ import type { SaslStep } from '@milena/security';
 import { FakeBroker } from '../testing/fake-broker';
 
 /** A broker whose SASL mechanism accepts any user name, by default for one second. */
-function scene({ sessionMs = 1_000, outcome }: { sessionMs?: number; outcome?: () => SaslStep } = {}) {
+function fixture({ sessionMs = 1_000, outcome }: { sessionMs?: number; outcome?: () => SaslStep } = {}) {
   const step = (user: string) =>
-    Promise.resolve(outcome?.() ?? (user === '' ? { refusal: 'nobody' } : { reply: '', proven: { user } }));
+    Promise.resolve(outcome?.() ?? (user === '' ? { rejection: 'nobody' } : { reply: '', proven: { user } }));
   const broker = new FakeBroker(
     {},
     { logins: () => ({ mechanisms: ['NAME'], sessionMs: () => sessionMs, begin: () => step }) },
@@ -15,53 +15,53 @@ function scene({ sessionMs = 1_000, outcome }: { sessionMs?: number; outcome?: (
     await broker.call(saslHandshake, 1, { mechanism: 'NAME' });
     return errorName((await broker.call(saslAuthenticate, 2, { authBytes: Buffer.from(user) })).errorCode);
   }
-  return { broker, logIn, ask: () => broker.call(metadata, 12, { topics: [], allowAutoTopicCreation: false }) };
+  return { broker, logIn, send: () => broker.call(metadata, 12, { topics: [], allowAutoTopicCreation: false }) };
 }
 
 describe('a connection to a listener with SASL', () => {
   it('is served from authentication until the session expires, and longer after re-authentication', async () => {
-    const { broker, logIn, ask } = scene();
-    await expect(ask()).rejects.toThrow('requires SASL authentication');
+    const { broker, logIn, send } = fixture();
+    await expect(send()).rejects.toThrow('requires SASL authentication');
     for (let round = 0; round < 2; round += 1) {
       expect(await logIn('alice')).toBe('NONE');
       await broker.passTime(900);
-      await ask();
+      await send();
     }
     await broker.passTime(101);
-    await expect(ask()).rejects.toThrow('has expired');
+    await expect(send()).rejects.toThrow('has expired');
   });
 
   it.each(['', 'bob'])('is unusable after it tries to re-authenticate as "%s"', async (user) => {
-    const { logIn, ask } = scene();
+    const { logIn, send } = fixture();
     await logIn('alice');
     expect(await logIn(user)).toBe('SASL_AUTHENTICATION_FAILED');
-    await expect(ask()).rejects.toThrow('has failed');
+    await expect(send()).rejects.toThrow('has failed');
     await expect(logIn('alice')).rejects.toThrow('has failed');
   });
 
   it('does not expire when connections.max.reauth.ms is negative', async () => {
-    const { broker, logIn, ask } = scene({ sessionMs: -1 });
+    const { broker, logIn, send } = fixture({ sessionMs: -1 });
     await logIn('alice');
     await broker.passTime(1_000);
-    await expect(ask()).resolves.toBeDefined();
+    await expect(send()).resolves.toBeDefined();
   });
 
   it('expires with its token, even if sessions have no time limit', async () => {
     const outcome = (): SaslStep => ({ reply: '', proven: { user: 'alice', expiresAtMs: broker.nowMs + 500 } });
-    const { broker, logIn, ask } = scene({ sessionMs: 0, outcome });
+    const { broker, logIn, send } = fixture({ sessionMs: 0, outcome });
     await logIn('alice');
-    await ask();
+    await send();
     await broker.passTime(501);
-    await expect(ask()).rejects.toThrow('has expired');
+    await expect(send()).rejects.toThrow('has expired');
   });
 
   it('is closed without an authentication error if the broker is too busy to check the password', async () => {
-    const { logIn } = scene({ outcome: () => ({ refusal: 'too many', isBusy: true }) });
+    const { logIn } = fixture({ outcome: () => ({ rejection: 'too many', isBusy: true }) });
     await expect(logIn('alice')).rejects.toThrow('too many');
   });
 
   it('does not count against any quota before authentication', async () => {
-    const { broker, logIn } = scene();
+    const { broker, logIn } = fixture();
     broker.commit([{ type: 'ClientQuotaRecord', entity: { user: null }, key: 'request_percentage', value: 1 }]);
     let nowMs = 0;
     // Every request takes a second.
@@ -74,9 +74,9 @@ describe('a connection to a listener with SASL', () => {
   });
 
   it('sends raw SASL tokens after a version 0 handshake', async () => {
-    const { broker, ask } = scene();
+    const { broker, send } = fixture();
     await broker.call(saslHandshake, 0, { mechanism: 'NAME' });
     expect(await broker.sendBytes(Buffer.from('alice'))).toHaveLength(0);
-    await ask();
+    await send();
   });
 });

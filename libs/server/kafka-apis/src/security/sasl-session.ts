@@ -71,8 +71,9 @@ export class SaslSession {
     const step = await this.#exchange(message.toString());
     // When overloaded, close the connection: clients retry after a disconnect, but treat an authentication failure as
     // fatal.
-    if ('refusal' in step && step.isBusy) throw new CloseConnection(step.refusal);
-    if ('refusal' in step) return this.#fail('SASL_AUTHENTICATION_FAILED', `Authentication failed: ${step.refusal}`);
+    if ('rejection' in step && step.isBusy) throw new CloseConnection(step.rejection);
+    if ('rejection' in step)
+      return this.#fail('SASL_AUTHENTICATION_FAILED', `Authentication failed: ${step.rejection}`);
     const lifetime = step.proven === undefined ? success(0) : this.#completeAuthentication(step.proven);
     return lifetime.ok ? success({ authBytes: Buffer.from(step.reply), sessionLifetimeMs: lifetime.value }) : lifetime;
   }

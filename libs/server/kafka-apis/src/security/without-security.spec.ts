@@ -35,18 +35,18 @@ it('rejects SASL requests', async () => {
 
 it('rejects delegation token requests', async () => {
   const broker = new FakeBroker();
-  const refused = { errorCode: errorCode('DELEGATION_TOKEN_AUTH_DISABLED') };
+  const rejected = { errorCode: errorCode('DELEGATION_TOKEN_AUTH_DISABLED') };
   const hmac = Buffer.from('x');
   const created = await broker.call(createDelegationToken, 3, {
     ...{ ownerPrincipalType: null, ownerPrincipalName: null, renewers: [], maxLifetimeMs: 1 },
   });
   expect(created).toMatchObject({
-    ...refused,
+    ...rejected,
     principalType: 'User',
     principalName: 'alice',
     expiryTimestampMs: -1,
   });
-  expect(await broker.call(renewDelegationToken, 2, { hmac, renewPeriodMs: 1 })).toMatchObject(refused);
-  expect(await broker.call(expireDelegationToken, 2, { hmac, expiryTimePeriodMs: 1 })).toMatchObject(refused);
-  expect(await broker.call(describeDelegationToken, 3, { owners: null })).toMatchObject({ ...refused, tokens: [] });
+  expect(await broker.call(renewDelegationToken, 2, { hmac, renewPeriodMs: 1 })).toMatchObject(rejected);
+  expect(await broker.call(expireDelegationToken, 2, { hmac, expiryTimePeriodMs: 1 })).toMatchObject(rejected);
+  expect(await broker.call(describeDelegationToken, 3, { owners: null })).toMatchObject({ ...rejected, tokens: [] });
 });

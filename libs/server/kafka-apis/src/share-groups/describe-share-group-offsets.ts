@@ -30,13 +30,13 @@ async function describeGroup({ groupId, topics }: Group, context: RequestContext
   if (!areShareGroupsEnabled(broker)) return failed('UNSUPPORTED_VERSION');
   const { error, states } = await broker.groups.describeShareGroup(groupId);
   if (error !== 'NONE' && error !== 'GROUP_ID_NOT_FOUND') return failed(error);
-  const asked = topics ?? allOf(states.initialized);
+  const requested = topics ?? allOf(states.initialized);
   const image = broker.image();
-  const described = await mapInSlices(context, asked, async ({ topicName, partitions }) => {
+  const described = await mapInSlices(context, requested, async ({ topicName, partitions }) => {
     const topicId = topicIdOf(image, topicName);
     const offsets = await mapInSlices(context, partitions, async (partition) => {
-      const isKept = states.initialized.get(topicId)?.partitions.has(partition) === true;
-      const offset = isKept ? await broker.shares.offsets.describe({ groupId, topicId, partition }) : undefined;
+      const isPersisted = states.initialized.get(topicId)?.partitions.has(partition) === true;
+      const offset = isPersisted ? await broker.shares.offsets.describe({ groupId, topicId, partition }) : undefined;
       const where = offset?.ok === true ? offset.value : NOT_BEGUN;
       return {
         partitionIndex: partition,

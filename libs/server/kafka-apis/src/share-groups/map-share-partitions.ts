@@ -8,16 +8,16 @@ interface ShareStateRequest<P> {
 }
 
 /** Calls a function for each partition of a share group state request, and groups the results by topic. */
-export async function mapSharePartitions<P extends { readonly partition: number }, Answer>(
+export async function mapSharePartitions<P extends { readonly partition: number }, Response>(
   { groupId, topics }: ShareStateRequest<P>,
-  answer: (key: SharePartitionId, asked: P) => Promise<Answer>,
+  response: (key: SharePartitionId, requested: P) => Promise<Response>,
 ) {
   const results = topics.map(async ({ topicId, partitions }) => ({
     topicId,
     partitions: await Promise.all(
-      partitions.map(async (asked) => {
-        const { partition } = asked;
-        return { partition, ...(await answer({ groupId, topicId, partition }, asked)) };
+      partitions.map(async (requested) => {
+        const { partition } = requested;
+        return { partition, ...(await response({ groupId, topicId, partition }, requested)) };
       }),
     ),
   }));

@@ -9,16 +9,16 @@ export const shareAcknowledgeApi: ApiHandler<typeof shareAcknowledge> = {
   api: shareAcknowledge,
   async handle(request, { broker, connection }) {
     if (!areShareGroupsEnabled(broker)) return { ...SHARE_GROUPS_DISABLED, responses: [], nodeEndpoints: [] };
-    const answered = await broker.shares.members.acknowledge(shareSessionRequest(request, connection));
-    if (!answered.ok) return { ...errorWithText(answered.error.code), responses: [], nodeEndpoints: [] };
-    const { lockMs, outcomes } = answered.value;
+    const responded = await broker.shares.members.acknowledge(shareSessionRequest(request, connection));
+    if (!responded.ok) return { ...errorWithText(responded.error.code), responses: [], nodeEndpoints: [] };
+    const { lockMs, outcomes } = responded.value;
     const image = broker.image();
     const hints = new LeaderHints(image, connection.listenerName);
     const responses = byTopic(
       outcomes.map((outcome) => {
         const { topicId, partition: partitionIndex, error } = outcome;
         const currentLeader = currentLeaderField(hints, image, outcome);
-        return { topicId, answer: { partitionIndex, ...errorWithText(error), currentLeader } };
+        return { topicId, response: { partitionIndex, ...errorWithText(error), currentLeader } };
       }),
     );
     return { acquisitionLockTimeoutMs: lockMs, responses, nodeEndpoints: hints.endpoints() };

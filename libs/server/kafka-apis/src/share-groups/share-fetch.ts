@@ -15,7 +15,7 @@ export const shareFetchApi: ApiHandler<typeof shareFetch> = {
   api: shareFetch,
   async handle(request, { broker, connection, access }) {
     if (!areShareGroupsEnabled(broker)) return { ...SHARE_GROUPS_DISABLED, responses: [], nodeEndpoints: [] };
-    const answered = await broker.shares.members.fetch({
+    const responded = await broker.shares.members.fetch({
       ...shareSessionRequest(request, connection),
       added: request.topics.flatMap(({ topicId, partitions }) =>
         partitions.map(({ partitionIndex: partition }) => ({ topicId, partition })),
@@ -34,20 +34,20 @@ export const shareFetchApi: ApiHandler<typeof shareFetch> = {
       batchSize: request.batchSize,
       isStrict: request.shareAcquireMode === STRICT,
     });
-    if (!answered.ok) return { ...errorWithText(answered.error.code), responses: [], nodeEndpoints: [] };
-    const { lockMs, outcomes, fetched } = answered.value;
+    if (!responded.ok) return { ...errorWithText(responded.error.code), responses: [], nodeEndpoints: [] };
+    const { lockMs, outcomes, fetched } = responded.value;
     const image = broker.image();
     const hints = new LeaderHints(image, connection.listenerName);
-    const said = new Map(outcomes.map((outcome) => [`${outcome.topicId}:${outcome.partition}`, outcome]));
-    const partitions = new Map([...said].map(([name, outcome]) => [name, { ...outcome, ...NOTHING }]));
+    const outcomesByKey = new Map(outcomes.map((outcome) => [`${outcome.topicId}:${outcome.partition}`, outcome]));
+    const partitions = new Map([...outcomesByKey].map(([name, outcome]) => [name, { ...outcome, ...NOTHING }]));
     const all = new Map([
       ...partitions,
       ...fetched.map((each) => [`${each.topicId}:${each.partition}`, each] as const),
     ]);
     const responses = byTopic(
       [...all].map(([name, { topicId, partition, error, records, acquired }]) => {
-        const acknowledged = errorWithText(said.get(name)?.error ?? 'NONE');
-        const answer: PartitionResponse = {
+        const acknowledged = errorWithText(outcomesByKey.get(name)?.error ?? 'NONE');
+        const response: PartitionResponse = {
           partitionIndex: partition,
           ...errorWithText(error),
           acknowledgeErrorCode: acknowledged.errorCode,
@@ -56,7 +56,7 @@ export const shareFetchApi: ApiHandler<typeof shareFetch> = {
           records,
           acquiredRecords: acquired,
         };
-        return { topicId, answer };
+        return { topicId, response };
       }),
     );
     return { acquisitionLockTimeoutMs: lockMs, responses, nodeEndpoints: hints.endpoints() };

@@ -11,20 +11,20 @@ export const shareGroupHeartbeatApi: ApiHandler<typeof shareGroupHeartbeat> = {
   async handle(request, { broker, clientId, connection }) {
     if (!areShareGroupsEnabled(broker)) return SHARE_GROUPS_DISABLED;
     const { groupId, memberId, memberEpoch, rackId, subscribedTopicNames: topicNames } = request;
-    const answer = await broker.shares.groups.heartbeat({
+    const response = await broker.shares.groups.heartbeat({
       ...{ groupId, memberId, memberEpoch },
       ...(rackId === null ? {} : { rackId }),
       ...(topicNames === null ? {} : { topicNames }),
       clientId: clientId ?? '',
       clientHost: clientHost(connection.remoteAddress),
     });
-    const { error, message, assigned } = answer;
+    const { error, message, assigned } = response;
     return {
       errorCode: errorCode(error),
       errorMessage: error === 'NONE' ? null : (message ?? errorInfo(error).text),
-      memberId: answer.memberId === '' ? null : answer.memberId,
-      memberEpoch: answer.memberEpoch,
-      heartbeatIntervalMs: answer.heartbeatIntervalMs,
+      memberId: response.memberId === '' ? null : response.memberId,
+      memberEpoch: response.memberEpoch,
+      heartbeatIntervalMs: response.heartbeatIntervalMs,
       assignment: assigned === undefined ? null : { topicPartitions: listedPartitions(assigned) },
     };
   },

@@ -21,7 +21,7 @@ export function shareSessionRequest(
     memberId: memberId ?? '',
     epoch: shareSessionEpoch,
     isRenewal: isRenewAck,
-    said: topics.flatMap(({ topicId, partitions }) =>
+    acknowledgements: topics.flatMap(({ topicId, partitions }) =>
       partitions
         .filter(({ acknowledgementBatches }) => acknowledgementBatches.length > 0)
         .map(({ partitionIndex: partition, acknowledgementBatches: batches }) => ({ topicId, partition, batches })),
@@ -30,11 +30,11 @@ export function shareSessionRequest(
 }
 
 /** Groups partition responses by topic id. */
-export function byTopic<T>(entries: Iterable<{ readonly topicId: Uuid; readonly answer: T }>) {
+export function byTopic<T>(entries: Iterable<{ readonly topicId: Uuid; readonly response: T }>) {
   const topics = new Map<Uuid, T[]>();
-  for (const { topicId, answer } of entries) {
+  for (const { topicId, response } of entries) {
     if (!topics.has(topicId)) topics.set(topicId, []);
-    topics.get(topicId)?.push(answer);
+    topics.get(topicId)?.push(response);
   }
   return [...topics].map(([topicId, partitions]) => ({ topicId, partitions }));
 }

@@ -144,7 +144,7 @@ function serverConfig(config: Readonly<Record<string, string>>): ServerConfig {
 }
 
 /**
- * Broker 1 of a three-broker cluster (broker 3 is fenced) with the real dispatcher and handlers. `ask` encodes a
+ * Broker 1 of a three-broker cluster (broker 3 is fenced) with the real dispatcher and handlers. `send` encodes a
  * request, dispatches it and decodes the response. Specs script the responses of the log and the controller through the
  * public fields.
  */
@@ -228,9 +228,9 @@ export class FakeBroker {
   async send<A extends Api>(api: A, version: number, request: RequestInputOf<A>): Promise<ResponseOf<A> | undefined> {
     const correlationId = ++this.#correlationId;
     const frame = api.encodeRequest({ apiVersion: version, correlationId, clientId: 'spec' }, request as never);
-    const answer = await this.sendBytes(frame);
-    if (answer === undefined) return undefined;
-    const decoded = api.decodeResponse(version, answer);
+    const response = await this.sendBytes(frame);
+    if (response === undefined) return undefined;
+    const decoded = api.decodeResponse(version, response);
     expect(decoded.correlationId).toBe(correlationId);
     return decoded.body as ResponseOf<A>;
   }
@@ -244,9 +244,9 @@ export class FakeBroker {
 
   /** Sends a raw frame. Overwrites the frame after the response, as a listener reuses its buffer. */
   async sendBytes(frame: Buffer, turn = ONLY_TURN): Promise<Buffer | undefined> {
-    const answer = await this.#handle(frame, this.#connection, turn);
+    const response = await this.#handle(frame, this.#connection, turn);
     frame.fill(0xff);
-    return answer === undefined ? undefined : joinFrame(answer);
+    return response === undefined ? undefined : joinFrame(response);
   }
 
   /** Sends later requests on a new connection. */
@@ -315,9 +315,9 @@ export class FakeBroker {
         close() {},
       },
       quorum: {
-        ask: (rpc, request) => {
-          const answer = this.onQuorum(rpc.method, rpc.encodeRequest(request));
-          return Promise.resolve(answer.ok ? success(rpc.decodeResponse(answer.value)) : answer);
+        send: (rpc, request) => {
+          const response = this.onQuorum(rpc.method, rpc.encodeRequest(request));
+          return Promise.resolve(response.ok ? success(rpc.decodeResponse(response.value)) : response);
         },
         close() {},
       },

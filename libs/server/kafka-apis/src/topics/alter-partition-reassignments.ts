@@ -11,7 +11,7 @@ import { errorFields } from '../error-fields';
 export const alterPartitionReassignmentsApi: NodeApiHandler<typeof alterPartitionReassignments> = {
   api: alterPartitionReassignments,
   async handle({ topics, timeoutMs, allowReplicationFactorChange }, context) {
-    const answer = await changeMetadata(context, alterPartitionReassignmentsRpc, {
+    const response = await changeMetadata(context, alterPartitionReassignmentsRpc, {
       principal: context.connection.principal,
       topics: topics.map(({ name, partitions }) => ({
         name,
@@ -24,9 +24,9 @@ export const alterPartitionReassignmentsApi: NodeApiHandler<typeof alterPartitio
       validateOnly: false,
       timeoutMs,
     });
-    const common = { throttleTimeMs: 0, allowReplicationFactorChange, ...errorFields(answer) };
-    if (!answer.ok) return { ...common, responses: [] };
-    const responses = answer.value.topics.map(({ name, partitions }) => ({
+    const common = { throttleTimeMs: 0, allowReplicationFactorChange, ...errorFields(response) };
+    if (!response.ok) return { ...common, responses: [] };
+    const responses = response.value.topics.map(({ name, partitions }) => ({
       name,
       partitions: partitions.map(({ partition, result }) => ({ partitionIndex: partition, ...errorFields(result) })),
     }));

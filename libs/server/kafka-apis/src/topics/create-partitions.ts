@@ -21,32 +21,32 @@ export const createPartitionsApi: ApiHandler<typeof createPartitions> = {
   api: createPartitions,
   async handle({ topics, validateOnly, timeoutMs }, context) {
     if (topics.length > MAX_NEW_PARTITIONS) {
-      const refused = failure('POLICY_VIOLATION', `more than ${MAX_NEW_PARTITIONS} topics in one request`);
-      return { throttleTimeMs: 0, results: topics.map(({ name }) => topicResponse(name, refused)) };
+      const rejected = failure('POLICY_VIOLATION', `more than ${MAX_NEW_PARTITIONS} topics in one request`);
+      return { throttleTimeMs: 0, results: topics.map(({ name }) => topicResponse(name, rejected)) };
     }
-    const refusals: TopicResponse[] = [];
+    const rejections: TopicResponse[] = [];
     const admitted = topics.filter((topic) => {
       const result = withinQuota(topic, context);
-      if (!result.ok) refusals.push(topicResponse(topic.name, result));
+      if (!result.ok) rejections.push(topicResponse(topic.name, result));
       return result.ok;
     });
-    if (admitted.length === 0) return { throttleTimeMs: 0, results: refusals };
+    if (admitted.length === 0) return { throttleTimeMs: 0, results: rejections };
     const { principal } = context.connection;
     const wanted = admitted.map(({ name, count, assignments }) => ({
       name,
       count,
       assignments: assignments?.map(({ brokerIds }) => brokerIds),
     }));
-    const answer = await changeMetadata(context, createPartitionsRpc, {
+    const response = await changeMetadata(context, createPartitionsRpc, {
       principal,
       topics: wanted,
       validateOnly,
       timeoutMs,
     });
-    const outcomes = answer.ok ? answer.value.topics : admitted.map(({ name }) => ({ name, result: answer }));
+    const outcomes = response.ok ? response.value.topics : admitted.map(({ name }) => ({ name, result: response }));
     return {
       throttleTimeMs: 0,
-      results: [...refusals, ...outcomes.map(({ name, result }) => topicResponse(name, result))],
+      results: [...rejections, ...outcomes.map(({ name, result }) => topicResponse(name, result))],
     };
   },
 };

@@ -29,7 +29,7 @@ describe('CreateTopics', () => {
       wanted,
       { ...wanted, name: 'placed', numPartitions: -1, replicationFactor: -1, assignments, configs },
     ];
-    const answer = await broker.call(createTopics, version, { topics, timeoutMs: 5000 });
+    const response = await broker.call(createTopics, version, { topics, timeoutMs: 5000 });
     expect(createTopicsRpc.decodeRequest(broker.controllerCalls[0]!.request)).toMatchObject({
       principal: 'User:alice',
       validateOnly: false,
@@ -49,22 +49,22 @@ describe('CreateTopics', () => {
       ],
     });
     expect(broker.awaited).toEqual([metadataOffset]);
-    expect(answer.throttleTimeMs).toBe(0);
-    expect(answer.topics).toMatchObject([{ name: 'orders', errorCode: 0, errorMessage: null }]);
+    expect(response.throttleTimeMs).toBe(0);
+    expect(response.topics).toMatchObject([{ name: 'orders', errorCode: 0, errorMessage: null }]);
     if (version >= 5) {
-      expect(answer.topics[0]).toMatchObject({ numPartitions: 3, replicationFactor: 2 });
-      expect(answer.topics[0]?.configs).toMatchObject([{ name: 'retention.ms', value: '5', configSource: 1 }]);
+      expect(response.topics[0]).toMatchObject({ numPartitions: 3, replicationFactor: 2 });
+      expect(response.topics[0]?.configs).toMatchObject([{ name: 'retention.ms', value: '5', configSource: 1 }]);
     }
-    expect(answer.topics[0]?.topicId).toBe(version >= 7 ? testUuid(20) : ZERO_UUID);
+    expect(response.topics[0]?.topicId).toBe(version >= 7 ? testUuid(20) : ZERO_UUID);
   });
 
   it('with validateOnly, does not wait for the local image', async () => {
     const broker = new FakeBroker();
     const result = success({ ...created, topicId: undefined });
     answering(broker, { topics: [{ name: 'orders', result }], metadataOffset: -1 as never });
-    const answer = await broker.call(createTopics, 7, { topics: [wanted], validateOnly: true });
+    const response = await broker.call(createTopics, 7, { topics: [wanted], validateOnly: true });
     expect(createTopicsRpc.decodeRequest(broker.controllerCalls[0]!.request).validateOnly).toBe(true);
-    expect(answer.topics).toMatchObject([{ errorCode: 0, topicId: ZERO_UUID }]);
+    expect(response.topics).toMatchObject([{ errorCode: 0, topicId: ZERO_UUID }]);
     expect(broker.awaited).toEqual([]);
   });
 
@@ -111,8 +111,8 @@ describe('CreateTopics', () => {
   it('rejects a request with too many topics without calling the controller', async () => {
     const broker = new FakeBroker();
     const topics = Array.from({ length: 10_001 }, (_, index) => ({ ...wanted, name: `topic-${index}` }));
-    const answer = await broker.call(createTopics, 7, { topics });
-    expect(answer.topics[10_000]).toMatchObject({ name: 'topic-10000', errorCode: errorCode('POLICY_VIOLATION') });
+    const response = await broker.call(createTopics, 7, { topics });
+    expect(response.topics[10_000]).toMatchObject({ name: 'topic-10000', errorCode: errorCode('POLICY_VIOLATION') });
     expect(broker.controllerCalls).toEqual([]);
   });
 

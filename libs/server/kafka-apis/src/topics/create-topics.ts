@@ -29,27 +29,28 @@ export const createTopicsApi: ApiHandler<typeof createTopics> = {
       return { topics: topics.map(({ name }) => errorResult(name, error)) };
     }
     const { principal } = context.connection;
-    const refusals: TopicResponse[] = [];
+    const rejections: TopicResponse[] = [];
     const wanted: ReturnType<typeof creatable>[] = [];
     for (const topic of topics) {
       const error = isInternalTopic(topic.name) ? INTERNAL : overQuota(topic, context);
       if (error === undefined) wanted.push(creatable(topic));
-      else refusals.push(errorResult(topic.name, error));
+      else rejections.push(errorResult(topic.name, error));
     }
-    if (wanted.length === 0) return { topics: refusals };
+    if (wanted.length === 0) return { topics: rejections };
     const request = { principal, topics: wanted, validateOnly, timeoutMs };
-    const answer = await changeMetadata(context, createTopicsRpc, request);
-    if (!answer.ok) return { topics: [...refusals, ...wanted.map(({ name }) => errorResult(name, answer.error))] };
-    const outcomes = answer.value.topics.map(({ name, result }) =>
+    const response = await changeMetadata(context, createTopicsRpc, request);
+    if (!response.ok)
+      return { topics: [...rejections, ...wanted.map(({ name }) => errorResult(name, response.error))] };
+    const outcomes = response.value.topics.map(({ name, result }) =>
       result.ok ? created(name, result.value) : errorResult(name, result.error),
     );
-    return { topics: [...refusals, ...outcomes] };
+    return { topics: [...rejections, ...outcomes] };
   },
 };
 
 function overQuota({ numPartitions, assignments }: RequestedTopic, context: RequestContext): Failure | undefined {
-  const asked = numPartitions > 0 ? numPartitions : context.broker.config.server.number('num.partitions');
-  const partitions = assignments.length > 0 ? assignments.length : asked;
+  const requested = numPartitions > 0 ? numPartitions : context.broker.config.server.number('num.partitions');
+  const partitions = assignments.length > 0 ? assignments.length : requested;
   const admitted = context.throttle.chargeMutations(context, partitions, context.apiVersion >= STRICT_QUOTA_SINCE);
   return admitted.ok ? undefined : admitted.error;
 }

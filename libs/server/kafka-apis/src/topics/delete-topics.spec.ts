@@ -11,13 +11,13 @@ describe('DeleteTopics', () => {
       const topics = [{ name: EVENTS.name, topicId: EVENTS.id, result: success(null) }];
       return { ok: true, value: deleteTopicsRpc.encodeResponse({ topics, metadataOffset }) };
     };
-    const answer = await broker.call(deleteTopics, 5, { topicNames: [EVENTS.name], timeoutMs: 900 });
+    const response = await broker.call(deleteTopics, 5, { topicNames: [EVENTS.name], timeoutMs: 900 });
     expect(deleteTopicsRpc.decodeRequest(broker.controllerCalls[0]!.request)).toMatchObject({
       principal: 'User:alice',
       topics: [{ name: EVENTS.name }],
       timeoutMs: 900,
     });
-    expect(answer.responses).toMatchObject([{ name: EVENTS.name, errorCode: 0, errorMessage: null }]);
+    expect(response.responses).toMatchObject([{ name: EVENTS.name, errorCode: 0, errorMessage: null }]);
     expect(broker.awaited).toEqual([broker.image.provenance.offset]);
   });
 
@@ -33,18 +33,18 @@ describe('DeleteTopics', () => {
       { name: AUDIT.name, topicId: ZERO_UUID },
       { name: null, topicId: testUuid(99) },
     ];
-    const answer = await broker.call(deleteTopics, 6, { topics, timeoutMs: 900 });
-    const refused = { errorCode: errorCode('UNKNOWN_TOPIC_ID'), errorMessage: 'no such topic' };
-    expect(answer.responses).toMatchObject([
-      { name: AUDIT.name, topicId: ZERO_UUID, ...refused },
-      { name: null, topicId: testUuid(99), ...refused },
+    const response = await broker.call(deleteTopics, 6, { topics, timeoutMs: 900 });
+    const rejected = { errorCode: errorCode('UNKNOWN_TOPIC_ID'), errorMessage: 'no such topic' };
+    expect(response.responses).toMatchObject([
+      { name: AUDIT.name, topicId: ZERO_UUID, ...rejected },
+      { name: null, topicId: testUuid(99), ...rejected },
     ]);
   });
 
   it('returns a retriable error for each topic while no controller is reachable', async () => {
-    const answer = await new FakeBroker().call(deleteTopics, 1, { topicNames: ['a', 'b'], timeoutMs: 900 });
+    const response = await new FakeBroker().call(deleteTopics, 1, { topicNames: ['a', 'b'], timeoutMs: 900 });
     const error = errorCode('NOT_CONTROLLER');
-    expect(answer.responses).toMatchObject([
+    expect(response.responses).toMatchObject([
       { name: 'a', errorCode: error },
       { name: 'b', errorCode: error },
     ]);

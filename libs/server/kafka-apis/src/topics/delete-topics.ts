@@ -19,21 +19,21 @@ const STRICT_QUOTA_SINCE = 5;
 export const deleteTopicsApi: ApiHandler<typeof deleteTopics> = {
   api: deleteTopics,
   async handle(request, context) {
-    const refusals: DeletedTopic[] = [];
+    const rejections: DeletedTopic[] = [];
     const topics: TopicReference[] = [];
     for (const topic of references(request, context.apiVersion)) {
       const admitted = withinQuota(topic, context);
       if (admitted.ok) topics.push(topic);
-      else refusals.push({ ...topic, result: admitted });
+      else rejections.push({ ...topic, result: admitted });
     }
     const respond = (outcomes: readonly DeletedTopic[]) => ({
-      responses: [...refusals, ...outcomes].map((outcome) => topicResponse(outcome, context.apiVersion)),
+      responses: [...rejections, ...outcomes].map((outcome) => topicResponse(outcome, context.apiVersion)),
     });
     if (topics.length === 0) return respond([]);
     const { principal } = context.connection;
     const { timeoutMs } = request;
-    const answer = await changeMetadata(context, deleteTopicsRpc, { principal, topics, timeoutMs });
-    return respond(answer.ok ? answer.value.topics : topics.map((topic) => ({ ...topic, result: answer })));
+    const response = await changeMetadata(context, deleteTopicsRpc, { principal, topics, timeoutMs });
+    return respond(response.ok ? response.value.topics : topics.map((topic) => ({ ...topic, result: response })));
   },
 };
 

@@ -9,13 +9,13 @@ async function pages(broker: FakeBroker, names: readonly string[], limit: number
   do {
     const topics = names.map((name) => ({ name }));
     const request = { topics, responsePartitionLimit: limit, cursor };
-    const answer: ResponseOf<typeof describeTopicPartitions> = await broker.call(describeTopicPartitions, 0, request);
+    const response: ResponseOf<typeof describeTopicPartitions> = await broker.call(describeTopicPartitions, 0, request);
     seen.push(
-      answer.topics
+      response.topics
         .map(({ name, partitions }) => `${name}:${partitions.map((p) => p.partitionIndex).join()}`)
         .join(' '),
     );
-    cursor = answer.nextCursor;
+    cursor = response.nextCursor;
   } while (cursor !== null && seen.length < 10);
   return seen;
 }
@@ -54,8 +54,8 @@ describe('DescribeTopicPartitions', () => {
 
   it("continues with the next topic if the cursor's topic was deleted", async () => {
     const cursor = { topicName: 'deleted', partitionIndex: 7 };
-    const answer = await new FakeBroker().call(describeTopicPartitions, 0, { topics: [], cursor });
-    expect(answer.topics.map(({ name, partitions }) => [name, partitions.length])).toEqual([['events', 3]]);
+    const response = await new FakeBroker().call(describeTopicPartitions, 0, { topics: [], cursor });
+    expect(response.topics.map(({ name, partitions }) => [name, partitions.length])).toEqual([['events', 3]]);
   });
 
   it('distinguishes unknown topics from invalid names', async () => {

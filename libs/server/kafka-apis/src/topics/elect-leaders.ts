@@ -16,7 +16,7 @@ export const electLeadersApi: NodeApiHandler<typeof electLeaders> = {
   api: electLeaders,
   async handle({ electionType: type, topicPartitions, timeoutMs }, context) {
     const electionType = ELECTION_TYPES[type];
-    const answer =
+    const response =
       electionType === undefined
         ? failure('INVALID_REQUEST', `unknown election type ${type}`)
         : await changeMetadata(context, electLeadersRpc, {
@@ -26,8 +26,8 @@ export const electLeadersApi: NodeApiHandler<typeof electLeaders> = {
             validateOnly: false,
             timeoutMs,
           });
-    if (answer.ok) {
-      const replicaElectionResults = answer.value.topics.map(({ name, partitions }) => ({
+    if (response.ok) {
+      const replicaElectionResults = response.value.topics.map(({ name, partitions }) => ({
         topic: name,
         partitionResult: partitions.map(({ partition, result }) => ({
           partitionId: partition,
@@ -39,8 +39,8 @@ export const electLeadersApi: NodeApiHandler<typeof electLeaders> = {
     // Repeat the error in each partition, because version 0 has no top-level error code.
     const replicaElectionResults = (topicPartitions ?? []).map(({ topic, partitions }) => ({
       topic,
-      partitionResult: partitions.map((partitionId) => ({ partitionId, ...errorFields(answer) })),
+      partitionResult: partitions.map((partitionId) => ({ partitionId, ...errorFields(response) })),
     }));
-    return { throttleTimeMs: 0, errorCode: errorCode(answer.error.code), replicaElectionResults };
+    return { throttleTimeMs: 0, errorCode: errorCode(response.error.code), replicaElectionResults };
   },
 };

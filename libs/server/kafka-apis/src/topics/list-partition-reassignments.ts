@@ -16,11 +16,11 @@ export const listPartitionReassignmentsApi: NodeApiHandler<typeof listPartitionR
   },
 };
 
-function moving(image: MetadataImage, asked: ListRequest['topics']): TopicResponse[] {
+function moving(image: MetadataImage, requested: ListRequest['topics']): TopicResponse[] {
   const found =
-    asked === null
+    requested === null
       ? [...image.topics()].map((topic) => topicResponse(topic, indexesOf(topic)))
-      : asked.map(({ name, partitionIndexes }) => topicResponse(image.topicByName(name), partitionIndexes));
+      : requested.map(({ name, partitionIndexes }) => topicResponse(image.topicByName(name), partitionIndexes));
   return found.filter(({ partitions }) => partitions.length > 0);
 }
 

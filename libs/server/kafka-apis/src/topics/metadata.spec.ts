@@ -89,8 +89,8 @@ describe('Metadata', () => {
     [13, [], []],
     [13, null, ['audit', 'events']],
   ])('version %i with topics %j shows %j', async (version, topics, expected) => {
-    const answer = await new FakeBroker().call(metadata, version, { topics });
-    expect(answer.topics.map(({ name }) => name)).toEqual(expected);
+    const response = await new FakeBroker().call(metadata, version, { topics });
+    expect(response.topics.map(({ name }) => name)).toEqual(expected);
   });
 
   it('shows leaders with their epoch, and which replicas are offline', async () => {
@@ -116,8 +116,8 @@ describe('Metadata', () => {
       { name: null, topicId: AUDIT.id },
       { name: null, topicId: testUuid(99) },
     ];
-    const answer = await new FakeBroker().call(metadata, 12, { topics });
-    expect(answer.topics.map(({ errorCode: error, name, topicId }) => [error, name, topicId])).toEqual([
+    const response = await new FakeBroker().call(metadata, 12, { topics });
+    expect(response.topics.map(({ errorCode: error, name, topicId }) => [error, name, topicId])).toEqual([
       [0, AUDIT.name, AUDIT.id],
       [errorCode('UNKNOWN_TOPIC_ID'), null, testUuid(99)],
     ]);
@@ -130,8 +130,8 @@ describe('Metadata', () => {
     async (name) => {
       const broker = new FakeBroker();
       const topics = [AUDIT.id, EVENTS.id, testUuid(99)].map((topicId) => ({ name, topicId }));
-      const answer = await broker.call(metadata, 13, { topics });
-      expect(answer.topics.map((topic) => [topic.errorCode, topic.name])).toEqual([
+      const response = await broker.call(metadata, 13, { topics });
+      expect(response.topics.map((topic) => [topic.errorCode, topic.name])).toEqual([
         [0, AUDIT.name],
         [0, EVENTS.name],
         [errorCode('UNKNOWN_TOPIC_ID'), null],
@@ -142,24 +142,24 @@ describe('Metadata', () => {
 
   it('describes a duplicate topic once', async () => {
     const topics = [{ name: EVENTS.name }, { name: null, topicId: EVENTS.id }, { name: 'none' }, { name: 'none' }];
-    const answer = await new FakeBroker().call(metadata, 12, { topics, allowAutoTopicCreation: false });
-    expect(answer.topics.map(({ name }) => name)).toEqual([EVENTS.name, 'none']);
+    const response = await new FakeBroker().call(metadata, 12, { topics, allowAutoTopicCreation: false });
+    expect(response.topics.map(({ name }) => name)).toEqual([EVENTS.name, 'none']);
   });
 
   it('returns authorized operations on request', async () => {
-    const ask = { topics: [{ name: AUDIT.name }] };
-    const without = await new FakeBroker().call(metadata, 9, ask);
+    const send = { topics: [{ name: AUDIT.name }] };
+    const without = await new FakeBroker().call(metadata, 9, send);
     expect(without.clusterAuthorizedOperations).toBe(NO_AUTHORIZED_OPERATIONS);
     expect(without.topics[0]?.topicAuthorizedOperations).toBe(NO_AUTHORIZED_OPERATIONS);
     const flags = { includeClusterAuthorizedOperations: true, includeTopicAuthorizedOperations: true };
-    const wanted = await new FakeBroker().call(metadata, 9, { ...ask, ...flags });
+    const wanted = await new FakeBroker().call(metadata, 9, { ...send, ...flags });
     expect(wanted.clusterAuthorizedOperations).toBe(0b1111110100000);
     expect(wanted.topics[0]?.topicAuthorizedOperations).toBe(0b110111111000);
   });
 });
 
 describe('Metadata for a topic that does not exist', () => {
-  const ask = { topics: [{ name: 'fresh' }] };
+  const send = { topics: [{ name: 'fresh' }] };
   const unknown = {
     errorCode: errorCode('UNKNOWN_TOPIC_OR_PARTITION'),
     name: 'fresh',
@@ -170,7 +170,7 @@ describe('Metadata for a topic that does not exist', () => {
   it.each([0, 3, 4, 13])('creates it and returns its leader, version %i', async (version) => {
     const broker = new FakeBroker({ 'num.partitions': '3', 'default.replication.factor': '2' });
     creating(broker);
-    const { topics } = await broker.call(metadata, version, ask);
+    const { topics } = await broker.call(metadata, version, send);
     expect(topics[0]).toMatchObject({ errorCode: 0, name: 'fresh', partitions: [{ leaderId: 1 }] });
     expect(broker.controllerCalls).toHaveLength(1);
     expect(createTopicsRpc.decodeRequest(broker.controllerCalls[0]!.request)).toMatchObject({
@@ -182,20 +182,20 @@ describe('Metadata for a topic that does not exist', () => {
 
   it('does not create it when the client forbids that', async () => {
     const broker = new FakeBroker();
-    const { topics } = await broker.call(metadata, 12, { ...ask, allowAutoTopicCreation: false });
+    const { topics } = await broker.call(metadata, 12, { ...send, allowAutoTopicCreation: false });
     expect(topics).toMatchObject([unknown]);
     expect(broker.controllerCalls).toEqual([]);
   });
 
   it('does not create it when the broker forbids that', async () => {
     const broker = new FakeBroker({ 'auto.create.topics.enable': 'false' });
-    expect((await broker.call(metadata, 12, ask)).topics).toMatchObject([unknown]);
+    expect((await broker.call(metadata, 12, send)).topics).toMatchObject([unknown]);
     expect(broker.controllerCalls).toEqual([]);
   });
 
   it('returns a retriable error if no controller is reachable', async () => {
     const broker = new FakeBroker();
-    expect((await broker.call(metadata, 12, ask)).topics).toMatchObject([unknown]);
+    expect((await broker.call(metadata, 12, send)).topics).toMatchObject([unknown]);
     expect(broker.controllerCalls).toMatchObject([{ timeoutMs: 1000 }]);
     expect(broker.logger.lines).toMatchObject([{ level: 'warn', message: 'failed to auto-create topics' }]);
   });
@@ -204,27 +204,27 @@ describe('Metadata for a topic that does not exist', () => {
     const broker = new FakeBroker({ 'quota.window.num': '1', 'num.partitions': '3' });
     broker.commit([{ type: 'ClientQuotaRecord', entity: { user: null }, key: 'controller_mutation_rate', value: 2 }]);
     creating(broker);
-    const answer = await broker.call(metadata, 12, { topics: [{ name: 'first' }, { name: 'fresh' }] });
-    expect(answer).toMatchObject({ throttleTimeMs: 0, topics: [{ errorCode: 0 }, unknown] });
-    expect((await broker.call(metadata, 12, ask)).topics).toMatchObject([unknown]);
+    const response = await broker.call(metadata, 12, { topics: [{ name: 'first' }, { name: 'fresh' }] });
+    expect(response).toMatchObject({ throttleTimeMs: 0, topics: [{ errorCode: 0 }, unknown] });
+    expect((await broker.call(metadata, 12, send)).topics).toMatchObject([unknown]);
     expect(broker.controllerCalls).toHaveLength(1);
     await broker.passTime(500);
-    await broker.call(metadata, 12, ask);
+    await broker.call(metadata, 12, send);
     expect(broker.controllerCalls).toHaveLength(2);
   });
 
   it('creates it once if two clients request it concurrently', async () => {
     const broker = new FakeBroker();
     creating(broker);
-    await Promise.all([broker.call(metadata, 12, ask), broker.call(metadata, 12, ask)]);
+    await Promise.all([broker.call(metadata, 12, send), broker.call(metadata, 12, send)]);
     expect(broker.controllerCalls).toHaveLength(1);
   });
 
   it('never creates invalid names or internal topics', async () => {
     const broker = new FakeBroker();
     const topics = [{ name: 'no good' }, { name: '__consumer_offsets' }];
-    const answer = await broker.call(metadata, 12, { topics });
-    expect(answer.topics.map((topic) => topic.errorCode)).toEqual([
+    const response = await broker.call(metadata, 12, { topics });
+    expect(response.topics.map((topic) => topic.errorCode)).toEqual([
       errorCode('INVALID_TOPIC_EXCEPTION'),
       errorCode('UNKNOWN_TOPIC_OR_PARTITION'),
     ]);

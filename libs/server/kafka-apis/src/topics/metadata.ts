@@ -23,8 +23,8 @@ export const metadataApi: ApiHandler<typeof metadata> = {
   api: metadata,
   async handle(request, context) {
     const { broker, connection, apiVersion, access } = context;
-    const asked = requestedTopics(request, apiVersion);
-    const forbidden = asked === null ? new Set() : await createMissing(request, asked, context);
+    const requested = requestedTopics(request, apiVersion);
+    const forbidden = requested === null ? new Set() : await createMissing(request, requested, context);
     const image = broker.image();
     const views = new PartitionViews(image, connection.listenerName);
     const withOperations = (topic: TopicResponse): TopicResponse =>
@@ -45,11 +45,11 @@ export const metadataApi: ApiHandler<typeof metadata> = {
       );
     };
     const topics =
-      asked === null
+      requested === null
         ? await mapInSlices(context, await visibleTopics(image, context), (topic) =>
             withOperations(knownTopic(topic, views)),
           )
-        : await mapInSlices(context, await distinctTopics(asked, image, context), describe);
+        : await mapInSlices(context, await distinctTopics(requested, image, context), describe);
     return {
       brokers: metadataEndpoints(broker, connection.listenerName),
       clusterId: broker.clusterId,
@@ -72,7 +72,7 @@ function requestedTopics({ topics }: MetadataRequest, version: number): readonly
 /** Auto-creates the missing topics. Resolves to the names of the topics that the caller is not authorized to create. */
 async function createMissing(
   request: MetadataRequest,
-  asked: readonly RequestedTopic[],
+  requested: readonly RequestedTopic[],
   context: RequestContext,
 ): Promise<ReadonlySet<string>> {
   const { broker, topicAutoCreation, access } = context;
@@ -80,7 +80,7 @@ async function createMissing(
   const image = broker.image();
   const forbidden = new Set<string>();
   const allowed: string[] = [];
-  await mapInSlices(context, asked, ({ name }) => {
+  await mapInSlices(context, requested, ({ name }) => {
     if (name === null || image.topicByName(name) !== undefined) return;
     if (access.denial('DESCRIBE', 'TOPIC', name) ?? access.topicDenial('CREATE', name)) forbidden.add(name);
     else allowed.push(name);
@@ -102,13 +102,13 @@ async function visibleTopics(image: MetadataImage, context: RequestContext): Pro
  * id that was requested.
  */
 async function distinctTopics(
-  asked: readonly RequestedTopic[],
+  requested: readonly RequestedTopic[],
   image: MetadataImage,
   context: RequestContext,
 ): Promise<Iterable<RequestedTopic>> {
   const nameOf = ({ name, topicId }: RequestedTopic) => name ?? image.topicById(topicId)?.name ?? topicId;
   const distinct = new Map<string, RequestedTopic>();
-  await mapInSlices(context, asked, (topic) => distinct.set(nameOf(topic), topic));
+  await mapInSlices(context, requested, (topic) => distinct.set(nameOf(topic), topic));
   return distinct.values();
 }
 

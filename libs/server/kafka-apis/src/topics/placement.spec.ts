@@ -76,8 +76,8 @@ describe('AlterPartitionReassignments', () => {
     const broker = new FakeBroker();
     const { errorCode: code, responses } = await broker.call(alterPartitionReassignments, 0, { topics: [] });
     expect([code, responses]).toEqual([errorCode('NOT_CONTROLLER'), []]);
-    const asked = alterPartitionReassignmentsRpc.decodeRequest(broker.controllerCalls[0]!.request);
-    expect(asked.allowReplicationFactorChange).toBe(true);
+    const requested = alterPartitionReassignmentsRpc.decodeRequest(broker.controllerCalls[0]!.request);
+    expect(requested.allowReplicationFactorChange).toBe(true);
   });
 });
 
@@ -129,9 +129,9 @@ describe('ElectLeaders', () => {
     const broker = new FakeBroker();
     const topicPartitions = [{ topic: EVENTS.name, partitions: [0, 1] }];
     const unknown = await broker.call(electLeaders, 2, { electionType: 7, topicPartitions });
-    const refused = { errorCode: errorCode('INVALID_REQUEST') };
-    const partitionResult = [refused, refused];
-    expect(unknown).toMatchObject({ ...refused, replicaElectionResults: [{ topic: EVENTS.name, partitionResult }] });
+    const rejected = { errorCode: errorCode('INVALID_REQUEST') };
+    const partitionResult = [rejected, rejected];
+    expect(unknown).toMatchObject({ ...rejected, replicaElectionResults: [{ topic: EVENTS.name, partitionResult }] });
     expect(broker.controllerCalls).toEqual([]);
     const { replicaElectionResults } = await broker.call(electLeaders, 0, { topicPartitions });
     const codes = replicaElectionResults[0]?.partitionResult.map((result) => result.errorCode);

@@ -38,12 +38,12 @@ export interface TopicAutoCreation {
 export function createTopicAutoCreation(broker: BrokerContext, throttle: ClientThrottle): TopicAutoCreation {
   const inFlight = new Map<string, Promise<void>>();
   /** The last creation error of each topic, until the next attempt. */
-  const refusals = new Map<string, string>();
+  const rejections = new Map<string, string>();
 
   function remember(name: string, why: string): void {
-    const [oldest = ''] = refusals.keys();
-    if (refusals.size >= IN_FLIGHT_MAX) refusals.delete(oldest);
-    refusals.set(name, why);
+    const [oldest = ''] = rejections.keys();
+    if (rejections.size >= IN_FLIGHT_MAX) rejections.delete(oldest);
+    rejections.set(name, why);
   }
 
   async function attempt(topics: readonly WantedTopic[], principal: string): Promise<void> {
@@ -84,12 +84,12 @@ export function createTopicAutoCreation(broker: BrokerContext, throttle: ClientT
       const topics = wanted.map((name) => ({ name, ...numbers, configs: [] }));
       begin(topics, client);
       await Promise.all(new Set(wanted.flatMap((name) => inFlight.get(name) ?? [])));
-      for (const name of wanted) refusals.delete(name);
+      for (const name of wanted) rejections.delete(name);
     },
     begin(topics, client) {
       const failures = topics.flatMap(({ name }) => {
-        const why = refusals.get(name);
-        refusals.delete(name);
+        const why = rejections.get(name);
+        rejections.delete(name);
         return why === undefined ? [] : [`${name} (${why})`];
       });
       begin(topics, client);

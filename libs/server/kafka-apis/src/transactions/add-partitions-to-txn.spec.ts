@@ -5,14 +5,14 @@ import { AUDIT, EVENTS, FakeBroker } from '../testing/fake-broker';
 
 function broker(error: ErrorName = 'NONE') {
   const fake = new FakeBroker();
-  const asked: AddTransactionPartitions[] = [];
+  const requested: AddTransactionPartitions[] = [];
   fake.transactions = {
     addPartitions: (request) => {
-      asked.push(request);
+      requested.push(request);
       return Promise.resolve(error);
     },
   };
-  return { fake, asked };
+  return { fake, requested };
 }
 
 const topics = (...names: string[]) => names.map((name) => ({ name, partitions: [0] }));
@@ -30,25 +30,27 @@ const producer = { transactionalId: 'orders', producerId: 7, producerEpoch: 2 };
 
 describe('AddPartitionsToTxn', () => {
   it('adds the requested partitions', async () => {
-    const { fake, asked } = broker();
-    const answer = await fake.call(addPartitionsToTxn, 3, old([EVENTS.name]));
-    expect(answer.resultsByTopicV3AndBelow).toEqual([outcome(EVENTS.name, 'NONE')]);
-    expect(asked).toEqual([{ ...producer, verifyOnly: false, partitions: [{ topic: EVENTS.name, partitions: [0] }] }]);
+    const { fake, requested } = broker();
+    const response = await fake.call(addPartitionsToTxn, 3, old([EVENTS.name]));
+    expect(response.resultsByTopicV3AndBelow).toEqual([outcome(EVENTS.name, 'NONE')]);
+    expect(requested).toEqual([
+      { ...producer, verifyOnly: false, partitions: [{ topic: EVENTS.name, partitions: [0] }] },
+    ]);
   });
 
   it('adds nothing when one of the partitions does not exist', async () => {
-    const { fake, asked } = broker();
-    const answer = await fake.call(addPartitionsToTxn, 3, old([EVENTS.name, 'none']));
+    const { fake, requested } = broker();
+    const response = await fake.call(addPartitionsToTxn, 3, old([EVENTS.name, 'none']));
     const expected = [outcome(EVENTS.name, 'OPERATION_NOT_ATTEMPTED'), outcome('none', 'UNKNOWN_TOPIC_OR_PARTITION')];
-    expect(answer.resultsByTopicV3AndBelow).toEqual(expected);
-    expect(asked).toEqual([]);
+    expect(response.resultsByTopicV3AndBelow).toEqual(expected);
+    expect(requested).toEqual([]);
   });
 
   it('responds to brokers per transaction, and to clients with errors of their version', async () => {
     const { fake } = broker('PRODUCER_FENCED');
     const transactions = [{ ...producer, verifyOnly: true, topics: topics(AUDIT.name) }];
-    const answer = await fake.call(addPartitionsToTxn, 5, { transactions });
-    expect(answer.resultsByTransaction).toEqual([
+    const response = await fake.call(addPartitionsToTxn, 5, { transactions });
+    expect(response.resultsByTransaction).toEqual([
       { transactionalId: 'orders', topicResults: [outcome(AUDIT.name, 'PRODUCER_FENCED')] },
     ]);
     const older = await fake.call(addPartitionsToTxn, 1, old([AUDIT.name]));
@@ -58,21 +60,21 @@ describe('AddPartitionsToTxn', () => {
 
 describe('AddOffsetsToTxn', () => {
   it("adds the group's __consumer_offsets partition", async () => {
-    const { fake, asked } = broker();
+    const { fake, requested } = broker();
     fake.groups = {
       partitionFor: () => 11,
       locate: () => Promise.resolve(success({ nodeId: 1 })),
     };
     expect(await fake.call(addOffsetsToTxn, 3, { ...producer, groupId: 'g' })).toMatchObject({ errorCode: 0 });
-    expect(asked[0]?.partitions).toEqual([{ topic: '__consumer_offsets', partitions: [11] }]);
-    const refused = await fake.call(addOffsetsToTxn, 3, { ...producer, producerId: -1, groupId: 'g' });
-    expect(refused.errorCode).toBe(errorCode('INVALID_REQUEST'));
+    expect(requested[0]?.partitions).toEqual([{ topic: '__consumer_offsets', partitions: [11] }]);
+    const rejected = await fake.call(addOffsetsToTxn, 3, { ...producer, producerId: -1, groupId: 'g' });
+    expect(rejected.errorCode).toBe(errorCode('INVALID_REQUEST'));
   });
 
   it('returns COORDINATOR_NOT_AVAILABLE while __consumer_offsets cannot be created', async () => {
-    const { fake, asked } = broker();
+    const { fake, requested } = broker();
     fake.groups = { locate: () => Promise.resolve(failure('COORDINATOR_NOT_AVAILABLE', 'too few brokers')) };
     const response = await fake.call(addOffsetsToTxn, 3, { ...producer, groupId: 'g' });
-    expect([response.errorCode, asked]).toEqual([errorCode('COORDINATOR_NOT_AVAILABLE'), []]);
+    expect([response.errorCode, requested]).toEqual([errorCode('COORDINATOR_NOT_AVAILABLE'), []]);
   });
 });

@@ -45,9 +45,11 @@ async function add(transaction: Transaction, broker: BrokerContext, version: num
     const found = requestedPartition(image, { name }, partition);
     return found.ok ? undefined : found.error.code;
   };
-  const isWhole = topics.every(({ name, partitions }) => partitions.every((each) => missing(name, each) === undefined));
+  const allExist = topics.every(({ name, partitions }) =>
+    partitions.every((each) => missing(name, each) === undefined),
+  );
   const outcome = async (): Promise<ErrorName> => {
-    if (!isWhole) return 'OPERATION_NOT_ATTEMPTED';
+    if (!allExist) return 'OPERATION_NOT_ATTEMPTED';
     if (transactionalId === '' || transaction.producerId < 0) return 'INVALID_REQUEST';
     return broker.transactions.addPartitions({
       transactionalId,
@@ -62,7 +64,7 @@ async function add(transaction: Transaction, broker: BrokerContext, version: num
     name,
     resultsByPartition: partitions.map((partitionIndex) => ({
       partitionIndex,
-      partitionErrorCode: errorCode((isWhole ? undefined : missing(name, partitionIndex)) ?? error),
+      partitionErrorCode: errorCode((allExist ? undefined : missing(name, partitionIndex)) ?? error),
     })),
   }));
 }

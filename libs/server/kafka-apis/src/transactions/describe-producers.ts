@@ -30,9 +30,9 @@ export const describeProducersApi: ApiHandler<typeof describeProducers> = {
 };
 
 function describe(topicPartition: TopicPartition, replicas: ReplicaManager): PartitionResponse {
-  const refusal = topicNameError(topicPartition.topic);
+  const rejection = topicNameError(topicPartition.topic);
   const known: Result<readonly ProducerEntry[]> =
-    refusal === undefined ? replicas.producers(topicPartition) : { ok: false, error: refusal };
+    rejection === undefined ? replicas.producers(topicPartition) : { ok: false, error: rejection };
   return {
     partitionIndex: topicPartition.partition,
     ...errorFields(known),

@@ -8,17 +8,17 @@ const request = { transactionalId: 'orders', producerId: 7, producerEpoch: 2, co
 describe('EndTxn', () => {
   it('bumps the producer epoch from version 5 on', async () => {
     const fake = new FakeBroker();
-    const asked: EndTransactionRequest[] = [];
+    const requested: EndTransactionRequest[] = [];
     fake.transactions = {
       endTransaction: (ended) => {
-        asked.push(ended);
+        requested.push(ended);
         return Promise.resolve({ error: 'NONE', producerId: producerId(7), producerEpoch: 3 });
       },
     };
     expect(await fake.call(endTxn, 5, request)).toMatchObject({ errorCode: 0, producerId: 7, producerEpoch: 3 });
     expect(await fake.call(endTxn, 4, { ...request, committed: false })).toMatchObject({ errorCode: 0 });
     const producer = { transactionalId: 'orders', producerId: 7, producerEpoch: 2 };
-    expect(asked).toEqual([
+    expect(requested).toEqual([
       { ...producer, outcome: 'commit', version: 2 },
       { ...producer, outcome: 'abort', version: 0 },
     ]);
@@ -29,13 +29,13 @@ describe('EndTxn', () => {
     [2, 'PRODUCER_FENCED'],
   ] as const)('returns to a fenced producer of version %i the error %s', async (version, error) => {
     const fake = new FakeBroker();
-    const nobody = { producerId: producerId(-1), producerEpoch: -1 };
-    fake.transactions = { endTransaction: () => Promise.resolve({ error: 'PRODUCER_FENCED', ...nobody }) };
+    const noMember = { producerId: producerId(-1), producerEpoch: -1 };
+    fake.transactions = { endTransaction: () => Promise.resolve({ error: 'PRODUCER_FENCED', ...noMember }) };
     expect((await fake.call(endTxn, version, request)).errorCode).toBe(errorCode(error));
   });
 
   it('rejects an empty transactional id', async () => {
-    const answer = await new FakeBroker().call(endTxn, 3, { ...request, transactionalId: '' });
-    expect(answer.errorCode).toBe(errorCode('INVALID_REQUEST'));
+    const response = await new FakeBroker().call(endTxn, 3, { ...request, transactionalId: '' });
+    expect(response.errorCode).toBe(errorCode('INVALID_REQUEST'));
   });
 });

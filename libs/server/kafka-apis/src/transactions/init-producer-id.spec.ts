@@ -18,10 +18,10 @@ describe('InitProducerId', () => {
 
   it("returns the coordinator's result to a transactional producer, also to one that sends its current id", async () => {
     const broker = new FakeBroker();
-    const asked: InitProducerRequest[] = [];
+    const requested: InitProducerRequest[] = [];
     broker.transactions = {
       initProducerId: (request) => {
-        asked.push(request);
+        requested.push(request);
         const error = request.transactionalId === 'fenced' ? 'PRODUCER_FENCED' : 'NONE';
         return Promise.resolve({ error, producerId: producerId(7), producerEpoch: 3 });
       },
@@ -29,7 +29,7 @@ describe('InitProducerId', () => {
     const request = { transactionalId: 'orders', transactionTimeoutMs: 60_000 };
     expect(await broker.call(initProducerId, 4, request)).toMatchObject({ producerId: 7, producerEpoch: 3 });
     await broker.call(initProducerId, 4, { ...request, producerId: 7, producerEpoch: 2 });
-    expect(asked).toEqual([
+    expect(requested).toEqual([
       { transactionalId: 'orders', timeoutMs: 60_000 },
       { transactionalId: 'orders', timeoutMs: 60_000, expected: { producerId: 7, producerEpoch: 2 } },
     ]);
@@ -37,8 +37,8 @@ describe('InitProducerId', () => {
       [3, 'INVALID_PRODUCER_EPOCH'],
       [4, 'PRODUCER_FENCED'],
     ] as const) {
-      const answer = await broker.call(initProducerId, version, { ...request, transactionalId: 'fenced' });
-      expect(answer).toMatchObject({ errorCode: errorCode(error), producerId: -1, producerEpoch: -1 });
+      const response = await broker.call(initProducerId, version, { ...request, transactionalId: 'fenced' });
+      expect(response).toMatchObject({ errorCode: errorCode(error), producerId: -1, producerEpoch: -1 });
     }
   });
 
@@ -49,8 +49,8 @@ describe('InitProducerId', () => {
     ['an epoch of nobody', { producerEpoch: 3 }, 'INVALID_REQUEST'],
   ] as const)('rejects %s', async (_name, difference, error) => {
     const request = { transactionalId: 'orders', transactionTimeoutMs: 60_000, ...difference };
-    const answer = await new FakeBroker().call(initProducerId, 4, request);
-    expect(answer).toMatchObject({ errorCode: errorCode(error), producerId: -1, producerEpoch: -1 });
+    const response = await new FakeBroker().call(initProducerId, 4, request);
+    expect(response).toMatchObject({ errorCode: errorCode(error), producerId: -1, producerEpoch: -1 });
   });
 
   it('returns an error that every client retries while no controller can allocate ids', async () => {

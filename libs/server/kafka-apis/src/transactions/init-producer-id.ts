@@ -30,9 +30,9 @@ export const initProducerIdApi: ApiHandler<typeof initProducerId> = {
       if (!allocated.ok) return failed(errorCode(retriedByOldClients(allocated.error.code)));
       return { throttleTimeMs: 0, errorCode: 0, producerId: allocated.value, producerEpoch: 0 };
     }
-    const asked = translated(request, request.transactionalId, broker);
-    if (!asked.ok) return failed(errorCode(asked.error.code));
-    const { error, producerId: id, producerEpoch } = await broker.transactions.initProducerId(asked.value);
+    const requested = translated(request, request.transactionalId, broker);
+    if (!requested.ok) return failed(errorCode(requested.error.code));
+    const { error, producerId: id, producerEpoch } = await broker.transactions.initProducerId(requested.value);
     if (error !== 'NONE') return failed(producerErrorCode(error, apiVersion, KNOWN_ERRORS));
     return { throttleTimeMs: 0, errorCode: 0, producerId: id, producerEpoch };
   },

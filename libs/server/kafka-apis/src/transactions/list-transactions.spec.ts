@@ -52,10 +52,10 @@ describe('transactional ids', () => {
     fake.transactions = { list: () => ({ error: 'NONE', transactions }) };
     const listed = async (transactionalIdPattern: string | null) => {
       const request = { stateFilters: [], producerIdFilters: [], transactionalIdPattern };
-      let isAnswered = false;
-      const answer = fake.call(listTransactions, 2, request).finally(() => (isAnswered = true));
-      while (!isAnswered) await fake.passTime(1);
-      const { errorCode: code, transactionStates } = await answer;
+      let hasResponse = false;
+      const response = fake.call(listTransactions, 2, request).finally(() => (hasResponse = true));
+      while (!hasResponse) await fake.passTime(1);
+      const { errorCode: code, transactionStates } = await response;
       return code === 0 ? transactionStates.map(({ transactionalId }) => transactionalId) : code;
     };
     expect(await listed('orders-(7|2999)')).toEqual(['orders-7', 'orders-2999']);
@@ -85,8 +85,8 @@ describe('transactional ids', () => {
     const fake = new FakeBroker();
     const transactions = [{ transactionalId: 'busy', transaction }];
     fake.transactions = { list: () => ({ error: 'COORDINATOR_LOAD_IN_PROGRESS', transactions }) };
-    const answer = await fake.call(listTransactions, 0, { stateFilters: [], producerIdFilters: [] });
-    expect(answer).toMatchObject({ errorCode: errorCode('COORDINATOR_LOAD_IN_PROGRESS'), transactionStates: [] });
+    const response = await fake.call(listTransactions, 0, { stateFilters: [], producerIdFilters: [] });
+    expect(response).toMatchObject({ errorCode: errorCode('COORDINATOR_LOAD_IN_PROGRESS'), transactionStates: [] });
   });
 
   it('are described, each once', async () => {

@@ -26,15 +26,15 @@ export const listTransactionsApi: ApiHandler<typeof listTransactions> = {
     const { clock, timers } = broker.platform;
     const known: readonly string[] = [...STATUSES, ...NEVER_SEEN];
     const pattern = request.transactionalIdPattern ?? '';
-    const answer = {
+    const response = {
       throttleTimeMs: 0,
       errorCode: errorCode(error),
       unknownStateFilters: request.stateFilters.filter((state) => !known.includes(state)),
       transactionStates: [],
     };
-    if (error !== 'NONE') return answer;
+    if (error !== 'NONE') return response;
     if (patternProblem(pattern) !== undefined) {
-      return { ...answer, errorCode: errorCode('INVALID_REGULAR_EXPRESSION') };
+      return { ...response, errorCode: errorCode('INVALID_REGULAR_EXPRESSION') };
     }
     const nowMs = clock.wallMs();
     const isWanted = filterOf(request, nowMs);
@@ -44,9 +44,9 @@ export const listTransactionsApi: ApiHandler<typeof listTransactions> = {
         isWanted(transaction) && access.may('DESCRIBE', 'TRANSACTIONAL_ID', transactionalId),
     );
     const matching = pattern === '' ? success(wanted) : await matchingIds(wanted, pattern, timers);
-    if (!matching.ok) return { ...answer, errorCode: errorCode(matching.error.code) };
+    if (!matching.ok) return { ...response, errorCode: errorCode(matching.error.code) };
     return {
-      ...answer,
+      ...response,
       transactionStates: matching.value.map(({ transactionalId, transaction: { producerId, status } }) => {
         return { transactionalId, producerId, transactionState: status };
       }),

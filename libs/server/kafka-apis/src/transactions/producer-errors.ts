@@ -28,7 +28,7 @@ export function producerErrorCode(error: ErrorName, version: number, known: Know
  * Replaces the errors that mean the transaction coordinator is unavailable, or is still completing the previous
  * transaction, with an error that makes the client retry on the same partition leader or group coordinator.
  */
-export function mapRetriableCoordinatorError(error: ErrorName, askLater: ErrorName): ErrorName {
+export function mapRetriableCoordinatorError(error: ErrorName, retriableError: ErrorName): ErrorName {
   const isForLater: readonly ErrorName[] = [
     'CONCURRENT_TRANSACTIONS',
     'COORDINATOR_LOAD_IN_PROGRESS',
@@ -36,5 +36,5 @@ export function mapRetriableCoordinatorError(error: ErrorName, askLater: ErrorNa
     'NETWORK_EXCEPTION',
     'NOT_COORDINATOR',
   ];
-  return isForLater.includes(error) ? askLater : error;
+  return isForLater.includes(error) ? retriableError : error;
 }

@@ -64,9 +64,9 @@ describe('TxnOffsetCommit', () => {
     ['GROUP_ID_NOT_FOUND', 6, 'GROUP_ID_NOT_FOUND'],
     ['STALE_MEMBER_EPOCH', 5, 'ILLEGAL_GENERATION'],
     ['STALE_MEMBER_EPOCH', 6, 'STALE_MEMBER_EPOCH'],
-  ])('returns %s to clients of version %i as %s', async (error, version, told) => {
+  ])('returns %s to clients of version %i as %s', async (error, version, reported) => {
     const { topics } = await broker(error).fake.call(txnOffsetCommit, version, request(version));
-    expect(topics[0]?.partitions[0]?.errorCode).toBe(errorCode(told));
+    expect(topics[0]?.partitions[0]?.errorCode).toBe(errorCode(reported));
   });
 
   it('rejects partitions that do not exist', async () => {

@@ -19,8 +19,8 @@ export const txnOffsetCommitApi: ApiHandler<typeof txnOffsetCommit> = {
   api: txnOffsetCommit,
   async handle({ topics, transactionalId, groupInstanceId, ...request }, { broker, apiVersion }) {
     const image = broker.image();
-    const asked = topics.map((topic) => offsetsToCommit(topic, image, apiVersion >= TOPIC_IDS_SINCE));
-    const known = asked.flatMap(({ known: commit }) => (commit.partitions.length === 0 ? [] : [commit]));
+    const requested = topics.map((topic) => offsetsToCommit(topic, image, apiVersion >= TOPIC_IDS_SINCE));
+    const known = requested.flatMap(({ known: commit }) => (commit.partitions.length === 0 ? [] : [commit]));
     const transaction = {
       producerId: producerId(Math.max(0, request.producerId)),
       producerEpoch: request.producerEpoch,
@@ -42,11 +42,11 @@ export const txnOffsetCommitApi: ApiHandler<typeof txnOffsetCommit> = {
     const outcomeOf = outcomesByPartition(committed.topics);
     return {
       throttleTimeMs: 0,
-      topics: asked.map(({ topic, known: { topic: name }, refused }) => ({
+      topics: requested.map(({ topic, known: { topic: name }, rejected }) => ({
         name: topic.name,
         topicId: topic.topicId,
         partitions: topic.partitions.map(({ partitionIndex }) => {
-          const error = refused.get(partitionIndex) ?? outcomeOf(name, partitionIndex);
+          const error = rejected.get(partitionIndex) ?? outcomeOf(name, partitionIndex);
           return { partitionIndex, errorCode: errorCode(forVersion(error, apiVersion)) };
         }),
       })),

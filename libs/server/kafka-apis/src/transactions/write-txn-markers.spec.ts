@@ -40,7 +40,7 @@ describe('WriteTxnMarkers', () => {
 
   it('rejects an invalid producer id', async () => {
     const { markers } = await new FakeBroker().call(writeTxnMarkers, 1, { markers: [{ ...marker, producerId: -1 }] });
-    const refused = errorCode('INVALID_REQUEST');
-    expect(markers[0]?.topics[1]?.partitions).toEqual([{ partitionIndex: 2, errorCode: refused }]);
+    const rejected = errorCode('INVALID_REQUEST');
+    expect(markers[0]?.topics[1]?.partitions).toEqual([{ partitionIndex: 2, errorCode: rejected }]);
   });
 });

@@ -47,17 +47,17 @@ export function createCommitDelivery(options: CommitDeliveryOptions): CommitDeli
 
   const isOpen = (): boolean => state !== 'closed';
 
-  function tell(progress: ListenerProgress): void {
-    if (leadership !== undefined && !progress.isLoading) progress.tellLeader(leadership);
+  function notifyListener(progress: ListenerProgress): void {
+    if (leadership !== undefined && !progress.isLoading) progress.notifyLeaderChange(leadership);
     if (progress.isReplaying) progress.replayChunk(committedAtStart, isOpen);
     else progress.deliverChunk(highWatermark, isOpen);
     if (!isOpen()) progress.close();
-    else if (leadership !== undefined && !progress.isLoading) progress.tellActive(leadership);
+    else if (leadership !== undefined && !progress.isLoading) progress.notifyActive(leadership);
   }
 
   /** Delivers one chunk to each listener. Returns whether more is pending. */
-  function tellAll(): boolean {
-    for (const progress of progresses) if (isOpen()) tell(progress);
+  function notifyListeners(): boolean {
+    for (const progress of progresses) if (isOpen()) notifyListener(progress);
     const isBehind = progresses.some(({ nextOffset, isReplaying }) => isReplaying || nextOffset < highWatermark);
     return isBehind || state === 'changed while running';
   }
@@ -67,7 +67,7 @@ export function createCommitDelivery(options: CommitDeliveryOptions): CommitDeli
     if (state !== 'idle') return;
     state = 'running';
     try {
-      const hasMore = tellAll();
+      const hasMore = notifyListeners();
       if (!isOpen()) return;
       state = 'idle';
       if (hasMore) runSoon();

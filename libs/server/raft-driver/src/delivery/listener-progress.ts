@@ -11,7 +11,7 @@ import type { Leadership, RaftLog } from '@milena/raft';
 import type { BatchView } from '@milena/record-batch';
 import type { CommittedBatches } from './committed-batches';
 import { committedLeaderChange } from '../log/committed-batch';
-import { isElectionOpen } from '../election-open';
+import { isElectionInProgress } from '../election-in-progress';
 import type { SnapshotStore } from '../snapshots/snapshot-store';
 import { type LeaderInfo, type MetadataLogListener } from '../metadata-log';
 
@@ -43,7 +43,7 @@ export interface ListenerSources {
 /** Tracks one listener's position in the log and delivers its next events (Kafka's ListenerContext). */
 export class ListenerProgress {
   #nextOffset: Offset = ZERO_OFFSET;
-  #toldLeader: LeaderInfo | undefined;
+  #notifiedLeader: LeaderInfo | undefined;
   /** Epoch and timestamp of a loaded snapshot whose leader has not yet been reported to the listener. */
   #untold: { readonly epoch: number; readonly timestamp: TimestampMs } | undefined;
   #isElectionOpen = false;
@@ -82,52 +82,52 @@ export class ListenerProgress {
   }
 
   /** Notifies the listener of this node's resignation and of a leader change, unless it has been notified already. */
-  tellLeader(now: Leadership): void {
+  notifyLeaderChange(now: Leadership): void {
     const activeEpoch = this.#activeEpoch;
     if (activeEpoch !== undefined && (now.role !== 'leader' || now.epoch !== activeEpoch)) {
       this.#activeEpoch = undefined;
       this.listener.onResigned(activeEpoch);
     }
-    this.#tellLeaderOfSnapshot(now);
+    this.#notifyLeaderAtSnapshot(now);
     const leader = leaderInfo(now);
-    if (this.#toldLeader === undefined || !sameLeader(this.#toldLeader, leader)) {
-      this.#toldLeader = leader;
+    if (this.#notifiedLeader === undefined || !sameLeader(this.#notifiedLeader, leader)) {
+      this.#notifiedLeader = leader;
       this.listener.onLeaderChange(leader);
     }
-    this.#tellElection(isElectionOpen(now) || (now.role === 'leader' && this.#activeEpoch !== now.epoch));
+    this.#notifyElection(isElectionInProgress(now) || (now.role === 'leader' && this.#activeEpoch !== now.epoch));
   }
 
-  #tellElection(isOpen: boolean): void {
+  #notifyElection(isOpen: boolean): void {
     if (this.#isElectionOpen === isOpen) return;
     this.#isElectionOpen = isOpen;
     this.listener.onElection?.(isOpen);
   }
 
   /**
-   * Delivers the next chunk below `highWatermark`, either batches or part of a snapshot. Stops when `mayGoOn` is false.
+   * Delivers the next chunk below `highWatermark`, either batches or part of a snapshot. Stops when `shouldContinue` is false.
    */
-  deliverChunk(highWatermark: Offset, mayGoOn: () => boolean): void {
+  deliverChunk(highWatermark: Offset, shouldContinue: () => boolean): void {
     if (this.#nextOffset >= highWatermark) return;
-    if (this.#loading !== undefined) this.#takeSteps(this.#loading, SNAPSHOT_STEPS.turn, mayGoOn);
-    else if (!this.#beginSnapshot(highWatermark, mayGoOn)) this.#deliverBatches(highWatermark, mayGoOn);
-    if (mayGoOn() && !this.isLoading) this.listener.onDelivered?.(this.#nextOffset);
+    if (this.#loading !== undefined) this.#takeSteps(this.#loading, SNAPSHOT_STEPS.turn, shouldContinue);
+    else if (!this.#beginSnapshot(highWatermark, shouldContinue)) this.#deliverBatches(highWatermark, shouldContinue);
+    if (shouldContinue() && !this.isLoading) this.listener.onDelivered?.(this.#nextOffset);
   }
 
   /** Delivers the next chunk of what is known to be committed without a leader: a snapshot, and the log before `committed`. */
-  replayChunk(committed: Offset, mayGoOn: () => boolean): void {
+  replayChunk(committed: Offset, shouldContinue: () => boolean): void {
     const snapshotEnd = this.#loading?.id.offset ?? this.#dueSnapshot()?.offset ?? ZERO_OFFSET;
-    this.deliverChunk(maxOffset(committed, snapshotEnd), mayGoOn);
-    if (!mayGoOn() || this.isLoading || this.#nextOffset < committed) return;
+    this.deliverChunk(maxOffset(committed, snapshotEnd), shouldContinue);
+    if (!shouldContinue() || this.isLoading || this.#nextOffset < committed) return;
     this.#isReplaying = false;
     if (this.#nextOffset > 0) this.listener.onLocalReplayDone?.();
   }
 
-  #deliverBatches(highWatermark: Offset, mayGoOn: () => boolean): void {
+  #deliverBatches(highWatermark: Offset, shouldContinue: () => boolean): void {
     for (const batch of this.sources.batches.next(this.#nextOffset, highWatermark)) {
-      if (!mayGoOn()) return;
+      if (!shouldContinue()) return;
       const { header } = batch.view;
       this.#nextOffset = header.nextOffset;
-      if (header.isControl) this.#tellControl(batch.view);
+      if (header.isControl) this.#notifyControlBatch(batch.view);
       else this.listener.onCommitted(batch.committed);
     }
   }
@@ -139,23 +139,26 @@ export class ListenerProgress {
   }
 
   /** Starts delivering a snapshot if one is needed. Returns whether it did. */
-  #beginSnapshot(highWatermark: Offset, mayGoOn: () => boolean): boolean {
+  #beginSnapshot(highWatermark: Offset, shouldContinue: () => boolean): boolean {
     const latest = this.#dueSnapshot();
     if (latest === undefined) return false;
-    invariant(latest.offset <= highWatermark, 'a snapshot must not end above the high watermark', { latest, highWatermark });
+    invariant(latest.offset <= highWatermark, 'a snapshot must not end above the high watermark', {
+      latest,
+      highWatermark,
+    });
     const snapshot = this.sources.snapshots.load(latest);
     const { id, timestamp } = snapshot;
     const steps = this.listener.onSnapshot(snapshot);
     if (steps === undefined) this.#finishSnapshot(id, timestamp);
     else {
       this.#loading = { id, timestamp, steps: steps[Symbol.iterator]() };
-      this.#takeSteps(this.#loading, SNAPSHOT_STEPS.firstTurn, mayGoOn);
+      this.#takeSteps(this.#loading, SNAPSHOT_STEPS.firstTurn, shouldContinue);
     }
     return true;
   }
 
-  #takeSteps({ id, timestamp, steps }: Loading, count: number, mayGoOn: () => boolean): void {
-    for (let taken = 0; taken < count && mayGoOn(); taken++) {
+  #takeSteps({ id, timestamp, steps }: Loading, count: number, shouldContinue: () => boolean): void {
+    for (let taken = 0; taken < count && shouldContinue(); taken++) {
       if (steps.next().done !== true) continue;
       this.#loading = undefined;
       this.#finishSnapshot(id, timestamp);
@@ -171,15 +174,15 @@ export class ListenerProgress {
   /**
    * A snapshot records its last epoch but not that epoch's leader. Reports the leader if the epoch is still current.
    */
-  #tellLeaderOfSnapshot({ leaderId, epoch }: Leadership): void {
-    const untold = this.#untold;
-    if (untold?.epoch !== epoch || leaderId === undefined) return;
+  #notifyLeaderAtSnapshot({ leaderId, epoch }: Leadership): void {
+    const unnotified = this.#untold;
+    if (unnotified?.epoch !== epoch || leaderId === undefined) return;
     this.#untold = undefined;
     const offset = addOffset(this.#nextOffset, -1);
-    this.listener.onCommittedLeaderChange?.({ leaderId, epoch, offset, timestamp: untold.timestamp });
+    this.listener.onCommittedLeaderChange?.({ leaderId, epoch, offset, timestamp: unnotified.timestamp });
   }
 
-  #tellControl(view: BatchView): void {
+  #notifyControlBatch(view: BatchView): void {
     if (this.listener.onCommittedLeaderChange === undefined) return;
     const change = committedLeaderChange(view);
     if (change === undefined) return;
@@ -188,14 +191,14 @@ export class ListenerProgress {
   }
 
   /** Calls `onLeader` once the first record of this node's epoch, and so everything before it, has been delivered. */
-  tellActive(now: Leadership): void {
+  notifyActive(now: Leadership): void {
     const { role, epoch, epochStartOffset } = now;
-    this.#tellLeaderOfSnapshot(now);
+    this.#notifyLeaderAtSnapshot(now);
     if (role !== 'leader' || epochStartOffset === undefined || this.#activeEpoch === epoch) return;
     if (this.#nextOffset <= epochStartOffset) return;
     this.#activeEpoch = epoch;
     this.listener.onLeader(epoch, epochStartOffset);
-    this.#tellElection(false);
+    this.#notifyElection(false);
   }
 }
 

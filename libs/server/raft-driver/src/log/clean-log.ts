@@ -27,7 +27,7 @@ export interface Cleaning {
   readonly retention: MetadataRetention;
   readonly now: TimestampMs;
   /** Returns false to stop the cleaning early. */
-  mayGoOn(): boolean;
+  shouldContinue(): boolean;
 }
 
 /**
@@ -37,11 +37,11 @@ export interface Cleaning {
  * deleted. Resolves to the number of times that the log start offset advanced.
  */
 export async function cleanLog(cleaning: Cleaning): Promise<number> {
-  const { log, snapshots, mayGoOn } = cleaning;
+  const { log, snapshots, shouldContinue } = cleaning;
   let removed = 0;
-  for (let [oldest] = snapshots.ids; oldest !== undefined && mustGo(oldest, cleaning); [oldest] = snapshots.ids) {
-    const next = await wholeSnapshotAfter(oldest, cleaning);
-    if (next === undefined || !mayGoOn()) break;
+  for (let [oldest] = snapshots.ids; oldest !== undefined && shouldDelete(oldest, cleaning); [oldest] = snapshots.ids) {
+    const next = await intactSnapshotAfter(oldest, cleaning);
+    if (next === undefined || !shouldContinue()) break;
     // A snapshot from the leader may have replaced it meanwhile.
     if (!snapshots.has(next)) continue;
     const moved = log.deleteRecordsBefore(next.offset);
@@ -52,7 +52,7 @@ export async function cleanLog(cleaning: Cleaning): Promise<number> {
   return removed;
 }
 
-async function wholeSnapshotAfter(
+async function intactSnapshotAfter(
   oldest: OffsetAndEpoch,
   { snapshots }: Cleaning,
 ): Promise<OffsetAndEpoch | undefined> {
@@ -67,7 +67,7 @@ async function wholeSnapshotAfter(
   return undefined;
 }
 
-function mustGo(oldest: OffsetAndEpoch, { log, snapshots, retention, now }: Cleaning): boolean {
+function shouldDelete(oldest: OffsetAndEpoch, { log, snapshots, retention, now }: Cleaning): boolean {
   const { bytes, ms } = retention;
   if (snapshots.ids.length < 2) return false;
   if (ms !== undefined && now - writtenAt(oldest, snapshots) > ms) return true;

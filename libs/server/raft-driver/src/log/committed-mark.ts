@@ -32,12 +32,12 @@ export class CommittedMark {
   #writing: Promise<void> = Promise.resolve();
   #isClosed = false;
   /** True if a mark was written before but neither slot is readable. */
-  readonly isDamaged: boolean;
+  readonly isCorrupt: boolean;
   readonly path: string;
 
   private constructor(options: CommittedMarkOptions, file: DiskFile) {
     this.#file = file;
-    this.path = pathIn(options.folder);
+    this.path = pathIn(options.dir);
     this.#timers = options.timers;
     this.#onFatal = options.onFatal;
     this.#syncLog = options.syncLog;
@@ -46,19 +46,19 @@ export class CommittedMark {
     this.#noted = this.#written;
     this.#slot = this.#written === first ? 1 : 0;
     // The very first write goes to the first slot and may be torn. That is not corruption.
-    this.isDamaged = first === undefined && second === undefined && !isBlank(file, 1);
+    this.isCorrupt = first === undefined && second === undefined && !isBlank(file, 1);
   }
 
   /** Opens or creates the mark in the metadata log's directory. A new file is durable when this resolves. */
   static async open(options: CommittedMarkOptions): Promise<CommittedMark> {
-    const { disk, folder } = options;
-    const path = pathIn(folder);
+    const { disk, dir } = options;
+    const path = pathIn(dir);
     const isNew = !disk.exists(path);
     const file = disk.open(path, { create: true });
     if (isNew) {
       file.truncate(2 * SLOT_BYTES);
       await file.fdatasync();
-      await disk.fsyncDirectory(folder);
+      await disk.fsyncDirectory(dir);
     }
     return new CommittedMark(options, file);
   }
@@ -108,7 +108,7 @@ export interface CommittedMarkOptions {
   readonly disk: Disk;
   readonly timers: Timers;
   /** The metadata log's directory. */
-  readonly folder: string;
+  readonly dir: string;
   /** Called before each write of the mark, on a node that does not sync its log otherwise. */
   readonly syncLog?: () => Promise<unknown>;
   /** Called when a write or sync fails. */
@@ -118,7 +118,7 @@ export interface CommittedMarkOptions {
 /** Opens the mark of an observer. An observer may lose records, so a corrupt mark, or one beyond the log end, is discarded. */
 export async function openObserverMark(options: CommittedMarkOptions, logEndOffset: Offset): Promise<CommittedMark> {
   const mark = await CommittedMark.open(options);
-  if (!mark.isDamaged && mark.offset <= logEndOffset) return mark;
+  if (!mark.isCorrupt && mark.offset <= logEndOffset) return mark;
   await mark.close();
   options.disk.removeFile(mark.path);
   return CommittedMark.open(options);
@@ -130,8 +130,8 @@ export function decodeCommittedMark(content: Buffer): Offset {
   return maxOffset(slots[0] ?? ZERO_OFFSET, slots[1] ?? ZERO_OFFSET);
 }
 
-function pathIn(folder: string): string {
-  return `${folder}/${COMMITTED_MARK_FILE}`;
+function pathIn(dir: string): string {
+  return `${dir}/${COMMITTED_MARK_FILE}`;
 }
 
 function isBlank(file: DiskFile, index: number): boolean {

@@ -10,7 +10,7 @@ import { UnusableMetadataLog } from './unusable-metadata-log';
 /** Options of `createMetadataRaftLog`. */
 export interface MetadataRaftLogOptions {
   /** Called when a replica fetches the first chunk of a snapshot. */
-  onSnapshotAsked?(id: OffsetAndEpoch): void;
+  onSnapshotRequested?(id: OffsetAndEpoch): void;
 }
 
 /**
@@ -21,7 +21,7 @@ export interface MetadataRaftLogOptions {
 export function createMetadataRaftLog(
   log: PartitionLog,
   snapshots: SnapshotStore,
-  { onSnapshotAsked }: MetadataRaftLogOptions = {},
+  { onSnapshotRequested }: MetadataRaftLogOptions = {},
 ): RaftLog {
   return {
     startOffset: () => log.logStartOffset,
@@ -36,9 +36,9 @@ export function createMetadataRaftLog(
     },
     read(from, maxBytes) {
       const read = log.read({ from, upTo: log.logEndOffset, maxBytes, minOneBatch: true });
-      if (!read.ok) throw new UnusableMetadataLog(log.folder, `failed to read from offset ${from}: ${read.error.message}`);
-      if (!isSound(log, from, read.value.records))
-        throw new UnusableMetadataLog(log.folder, `a batch at or after offset ${from} is corrupt`);
+      if (!read.ok) throw new UnusableMetadataLog(log.dir, `failed to read from offset ${from}: ${read.error.message}`);
+      if (!isValid(log, from, read.value.records))
+        throw new UnusableMetadataLog(log.dir, `a batch at or after offset ${from} is corrupt`);
       return read.value.records;
     },
     append(batches) {
@@ -52,7 +52,7 @@ export function createMetadataRaftLog(
     oldestSnapshot: () => snapshots.oldest,
     snapshotSize: (id) => snapshots.size(id),
     readSnapshot(id, position, maxBytes) {
-      if (position === 0) onSnapshotAsked?.(id);
+      if (position === 0) onSnapshotRequested?.(id);
       return snapshots.read(id, position, maxBytes);
     },
     snapshotVoters(id) {
@@ -68,7 +68,7 @@ export function createMetadataRaftLog(
 /**
  * Validates the batches read at `from`: their CRCs, and also their offsets and epochs, which the CRC does not cover.
  */
-function isSound(log: PartitionLog, from: Offset, records: Buffer): boolean {
+function isValid(log: PartitionLog, from: Offset, records: Buffer): boolean {
   if (records.length === 0) return from === log.logEndOffset;
   let next = from;
   try {

@@ -25,13 +25,13 @@ import { UnusableMetadataLog } from './unusable-metadata-log';
 import { UnusableSnapshot } from '../snapshots/unusable-snapshot';
 
 const INTERRUPTED = 'a repair of lost records was interrupted, so acknowledged records may still be missing';
-const DAMAGED_MARK = 'both copies of the committed mark are corrupt, so the committed offset of this node is unknown';
+const CORRUPT_MARK = 'both copies of the committed mark are corrupt, so the committed offset of this node is unknown';
 
 /** Options of `openMetadataLog`. */
 export interface OpenMetadataLogOptions {
   readonly platform: Platform;
   /** The metadata log's directory. */
-  readonly folder: string;
+  readonly dir: string;
   readonly logConfig: Partial<LogConfig> | undefined;
   /** The committed mark, below which a voter must not lose records; undefined for a node that never votes. */
   readonly mark: CommittedMark | undefined;
@@ -61,32 +61,31 @@ export interface OpenedMetadataLog {
  * readable instead and describes the loss in `lost`.
  */
 export async function openMetadataLog(options: OpenMetadataLogOptions): Promise<OpenedMetadataLog> {
-  const { platform, folder, mark } = options;
+  const { platform, dir, mark } = options;
   const { disk, clock, timers, logger } = platform;
-  const snapshots = new SnapshotStore({ disk, clock, timers, folder });
-  const damaged = await damagedSnapshots(snapshots);
-  if (mark?.isDamaged === true && !options.mayFetchAgain) throw new UnusableMetadataLog(mark.path, DAMAGED_MARK);
-  const isInRepair = mark !== undefined && isRepairPending(disk, folder);
-  if (isInRepair && !options.mayFetchAgain)
-    throw new UnusableMetadataLog(`${folder}/${PENDING_REPAIR_FILE}`, INTERRUPTED);
+  const snapshots = new SnapshotStore({ disk, clock, timers, dir });
+  const corrupt = await findCorruptSnapshots(snapshots);
+  if (mark?.isCorrupt === true && !options.mayFetchAgain) throw new UnusableMetadataLog(mark.path, CORRUPT_MARK);
+  const isInRepair = mark !== undefined && isRepairPending(disk, dir);
+  if (isInRepair && !options.mayFetchAgain) throw new UnusableMetadataLog(`${dir}/${PENDING_REPAIR_FILE}`, INTERRUPTED);
   const log = openLog(
     options,
-    snapshots.ids.filter((id) => !damaged.has(id)),
+    snapshots.ids.filter((id) => !corrupt.has(id)),
   );
-  const usable = snapshots.ids.findLast((id) => !damaged.has(id));
+  const usable = snapshots.ids.findLast((id) => !corrupt.has(id));
   const needsSnapshot = log.logStartOffset > 0;
   const isPrefixLost = needsSnapshot && (usable === undefined || usable.offset < log.logStartOffset);
-  const cause = [...damaged.values()].at(-1) ?? noSnapshot(folder, log.logStartOffset);
-  if (!options.mayFetchAgain) await refuseLoss(log, options, { usable, cause: isPrefixLost ? cause : undefined });
+  const cause = [...corrupt.values()].at(-1) ?? noSnapshot(dir, log.logStartOffset);
+  if (!options.mayFetchAgain) await failOnDataLoss(log, options, { usable, cause: isPrefixLost ? cause : undefined });
   if (isPrefixLost) {
     logger.error('failed to read the metadata before the log start offset', { error: cause });
     // Persist the known committed offset before the log is emptied.
     mark?.note(log.logStartOffset);
     await mark?.write();
   }
-  for (const error of damaged.values()) logger.error('deleting corrupt metadata snapshot', { error });
+  for (const error of corrupt.values()) logger.error('deleting corrupt metadata snapshot', { error });
   const resetsLog = isPrefixLost || hidesLoss(log, mark, usable);
-  snapshots.removeWhere((id) => damaged.has(id) || resetsLog);
+  snapshots.removeWhere((id) => corrupt.has(id) || resetsLog);
   const raftLog = createMetadataRaftLog(log, snapshots);
   const { latest } = snapshots;
   const start = resetsLog
@@ -117,29 +116,29 @@ function hidesLoss(log: PartitionLog, mark: CommittedMark | undefined, usable: O
 }
 
 /** Verifies snapshots from the newest to the first intact one, and returns the corrupt ones. */
-async function damagedSnapshots(snapshots: SnapshotStore): Promise<ReadonlyMap<object, UnusableSnapshot>> {
-  const damaged = new Map<object, UnusableSnapshot>();
+async function findCorruptSnapshots(snapshots: SnapshotStore): Promise<ReadonlyMap<object, UnusableSnapshot>> {
+  const corrupt = new Map<object, UnusableSnapshot>();
   for (const id of snapshots.ids.toReversed()) {
     try {
       await snapshots.check(id);
       break;
     } catch (error) {
       if (!(error instanceof UnusableSnapshot)) throw error;
-      damaged.set(id, error);
+      corrupt.set(id, error);
     }
   }
-  return damaged;
+  return corrupt;
 }
 
 function openLog(options: OpenMetadataLogOptions, snapshots: readonly OffsetAndEpoch[]): PartitionLog {
-  const { platform, folder, logConfig, mark, mayFetchAgain } = options;
+  const { platform, dir, logConfig, mark, mayFetchAgain } = options;
   const { disk, clock, logger } = platform;
   const mustKeep = mayFetchAgain ? ZERO_OFFSET : (mark?.offset ?? ZERO_OFFSET);
   return openPartitionLog({
     disk,
     clock,
     logger,
-    folder,
+    dir,
     topicPartition: METADATA_PARTITION,
     topicId: METADATA_TOPIC_ID,
     config: { ...DEFAULT_LOG_CONFIG, ...logConfig, retentionMs: undefined, retentionBytes: undefined },
@@ -152,19 +151,19 @@ function openLog(options: OpenMetadataLogOptions, snapshots: readonly OffsetAndE
 }
 
 /** Throws if committed data is missing, leaving all files unchanged. For nodes that cannot fetch the data again. */
-async function refuseLoss(
+async function failOnDataLoss(
   log: PartitionLog,
-  { mark, folder }: OpenMetadataLogOptions,
+  { mark, dir }: OpenMetadataLogOptions,
   found: { readonly usable: OffsetAndEpoch | undefined; readonly cause: Error | undefined },
 ): Promise<void> {
   const reached = found.usable?.offset ?? ZERO_OFFSET;
   const end = hidesLoss(log, mark, found.usable) ? log.logEndOffset : maxOffset(log.logEndOffset, reached);
   const committed = mark?.offset ?? ZERO_OFFSET;
-  const missing = end < committed ? new UnusableMetadataLog(folder, missingRecords(end, committed)) : undefined;
-  const refusal = found.cause ?? missing;
-  if (refusal === undefined) return;
+  const missing = end < committed ? new UnusableMetadataLog(dir, missingRecords(end, committed)) : undefined;
+  const rejection = found.cause ?? missing;
+  if (rejection === undefined) return;
   await log.abandon();
-  throw refusal;
+  throw rejection;
 }
 
 function lostRecords(
@@ -173,11 +172,11 @@ function lostRecords(
   isInRepair: boolean,
 ): OpenedMetadataLog['lost'] {
   const [logEnd, committed] = [log.logEndOffset, mark?.offset ?? ZERO_OFFSET];
-  if (mark?.isDamaged === true) return { logEnd, committed, reason: DAMAGED_MARK };
+  if (mark?.isCorrupt === true) return { logEnd, committed, reason: CORRUPT_MARK };
   if (logEnd < committed) return { logEnd, committed, reason: missingRecords(logEnd, committed) };
   return isInRepair ? { logEnd, committed, reason: INTERRUPTED } : undefined;
 }
 
-function noSnapshot(folder: string, logStart: Offset): UnusableMetadataLog {
-  return new UnusableMetadataLog(folder, `it starts at offset ${logStart}, but no snapshot covers the earlier records`);
+function noSnapshot(dir: string, logStart: Offset): UnusableMetadataLog {
+  return new UnusableMetadataLog(dir, `it starts at offset ${logStart}, but no snapshot covers the earlier records`);
 }

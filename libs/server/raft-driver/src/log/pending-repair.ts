@@ -13,17 +13,17 @@ const TEXT = 'committed records are being fetched again; until then this node ha
  * finished: the committed mark lags behind the acknowledged offset, and a repair may be interrupted between the two.
  * Rejects with DiskError.
  */
-export async function beginPendingRepair(disk: Disk, folder: string): Promise<void> {
-  await replaceFile(disk, `${folder}/${PENDING_REPAIR_FILE}`, TEXT);
+export async function beginPendingRepair(disk: Disk, dir: string): Promise<void> {
+  await replaceFile(disk, `${dir}/${PENDING_REPAIR_FILE}`, TEXT);
 }
 
 /** Whether a repair has begun and not ended. */
-export function isRepairPending(disk: Disk, folder: string): boolean {
-  return disk.exists(`${folder}/${PENDING_REPAIR_FILE}`);
+export function isRepairPending(disk: Disk, dir: string): boolean {
+  return disk.exists(`${dir}/${PENDING_REPAIR_FILE}`);
 }
 
 /** Durably removes the repair marker. Call it once the repaired log is flushed. Rejects with DiskError. */
-export async function endPendingRepair(disk: Disk, folder: string): Promise<void> {
-  disk.removeFile(`${folder}/${PENDING_REPAIR_FILE}`);
-  await disk.fsyncDirectory(folder);
+export async function endPendingRepair(disk: Disk, dir: string): Promise<void> {
+  disk.removeFile(`${dir}/${PENDING_REPAIR_FILE}`);
+  await disk.fsyncDirectory(dir);
 }

@@ -34,8 +34,8 @@ function setUp(bootstrap: readonly number[]) {
     server.unary(METHOD, ([id = 0]) => {
       calls.push(nodeId);
       askedBy.set(id, [...(askedBy.get(id) ?? []), nodeId]);
-      const answer = nodeId === activeId ? success(Buffer.from(`by ${nodeId}`)) : failure('NOT_CONTROLLER', 'not me');
-      return Promise.resolve(answer);
+      const response = nodeId === activeId ? success(Buffer.from(`by ${nodeId}`)) : failure('NOT_CONTROLLER', 'not me');
+      return Promise.resolve(response);
     });
     server.start();
     return { server, crash: () => process.crash() };
@@ -78,8 +78,8 @@ it('tries every bootstrap server within one round for each of several concurrent
   const { serve, activate, time, channel, askedBy } = setUp([1, 2, 3, 4, 5]);
   [1, 2, 3, 4, 5].forEach(serve);
   activate(3);
-  const answers = Array.from({ length: 20 }, (_, id) => channel.unary(METHOD, new Uint8Array([id]), 2000));
-  for (const answer of answers) expect(text(await time.resolve(answer))).toBe('by 3');
+  const responses = Array.from({ length: 20 }, (_, id) => channel.unary(METHOD, new Uint8Array([id]), 2000));
+  for (const response of responses) expect(text(await time.resolve(response))).toBe('by 3');
   for (const nodeIds of askedBy.values()) expect(nodeIds).toEqual([...new Set(nodeIds)]);
 });
 
@@ -98,23 +98,23 @@ it('tries the others when the known leader is down, and switches as soon as the 
   const { serve, activate, know, call, time, channel, calls } = setUp([1, 2]);
   serve(2);
   know(1);
-  const answer = channel.unary(METHOD, REQUEST, 2000);
+  const response = channel.unary(METHOD, REQUEST, 2000);
   await time.advance(100);
   serve(3);
   activate(3);
   know(3);
-  const outcome = await time.resolve(answer);
+  const outcome = await time.resolve(response);
   expect(text(outcome)).toBe('by 3');
   expect(calls).toContain(2);
   expect(text(await call())).toBe('by 3');
 });
 
 describe('a controller that fails during a call', () => {
-  function setUpDying(answer: () => Promise<Result<Uint8Array>> = () => new Promise(() => {})) {
-    const scene = setUp([]);
+  function setUpDying(response: () => Promise<Result<Uint8Array>> = () => new Promise(() => {})) {
+    const fixture = setUp([]);
     const ids: (string | undefined)[] = [];
     const serveNoting = (nodeId: number, handle: () => Promise<Result<Uint8Array>>) => {
-      const process = scene.network.join(`controller-${nodeId}`);
+      const process = fixture.network.join(`controller-${nodeId}`);
       const server = process.server(9093);
       server.unary(METHOD, (_request, { callId }) => {
         ids.push(callId);
@@ -123,20 +123,20 @@ describe('a controller that fails during a call', () => {
       server.start();
       return process;
     };
-    const dying = serveNoting(1, answer);
-    scene.know(1);
-    return { ...scene, ids, dying, serveNoting };
+    const dying = serveNoting(1, response);
+    fixture.know(1);
+    return { ...fixture, ids, dying, serveNoting };
   }
 
   it('causes a retry on the next controller with the same call id', async () => {
     const { time, channel, know, ids, dying, serveNoting } = setUpDying();
-    const answer = channel.unary(METHOD, REQUEST, 2000);
+    const response = channel.unary(METHOD, REQUEST, 2000);
     await time.advance(50);
     dying.crash();
     await time.advance(300);
     serveNoting(2, () => Promise.resolve(success(Buffer.from('by 2'))));
     know(2);
-    expect(text(await time.resolve(answer))).toBe('by 2');
+    expect(text(await time.resolve(response))).toBe('by 2');
     expect(ids).toEqual([expect.any(String), ids[0]]);
     await time.resolve(channel.unary(METHOD, REQUEST, 2000));
     expect(ids[2]).not.toBe(ids[0]);
@@ -144,10 +144,10 @@ describe('a controller that fails during a call', () => {
 
   it('leaves the outcome unknown when no controller takes over in time', async () => {
     const { time, channel, dying } = setUpDying();
-    const answer = channel.unary(METHOD, REQUEST, 2000);
+    const response = channel.unary(METHOD, REQUEST, 2000);
     await time.advance(50);
     dying.crash();
-    const outcome = await time.resolve(answer, 2500);
+    const outcome = await time.resolve(response, 2500);
     expect(outcome.ok ? undefined : outcome.error.reason).toBe('reset');
     expect(time.nowMs()).toBeGreaterThanOrEqual(2000);
   });
@@ -155,21 +155,21 @@ describe('a controller that fails during a call', () => {
   it('causes a retry on the next controller when it only loses leadership', async () => {
     const lost = failure('REQUEST_TIMED_OUT', 'leadership was lost before the commit');
     const { time, channel, know, ids, serveNoting } = setUpDying(() => Promise.resolve(lost));
-    const answer = channel.unary(METHOD, REQUEST, 2000);
+    const response = channel.unary(METHOD, REQUEST, 2000);
     await time.advance(50);
     serveNoting(2, () => Promise.resolve(success(Buffer.from('by 2'))));
     know(2);
-    expect(text(await time.resolve(answer))).toBe('by 2');
+    expect(text(await time.resolve(response))).toBe('by 2');
     expect(new Set(ids).size).toBe(1);
   });
 
   it('causes a retry on the next controller after the attempt timeout when it never responds', async () => {
     const { time, channel, know, serveNoting } = setUpDying();
-    const answer = channel.unary(METHOD, REQUEST, 30_000);
+    const response = channel.unary(METHOD, REQUEST, 30_000);
     await time.advance(1000);
     serveNoting(2, () => Promise.resolve(success(Buffer.from('by 2'))));
     know(2);
-    expect(text(await time.resolve(answer, 10_000))).toBe('by 2');
+    expect(text(await time.resolve(response, 10_000))).toBe('by 2');
   });
 });
 
@@ -209,9 +209,9 @@ it('reaches a controller that was restarted since the last call', async () => {
 it('cancels in-flight calls when closed', async () => {
   const { serve, time, channel } = setUp([1]);
   serve(1);
-  const answer = channel.unary(METHOD, REQUEST, 5000);
+  const response = channel.unary(METHOD, REQUEST, 5000);
   await time.advance(30);
   channel.close();
-  const outcome = await time.resolve(answer, 1000);
+  const outcome = await time.resolve(response, 1000);
   expect(outcome.ok ? undefined : outcome.error.reason).toBe('cancelled');
 });

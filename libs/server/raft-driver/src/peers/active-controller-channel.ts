@@ -79,7 +79,7 @@ export function createActiveControllerChannel(
   }
 
   /** Remembers the endpoint that responded, so that the next call without a known leader starts there. */
-  function answeredBy(endpoint: Endpoint): void {
+  function recordResponder(endpoint: Endpoint): void {
     const index = bootstrap.findIndex((candidate) => endpointText(candidate) === endpointText(endpoint));
     if (index >= 0) firstBootstrap = index;
   }
@@ -104,9 +104,9 @@ export function createActiveControllerChannel(
       if (endpoint !== undefined) {
         const callOptions = { ...origin, timeoutMs: Math.min(remainingMs, ATTEMPT_MS_MAX) };
         const outcome = await channels.unary(endpoint, method, request, callOptions);
-        if (outcome.ok) answeredBy(endpoint);
-        if (outcome.ok || !isWorthAnother(outcome.error)) return outcome;
-        if (wasNotCarriedOut(outcome.error)) last = outcome.error;
+        if (outcome.ok) recordResponder(endpoint);
+        if (outcome.ok || !isRetriable(outcome.error)) return outcome;
+        if (wasNotExecuted(outcome.error)) last = outcome.error;
         else inDoubt = outcome.error;
         triedInVain = endpointText(endpoint);
         logger.debug('retrying controller request', {
@@ -148,13 +148,13 @@ function timedOut(method: string, why: ChannelFailure): ChannelFailure {
 }
 
 /** Whether a call should be retried: the attempt did not reach the active controller, or its outcome is unknown. */
-function isWorthAnother(error: ChannelFailure): boolean {
-  if (wasNotCarriedOut(error) || error.reason === 'reset' || error.reason === 'timeout') return true;
+function isRetriable(error: ChannelFailure): boolean {
+  if (wasNotExecuted(error) || error.reason === 'reset' || error.reason === 'timeout') return true;
   return error.reason === 'status' && error.failure?.code === 'REQUEST_TIMED_OUT';
 }
 
 /** Whether it is certain that the peer did not execute this attempt. */
-function wasNotCarriedOut(error: ChannelFailure): boolean {
+function wasNotExecuted(error: ChannelFailure): boolean {
   if (error.reason === 'refused') return true;
   return error.reason === 'status' && error.failure?.code === 'NOT_CONTROLLER';
 }

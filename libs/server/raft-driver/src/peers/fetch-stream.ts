@@ -7,7 +7,7 @@ import type { FetchResponse, OutgoingRequest } from '@milena/raft';
 /** The client side of a Fetch stream, with at most one request in flight. */
 export interface FetchStream {
   /** Whether a request is in flight. */
-  readonly awaitsAnswer: boolean;
+  readonly awaitsResponse: boolean;
   send(request: OutgoingRequest): void;
   /** Closes the stream gracefully, or cancels it if a request is in flight. That request then fails as cancelled. */
   end(): void;
@@ -70,7 +70,7 @@ export function createFetchStream({ channel, timers, onResponse, onClosed }: Fet
   });
 
   return {
-    get awaitsAnswer() {
+    get awaitsResponse() {
       return awaited !== undefined;
     },
     send(request) {

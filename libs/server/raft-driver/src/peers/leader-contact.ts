@@ -30,8 +30,8 @@ export class LeaderContact {
   }
 
   /** Records a Raft response. */
-  answered(response: RaftResponse): void {
-    this.#tellOfOtherCluster(response.error === 'INCONSISTENT_CLUSTER_ID');
+  recordResponse(response: RaftResponse): void {
+    this.#logClusterIdMismatch(response.error === 'INCONSISTENT_CLUSTER_ID');
     if (response.type !== 'fetch' || response.error !== 'NONE') return;
     this.#lastFetchMs = this.options.clock.monotonicMs();
     this.#highWatermark = response.highWatermark;
@@ -41,7 +41,7 @@ export class LeaderContact {
    * Controllers of another cluster return INCONSISTENT_CLUSTER_ID to every request, so only the first in a row is
    * logged.
    */
-  #tellOfOtherCluster(isOther: boolean): void {
+  #logClusterIdMismatch(isOther: boolean): void {
     const { clusterId, logger } = this.options;
     if (isOther && !this.#isOfOtherCluster)
       logger.warn('cluster id mismatch: the controllers belong to another cluster', { clusterId });

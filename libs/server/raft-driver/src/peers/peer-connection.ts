@@ -9,7 +9,7 @@ import { decodeOrUndefined, unaryCall } from './unary-call';
 const GREETING_TIMEOUT_MS = 2000;
 
 /** The response to a Raft request, or its transport failure. */
-type Answer =
+type Response =
   { readonly ok: true; readonly value: RaftResponse } | { readonly ok: false; readonly error: ChannelFailure };
 
 /** Options of a PeerConnection. */
@@ -58,7 +58,7 @@ export class PeerConnection {
   fetch(request: OutgoingRequest): void {
     // The state machine sends a new fetch only after abandoning the previous one, whose response must not be mistaken
     // for the new one's.
-    if (this.#stream?.awaitsAnswer === true) this.endFetching();
+    if (this.#stream?.awaitsResponse === true) this.endFetching();
     this.#stream ??= this.#openFetchStream();
     this.#stream.send(request);
   }
@@ -94,21 +94,21 @@ export class PeerConnection {
   }
 
   async #call(request: OutgoingRequest): Promise<void> {
-    const answer = await this.#unary(request.request, request.timeoutMs);
+    const response = await this.#unary(request.request, request.timeoutMs);
     if (this.#closed) return;
-    if (answer.ok) this.options.handlers.onResponse(request, answer.value);
-    else this.#fail(request, answer.error.reason, answer.error.message);
+    if (response.ok) this.options.handlers.onResponse(request, response.value);
+    else this.#fail(request, response.error.reason, response.error.message);
   }
 
   async #greet(request: DescribeReplicaRequest): Promise<void> {
-    const answer = await this.#unary(request, GREETING_TIMEOUT_MS);
-    if (this.#closed || !answer.ok || answer.value.error === 'NONE') return;
+    const response = await this.#unary(request, GREETING_TIMEOUT_MS);
+    if (this.#closed || !response.ok || response.value.error === 'NONE') return;
     const { endpoint, logger } = this.options;
-    const facts = { voter: request.replica.id, endpoint: endpointText(endpoint), error: answer.value.error };
+    const facts = { voter: request.replica.id, endpoint: endpointText(endpoint), error: response.value.error };
     logger.warn('voter identity mismatch at endpoint', facts);
   }
 
-  async #unary(request: RaftRequest, timeoutMs: number): Promise<Answer> {
+  async #unary(request: RaftRequest, timeoutMs: number): Promise<Response> {
     const channel = this.#connect();
     const { method, encoded, decode } = unaryCall(request);
     this.#calls += 1;

@@ -12,7 +12,7 @@ function setUp() {
   const random = createSeededRandom(5);
   const network = createMemoryNetwork({ clock: time.clock, timers: time.timers, random });
   const platform = { clock: time.clock, timers: time.timers, random };
-  const scene = { leaderId: NO_NODE, error: 'NONE' as ErrorName, isSilent: false, calls: [] as number[] };
+  const fixture = { leaderId: NO_NODE, error: 'NONE' as ErrorName, isSilent: false, calls: [] as number[] };
   const channel = createQuorumLeaderChannel({
     platform,
     connector: network.join('cli').connector,
@@ -22,13 +22,13 @@ function setUp() {
     const process = network.join(`controller-${nodeId}`);
     const server = process.server(9093);
     server.unary(describeQuorumRpc.method, () => {
-      scene.calls.push(nodeId);
-      const { leaderId, isSilent } = scene;
+      fixture.calls.push(nodeId);
+      const { leaderId, isSilent } = fixture;
       if (isSilent) return new Promise(() => undefined);
       const isLeader = nodeId === leaderId;
       const response: DescribeQuorumResponse = {
         type: 'describeQuorum',
-        error: isLeader ? scene.error : 'NOT_LEADER_OR_FOLLOWER',
+        error: isLeader ? fixture.error : 'NOT_LEADER_OR_FOLLOWER',
         epoch: 3,
         leaderId,
         clusterId: 'cluster',
@@ -41,88 +41,88 @@ function setUp() {
     server.start();
     return { process, server };
   };
-  const ask = async (kind: LeaderCall['kind'], timeoutMs = 2_000, alreadyMade?: ErrorName) => {
+  const send = async (kind: LeaderCall['kind'], timeoutMs = 2_000, alreadyMade?: ErrorName) => {
     const call = { kind, timeoutMs, ...(alreadyMade === undefined ? {} : { alreadyMade }) };
-    const asked = channel.ask(describeQuorumRpc, { type: 'describeQuorum' }, call);
-    const answer = await time.resolve(asked, timeoutMs + 100);
-    return answer.ok ? answer.value.error : answer.error.code;
+    const requested = channel.send(describeQuorumRpc, { type: 'describeQuorum' }, call);
+    const response = await time.resolve(requested, timeoutMs + 100);
+    return response.ok ? response.value.error : response.error.code;
   };
-  return { ...time, network, scene, serve, ask };
+  return { ...time, network, fixture, serve, send };
 }
 
 it('follows the leader hint of a controller that is not the leader', async () => {
-  const { scene, serve, ask } = setUp();
+  const { fixture, serve, send } = setUp();
   [1, 3].forEach(serve);
-  scene.leaderId = 3;
-  expect(await ask('question')).toBe('NONE');
-  expect(scene.calls).toEqual([1, 3]);
+  fixture.leaderId = 3;
+  expect(await send('question')).toBe('NONE');
+  expect(fixture.calls).toEqual([1, 3]);
 });
 
 it("returns the leader's error unchanged", async () => {
-  const { scene, serve, ask } = setUp();
+  const { fixture, serve, send } = setUp();
   serve(1);
-  Object.assign(scene, { leaderId: 1, error: 'DUPLICATE_VOTER' });
-  expect(await ask('change')).toBe('DUPLICATE_VOTER');
-  expect(scene.calls).toEqual([1]);
+  Object.assign(fixture, { leaderId: 1, error: 'DUPLICATE_VOTER' });
+  expect(await send('change')).toBe('DUPLICATE_VOTER');
+  expect(fixture.calls).toEqual([1]);
 });
 
 it('skips controllers that are down', async () => {
-  const { network, scene, serve, ask } = setUp();
+  const { network, fixture, serve, send } = setUp();
   network.join('controller-1');
   serve(2);
-  scene.leaderId = 2;
-  expect(await ask('question')).toBe('NONE');
+  fixture.leaderId = 2;
+  expect(await send('question')).toBe('NONE');
 });
 
 it('sends a query to each controller once, and retries a change until there is a leader', async () => {
-  const { scene, serve, ask, timers } = setUp();
+  const { fixture, serve, send, timers } = setUp();
   [1, 2].forEach(serve);
-  expect(await ask('question')).toBe('LEADER_NOT_AVAILABLE');
-  expect(scene.calls).toEqual([1, 2]);
-  timers.after(500, () => (scene.leaderId = 2));
-  expect(await ask('change')).toBe('NONE');
-  scene.leaderId = NO_NODE;
-  expect(await ask('change')).toBe('LEADER_NOT_AVAILABLE');
+  expect(await send('question')).toBe('LEADER_NOT_AVAILABLE');
+  expect(fixture.calls).toEqual([1, 2]);
+  timers.after(500, () => (fixture.leaderId = 2));
+  expect(await send('change')).toBe('NONE');
+  fixture.leaderId = NO_NODE;
+  expect(await send('change')).toBe('LEADER_NOT_AVAILABLE');
 });
 
 it('retries a read until a leader responds, when a controller is unresponsive or cannot confirm its leadership', async () => {
-  const { scene, serve, ask, timers } = setUp();
+  const { fixture, serve, send, timers } = setUp();
   [1, 2].forEach(serve);
-  Object.assign(scene, { leaderId: 1, isSilent: true });
-  timers.after(1_500, () => (scene.isSilent = false));
-  expect(await ask('read', 4_000)).toBe('NONE');
-  Object.assign(scene, { leaderId: 1, error: 'REQUEST_TIMED_OUT' });
-  timers.after(500, () => Object.assign(scene, { leaderId: 2, error: 'NONE' }));
-  expect(await ask('read', 4_000)).toBe('NONE');
-  scene.leaderId = NO_NODE;
-  expect(await ask('read')).toBe('LEADER_NOT_AVAILABLE');
+  Object.assign(fixture, { leaderId: 1, isSilent: true });
+  timers.after(1_500, () => (fixture.isSilent = false));
+  expect(await send('read', 4_000)).toBe('NONE');
+  Object.assign(fixture, { leaderId: 1, error: 'REQUEST_TIMED_OUT' });
+  timers.after(500, () => Object.assign(fixture, { leaderId: 2, error: 'NONE' }));
+  expect(await send('read', 4_000)).toBe('NONE');
+  fixture.leaderId = NO_NODE;
+  expect(await send('read')).toBe('LEADER_NOT_AVAILABLE');
 });
 
 it('tries an unresponsive controller only once per pass, even if others name it as the leader', async () => {
-  const { scene, serve, ask, network } = setUp();
+  const { fixture, serve, send, network } = setUp();
   const silent = network.join('controller-1').server(9093);
-  let asked = 0;
+  let requested = 0;
   silent.unary(describeQuorumRpc.method, () => {
-    asked += 1;
+    requested += 1;
     return new Promise(() => undefined);
   });
   silent.start();
   serve(2);
-  scene.leaderId = 1;
-  expect(await ask('question', 10_000)).toBe('LEADER_NOT_AVAILABLE');
-  expect(asked).toBe(1);
+  fixture.leaderId = 1;
+  expect(await send('question', 10_000)).toBe('LEADER_NOT_AVAILABLE');
+  expect(requested).toBe(1);
 });
 
 it('does not retry a change that may have been applied', async () => {
-  const { scene, serve, ask } = setUp();
+  const { fixture, serve, send } = setUp();
   [1, 2].forEach(serve);
-  Object.assign(scene, { leaderId: 1, isSilent: true });
-  expect(await ask('change')).toBe('REQUEST_TIMED_OUT');
-  expect(scene.calls).toEqual([1]);
+  Object.assign(fixture, { leaderId: 1, isSilent: true });
+  expect(await send('change')).toBe('REQUEST_TIMED_OUT');
+  expect(fixture.calls).toEqual([1]);
 });
 
 it('retries a change that may have been applied if `alreadyMade` is set, and treats that error as success', async () => {
-  const { network, scene, serve, ask } = setUp();
+  const { network, fixture, serve, send } = setUp();
   const dying = network.join('controller-1');
   const server = dying.server(9093);
   server.unary(describeQuorumRpc.method, () => {
@@ -131,18 +131,18 @@ it('retries a change that may have been applied if `alreadyMade` is set, and tre
   });
   server.start();
   serve(2);
-  Object.assign(scene, { leaderId: 2, error: 'DUPLICATE_VOTER' });
-  expect(await ask('change', 2_000, 'DUPLICATE_VOTER')).toBe('NONE');
-  expect(scene.calls).toEqual([2]);
-  expect(await ask('change', 2_000, 'DUPLICATE_VOTER')).toBe('DUPLICATE_VOTER');
+  Object.assign(fixture, { leaderId: 2, error: 'DUPLICATE_VOTER' });
+  expect(await send('change', 2_000, 'DUPLICATE_VOTER')).toBe('NONE');
+  expect(fixture.calls).toEqual([2]);
+  expect(await send('change', 2_000, 'DUPLICATE_VOTER')).toBe('DUPLICATE_VOTER');
 });
 
 it('tries the next controller when one is not serving', async () => {
-  const { network, scene, serve, ask } = setUp();
+  const { network, fixture, serve, send } = setUp();
   const stopping = network.join('controller-1').server(9093);
   stopping.unary(describeQuorumRpc.method, () => Promise.resolve(failure('BROKER_NOT_AVAILABLE', 'stopping')));
   stopping.start();
   serve(2);
-  scene.leaderId = 2;
-  expect(await ask('change')).toBe('NONE');
+  fixture.leaderId = 2;
+  expect(await send('change')).toBe('NONE');
 });

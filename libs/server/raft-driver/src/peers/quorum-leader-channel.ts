@@ -10,7 +10,7 @@ import {
   type Result,
 } from '@milena/model';
 import type { ChannelFailure, Connector, Platform, TraceContext, UnaryOutcome } from '@milena/platform';
-import type { ResponseFacts } from '@milena/raft';
+import type { RaftResponseBase } from '@milena/raft';
 import { createChannelCache } from './channel-cache';
 import type { MetadataLog } from '../metadata-log';
 import { decodeOrUndefined } from './unary-call';
@@ -23,7 +23,7 @@ const HINTS_MAX = 4;
 const PAUSE_MS = { min: 20, max: 100 };
 
 /** Errors returned by nodes that are not the leader. The request is retried on another node. */
-const PASSED_ON: ReadonlySet<ErrorName> = new Set([
+const FORWARDED: ReadonlySet<ErrorName> = new Set([
   'NOT_LEADER_OR_FOLLOWER',
   'LEADER_NOT_AVAILABLE',
   'BROKER_NOT_AVAILABLE',
@@ -54,7 +54,7 @@ export interface QuorumLeaderChannel {
    * Resolves to the leader's response, which may carry an error code. Fails with LEADER_NOT_AVAILABLE if no leader was
    * found in time, or with REQUEST_TIMED_OUT if the outcome of a change is unknown.
    */
-  ask<Request, Response extends ResponseFacts>(
+  send<Request, Response extends RaftResponseBase>(
     rpc: Rpc<Request, Response>,
     request: Request,
     call: LeaderCall,
@@ -81,35 +81,38 @@ export function createQuorumLeaderChannel(options: QuorumLeaderChannelOptions): 
   let closed = false;
 
   /** Makes one pass over the known leader and the bootstrap controllers, following leader hints. */
-  async function pass<Request, Response extends ResponseFacts>(
+  async function pass<Request, Response extends RaftResponseBase>(
     rpc: Rpc<Request, Response>,
     request: Uint8Array,
     call: LeaderCall & { readonly deadlineMs: number },
   ): Promise<Outcome<Response>> {
     const leader = metadataLog?.leader().endpoint;
-    const toAsk = [...(leader === undefined ? [] : [leader]), ...bootstrap];
+    const candidates = [...(leader === undefined ? [] : [leader]), ...bootstrap];
     const silent = new Set<string>();
     let hints = 0;
     let problem: Failure = failure('LEADER_NOT_AVAILABLE', 'no controller is known').error;
-    for (let endpoint = toAsk.shift(); endpoint !== undefined; endpoint = toAsk.shift()) {
+    for (let endpoint = candidates.shift(); endpoint !== undefined; endpoint = candidates.shift()) {
       const remainingMs = call.deadlineMs - clock.monotonicMs();
       if (remainingMs <= 0 || closed) break;
       if (silent.has(endpointText(endpoint))) continue;
       const timeoutMs = call.kind === 'change' ? remainingMs : Math.min(remainingMs, ATTEMPT_TIMEOUT_MS[call.kind]);
       const callOptions = { timeoutMs, ...(call.trace === undefined ? {} : { trace: call.trace }) };
       const { host, port } = endpoint;
-      const answered = await channels.unary({ host, port }, rpc.method, request, callOptions);
-      const outcome = judged(rpc, answered, { kind: call.kind, peer: `controller ${endpointText(endpoint)}` });
-      if ('answer' in outcome) return outcome;
+      const responded = await channels.unary({ host, port }, rpc.method, request, callOptions);
+      const outcome = classifyResponse(rpc, responded, {
+        kind: call.kind,
+        peer: `controller ${endpointText(endpoint)}`,
+      });
+      if ('response' in outcome) return outcome;
       problem = outcome.problem;
-      if (!answered.ok && answered.error.reason === 'timeout') silent.add(endpointText(endpoint));
-      if (outcome.hint !== undefined && hints++ < HINTS_MAX) toAsk.unshift(outcome.hint);
+      if (!responded.ok && responded.error.reason === 'timeout') silent.add(endpointText(endpoint));
+      if (outcome.hint !== undefined && hints++ < HINTS_MAX) candidates.unshift(outcome.hint);
     }
     return { problem };
   }
 
   return {
-    async ask<Request, Response extends ResponseFacts>(
+    async send<Request, Response extends RaftResponseBase>(
       rpc: Rpc<Request, Response>,
       request: Request,
       call: LeaderCall,
@@ -119,15 +122,16 @@ export function createQuorumLeaderChannel(options: QuorumLeaderChannelOptions): 
       let inDoubt: Result<Response> | undefined;
       for (;;) {
         const outcome = await pass(rpc, encoded, { ...call, deadlineMs });
-        const answer: Result<Response> = 'answer' in outcome ? outcome.answer : { ok: false, error: outcome.problem };
-        if ('answer' in outcome && !mayStand(answer, call, inDoubt !== undefined)) {
-          const isMade = inDoubt !== undefined && answer.ok && answer.value.error === call.alreadyMade;
-          return isMade ? success({ ...answer.value, error: 'NONE' }) : answer;
+        const response: Result<Response> =
+          'response' in outcome ? outcome.response : { ok: false, error: outcome.problem };
+        if ('response' in outcome && !isFinalResponse(response, call, inDoubt !== undefined)) {
+          const isMade = inDoubt !== undefined && response.ok && response.value.error === call.alreadyMade;
+          return isMade ? success({ ...response.value, error: 'NONE' }) : response;
         }
-        if ('answer' in outcome) inDoubt = answer;
+        if ('response' in outcome) inDoubt = response;
         const pauseMs = PAUSE_MS.min + random.below(PAUSE_MS.max - PAUSE_MS.min);
         const isLast = call.kind === 'question' || closed || clock.monotonicMs() + pauseMs >= deadlineMs;
-        if (isLast) return inDoubt ?? answer;
+        if (isLast) return inDoubt ?? response;
         await new Promise<void>((resolve) => timers.after(pauseMs, resolve));
       }
     },
@@ -141,38 +145,44 @@ export function createQuorumLeaderChannel(options: QuorumLeaderChannelOptions): 
 /**
  * Whether the change may be applied or in progress although the result does not confirm it, and can safely be retried.
  */
-function mayStand(answer: Result<ResponseFacts>, { alreadyMade }: LeaderCall, wasInDoubt: boolean): boolean {
+function isFinalResponse(
+  response: Result<RaftResponseBase>,
+  { alreadyMade }: LeaderCall,
+  wasInDoubt: boolean,
+): boolean {
   if (alreadyMade === undefined) return false;
-  if (!answer.ok) return answer.error.code === 'REQUEST_TIMED_OUT';
-  return wasInDoubt && answer.value.error === 'REQUEST_TIMED_OUT';
+  if (!response.ok) return response.error.code === 'REQUEST_TIMED_OUT';
+  return wasInDoubt && response.value.error === 'REQUEST_TIMED_OUT';
 }
 
 /** The result of one attempt or pass: the final response, or a failure that another node or pass may not have. */
 type Outcome<Response> =
-  { readonly answer: Result<Response> } | { readonly problem: Failure; readonly hint?: Endpoint };
+  { readonly response: Result<Response> } | { readonly problem: Failure; readonly hint?: Endpoint };
 
-function judged<Request, Response extends ResponseFacts>(
+function classifyResponse<Request, Response extends RaftResponseBase>(
   rpc: Rpc<Request, Response>,
   outcome: UnaryOutcome,
   { kind, peer }: { readonly kind: LeaderCall['kind']; readonly peer: string },
 ): Outcome<Response> {
-  if (!outcome.ok) return judgedFailure(outcome.error, kind, peer);
+  if (!outcome.ok) return classifyFailure(outcome.error, kind, peer);
   const response = decodeOrUndefined((bytes) => rpc.decodeResponse(bytes), outcome.value);
-  if (response === undefined) return { answer: failure('UNKNOWN_SERVER_ERROR', `${peer} sent a malformed response`) };
+  if (response === undefined) return { response: failure('UNKNOWN_SERVER_ERROR', `${peer} sent a malformed response`) };
   const { error, leaderEndpoint } = response;
-  const isPassedOn = PASSED_ON.has(error) || (kind === 'read' && error === 'REQUEST_TIMED_OUT');
-  if (!isPassedOn) return { answer: success(response) };
+  const isPassedOn = FORWARDED.has(error) || (kind === 'read' && error === 'REQUEST_TIMED_OUT');
+  if (!isPassedOn) return { response: success(response) };
   const problem = failure('LEADER_NOT_AVAILABLE', `${peer}: ${error}: ${errorInfo(error).text}`).error;
   return { problem, ...(leaderEndpoint === undefined ? {} : { hint: leaderEndpoint }) };
 }
 
-function judgedFailure(error: ChannelFailure, kind: LeaderCall['kind'], peer: string): Outcome<never> {
-  const { reason, status, failure: told, message } = error;
-  if (told !== undefined)
-    return kind !== 'change' || PASSED_ON.has(told.code) ? { problem: told } : { answer: { ok: false, error: told } };
-  if (status === 'UNIMPLEMENTED') return { answer: failure('UNSUPPORTED_VERSION', `${peer} is too old: ${message}`) };
+function classifyFailure(error: ChannelFailure, kind: LeaderCall['kind'], peer: string): Outcome<never> {
+  const { reason, status, failure: remoteFailure, message } = error;
+  if (remoteFailure !== undefined)
+    return kind !== 'change' || FORWARDED.has(remoteFailure.code)
+      ? { problem: remoteFailure }
+      : { response: { ok: false, error: remoteFailure } };
+  if (status === 'UNIMPLEMENTED') return { response: failure('UNSUPPORTED_VERSION', `${peer} is too old: ${message}`) };
   if (kind !== 'change' || reason === 'refused') {
     return { problem: failure('LEADER_NOT_AVAILABLE', `${peer} cannot be reached: ${message}`).error };
   }
-  return { answer: failure('REQUEST_TIMED_OUT', `${peer} may or may not have made the change: ${message}`) };
+  return { response: failure('REQUEST_TIMED_OUT', `${peer} may or may not have made the change: ${message}`) };
 }

@@ -31,17 +31,17 @@ it('keeps only the most recently used connections, and never closes one that is 
       onPeerSuspected: () => {},
     },
   });
-  const ask = (port: number): void => {
+  const send = (port: number): void => {
     const request = { type: 'describeQuorum' } as const;
     const endpoint = { host: 'moved', port };
     client.send({ nodeId: 1, endpoint, correlationId: port, request, timeoutMs: 1000 } satisfies OutgoingRequest);
   };
-  for (let port = 1; port <= 100; port += 1) ask(port);
+  for (let port = 1; port <= 100; port += 1) send(port);
   expect(open()).toBe(100);
   await new Promise((resolve) => setImmediate(resolve));
   expect(failed).toHaveLength(100);
   for (let port = 101; port <= 200; port += 1) {
-    ask(port);
+    send(port);
     await new Promise((resolve) => setImmediate(resolve));
   }
   expect(failed).toHaveLength(200);

@@ -30,7 +30,7 @@ export function createRaftClient(options: {
   function peerAt(endpoint: Endpoint): PeerConnection {
     const key = endpointText(endpoint);
     const known = peers.get(key);
-    if (known === undefined) makeRoom();
+    if (known === undefined) evictIdlePeer();
     const peer = known ?? new PeerConnection({ endpoint, connector, timers, logger, handlers });
     // Re-insert, so that the map is ordered from least to most recently used.
     peers.delete(key);
@@ -38,7 +38,7 @@ export function createRaftClient(options: {
     return peer;
   }
 
-  function makeRoom(): void {
+  function evictIdlePeer(): void {
     for (const [key, peer] of peers) {
       if (peers.size < PEERS_MAX) return;
       if (!peer.isIdle) continue;

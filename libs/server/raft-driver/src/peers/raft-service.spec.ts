@@ -65,8 +65,8 @@ describe('a fetch stream', () => {
         }
         await cluster.time.advance(500);
         stream.cancel();
-        const answers = Array.from({ length: isEarly ? sent - 2 : sent }, () => 'NONE');
-        expect(seen).toEqual(isEarly ? [...answers, 'closed'] : answers);
+        const responses = Array.from({ length: isEarly ? sent - 2 : sent }, () => 'NONE');
+        expect(seen).toEqual(isEarly ? [...responses, 'closed'] : responses);
         await cluster.time.advance(10);
       }),
       { seed: 15, numRuns: 50 },
@@ -86,13 +86,13 @@ describe('a fetch stream', () => {
 });
 
 describe('ReadIndex', () => {
-  const ask = async (cluster: DriverCluster, nodeId: number) => {
+  const send = async (cluster: DriverCluster, nodeId: number) => {
     const channel = cluster.network.join('reader').connector.connect(endpointOf(nodeId), 'raft');
     const request = readIndexRpc.encodeRequest({ type: 'readIndex', clusterId: CLUSTER_ID, timeoutMs: 500 });
-    const answer = await cluster.time.resolve(channel.unary(readIndexRpc.method, request, { timeoutMs: 1000 }), 1000);
+    const response = await cluster.time.resolve(channel.unary(readIndexRpc.method, request, { timeoutMs: 1000 }), 1000);
     channel.close();
-    if (!answer.ok) return answer.error.reason;
-    const { error, readIndex } = readIndexRpc.decodeResponse(answer.value);
+    if (!response.ok) return response.error.reason;
+    const { error, readIndex } = readIndexRpc.decodeResponse(response.value);
     return readIndex ?? error;
   };
 
@@ -101,11 +101,11 @@ describe('ReadIndex', () => {
     const { nodeId } = await cluster.activeWithin(2000);
     await cluster.commit('a');
     const [near = 0, far = 0] = [1, 2, 3].filter((id) => id !== nodeId);
-    expect(await ask(cluster, nodeId)).toBe(cluster.node(nodeId).driver.highWatermark());
-    expect(await ask(cluster, near)).toBe('NOT_LEADER_OR_FOLLOWER');
+    expect(await send(cluster, nodeId)).toBe(cluster.node(nodeId).driver.highWatermark());
+    expect(await send(cluster, near)).toBe('NOT_LEADER_OR_FOLLOWER');
     cluster.kill(near);
-    expect(await ask(cluster, nodeId)).toBe(cluster.node(nodeId).driver.highWatermark());
+    expect(await send(cluster, nodeId)).toBe(cluster.node(nodeId).driver.highWatermark());
     cluster.kill(far);
-    expect(await ask(cluster, nodeId)).toBe('REQUEST_TIMED_OUT');
+    expect(await send(cluster, nodeId)).toBe('REQUEST_TIMED_OUT');
   });
 });

@@ -14,7 +14,7 @@ import {
 } from '@milena/cluster-protocol';
 import { failure, type Result, success } from '@milena/model';
 import type { CallContext, ChannelFailure, ChannelStream, ServiceHost, StreamHandlers } from '@milena/platform';
-import type { OutgoingAnswer, RaftRequest, RaftResponse } from '@milena/raft';
+import type { OutgoingResponse, RaftRequest, RaftResponse } from '@milena/raft';
 import type { VoterAccess } from '../raft-driver-options';
 
 /** The callbacks to which a RaftService passes incoming requests. */
@@ -24,7 +24,7 @@ export interface RaftServiceHandlers {
   accepts(): boolean;
   onRequest(requestId: number, request: RaftRequest): void;
   /** Called when the caller no longer waits for the response. */
-  onRequestGone(requestId: number): void;
+  onRequestCancelled(requestId: number): void;
   /** Called when a replica's most recent Fetch stream broke. */
   onReplicaLost(replicaId: number, failure: ChannelFailure): void;
 }
@@ -32,12 +32,12 @@ export interface RaftServiceHandlers {
 /** The server side of the Raft RPCs. */
 export interface RaftService {
   /** Sends a response, or drops it if the caller no longer waits for it. */
-  answer(answer: OutgoingAnswer): void;
+  respond(response: OutgoingResponse): void;
   /** Fails all pending requests and cancels the Fetch streams. */
   close(): void;
 }
 
-type Answer = (response: RaftResponse | undefined) => void;
+type Reply = (response: RaftResponse | undefined) => void;
 
 type ServeUnary = <Request extends RaftRequest, Response extends RaftResponse>(
   rpc: Rpc<Request, Response>,
@@ -50,17 +50,17 @@ function asObserver(request: RaftRequest): RaftRequest {
 
 /** Registers the Raft RPCs on `host`. */
 export function createRaftService(host: ServiceHost, handlers: RaftServiceHandlers): RaftService {
-  const waiting = new Map<number, Answer>();
+  const waiting = new Map<number, Reply>();
   const streams = new Set<ChannelStream>();
   const newestStreamOf = new Map<number, ChannelStream>();
   let nextRequestId = 1;
 
-  function accept(method: string, caller: CallContext, request: RaftRequest, answer: Answer): void {
+  function accept(method: string, caller: CallContext, request: RaftRequest, reply: Reply): void {
     const { voterAccess } = handlers;
     const requestId = nextRequestId++;
     waiting.set(requestId, (response) => {
       if (response?.error === 'CLUSTER_AUTHORIZATION_FAILED') voterAccess?.onDenied(method, caller);
-      answer(response);
+      reply(response);
     });
     handlers.onRequest(requestId, voterAccess?.allows(caller) === false ? asObserver(request) : request);
   }
@@ -102,7 +102,7 @@ export function createRaftService(host: ServiceHost, handlers: RaftServiceHandle
       onClosed(failed) {
         streams.delete(stream);
         stream.end();
-        if (awaited !== undefined && waiting.delete(awaited)) handlers.onRequestGone(awaited);
+        if (awaited !== undefined && waiting.delete(awaited)) handlers.onRequestCancelled(awaited);
         if (replicaId === undefined || newestStreamOf.get(replicaId) !== stream) return;
         newestStreamOf.delete(replicaId);
         if (failed !== undefined) handlers.onReplicaLost(replicaId, failed);
@@ -111,13 +111,13 @@ export function createRaftService(host: ServiceHost, handlers: RaftServiceHandle
   });
 
   return {
-    answer({ requestId, response }) {
-      const answer = waiting.get(requestId);
+    respond({ requestId, response }) {
+      const reply = waiting.get(requestId);
       waiting.delete(requestId);
-      answer?.(response);
+      reply?.(response);
     },
     close() {
-      for (const answer of waiting.values()) answer(undefined);
+      for (const response of waiting.values()) response(undefined);
       waiting.clear();
       for (const stream of streams) stream.cancel();
     },

@@ -43,7 +43,7 @@ type SnapshotKey = 'metadata.log.max.record.bytes.between.snapshots' | 'metadata
  * each batch.
  */
 export class SnapshotGenerator {
-  #hasNews = false;
+  #hasNewRecords = false;
   #recordBytes = 0;
   #lastMs: number;
   #timer: Timer | undefined;
@@ -60,7 +60,7 @@ export class SnapshotGenerator {
   }
 
   onCommitted({ records }: Pick<CommittedBatch, 'records'>): void {
-    this.#hasNews = true;
+    this.#hasNewRecords = true;
     for (const record of records) this.#recordBytes += record.length;
     if (this.#recordBytes >= this.options.triggers.recordBytesMax) this.#generate('bytes');
     else this.#armTimer();
@@ -83,7 +83,7 @@ export class SnapshotGenerator {
   }
 
   #restart(): void {
-    this.#hasNews = false;
+    this.#hasNewRecords = false;
     this.#recordBytes = 0;
     this.#lastMs = this.options.platform.clock.monotonicMs();
     this.#timer?.cancel();
@@ -91,7 +91,7 @@ export class SnapshotGenerator {
   }
 
   #generate(why: 'bytes' | 'time'): void {
-    if (!this.#hasNews || this.#isBusy || this.#isClosed) return;
+    if (!this.#hasNewRecords || this.#isBusy || this.#isClosed) return;
     const snapshot = this.options.snapshot();
     if (snapshot === undefined) return;
     this.#restart();

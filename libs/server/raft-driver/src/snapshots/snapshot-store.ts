@@ -7,14 +7,14 @@ import { readSnapshotHead, snapshotBatches, type SnapshotHead } from './snapshot
 import { SnapshotWriter } from './snapshot-writer';
 
 /** Pause between two time slices of writing a snapshot, to leave the CPU to more urgent work. Milliseconds. */
-const REST_MS = 4;
+const PAUSE_MS = 4;
 /** Interval at which a paused snapshot checks whether it may resume. Milliseconds. */
-const LOOK_AGAIN_MS = 50;
+const RECHECK_MS = 50;
 
 /** Callbacks that abort or pause a snapshot while it is being written. */
-export interface SnapshotPace {
+export interface SnapshotThrottle {
   /** Returns false to abort the snapshot. */
-  mayGoOn(): boolean;
+  shouldContinue(): boolean;
   /** Returns true to pause the snapshot for more urgent work. */
   shouldWait(): boolean;
 }
@@ -25,7 +25,7 @@ export interface SnapshotStoreOptions {
   readonly clock: Clock;
   readonly timers: Timers;
   /** The metadata log's directory. */
-  readonly folder: string;
+  readonly dir: string;
 }
 
 interface Receiving {
@@ -45,10 +45,10 @@ export class SnapshotStore {
 
   /** Lists the snapshots in the directory, and deletes partial files and files marked as deleted. */
   constructor(private readonly options: SnapshotStoreOptions) {
-    const { disk, folder } = options;
-    const found = disk.list(folder).map((name) => ({ name, parsed: parseSnapshotFileName(name) }));
+    const { disk, dir } = options;
+    const found = disk.list(dir).map((name) => ({ name, parsed: parseSnapshotFileName(name) }));
     for (const { name, parsed } of found) {
-      if (parsed !== undefined && parsed.kind !== 'complete') disk.removeFile(`${folder}/${name}`);
+      if (parsed !== undefined && parsed.kind !== 'complete') disk.removeFile(`${dir}/${name}`);
     }
     this.#ids = found
       .flatMap(({ parsed }) => (parsed?.kind === 'complete' && parsed.id.offset > 0 ? [parsed.id] : []))
@@ -69,7 +69,7 @@ export class SnapshotStore {
   }
 
   pathOf(id: OffsetAndEpoch): string {
-    return `${this.options.folder}/${snapshotFileName(id)}`;
+    return `${this.options.dir}/${snapshotFileName(id)}`;
   }
 
   has(id: OffsetAndEpoch): boolean {
@@ -108,8 +108,8 @@ export class SnapshotStore {
   /** Starts receiving a snapshot from the leader, discarding any partly received one. */
   begin(id: OffsetAndEpoch): void {
     this.abandon();
-    const { disk, folder } = this.options;
-    const path = `${folder}/${partialSnapshotFileName(id, 'received')}`;
+    const { disk, dir } = this.options;
+    const path = `${dir}/${partialSnapshotFileName(id, 'received')}`;
     const file = disk.open(path, { create: true });
     file.truncate(0);
     this.#receiving = { id, path, file, position: 0 };
@@ -154,36 +154,36 @@ export class SnapshotStore {
 
   /**
    * Writes a snapshot from lazily generated record values, using at most a third of the event loop's time. Resolves to
-   * true when the file is durable under its temporary name; call `adopt` next. Resolves to false if `mayGoOn` returned
+   * true when the file is durable under its temporary name; call `adopt` next. Resolves to false if `shouldContinue` returned
    * false. In that case, and on rejection, the file is deleted.
    */
   async make(
     snapshot: { readonly id: OffsetAndEpoch; readonly head: SnapshotHead; readonly records: Iterable<Uint8Array> },
-    { mayGoOn, shouldWait }: SnapshotPace,
+    { shouldContinue, shouldWait }: SnapshotThrottle,
   ): Promise<boolean> {
     const { disk, clock } = this.options;
     const { id, head } = snapshot;
     const path = this.#pathOfMade(id);
     const slicer = new TimeSlicer(this.options);
     const writer = new SnapshotWriter({ disk, path, id, now: clock.wallMs() });
-    let isWhole = false;
+    let isComplete = false;
     try {
       writer.begin(head);
       for (const record of snapshot.records) {
         writer.append(record);
         if (writer.isSyncDue) await writer.sync();
         if (slicer.isDue()) {
-          await slicer.pause(REST_MS);
-          while (shouldWait() && mayGoOn()) await slicer.pause(LOOK_AGAIN_MS);
+          await slicer.pause(PAUSE_MS);
+          while (shouldWait() && shouldContinue()) await slicer.pause(RECHECK_MS);
         }
-        if (!mayGoOn()) return false;
+        if (!shouldContinue()) return false;
       }
       await writer.finish();
-      isWhole = mayGoOn();
-      return isWhole;
+      isComplete = shouldContinue();
+      return isComplete;
     } finally {
       writer.close();
-      if (!isWhole) disk.removeFile(path);
+      if (!isComplete) disk.removeFile(path);
     }
   }
 
@@ -204,14 +204,14 @@ export class SnapshotStore {
   }
 
   #pathOfMade(id: OffsetAndEpoch): string {
-    return `${this.options.folder}/${partialSnapshotFileName(id, 'made')}`;
+    return `${this.options.dir}/${partialSnapshotFileName(id, 'made')}`;
   }
 
   async #adopt(id: OffsetAndEpoch, path: string): Promise<void> {
-    const { disk, folder } = this.options;
+    const { disk, dir } = this.options;
     disk.makeReadOnly(path);
     disk.rename(path, this.pathOf(id));
-    await disk.fsyncDirectory(folder);
+    await disk.fsyncDirectory(dir);
     this.#ids = [...this.#ids.filter((each) => !isSameSnapshot(each, id)), id];
     this.#ids.sort((left, right) => left.offset - right.offset || left.epoch - right.epoch);
   }

@@ -50,13 +50,13 @@ export async function makeSnapshot(
   wanted: {
     readonly id: OffsetAndEpoch;
     readonly records: Iterable<Uint8Array>;
-    mayGoOn(): boolean;
+    shouldContinue(): boolean;
     shouldWait(): boolean;
     onFatal(error: unknown): void;
   },
 ): Promise<Result<void>> {
   const { log, snapshots, raft, platform } = on;
-  const { id, records, mayGoOn, shouldWait, onFatal } = wanted;
+  const { id, records, shouldContinue, shouldWait, onFatal } = wanted;
   const raftLog = createMetadataRaftLog(log, snapshots);
   const batches = createMetadataRaftBatches(platform.clock);
   const checked = checkNewSnapshot({ log: raftLog, batches, highWatermark: raft.highWatermark }, id);
@@ -67,9 +67,9 @@ export async function makeSnapshot(
       ? undefined
       : { kraftVersion: written.kraftVersion, voters: written.voters.voters.map(voterEntry) };
   const snapshot = { id, records, head: { timestamp: timestampBefore(raftLog, id), quorum } };
-  const isNewest = (): boolean => mayGoOn() && (snapshots.latest?.offset ?? 0) < id.offset;
+  const isNewest = (): boolean => shouldContinue() && (snapshots.latest?.offset ?? 0) < id.offset;
   try {
-    if (!(await snapshots.make(snapshot, { mayGoOn: isNewest, shouldWait }))) {
+    if (!(await snapshots.make(snapshot, { shouldContinue: isNewest, shouldWait }))) {
       return failure(
         'OPERATION_NOT_ATTEMPTED',
         'this node is stopping, or a snapshot from the leader superseded this one',

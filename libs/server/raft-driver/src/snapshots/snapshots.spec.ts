@@ -58,8 +58,8 @@ describe('snapshots that a node writes', () => {
     const { id } = await cluster.snapshot(1);
     const { driver } = cluster.node(1);
     for (const wrong of [id, { ...id, offset: 99 }, { offset: 1, epoch: 7 }]) {
-      const refused = await cluster.time.resolve(driver.createSnapshot(wrong as typeof id, []));
-      expect(refused).toMatchObject({ ok: false, error: { code: 'INVALID_REQUEST' } });
+      const rejected = await cluster.time.resolve(driver.createSnapshot(wrong as typeof id, []));
+      expect(rejected).toMatchObject({ ok: false, error: { code: 'INVALID_REQUEST' } });
     }
     expect(cluster.snapshotFiles(1)).toHaveLength(1);
   });
@@ -166,23 +166,23 @@ describe('snapshots that a node writes', () => {
     const id = { offset: driver.highWatermark()!, epoch };
     await cluster.time.resolve(driver.createSnapshot(id, large));
     await cluster.commit('b');
-    const told: string[] = [];
+    const reported: string[] = [];
     driver.subscribe({
       *onSnapshot({ batches }) {
         for (const { records } of batches()) {
-          told.push(`${records[0]?.[0]}`);
-          if (told.length === 1) cluster.time.timers.after(0, () => told.push('somebody else'));
+          reported.push(`${records[0]?.[0]}`);
+          if (reported.length === 1) cluster.time.timers.after(0, () => reported.push('somebody else'));
           yield;
         }
       },
-      onCommitted: () => void told.push('b'),
-      onLeader: () => void told.push('leads'),
+      onCommitted: () => void reported.push('b'),
+      onLeader: () => void reported.push('leads'),
       onLeaderChange() {},
       onResigned() {},
     });
     await cluster.time.advance(50);
     const rest = large.slice(1).map((_, index) => `${index + 1}`);
-    expect(told).toEqual(['0', 'somebody else', ...rest, 'leads', 'b']);
+    expect(reported).toEqual(['0', 'somebody else', ...rest, 'leads', 'b']);
   });
 });
 

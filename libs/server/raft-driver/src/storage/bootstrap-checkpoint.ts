@@ -12,7 +12,7 @@ import {
   verifyCrc,
   type Voters,
 } from '@milena/record-batch';
-import { readWholeFile } from './read-whole-file';
+import { readBoundedFile } from './read-bounded-file';
 
 /**
  * File name of snapshot 0-0, which holds a formatted voter's initial state (KIP-853). It is never replicated; the first
@@ -107,10 +107,10 @@ function contentOf(content: Buffer): {
  * Reads the checkpoint in the metadata log's directory; undefined if the node was formatted without voters. Throws
  * UnusableBootstrapCheckpoint with the file's path.
  */
-export function readBootstrapCheckpoint(disk: Disk, folder: string): BootstrapCheckpoint | undefined {
-  const path = `${folder}/${BOOTSTRAP_CHECKPOINT_FILE}`;
+export function readBootstrapCheckpoint(disk: Disk, dir: string): BootstrapCheckpoint | undefined {
+  const path = `${dir}/${BOOTSTRAP_CHECKPOINT_FILE}`;
   try {
-    const content = readWholeFile(disk, path, MAX_BYTES);
+    const content = readBoundedFile(disk, path, MAX_BYTES);
     return content === undefined ? undefined : decodeBootstrapCheckpoint(content);
   } catch (cause) {
     if (!(cause instanceof UnusableBootstrapCheckpoint || cause instanceof MalformedInput)) throw cause;
@@ -121,9 +121,9 @@ export function readBootstrapCheckpoint(disk: Disk, folder: string): BootstrapCh
 /** Writes the checkpoint; resolves when it is durable. */
 export function writeBootstrapCheckpoint(
   disk: Disk,
-  folder: string,
+  dir: string,
   checkpoint: BootstrapCheckpoint,
   timestamp: TimestampMs,
 ): Promise<void> {
-  return replaceFile(disk, `${folder}/${BOOTSTRAP_CHECKPOINT_FILE}`, encodeBootstrapCheckpoint(checkpoint, timestamp));
+  return replaceFile(disk, `${dir}/${BOOTSTRAP_CHECKPOINT_FILE}`, encodeBootstrapCheckpoint(checkpoint, timestamp));
 }

@@ -11,14 +11,14 @@ import type { RaftDriverOptions, StaticVoter } from '../raft-driver-options';
  */
 export function bootstrapVoters(
   disk: Disk,
-  folder: string,
+  dir: string,
   { staticVoters = [], bootstrapServers = [] }: Pick<RaftDriverOptions, 'staticVoters' | 'bootstrapServers'>,
 ): BootstrapVoters {
-  const checkpoint = readBootstrapCheckpoint(disk, folder);
+  const checkpoint = readBootstrapCheckpoint(disk, dir);
   if (checkpoint === undefined) {
     if (staticVoters.length === 0 && bootstrapServers.length === 0) {
       throw new UnusableBootstrapCheckpoint(
-        `${folder} was formatted without voters; set controller.quorum.bootstrap.servers or controller.quorum.voters`,
+        `${dir} was formatted without voters; set controller.quorum.bootstrap.servers or controller.quorum.voters`,
       );
     }
     const source = staticVoters.length > 0 ? 'static' : 'checkpoint';
@@ -27,7 +27,7 @@ export function bootstrapVoters(
   if (staticVoters.length > 0) {
     // Two conflicting voter sets could form two quorums (KAFKA-19489).
     throw new UnusableBootstrapCheckpoint(
-      `${folder} was formatted with voters, so controller.quorum.voters must not be set`,
+      `${dir} was formatted with voters, so controller.quorum.voters must not be set`,
     );
   }
   return { voters: voterSet(checkpoint.voters), source: 'checkpoint' };

@@ -7,8 +7,8 @@ import {
   readBootstrapCheckpoint,
   UnusableBootstrapCheckpoint,
 } from './bootstrap-checkpoint';
-import { type FirstVoters, formatStorage, type FormatStorageOptions, metadataFolder } from './format-storage';
-import { ownMetaProperties, readMetaProperties, UnusableLogFolder } from './meta-properties';
+import { type FirstVoters, formatStorage, type FormatStorageOptions, metadataDir } from './format-storage';
+import { ownMetaProperties, readMetaProperties, UnusableLogDirectory } from './meta-properties';
 
 const endpoint = { name: 'CONTROLLER', host: 'controller-1', port: 9093 };
 
@@ -19,8 +19,8 @@ function setUp(seed = 1) {
   const format = (voters: FirstVoters, more: Partial<FormatStorageOptions> = {}) =>
     formatStorage({
       platform,
-      logFolders: ['/data/a', '/data/b'],
-      metadataLogFolder: '/data/a',
+      logDirs: ['/data/a', '/data/b'],
+      metadataLogDir: '/data/a',
       clusterId: 'cluster',
       nodeId: 101,
       voters,
@@ -33,7 +33,7 @@ function setUp(seed = 1) {
 it('makes a standalone controller the only voter, with the id of its metadata log directory', async () => {
   const { disk, format } = setUp();
   const [a, b] = await format({ kind: 'standalone', endpoint });
-  expect(readBootstrapCheckpoint(disk, metadataFolder('/data/a'))).toEqual({
+  expect(readBootstrapCheckpoint(disk, metadataDir('/data/a'))).toEqual({
     kraftVersion: 1,
     voters: [
       {
@@ -55,7 +55,7 @@ it('takes its directory id from the list of initial voters', async () => {
   const voters = [101, 102, 103].map((voterId) => ({ voterId, directoryId: uuid(), endpoints: [endpoint] }));
   await format({ kind: 'initial', voters });
   expect(readMetaProperties(disk, '/data/a')?.directoryId).toBe(voters[0]?.directoryId);
-  const stored = readBootstrapCheckpoint(disk, metadataFolder('/data/a'));
+  const stored = readBootstrapCheckpoint(disk, metadataDir('/data/a'));
   expect(stored?.voters.map(({ voterId }) => voterId)).toEqual([101, 102, 103]);
 });
 
@@ -63,7 +63,7 @@ it('stores the bootstrap metadata records with the initial voters', async () => 
   const { disk, format } = setUp();
   const bootstrapRecords = [Buffer.from('first'), Buffer.from('second')];
   await format({ kind: 'standalone', endpoint }, { bootstrapRecords });
-  const stored = readBootstrapCheckpoint(disk, metadataFolder('/data/a'));
+  const stored = readBootstrapCheckpoint(disk, metadataDir('/data/a'));
   expect(stored?.records).toEqual(bootstrapRecords);
   expect(stored?.voters).toHaveLength(1);
 });
@@ -77,7 +77,7 @@ it('rejects initial voters that do not include this node', async () => {
 it('writes no voters for a broker', async () => {
   const { disk, format } = setUp();
   await format({ kind: 'none' });
-  expect(readBootstrapCheckpoint(disk, metadataFolder('/data/a'))).toBeUndefined();
+  expect(readBootstrapCheckpoint(disk, metadataDir('/data/a'))).toBeUndefined();
   expect(readMetaProperties(disk, '/data/a')?.nodeId).toBe(101);
 });
 
@@ -88,13 +88,13 @@ it('survives a power failure once it has resolved', async () => {
   await format({ kind: 'standalone', endpoint });
   disk.crash();
   expect(readMetaProperties(disk, '/data/b')?.nodeId).toBe(101);
-  expect(readBootstrapCheckpoint(disk, metadataFolder('/data/a'))?.voters).toHaveLength(1);
+  expect(readBootstrapCheckpoint(disk, metadataDir('/data/a'))?.voters).toHaveLength(1);
 });
 
 it('rejects a formatted log directory, and skips it with ignoreFormatted', async () => {
   const { format } = setUp();
   const first = await format({ kind: 'none' });
-  await expect(format({ kind: 'none' })).rejects.toThrow(UnusableLogFolder);
+  await expect(format({ kind: 'none' })).rejects.toThrow(UnusableLogDirectory);
   const again = await format({ kind: 'none' }, { ignoreFormatted: true });
   expect(again.map(({ properties }) => properties)).toEqual(first.map(({ properties }) => properties));
   expect(again.every(({ written }) => !written)).toBe(true);
@@ -113,7 +113,7 @@ describe('the bootstrap checkpoint', () => {
   async function content(): Promise<Buffer> {
     const { disk, format } = setUp();
     await format({ kind: 'standalone', endpoint });
-    const file = disk.open(`${metadataFolder('/data/a')}/${BOOTSTRAP_CHECKPOINT_FILE}`);
+    const file = disk.open(`${metadataDir('/data/a')}/${BOOTSTRAP_CHECKPOINT_FILE}`);
     const bytes = Buffer.alloc(file.size());
     file.pread(bytes, 0);
     return bytes;
@@ -138,9 +138,9 @@ describe('the bootstrap checkpoint', () => {
     }
     const [first] = batchesOf(bytes);
     for (let at = 16; at < first!.header.sizeInBytes; at++) {
-      const damaged = Buffer.from(bytes);
-      damaged[at] = (damaged[at] ?? 0) ^ 0x10;
-      expect(() => decodeBootstrapCheckpoint(damaged)).toThrow(UnusableBootstrapCheckpoint);
+      const corrupt = Buffer.from(bytes);
+      corrupt[at] = (corrupt[at] ?? 0) ^ 0x10;
+      expect(() => decodeBootstrapCheckpoint(corrupt)).toThrow(UnusableBootstrapCheckpoint);
     }
   });
 });
@@ -148,7 +148,7 @@ describe('the bootstrap checkpoint', () => {
 it('rejects a log directory with a metadata log but no meta.properties, as does startup', async () => {
   const { disk, format } = setUp();
   await format({ kind: 'standalone', endpoint });
-  disk.open(`${metadataFolder('/data/a')}/00000000000000000000.log`, { create: true }).close();
+  disk.open(`${metadataDir('/data/a')}/00000000000000000000.log`, { create: true }).close();
   disk.removeFile('/data/a/meta.properties');
   const message = /\/data\/a\/meta\.properties is missing/;
   await expect(format({ kind: 'none' }, { ignoreFormatted: true })).rejects.toThrow(message);

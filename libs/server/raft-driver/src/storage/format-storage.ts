@@ -7,8 +7,8 @@ import {
   checkMetaProperties,
   type MetaProperties,
   readMetaProperties,
-  refuseOrphanedLog,
-  UnusableLogFolder,
+  checkNoOrphanedLog,
+  UnusableLogDirectory,
   writeMetaProperties,
 } from './meta-properties';
 
@@ -36,9 +36,9 @@ export interface FirstVoter {
 export interface FormatStorageOptions {
   readonly platform: Pick<Platform, 'disk' | 'clock' | 'random'>;
   /** All log directories of the node. */
-  readonly logFolders: readonly string[];
+  readonly logDirs: readonly string[];
   /** The log directory that holds the metadata log; one of `logFolders`. */
-  readonly metadataLogFolder: string;
+  readonly metadataLogDir: string;
   readonly clusterId: string;
   readonly nodeId: number;
   readonly voters: FirstVoters;
@@ -49,8 +49,8 @@ export interface FormatStorageOptions {
 }
 
 /** The result of formatting one log directory. */
-export interface FormattedFolder {
-  readonly logFolder: string;
+export interface FormattedDirectory {
+  readonly logDir: string;
   readonly properties: MetaProperties;
   /** False if the directory was already formatted. */
   readonly written: boolean;
@@ -58,65 +58,65 @@ export interface FormattedFolder {
 
 /**
  * Formats a node's log directories. Writes the bootstrap checkpoint first and `meta.properties` last, so that only a
- * complete directory counts as formatted. Before writing anything, throws UnusableLogFolder if a directory is already
+ * complete directory counts as formatted. Before writing anything, throws UnusableLogDirectory if a directory is already
  * formatted (unless `ignoreFormatted` is set), belongs to another node or cluster, or has a metadata log but no
  * `meta.properties`.
  */
-export async function formatStorage(options: FormatStorageOptions): Promise<readonly FormattedFolder[]> {
-  const { platform, logFolders, metadataLogFolder, clusterId, nodeId } = options;
+export async function formatStorage(options: FormatStorageOptions): Promise<readonly FormattedDirectory[]> {
+  const { platform, logDirs, metadataLogDir, clusterId, nodeId } = options;
   const { disk, random } = platform;
-  const found = logFolders.map((logFolder) => ({ logFolder, before: readMetaProperties(disk, logFolder) }));
-  for (const { logFolder, before } of found) {
-    if (before === undefined) refuseOrphanedLog(disk, logFolder);
-    else refuseUnlessIgnored(logFolder, before, options);
+  const found = logDirs.map((logDir) => ({ logDir, before: readMetaProperties(disk, logDir) }));
+  for (const { logDir, before } of found) {
+    if (before === undefined) checkNoOrphanedLog(disk, logDir);
+    else failUnlessIgnored(logDir, before, options);
   }
   const ownDirectoryId = directoryIdAmongVoters(options);
-  const formatted: FormattedFolder[] = [];
-  for (const { logFolder, before } of found) {
+  const formatted: FormattedDirectory[] = [];
+  for (const { logDir, before } of found) {
     if (before !== undefined) {
-      formatted.push({ logFolder, properties: before, written: false });
+      formatted.push({ logDir, properties: before, written: false });
       continue;
     }
-    const holdsMetadata = logFolder === metadataLogFolder;
+    const holdsMetadata = logDir === metadataLogDir;
     const directoryId = (holdsMetadata ? ownDirectoryId : undefined) ?? randomUuid((count) => random.bytes(count));
     const properties = { clusterId, nodeId, directoryId };
-    disk.makeDirectory(logFolder);
+    disk.makeDirectory(logDir);
     if (holdsMetadata) await writeFirstVoters(options, directoryId);
-    await writeMetaProperties(disk, logFolder, properties);
-    await disk.fsyncDirectory(dirname(logFolder));
-    formatted.push({ logFolder, properties, written: true });
+    await writeMetaProperties(disk, logDir, properties);
+    await disk.fsyncDirectory(dirname(logDir));
+    formatted.push({ logDir, properties, written: true });
   }
   return formatted;
 }
 
-function refuseUnlessIgnored(logFolder: string, found: MetaProperties, options: FormatStorageOptions): void {
+function failUnlessIgnored(logDir: string, found: MetaProperties, options: FormatStorageOptions): void {
   if (options.ignoreFormatted !== true) {
-    throw new UnusableLogFolder(`log directory ${logFolder} is already formatted for node.id ${found.nodeId}`);
+    throw new UnusableLogDirectory(`log directory ${logDir} is already formatted for node.id ${found.nodeId}`);
   }
-  checkMetaProperties(logFolder, found, options);
+  checkMetaProperties(logDir, found, options);
 }
 
 function directoryIdAmongVoters({ voters, nodeId }: FormatStorageOptions): Uuid | undefined {
   if (voters.kind !== 'initial') return undefined;
   const self = voters.voters.find((voter) => voter.voterId === nodeId);
-  if (self === undefined) throw new UnusableLogFolder(`node.id ${nodeId} is not among the initial voters`);
+  if (self === undefined) throw new UnusableLogDirectory(`node.id ${nodeId} is not among the initial voters`);
   return self.directoryId;
 }
 
 async function writeFirstVoters(options: FormatStorageOptions, directoryId: Uuid): Promise<void> {
-  const { platform, voters, nodeId, metadataLogFolder, bootstrapRecords = [] } = options;
+  const { platform, voters, nodeId, metadataLogDir, bootstrapRecords = [] } = options;
   if (voters.kind === 'none') return;
   const first =
     voters.kind === 'initial' ? voters.voters : [{ voterId: nodeId, directoryId, endpoints: [voters.endpoint] }];
   const entries: Voters['voters'] = first.map((voter) => ({ ...voter, ...KRAFT_VERSION_RANGE }));
-  const folder = metadataFolder(metadataLogFolder);
-  platform.disk.makeDirectory(folder);
+  const dir = metadataDir(metadataLogDir);
+  platform.disk.makeDirectory(dir);
   const checkpoint = { kraftVersion: 1, voters: entries, records: bootstrapRecords };
-  await writeBootstrapCheckpoint(platform.disk, folder, checkpoint, platform.clock.wallMs());
-  await platform.disk.fsyncDirectory(metadataLogFolder);
+  await writeBootstrapCheckpoint(platform.disk, dir, checkpoint, platform.clock.wallMs());
+  await platform.disk.fsyncDirectory(metadataLogDir);
 }
 
 /** Returns the metadata log's directory, `__cluster_metadata-0`, inside a log directory. */
-export function metadataFolder(logFolder: string): string {
-  return `${logFolder}/${topicPartitionName(METADATA_PARTITION)}`;
+export function metadataDir(logDir: string): string {
+  return `${logDir}/${topicPartitionName(METADATA_PARTITION)}`;
 }

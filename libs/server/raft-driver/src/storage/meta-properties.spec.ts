@@ -4,7 +4,7 @@ import {
   decodeMetaProperties,
   encodeMetaProperties,
   readMetaProperties,
-  UnusableLogFolder,
+  UnusableLogDirectory,
   writeMetaProperties,
 } from './meta-properties';
 
@@ -39,7 +39,7 @@ it.each([
   ['a directory id that is no uuid', WRITTEN.replace('q0dW', 'q'), /directory\.id/],
   ['an empty file', '', /no version/],
 ])('rejects %s and names the file', (_what, text, message) => {
-  expect(() => decodeMetaProperties(text, '/logs/meta.properties')).toThrow(UnusableLogFolder);
+  expect(() => decodeMetaProperties(text, '/logs/meta.properties')).toThrow(UnusableLogDirectory);
   expect(() => decodeMetaProperties(text, '/logs/meta.properties')).toThrow(message);
   expect(() => decodeMetaProperties(text, '/logs/meta.properties')).toThrow('/logs/meta.properties');
 });

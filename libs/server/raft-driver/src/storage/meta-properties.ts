@@ -2,7 +2,7 @@ import { crc32c, MalformedInput } from '@milena/bytes';
 import { replaceFile } from '@milena/log-store';
 import { isUuid, METADATA_PARTITION, topicPartitionName, type Uuid } from '@milena/model';
 import type { Disk } from '@milena/platform';
-import { readWholeFile } from './read-whole-file';
+import { readBoundedFile } from './read-bounded-file';
 
 /** Name of the identity file in every log directory. */
 const META_PROPERTIES_FILE = 'meta.properties';
@@ -20,8 +20,8 @@ export interface MetaProperties {
 }
 
 /** Thrown when a log directory is unusable: unformatted, corrupt, in use, or owned by another node. */
-export class UnusableLogFolder extends Error {
-  override readonly name = 'UnusableLogFolder';
+export class UnusableLogDirectory extends Error {
+  override readonly name = 'UnusableLogDirectory';
 }
 
 /**
@@ -61,7 +61,7 @@ function checksumOf(lines: string): string {
 export function decodeMetaProperties(text: string, path: string): MetaProperties {
   const [first = ''] = text.split('\n', 1);
   if (first.startsWith(CHECKSUM) && first.slice(CHECKSUM.length) !== checksumOf(text.slice(first.length + 1))) {
-    throw new UnusableLogFolder(`${path} fails its checksum`);
+    throw new UnusableLogDirectory(`${path} fails its checksum`);
   }
   const values = new Map<string, string>();
   for (const line of text.split(/\r?\n/)) {
@@ -70,13 +70,14 @@ export function decodeMetaProperties(text: string, path: string): MetaProperties
   }
   const value = (key: string, valid: RegExp): string => {
     const found = values.get(key)?.trimEnd();
-    if (found === undefined) throw new UnusableLogFolder(`${path} has no ${key}`);
-    if (!valid.test(found)) throw new UnusableLogFolder(`${path} has ${key}=${found}, which is not usable`);
+    if (found === undefined) throw new UnusableLogDirectory(`${path} has no ${key}`);
+    if (!valid.test(found)) throw new UnusableLogDirectory(`${path} has ${key}=${found}, which is not usable`);
     return found;
   };
   value('version', /^1$/);
   const directoryId = value('directory.id', /^\S+$/);
-  if (!isUuid(directoryId)) throw new UnusableLogFolder(`${path} has directory.id=${directoryId}, which is not usable`);
+  if (!isUuid(directoryId))
+    throw new UnusableLogDirectory(`${path} has directory.id=${directoryId}, which is not usable`);
   value('cluster.id', /./);
   // Java does not escape trailing spaces, and they are part of the id.
   const clusterId = unescaped(values.get('cluster.id') ?? '');
@@ -84,52 +85,52 @@ export function decodeMetaProperties(text: string, path: string): MetaProperties
 }
 
 /** Reads `meta.properties` of a log directory; undefined if the directory was never formatted. */
-export function readMetaProperties(disk: Disk, logFolder: string): MetaProperties | undefined {
-  const path = `${logFolder}/${META_PROPERTIES_FILE}`;
+export function readMetaProperties(disk: Disk, logDir: string): MetaProperties | undefined {
+  const path = `${logDir}/${META_PROPERTIES_FILE}`;
   try {
-    const content = readWholeFile(disk, path, MAX_BYTES);
+    const content = readBoundedFile(disk, path, MAX_BYTES);
     return content === undefined ? undefined : decodeMetaProperties(content.toString('utf8'), path);
   } catch (cause) {
     if (!(cause instanceof MalformedInput)) throw cause;
-    throw new UnusableLogFolder(`${path} cannot be used: ${cause.message}`, { cause });
+    throw new UnusableLogDirectory(`${path} cannot be used: ${cause.message}`, { cause });
   }
 }
 
 /** Replaces `meta.properties`; resolves when it is durable. */
-export function writeMetaProperties(disk: Disk, logFolder: string, properties: MetaProperties): Promise<void> {
-  return replaceFile(disk, `${logFolder}/${META_PROPERTIES_FILE}`, Buffer.from(encodeMetaProperties(properties)));
+export function writeMetaProperties(disk: Disk, logDir: string, properties: MetaProperties): Promise<void> {
+  return replaceFile(disk, `${logDir}/${META_PROPERTIES_FILE}`, Buffer.from(encodeMetaProperties(properties)));
 }
 
 /**
- * Throws UnusableLogFolder, with the found and the expected id, unless the log directory belongs to this node and
+ * Throws UnusableLogDirectory, with the found and the expected id, unless the log directory belongs to this node and
  * cluster.
  */
 export function checkMetaProperties(
-  logFolder: string,
+  logDir: string,
   found: MetaProperties,
   expected: { readonly clusterId?: string; readonly nodeId: number },
 ): void {
   if (found.nodeId !== expected.nodeId) {
-    throw new UnusableLogFolder(
-      `log directory ${logFolder} belongs to node.id ${found.nodeId}, but this node is configured as node.id ${expected.nodeId}`,
+    throw new UnusableLogDirectory(
+      `log directory ${logDir} belongs to node.id ${found.nodeId}, but this node is configured as node.id ${expected.nodeId}`,
     );
   }
   if (expected.clusterId !== undefined && found.clusterId !== expected.clusterId) {
-    throw new UnusableLogFolder(
-      `log directory ${logFolder} belongs to cluster ${found.clusterId}, but this node is configured for cluster ${expected.clusterId}`,
+    throw new UnusableLogDirectory(
+      `log directory ${logDir} belongs to cluster ${found.clusterId}, but this node is configured for cluster ${expected.clusterId}`,
     );
   }
 }
 
 /**
- * Throws UnusableLogFolder if a log directory without meta.properties contains a used metadata log. The log's owner is
+ * Throws UnusableLogDirectory if a log directory without meta.properties contains a used metadata log. The log's owner is
  * unknown, and formatting would give it a new identity.
  */
-export function refuseOrphanedLog(disk: Disk, logFolder: string): void {
-  const names = disk.list(`${logFolder}/${topicPartitionName(METADATA_PARTITION)}`);
+export function checkNoOrphanedLog(disk: Disk, logDir: string): void {
+  const names = disk.list(`${logDir}/${topicPartitionName(METADATA_PARTITION)}`);
   if (!names.some((name) => name === 'quorum-state' || name.endsWith('.log'))) return;
-  throw new UnusableLogFolder(
-    `${logFolder}/${META_PROPERTIES_FILE} is missing, although the directory contains a metadata log; restore the file, or use an empty directory`,
+  throw new UnusableLogDirectory(
+    `${logDir}/${META_PROPERTIES_FILE} is missing, although the directory contains a metadata log; restore the file, or use an empty directory`,
   );
 }
 
@@ -139,15 +140,15 @@ export function refuseOrphanedLog(disk: Disk, logFolder: string): void {
  */
 export function ownMetaProperties(
   disk: Disk,
-  logFolder: string,
+  logDir: string,
   own: { readonly nodeId: number; readonly configFile: string | undefined },
 ): MetaProperties {
-  const found = readMetaProperties(disk, logFolder);
+  const found = readMetaProperties(disk, logDir);
   if (found === undefined) {
-    refuseOrphanedLog(disk, logFolder);
+    checkNoOrphanedLog(disk, logDir);
     const command = `milena storage format --cluster-id <id> --config ${own.configFile ?? '<file>'}`;
-    throw new UnusableLogFolder(`log directory ${logFolder} is not formatted; run ${command}`);
+    throw new UnusableLogDirectory(`log directory ${logDir} is not formatted; run ${command}`);
   }
-  checkMetaProperties(logFolder, found, own);
+  checkMetaProperties(logDir, found, own);
   return found;
 }

@@ -3,7 +3,7 @@ import type { Disk } from '@milena/platform';
 import { INITIAL_QUORUM_STATE, type QuorumState } from '@milena/raft';
 import type { VoterEntry } from '@milena/record-batch';
 import { readBootstrapCheckpoint } from './bootstrap-checkpoint';
-import { metadataFolder } from './format-storage';
+import { metadataDir } from './format-storage';
 import { ownMetaProperties } from './meta-properties';
 import { readQuorumState } from './quorum-state-file';
 import { storedRecords, UnreadableMetadataLog } from './stored-records';
@@ -18,7 +18,7 @@ const EPOCH_STEP = 1_000;
 export interface RecoverySubject {
   readonly nodeId: number;
   /** The log directory that contains `__cluster_metadata-0`. */
-  readonly logFolder: string;
+  readonly logDir: string;
   readonly listenerName: string;
   readonly endpoint: Endpoint;
   readonly configFile: string | undefined;
@@ -30,7 +30,7 @@ export interface RecoveryPlan {
   readonly nodeId: number;
   readonly directoryId: Uuid;
   /** The metadata log's directory. */
-  readonly folder: string;
+  readonly dir: string;
   /**
    * Epoch of the last record. The survivor with the highest epoch, then the highest log end offset, has the most
    * complete log.
@@ -53,24 +53,24 @@ export interface RecoveryPlan {
 }
 
 /**
- * Plans a quorum recovery without changing anything. Throws UnusableLogFolder, UnreadableMetadataLog if there is no
+ * Plans a quorum recovery without changing anything. Throws UnusableLogDirectory, UnreadableMetadataLog if there is no
  * log, UnusableQuorumState or UnusableBootstrapCheckpoint. Only `recoverQuorum` checks whether a corrupt log has lost
  * committed records.
  */
 export function planRecovery(disk: Disk, subject: RecoverySubject): RecoveryPlan {
-  const { nodeId, logFolder, listenerName, endpoint } = subject;
-  const { clusterId, directoryId } = ownMetaProperties(disk, logFolder, subject);
-  const folder = metadataFolder(logFolder);
-  const quorumState = readQuorumState(disk, folder) ?? INITIAL_QUORUM_STATE;
-  const end = endOfLog(disk, logFolder);
-  const votersBefore = end.voters ?? readBootstrapCheckpoint(disk, folder)?.voters ?? [];
+  const { nodeId, logDir, listenerName, endpoint } = subject;
+  const { clusterId, directoryId } = ownMetaProperties(disk, logDir, subject);
+  const dir = metadataDir(logDir);
+  const quorumState = readQuorumState(disk, dir) ?? INITIAL_QUORUM_STATE;
+  const end = endOfLog(disk, logDir);
+  const votersBefore = end.voters ?? readBootstrapCheckpoint(disk, dir)?.voters ?? [];
   const listener = { name: listenerName, ...endpoint };
   const voter = { voterId: nodeId, directoryId, endpoints: [listener], kraftVersionMin: 0, kraftVersionMax: 1 };
   return {
     clusterId,
     nodeId,
     directoryId,
-    folder,
+    dir,
     lastEpoch: end.lastEpoch,
     logEndOffset: end.logEndOffset,
     lastTimestamp: end.lastTimestamp,
@@ -83,14 +83,14 @@ export function planRecovery(disk: Disk, subject: RecoverySubject): RecoveryPlan
   };
 }
 
-function endOfLog(disk: Disk, logFolder: string) {
+function endOfLog(disk: Disk, logDir: string) {
   let logEndOffset = ZERO_OFFSET;
   let lastEpoch = 0;
   let lastTimestamp: TimestampMs | undefined;
   let voters: readonly VoterEntry[] | undefined;
-  let damage: string | undefined;
+  let corruption: string | undefined;
   try {
-    for (const { offset: at, epoch, timestamp, content, snapshot } of storedRecords(disk, logFolder)) {
+    for (const { offset: at, epoch, timestamp, content, snapshot } of storedRecords(disk, logDir)) {
       logEndOffset = snapshot?.offset ?? addOffset(at, 1);
       lastEpoch = snapshot?.epoch ?? epoch;
       lastTimestamp = timestamp;
@@ -98,7 +98,7 @@ function endOfLog(disk: Disk, logFolder: string) {
     }
   } catch (error) {
     if (!(error instanceof UnreadableMetadataLog) || error.reason === 'missing') throw error;
-    damage = error.message;
+    corruption = error.message;
   }
-  return { logEndOffset, lastEpoch, lastTimestamp, voters, damage };
+  return { logEndOffset, lastEpoch, lastTimestamp, voters, damage: corruption };
 }

@@ -9,7 +9,7 @@ import {
   writeQuorumState,
 } from './quorum-state-file';
 
-const FOLDER = '/logs/__cluster_metadata-0';
+const DIR = '/logs/__cluster_metadata-0';
 const DIRECTORY_ID = 'q0dWYbT3T0SVNzu4XMNe4w';
 const state = { leaderId: 2, leaderEpoch: 7, votedId: 3, votedDirectoryId: DIRECTORY_ID };
 
@@ -56,36 +56,36 @@ it.each([
 });
 
 it('returns undefined before the first election', () => {
-  expect(readQuorumState(createMemoryDisk(), FOLDER)).toBeUndefined();
+  expect(readQuorumState(createMemoryDisk(), DIR)).toBeUndefined();
 });
 
 it('KAFKA-14273: keeps the new state across a power failure once the write has resolved', async () => {
   const disk = createMemoryDisk();
-  disk.makeDirectory(FOLDER);
+  disk.makeDirectory(DIR);
   await disk.fsyncDirectory('/');
   await disk.fsyncDirectory('/logs');
-  await writeQuorumState(disk, FOLDER, state, { dataVersion: 1 });
-  await writeQuorumState(disk, FOLDER, { ...state, leaderEpoch: 8 }, { dataVersion: 1 });
+  await writeQuorumState(disk, DIR, state, { dataVersion: 1 });
+  await writeQuorumState(disk, DIR, { ...state, leaderEpoch: 8 }, { dataVersion: 1 });
   disk.crash();
-  expect(readQuorumState(disk, FOLDER)).toEqual({ ...state, leaderEpoch: 8 });
-  expect(disk.list(FOLDER)).toEqual([QUORUM_STATE_FILE]);
+  expect(readQuorumState(disk, DIR)).toEqual({ ...state, leaderEpoch: 8 });
+  expect(disk.list(DIR)).toEqual([QUORUM_STATE_FILE]);
 });
 
 it('keeps the old state when power fails before the write has resolved', async () => {
   const disk = createMemoryDisk();
-  disk.makeDirectory(FOLDER);
+  disk.makeDirectory(DIR);
   await disk.fsyncDirectory('/');
   await disk.fsyncDirectory('/logs');
-  await writeQuorumState(disk, FOLDER, state, { dataVersion: 1 });
-  const write = writeQuorumState(disk, FOLDER, { ...state, leaderEpoch: 8 }, { dataVersion: 1 });
+  await writeQuorumState(disk, DIR, state, { dataVersion: 1 });
+  const write = writeQuorumState(disk, DIR, { ...state, leaderEpoch: 8 }, { dataVersion: 1 });
   disk.crash();
   void write.catch(() => undefined);
-  expect(readQuorumState(disk, FOLDER)).toEqual(state);
+  expect(readQuorumState(disk, DIR)).toEqual(state);
 });
 
 it('rejects when the sync fails', async () => {
   const disk = createMemoryDisk();
-  disk.makeDirectory(FOLDER);
+  disk.makeDirectory(DIR);
   disk.fail({ operation: 'fdatasync', code: 'EIO' });
-  await expect(writeQuorumState(disk, FOLDER, state, { dataVersion: 1 })).rejects.toThrow(/EIO/);
+  await expect(writeQuorumState(disk, DIR, state, { dataVersion: 1 })).rejects.toThrow(/EIO/);
 });

@@ -3,7 +3,7 @@ import { replaceFile } from '@milena/log-store';
 import { isUuid, NO_NODE, ZERO_UUID, type Uuid } from '@milena/model';
 import type { Disk } from '@milena/platform';
 import type { QuorumState } from '@milena/raft';
-import { readWholeFile } from './read-whole-file';
+import { readBoundedFile } from './read-bounded-file';
 
 /** Name of the quorum state file, next to the metadata log's segments. */
 export const QUORUM_STATE_FILE = 'quorum-state';
@@ -104,10 +104,10 @@ function uuid(fields: Readonly<Record<string, unknown>>, name: string): Uuid {
  * Reads quorum-state in the metadata log's directory; undefined if this node never took part in an election. Throws
  * UnusableQuorumState with the file's path.
  */
-export function readQuorumState(disk: Disk, folder: string): QuorumState | undefined {
-  const path = `${folder}/${QUORUM_STATE_FILE}`;
+export function readQuorumState(disk: Disk, dir: string): QuorumState | undefined {
+  const path = `${dir}/${QUORUM_STATE_FILE}`;
   try {
-    const content = readWholeFile(disk, path, MAX_BYTES);
+    const content = readBoundedFile(disk, path, MAX_BYTES);
     return content === undefined ? undefined : decodeQuorumState(content.toString('utf8'));
   } catch (cause) {
     if (!(cause instanceof UnusableQuorumState || cause instanceof MalformedInput)) throw cause;
@@ -118,9 +118,9 @@ export function readQuorumState(disk: Disk, folder: string): QuorumState | undef
 /** Replaces quorum-state; resolves when it is durable. The sync is urgent, because an election waits for it. */
 export function writeQuorumState(
   disk: Disk,
-  folder: string,
+  dir: string,
   state: QuorumState,
   format: QuorumStateFormat,
 ): Promise<void> {
-  return replaceFile(disk, `${folder}/${QUORUM_STATE_FILE}`, encodeQuorumState(state, format), { urgent: true });
+  return replaceFile(disk, `${dir}/${QUORUM_STATE_FILE}`, encodeQuorumState(state, format), { urgent: true });
 }

@@ -1,8 +1,8 @@
 import { noMeter, noTracer, type Platform, silentLogger } from '@milena/platform';
 import { createMemoryStateStores, createSeededRandom, memoryCompressor } from '@milena/platform/testing';
 import { batchesOf } from '@milena/record-batch';
-import { metadataFolder } from './format-storage';
-import { UnusableLogFolder } from './meta-properties';
+import { metadataDir } from './format-storage';
+import { UnusableLogDirectory } from './meta-properties';
 import { planRecovery, type RecoverySubject } from './plan-recovery';
 import { readQuorumState } from './quorum-state-file';
 import { recoverQuorum } from './recover-quorum';
@@ -10,11 +10,11 @@ import { storedRecords } from './stored-records';
 import { DriverCluster, endpointOf } from '../testing/driver-cluster';
 import { UnusableMetadataLog } from '../log/unusable-metadata-log';
 
-const FOLDER = metadataFolder('/data');
+const DIR = metadataDir('/data');
 
 const subjectOf = (nodeId: number): RecoverySubject => ({
   nodeId,
-  logFolder: '/data',
+  logDir: '/data',
   listenerName: 'CONTROLLER',
   endpoint: endpointOf(nodeId),
   configFile: undefined,
@@ -50,13 +50,13 @@ const recover = (cluster: DriverCluster, nodeId: number) =>
 
 it('plans without changing anything: the log end offset, the removed voters and the new epoch', async () => {
   const cluster = await lostMajority();
-  const files = cluster.disk(1).list(FOLDER);
+  const files = cluster.disk(1).list(DIR);
   const plan = planRecovery(cluster.disk(1), subjectOf(1));
   expect(plan.dropped.map(({ voterId }) => voterId)).toEqual([2, 3]);
   expect(plan.voter).toMatchObject({ voterId: 1, directoryId: plan.directoryId });
   expect(plan.newEpoch).toBeGreaterThan(plan.quorumState.leaderEpoch + 100);
   expect(plan.logEndOffset).toBeGreaterThan(1);
-  expect(cluster.disk(1).list(FOLDER)).toEqual(files);
+  expect(cluster.disk(1).list(DIR)).toEqual(files);
 });
 
 it('makes the survivor the only voter and leader, with all its records', async () => {
@@ -71,11 +71,11 @@ it('makes the survivor the only voter and leader, with all its records', async (
 
 it('saves a copy of quorum-state and an audit record, and writes the trace id to the log', async () => {
   const cluster = await lostMajority();
-  const before = readQuorumState(cluster.disk(1), FOLDER);
-  const { auditFolder, recoveryOffset, traceId } = await recover(cluster, 1);
+  const before = readQuorumState(cluster.disk(1), DIR);
+  const { auditFolder: auditDir, recoveryOffset, traceId } = await recover(cluster, 1);
   const disk = cluster.disk(1);
-  expect(readQuorumState(disk, auditFolder)).toEqual(before);
-  const file = disk.open(`${auditFolder}/audit.json`, { readOnly: true });
+  expect(readQuorumState(disk, auditDir)).toEqual(before);
+  const file = disk.open(`${auditDir}/audit.json`, { readOnly: true });
   const text = Buffer.alloc(file.size());
   file.pread(text, 0);
   expect(JSON.parse(text.toString())).toMatchObject({
@@ -130,15 +130,15 @@ it('survives a power failure once it has resolved, and can be repeated after a c
 
 it('truncates and reports a tail that was torn by a power failure', async () => {
   const cluster = await lostMajority();
-  const path = `${FOLDER}/00000000000000000000.log`;
+  const path = `${DIR}/00000000000000000000.log`;
   const file = cluster.disk(1).open(path);
-  const whole = planRecovery(cluster.disk(1), subjectOf(1));
-  expect(whole.damage).toBeUndefined();
+  const complete = planRecovery(cluster.disk(1), subjectOf(1));
+  expect(complete.damage).toBeUndefined();
   file.pwrite(Buffer.alloc(200, 0x7f), file.size());
   file.close();
   const { plan, recoveryOffset } = await recover(cluster, 1);
   expect(plan.damage).toContain(path);
-  expect(recoveryOffset).toBe(whole.logEndOffset);
+  expect(recoveryOffset).toBe(complete.logEndOffset);
   await cluster.run(1, 'voter');
   await cluster.commit('after');
   expect(cluster.node(1).listener.values).toEqual(['before', 'after']);
@@ -147,18 +147,18 @@ it('truncates and reports a tail that was torn by a power failure', async () => 
 it('rejects a log that lacks committed records, and writes nothing', async () => {
   const cluster = await lostMajority();
   const disk = cluster.disk(1);
-  const log = disk.open(`${FOLDER}/00000000000000000000.log`);
+  const log = disk.open(`${DIR}/00000000000000000000.log`);
   const content = Buffer.alloc(log.size());
   log.pread(content, 0);
   log.truncate(content.length - ([...batchesOf(content)].at(-1)?.bytes.length ?? 0));
   log.close();
-  const state = readQuorumState(disk, FOLDER);
+  const state = readQuorumState(disk, DIR);
   await expect(recover(cluster, 1)).rejects.toThrow(UnusableMetadataLog);
-  expect(readQuorumState(disk, FOLDER)).toEqual(state);
-  expect(disk.list(FOLDER).filter((name) => name.startsWith('recovery'))).toEqual([]);
+  expect(readQuorumState(disk, DIR)).toEqual(state);
+  expect(disk.list(DIR).filter((name) => name.startsWith('recovery'))).toEqual([]);
 });
 
 it('rejects a log directory that is in use', async () => {
   const cluster = await DriverCluster.start({ voters: [1] });
-  await expect(recover(cluster, 1)).rejects.toThrow(UnusableLogFolder);
+  await expect(recover(cluster, 1)).rejects.toThrow(UnusableLogDirectory);
 });

@@ -3,11 +3,11 @@ import { NO_NODE, type TimestampMs, ZERO_UUID } from '@milena/model';
 import type { DiskLock, Platform } from '@milena/platform';
 import { encodeBatch, encodeControlRecord, type ControlRecord, type VoterEntry } from '@milena/record-batch';
 import { CommittedMark } from '../log/committed-mark';
-import { UnusableLogFolder } from './meta-properties';
+import { UnusableLogDirectory } from './meta-properties';
 import { openMetadataLog } from '../log/open-metadata-log';
 import { planRecovery, type RecoveryPlan, type RecoverySubject } from './plan-recovery';
 import { QUORUM_STATE_FILE, writeQuorumState } from './quorum-state-file';
-import { readWholeFile } from './read-whole-file';
+import { readBoundedFile } from './read-bounded-file';
 import { traceHeader } from '../log/trace-header';
 
 const STATE_BYTES_MAX = 64 * 1024;
@@ -30,50 +30,50 @@ export interface RecoveredQuorum {
  * 2. Save a copy of quorum-state and the audit record.
  * 3. Write the new epoch to quorum-state, so that no vote can be granted in an older epoch.
  * 4. Append one control batch in the new epoch, with the leader change, kraft.version and voters.
- * After a crash between steps, the recovery can be run again. Throws the errors of `planRecovery`, UnusableLogFolder if
+ * After a crash between steps, the recovery can be run again. Throws the errors of `planRecovery`, UnusableLogDirectory if
  * a process uses the directory, UnusableMetadataLog or UnusableSnapshot if committed records are missing, or DiskError.
  */
 export async function recoverQuorum(platform: Platform, subject: RecoverySubject): Promise<RecoveredQuorum> {
-  const lock = lockFolder(platform, subject.logFolder);
+  const lock = lockLogDir(platform, subject.logDir);
   try {
     const plan = planRecovery(platform.disk, subject);
     const traceId = randomTraceId(platform);
-    return await onLog(platform, plan.folder, async (log) => {
-      const auditFolder = await writeAudit(platform, plan, traceId);
+    return await onLog(platform, plan.dir, async (log) => {
+      const auditDir = await writeAudit(platform, plan, traceId);
       const state = { leaderId: NO_NODE, leaderEpoch: plan.newEpoch, votedId: NO_NODE, votedDirectoryId: ZERO_UUID };
-      await writeQuorumState(platform.disk, plan.folder, state, { dataVersion: 1 });
+      await writeQuorumState(platform.disk, plan.dir, state, { dataVersion: 1 });
       const recoveryOffset = await appendTruth(log, plan, { traceId, timestamp: platform.clock.wallMs() });
-      return { plan, auditFolder, recoveryOffset, traceId };
+      return { plan, auditFolder: auditDir, recoveryOffset, traceId };
     });
   } finally {
     lock.release();
   }
 }
 
-function lockFolder({ disk }: Platform, logFolder: string): DiskLock {
-  const lock = disk.lock(`${logFolder}/.lock`);
+function lockLogDir({ disk }: Platform, logDir: string): DiskLock {
+  const lock = disk.lock(`${logDir}/.lock`);
   if (lock !== undefined) return lock;
-  const holder = disk.lockHolder(`${logFolder}/.lock`) ?? 'another process';
-  throw new UnusableLogFolder(`log directory ${logFolder} is in use by ${holder}: stop the controller first`);
+  const holder = disk.lockHolder(`${logDir}/.lock`) ?? 'another process';
+  throw new UnusableLogDirectory(`log directory ${logDir} is in use by ${holder}: stop the controller first`);
 }
 
-async function writeAudit({ disk, clock }: Platform, plan: RecoveryPlan, traceId: string): Promise<string> {
-  const folder = `${plan.folder}/recovery-${plan.newEpoch}`;
-  disk.makeDirectory(folder);
-  const before = readWholeFile(disk, `${plan.folder}/${QUORUM_STATE_FILE}`, STATE_BYTES_MAX);
-  if (before !== undefined) await replaceFile(disk, `${folder}/${QUORUM_STATE_FILE}`, before);
-  const audit = { recoveredAtMs: clock.wallMs(), traceId, ...plan };
-  await replaceFile(disk, `${folder}/audit.json`, Buffer.from(`${JSON.stringify(audit, undefined, 2)}\n`));
-  await disk.fsyncDirectory(plan.folder);
-  return folder;
+async function writeAudit({ disk, clock }: Platform, { dir, ...plan }: RecoveryPlan, traceId: string): Promise<string> {
+  const auditDir = `${dir}/recovery-${plan.newEpoch}`;
+  disk.makeDirectory(auditDir);
+  const before = readBoundedFile(disk, `${dir}/${QUORUM_STATE_FILE}`, STATE_BYTES_MAX);
+  if (before !== undefined) await replaceFile(disk, `${auditDir}/${QUORUM_STATE_FILE}`, before);
+  const audit = { recoveredAtMs: clock.wallMs(), traceId, folder: dir, ...plan };
+  await replaceFile(disk, `${auditDir}/audit.json`, Buffer.from(`${JSON.stringify(audit, undefined, 2)}\n`));
+  await disk.fsyncDirectory(dir);
+  return auditDir;
 }
 
 /** Opens the log as at startup and calls `run`. An unrecoverable log is rejected before anything is written. */
-async function onLog<T>(platform: Platform, folder: string, run: (log: PartitionLog) => Promise<T>): Promise<T> {
+async function onLog<T>(platform: Platform, dir: string, run: (log: PartitionLog) => Promise<T>): Promise<T> {
   const { disk, timers } = platform;
-  const mark = await CommittedMark.open({ disk, timers, folder, onFatal: () => undefined });
+  const mark = await CommittedMark.open({ disk, timers, dir, onFatal: () => undefined });
   try {
-    const { log } = await openMetadataLog({ platform, folder, logConfig: {}, mark, mayFetchAgain: false });
+    const { log } = await openMetadataLog({ platform, dir, logConfig: {}, mark, mayFetchAgain: false });
     try {
       return await run(log);
     } finally {

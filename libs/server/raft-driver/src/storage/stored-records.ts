@@ -70,11 +70,11 @@ export function storedFiles(disk: Disk, path: string): readonly StoredFile[] {
   const single = storedFile(path);
   if (single !== undefined && disk.exists(path)) return [single];
   const name = topicPartitionName(METADATA_PARTITION);
-  const folder = path.replace(/\/+$/, '').endsWith(name) ? path.replace(/\/+$/, '') : `${path}/${name}`;
-  const files = disk.list(folder).flatMap((each) => storedFile(`${folder}/${each}`) ?? []);
+  const dir = path.replace(/\/+$/, '').endsWith(name) ? path.replace(/\/+$/, '') : `${path}/${name}`;
+  const files = disk.list(dir).flatMap((each) => storedFile(`${dir}/${each}`) ?? []);
   const segments = files.filter(({ snapshot }) => snapshot === undefined);
   const [first] = segments;
-  if (first === undefined) throw new UnreadableMetadataLog('missing', `${folder}: no metadata log found`);
+  if (first === undefined) throw new UnreadableMetadataLog('missing', `${dir}: no metadata log found`);
   if (first.offset === 0) return segments;
   const base = files.find(({ snapshot, offset: end }) => snapshot !== undefined && end >= first.offset);
   return base === undefined ? segments : [base, ...segments];

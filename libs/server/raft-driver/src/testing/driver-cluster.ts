@@ -26,13 +26,13 @@ import {
   memoryCompressor,
 } from '@milena/platform/testing';
 import type { MetadataRetention } from '../log/clean-log';
-import { type FirstVoter, formatStorage, metadataFolder } from '../storage/format-storage';
+import { type FirstVoter, formatStorage, metadataDir } from '../storage/format-storage';
 import { readMetaProperties } from '../storage/meta-properties';
 import type { CommittedBatch, LeaderInfo, MetadataLogListener, MetadataSnapshot } from '../metadata-log';
 import { createRaftDriver, type RaftDriver } from '../raft-driver';
 import type { StaticVoter, VoterAccess } from '../raft-driver-options';
 
-const LOG_FOLDER = '/data';
+const LOG_DIR = '/data';
 /** The cluster id of every DriverCluster. */
 export const CLUSTER_ID = 'test-cluster';
 
@@ -169,15 +169,15 @@ export class DriverCluster {
     const time = createProcessTime(this.time);
     const server = network.server(endpointOf(nodeId).port);
     const fatal: unknown[] = [];
-    const own = readMetaProperties(this.disk(nodeId), LOG_FOLDER);
+    const own = readMetaProperties(this.disk(nodeId), LOG_DIR);
     const driver = createRaftDriver({
       platform: this.#platform(nodeId, time),
       nodeId,
       directoryId: own?.directoryId ?? '',
       clusterId: own?.clusterId ?? CLUSTER_ID,
       role,
-      logFolder: LOG_FOLDER,
-      locksLogFolder: true,
+      logDir: LOG_DIR,
+      locksLogDir: true,
       persistsCommittedOffset: this.options.persistsCommittedOffset ?? false,
       connector: network.connector,
       voterAccess: this.options.voterAccess,
@@ -268,8 +268,9 @@ export class DriverCluster {
 
   /** Runs until `value` is delivered on every running node. */
   async everywhere(value: string, withinMs = 5000): Promise<void> {
-    const told = (): boolean => [...this.running.values()].every(({ listener }) => listener.values.includes(value));
-    if (!(await this.time.runUntil(told, withinMs))) throw new Error(`${value} is not everywhere in ${withinMs} ms`);
+    const reported = (): boolean => [...this.running.values()].every(({ listener }) => listener.values.includes(value));
+    if (!(await this.time.runUntil(reported, withinMs)))
+      throw new Error(`${value} is not everywhere in ${withinMs} ms`);
   }
 
   /** Makes a node write a snapshot of what its listener has received. Returns the snapshot's id and the outcome. */
@@ -284,7 +285,7 @@ export class DriverCluster {
 
   /** Returns the names of the node's snapshot files, including partial ones, without the bootstrap checkpoint. */
   snapshotFiles(nodeId: number): readonly string[] {
-    const names = this.disk(nodeId).list(metadataFolder(LOG_FOLDER));
+    const names = this.disk(nodeId).list(metadataDir(LOG_DIR));
     return names.filter((name) => name.includes('.checkpoint') && !name.startsWith(`${'0'.repeat(20)}-`));
   }
 
@@ -297,8 +298,8 @@ export class DriverCluster {
     const platform = { disk, clock: this.time.clock, random: this.#random.fork(`format ${nodeId}`) };
     const format = formatStorage({
       platform,
-      logFolders: [LOG_FOLDER],
-      metadataLogFolder: LOG_FOLDER,
+      logDirs: [LOG_DIR],
+      metadataLogDir: LOG_DIR,
       clusterId,
       nodeId,
       voters: voters === undefined ? { kind: 'none' } : { kind: 'initial', voters },

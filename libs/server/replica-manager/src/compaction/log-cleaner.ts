@@ -125,7 +125,7 @@ export class LogCleaner {
       const free = this.cleanable().filter(
         ({ partition }) =>
           !this.#running.has(partition) &&
-          partition.directory.room.allowsCompaction() &&
+          partition.directory.diskSpace.allowsCompaction() &&
           !this.options.isMoving(partition),
       );
       const next = chooseLog(free);
@@ -149,7 +149,8 @@ export class LogCleaner {
         hashSeed: random.uint32(),
         recordsBytesMax: settings.recordsBytesMax,
         compressor,
-        pause: (bytes) => (directory.room.allowsCompaction() ? this.#throttler.pause(bytes) : Promise.resolve(false)),
+        pause: (bytes) =>
+          directory.diskSpace.allowsCompaction() ? this.#throttler.pause(bytes) : Promise.resolve(false),
       });
       if (!outcome.ok) this.#failed(partition, outcome.error);
       else {

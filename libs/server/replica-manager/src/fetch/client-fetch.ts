@@ -28,19 +28,19 @@ export function clientFetch(
   request: FetchRequest,
   respond: (outcomes: readonly FetchOutcome[]) => void,
 ): void {
-  const answer = (outcomes: readonly FetchOutcome[]): void => {
+  const response = (outcomes: readonly FetchOutcome[]): void => {
     countOutcomes(context, outcomes);
     respond(outcomes);
   };
   const first = readAll(context.hosted, request);
   const missingBytes = request.minBytes - first.bytes;
   if (request.maxWaitMs === 0 || missingBytes <= 0 || first.isDecided || request.entries.length === 0) {
-    answer(first.outcomes);
+    response(first.outcomes);
     return;
   }
   const wait = { missingBytes, waitMs: request.maxWaitMs };
   context.parked[request.isolation].park(first.partitions, wait, () =>
-    answer(readAll(context.hosted, request).outcomes),
+    response(readAll(context.hosted, request).outcomes),
   );
 }
 

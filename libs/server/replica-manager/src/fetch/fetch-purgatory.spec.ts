@@ -5,62 +5,62 @@ import type { Partition } from '../partition/partition';
 function setUp(max = 10) {
   const time = createVirtualTime();
   const parked = new FetchPurgatory(time, max);
-  const answered: string[] = [];
+  const responded: string[] = [];
   // Delayed fetches use only a partition's object identity.
   const [one, two] = [{}, {}] as unknown as [Partition, Partition];
   const park = (name: string, partitions: Partition[], missingBytes = 1, waitMs = 500) =>
-    parked.park(partitions, { missingBytes, waitMs }, () => answered.push(name));
-  return { time, parked, answered, one, two, park };
+    parked.park(partitions, { missingBytes, waitMs }, () => responded.push(name));
+  return { time, parked, onCompleted: responded, one, two, park };
 }
 
 describe('delayed fetches', () => {
   test('add up bytes over all their partitions', () => {
-    const { parked, answered, one, two, park } = setUp();
+    const { parked, onCompleted, one, two, park } = setUp();
     park('both', [one, two], 100);
     parked.grew(one, 60);
-    expect(answered).toEqual([]);
+    expect(onCompleted).toEqual([]);
     parked.grew(two, 40);
-    expect(answered).toEqual(['both']);
+    expect(onCompleted).toEqual(['both']);
   });
 
   test('complete only once', async () => {
-    const { time, parked, answered, one, park } = setUp();
+    const { time, parked, onCompleted, one, park } = setUp();
     const fetch = park('a', [one]);
     parked.grew(one, 1);
     parked.changed(one);
     fetch.forceComplete();
     await time.advance(1000);
-    expect(answered).toEqual(['a']);
+    expect(onCompleted).toEqual(['a']);
     expect(parked.size).toBe(0);
   });
 
   test('complete only after a batch of work has finished', () => {
-    const { parked, answered, one, two, park } = setUp();
+    const { parked, onCompleted, one, two, park } = setUp();
     park('a', [one, two]);
     parked.deferCompletion(() => {
       parked.grew(one, 1);
       parked.deferCompletion(() => parked.grew(two, 1));
-      expect(answered).toEqual([]);
+      expect(onCompleted).toEqual([]);
     });
-    expect(answered).toEqual(['a']);
+    expect(onCompleted).toEqual(['a']);
   });
 
   test('complete when the leader changes or the wait time expires', async () => {
-    const { time, parked, answered, one, two, park } = setUp();
+    const { time, parked, onCompleted, one, two, park } = setUp();
     park('changed', [one], 1000, 500);
     park('late', [two], 1000, 500);
     parked.changed(one);
-    expect(answered).toEqual(['changed']);
+    expect(onCompleted).toEqual(['changed']);
     await time.advance(510);
-    expect(answered).toEqual(['changed', 'late']);
+    expect(onCompleted).toEqual(['changed', 'late']);
   });
 
   test('complete at once when the purgatory is full', () => {
-    const { parked, answered, one, park } = setUp(1);
+    const { parked, onCompleted, one, park } = setUp(1);
     park('a', [one]);
     park('b', [one]);
-    expect(answered).toEqual(['b']);
+    expect(onCompleted).toEqual(['b']);
     parked.close();
-    expect(answered).toEqual(['b', 'a']);
+    expect(onCompleted).toEqual(['b', 'a']);
   });
 });

@@ -10,20 +10,20 @@ export interface DelayedFetch {
 
 class DelayedFetchEntry<Source> implements DelayedFetch, Waiting {
   slot = NOT_WAITING;
-  isAnswered = false;
+  hasResponse = false;
 
   constructor(
     readonly sources: readonly Source[],
     public missingBytes: number,
-    readonly answer: () => void,
+    readonly complete: () => void,
     private readonly done: (parked: DelayedFetchEntry<Source>) => void,
   ) {}
 
   forceComplete(): void {
-    if (this.isAnswered) return;
-    this.isAnswered = true;
+    if (this.hasResponse) return;
+    this.hasResponse = true;
     this.done(this);
-    this.answer();
+    this.complete();
   }
 }
 
@@ -54,10 +54,10 @@ export class FetchPurgatory<Source = Partition> {
   park(
     sources: readonly Source[],
     wait: { readonly missingBytes: number; readonly waitMs: number },
-    answer: () => void,
+    response: () => void,
   ): DelayedFetch {
-    const parked = new DelayedFetchEntry<Source>(sources, wait.missingBytes, answer, (answered) =>
-      this.#forget(answered),
+    const parked = new DelayedFetchEntry<Source>(sources, wait.missingBytes, response, (responded) =>
+      this.#forget(responded),
     );
     this.#size += 1;
     for (const source of sources) {

@@ -18,17 +18,17 @@ export function readForClient(
   if (error !== undefined) return failedFetch(entry, error, partition);
   const divergence = divergenceOf(partition.log, entry);
   if (divergence === 'out-of-range') return failedFetch(entry, 'OFFSET_OUT_OF_RANGE', partition);
-  const answer = fetchOutcome(partition, entry);
-  if (divergence !== undefined) return { ...answer, divergingEpoch: divergence };
+  const response = fetchOutcome(partition, entry);
+  if (divergence !== undefined) return { ...response, divergingEpoch: divergence };
   const { fetchOffset, maxBytes } = entry;
   const range = { from: fetchOffset, upTo: partition.readableEnd(isolation), maxBytes };
   const found = locateRecords(partition, range, budget);
   if (!found.ok) return failedFetch(entry, found.error.code, partition);
   const { records, upTo } = found.value;
-  if (isolation === 'uncommitted' || records.length === 0) return { ...answer, records };
+  if (isolation === 'uncommitted' || records.length === 0) return { ...response, records };
   const aborted = onDisk(() => success(partition.log.abortedTransactions(fetchOffset, upTo)));
   if (!aborted.ok) return failedFetch(entry, aborted.error.code, partition);
-  return { ...answer, records, abortedTransactions: aborted.value };
+  return { ...response, records, abortedTransactions: aborted.value };
 }
 
 function fetchOutcome(partition: Partition, { topicPartition, topicId }: FetchEntry): FetchOutcome {

@@ -38,7 +38,7 @@ export class BrokerDirectories {
 
   /** Whether any online log directory is full and rejects produce requests. */
   get isAnyFull(): boolean {
-    return this.online().some(({ room }) => room.isFull);
+    return this.online().some(({ diskSpace }) => diskSpace.isFull);
   }
 
   /** Records the preferred log directory for a replica that this broker does not host yet. */

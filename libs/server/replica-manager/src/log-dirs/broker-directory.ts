@@ -15,13 +15,13 @@ export interface OpenedDirectory {
 export class BrokerDirectory {
   readonly id: Uuid;
   readonly logs: LogDirectory;
-  readonly room: DiskSpaceMonitor;
+  readonly diskSpace: DiskSpaceMonitor;
   #failure: Error | undefined;
 
-  constructor({ id, logs }: OpenedDirectory, room: Omit<DiskSpaceMonitorOptions, 'path'>) {
+  constructor({ id, logs }: OpenedDirectory, diskSpace: Omit<DiskSpaceMonitorOptions, 'path'>) {
     this.id = id;
     this.logs = logs;
-    this.room = new DiskSpaceMonitor({ ...room, path: logs.path });
+    this.diskSpace = new DiskSpaceMonitor({ ...diskSpace, path: logs.path });
   }
 
   get path(): string {
@@ -38,7 +38,7 @@ export class BrokerDirectory {
    */
   fail(error: Error): void {
     this.#failure = error;
-    this.room.close();
+    this.diskSpace.close();
     this.logs.deleteBootMarker();
   }
 }

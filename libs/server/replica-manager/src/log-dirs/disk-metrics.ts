@@ -4,9 +4,9 @@ import type { DiskSpaceMonitor } from './disk-space-monitor';
 
 /** Registers the disk space and offline count metrics of the log directories. */
 export function registerDiskMetrics(meter: Meter, directories: BrokerDirectories): void {
-  const register = (name: string, help: string, read: (room: DiskSpaceMonitor) => number): void =>
+  const register = (name: string, help: string, read: (diskSpace: DiskSpaceMonitor) => number): void =>
     meter.gauge(`milena_disk_${name}`, help, () =>
-      directories.online().flatMap(({ path, room }) => known(path, read(room))),
+      directories.online().flatMap(({ path, diskSpace }) => known(path, read(diskSpace))),
     );
   register(
     'total_bytes',

@@ -56,10 +56,10 @@ export function createLogDirectories(
         const offsetLag = Math.max(0, log.logEndOffset - copy.logEndOffset);
         replicas.get(target)?.push({ topicPartition, sizeInBytes: copy.sizeInBytes, offsetLag, isFuture: true });
       }
-      const opened = [...replicas].map(([{ path, failure, room }, found]): DirectoryState => {
+      const opened = [...replicas].map(([{ path, failure, diskSpace }, found]): DirectoryState => {
         if (failure !== undefined) return { path, space: undefined, replicas: [] };
         found.sort((left, right) => compare(left.topicPartition, right.topicPartition));
-        return { path, space: room.space, replicas: found };
+        return { path, space: diskSpace.space, replicas: found };
       });
       return [...opened, ...directories.unopened.map((path) => ({ path, space: undefined, replicas: [] }))];
     },

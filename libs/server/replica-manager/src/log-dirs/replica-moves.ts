@@ -158,10 +158,11 @@ export class ReplicaMoves {
   async #catchUp(move: ReplicaMove): Promise<boolean> {
     const { partition, target, copy } = move;
     while (this.#isActive(move)) {
-      const hasRoom = copy.logEndOffset >= partition.log.logEndOffset || target.room.admitReplicated(SLICE_BYTES);
-      const copied = hasRoom ? copySlice(partition.log, copy, SLICE_BYTES) : success(0);
+      const hasCapacity =
+        copy.logEndOffset >= partition.log.logEndOffset || target.diskSpace.admitReplicated(SLICE_BYTES);
+      const copied = hasCapacity ? copySlice(partition.log, copy, SLICE_BYTES) : success(0);
       if (!copied.ok) throw new Error(copied.error.message);
-      const isHindered = !hasRoom || this.options.isCompacting(partition);
+      const isHindered = !hasCapacity || this.options.isCompacting(partition);
       if (copied.value === 0 && !isHindered) return true;
       await (copied.value === 0 ? this.#throttler.sleep(BLOCKED_RETRY_MS) : this.#throttler.pause(copied.value));
     }
@@ -205,7 +206,7 @@ export class ReplicaMoves {
    * Handles an error in the target directory. A full disk is temporary; any other error takes the directory offline.
    */
   #failed(target: BrokerDirectory, error: unknown): void {
-    if (error instanceof DiskError && error.isOutOfSpace) target.room.markFull(error);
+    if (error instanceof DiskError && error.isOutOfSpace) target.diskSpace.markFull(error);
     else this.options.onDirectoryFailed(target, error);
   }
 }

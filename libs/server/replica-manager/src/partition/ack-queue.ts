@@ -3,7 +3,7 @@ import type { ErrorName, Offset } from '@milena/model';
 /** A produce request that waits in an `AckQueue` until an offset is reached. */
 export interface AckWaiter {
   /** Whether the response has already been sent, so that the request no longer waits. */
-  readonly isAnswered: boolean;
+  readonly hasResponse: boolean;
   /** Completes entry `index` of the request, successfully if `error` is undefined. */
   settle(index: number, error: ErrorName | undefined): void;
 }
@@ -42,7 +42,7 @@ export class AckQueue {
   reached(offset: Offset): void {
     for (let entry = this.#first(); entry !== undefined && entry.endOffset <= offset; entry = this.#first()) {
       this.#drop();
-      if (!entry.waiter.isAnswered) entry.waiter.settle(entry.index, undefined);
+      if (!entry.waiter.hasResponse) entry.waiter.settle(entry.index, undefined);
     }
   }
 
@@ -50,13 +50,13 @@ export class AckQueue {
   fail(error: ErrorName): void {
     for (let entry = this.#first(); entry !== undefined; entry = this.#first()) {
       this.#drop();
-      if (!entry.waiter.isAnswered) entry.waiter.settle(entry.index, error);
+      if (!entry.waiter.hasResponse) entry.waiter.settle(entry.index, error);
     }
   }
 
   /** Drops completed requests from the front, so that they do not accumulate while the offset does not advance. */
   prune(): void {
-    while (this.#first()?.waiter.isAnswered === true) this.#drop();
+    while (this.#first()?.waiter.hasResponse === true) this.#drop();
   }
 
   #first(): Entry | undefined {

@@ -25,7 +25,7 @@ export class AcknowledgedEnd {
     /** Called when an fsync fails. The log must no longer be trusted. */
     private readonly onFailed: (error: unknown) => void,
     /** Called when the disk is full. Resolves when the fsync may be retried. */
-    private readonly untilRoom: (error: DiskError) => Promise<void>,
+    private readonly waitForFreeSpace: (error: DiskError) => Promise<void>,
   ) {
     this.#offset = this.#isSyncDue() ? minOffset(log.recoveryPoint, log.logEndOffset) : log.logEndOffset;
   }
@@ -75,7 +75,7 @@ export class AcknowledgedEnd {
       } catch (error) {
         const mayTryAgain = !this.#closed && this.log.failure === undefined;
         if (!mayTryAgain || !(error instanceof DiskError) || !error.isOutOfSpace) throw error;
-        await this.untilRoom(error);
+        await this.waitForFreeSpace(error);
       }
     }
   }

@@ -34,15 +34,15 @@ export function listOffset(
   // got.
   if (state === undefined || partition.highWatermark < state.epochStartOffset) return failed('OFFSET_NOT_AVAILABLE');
   if (query.spec === 'latest') return { ...NOT_FOUND, topicPartition, ...positionOf(partition, end) };
-  const answered = (found: Result<TimestampedOffset | undefined>): OffsetQueryResult => {
+  const responded = (found: Result<TimestampedOffset | undefined>): OffsetQueryResult => {
     if (!found.ok) return failed(found.error.code);
     if (found.value === undefined || found.value.offset >= end) return { ...NOT_FOUND, topicPartition };
     const { offset, timestamp, leaderEpoch } = found.value;
     return { topicPartition, error: 'NONE', offset, timestamp, leaderEpoch };
   };
   const found = findByTime(partition, query.spec);
-  if (!found.ok || found.value?.compressedBatch === undefined) return answered(found);
-  return searchCompressedBatches(partition, query.spec, found.value, compressor).then(answered);
+  if (!found.ok || found.value?.compressedBatch === undefined) return responded(found);
+  return searchCompressedBatches(partition, query.spec, found.value, compressor).then(responded);
 }
 
 function findByTime(

@@ -42,11 +42,7 @@ export function registerPartitionMetrics(meter: Meter, { hosted, image }: Partit
     '1 if the partition has a replica that is not in the ISR, otherwise 0.',
     ({ isr, replicas }) => isr.length < replicas.length,
   );
-  cluster(
-    'underminisr',
-    '1 if the ISR is smaller than min.insync.replicas, otherwise 0.',
-    (state) => !state.hasEnoughInSync,
-  );
+  cluster('underminisr', '1 if the ISR is smaller than min.insync.replicas, otherwise 0.', (state) => !state.hasMinIsr);
   cluster(
     'atminisr',
     '1 if the ISR size equals min.insync.replicas, otherwise 0.',
@@ -77,13 +73,13 @@ export function registerPartitionMetrics(meter: Meter, { hosted, image }: Partit
     'kafka_topic_partitions',
     'Number of partitions of the topic, reported by the leader of partition 0.',
     () => {
-      const told: MetricSample[] = [];
+      const reported: MetricSample[] = [];
       for (const { topicPartition, leaderState } of hosted.all()) {
         if (topicPartition.partition !== 0 || leaderState === undefined) continue;
         const topic = image().topicByName(topicPartition.topic);
-        if (topic !== undefined) told.push({ labels: { topic: topic.name }, value: topic.partitionCount });
+        if (topic !== undefined) reported.push({ labels: { topic: topic.name }, value: topic.partitionCount });
       }
-      return told;
+      return reported;
     },
   );
 }

@@ -24,15 +24,15 @@ export class PartitionQueries {
     });
   }
 
-  listOffsets(queries: readonly OffsetQuery[], respond: (answers: readonly OffsetQueryResult[]) => void): void {
-    const answers = queries.map((query): OffsetQueryResult | Promise<OffsetQueryResult> => {
+  listOffsets(queries: readonly OffsetQuery[], respond: (responses: readonly OffsetQueryResult[]) => void): void {
+    const responses = queries.map((query): OffsetQueryResult | Promise<OffsetQueryResult> => {
       const lookup = this.hosted.find(query.topicPartition, query.topicId);
       if (lookup.found) return listOffset(lookup.partition, query, this.compressor);
       return { ...notHere(query, lookup), timestamp: -1, offset: -1 };
     });
-    const ready = answers.flatMap((answer) => (answer instanceof Promise ? [] : [answer]));
-    if (ready.length === answers.length) respond(ready);
-    else void Promise.all(answers).then(respond);
+    const ready = responses.flatMap((response) => (response instanceof Promise ? [] : [response]));
+    if (ready.length === responses.length) respond(ready);
+    else void Promise.all(responses).then(respond);
   }
 
   producers(topicPartition: TopicPartition): Result<readonly ProducerEntry[]> {

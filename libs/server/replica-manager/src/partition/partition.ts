@@ -78,15 +78,15 @@ export class Partition {
   }
 
   #createAcknowledgedEnd(): AcknowledgedEnd {
-    const { room } = this.directory;
+    const { diskSpace } = this.directory;
     return new AcknowledgedEnd(
       this.log,
       this.#settings.flushMessages,
       () => this.#acknowledgedEndMoved(),
       (error) => this.diskFailed(error),
       (error) => {
-        room.markFull(error);
-        return room.afterNextCheck();
+        diskSpace.markFull(error);
+        return diskSpace.afterNextCheck();
       },
     );
   }
@@ -249,7 +249,8 @@ export class Partition {
    * which frees space.
    */
   appendAsFollower(records: Buffer, leader: { highWatermark: number; logStartOffset: number }): Result<void> {
-    const isTaken = this.directory.room.admitReplicated(records.length) || isInternalTopic(this.topicPartition.topic);
+    const isTaken =
+      this.directory.diskSpace.admitReplicated(records.length) || isInternalTopic(this.topicPartition.topic);
     const committed = this.#highWatermark;
     const outcome = this.#onLog(() => {
       if (records.length > 0 && isTaken) {
@@ -375,7 +376,7 @@ export class Partition {
   }
 
   #isrChanged(state: LeaderState): void {
-    if (!state.hasEnoughInSync) this.replicatedAcks.fail('NOT_ENOUGH_REPLICAS_AFTER_APPEND');
+    if (!state.hasMinIsr) this.replicatedAcks.fail('NOT_ENOUGH_REPLICAS_AFTER_APPEND');
     this.#advance(state);
   }
 
@@ -418,7 +419,7 @@ export class Partition {
   diskFailed(error: unknown): void {
     if (this.#role.kind === 'offline') return;
     if (this.log.failure === undefined && error instanceof DiskError && error.isOutOfSpace) {
-      this.directory.room.markFull(error);
+      this.directory.diskSpace.markFull(error);
       return;
     }
     this.goOffline();

@@ -55,11 +55,11 @@ const ATTEMPTS = 5;
  */
 export async function verifyWithCoordinator(
   guards: readonly TransactionGuard[],
-  ask: () => Promise<ErrorName>,
+  send: () => Promise<ErrorName>,
 ): Promise<ErrorName> {
   for (let attempt = 0; attempt < ATTEMPTS; attempt += 1) {
     for (const guard of guards) guard.renew();
-    const error = await ask();
+    const error = await send();
     if (error !== 'NONE' || guards.every((guard) => guard.admits)) return error;
   }
   return 'INVALID_TXN_STATE';

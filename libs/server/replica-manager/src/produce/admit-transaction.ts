@@ -22,15 +22,15 @@ export type VerifyTransaction = (beginning: TransactionVerificationRequest) => P
 export type Admission = { readonly guard: TransactionGuard; readonly error?: ErrorName } | undefined;
 
 /**
- * Verifies with the coordinator the partitions in which a produce request opens a transaction. `asked` resolves to the
+ * Verifies with the coordinator the partitions in which a produce request opens a transaction. `requested` resolves to the
  * result. It is undefined if no verification is needed; `admissions` is then final.
  */
 export function admitTransaction(
   hosted: HostedPartitions,
   transaction: AppendTransaction,
   entries: readonly AppendEntry[],
-  ask: VerifyTransaction,
-): { readonly admissions: readonly Admission[]; readonly asked: Promise<readonly Admission[]> | undefined } {
+  send: VerifyTransaction,
+): { readonly admissions: readonly Admission[]; readonly requested: Promise<readonly Admission[]> | undefined } {
   const admissions: Admission[] = [];
   const beginnings: {
     readonly partition: TopicPartition;
@@ -46,16 +46,16 @@ export function admitTransaction(
     if (isGuarded && guard?.isOpen === false) beginnings.push({ partition: topicPartition, guard, header });
   }
   const [first] = beginnings;
-  if (first === undefined) return { admissions, asked: undefined };
+  if (first === undefined) return { admissions, requested: undefined };
   const { producerId, producerEpoch } = first.header;
   const partitions = beginnings.map(({ partition }) => partition);
   const beginning = { ...transaction, producerId, producerEpoch, partitions };
   const guards = beginnings.map(({ guard }) => guard);
-  const asked = verifyWithCoordinator(guards, () => ask(beginning)).then((error) => {
+  const requested = verifyWithCoordinator(guards, () => send(beginning)).then((error) => {
     if (error === 'NONE') return admissions;
     return admissions.map((admission) => (admission?.guard.isOpen === false ? { ...admission, error } : admission));
   });
-  return { admissions, asked };
+  return { admissions, requested };
 }
 
 /** Returns undefined for a malformed batch, which validation rejects later. */

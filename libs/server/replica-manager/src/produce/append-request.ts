@@ -62,7 +62,7 @@ export interface AppendOutcome {
   /** The partition's log start offset, or -1 for errors that do not report it. */
   readonly logStartOffset: number;
   /** The invalid records, if individual records caused the error. The entire batch is rejected. */
-  readonly refusedRecords?: readonly RejectedRecord[];
+  readonly rejectedRecords?: readonly RejectedRecord[];
   /** The current leader, set with NOT_LEADER_OR_FOLLOWER and FENCED_LEADER_EPOCH. */
   readonly currentLeader?: CurrentLeader;
 }

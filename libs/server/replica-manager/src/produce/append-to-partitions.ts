@@ -93,7 +93,7 @@ function rejectedByLeader(entry: AppendEntry, partition: Partition, { code, mess
   const facts = {
     message: message === '' ? errorInfo(code).text : message,
     ...(WITHOUT_LOG_START.has(code) ? {} : { logStartOffset: partition.log.logStartOffset }),
-    ...(records === undefined ? {} : { refusedRecords: records }),
+    ...(records === undefined ? {} : { rejectedRecords: records }),
   };
   return { outcome: failedAppend(entry, code, facts), partition };
 }
@@ -115,7 +115,7 @@ function appendEntry(
     const error = partition.leaderError(-1) ?? 'NOT_LEADER_OR_FOLLOWER';
     return { outcome: failedAppend(entry, error, { currentLeader: partition.leader }), partition };
   }
-  if (acks === -1 && !state.hasEnoughInSync) {
+  if (acks === -1 && !state.hasMinIsr) {
     const message = `The ISR size of ${state.isr.length} is below min.insync.replicas (${state.effectiveMinIsr}).`;
     return rejectedByLeader(entry, partition, { code: 'NOT_ENOUGH_REPLICAS', message });
   }
@@ -123,16 +123,16 @@ function appendEntry(
     const message = 'Too many produce requests are waiting for acknowledgements on this broker. Retry later.';
     return rejectedByLeader(entry, partition, { code: 'NOT_ENOUGH_REPLICAS', message });
   }
-  if (!partition.directory.room.admitProduced(entry.batches.length)) {
+  if (!partition.directory.diskSpace.admitProduced(entry.batches.length)) {
     return rejectedByLeader(entry, partition, {
       code: 'KAFKA_STORAGE_ERROR',
       message: 'The disk of the log directory is full.',
     });
   }
   if (admission?.error !== undefined) return { outcome: failedAppend(entry, admission.error), partition };
-  const refusal =
+  const rejection =
     batch.ok && transaction !== undefined ? admissionError(admission, batch.value, transaction) : undefined;
-  if (refusal !== undefined) return rejectedByLeader(entry, partition, { code: refusal, message: '' });
+  if (rejection !== undefined) return rejectedByLeader(entry, partition, { code: rejection, message: '' });
   const appended = batch.ok ? partition.appendAsLeader(batch.value) : batch;
   if (!appended.ok) return rejectedByLeader(entry, partition, appended.error);
   const { firstOffset, lastOffset, isDuplicate } = appended.value;

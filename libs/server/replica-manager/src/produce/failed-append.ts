@@ -5,7 +5,7 @@ import type { AppendOutcome } from './append-request';
 export function failedAppend(
   entry: { readonly topicPartition: TopicPartition; readonly topicId?: Uuid },
   error: ErrorName,
-  facts: Partial<Pick<AppendOutcome, 'message' | 'currentLeader' | 'logStartOffset' | 'refusedRecords'>> = {},
+  facts: Partial<Pick<AppendOutcome, 'message' | 'currentLeader' | 'logStartOffset' | 'rejectedRecords'>> = {},
 ): AppendOutcome {
   const { topicPartition, topicId } = entry;
   return {

@@ -35,7 +35,7 @@ export function prepareEntries(context: PrepareContext, { entries, onWork }: App
   const batches: (BatchResult<Buffer> | undefined)[] = [];
   const lanes: Promise<void>[] = [];
   const inSlice = createSlices(context);
-  let refusedRecordsLeft = REJECTED_RECORDS_MAX;
+  let rejectedRecordsLeft = REJECTED_RECORDS_MAX;
   for (const [index, { topicPartition, topicId, batches: bytes }] of entries.entries()) {
     const lookup = hosted.find(topicPartition, topicId);
     batches.push(undefined);
@@ -49,8 +49,8 @@ export function prepareEntries(context: PrepareContext, { entries, onWork }: App
     const take = (batch: BatchResult<Buffer>): void => {
       batches[index] = batch;
       if (!batch.ok && batch.error.records !== undefined) {
-        const records = batch.error.records.slice(0, refusedRecordsLeft);
-        refusedRecordsLeft -= records.length;
+        const records = batch.error.records.slice(0, rejectedRecordsLeft);
+        rejectedRecordsLeft -= records.length;
         batches[index] = { ok: false, error: { ...batch.error, records } };
       }
       if (workMs > 0) onWork?.(workMs, isUnreadable(batch));

@@ -7,7 +7,7 @@ import { ProducePurgatory } from './produce-purgatory';
 function setUp(max = 10) {
   const time = createVirtualTime();
   const acks = new ProducePurgatory(time, max);
-  const answers: string[] = [];
+  const responses: string[] = [];
   const outcome = (partition: number): AppendOutcome => ({
     topicPartition: { topic: 't', partition },
     error: 'NONE',
@@ -21,9 +21,9 @@ function setUp(max = 10) {
       waits.map(([queue, end], index) => ({ queue, endOffset: offset(end), index })),
       timeoutMs,
       (outcomes) =>
-        answers.push(`${name}: ${outcomes.map(({ error, baseOffset }) => `${error} ${baseOffset}`).join()}`),
+        responses.push(`${name}: ${outcomes.map(({ error, baseOffset }) => `${error} ${baseOffset}`).join()}`),
     );
-  return { time, acks, answers, park };
+  return { time, acks, responses, park };
 }
 
 describe('pending acknowledgements', () => {
@@ -43,31 +43,31 @@ describe('pending acknowledgements', () => {
   });
 
   test('complete in the order in which their offsets are reached', () => {
-    const { answers, park } = setUp();
+    const { responses, park } = setUp();
     const queue = new AckQueue();
     park('a', [[queue, 10]]);
     park('b', [[queue, 20]]);
     queue.reached(offset(9));
-    expect(answers).toEqual([]);
+    expect(responses).toEqual([]);
     queue.reached(offset(20));
-    expect(answers).toEqual(['a: NONE 7', 'b: NONE 7']);
+    expect(responses).toEqual(['a: NONE 7', 'b: NONE 7']);
   });
 
   test('a request over several partitions waits for the last of them', () => {
-    const { answers, park } = setUp();
+    const { responses, park } = setUp();
     const [one, two] = [new AckQueue(), new AckQueue()];
     park('a', [
       [one, 10],
       [two, 5],
     ]);
     two.reached(offset(5));
-    expect(answers).toEqual([]);
+    expect(responses).toEqual([]);
     one.fail('NOT_LEADER_OR_FOLLOWER');
-    expect(answers).toEqual(['a: NOT_LEADER_OR_FOLLOWER -1,NONE 7']);
+    expect(responses).toEqual(['a: NOT_LEADER_OR_FOLLOWER -1,NONE 7']);
   });
 
   test('a deadline times out only the entries that still wait, and no request completes twice', async () => {
-    const { time, acks, answers, park } = setUp();
+    const { time, acks, responses, park } = setUp();
     const [one, two] = [new AckQueue(), new AckQueue()];
     park('a', [
       [one, 10],
@@ -75,9 +75,9 @@ describe('pending acknowledgements', () => {
     ]);
     one.reached(offset(10));
     await time.advance(2000);
-    expect(answers).toEqual(['a: NONE 7,REQUEST_TIMED_OUT -1']);
+    expect(responses).toEqual(['a: NONE 7,REQUEST_TIMED_OUT -1']);
     two.reached(offset(5));
-    expect(answers).toHaveLength(1);
+    expect(responses).toHaveLength(1);
     expect(acks.size).toBe(0);
   });
 
@@ -92,22 +92,22 @@ describe('pending acknowledgements', () => {
   });
 
   test('a duplicate batch is acknowledged at its own offset, without waiting for later batches', () => {
-    const { answers, park } = setUp();
+    const { responses, park } = setUp();
     const queue = new AckQueue();
     park('first', [[queue, 10]]);
     park('second', [[queue, 20]]);
     park('repeated', [[queue, 10]]);
     queue.reached(offset(10));
-    expect(answers).toEqual(['first: NONE 7', 'repeated: NONE 7']);
+    expect(responses).toEqual(['first: NONE 7', 'repeated: NONE 7']);
   });
 
   test('a queue keeps thousands of waiters in order', () => {
-    const { answers, park } = setUp(5000);
+    const { responses, park } = setUp(5000);
     const queue = new AckQueue();
     for (let end = 1; end <= 3000; end++) park(String(end), [[queue, end]]);
     for (let end = 1; end <= 3000; end += 7) queue.reached(offset(end));
     queue.reached(offset(3000));
-    expect(answers.map((answer) => Number(answer.split(':')[0]))).toEqual(
+    expect(responses.map((response) => Number(response.split(':')[0]))).toEqual(
       Array.from({ length: 3000 }, (_, i) => i + 1),
     );
     expect(queue.size).toBe(0);
@@ -125,9 +125,9 @@ describe('pending acknowledgements', () => {
   });
 
   test('closing completes all requests', () => {
-    const { acks, answers, park } = setUp();
+    const { acks, responses, park } = setUp();
     park('a', [[new AckQueue(), 1]]);
     acks.close('NOT_LEADER_OR_FOLLOWER');
-    expect(answers).toEqual(['a: NOT_LEADER_OR_FOLLOWER -1']);
+    expect(responses).toEqual(['a: NOT_LEADER_OR_FOLLOWER -1']);
   });
 });

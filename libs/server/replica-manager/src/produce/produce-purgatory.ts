@@ -20,20 +20,20 @@ class DelayedProduce implements AckWaiter, Waiting {
   constructor(
     readonly outcomes: AppendOutcome[],
     waits: readonly AckWait[],
-    private readonly answered: (request: DelayedProduce) => void,
+    private readonly onCompleted: (request: DelayedProduce) => void,
   ) {
     this.#missing = [...waits];
     for (const { index, queue, endOffset } of waits) queue.add(endOffset, this, index);
   }
 
-  get isAnswered(): boolean {
+  get hasResponse(): boolean {
     return this.#missing.length === 0;
   }
 
   settle(index: number, error: ErrorName | undefined): void {
     if (error !== undefined) this.#fail(index, error);
     this.#missing = this.#missing.filter((wait) => wait.index !== index);
-    if (this.isAnswered) this.answered(this);
+    if (this.hasResponse) this.onCompleted(this);
   }
 
   giveUp(error: ErrorName): void {
@@ -43,7 +43,7 @@ class DelayedProduce implements AckWaiter, Waiting {
       this.#fail(index, error);
       queue.prune();
     }
-    this.answered(this);
+    this.onCompleted(this);
   }
 
   #fail(index: number, error: ErrorName): void {
@@ -54,7 +54,7 @@ class DelayedProduce implements AckWaiter, Waiting {
 
 /**
  * The purgatory for produce requests that wait for the high watermark or an fsync. The awaited offsets are in the
- * partitions' `AckQueue`s, and one timing wheel holds all deadlines. The size is bounded: check `hasRoom` before
+ * partitions' `AckQueue`s, and one timing wheel holds all deadlines. The size is bounded: check `hasCapacity` before
  * appending.
  */
 export class ProducePurgatory {
@@ -91,10 +91,10 @@ export class ProducePurgatory {
     timeoutMs: number,
     respond: (outcomes: readonly AppendOutcome[]) => void,
   ): void {
-    const request = new DelayedProduce(outcomes, waits, (answered) => {
-      this.#requests.delete(answered);
-      this.#wheel.remove(answered);
-      respond(answered.outcomes);
+    const request = new DelayedProduce(outcomes, waits, (responded) => {
+      this.#requests.delete(responded);
+      this.#wheel.remove(responded);
+      respond(responded.outcomes);
     });
     this.#requests.add(request);
     this.#wheel.add(request, timeoutMs);

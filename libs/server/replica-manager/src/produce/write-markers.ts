@@ -2,7 +2,7 @@ import { addOffset, failure, NO_EPOCH, timestampMs, type Result, type TopicParti
 import type { LogAppend } from '@milena/log-store';
 import type { Clock } from '@milena/platform';
 import { encodeTransactionMarker, type NewTransactionMarker } from '@milena/record-batch';
-import { refuseMarker, type OfferedMarker } from '@milena/replication';
+import { validateMarker, type TransactionMarker } from '@milena/replication';
 import type { HostedPartitions } from '../partition/hosted-partitions';
 import type { Partition } from '../partition/partition';
 import type { AppendOutcome } from './append-request';
@@ -15,7 +15,7 @@ export interface MarkerEntry {
   readonly topicPartition: TopicPartition;
   /** If set, the topic must have this id. */
   readonly topicId?: Uuid;
-  readonly marker: Omit<NewTransactionMarker, 'timestamp'> & OfferedMarker;
+  readonly marker: Omit<NewTransactionMarker, 'timestamp'> & TransactionMarker;
 }
 
 /** Dependencies of `writeMarkers`. */
@@ -54,9 +54,9 @@ export function writeMarkers(
 function writeMarker(partition: Partition, { marker }: MarkerEntry, clock: Clock): Result<LogAppend> {
   const error = partition.leaderError(NO_EPOCH);
   if (error !== undefined) return failure(error, 'This broker cannot serve as the leader of the partition.');
-  if (partition.leaderState?.hasEnoughInSync !== true)
+  if (partition.leaderState?.hasMinIsr !== true)
     return failure('NOT_ENOUGH_REPLICAS', 'The ISR is smaller than min.insync.replicas.');
-  const accepted = refuseMarker(partition.log.producer(marker.producerId), marker);
+  const accepted = validateMarker(partition.log.producer(marker.producerId), marker);
   if (!accepted.ok) return accepted;
   return partition.appendAsLeader(encodeTransactionMarker({ ...marker, timestamp: timestampMs(clock.wallMs()) }));
 }

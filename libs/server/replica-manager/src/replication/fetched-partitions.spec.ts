@@ -18,11 +18,11 @@ function followerOf(partition: number): Partition {
 function following() {
   const [fetched, partitions] = [new FetchedPartitions({ maxBytes: 9, backoffMaxMs: 99 }), [0, 1, 2].map(followerOf)];
   for (const partition of partitions) fetched.add(partition);
-  const ask = (request: number, nowMs = 0): string => {
-    const asked = fetched.nextRequest(request, nowMs)!;
+  const send = (request: number, nowMs = 0): string => {
+    const requested = fetched.nextRequest(request, nowMs)!;
     return [
-      asked.isIncremental ? 'also' : 'only',
-      ...asked.partitions.map((each) => `${each.partition}@${each.fetchOffset}`),
+      requested.isIncremental ? 'also' : 'only',
+      ...requested.partitions.map((each) => `${each.partition}@${each.fetchOffset}`),
     ].join(' ');
   };
   const take = (request: number, ...results: Partial<ReplicaFetchResult>[]): void =>
@@ -31,44 +31,44 @@ function following() {
       results.map((facts, partition) => replicaResult({ topicId: 't', partition }, facts)),
       0,
     );
-  expect(ask(1)).toBe('only 0@0 1@0 2@0');
-  return { fetched, partitions, ask, take };
+  expect(send(1)).toBe('only 0@0 1@0 2@0');
+  return { fetched, partitions, send, take };
 }
 
 describe("a follower's next request lists", () => {
   test('only the partitions in the last response, with those that got records last', () => {
-    const { ask, take } = following();
+    const { send, take } = following();
     take(1, RECORD, {});
-    expect([ask(2), ask(3)]).toEqual(['also 1@0 0@1', 'also']);
+    expect([send(2), send(3)]).toEqual(['also 1@0 0@1', 'also']);
   });
 
   test('a rejected partition once its backoff has expired', () => {
-    const { ask, take } = following();
+    const { send, take } = following();
     take(1, { error: 'UNKNOWN_LEADER_EPOCH' });
-    expect([ask(2), ask(3, 10)]).toEqual(['also', 'also 0@0']);
+    expect([send(2), send(3, 10)]).toEqual(['also', 'also 0@0']);
   });
 
   test('all remaining partitions after one is removed', () => {
-    const { fetched, partitions, ask } = following();
+    const { fetched, partitions, send } = following();
     fetched.remove(partitions[1]!);
-    expect([ask(2), ask(3)]).toEqual(['only 0@0 2@0', 'also']);
+    expect([send(2), send(3)]).toEqual(['only 0@0 2@0', 'also']);
   });
 });
 
 describe('with two requests in flight', () => {
   test('a record that both return is appended once', () => {
-    const { fetched, partitions, ask, take } = following();
+    const { fetched, partitions, send, take } = following();
     fetched.resetSession();
-    ask(2);
+    send(2);
     take(1, RECORD);
     take(2, RECORD);
     expect(partitions[0]!.log.logEndOffset).toBe(1);
   });
 
   test('the first response is ignored for a partition that was re-added between them', () => {
-    const { fetched, partitions, ask, take } = following();
+    const { fetched, partitions, send, take } = following();
     fetched.add(partitions[0]!);
-    ask(2);
+    send(2);
     take(1, RECORD);
     expect(partitions[0]!.log.logEndOffset).toBe(0);
   });

@@ -79,14 +79,14 @@ export class FollowerSession {
 
   /** Returns the results that the response must include, records them as sent, and drops their positions. */
   takeChangedResults(read: readonly PositionRead[]): readonly ReplicaFetchResult[] {
-    const news = read.filter(({ partition, position, result }) =>
+    const changed = read.filter(({ partition, position, result }) =>
       this.#incremental.mustRespond(partition, position, result),
     );
-    for (const { partition } of news) {
+    for (const { partition } of changed) {
       this.#positions.delete(partition);
       this.#active.delete(partition);
     }
-    return news.map(({ result }) => result);
+    return changed.map(({ result }) => result);
   }
 
   /** Whether a partition is idle: the follower is in the ISR, has all records, and knows that they are committed. */

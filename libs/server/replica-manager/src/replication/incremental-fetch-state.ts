@@ -8,7 +8,7 @@ interface SentOffsets extends Offsets {
   /**
    * The follower's fetch position at that time. If it has changed since, the follower may have ignored the response.
    */
-  readonly asked: ReplicaFetchPartition;
+  readonly requested: ReplicaFetchPartition;
 }
 
 /**
@@ -19,26 +19,26 @@ export class IncrementalFetchState {
   readonly #sent = new WeakMap<Partition, SentOffsets>();
 
   /** Whether the response must include this result. If so, the result is recorded as sent. */
-  mustRespond(partition: Partition, asked: ReplicaFetchPartition, result: ReplicaFetchResult): boolean {
+  mustRespond(partition: Partition, requested: ReplicaFetchPartition, result: ReplicaFetchResult): boolean {
     const { error, divergingEpoch, records, highWatermark, logStartOffset, logEndOffset } = result;
     if (error !== 'NONE' || divergingEpoch !== undefined || records.length > 0) {
       this.#sent.delete(partition);
       return true;
     }
-    if (this.wasSent(partition, asked, result)) return false;
-    this.#sent.set(partition, { asked, highWatermark, logStartOffset, logEndOffset });
+    if (this.wasSent(partition, requested, result)) return false;
+    this.#sent.set(partition, { requested, highWatermark, logStartOffset, logEndOffset });
     return true;
   }
 
   /** Whether these offsets were already sent to the follower at its current fetch position. */
-  wasSent(partition: Partition, asked: ReplicaFetchPartition, offsets: Offsets): boolean {
-    const told = this.#sent.get(partition);
+  wasSent(partition: Partition, requested: ReplicaFetchPartition, offsets: Offsets): boolean {
+    const lastSent = this.#sent.get(partition);
     return (
-      told?.asked.fetchOffset === asked.fetchOffset &&
-      told.asked.currentLeaderEpoch === asked.currentLeaderEpoch &&
-      told.highWatermark === offsets.highWatermark &&
-      told.logStartOffset === offsets.logStartOffset &&
-      told.logEndOffset === offsets.logEndOffset
+      lastSent?.requested.fetchOffset === requested.fetchOffset &&
+      lastSent.requested.currentLeaderEpoch === requested.currentLeaderEpoch &&
+      lastSent.highWatermark === offsets.highWatermark &&
+      lastSent.logStartOffset === offsets.logStartOffset &&
+      lastSent.logEndOffset === offsets.logEndOffset
     );
   }
 }

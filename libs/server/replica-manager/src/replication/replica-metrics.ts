@@ -65,5 +65,5 @@ function isAtMin({ leaderState }: Partition): boolean {
 }
 
 function isUnderMin({ leaderState }: Partition): boolean {
-  return leaderState !== undefined && !leaderState.hasEnoughInSync;
+  return leaderState !== undefined && !leaderState.hasMinIsr;
 }

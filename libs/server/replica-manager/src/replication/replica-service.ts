@@ -151,9 +151,9 @@ function handleOffsetForLeaderEpoch(bytes: Uint8Array, options: ReplicaServiceOp
     if (error instanceof MalformedInput) return failure('INVALID_REQUEST', error.message);
     throw error;
   }
-  const refused = requestError(options, request);
-  if (refused !== undefined) return failure(...refused);
-  const answers = request.queries.map((query): ReplicaEpochEndResponse['answers'][number] => {
+  const rejected = requestError(options, request);
+  if (rejected !== undefined) return failure(...rejected);
+  const responses = request.queries.map((query): ReplicaEpochEndResponse['responses'][number] => {
     const { topicId, partition: index } = query;
     const partition = options.hosted.byId(topicId, index);
     const unknown = { topicId, partition: index, leaderEpoch: -1, endOffset: -1 };
@@ -164,5 +164,5 @@ function handleOffsetForLeaderEpoch(bytes: Uint8Array, options: ReplicaServiceOp
     });
     return { topicId, partition: index, error, leaderEpoch, endOffset };
   });
-  return success(offsetForLeaderEpochRpc.encodeResponse({ answers }));
+  return success(offsetForLeaderEpochRpc.encodeResponse({ responses }));
 }

@@ -6,10 +6,10 @@ import { deadLetterRecords, type DeadLetterSource } from './dead-letter-records'
 test.each([
   ['a batch that is noise', (batch: Buffer) => batch.fill(0xff)],
   ['records that are noise', (batch: Buffer) => batch.fill(0xff, 61)],
-])('the dead-letter record for %s has no key or value', async (_what, damage) => {
+])('the dead-letter record for %s has no key or value', async (_what, corruption) => {
   const timestamp = timestampMs(1);
   const batch = { baseOffset: ZERO_OFFSET, partitionLeaderEpoch: 0, timestamp, records: [{ value: Buffer.from('a') }] };
-  const records = damage(encodeBatch(batch));
+  const records = corruption(encodeBatch(batch));
   const partition = {
     topicPartition: { topic: 'events', partition: 0 },
     settings: { recordsBytesMax: 1_000 },

@@ -45,7 +45,7 @@ function headers(
   offset: number,
 ) {
   const { topicPartition } = partition;
-  const said = {
+  const details = {
     topic: topicPartition.topic,
     partition: topicPartition.partition,
     offset,
@@ -53,7 +53,7 @@ function headers(
     'delivery.count': deliveryCount,
     message: isRejected ? 'Offset rejected by client.' : 'Offset delivery count exceeded the threshold.',
   };
-  return Object.entries(said).map(([name, value]) => ({
+  return Object.entries(details).map(([name, value]) => ({
     key: `__dlq.errors.${name}`,
     value: Buffer.from(String(value)),
   }));

@@ -95,8 +95,8 @@ export class DeadLetters {
     const topic = { name, partitions: -1, replicationFactor: -1, assignments: [], configs };
     const principal = `User:broker-${this.options.config.nodeId}`;
     const request = { principal, topics: [topic], validateOnly: false, timeoutMs: WRITE_MS };
-    const answer = await changeMetadata({ broker: this.options, trace: undefined }, createTopicsRpc, request);
-    const result = answer.ok ? answer.value.topics[0]?.result : answer;
+    const response = await changeMetadata({ broker: this.options, trace: undefined }, createTopicsRpc, request);
+    const result = response.ok ? response.value.topics[0]?.result : response;
     return result === undefined || result.ok || result.error.code === 'TOPIC_ALREADY_EXISTS'
       ? undefined
       : result.error.message;
@@ -140,8 +140,8 @@ export class DeadLetters {
     if (leader === NO_NODE) return 'LEADER_NOT_AVAILABLE';
     const letters = { topic: name, topicId: topic.id, partition, batch };
     if (leader === config.nodeId) return writeHere(letters, leftMs);
-    const answered = await peers.call(leader, writeLettersRpc, letters, leftMs);
-    return answered.ok ? answered.value : answered.error.code;
+    const responded = await peers.call(leader, writeLettersRpc, letters, leftMs);
+    return responded.ok ? responded.value : responded.error.code;
   }
 }
 

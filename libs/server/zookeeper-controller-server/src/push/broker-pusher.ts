@@ -18,7 +18,7 @@ export interface BrokerPusherOptions {
   /** Value of `inter.broker.listener.name`. */
   readonly listenerName: string;
   /** Called when a broker rejects a push for any reason other than a stale broker epoch. */
-  readonly onRefused: (failure: Failure) => void;
+  readonly onRejected: (failure: Failure) => void;
 }
 
 const RPCS = { LeaderAndIsr: leaderAndIsrRpc, UpdateMetadata: updateMetadataRpc, StopReplica: stopReplicaRpc } as const;
@@ -69,13 +69,13 @@ export class BrokerPusher {
     this.#isSending = true;
     for (let change = this.#waiting.shift(); change !== undefined; change = this.#waiting.shift()) {
       for (const request of this.#pushes.requests(change)) {
-        const answer = await this.#sendWithRetry(channel, request, change.trace);
-        if (this.#isClosed || answer === undefined) return;
-        if (answer.ok) continue;
-        if (answer.error.code !== 'INVALID_RECORD' || request.isFull) return this.#handleRejection(answer.error);
+        const response = await this.#sendWithRetry(channel, request, change.trace);
+        if (this.#isClosed || response === undefined) return;
+        if (response.ok) continue;
+        if (response.error.code !== 'INVALID_RECORD' || request.isFull) return this.#handleRejection(response.error);
         this.options.platform.logger.warn('broker rejected a metadata delta; pushing the full image', {
           broker: this.broker.id,
-          ...answer.error,
+          ...response.error,
         });
         this.#pushes.startOver();
         this.#waiting.unshift(change);
@@ -108,6 +108,6 @@ export class BrokerPusher {
   /** STALE_BROKER_EPOCH is not reported: the broker's new incarnation gets its own pusher once its znode is seen. */
   #handleRejection(failure: Failure): void {
     this.options.platform.logger.warn('broker rejected metadata push', { broker: this.broker.id, ...failure });
-    if (failure.code !== 'STALE_BROKER_EPOCH') this.options.onRefused(failure);
+    if (failure.code !== 'STALE_BROKER_EPOCH') this.options.onRejected(failure);
   }
 }

@@ -40,7 +40,7 @@ export class NodeSession {
     return this.#isOver;
   }
 
-  request<Answer>(call: ZookeeperCall<Answer>): Promise<ZookeeperResult<Answer>> {
+  request<Response>(call: ZookeeperCall<Response>): Promise<ZookeeperResult<Response>> {
     return this.#metrics.observe(call, () => this.#session.request(call));
   }
 

@@ -40,11 +40,11 @@ export async function prepareCluster(
     below(CONTROLLER_EPOCH_PATH, controllerEpochBody(0)),
   ];
   while (!session.isOver) {
-    const refusals = await Promise.all(znodes.map((znode) => ensureZnode(session, znode)));
+    const rejections = await Promise.all(znodes.map((znode) => ensureZnode(session, znode)));
     const found = await session.request(callTo.getData(`${chroot}${CLUSTER_ID_PATH}`));
-    if (found.ok && refusals.every((each) => each === undefined)) return readClusterIdBody(found.value.data);
-    const index = refusals.findIndex((each) => each !== undefined);
-    const [error, path] = [refusals[index], znodes[index]?.[0]];
+    if (found.ok && rejections.every((each) => each === undefined)) return readClusterIdBody(found.value.data);
+    const index = rejections.findIndex((each) => each !== undefined);
+    const [error, path] = [rejections[index], znodes[index]?.[0]];
     if (error !== undefined && isPermanentError(error))
       throw new Error(`failed to create ${path} in zookeeper: ${error}`);
     logger.warn('failed to create the base znodes of the cluster; retrying', { path, zookeeper: error });

@@ -38,7 +38,7 @@ export async function readCluster(session: NodeSession): Promise<ClusterZnodes |
 /** Reads the live brokers and sets a child watch on /brokers/ids. Resolves to undefined if a read fails. */
 export async function readBrokers(
   session: NodeSession,
-  onDamaged: (znode: CorruptZnode) => void,
+  onCorrupt: (znode: CorruptZnode) => void,
 ): Promise<readonly RegisterBrokerRecord[] | undefined> {
   const children = await session.request(callTo.getChildren(BROKERS_PATH, { watch: true }));
   if (!children.ok) return undefined;
@@ -49,7 +49,7 @@ export async function readBrokers(
       return [registeredBroker({ path, data, stat })];
     } catch (thrown) {
       if (!(thrown instanceof CorruptZnode)) throw thrown;
-      onDamaged(thrown);
+      onCorrupt(thrown);
       return [];
     }
   });
@@ -60,17 +60,17 @@ function readAll(session: NodeSession, paths: readonly string[]) {
 }
 
 /** Runs one call per path, skipping znodes that have been deleted. Resolves to undefined on any other error. */
-async function callForEachPath<Answer>(
+async function callForEachPath<Response>(
   session: NodeSession,
   paths: readonly string[],
-  callOf: (path: string) => ZookeeperCall<Answer>,
-): Promise<readonly (readonly [string, Answer])[] | undefined> {
-  const answers: (readonly [string, Answer])[] = [];
-  const asked = paths.values();
-  for await (const answer of pipelineCalls(session, paths.map(callOf))) {
-    const path = asked.next().value ?? '';
-    if (answer.ok) answers.push([path, answer.value]);
-    else if (answer.error !== 'NoNode') return undefined;
+  callOf: (path: string) => ZookeeperCall<Response>,
+): Promise<readonly (readonly [string, Response])[] | undefined> {
+  const responses: (readonly [string, Response])[] = [];
+  const requested = paths.values();
+  for await (const response of pipelineCalls(session, paths.map(callOf))) {
+    const path = requested.next().value ?? '';
+    if (response.ok) responses.push([path, response.value]);
+    else if (response.error !== 'NoNode') return undefined;
   }
-  return answers;
+  return responses;
 }

@@ -16,7 +16,7 @@ describe('ZookeeperMetrics', () => {
     };
     let nowMs = 0;
     const metrics = new ZookeeperMetrics(meter, { monotonicMs: () => nowMs, wallMs: () => timestampMs(0) });
-    const answered = <Value>(value: Value) => {
+    const responded = <Value>(value: Value) => {
       nowMs += 3;
       return Promise.resolve({ ok: true, value } as const);
     };
@@ -26,9 +26,9 @@ describe('ZookeeperMetrics', () => {
       callTo.create('/b'),
       callTo.setData('/c', undefined),
     ]);
-    await metrics.observe(multi, () => answered([] as never));
-    await metrics.observe(callTo.delete('/a'), () => answered(undefined));
-    await metrics.observe(callTo.exists('/a'), () => answered(undefined));
+    await metrics.observe(multi, () => responded([] as never));
+    await metrics.observe(callTo.delete('/a'), () => responded(undefined));
+    await metrics.observe(callTo.exists('/a'), () => responded(undefined));
     await metrics.observe(callTo.create('/a'), () => Promise.resolve({ ok: false, error: 'NodeExists' }));
     expect(written).toEqual({ create: 2, setData: 1, delete: 1 });
     expect(latencies).toEqual([3, 3, 3, 0]);

@@ -20,13 +20,13 @@ export class ZookeeperMetrics {
   }
 
   /** Runs a request and records its latency and writes. A write whose response was lost is not counted. */
-  async observe<Answer>(
-    { request }: ZookeeperCall<Answer>,
-    ask: () => Promise<ZookeeperResult<Answer>>,
-  ): Promise<ZookeeperResult<Answer>> {
-    const askedMs = this.clock.monotonicMs();
-    const result = await ask();
-    this.#latency.record(this.clock.monotonicMs() - askedMs);
+  async observe<Response>(
+    { request }: ZookeeperCall<Response>,
+    send: () => Promise<ZookeeperResult<Response>>,
+  ): Promise<ZookeeperResult<Response>> {
+    const requestedMs = this.clock.monotonicMs();
+    const result = await send();
+    this.#latency.record(this.clock.monotonicMs() - requestedMs);
     if (result.ok) for (const step of request.operation === 'multi' ? request.steps : [request]) this.#count(step);
     return result;
   }

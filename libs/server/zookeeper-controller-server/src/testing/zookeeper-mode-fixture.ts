@@ -78,9 +78,9 @@ export class ZookeeperModeFixture {
     const clusterId = await shim.time.resolve(prepareCluster(session, CHROOT, createSeededRandom(1)), 10_000);
     await shim.time.resolve(session.close());
     if (clusterId === undefined) throw new Error('there is no cluster');
-    const scene = new ZookeeperModeFixture(shim, clusterId);
-    await scene.start(...ids);
-    return scene;
+    const fixture = new ZookeeperModeFixture(shim, clusterId);
+    await fixture.start(...ids);
+    return fixture;
   }
 
   get time(): VirtualTime {
@@ -160,7 +160,7 @@ export class ZookeeperModeFixture {
       controllerChannel: channel(),
       lifecycleChannel: channel(),
       logDirectories: [{ id: uuidFromBytes(Buffer.alloc(16, this.#disks.size)), logs: opened.value }],
-      stateFolder: opened.value.path,
+      stateDir: opened.value.path,
       requestHandler: () => () => Promise.resolve(undefined),
     });
     serviceHost.start();

@@ -72,11 +72,11 @@ export class ShimFixture {
 
   /** Starts a shim on a log with leader 101, brokers 1 and 2, and znodes enabled. */
   static async started(settings?: Partial<ZookeeperSettings>, logins?: SaslAuthentication): Promise<ShimFixture> {
-    const scene = new ShimFixture(new ShimTestCluster(), settings, logins);
-    scene.cluster.leader(101);
-    scene.cluster.takeZnodes();
-    for (const brokerId of [1, 2]) scene.cluster.register(brokerId);
-    return scene.start();
+    const fixture = new ShimFixture(new ShimTestCluster(), settings, logins);
+    fixture.cluster.leader(101);
+    fixture.cluster.takeZnodes();
+    for (const brokerId of [1, 2]) fixture.cluster.register(brokerId);
+    return fixture.start();
   }
 
   /** Starts another shim on the same cluster. */

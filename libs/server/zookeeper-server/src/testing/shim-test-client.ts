@@ -56,8 +56,8 @@ export class ShimTestClient {
 
   /** Takes a handshake response that arrived late. */
   connected(): ParsedConnectResponse | undefined {
-    const answer = this.#packets.shift();
-    return answer === undefined ? undefined : parseConnectResponse(answer);
+    const response = this.#packets.shift();
+    return response === undefined ? undefined : parseConnectResponse(response);
   }
 
   send(operation: Operation | number, body?: WriteBody, xid = ++this.#xid): void {

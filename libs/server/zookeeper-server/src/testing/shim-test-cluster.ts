@@ -25,7 +25,7 @@ export class ShimTestCluster {
   isReachable = true;
   /** Number of upcoming calls to reject with THROTTLING_QUOTA_EXCEEDED. */
   busyCalls = 0;
-  answersAfterMs = 0;
+  responseDelayMs = 0;
   /** Number of packets in each WriteZnodes call. */
   readonly writes: number[] = [];
   readonly #log = new LogWriter();
@@ -70,8 +70,8 @@ export class ShimTestCluster {
   leader(leaderId: number): void {
     const { change } = this.#log.leaderChange(leaderId);
     const { epoch, zxid } = change;
-    const told = { leaderId, epoch, offset: offset(zxid - 1), timestamp: timestampMs(change.timestampMs) };
-    this.#deliver((listener) => listener.onCommittedLeaderChange?.(told));
+    const reported = { leaderId, epoch, offset: offset(zxid - 1), timestamp: timestampMs(change.timestampMs) };
+    this.#deliver((listener) => listener.onCommittedLeaderChange?.(reported));
   }
 
   register(brokerId: number): void {
@@ -110,7 +110,7 @@ export class ShimTestCluster {
   /** Handles a call from a shim, waiting up to its timeout for the controller to be reachable. */
   async unary(method: string, request: Uint8Array, timeoutMs: number): Promise<UnaryOutcome> {
     const deadlineMs = this.time.nowMs() + timeoutMs;
-    if (this.answersAfterMs > 0) await this.#pause(this.answersAfterMs);
+    if (this.responseDelayMs > 0) await this.#pause(this.responseDelayMs);
     while (!this.isReachable && this.time.nowMs() < deadlineMs) await this.#pause(10);
     if (this.time.nowMs() > deadlineMs || !this.isReachable) {
       return { ok: false, error: { reason: 'timeout', message: 'nobody answers' } };

@@ -33,18 +33,18 @@ function previousPartitionsOf({ before }: AssignedMember, topicId: string, parti
 function assignTopic(partitionCount: number, before: readonly (readonly number[])[]): readonly (readonly number[])[] {
   const least = Math.floor(partitionCount / before.length);
   let extra = partitionCount % before.length;
-  const quotas = before.map((kept) => {
-    if (kept.length <= least || extra === 0) return least;
+  const quotas = before.map((retained) => {
+    if (retained.length <= least || extra === 0) return least;
     extra -= 1;
     return least + 1;
   });
   const taken = new Set<number>();
-  const shares = before.map((kept, index) => {
+  const shares = before.map((retained, index) => {
     if (quotas[index] === least && extra > 0) {
       quotas[index] = least + 1;
       extra -= 1;
     }
-    const share = kept.filter((partition) => !taken.has(partition)).slice(0, quotas[index]);
+    const share = retained.filter((partition) => !taken.has(partition)).slice(0, quotas[index]);
     for (const partition of share) taken.add(partition);
     return share;
   });

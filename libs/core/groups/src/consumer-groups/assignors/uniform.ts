@@ -9,7 +9,7 @@ const ROUNDS_MAX = 100;
 interface MemberLoad {
   readonly memberId: string;
   /** Partitions retained from the previous assignment. */
-  readonly kept: Map<Uuid, Set<number>>;
+  readonly retained: Map<Uuid, Set<number>>;
   /** Newly assigned partitions. Balancing moves these first, because no member has started to consume them. */
   readonly given: Map<Uuid, Set<number>>;
   load: number;
@@ -28,7 +28,7 @@ interface Pool {
 export function uniformAssignment(input: AssignorInput): Assignment {
   const shares = input.members.map(({ memberId }): MemberLoad => ({
     memberId,
-    kept: new Map(),
+    retained: new Map(),
     given: new Map(),
     load: 0,
   }));
@@ -43,10 +43,10 @@ export function uniformAssignment(input: AssignorInput): Assignment {
   return new Map(shares.map((share) => [share.memberId, partitionsOf(share)]));
 }
 
-function partitionsOf({ kept, given }: MemberLoad): Partitions {
-  const all = new Map<Uuid, ReadonlySet<number>>(kept);
+function partitionsOf({ retained, given }: MemberLoad): Partitions {
+  const all = new Map<Uuid, ReadonlySet<number>>(retained);
   for (const [topicId, partitions] of given) {
-    all.set(topicId, new Set([...(kept.get(topicId) ?? []), ...partitions]));
+    all.set(topicId, new Set([...(retained.get(topicId) ?? []), ...partitions]));
   }
   return all;
 }
@@ -67,7 +67,7 @@ function retainPreviousAssignments(
         const share = shares[index];
         if (share === undefined || partition >= partitionCount(topicId) || ofTopic.has(partition)) continue;
         ofTopic.add(partition);
-        put(share, 'kept', topicId, partition);
+        put(share, 'retained', topicId, partition);
       }
     }
   }
@@ -136,7 +136,7 @@ function balancePool({ topicIds, readers }: Pool): boolean {
 }
 
 function takeAny(share: MemberLoad, topicIds: readonly Uuid[]): readonly [Uuid, number] | undefined {
-  for (const part of [share.given, share.kept]) {
+  for (const part of [share.given, share.retained]) {
     for (const topicId of topicIds) {
       const partitions = part.get(topicId);
       const [partition] = partitions ?? [];
@@ -150,7 +150,7 @@ function takeAny(share: MemberLoad, topicIds: readonly Uuid[]): readonly [Uuid, 
   return undefined;
 }
 
-function put(share: MemberLoad, part: 'kept' | 'given', topicId: Uuid, partition: number): void {
+function put(share: MemberLoad, part: 'retained' | 'given', topicId: Uuid, partition: number): void {
   const partitions = share[part].get(topicId);
   if (partitions === undefined) share[part].set(topicId, new Set([partition]));
   else partitions.add(partition);

@@ -29,9 +29,9 @@ export function upgradeGroup(edit: GroupEdit, classic: ClassicGroup): Result<voi
   const protocolName = classic.protocolName ?? classic.selectProtocol();
   const taken = new Set<string>();
   try {
-    const kept = [...members.values()].map((member) => convertMember(member, protocolName, edit.around.topics));
+    const converted = [...members.values()].map((member) => convertMember(member, protocolName, edit.around.topics));
     edit.write({ type: 'ConsumerGroupMetadata', value: { epoch: generationId, topicsHash: 0 } });
-    for (const { memberId, member, partitions } of kept) {
+    for (const { memberId, member, partitions } of converted) {
       const assigned = new PartitionsBuilder<number>();
       for (const [topicId, ofTopic] of partitions) {
         for (const partition of ofTopic) {
@@ -57,14 +57,14 @@ export function upgradeGroup(edit: GroupEdit, classic: ClassicGroup): Result<voi
 
 function writeMember(
   edit: GroupEdit,
-  kept: {
+  converted: {
     readonly memberId: string;
     readonly member: ConsumerMember;
     readonly assigned: OwnedPartitions;
     readonly epoch: number;
   },
 ): void {
-  const { memberId, member, assigned, epoch } = kept;
+  const { memberId, member, assigned, epoch } = converted;
   const target = new Map([...assigned].map(([topicId, ofTopic]) => [topicId, new Set(ofTopic.keys())]));
   edit.writeMember(memberId, member);
   edit.write({ type: 'ConsumerGroupTargetMember', memberId, value: target });

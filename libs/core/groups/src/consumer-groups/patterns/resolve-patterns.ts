@@ -24,13 +24,13 @@ export function needsLookup({ group, around }: GroupEdit, pattern: string): bool
 /** Writes the result of a lookup, and bumps the group epoch if a pattern now matches different topics. */
 export function resolvePatterns(edit: GroupEdit, lookup: PatternLookup): void {
   const subscribed = subscribedPatterns(edit.group);
-  let isNews = false;
+  let hasChanged = false;
   for (const [pattern, topics] of lookup.found()) {
     if (!subscribed.has(pattern)) continue;
     const before = edit.group.patterns.get(pattern)?.topics ?? [];
-    isNews ||= before.length !== topics.length || before.some((name, index) => name !== topics[index]);
+    hasChanged ||= before.length !== topics.length || before.some((name, index) => name !== topics[index]);
     const value = { topics, version: lookup.topics.version, timestamp: edit.around.nowMs };
     edit.write({ type: 'ConsumerGroupPattern', pattern, value });
   }
-  if (isNews) edit.bumpEpoch();
+  if (hasChanged) edit.bumpEpoch();
 }

@@ -98,14 +98,14 @@ function assignActive({ load, before, actives, everything }: AssignorState, task
 }
 
 function assignStandby({ load, before, everything }: AssignorState, tasks: readonly Task[], replicas: number): void {
-  const hasRoom = (member: TaskMember, task: Task): boolean =>
+  const hasCapacity = (member: TaskMember, task: Task): boolean =>
     !load.isInProcessOf(member, task) && load.countOf(member) < everything.perMember;
   const left: Task[] = [];
   for (const task of tasks) {
     const { active, copies = [] } = before.get(taskKey(task.subtopologyId, task.partition)) ?? {};
     for (let replica = 0; replica < replicas; replica += 1) {
-      const candidates = copies.map(({ member }) => member).filter((member) => hasRoom(member, task));
-      const member = active !== undefined && hasRoom(active, task) ? active : load.leastOf(candidates);
+      const candidates = copies.map(({ member }) => member).filter((member) => hasCapacity(member, task));
+      const member = active !== undefined && hasCapacity(active, task) ? active : load.leastOf(candidates);
       if (member === undefined) left.push(task);
       else everything.recordCount(load.assign(member, 'standby', task));
     }

@@ -1,11 +1,11 @@
 import { createSeededRandom, type SeededRandom } from '@milena/platform/testing';
-import { demand } from '../safety-violation';
+import { assertSafety } from '../safety-violation';
 import type { TestCluster } from '../test-cluster';
 import type { TestNode } from '../test-node';
 
 /** How long a leader is partitioned: long enough for the others to elect a new leader before it notices. */
 const CUT_OFF_MS = 800;
-const ASKED_EVERY_MS = 20;
+const READ_INTERVAL_MS = 20;
 
 /**
  * Sends random ReadIndex requests, mostly to replicas that consider themselves leader and sometimes to a partitioned
@@ -14,7 +14,7 @@ const ASKED_EVERY_MS = 20;
 export class RandomReads {
   private readonly random: SeededRandom;
   private readonly eagerness: number;
-  private answers = 0;
+  private responses = 0;
 
   constructor(
     private readonly cluster: TestCluster,
@@ -26,15 +26,15 @@ export class RandomReads {
   }
 
   /** Number of ReadIndex requests that succeeded. */
-  get answered(): number {
-    return this.answers;
+  get responded(): number {
+    return this.responses;
   }
 
   act(): void {
     if (this.random.chance(this.eagerness / 10)) this.cutOffLeader();
     for (const node of this.cluster.nodes.values()) {
       const isLeader = node.raft?.leadership.role === 'leader';
-      if (this.random.chance(isLeader ? this.eagerness : this.eagerness / 10)) this.ask(node);
+      if (this.random.chance(isLeader ? this.eagerness : this.eagerness / 10)) this.send(node);
     }
   }
 
@@ -42,9 +42,9 @@ export class RandomReads {
     const { events, leader, network, nodes } = this.cluster;
     if (leader === undefined) return;
     for (const other of nodes.keys()) network.isolate(leader.id, other);
-    for (let afterMs = 0; afterMs < CUT_OFF_MS; afterMs += ASKED_EVERY_MS) {
+    for (let afterMs = 0; afterMs < CUT_OFF_MS; afterMs += READ_INTERVAL_MS) {
       events.after(afterMs, () => {
-        this.ask(leader);
+        this.send(leader);
       });
     }
     events.after(CUT_OFF_MS, () => {
@@ -52,16 +52,16 @@ export class RandomReads {
     });
   }
 
-  private ask(node: TestNode): void {
+  private send(node: TestNode): void {
     const committed = this.committedCount();
     node.serve({ type: 'readIndex', timeoutMs: 50 + this.random.below(1000) }, (response) => {
       if (response.type !== 'readIndex' || response.readIndex === undefined) return;
       const { readIndex } = response;
-      demand(
+      assertSafety(
         readIndex >= committed,
         `${node.id} returned read index ${readIndex}, below the committed offset ${committed}`,
       );
-      this.answers += 1;
+      this.responses += 1;
     });
   }
 }

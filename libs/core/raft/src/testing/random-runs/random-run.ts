@@ -60,8 +60,8 @@ export function randomRun(seed: number): RunSummary {
     observer: {
       effects: () => undefined,
       received: () => undefined,
-      answers: (node, response) => {
-        invariants.checkAnswer(node, response);
+      responses: (node, response) => {
+        invariants.checkResponse(node, response);
       },
     },
   });
@@ -91,7 +91,7 @@ export function randomRun(seed: number): RunSummary {
     voterSets,
     isUpgraded: isUpgraded && hasDynamicVoters,
     installs: installsIn(cluster),
-    reads: reads.answered,
+    reads: reads.responded,
     healedAfterMs,
   };
 }

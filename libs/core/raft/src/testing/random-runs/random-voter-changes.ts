@@ -49,7 +49,7 @@ export class RandomVoterChanges {
     if (leader === undefined || node?.endpoint === undefined) return;
     const timeoutMs = 50 + this.random.below(1000);
     const ackWhenCommitted = this.random.chance(0.7);
-    ask(leader, { type: 'addVoter', voter: node.self, endpoint: node.endpoint, timeoutMs, ackWhenCommitted });
+    send(leader, { type: 'addVoter', voter: node.self, endpoint: node.endpoint, timeoutMs, ackWhenCommitted });
   }
 
   private remove(): void {
@@ -59,7 +59,7 @@ export class RandomVoterChanges {
     const isOwn = this.random.chance(0.5);
     const key = isOwn ? leader.self : voters.voters[this.random.below(voters.size)]?.key;
     if (key === undefined || !this.hasMajority(voters.without(key.id))) return;
-    ask(leader, { type: 'removeVoter', voter: key });
+    send(leader, { type: 'removeVoter', voter: key });
   }
 
   /** Replaces a random node's disk with an empty one, so that the old replica can never vote again. */
@@ -98,6 +98,6 @@ export class RandomVoterChanges {
   }
 }
 
-function ask(leader: TestNode, request: VoterChangeRequest): void {
+function send(leader: TestNode, request: VoterChangeRequest): void {
   leader.serve(request, () => undefined);
 }

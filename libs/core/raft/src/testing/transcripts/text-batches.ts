@@ -11,7 +11,7 @@ export interface TextBatch {
   readonly values: readonly string[];
   readonly control?: readonly TextControlRecord[];
   /** Set by tests to simulate a corrupt batch. */
-  readonly isDamaged?: boolean;
+  readonly isCorrupt?: boolean;
 }
 
 type TextControlRecord =
@@ -58,7 +58,7 @@ function view(batch: TextBatch): RaftBatch {
     baseOffset,
     lastOffset: addOffset(baseOffset, batch.values.length - 1),
     epoch: batch.epoch,
-    isIntact: () => batch.isDamaged !== true,
+    isIntact: () => batch.isCorrupt !== true,
     controlRecords: () =>
       (batch.control ?? []).map((record, index) => ({
         offset: addOffset(baseOffset, index),

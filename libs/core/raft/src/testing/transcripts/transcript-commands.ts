@@ -78,8 +78,8 @@ export function createTranscriptRun(): (command: string) => readonly string[] {
     },
     append: ([id, ...values]) => [node(id).append(values)],
     ...snapshotCommands(node),
-    ...voterCommands({ cluster: () => cluster, node, tell: (line) => trace.tell(line) }),
-    ...readCommands({ node, tell: (line) => trace.tell(line) }),
+    ...voterCommands({ cluster: () => cluster, node, trace: (line) => trace.trace(line) }),
+    ...readCommands({ node, trace: (line) => trace.trace(line) }),
     run: ([ms]) => {
       cluster.run(Number(ms));
     },

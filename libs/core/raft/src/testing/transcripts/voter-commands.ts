@@ -5,11 +5,11 @@ import type { TestCluster } from '../test-cluster';
 import type { TestNode } from '../test-node';
 
 /** The fixture that the voter commands of transcripts operate on. */
-export interface VoterCommandScene {
+export interface VoterCommandContext {
   cluster(): TestCluster;
   node(id: string | undefined): TestNode;
   /** Adds a line to the transcript output. */
-  tell(line: string): void;
+  trace(line: string): void;
 }
 
 type Run = (words: readonly string[]) => readonly string[] | void;
@@ -27,35 +27,35 @@ type Run = (words: readonly string[]) => readonly string[] | void;
  *   cluster directories=true                       static voters have directory ids, which are not in the configuration
  *   voters                                         prints the voter set in effect on every running node
  */
-export function voterCommands(scene: VoterCommandScene): Readonly<Record<string, Run>> {
-  const ask = (request: VoterChangeRequest): void => {
-    scene.node('leader').serve(request, ({ error, ...response }) => {
+export function voterCommands(fixture: VoterCommandContext): Readonly<Record<string, Run>> {
+  const send = (request: VoterChangeRequest): void => {
+    fixture.node('leader').serve(request, ({ error, ...response }) => {
       const why = 'message' in response ? `: ${response.message}` : '';
       const verb = request.type.slice(0, -'Voter'.length);
-      scene.tell(`request to ${verb} ${replicaKeyText(request.voter)}: ${error}${why}`);
+      fixture.trace(`request to ${verb} ${replicaKeyText(request.voter)}: ${error}${why}`);
     });
   };
   return {
     add: ([id, ...words]) => {
       const given = Object.fromEntries(words.map((word) => word.split('=', 2) as [string, string]));
-      const { self, endpoint } = scene.node(given['at'] ?? id);
+      const { self, endpoint } = fixture.node(given['at'] ?? id);
       if (endpoint === undefined) throw new Error(`node ${self.id} has no endpoint`);
-      ask({
+      send({
         type: 'addVoter',
-        voter: scene.node(id).self,
+        voter: fixture.node(id).self,
         endpoint,
         timeoutMs: Number(given['timeout'] ?? 1000),
         ackWhenCommitted: given['ack'] !== 'append',
       });
     },
     remove: ([id]) => {
-      const { raft } = scene.node('leader');
-      const voter = raft?.voters.voter(Number(id))?.key ?? scene.node(id).self;
-      ask({ type: 'removeVoter', voter });
+      const { raft } = fixture.node('leader');
+      const voter = raft?.voters.voter(Number(id))?.key ?? fixture.node(id).self;
+      send({ type: 'removeVoter', voter });
     },
     upgrade: ([level, how]) => {
       let outcome: Result<void> | undefined;
-      scene.node('leader').input((raft) => {
+      fixture.node('leader').input((raft) => {
         const { epoch } = raft.leadership;
         outcome = raft.upgradeKraftVersion({ epoch, version: Number(level), validateOnly: how === 'validate' });
       });
@@ -63,15 +63,15 @@ export function voterCommands(scene: VoterCommandScene): Readonly<Record<string,
       return [`request to raise kraft.version to ${level}: ${end}`];
     },
     'disk-replaced': ([id]) => {
-      scene.node(id).replaceDisk();
+      fixture.node(id).replaceDisk();
     },
     bootstrap: ([id, ...peers]) => {
-      scene.node(id).addresses = peers.flatMap((peer) => scene.node(peer).endpoint ?? []);
+      fixture.node(id).addresses = peers.flatMap((peer) => fixture.node(peer).endpoint ?? []);
     },
     moved: ([id, port]) => {
-      scene.node(id).move(Number(port));
+      fixture.node(id).move(Number(port));
     },
-    voters: () => [...scene.cluster().nodes.values()].filter((node) => node.isUp()).map(votersOf),
+    voters: () => [...fixture.cluster().nodes.values()].filter((node) => node.isUp()).map(votersOf),
   };
 }
 

@@ -26,9 +26,9 @@ export function describeCompressorContract(name: string, create: () => Compresso
         ['a frame cut short', (frame: Buffer) => frame.subarray(0, -1)],
         ['half a frame', (frame: Buffer) => frame.subarray(0, frame.length / 2)],
         ['bytes after the frame', (frame: Buffer) => Buffer.concat([frame, Buffer.from('more')])],
-      ])('rejects %s as corrupt', async (_what, damage) => {
+      ])('rejects %s as corrupt', async (_what, corruption) => {
         const frame = await compressor.compress(codec, TEXT);
-        expect(await compressor.decompress(codec, damage(frame), TEXT.length)).toBe('damaged');
+        expect(await compressor.decompress(codec, corruption(frame), TEXT.length)).toBe('damaged');
       });
     });
 

@@ -7,8 +7,8 @@ const PREFIX_BYTES = 5;
 const SYNCHRONOUS_BYTES_MAX = 100;
 
 function contentOf(codec: CompressionCodec, bytes: Buffer, bytesMax: number): Buffer | DecompressionFailure {
-  const isWhole = bytes.length >= PREFIX_BYTES && bytes.readUInt32BE(1) === bytes.length - PREFIX_BYTES;
-  if (!isWhole || CODECS[bytes.readUInt8(0)] !== codec) return 'damaged';
+  const isIntact = bytes.length >= PREFIX_BYTES && bytes.readUInt32BE(1) === bytes.length - PREFIX_BYTES;
+  if (!isIntact || CODECS[bytes.readUInt8(0)] !== codec) return 'damaged';
   return bytes.length - PREFIX_BYTES > bytesMax ? 'too large' : bytes.subarray(PREFIX_BYTES);
 }
 

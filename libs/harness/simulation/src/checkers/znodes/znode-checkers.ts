@@ -8,19 +8,19 @@ import { ZnodeHistory } from './znode-history';
 /** The checkers that all ZooKeeper clients of a run share. */
 export interface ZnodeCheckers {
   readonly history: ZnodeHistory;
-  readonly lives: SessionExpiryChecker;
+  readonly sessionExpiry: SessionExpiryChecker;
 }
 
 /** Creates the ZooKeeper checkers and subscribes them to every committed record. */
 export function createZnodeCheckers(world: World, truth: Pick<ReferenceMetadata, 'watch'>): ZnodeCheckers {
   const history = new ZnodeHistory(world);
-  const lives = new SessionExpiryChecker(world);
-  const checkers = [history, lives, new SentOrder(world), new SequenceNumbers(world)];
+  const sessionExpiry = new SessionExpiryChecker(world);
+  const checkers = [history, sessionExpiry, new SentOrder(world), new SequenceNumbers(world)];
   truth.watch((records, { provenance }) => {
     const baseOffset = provenance.offset + 1 - records.length;
     records.forEach((record, index) => {
       for (const checker of checkers) checker.committed(record, baseOffset + index);
     });
   });
-  return { history, lives };
+  return { history, sessionExpiry };
 }

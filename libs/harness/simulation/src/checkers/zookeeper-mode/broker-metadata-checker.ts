@@ -6,7 +6,7 @@ import type { WrittenPartitions } from './written-partitions';
 /** The metadata last seen in a broker's current incarnation. */
 interface SeenMetadata {
   /** Identifies the incarnation: changes with each start of the broker process. */
-  readonly life: unknown;
+  readonly incarnation: unknown;
   readonly image: MetadataImage;
 }
 
@@ -23,11 +23,11 @@ export class BrokerMetadataChecker {
   ) {}
 
   /** Checks a broker's current metadata image. */
-  check(broker: number, life: unknown, image: MetadataImage): void {
-    const told = this.#lastSeen.get(broker);
-    if (told?.image === image) return;
-    this.#lastSeen.set(broker, { life, image });
-    const before = told !== undefined && told.life === life ? told.image : undefined;
+  check(broker: number, incarnation: unknown, image: MetadataImage): void {
+    const previous = this.#lastSeen.get(broker);
+    if (previous?.image === image) return;
+    this.#lastSeen.set(broker, { incarnation, image });
+    const before = previous !== undefined && previous.incarnation === incarnation ? previous.image : undefined;
     const [was, is] = [before?.provenance, image.provenance];
     if (was !== undefined && (is.epoch < was.epoch || is.offset < was.offset)) {
       this.#report(
@@ -63,10 +63,10 @@ export class BrokerMetadataChecker {
       (leader === written.leader || leader === NO_NODE) &&
       isr.every((id) => written.isr.includes(id));
     if (isWritten) return;
-    const said = `leader ${leader}, leader epoch ${leaderEpoch}, ISR ${isr.join()}`;
+    const description = `leader ${leader}, leader epoch ${leaderEpoch}, ISR ${isr.join()}`;
     this.#report(
       broker,
-      `has ${said} for ${name} at version ${partitionEpoch}, but ZooKeeper had ${JSON.stringify(written)}`,
+      `has ${description} for ${name} at version ${partitionEpoch}, but ZooKeeper had ${JSON.stringify(written)}`,
     );
   }
 

@@ -83,7 +83,7 @@ describe('K3, brokers know what was written', () => {
     directories: [ZERO_UUID, ZERO_UUID],
   };
 
-  function told(changes: Partial<PartitionRecord> = {}, end = 10): MetadataImage {
+  function reported(changes: Partial<PartitionRecord> = {}, end = 10): MetadataImage {
     const records: MetadataRecord[] = [
       { type: 'TopicRecord', topicId: ID, name: 'events' },
       { ...partition, ...changes },
@@ -96,23 +96,23 @@ describe('K3, brokers know what was written', () => {
   function verdict(...images: readonly (readonly [life: number, image: MetadataImage])[]): string | undefined {
     const { world, partitions } = written();
     const brokers = new BrokerMetadataChecker(world, partitions);
-    for (const [life, image] of images) brokers.check(3, life, image);
+    for (const [incarnation, image] of images) brokers.check(3, incarnation, image);
     return world.violation?.invariant;
   }
 
   it('accepts a state that was once written, a state without a leader, and a restarted broker', () => {
-    expect(verdict([1, told()])).toBeUndefined();
-    expect(verdict([1, told({ leader: -1 })])).toBeUndefined();
-    const former = told({ leader: 1, leaderEpoch: 0, partitionEpoch: 0 }, 5);
-    expect(verdict([1, told()], [2, former])).toBeUndefined();
+    expect(verdict([1, reported()])).toBeUndefined();
+    expect(verdict([1, reported({ leader: -1 })])).toBeUndefined();
+    const former = reported({ leader: 1, leaderEpoch: 0, partitionEpoch: 0 }, 5);
+    expect(verdict([1, reported()], [2, former])).toBeUndefined();
   });
 
   it('reports a state that was never written, and a broker that goes back to older metadata', () => {
     const broken = 'K3 brokers know what was written';
-    expect(verdict([1, told({ leader: 1 })])).toBe(broken);
-    expect(verdict([1, told({ partitionEpoch: 2 })])).toBe(broken);
-    expect(verdict([1, told()], [1, told({}, 5)])).toBe(broken);
-    expect(verdict([1, told()], [1, told({ leader: 1, leaderEpoch: 0, partitionEpoch: 0 }, 20)])).toBe(broken);
+    expect(verdict([1, reported({ leader: 1 })])).toBe(broken);
+    expect(verdict([1, reported({ partitionEpoch: 2 })])).toBe(broken);
+    expect(verdict([1, reported()], [1, reported({}, 5)])).toBe(broken);
+    expect(verdict([1, reported()], [1, reported({ leader: 1, leaderEpoch: 0, partitionEpoch: 0 }, 20)])).toBe(broken);
   });
 });
 

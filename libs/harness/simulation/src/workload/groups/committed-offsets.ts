@@ -51,10 +51,10 @@ export class CommittedOffsets {
   #check(group: string, offset: number, by: string): void {
     const { acknowledged, uncertain } = this.#of(group);
     if (acknowledged === undefined || offset >= acknowledged.offset || uncertain.has(offset)) return;
-    const told = `${acknowledged.offset} was acknowledged by broker ${acknowledged.nodeId}`;
+    const description = `${acknowledged.offset} was acknowledged by broker ${acknowledged.nodeId}`;
     this.world.report(
       'G3 committed offset never goes back',
-      `${group} is at offset ${offset} according to ${by}; ${told}`,
+      `${group} is at offset ${offset} according to ${by}; ${description}`,
     );
   }
 

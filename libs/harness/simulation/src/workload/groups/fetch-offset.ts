@@ -19,12 +19,12 @@ export async function fetchOffset(
 ): Promise<{ readonly offset: number; readonly nodeId: number } | undefined> {
   const coordinator = await lookup.find();
   if (coordinator === undefined) return undefined;
-  const answer = await client.call(coordinator.endpoint, offsetFetch, 7, {
+  const response = await client.call(coordinator.endpoint, offsetFetch, 7, {
     groupId: group,
     topics: [{ name: partition.topic, partitionIndexes: [partition.partition] }],
     requireStable: false,
   });
-  const found = answer?.errorCode === 0 ? answer.topics[0]?.partitions[0] : undefined;
+  const found = response?.errorCode === 0 ? response.topics[0]?.partitions[0] : undefined;
   if (found?.errorCode === 0) return { offset: Number(found.committedOffset), nodeId: coordinator.nodeId };
   lookup.forget();
   return undefined;

@@ -43,7 +43,7 @@ interface MemberIncarnation {
   /**
    * Whether the next heartbeat must include all fields, because the owned partitions changed or a response was lost.
    */
-  hasNews: boolean;
+  hasChanges: boolean;
 }
 
 /** A KIP-848 consumer that commits increasing offsets for its assigned partitions. */
@@ -101,63 +101,65 @@ export class GroupMember {
 
   #nextIncarnation(): MemberIncarnation {
     const memberId = `${this.options.name}-${(this.#incarnations += 1)}`;
-    return { memberId, epoch: 0, partitions: new Set(), hasNews: true };
+    return { memberId, epoch: 0, partitions: new Set(), hasChanges: true };
   }
 
-  async #heartbeat(life: MemberIncarnation): Promise<void> {
+  async #heartbeat(incarnation: MemberIncarnation): Promise<void> {
     const { client, world, group: groupId, topic } = this.options;
     const coordinator = await this.#lookup.find();
     if (coordinator === undefined) return;
     const topicId = client.topicId(topic);
     if (topicId === undefined) return client.refresh([topic]);
-    const { memberId, epoch: memberEpoch, hasNews } = life;
-    const topicPartitions = life.partitions.size === 0 ? [] : [{ topicId, partitions: [...life.partitions] }];
+    const { memberId, epoch: memberEpoch, hasChanges } = incarnation;
+    const topicPartitions =
+      incarnation.partitions.size === 0 ? [] : [{ topicId, partitions: [...incarnation.partitions] }];
     const everything = { rebalanceTimeoutMs: REBALANCE_TIMEOUT_MS, subscribedTopicNames: [topic], topicPartitions };
-    const askedMs = world.time.nowMs();
-    life.hasNews = false;
-    const answer = await client.call(coordinator.endpoint, consumerGroupHeartbeat, 1, {
+    const requestedMs = world.time.nowMs();
+    incarnation.hasChanges = false;
+    const response = await client.call(coordinator.endpoint, consumerGroupHeartbeat, 1, {
       ...{ groupId, memberId, memberEpoch },
-      ...(hasNews ? everything : {}),
+      ...(hasChanges ? everything : {}),
     });
-    if (life !== this.#incarnation) return;
-    const error = answer === undefined ? undefined : errorName(answer.errorCode);
-    const assigned = answer?.assignment?.topicPartitions[0]?.partitions;
+    if (incarnation !== this.#incarnation) return;
+    const error = response === undefined ? undefined : errorName(response.errorCode);
+    const assigned = response?.assignment?.topicPartitions[0]?.partitions;
     world.logger.debug('heartbeat response', {
       host: memberId,
       memberEpoch,
       error,
-      epoch: answer?.memberEpoch,
+      epoch: response?.memberEpoch,
       assigned,
     });
-    if (answer !== undefined && error === 'NONE') {
-      if (hasNews && answer.assignment !== null && memberEpoch > 0 && answer.memberEpoch > memberEpoch) {
-        void this.#commitAsZombie(life, assigned ?? [], coordinator);
+    if (response !== undefined && error === 'NONE') {
+      if (hasChanges && response.assignment !== null && memberEpoch > 0 && response.memberEpoch > memberEpoch) {
+        void this.#commitAsZombie(incarnation, assigned ?? [], coordinator);
       }
-      return this.#handleHeartbeatResponse(life, answer, { coordinator, askedMs });
+      return this.#handleHeartbeatResponse(incarnation, response, { coordinator, requestedMs });
     }
-    life.hasNews = true;
+    incarnation.hasChanges = true;
     if (error !== undefined && FENCED.has(error)) {
-      this.#setOwned(life, new Set());
-      life.epoch = 0;
+      this.#setOwned(incarnation, new Set());
+      incarnation.epoch = 0;
     } else this.#lookup.forget();
   }
 
   async #handleHeartbeatResponse(
-    life: MemberIncarnation,
+    incarnation: MemberIncarnation,
     { memberEpoch, assignment }: ResponseOf<typeof consumerGroupHeartbeat>,
-    { coordinator, askedMs }: { readonly coordinator: Coordinator; readonly askedMs: number },
+    { coordinator, requestedMs }: { readonly coordinator: Coordinator; readonly requestedMs: number },
   ): Promise<void> {
     const { world, owners, commits, group, isCoordinator } = this.options;
     const isTrue = isCoordinator(coordinator.nodeId);
-    if (memberEpoch < life.epoch && isTrue) {
-      world.report('G8 epochs grow', `${life.memberId} goes from epoch ${life.epoch} to ${memberEpoch}`);
+    if (memberEpoch < incarnation.epoch && isTrue) {
+      world.report('G8 epochs grow', `${incarnation.memberId} goes from epoch ${incarnation.epoch} to ${memberEpoch}`);
     }
-    life.epoch = memberEpoch;
-    if (assignment !== null) await this.#applyAssignment(life, assignment.topicPartitions);
-    if (life !== this.#incarnation) return;
+    incarnation.epoch = memberEpoch;
+    if (assignment !== null) await this.#applyAssignment(incarnation, assignment.topicPartitions);
+    if (incarnation !== this.#incarnation) return;
     if (!isTrue) return;
-    for (const partition of life.partitions) {
-      if (owners.has(life.memberId, partition, askedMs + GROUP_SESSION_MS)) commits.takenOver(`${group}-${partition}`);
+    for (const partition of incarnation.partitions) {
+      if (owners.has(incarnation.memberId, partition, requestedMs + GROUP_SESSION_MS))
+        commits.takenOver(`${group}-${partition}`);
     }
   }
 
@@ -190,37 +192,37 @@ export class GroupMember {
 
   /** Applies a new assignment. Revoking partitions takes a moment, during which the member still owns them. */
   async #applyAssignment(
-    life: MemberIncarnation,
+    incarnation: MemberIncarnation,
     assigned: readonly { readonly partitions: readonly number[] }[],
   ): Promise<void> {
     const partitions = new Set(assigned.flatMap((ofTopic) => ofTopic.partitions));
-    if ([...life.partitions].some((partition) => !partitions.has(partition)))
+    if ([...incarnation.partitions].some((partition) => !partitions.has(partition)))
       await this.options.client.pause(REVOKE_MS);
-    this.#setOwned(life, partitions);
+    this.#setOwned(incarnation, partitions);
   }
 
-  /** Sets the owned partitions to `kept` and revokes the others. */
-  #setOwned(life: MemberIncarnation, kept: ReadonlySet<number>): void {
-    const gone = [...life.partitions].filter((partition) => !kept.has(partition));
-    for (const partition of gone) this.options.owners.revoked(life.memberId, partition);
-    life.hasNews ||= gone.length > 0 || kept.size > life.partitions.size;
-    life.partitions = kept;
+  /** Sets the owned partitions to `retained` and revokes the others. */
+  #setOwned(incarnation: MemberIncarnation, retained: ReadonlySet<number>): void {
+    const gone = [...incarnation.partitions].filter((partition) => !retained.has(partition));
+    for (const partition of gone) this.options.owners.revoked(incarnation.memberId, partition);
+    incarnation.hasChanges ||= gone.length > 0 || retained.size > incarnation.partitions.size;
+    incarnation.partitions = retained;
   }
 
   async #commit({ memberId, epoch }: MemberIncarnation, partition: number): Promise<void> {
     const { client, world, owners, commits, group, topic, nextOffset } = this.options;
     const coordinator = await this.#lookup.find();
     if (coordinator === undefined) return;
-    const askedMs = world.time.nowMs();
+    const requestedMs = world.time.nowMs();
     const offset = nextOffset(partition);
     const committed = { partitionIndex: partition, committedOffset: offset, committedMetadata: '' };
-    const answer = await client.call(coordinator.endpoint, offsetCommit, 9, {
+    const response = await client.call(coordinator.endpoint, offsetCommit, 9, {
       ...{ groupId: group, memberId, generationIdOrMemberEpoch: epoch },
       topics: [{ name: topic, partitions: [committed] }],
     });
-    const error = answer?.topics[0]?.partitions[0]?.errorCode;
+    const error = response?.topics[0]?.partitions[0]?.errorCode;
     if (error === 0) {
-      owners.committed(memberId, partition, askedMs);
+      owners.committed(memberId, partition, requestedMs);
       commits.committed(`${group}-${partition}`, offset, coordinator.nodeId);
     } else commits.uncertain(`${group}-${partition}`, offset);
   }

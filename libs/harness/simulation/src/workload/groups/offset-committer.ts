@@ -72,12 +72,12 @@ export class OffsetCommitter {
     if (coordinator === undefined) return false;
     const offset = (this.#offset += 1);
     const committed = { partitionIndex: partition.partition, committedOffset: offset, committedMetadata: '' };
-    const answer = await client.call(coordinator.endpoint, offsetCommit, 8, {
+    const response = await client.call(coordinator.endpoint, offsetCommit, 8, {
       groupId: group,
       memberId: '',
       topics: [{ name: partition.topic, partitions: [committed] }],
     });
-    const isDone = answer?.topics[0]?.partitions[0]?.errorCode === 0;
+    const isDone = response?.topics[0]?.partitions[0]?.errorCode === 0;
     if (isDone) commits.committed(group, offset, coordinator.nodeId);
     else {
       commits.uncertain(group, offset);

@@ -46,10 +46,10 @@ export class PartitionOwners {
     if (this.#owners.get(partition)?.memberId === memberId) this.#owners.delete(partition);
   }
 
-  /** Checks a successful commit that a member sent at `askedMs`. */
-  committed(memberId: string, partition: number, askedMs: number): void {
+  /** Checks a successful commit that a member sent at `requestedMs`. */
+  committed(memberId: string, partition: number, requestedMs: number): void {
     const owner = this.#owners.get(partition);
-    if (owner === undefined || owner.memberId === memberId || owner.sinceMs > askedMs) return;
+    if (owner === undefined || owner.memberId === memberId || owner.sinceMs > requestedMs) return;
     // The owner's session may have expired, and a since deposed coordinator may have assigned the partition to this
     // member.
     if (owner.untilMs <= this.world.time.nowMs()) return;

@@ -18,7 +18,7 @@ export async function fetchPartition(
   const leader = client.leader(topic, partition);
   if (leader === undefined) return undefined;
   const currentLeaderEpoch = client.leaderEpoch({ topic, partition });
-  const answer = await client.call(leader, fetch, 12, {
+  const response = await client.call(leader, fetch, 12, {
     maxWaitMs: 50,
     minBytes: 1,
     isolationLevel: ISOLATION[isolation],
@@ -27,6 +27,6 @@ export async function fetchPartition(
     forgottenTopicsData: [],
     rackId: '',
   });
-  const found = answer?.responses[0]?.partitions[0];
+  const found = response?.responses[0]?.partitions[0];
   return found?.errorCode === 0 ? { ...found, currentLeaderEpoch } : undefined;
 }

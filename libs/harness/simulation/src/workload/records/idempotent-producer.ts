@@ -103,10 +103,10 @@ export class IdempotentProducer {
     for (;;) {
       const [{ topic, partition } = { topic: '', partition: 0 }] = partitions;
       const broker = client.leader(topic, partition);
-      const answer =
+      const response =
         broker &&
         (await client.call(broker, initProducerId, 4, { transactionalId: null, transactionTimeoutMs: 60_000 }));
-      if (answer?.errorCode === 0) return { id: answer.producerId, epoch: answer.producerEpoch };
+      if (response?.errorCode === 0) return { id: response.producerId, epoch: response.producerEpoch };
       await client.pause(50 + this.#random.below(100));
       await this.#refresh();
     }
@@ -147,19 +147,19 @@ export class IdempotentProducer {
   /** Sends the batches without waiting in between. Resolves to those that must be retried. */
   async #sendAll(topicPartition: TopicPartition, batches: readonly Batch[]): Promise<readonly Batch[]> {
     const { world, name, history } = this.options;
-    const answers = await Promise.all(batches.map(({ records }) => this.#send(topicPartition, records)));
+    const responses = await Promise.all(batches.map(({ records }) => this.#send(topicPartition, records)));
     const unacknowledged: Batch[] = [];
     for (const [at, batch] of batches.entries()) {
-      const answer = answers[at];
+      const response = responses[at];
       const { values } = batch;
-      world.logger.debug('produce response', { host: name, ...topicPartition, values, ...answer });
+      world.logger.debug('produce response', { host: name, ...topicPartition, values, ...response });
       // A batch that was not appended leaves a sequence gap before the following ones.
-      const isBehindGap = unacknowledged.length > 0 && answer?.error === 'OUT_OF_ORDER_SEQUENCE_NUMBER';
-      if (answer?.error === 'NONE') history.acked(topicPartition, answer.baseOffset, values, name);
-      else if (answer === undefined || isBehindGap || RETRIED.has(answer.error)) unacknowledged.push(batch);
+      const isBehindGap = unacknowledged.length > 0 && response?.error === 'OUT_OF_ORDER_SEQUENCE_NUMBER';
+      if (response?.error === 'NONE') history.acked(topicPartition, response.baseOffset, values, name);
+      else if (response === undefined || isBehindGap || RETRIED.has(response.error)) unacknowledged.push(batch);
       else {
         const { topic, partition } = topicPartition;
-        world.report('T1 idempotent produce', `${topic}-${partition}: ${values.join()} failed with ${answer.error}`);
+        world.report('T1 idempotent produce', `${topic}-${partition}: ${values.join()} failed with ${response.error}`);
       }
     }
     return unacknowledged;
@@ -191,13 +191,13 @@ export class IdempotentProducer {
     const { client } = this.options;
     const leader = client.leader(topic, partition);
     if (leader === undefined) return undefined;
-    const answer = await client.call(leader, produce, 11, {
+    const reply = await client.call(leader, produce, 11, {
       transactionalId: null,
       acks: -1,
       timeoutMs: PRODUCE_TIMEOUT_MS,
       topicData: [{ name: topic, partitionData: [{ index: partition, records: Buffer.from(records) }] }],
     });
-    const response = answer?.responses[0]?.partitionResponses[0];
+    const response = reply?.responses[0]?.partitionResponses[0];
     if (response === undefined) return undefined;
     return { error: errorName(response.errorCode), baseOffset: response.baseOffset };
   }

@@ -17,7 +17,7 @@ export class ProducedHistory {
   constructor(
     private readonly world: World,
     /** Called when a client has seen the records before `end`, in an acknowledgement or a fetch. */
-    private readonly onTold: (topicPartition: TopicPartition, end: number) => void = () => undefined,
+    private readonly onReported: (topicPartition: TopicPartition, end: number) => void = () => undefined,
   ) {}
 
   /** Number of acknowledged records so far. */
@@ -32,7 +32,7 @@ export class ProducedHistory {
     const name = topicPartitionName(topicPartition);
     if (baseOffset < 0)
       this.world.report('P14 offset of an acknowledgement', `${name}: ${producer} got base offset ${baseOffset}`);
-    this.onTold(topicPartition, baseOffset + values.length);
+    this.onReported(topicPartition, baseOffset + values.length);
     const acknowledged = this.#acknowledged.get(name) ?? new Set<string>();
     this.#acknowledged.set(name, acknowledged);
     values.forEach((value, index) => {
@@ -43,7 +43,7 @@ export class ProducedHistory {
 
   /** Checks a value that a consumer read at an offset below the high watermark. */
   read(topicPartition: TopicPartition, offset: number, value: string, reader: string): void {
-    this.onTold(topicPartition, offset + 1);
+    this.onReported(topicPartition, offset + 1);
     this.#observe(topicPartitionName(topicPartition), offset, value, reader);
   }
 
@@ -67,8 +67,8 @@ export class ProducedHistory {
     const before = known.get(offset);
     if (before === undefined) known.set(offset, { value, by });
     else if (before.value !== value) {
-      const told = `"${before.value}" by ${before.by}, "${value}" by ${by}`;
-      this.world.report('P3 consistent read', `${name} at ${offset}: ${told}`);
+      const description = `"${before.value}" by ${before.by}, "${value}" by ${by}`;
+      this.world.report('P3 consistent read', `${name} at ${offset}: ${description}`);
     }
     const place = places.get(value);
     if (place === undefined) places.set(value, offset);

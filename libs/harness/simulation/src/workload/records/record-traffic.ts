@@ -18,7 +18,7 @@ export interface RecordTrafficOptions {
   /** Upper limit for the number of partitions and for the number of producers. */
   readonly countMax: number;
   /** Called when a client has seen the records before `end`, in an acknowledgement or a fetch. */
-  readonly onTold?: (topicPartition: TopicPartition, end: number) => void;
+  readonly onReported?: (topicPartition: TopicPartition, end: number) => void;
 }
 
 /**
@@ -33,7 +33,7 @@ export class RecordTraffic {
 
   constructor(private readonly options: RecordTrafficOptions) {
     const { world } = options;
-    this.history = new ProducedHistory(world, options.onTold);
+    this.history = new ProducedHistory(world, options.onReported);
     this.partitions = Array.from({ length: this.#count('partitions') }, (_, partition) => ({
       topic: TRAFFIC_TOPIC,
       partition,
@@ -63,8 +63,10 @@ export class RecordTraffic {
     const topics = [...new Set(partitions.map(({ topic }) => topic))];
     for (;;) {
       await this.client.refresh(topics);
-      const isWhole = partitions.every((each) => this.client.inSync(each.topic, each.partition).length === replicas);
-      if (isWhole) return;
+      const isFullyInSync = partitions.every(
+        (each) => this.client.inSync(each.topic, each.partition).length === replicas,
+      );
+      if (isFullyInSync) return;
       await this.client.pause(50);
     }
   }

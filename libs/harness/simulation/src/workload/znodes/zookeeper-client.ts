@@ -59,7 +59,7 @@ export class ZookeeperClient {
     this.#random = world.random.fork(`zookeeper client ${name}`);
     this.#stream = world.choices.stream(name);
     this.#view = new ClientView(world, checkers.history, name);
-    this.#session = new ZookeeperSession({ ...options, view: this.#view, lives: checkers.lives });
+    this.#session = new ZookeeperSession({ ...options, view: this.#view, sessionExpiry: checkers.sessionExpiry });
   }
 
   /** Runs until stopped. */

@@ -56,11 +56,11 @@ export class ZookeeperClients {
    */
   async conclude(run: (forMs: number) => Promise<void>): Promise<void> {
     const { world, checkers } = this.options;
-    let answered = 0;
-    for (const client of this.#clients) void client.conclude().then((isDone) => (answered += isDone ? 1 : 0));
+    let responded = 0;
+    for (const client of this.#clients) void client.conclude().then((isDone) => (responded += isDone ? 1 : 0));
     await run(RESPONSE_TIMEOUT_MS);
-    if (answered < this.#clients.length) {
-      const text = `${answered} of ${this.#clients.length} ZooKeeper clients got responses within ${RESPONSE_TIMEOUT_MS} ms`;
+    if (responded < this.#clients.length) {
+      const text = `${responded} of ${this.#clients.length} ZooKeeper clients got responses within ${RESPONSE_TIMEOUT_MS} ms`;
       world.report('L1 progress after healing', text);
     }
     for (const client of this.#clients) client.vanish();

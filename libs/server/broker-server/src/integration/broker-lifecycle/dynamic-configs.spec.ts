@@ -8,17 +8,17 @@ const OWN: ConfigResource = { type: 'TOPIC', name: TOPIC.name };
 const LARGE = 'x'.repeat(2000);
 
 async function broker() {
-  const scene = new BrokerFixture();
-  await scene.start(1);
-  scene.createTopic([1]);
-  await scene.time.advance(100);
+  const fixture = new BrokerFixture();
+  await fixture.start(1);
+  fixture.createTopic([1]);
+  await fixture.time.advance(100);
   const set = async ({ type, name: resourceName }: ConfigResource, name: string, value?: string) => {
     const record = { type: 'ConfigRecord', resourceType: type, resourceName, name } as const;
-    scene.log.append([value === undefined ? record : { ...record, value }]);
-    await scene.time.advance(100);
+    fixture.log.append([value === undefined ? record : { ...record, value }]);
+    await fixture.time.advance(100);
   };
-  const produceLarge = async () => (await scene.produced(1, [LARGE])).error;
-  return { scene, set, produceLarge };
+  const produceLarge = async () => (await fixture.produced(1, [LARGE])).error;
+  return { fixture, set, produceLarge };
 }
 
 describe('dynamic configuration', () => {
@@ -48,40 +48,40 @@ describe('dynamic configuration', () => {
   });
 
   it('survives a restart', async () => {
-    const { scene, set, produceLarge } = await broker();
+    const { fixture, set, produceLarge } = await broker();
     await set(ALL, 'message.max.bytes', '1000');
-    scene.kill(1);
-    await scene.start(1);
-    await scene.time.advance(100);
+    fixture.kill(1);
+    await fixture.start(1);
+    await fixture.time.advance(100);
     expect(await produceLarge()).toBe('MESSAGE_TOO_LARGE');
   });
 
   it("notifies the listeners of this broker's config changes, and of the effective config after a restart", async () => {
-    const { scene, set } = await broker();
+    const { fixture, set } = await broker();
     await set(OTHER, 'max.connections', '5');
     await set(OWN, 'retention.ms', '5');
     await set(ALL, 'max.connections', '7');
     await set(ONE, 'max.connections', '9');
     await set(ONE, 'max.connections');
-    expect(scene.broker(1).connectionsMax).toEqual([7, 9, 7]);
-    scene.kill(1);
-    await scene.start(1);
-    expect(scene.broker(1).connectionsMax).toEqual([7]);
+    expect(fixture.broker(1).connectionsMax).toEqual([7, 9, 7]);
+    fixture.kill(1);
+    await fixture.start(1);
+    expect(fixture.broker(1).connectionsMax).toEqual([7]);
   });
 
   it("retains the files of a deleted partition for the topic's file.delete.delay.ms", async () => {
-    const { scene, set } = await broker();
+    const { fixture, set } = await broker();
     await set(OWN, 'file.delete.delay.ms', '5000');
-    expect((await scene.produced(1, ['a record'])).error).toBe('NONE');
-    scene.log.append([{ type: 'RemoveTopicRecord', topicId: TOPIC.id }]);
+    expect((await fixture.produced(1, ['a record'])).error).toBe('NONE');
+    fixture.log.append([{ type: 'RemoveTopicRecord', topicId: TOPIC.id }]);
     const deleted = () =>
-      scene
+      fixture
         .disk(1)
         .list('/data')
         .filter((name) => name.endsWith('-delete'));
-    await scene.time.advance(4_500);
+    await fixture.time.advance(4_500);
     expect(deleted()).toHaveLength(1);
-    await scene.time.advance(1_000);
+    await fixture.time.advance(1_000);
     expect(deleted()).toEqual([]);
   });
 });

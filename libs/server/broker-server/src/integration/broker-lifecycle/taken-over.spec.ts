@@ -5,28 +5,28 @@ import { BrokerFixture } from '../../testing/broker-fixture';
  * the newer one receives metadata, so the older one learns of the takeover from heartbeat responses.
  */
 async function twoCopies() {
-  const scene = new BrokerFixture();
-  await scene.start(1);
-  const older = scene.broker(1);
-  scene.controller.alive.add(1);
-  scene.cloneDisk(1);
-  const newer = await scene.launch(1, 'elsewhere');
-  await scene.time.runUntil(() => newer.server.ready, 5_000);
-  const { incarnationId } = scene.log.image.broker(1)!;
+  const fixture = new BrokerFixture();
+  await fixture.start(1);
+  const older = fixture.broker(1);
+  fixture.controller.alive.add(1);
+  fixture.cloneDisk(1);
+  const newer = await fixture.launch(1, 'elsewhere');
+  await fixture.time.runUntil(() => newer.server.ready, 5_000);
+  const { incarnationId } = fixture.log.image.broker(1)!;
   const heartbeatsIn = async (ms: number): Promise<number> => {
-    const before = scene.controller.heartbeats;
-    await scene.time.advance(ms);
-    return scene.controller.heartbeats - before;
+    const before = fixture.controller.heartbeats;
+    await fixture.time.advance(ms);
+    return fixture.controller.heartbeats - before;
   };
-  return { scene, older, newer, incarnationId, heartbeatsIn };
+  return { fixture, older, newer, incarnationId, heartbeatsIn };
 }
 
 describe('a running broker whose id a newer copy took over', () => {
   it('calls onFatal once, while the newer copy keeps running', async () => {
-    const { scene, older, newer } = await twoCopies();
-    await scene.time.advance(10_000);
+    const { fixture, older, newer } = await twoCopies();
+    await fixture.time.advance(10_000);
     expect(older.fatal).toEqual([]);
-    await scene.time.advance(50_000);
+    await fixture.time.advance(50_000);
     expect(older.fatal).toMatchObject([
       {
         name: 'BrokerStartFailure',
@@ -38,14 +38,14 @@ describe('a running broker whose id a newer copy took over', () => {
   });
 
   it('sends no more requests to the controller, even after the newer copy is gone', async () => {
-    const { scene, older, newer, incarnationId, heartbeatsIn } = await twoCopies();
-    await scene.time.runUntil(() => older.fatal.length > 0, 30_000);
+    const { fixture, older, newer, incarnationId, heartbeatsIn } = await twoCopies();
+    await fixture.time.runUntil(() => older.fatal.length > 0, 30_000);
     expect(older.fatal).toHaveLength(1);
     expect(await heartbeatsIn(20_000)).toBe(10);
-    scene.kill(1);
+    fixture.kill(1);
     expect(newer.isAlive).toBe(false);
-    scene.controller.alive.clear();
+    fixture.controller.alive.clear();
     expect(await heartbeatsIn(60_000)).toBe(0);
-    expect(scene.log.image.broker(1)?.incarnationId).toBe(incarnationId);
+    expect(fixture.log.image.broker(1)?.incarnationId).toBe(incarnationId);
   });
 });

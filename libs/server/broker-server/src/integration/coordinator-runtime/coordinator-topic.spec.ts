@@ -12,24 +12,24 @@ describe.each([
   const key = `${prefix}.replication.factor`;
 
   async function cluster(ids: readonly number[], config: Record<string, string> = {}) {
-    const scene = new BrokerFixture({ config: { [`${prefix}.num.partitions`]: '1', ...config } });
-    await scene.start(...ids);
-    const { server, logger } = scene.broker(1);
+    const fixture = new BrokerFixture({ config: { [`${prefix}.num.partitions`]: '1', ...config } });
+    await fixture.start(...ids);
+    const { server, logger } = fixture.broker(1);
     const { groups, transactions, shares } = server.context;
     return {
-      scene,
+      fixture,
       findCoordinator: () =>
-        scene.time.resolve({ groups, transactions, shareStates: shares.states }[coordinators].locate('key'), 60_000),
-      replicas: () => scene.log.image.topicByName(topic)?.partition(0)?.replicas.length,
+        fixture.time.resolve({ groups, transactions, shareStates: shares.states }[coordinators].locate('key'), 60_000),
+      replicas: () => fixture.log.image.topicByName(topic)?.partition(0)?.replicas.length,
       warnings: () => logger.lines.filter(({ message }) => message === LOWERED),
     };
   }
 
   test('is never lower than the configured one: no coordinator until enough brokers are registered', async () => {
-    const { scene, findCoordinator, replicas, warnings } = await cluster([1], { [key]: '3' });
+    const { fixture, findCoordinator, replicas, warnings } = await cluster([1], { [key]: '3' });
     expect(await findCoordinator()).toMatchObject(NOT_AVAILABLE);
     expect(replicas()).toBeUndefined();
-    await scene.start(2, 3);
+    await fixture.start(2, 3);
     expect((await findCoordinator()).ok).toBe(true);
     expect([replicas(), warnings()]).toEqual([3, []]);
   });
@@ -42,20 +42,20 @@ describe.each([
   });
 
   test('is not lowered because registered brokers are down', async () => {
-    const { scene, findCoordinator, replicas, warnings } = await cluster([1, 2, 3]);
+    const { fixture, findCoordinator, replicas, warnings } = await cluster([1, 2, 3]);
     for (const id of [2, 3]) {
-      scene.kill(id);
-      scene.controller.fence(id);
+      fixture.kill(id);
+      fixture.controller.fence(id);
     }
-    await scene.time.advance(100);
+    await fixture.time.advance(100);
     expect((await findCoordinator()).ok).toBe(true);
     expect([replicas(), warnings()]).toEqual([3, []]);
   });
 
   test('is not lowered below a configured minimum ISR', async () => {
-    const { scene, findCoordinator, replicas } = await cluster([1], { [minIsrKey]: '2' });
+    const { fixture, findCoordinator, replicas } = await cluster([1], { [minIsrKey]: '2' });
     expect(await findCoordinator()).toMatchObject(NOT_AVAILABLE);
-    await scene.start(2);
+    await fixture.start(2);
     expect((await findCoordinator()).ok).toBe(true);
     expect(replicas()).toBe(2);
   });

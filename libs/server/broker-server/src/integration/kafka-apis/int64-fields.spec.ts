@@ -31,13 +31,15 @@ const int64Bytes = (value: bigint): Buffer => {
 
 /** Starts a broker with real coordinators and one partition. */
 async function startBroker() {
-  const scene = new TransactionCoordinatorFixture({ config: { 'share.coordinator.state.topic.num.partitions': '1' } });
-  await scene.startTransactions(1);
-  scene.log.append(FEATURES.map((name) => ({ type: 'FeatureLevelRecord', name, featureLevel: 1 })));
-  await scene.produced(1, ['a', 'b']);
+  const fixture = new TransactionCoordinatorFixture({
+    config: { 'share.coordinator.state.topic.num.partitions': '1' },
+  });
+  await fixture.startTransactions(1);
+  fixture.log.append(FEATURES.map((name) => ({ type: 'FeatureLevelRecord', name, featureLevel: 1 })));
+  await fixture.produced(1, ['a', 'b']);
   // The first lookup creates `__share_group_state`.
-  await scene.time.resolve(scene.broker(1).server.context.shares.states.locate(`${ID}:${TOPIC.id}:0`));
-  await scene.time.advance(1_000);
+  await fixture.time.resolve(fixture.broker(1).server.context.shares.states.locate(`${ID}:${TOPIC.id}:0`));
+  await fixture.time.advance(1_000);
   const connection = {
     id: 1,
     listenerName: 'PLAINTEXT',
@@ -50,11 +52,11 @@ async function startBroker() {
   async function send<A extends Api>(api: A, apiVersion: number, body: RequestInputOf<A>, value?: bigint) {
     const frame = api.encodeRequest({ apiVersion, correlationId: 1, clientId: 'spec' }, body as never);
     if (value !== undefined) int64Bytes(value).copy(frame, frame.indexOf(int64Bytes(BigInt(PLACEHOLDER))));
-    const handle = createApiHandler(scene.broker(1).server.context, { deriveScramKeys });
-    const response = await scene.time.resolve(handle(frame, connection, { comes: async () => {}, passOn() {} }));
+    const handle = createApiHandler(fixture.broker(1).server.context, { deriveScramKeys });
+    const response = await fixture.time.resolve(handle(frame, connection, { comes: async () => {}, passOn() {} }));
     return api.decodeResponse(apiVersion, joinFrame(response!)).body as ResponseOf<A>;
   }
-  return { scene, send };
+  return { fixture, send };
 }
 
 /** Returns the paths of a message's 64-bit fields in the given version. */
@@ -92,23 +94,23 @@ const casesOf = ({ request, servedSince, versions }: Api) =>
 
 describe('an extreme value in a 64-bit field', () => {
   it.each(KAFKA_APIS.filter((api) => casesOf(api).length > 0))('of $name gets a response', async (api) => {
-    const { scene, send } = await startBroker();
+    const { fixture, send } = await startBroker();
     const closed: string[] = [];
     for (const { version, path, value } of casesOf(api)) {
       await send<Api>(api, version, messageOf(api.request, path), value).catch((error: unknown) =>
         closed.push(`v${version} ${path}=${value}: ${String(error)}`),
       );
     }
-    await scene.time.advance(5_000);
+    await fixture.time.advance(5_000);
     expect(closed).toEqual([]);
-    expect(scene.broker(1).fatal).toEqual([]);
-    expect(scene.broker(1).logger.lines.filter(({ level }) => level === 'error')).toEqual([]);
+    expect(fixture.broker(1).fatal).toEqual([]);
+    expect(fixture.broker(1).logger.lines.filter(({ level }) => level === 'error')).toEqual([]);
   });
 });
 
 describe('a committed offset', () => {
   it.each(EXTREMES)('of %s is returned as it was committed, also after a restart', async (value) => {
-    const { scene, send } = await startBroker();
+    const { fixture, send } = await startBroker();
     const path = 'topics.partitions.committedOffset';
     const committed = await send(offsetCommit, 8, messageOf(offsetCommit.request, path) as never, value);
     expect(committed.topics[0]?.partitions[0]?.errorCode).toBe(0);
@@ -117,9 +119,9 @@ describe('a committed offset', () => {
       return String(topics[0]?.partitions[0]?.committedOffset);
     };
     expect(await fetched()).toBe(String(value));
-    scene.kill(1);
-    await scene.start(1);
-    await scene.awaitCoordinator();
+    fixture.kill(1);
+    await fixture.start(1);
+    await fixture.awaitCoordinator();
     expect(await fetched()).toBe(String(value));
   });
 });

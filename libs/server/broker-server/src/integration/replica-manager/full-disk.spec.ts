@@ -13,8 +13,8 @@ async function setUp(brokers: readonly number[], topicConfig: Record<string, str
 }
 
 /** Fills a broker's disk until `freeBytes` remain. */
-function leave(scene: BrokerFixture, id: number, freeBytes: number): void {
-  const disk = scene.disk(id);
+function leave(fixture: BrokerFixture, id: number, freeBytes: number): void {
+  const disk = fixture.disk(id);
   disk.setCapacity(disk.usedBytes() + freeBytes);
 }
 
@@ -61,12 +61,12 @@ describe('a broker whose disk fills up', () => {
     full.changePartition({ leader: 1 });
     await full.time.advance(100);
     full.disk(1).fail({ operation: 'pwrite', code: 'ENOSPC', pathIncludes: 'leader-epoch-checkpoint' });
-    const answer = full.produce(1, ['waits']);
+    const response = full.produce(1, ['waits']);
     await full.time.advance(3 * LOOK_MS);
-    expect(answer.outcome).toBeUndefined();
+    expect(response.outcome).toBeUndefined();
     full.disk(1).clearFaults();
     await full.time.advance(LOOK_MS);
-    expect(answer.outcome?.error).toBe('NONE');
+    expect(response.outcome?.error).toBe('NONE');
     expect(full.broker(1).fatal).toEqual([]);
   });
 
@@ -74,11 +74,11 @@ describe('a broker whose disk fills up', () => {
     const full = await setUp([1, 2]);
     leave(full, 2, 100);
     await full.time.advance(LOOK_MS);
-    const answer = full.produce(1, ['more'], { timeoutMs: 60_000 });
+    const response = full.produce(1, ['more'], { timeoutMs: 60_000 });
     await full.time.advance(1_000);
-    expect(answer.outcome).toBeUndefined();
-    await full.time.runUntil(() => answer.outcome !== undefined, 60_000);
-    expect([answer.outcome?.error, full.partition.isr]).toEqual(['NONE', [1]]);
+    expect(response.outcome).toBeUndefined();
+    await full.time.runUntil(() => response.outcome !== undefined, 60_000);
+    expect([response.outcome?.error, full.partition.isr]).toEqual(['NONE', [1]]);
     leave(full, 2, 2 * RESERVE);
     await full.time.runUntil(() => full.partition.isr.length === 2, 10_000);
     full.changePartition({ leader: 2 });

@@ -18,41 +18,41 @@ async function compactedOn(
   topic: Record<string, string> = {},
   server: Record<string, string> = {},
 ): Promise<BrokerFixture> {
-  const scene = new BrokerFixture({ config: server });
-  await scene.start(...ids);
-  scene.createTopic(ids, {}, { 'segment.bytes': String(1 << 20), 'cleanup.policy': 'compact', ...topic });
-  await scene.time.advance(100);
-  return scene;
+  const fixture = new BrokerFixture({ config: server });
+  await fixture.start(...ids);
+  fixture.createTopic(ids, {}, { 'segment.bytes': String(1 << 20), 'cleanup.policy': 'compact', ...topic });
+  await fixture.time.advance(100);
+  return fixture;
 }
 
-async function write(scene: BrokerFixture, rows: Rows, id = 1): Promise<void> {
+async function write(fixture: BrokerFixture, rows: Rows, id = 1): Promise<void> {
   for (const [key, value] of rows) {
     const batches = encodeBatch({
       baseOffset: offset(0),
       partitionLeaderEpoch: NO_EPOCH,
-      timestamp: scene.time.clock.wallMs(),
+      timestamp: fixture.time.clock.wallMs(),
       records: [{ key: Buffer.from(key), value: value === null ? null : Buffer.from(value) }],
     });
     let outcome: AppendOutcome | undefined;
     const entries = [{ topicPartition: PARTITION, batches }];
-    const { replicaManager } = scene.broker(id).server.context;
+    const { replicaManager } = fixture.broker(id).server.context;
     replicaManager.append({ acks: -1, timeoutMs: 30_000, entries }, ([only]) => (outcome = only));
-    await scene.time.runUntil(() => outcome !== undefined, 60_000);
+    await fixture.time.runUntil(() => outcome !== undefined, 60_000);
     expect(outcome?.error).toBe('NONE');
   }
 }
 
 /** Produces `count` records, cycling through `keys`. */
-async function fill(scene: BrokerFixture, keys: readonly string[], count: number, id = 1): Promise<void> {
+async function fill(fixture: BrokerFixture, keys: readonly string[], count: number, id = 1): Promise<void> {
   const rows = Array.from({ length: count }, (_, index) => [keys[index % keys.length]!, FILLING] as const);
-  await write(scene, rows, id);
+  await write(fixture, rows, id);
 }
 
 /** Consumes from the beginning and returns `offset key` per record, with a minus sign for a tombstone. */
-function read(scene: BrokerFixture, id: number): readonly string[] {
+function read(fixture: BrokerFixture, id: number): readonly string[] {
   const found: string[] = [];
   for (let from = 0; ;) {
-    const { outcome } = scene.fetch(id, from);
+    const { outcome } = fixture.fetch(id, from);
     expect(outcome?.error).toBe('NONE');
     const batches = [...batchesOf(materializeBytes(outcome!.records))];
     const last = batches.at(-1);
@@ -67,17 +67,17 @@ function read(scene: BrokerFixture, id: number): readonly string[] {
   }
 }
 
-function lead(scene: BrokerFixture, id: number): Promise<void> {
-  scene.changePartition({ leader: id });
-  return scene.time.advance(100);
+function lead(fixture: BrokerFixture, id: number): Promise<void> {
+  fixture.changePartition({ leader: id });
+  return fixture.time.advance(100);
 }
 
 describe('a compacted topic', () => {
   it('retains the latest value of each key at its original offset on every replica', async () => {
-    const scene = await compactedOn([1, 2]);
-    await fill(scene, ['a', 'b', 'c'], 30);
-    expect(read(scene, 1)).toHaveLength(30);
-    await scene.time.advance(BACKOFF_MS + 100);
+    const fixture = await compactedOn([1, 2]);
+    await fill(fixture, ['a', 'b', 'c'], 30);
+    expect(read(fixture, 1)).toHaveLength(30);
+    await fixture.time.advance(BACKOFF_MS + 100);
     // The active segment is not compacted.
     const expected = [
       '17 c',
@@ -85,66 +85,66 @@ describe('a compacted topic', () => {
       '19 b',
       ...Array.from({ length: 10 }, (_, index) => `${20 + index} ${'cab'[index % 3]}`),
     ];
-    expect(read(scene, 1)).toEqual(expected);
-    await lead(scene, 2);
-    expect(read(scene, 2)).toEqual(expected);
-    await fill(scene, ['d'], 1, 2);
-    expect(read(scene, 2)).toEqual([...expected, '30 d']);
+    expect(read(fixture, 1)).toEqual(expected);
+    await lead(fixture, 2);
+    expect(read(fixture, 2)).toEqual(expected);
+    await fill(fixture, ['d'], 1, 2);
+    expect(read(fixture, 2)).toEqual([...expected, '30 d']);
   });
 
   it('continues compaction after a restart, and a deleted key does not reappear', async () => {
-    const scene = await compactedOn([1], { 'delete.retention.ms': String(MINUTE) });
-    await write(scene, [['gone', 'value']]);
-    await fill(scene, ['a', 'b'], 12);
-    await scene.time.advance(BACKOFF_MS + 100);
-    await write(scene, [['gone', null]]);
-    await fill(scene, ['a', 'b'], 25);
-    await scene.time.advance(BACKOFF_MS + 100);
-    expect(read(scene, 1).filter((each) => each.includes('gone'))).toEqual(['13 gone-']);
-    scene.kill(1, 'power');
-    await scene.start(1);
-    await lead(scene, 1);
-    await scene.time.advance(MINUTE);
-    await fill(scene, ['a', 'b'], 40);
-    await scene.time.advance(BACKOFF_MS + 100);
-    expect(read(scene, 1).filter((each) => each.includes('gone'))).toEqual([]);
+    const fixture = await compactedOn([1], { 'delete.retention.ms': String(MINUTE) });
+    await write(fixture, [['gone', 'value']]);
+    await fill(fixture, ['a', 'b'], 12);
+    await fixture.time.advance(BACKOFF_MS + 100);
+    await write(fixture, [['gone', null]]);
+    await fill(fixture, ['a', 'b'], 25);
+    await fixture.time.advance(BACKOFF_MS + 100);
+    expect(read(fixture, 1).filter((each) => each.includes('gone'))).toEqual(['13 gone-']);
+    fixture.kill(1, 'power');
+    await fixture.start(1);
+    await lead(fixture, 1);
+    await fixture.time.advance(MINUTE);
+    await fill(fixture, ['a', 'b'], 40);
+    await fixture.time.advance(BACKOFF_MS + 100);
+    expect(read(fixture, 1).filter((each) => each.includes('gone'))).toEqual([]);
   });
 
   it('is not compacted below min.cleanable.dirty.ratio until max.compaction.lag.ms has passed', async () => {
-    const scene = await compactedOn([1], {
+    const fixture = await compactedOn([1], {
       'min.cleanable.dirty.ratio': '0.9',
       'max.compaction.lag.ms': String(5 * MINUTE),
     });
-    await fill(scene, ['a', 'b'], 25);
-    await scene.time.advance(BACKOFF_MS + 100);
-    const once = read(scene, 1);
+    await fill(fixture, ['a', 'b'], 25);
+    await fixture.time.advance(BACKOFF_MS + 100);
+    const once = read(fixture, 1);
     expect(once.length).toBeLessThan(10);
-    await fill(scene, ['a', 'b'], 10);
-    await scene.time.advance(BACKOFF_MS + 100);
-    expect(read(scene, 1)).toHaveLength(once.length + 10);
-    await scene.time.advance(5 * MINUTE);
-    expect(read(scene, 1).length).toBeLessThan(once.length + 10);
+    await fill(fixture, ['a', 'b'], 10);
+    await fixture.time.advance(BACKOFF_MS + 100);
+    expect(read(fixture, 1)).toHaveLength(once.length + 10);
+    await fixture.time.advance(5 * MINUTE);
+    expect(read(fixture, 1).length).toBeLessThan(once.length + 10);
   });
 
   it('keeps records for min.compaction.lag.ms', async () => {
-    const scene = await compactedOn([1], { 'min.compaction.lag.ms': String(5 * MINUTE) });
-    await fill(scene, ['a'], 25);
-    await scene.time.advance(4 * MINUTE);
-    expect(read(scene, 1)).toHaveLength(25);
-    await scene.time.advance(2 * MINUTE);
-    expect(read(scene, 1).length).toBeLessThan(10);
+    const fixture = await compactedOn([1], { 'min.compaction.lag.ms': String(5 * MINUTE) });
+    await fill(fixture, ['a'], 25);
+    await fixture.time.advance(4 * MINUTE);
+    expect(read(fixture, 1)).toHaveLength(25);
+    await fixture.time.advance(2 * MINUTE);
+    expect(read(fixture, 1).length).toBeLessThan(10);
   });
 
   it('is not compacted beyond the high watermark', async () => {
-    const scene = await compactedOn([1, 2], { 'min.insync.replicas': '1' });
-    await fill(scene, ['a'], 5);
-    scene.network.block('host2', 'host1');
-    const { replicaManager } = scene.broker(1).server.context;
+    const fixture = await compactedOn([1, 2], { 'min.insync.replicas': '1' });
+    await fill(fixture, ['a'], 5);
+    fixture.network.block('host2', 'host1');
+    const { replicaManager } = fixture.broker(1).server.context;
     const batches = (): Buffer =>
       encodeBatch({
         baseOffset: offset(0),
         partitionLeaderEpoch: NO_EPOCH,
-        timestamp: scene.time.clock.wallMs(),
+        timestamp: fixture.time.clock.wallMs(),
         records: [{ key: Buffer.from('a'), value: Buffer.from(FILLING) }],
       });
     for (let index = 0; index < 20; index += 1) {
@@ -153,59 +153,59 @@ describe('a compacted topic', () => {
         () => undefined,
       );
     }
-    await scene.time.advance(BACKOFF_MS + 100);
-    expect(read(scene, 1)).toHaveLength(5);
+    await fixture.time.advance(BACKOFF_MS + 100);
+    expect(read(fixture, 1)).toHaveLength(5);
   });
 
   it('is not compacted when log.cleaner.enable is false', async () => {
-    const scene = await compactedOn([1], {}, { 'log.cleaner.enable': 'false' });
-    await fill(scene, ['a'], 25);
-    await scene.time.advance(5 * MINUTE);
-    expect(read(scene, 1)).toHaveLength(25);
+    const fixture = await compactedOn([1], {}, { 'log.cleaner.enable': 'false' });
+    await fill(fixture, ['a'], 25);
+    await fixture.time.advance(5 * MINUTE);
+    expect(read(fixture, 1)).toHaveLength(25);
   });
 
   it('is compacted no faster than log.cleaner.io.max.bytes.per.second', async () => {
-    const scene = await compactedOn([1], {}, { 'log.cleaner.io.max.bytes.per.second': '100000' });
-    await fill(scene, ['a'], 25);
+    const fixture = await compactedOn([1], {}, { 'log.cleaner.io.max.bytes.per.second': '100000' });
+    await fill(fixture, ['a'], 25);
     // The cleaner reads two 1 MiB segments before it replaces the first.
-    await scene.time.advance(BACKOFF_MS + 20_000);
-    expect(read(scene, 1)).toHaveLength(25);
-    await scene.time.advance(40_000);
-    expect(read(scene, 1).length).toBeLessThan(25);
+    await fixture.time.advance(BACKOFF_MS + 20_000);
+    expect(read(fixture, 1)).toHaveLength(25);
+    await fixture.time.advance(40_000);
+    expect(read(fixture, 1).length).toBeLessThan(25);
   });
 
   it('is compacted without a limit when log.cleaner.io.max.bytes.per.second is negative', async () => {
-    const scene = await compactedOn([1], {}, { 'log.cleaner.io.max.bytes.per.second': '-1' });
-    await fill(scene, ['a'], 25);
-    await scene.time.advance(BACKOFF_MS + 100);
-    expect(read(scene, 1).length).toBeLessThan(25);
+    const fixture = await compactedOn([1], {}, { 'log.cleaner.io.max.bytes.per.second': '-1' });
+    await fill(fixture, ['a'], 25);
+    await fixture.time.advance(BACKOFF_MS + 100);
+    expect(read(fixture, 1).length).toBeLessThan(25);
   });
 
   it.each([
     [3_000_000, true],
     [900_000, false],
   ])('on a full disk with %i of 4,000,000 reserved bytes free is compacted: %s', async (freeBytes, isCompacted) => {
-    const scene = await compactedOn([1], {}, { 'log.dir.reserve.bytes': '4000000' });
-    await fill(scene, ['a'], 45);
-    scene.disk(1).setCapacity(scene.disk(1).usedBytes() + freeBytes);
-    await scene.time.advance(1_000);
-    expect(scene.broker(1).server.acceptsProduce).toBe(false);
-    await scene.time.advance(BACKOFF_MS + 2 * MINUTE);
-    expect([read(scene, 1).length < 45, scene.broker(1).server.acceptsProduce]).toEqual([isCompacted, isCompacted]);
+    const fixture = await compactedOn([1], {}, { 'log.dir.reserve.bytes': '4000000' });
+    await fill(fixture, ['a'], 45);
+    fixture.disk(1).setCapacity(fixture.disk(1).usedBytes() + freeBytes);
+    await fixture.time.advance(1_000);
+    expect(fixture.broker(1).server.acceptsProduce).toBe(false);
+    await fixture.time.advance(BACKOFF_MS + 2 * MINUTE);
+    expect([read(fixture, 1).length < 45, fixture.broker(1).server.acceptsProduce]).toEqual([isCompacted, isCompacted]);
   });
 
   it('stays writable when compaction fails, and the failure is logged once', async () => {
-    const scene = await compactedOn([1]);
-    await fill(scene, ['a'], 25);
-    scene.disk(1).flipBits(`/data/${TOPIC.name}-0/00000000000000000000.log`, 500, 1);
-    await scene.time.advance(BACKOFF_MS + 100);
-    const { lines } = scene.broker(1).logger;
+    const fixture = await compactedOn([1]);
+    await fill(fixture, ['a'], 25);
+    fixture.disk(1).flipBits(`/data/${TOPIC.name}-0/00000000000000000000.log`, 500, 1);
+    await fixture.time.advance(BACKOFF_MS + 100);
+    const { lines } = fixture.broker(1).logger;
     expect(lines.filter(({ message }) => message.startsWith('failed to compact log,'))).toHaveLength(1);
-    await scene.time.advance(BACKOFF_MS);
+    await fixture.time.advance(BACKOFF_MS);
     expect(lines.filter(({ message }) => message.startsWith('failed to compact log,'))).toHaveLength(1);
-    await fill(scene, ['a'], 1);
+    await fill(fixture, ['a'], 1);
     expect(
-      scene
+      fixture
         .disk(1)
         .list(`/data/${TOPIC.name}-0`)
         .filter((name) => name.endsWith('.cleaned')),

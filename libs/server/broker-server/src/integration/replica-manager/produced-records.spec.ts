@@ -19,13 +19,13 @@ const PARTITION = { topic: TOPIC.name, partition: 0 };
 const LONG = Buffer.alloc(500);
 
 async function setUp(config: Readonly<Record<string, string>> = {}, compressor = memoryCompressor) {
-  const scene = new BrokerFixture();
-  scene.compressor = compressor;
-  await scene.start(1);
-  scene.createTopic([1], {}, config);
-  await scene.time.advance(100);
-  const { replicaManager } = scene.broker(1).server.context;
-  const now = scene.time.clock.wallMs();
+  const fixture = new BrokerFixture();
+  fixture.compressor = compressor;
+  await fixture.start(1);
+  fixture.createTopic([1], {}, config);
+  await fixture.time.advance(100);
+  const { replicaManager } = fixture.broker(1).server.context;
+  const now = fixture.time.clock.wallMs();
   const make = (batch: Partial<NewBatch> & Pick<NewBatch, 'records'>) =>
     encodeBatch({ baseOffset: offset(0), partitionLeaderEpoch: NO_EPOCH, timestamp: now, ...batch });
   const produceAll = async (...batches: readonly Buffer[]) => {
@@ -34,17 +34,17 @@ async function setUp(config: Readonly<Record<string, string>> = {}, compressor =
       const entries = [{ topicPartition: PARTITION, batches: each }];
       replicaManager.append({ acks: 1, timeoutMs: 1000, entries }, ([outcome]) => (outcomes[index] = outcome!));
     }
-    await scene.time.runUntil(() => outcomes.filter(Boolean).length === batches.length, 10_000);
+    await fixture.time.runUntil(() => outcomes.filter(Boolean).length === batches.length, 10_000);
     return outcomes;
   };
   const offsetAt = async (spec: 'max-timestamp' | number) => {
     const query = { topicPartition: PARTITION, spec, currentLeaderEpoch: NO_EPOCH, isolation: 'uncommitted' } as const;
-    let answer: OffsetQueryResult | undefined;
-    replicaManager.listOffsets([query], ([only]) => (answer = only));
-    await scene.time.runUntil(() => answer !== undefined, 10_000);
-    return answer;
+    let response: OffsetQueryResult | undefined;
+    replicaManager.listOffsets([query], ([only]) => (response = only));
+    await fixture.time.runUntil(() => response !== undefined, 10_000);
+    return response;
   };
-  return { scene, now, make, produceAll, offsetAt };
+  return { fixture, now, make, produceAll, offsetAt };
 }
 
 async function compressed(batch: Buffer, codec: Exclude<Compression, 'none'> = 'gzip'): Promise<Buffer> {
@@ -73,7 +73,7 @@ describe('produced records', () => {
       decompress: (...call) => (onWork(7), memoryCompressor.decompress(...call)),
     });
     const config = { 'cleanup.policy': 'compact', 'max.decompressed.message.bytes': '2000' };
-    const { scene, make } = await setUp(config, { ...memoryCompressor, timed });
+    const { fixture, make } = await setUp(config, { ...memoryCompressor, timed });
     const key = Buffer.from('k');
     const sound = make({ records: [{ key, value: LONG }] });
     const batches = [
@@ -84,28 +84,28 @@ describe('produced records', () => {
       sound,
     ];
     const entries = batches.map((each) => ({ topicPartition: PARTITION, batches: each }));
-    const heard: string[] = [];
-    const onWork = (ms: number, isWasted: boolean) => heard.push(`${ms} ${isWasted ? 'wasted' : 'spent'}`);
-    scene.broker(1).server.context.replicaManager.append({ acks: 1, timeoutMs: 1000, entries, onWork }, () => {});
-    await scene.time.advance(100);
-    expect(heard).toEqual(['7 spent', '7 spent', '7 wasted', '7 wasted']);
+    const received: string[] = [];
+    const onWork = (ms: number, isWasted: boolean) => received.push(`${ms} ${isWasted ? 'wasted' : 'spent'}`);
+    fixture.broker(1).server.context.replicaManager.append({ acks: 1, timeoutMs: 1000, entries, onWork }, () => {});
+    await fixture.time.advance(100);
+    expect(received).toEqual(['7 spent', '7 spent', '7 wasted', '7 wasted']);
   });
 
   it("of a large request delay the next request's decompression by at most two batches", async () => {
-    const asked: string[] = [];
-    const { scene, make, produceAll } = await setUp(
+    const requested: string[] = [];
+    const { fixture, make, produceAll } = await setUp(
       {},
       {
         ...memoryCompressor,
-        decompress: (codec, ...rest) => (asked.push(codec), memoryCompressor.decompress(codec, ...rest)),
+        decompress: (codec, ...rest) => (requested.push(codec), memoryCompressor.decompress(codec, ...rest)),
       },
     );
     const batch = make({ records: [{ value: LONG }] });
     const [gzip, zstd] = [await compressed(batch), await compressed(batch, 'zstd')];
     const entries = Array.from({ length: 50 }, () => ({ topicPartition: PARTITION, batches: Buffer.from(gzip) }));
-    scene.broker(1).server.context.replicaManager.append({ acks: 1, timeoutMs: 1000, entries }, () => undefined);
+    fixture.broker(1).server.context.replicaManager.append({ acks: 1, timeoutMs: 1000, entries }, () => undefined);
     expect(await produceAll(zstd)).toMatchObject([{ error: 'NONE', baseOffset: 50 }]);
-    expect(asked.indexOf('zstd')).toBe(2);
+    expect(requested.indexOf('zstd')).toBe(2);
   });
 
   it('are rejected when they cannot be decoded', async () => {
@@ -113,8 +113,8 @@ describe('produced records', () => {
     const good = make({ records: [{ value: LONG }] });
     const flagged = replaceRecords(good, 'zstd', good.subarray(BATCH_HEADER_BYTES));
     const inside = Buffer.concat([good.subarray(BATCH_HEADER_BYTES), Buffer.from('more')]);
-    const damaged = replaceRecords(good, 'lz4', await memoryCompressor.compress('lz4', inside));
-    const outcomes = await produceAll(flagged, damaged, good);
+    const corrupt = replaceRecords(good, 'lz4', await memoryCompressor.compress('lz4', inside));
+    const outcomes = await produceAll(flagged, corrupt, good);
     expect(outcomes).toMatchObject([
       { error: 'UNKNOWN_SERVER_ERROR', logStartOffset: 0 },
       { error: 'INVALID_RECORD', logStartOffset: 0 },
@@ -137,8 +137,8 @@ describe('produced records', () => {
     const batch = make({
       records: ['a', null, 'b'].map((key) => ({ key: key && Buffer.from(key), value: LONG }) as never),
     });
-    const refused = { error: 'INVALID_RECORD', baseOffset: -1, refusedRecords: [{ index: 1 }] };
-    expect(await produceAll(await compressed(batch), batch)).toMatchObject([refused, refused]);
+    const rejected = { error: 'INVALID_RECORD', baseOffset: -1, rejectedRecords: [{ index: 1 }] };
+    expect(await produceAll(await compressed(batch), batch)).toMatchObject([rejected, rejected]);
   });
 
   it.each<[string, Compression, Compression]>([
@@ -147,11 +147,11 @@ describe('produced records', () => {
     ['uncompressed', 'gzip', 'none'],
     ['producer', 'lz4', 'lz4'],
   ])('are stored according to compression.type=%s when produced with %s', async (type, from, to) => {
-    const { scene, make, produceAll } = await setUp({ 'compression.type': type });
+    const { fixture, make, produceAll } = await setUp({ 'compression.type': type });
     const plain = make({ records: [{ value: LONG }, { value: null }] });
     const [outcome] = await produceAll(from === 'none' ? plain : await compressed(plain, from));
     expect(outcome).toMatchObject({ error: 'NONE' });
-    const stored = materializeBytes(scene.fetch(1, 0).outcome!.records);
+    const stored = materializeBytes(fixture.fetch(1, 0).outcome!.records);
     const header = readBatchHeader(stored);
     expect(header).toMatchObject({ compression: to, recordCount: 2, sizeInBytes: stored.length });
     const bytes = stored.subarray(BATCH_HEADER_BYTES);
@@ -160,7 +160,7 @@ describe('produced records', () => {
   });
 
   it('are found by timestamp inside a compressed batch, whose max timestamp is corrected', async () => {
-    const { scene, now, make, produceAll, offsetAt } = await setUp();
+    const { fixture, now, make, produceAll, offsetAt } = await setUp();
     const at = (ms: number) => timestampMs(now + ms);
     const batch = make({ records: [0, 9, 1].map((ms) => ({ value: LONG, timestamp: at(ms) })) });
     batch.writeBigInt64BE(BigInt(now + 1000), 35);
@@ -168,7 +168,7 @@ describe('produced records', () => {
     expect(await offsetAt('max-timestamp')).toMatchObject({ error: 'NONE', offset: 1, timestamp: at(9) });
     expect(await offsetAt(at(5))).toMatchObject({ offset: 1, timestamp: at(9) });
     expect(await offsetAt(at(10))).toMatchObject({ error: 'NONE', offset: -1 });
-    const { replicaManager } = scene.broker(1).server.context;
+    const { replicaManager } = fixture.broker(1).server.context;
     replicaManager.deleteRecords([{ topicPartition: PARTITION, before: 2 }]);
     expect(await offsetAt(at(5))).toMatchObject({ offset: 3, timestamp: at(5) });
   });

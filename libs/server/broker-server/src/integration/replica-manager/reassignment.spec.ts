@@ -68,15 +68,15 @@ describe('a reassignment', () => {
   test('that removes a follower does not fail requests waiting at the leader, despite the leader epoch bump', async () => {
     const brokers = await setUp();
     brokers.network.block('host2', 'host1');
-    const answer = brokers.produce(1, ['c']);
+    const response = brokers.produce(1, ['c']);
     await brokers.time.advance(10);
     brokers.controller.reassign(TOPIC.name, [1, 2]);
     await brokers.time.advance(100);
     expect(brokers.partition).toMatchObject({ replicas: [1, 2], leader: 1, leaderEpoch: 1 });
-    expect(answer.outcome).toBeUndefined();
+    expect(response.outcome).toBeUndefined();
     brokers.network.healAll();
-    await brokers.time.runUntil(() => answer.outcome !== undefined, 20_000);
-    expect(answer.outcome).toMatchObject({ error: 'NONE', baseOffset: 2 });
+    await brokers.time.runUntil(() => response.outcome !== undefined, 20_000);
+    expect(response.outcome).toMatchObject({ error: 'NONE', baseOffset: 2 });
     expect(brokers.readable(1)).toEqual(['a', 'b', 'c']);
   });
 });

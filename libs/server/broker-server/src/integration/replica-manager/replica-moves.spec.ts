@@ -19,7 +19,7 @@ function place(from: BrokerFixture, path: string): string {
 }
 
 /** Returns the partition's directories, with the ids removed from their names. */
-function folders(from: BrokerFixture): readonly string[] {
+function dirs(from: BrokerFixture): readonly string[] {
   const names = ['/data', '/b'].flatMap((path) =>
     from
       .disk(1)
@@ -41,14 +41,14 @@ describe('a replica move between log directories', () => {
       await broker.time.advance(100);
       expect((await broker.produced(1, [value])).error).toBe('NONE');
     }
-    expect(folders(broker)).toEqual(['/data/events-0', '/b/events-0-future']);
+    expect(dirs(broker)).toEqual(['/data/events-0', '/b/events-0-future']);
     await broker.time.advance(5_000);
-    expect(folders(broker)).toEqual(['/data/events-0-delete', '/b/events-0']);
+    expect(dirs(broker)).toEqual(['/data/events-0-delete', '/b/events-0']);
     await broker.produced(1, ['f']);
     expect(broker.readable(1)).toEqual(['a', 'b', 'c', 'd', 'e', 'f']);
     expect(broker.partition.directories).toEqual([broker.directoryIds(1)[1]]);
     await broker.time.advance(60_000);
-    expect(folders(broker)).toEqual(['/b/events-0']);
+    expect(dirs(broker)).toEqual(['/b/events-0']);
   });
 
   it('is cancelled when the original directory is requested before it completes', async () => {
@@ -56,7 +56,7 @@ describe('a replica move between log directories', () => {
     place(broker, '/b');
     expect(place(broker, '/data')).toBe('NONE');
     await broker.time.advance(30_000);
-    expect(folders(broker)).toEqual(['/data/events-0']);
+    expect(dirs(broker)).toEqual(['/data/events-0']);
     expect(broker.readable(1)).toEqual(['a', 'b']);
   });
 
@@ -84,7 +84,7 @@ describe('a replica move between log directories', () => {
       expect(logDirectories.alterReplicaLogDir(topicPartition, '/data')).toBe('NONE');
     expect(place(broker, '/b')).toBe('NONE');
     await broker.time.advance(5_000);
-    expect(folders(broker)).toEqual(expect.arrayContaining(['/b/events-0', '/data/events-4-future']));
+    expect(dirs(broker)).toEqual(expect.arrayContaining(['/b/events-0', '/data/events-4-future']));
   });
 
   it('is aborted when the target directory fails', async () => {
@@ -113,7 +113,7 @@ describe('a replica move between log directories', () => {
       await broker.start(1);
       await broker.time.advance(5_000);
       expect(broker.readable(1)).toEqual(acknowledged);
-      const left = folders(broker).filter((name) => !name.endsWith('-delete'));
+      const left = dirs(broker).filter((name) => !name.endsWith('-delete'));
       // A power failure may lose the future log, and with it the move.
       expect(left).toEqual([mode === 'process' || left[0] === '/b/events-0' ? '/b/events-0' : '/data/events-0']);
     }

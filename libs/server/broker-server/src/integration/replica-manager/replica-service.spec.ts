@@ -6,27 +6,27 @@ import { BrokerFixture, testUuid, TOPIC } from '../../testing/broker-fixture';
 
 /** Starts broker 1 as the leader. The spec acts as its follower. */
 async function followed() {
-  const scene = new BrokerFixture();
-  await scene.start(1, 2);
-  scene.createTopic([1, 2]);
-  await scene.time.advance(100);
-  scene.kill(2);
-  const answers: ReplicaFetchResponse[] = [];
-  const stream = scene.network
+  const fixture = new BrokerFixture();
+  await fixture.start(1, 2);
+  fixture.createTopic([1, 2]);
+  await fixture.time.advance(100);
+  fixture.kill(2);
+  const responses: ReplicaFetchResponse[] = [];
+  const stream = fixture.network
     .join('follower')
     .connector.connect({ host: 'host1', port: 9094 }, 'replica')
     .openStream(replicaFetchRpc.method, {
-      onMessage: (bytes) => void answers.push(replicaFetchRpc.decodeResponse(bytes)),
+      onMessage: (bytes) => void responses.push(replicaFetchRpc.decodeResponse(bytes)),
       onClosed() {},
     });
-  const asker = { clusterId: testUuid(9), replicaId: 2, brokerEpoch: offset(1_000_000) };
-  const usual = { ...asker, maxWaitMs: 0, minBytes: 1, maxBytes: 1000, isIncremental: false, partitions: [] };
+  const requester = { clusterId: testUuid(9), replicaId: 2, brokerEpoch: offset(1_000_000) };
+  const usual = { ...requester, maxWaitMs: 0, minBytes: 1, maxBytes: 1000, isIncremental: false, partitions: [] };
   const fetch = (request: Partial<ReplicaFetchRequest>, pauseMs = 10) => {
     stream.send(replicaFetchRpc.encodeRequest({ ...usual, ...request }));
-    return scene.time.advance(pauseMs);
+    return fixture.time.advance(pauseMs);
   };
-  const produce = (): void => void scene.produce(1, ['a'], { acks: 1 });
-  return { scene, answers, fetch, produce, named: () => answers.map(({ partitions }) => partitions.length) };
+  const produce = (): void => void fixture.produce(1, ['a'], { acks: 1 });
+  return { fixture, responses, fetch, produce, named: () => responses.map(({ partitions }) => partitions.length) };
 }
 
 function at(fetchOffset: number, currentLeaderEpoch = NO_EPOCH): { partitions: ReplicaFetchPartition[] } {
@@ -45,19 +45,19 @@ const step = fc.record({
 
 describe("a follower's fetch stream", () => {
   test('responds to every fetch once and in order, however many are pipelined', async () => {
-    const { scene, answers, fetch, produce } = await followed();
+    const { fixture, responses, fetch, produce } = await followed();
     let logEndOffset = 0;
     await fc.assert(
       fc.asyncProperty(fc.array(step, { minLength: 1, maxLength: 30 }), async (steps) => {
-        for (const { isRefused, maxWaitMs, pauseMs, produces } of steps) {
-          await fetch({ ...at(logEndOffset, isRefused ? 99 : NO_EPOCH), maxWaitMs }, pauseMs);
+        for (const { isRefused: isRejected, maxWaitMs, pauseMs, produces } of steps) {
+          await fetch({ ...at(logEndOffset, isRejected ? 99 : NO_EPOCH), maxWaitMs }, pauseMs);
           if (!produces) continue;
           produce();
           logEndOffset += 1;
         }
-        await scene.time.advance(600);
-        const refused = answers.splice(0).map(({ partitions }) => partitions[0]?.error === 'UNKNOWN_LEADER_EPOCH');
-        expect(refused).toEqual(steps.map(({ isRefused }) => isRefused));
+        await fixture.time.advance(600);
+        const rejected = responses.splice(0).map(({ partitions }) => partitions[0]?.error === 'UNKNOWN_LEADER_EPOCH');
+        expect(rejected).toEqual(steps.map(({ isRefused: isRejected }) => isRejected));
       }),
       { seed: 15, numRuns: 30 },
     );
@@ -76,61 +76,61 @@ describe('an idle partition in a fetch session', () => {
   async function resting() {
     const follower = await followed();
     for (const fetchOffset of [0, 0]) await follower.fetch(at(fetchOffset));
-    follower.answers.length = 0;
+    follower.responses.length = 0;
     return follower;
   }
 
   test('gets a new record at once, and only once, although no request lists it', async () => {
-    const { scene, fetch, produce, named } = await resting();
+    const { fixture, fetch, produce, named } = await resting();
     await fetch({ isIncremental: true, maxWaitMs: 500 });
     produce();
-    await scene.time.advance(10);
+    await fixture.time.advance(10);
     expect(named()).toEqual([1]);
     await fetch({ isIncremental: true });
     expect(named()).toEqual([1, 0]);
   });
 
   test('gets an error at once when the broker loses leadership', async () => {
-    const { scene, fetch, answers } = await resting();
+    const { fixture, fetch, responses } = await resting();
     await fetch({ isIncremental: true, maxWaitMs: 500 });
-    scene.changePartition({ leader: 2 });
-    await scene.time.advance(10);
-    expect(answers).toMatchObject([{ partitions: [{ error: 'NOT_LEADER_OR_FOLLOWER' }] }]);
+    fixture.changePartition({ leader: 2 });
+    await fixture.time.advance(10);
+    expect(responses).toMatchObject([{ partitions: [{ error: 'NOT_LEADER_OR_FOLLOWER' }] }]);
   });
 
   test.each([
     ['is a full fetch without it', {}, true],
     ['is rejected', { isIncremental: true, brokerEpoch: offset(0) }, false],
   ])('is removed from the session by a request that %s', async (_name, request, keepsPositions) => {
-    const { fetch, produce, answers } = await resting();
+    const { fetch, produce, responses } = await resting();
     await fetch(request);
     produce();
     await fetch({ isIncremental: true });
-    expect(answers).toMatchObject([{ keepsPositions }, { partitions: [] }]);
+    expect(responses).toMatchObject([{ keepsPositions }, { partitions: [] }]);
   });
 });
 
 describe('a follower with nothing to fetch for a long time', () => {
   async function idle() {
-    const scene = new BrokerFixture({ config: { 'replica.lag.time.max.ms': '4000' } });
-    await scene.start(1, 2);
-    scene.createTopic([1, 2]);
-    await scene.time.advance(20_000);
-    return scene;
+    const fixture = new BrokerFixture({ config: { 'replica.lag.time.max.ms': '4000' } });
+    await fixture.start(1, 2);
+    fixture.createTopic([1, 2]);
+    await fixture.time.advance(20_000);
+    return fixture;
   }
 
   test('is not considered lagging when it is slow to fetch the next record', async () => {
-    const scene = await idle();
-    scene.network.pause('host2');
-    scene.produce(1, ['a'], { acks: 1 });
-    await scene.time.advance(2_100);
-    expect(scene.partition.isr).toEqual([1, 2]);
+    const fixture = await idle();
+    fixture.network.pause('host2');
+    fixture.produce(1, ['a'], { acks: 1 });
+    await fixture.time.advance(2_100);
+    expect(fixture.partition.isr).toEqual([1, 2]);
   });
 
   test('rejoins the ISR after the controller removed it', async () => {
-    const scene = await idle();
-    scene.changePartition({ isr: [1] });
-    await scene.time.advance(2_000);
-    expect(scene.partition.isr).toEqual([1, 2]);
+    const fixture = await idle();
+    fixture.changePartition({ isr: [1] });
+    await fixture.time.advance(2_000);
+    expect(fixture.partition.isr).toEqual([1, 2]);
   });
 });

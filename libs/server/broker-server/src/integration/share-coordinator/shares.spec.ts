@@ -53,23 +53,30 @@ class ShareFixture extends GroupCoordinatorFixture {
       memberId,
       epoch,
       closed: OPEN,
-      said: [],
+      acknowledgements: [],
       isRenewal: false,
       added: [PLACE],
       removed: [],
       mayRead: () => true,
     };
-    const answer = await this.time.resolve(this.shares(id).members.fetch({ ...request, ...more }), 60_000);
-    if (!answer.ok) return answer.error.code;
-    const [fetched] = answer.value.fetched;
+    const response = await this.time.resolve(this.shares(id).members.fetch({ ...request, ...more }), 60_000);
+    if (!response.ok) return response.error.code;
+    const [fetched] = response.value.fetched;
     if (fetched !== undefined && fetched.error !== 'NONE') return fetched.error;
     return fetched?.acquired.map((each) => [each.firstOffset, each.lastOffset, each.deliveryCount]) ?? [];
   }
 
   async say(id: number, memberId: string, epoch: number, ...batches: AcknowledgementBatch[]) {
-    const request = { groupId: 'g', memberId, epoch, closed: OPEN, isRenewal: false, said: [{ ...PLACE, batches }] };
-    const answer = await this.time.resolve(this.shares(id).members.acknowledge(request), 60_000);
-    return answer.ok ? answer.value.outcomes[0]?.error : answer.error.code;
+    const request = {
+      groupId: 'g',
+      memberId,
+      epoch,
+      closed: OPEN,
+      isRenewal: false,
+      acknowledgements: [{ ...PLACE, batches }],
+    };
+    const response = await this.time.resolve(this.shares(id).members.acknowledge(request), 60_000);
+    return response.ok ? response.value.outcomes[0]?.error : response.error.code;
   }
 }
 

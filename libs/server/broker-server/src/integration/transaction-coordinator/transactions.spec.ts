@@ -144,8 +144,8 @@ describe('a transaction', () => {
     const producer = await brokers.initialize();
     const partitions = [{ topic: 'events', partitions: [0, 99] }];
     const add = { transactionalId: ID, partitions, verifyOnly: false, ...producer };
-    const asked = brokers.transactions(1).addPartitions(add);
-    expect(await brokers.time.resolve(asked)).toBe('COORDINATOR_LOAD_IN_PROGRESS');
+    const requested = brokers.transactions(1).addPartitions(add);
+    expect(await brokers.time.resolve(requested)).toBe('COORDINATOR_LOAD_IN_PROGRESS');
     expect(brokers.transactions(1).describe(ID)).toMatchObject({ value: { status: 'Empty' } });
   });
 });

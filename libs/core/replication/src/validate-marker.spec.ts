@@ -1,6 +1,6 @@
 import { NO_OFFSET, offset, producerId, timestampMs, type ErrorName } from '@milena/model';
 import type { ProducerEntry } from './producer-state';
-import { refuseMarker, type OfferedMarker } from './refuse-marker';
+import { validateMarker, type TransactionMarker } from './validate-marker';
 
 const entry: ProducerEntry = {
   producerId: producerId(1),
@@ -11,8 +11,8 @@ const entry: ProducerEntry = {
   currentTxnFirstOffset: offset(100),
 };
 
-function verdict(known: ProducerEntry | undefined, marker: Partial<OfferedMarker>): ErrorName {
-  const result = refuseMarker(known, { producerEpoch: 4, coordinatorEpoch: 7, endsEpoch: false, ...marker });
+function verdict(known: ProducerEntry | undefined, marker: Partial<TransactionMarker>): ErrorName {
+  const result = validateMarker(known, { producerEpoch: 4, coordinatorEpoch: 7, endsEpoch: false, ...marker });
   return result.ok ? 'NONE' : result.error.code;
 }
 

@@ -8,7 +8,7 @@ const CHUNK_BYTES = 256 * 1024;
 const DISK_PART = 1 / 32;
 
 /** Options of a Ballast. */
-export interface BallastOptions {
+export interface DiskReserveOptions {
   readonly platform: Pick<Platform, 'disk' | 'random' | 'timers' | 'logger'>;
   /** Path of the ballast file. */
   readonly path: string;
@@ -19,13 +19,13 @@ export interface BallastOptions {
  * A file that reserves disk space and is deleted when an operation on `disk` runs out of space. The users of `disk` can
  * then keep writing for a while, even if others have filled the disk completely.
  */
-export class Ballast {
+export class DiskReserve {
   /** Wraps the platform's disk: an operation that runs out of space deletes the ballast file and is retried. */
   readonly disk: Disk;
   #isThere = false;
   #timer: Timer | undefined;
 
-  constructor(private readonly options: BallastOptions) {
+  constructor(private readonly options: DiskReserveOptions) {
     this.disk = this.#relieved(options.platform.disk);
   }
 
@@ -76,7 +76,7 @@ export class Ballast {
     return true;
   }
 
-  #withRoom<T>(call: () => T): T {
+  #withFreeSpace<T>(call: () => T): T {
     try {
       return call();
     } catch (error) {
@@ -87,14 +87,14 @@ export class Ballast {
 
   #relieved(disk: Disk): Disk {
     return {
-      open: (path, options) => this.#relievedFile(this.#withRoom(() => disk.open(path, options))),
+      open: (path, options) => this.#relievedFile(this.#withFreeSpace(() => disk.open(path, options))),
       exists: (path) => disk.exists(path),
-      list: (folder) => disk.list(folder),
+      list: (dir) => disk.list(dir),
       isDirectory: (path) => disk.isDirectory(path),
       space: (path) => disk.space(path),
       bootId: () => disk.bootId(),
-      makeDirectory: (path) => this.#withRoom(() => disk.makeDirectory(path)),
-      rename: (from, to) => this.#withRoom(() => disk.rename(from, to)),
+      makeDirectory: (path) => this.#withFreeSpace(() => disk.makeDirectory(path)),
+      rename: (from, to) => this.#withFreeSpace(() => disk.rename(from, to)),
       modifiedMs: (path) => disk.modifiedMs(path),
       setModifiedMs: (path, wallMs) => disk.setModifiedMs(path, wallMs),
       makeReadOnly: (path) => disk.makeReadOnly(path),
@@ -102,7 +102,7 @@ export class Ballast {
       removeDirectory: (path) => disk.removeDirectory(path),
       lock: (path) => disk.lock(path),
       lockHolder: (path) => disk.lockHolder(path),
-      fsyncDirectory: (folder, options) => disk.fsyncDirectory(folder, options),
+      fsyncDirectory: (dir, options) => disk.fsyncDirectory(dir, options),
     };
   }
 
@@ -111,8 +111,8 @@ export class Ballast {
       path: file.path,
       size: () => file.size(),
       pread: (target, position) => file.pread(target, position),
-      pwrite: (source, position) => this.#withRoom(() => file.pwrite(source, position)),
-      truncate: (size) => this.#withRoom(() => file.truncate(size)),
+      pwrite: (source, position) => this.#withFreeSpace(() => file.pwrite(source, position)),
+      truncate: (size) => this.#withFreeSpace(() => file.truncate(size)),
       fdatasync: (options) => file.fdatasync(options),
       close: () => file.close(),
     };

@@ -1,8 +1,8 @@
 import { batchesOf } from '@milena/record-batch';
-import { metadataFolder } from './storage/format-storage';
+import { metadataDir } from './storage/format-storage';
 import { DriverCluster } from './testing/driver-cluster';
 
-const FOLDER = metadataFolder('/data');
+const DIR = metadataDir('/data');
 const VALUES = ['a', 'b', 'c', 'd', 'e', 'f'];
 
 async function committed(segmentBytes = 256): Promise<{ readonly cluster: DriverCluster; readonly leader: number }> {
@@ -17,10 +17,10 @@ async function committed(segmentBytes = 256): Promise<{ readonly cluster: Driver
 function rot(cluster: DriverCluster, nodeId: number, { before = 0, byte = 0, mask = 0x40 }): void {
   const disk = cluster.disk(nodeId);
   const batches = disk
-    .list(FOLDER)
+    .list(DIR)
     .filter((name) => name.endsWith('.log'))
     .flatMap((name) => {
-      const path = `${FOLDER}/${name}`;
+      const path = `${DIR}/${name}`;
       let end = 0;
       return [...batchesOf(disk.readDurable(path) ?? Buffer.alloc(0))].map(({ header }) => {
         end += header.sizeInBytes;
@@ -43,7 +43,7 @@ describe('a committed batch that is corrupted on a running leader', () => {
       await cluster.run(101, 'observer', [leader]);
       expect(await cluster.time.runUntil(() => cluster.node(leader).fatal.length > 0, 5000)).toBe(true);
       expect(cluster.node(leader).fatal).toMatchObject([
-        { name: 'UnusableMetadataLog', path: FOLDER, message: expect.stringContaining('is corrupt') },
+        { name: 'UnusableMetadataLog', path: DIR, message: expect.stringContaining('is corrupt') },
       ]);
       cluster.kill(leader);
       await cluster.activeWithin(10_000);

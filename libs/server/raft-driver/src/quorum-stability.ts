@@ -1,6 +1,6 @@
 import type { Clock } from '@milena/platform';
 import type { Leadership } from '@milena/raft';
-import { isElectionOpen } from './election-open';
+import { isElectionInProgress } from './election-in-progress';
 
 /**
  * How long background work is deferred after an election, while waiting clients rush to the new leader. Milliseconds.
@@ -11,7 +11,7 @@ const SETTLE_MS = 1000;
  * Detects whether the quorum is stable: no election is in progress as far as this node knows, and the last one was at
  * least `SETTLE_MS` ago. Background work runs only then.
  */
-export class ElectionCalm {
+export class QuorumStability {
   #epoch: number;
   #sinceMs = -Infinity;
 
@@ -22,10 +22,10 @@ export class ElectionCalm {
     this.#epoch = leadership().epoch;
   }
 
-  get isCalm(): boolean {
+  get isStable(): boolean {
     const leadership = this.leadership();
     const { epoch } = leadership;
-    const isOpen = isElectionOpen(leadership);
+    const isOpen = isElectionInProgress(leadership);
     if (isOpen || epoch !== this.#epoch) this.#sinceMs = this.clock.monotonicMs();
     this.#epoch = epoch;
     return !isOpen && this.clock.monotonicMs() - this.#sinceMs >= SETTLE_MS;

@@ -1,6 +1,6 @@
 import { DriverCluster } from './testing/driver-cluster';
 
-const FOLDER = '/data/__cluster_metadata-0';
+const DIR = '/data/__cluster_metadata-0';
 const VALUES = ['a', 'b', 'c', 'd', 'e', 'f'];
 
 /** Starts a quorum that committed VALUES long enough ago for every committed mark to cover them. */
@@ -18,10 +18,10 @@ function followerOf(cluster: DriverCluster): number {
 }
 
 /** Flips a bit in the middle of the first file of the given kind. */
-function damage(cluster: DriverCluster, nodeId: number, kind: string): string {
+function corruption(cluster: DriverCluster, nodeId: number, kind: string): string {
   const disk = cluster.disk(nodeId);
-  const name = disk.list(FOLDER).find((each) => each.endsWith(kind) && !each.startsWith(`${'0'.repeat(20)}-`));
-  const path = `${FOLDER}/${name}`;
+  const name = disk.list(DIR).find((each) => each.endsWith(kind) && !each.startsWith(`${'0'.repeat(20)}-`));
+  const path = `${DIR}/${name}`;
   const file = disk.open(path, { readOnly: true });
   const size = file.size();
   file.close();
@@ -32,34 +32,34 @@ function damage(cluster: DriverCluster, nodeId: number, kind: string): string {
 describe('a voter whose committed records are corrupt', () => {
   it('fetches them again before it votes, and then rejoins as a voter', async () => {
     const cluster = await committed();
-    const damaged = followerOf(cluster);
-    cluster.kill(damaged);
-    damage(cluster, damaged, '.log');
-    await cluster.run(damaged, 'voter');
-    expect(cluster.node(damaged).driver.health()).toBe(false);
+    const corrupt = followerOf(cluster);
+    cluster.kill(corrupt);
+    corruption(cluster, corrupt, '.log');
+    await cluster.run(corrupt, 'voter');
+    expect(cluster.node(corrupt).driver.health()).toBe(false);
     await cluster.everywhere('f');
-    expect(cluster.node(damaged).listener.values).toEqual(VALUES);
-    const other = [1, 2, 3].find((id) => id !== damaged && id !== cluster.active()?.nodeId) ?? 0;
+    expect(cluster.node(corrupt).listener.values).toEqual(VALUES);
+    const other = [1, 2, 3].find((id) => id !== corrupt && id !== cluster.active()?.nodeId) ?? 0;
     cluster.kill(other);
     await cluster.commit('with its acknowledgement');
-    expect(cluster.node(damaged).driver.health()).toBe(true);
+    expect(cluster.node(corrupt).driver.health()).toBe(true);
   });
 
   it('grants no vote meanwhile, so records that only it and the dead leader had are not lost', async () => {
     const cluster = await committed();
     const leader = cluster.active()?.nodeId ?? 0;
-    const [damaged = 0, behind = 0] = [1, 2, 3].filter((id) => id !== leader);
+    const [corrupt = 0, behind = 0] = [1, 2, 3].filter((id) => id !== leader);
     cluster.kill(behind);
     await cluster.commit('on two disks');
     await cluster.time.advance(1000);
-    cluster.kill(damaged);
-    damage(cluster, damaged, '.log');
+    cluster.kill(corrupt);
+    corruption(cluster, corrupt, '.log');
     cluster.kill(leader);
-    await cluster.run(damaged, 'voter');
+    await cluster.run(corrupt, 'voter');
     await cluster.run(behind, 'voter');
     await cluster.time.advance(20_000);
     expect(cluster.active()).toBeUndefined();
-    expect([damaged, behind].map((id) => cluster.node(id).driver.health())).toEqual([false, false]);
+    expect([corrupt, behind].map((id) => cluster.node(id).driver.health())).toEqual([false, false]);
     await cluster.run(leader, 'voter');
     await cluster.everywhere('on two disks', 20_000);
     await cluster.commit('and on');
@@ -68,16 +68,16 @@ describe('a voter whose committed records are corrupt', () => {
   it('is not considered intact when a snapshot covers the committed mark, because the tail after it is lost too', async () => {
     const cluster = await committed();
     const leader = cluster.active()?.nodeId ?? 0;
-    const [damaged = 0, behind = 0] = [1, 2, 3].filter((id) => id !== leader);
-    expect((await cluster.snapshot(damaged)).outcome.ok).toBe(true);
+    const [corrupt = 0, behind = 0] = [1, 2, 3].filter((id) => id !== leader);
+    expect((await cluster.snapshot(corrupt)).outcome.ok).toBe(true);
     cluster.kill(behind);
     await cluster.commit('on two disks');
-    cluster.kill(damaged);
-    damage(cluster, damaged, '.log');
+    cluster.kill(corrupt);
+    corruption(cluster, corrupt, '.log');
     cluster.kill(leader);
-    await cluster.run(damaged, 'voter');
-    cluster.kill(damaged);
-    await cluster.run(damaged, 'voter');
+    await cluster.run(corrupt, 'voter');
+    cluster.kill(corrupt);
+    await cluster.run(corrupt, 'voter');
     await cluster.run(behind, 'voter');
     await cluster.time.advance(20_000);
     expect(cluster.active()).toBeUndefined();
@@ -88,20 +88,20 @@ describe('a voter whose committed records are corrupt', () => {
   it('is not considered intact when its repair is interrupted between the mark and what it may have acknowledged', async () => {
     const cluster = await committed();
     const leader = cluster.active()?.nodeId ?? 0;
-    const [damaged = 0, behind = 0] = [1, 2, 3].filter((id) => id !== leader);
-    const marked = cluster.node(damaged).driver.logEndOffset();
+    const [corrupt = 0, behind = 0] = [1, 2, 3].filter((id) => id !== leader);
+    const marked = cluster.node(corrupt).driver.logEndOffset();
     cluster.kill(behind);
     for (const value of ['g', 'h', 'i', 'j']) await cluster.commit(value);
     const { driver } = cluster.node(leader);
-    cluster.kill(damaged);
-    damage(cluster, damaged, '.log');
-    await cluster.run(damaged, 'voter');
-    const fetched = () => cluster.node(damaged).driver.logEndOffset();
+    cluster.kill(corrupt);
+    corruption(cluster, corrupt, '.log');
+    await cluster.run(corrupt, 'voter');
+    const fetched = () => cluster.node(corrupt).driver.logEndOffset();
     while (fetched() < marked) await cluster.time.advance(0.1);
     expect(fetched()).toBeLessThan(driver.logEndOffset());
-    cluster.kill(damaged);
+    cluster.kill(corrupt);
     cluster.kill(leader);
-    await cluster.run(damaged, 'voter');
+    await cluster.run(corrupt, 'voter');
     await cluster.run(behind, 'voter');
     await cluster.time.advance(20_000);
     expect(cluster.active()).toBeUndefined();
@@ -111,42 +111,42 @@ describe('a voter whose committed records are corrupt', () => {
 
   it('resumes its repair after a power failure', async () => {
     const cluster = await committed();
-    const damaged = followerOf(cluster);
-    cluster.kill(damaged);
-    damage(cluster, damaged, '.log');
-    await cluster.run(damaged, 'voter');
-    cluster.kill(damaged, 'lose-unsynced');
-    await cluster.run(damaged, 'voter');
-    expect(cluster.node(damaged).driver.health()).toBe(false);
+    const corrupt = followerOf(cluster);
+    cluster.kill(corrupt);
+    corruption(cluster, corrupt, '.log');
+    await cluster.run(corrupt, 'voter');
+    cluster.kill(corrupt, 'lose-unsynced');
+    await cluster.run(corrupt, 'voter');
+    expect(cluster.node(corrupt).driver.health()).toBe(false);
     await cluster.everywhere('f');
-    expect(cluster.node(damaged).fatal).toEqual([]);
+    expect(cluster.node(corrupt).fatal).toEqual([]);
   });
 
   it('completes its repair although the records it had fetched were never committed', async () => {
     const cluster = await committed([1, 2, 3, 4, 5]);
     const { nodeId: leader, epoch } = await cluster.activeWithin(5000);
-    const [damaged = 0, ...others] = [1, 2, 3, 4, 5].filter((id) => id !== leader);
-    for (const id of [damaged, ...others]) cluster.kill(id);
-    damage(cluster, damaged, '.log');
+    const [corrupt = 0, ...others] = [1, 2, 3, 4, 5].filter((id) => id !== leader);
+    for (const id of [corrupt, ...others]) cluster.kill(id);
+    corruption(cluster, corrupt, '.log');
     const { driver } = cluster.node(leader);
     for (const value of ['u', 'v', 'w', 'x']) driver.append(epoch, [Buffer.from(value)]);
-    await cluster.run(damaged, 'voter');
-    const fetched = () => cluster.node(damaged).driver.logEndOffset();
+    await cluster.run(corrupt, 'voter');
+    const fetched = () => cluster.node(corrupt).driver.logEndOffset();
     while (fetched() < driver.logEndOffset()) await cluster.time.advance(0.1);
-    cluster.kill(damaged);
+    cluster.kill(corrupt);
     cluster.kill(leader);
     for (const id of others) await cluster.run(id, 'voter');
     await cluster.commit('y');
-    await cluster.run(damaged, 'voter');
+    await cluster.run(corrupt, 'voter');
     await cluster.everywhere('y', 20_000);
-    expect(cluster.node(damaged).listener.values).toEqual([...VALUES, 'y']);
-    expect(cluster.node(damaged).fatal).toEqual([]);
+    expect(cluster.node(corrupt).listener.values).toEqual([...VALUES, 'y']);
+    expect(cluster.node(corrupt).fatal).toEqual([]);
   });
 
   it('fails to start, with the file and reason, when there is no peer to fetch from', async () => {
     const cluster = await committed([1]);
     cluster.kill(1);
-    damage(cluster, 1, '.log');
+    corruption(cluster, 1, '.log');
     await expect(cluster.run(1, 'voter')).rejects.toMatchObject({
       name: 'UnusableMetadataLog',
       message: expect.stringMatching(
@@ -159,8 +159,8 @@ describe('a voter whose committed records are corrupt', () => {
     const cluster = await committed([1]);
     cluster.kill(1);
     const disk = cluster.disk(1);
-    const name = disk.list(FOLDER).findLast((each) => each.endsWith('.log')) ?? '';
-    const file = disk.open(`${FOLDER}/${name}`);
+    const name = disk.list(DIR).findLast((each) => each.endsWith('.log')) ?? '';
+    const file = disk.open(`${DIR}/${name}`);
     file.pwrite(Buffer.from('the beginning of a batch that was never written whole'), file.size());
     file.close();
     await cluster.run(1, 'voter');
@@ -182,20 +182,20 @@ describe('a corrupt snapshot', () => {
     await cluster.time.advance(61_000);
     await cluster.commit('h');
     await cluster.time.advance(1000);
-    const damaged = followerOf(cluster);
-    cluster.kill(damaged);
-    damage(cluster, damaged, '.checkpoint');
-    await cluster.run(damaged, 'voter');
+    const corrupt = followerOf(cluster);
+    cluster.kill(corrupt);
+    corruption(cluster, corrupt, '.checkpoint');
+    await cluster.run(corrupt, 'voter');
     await cluster.everywhere('h');
-    expect(cluster.node(damaged).listener.values).toEqual([...VALUES, 'g', 'h']);
-    expect(cluster.node(damaged).fatal).toEqual([]);
+    expect(cluster.node(corrupt).listener.values).toEqual([...VALUES, 'g', 'h']);
+    expect(cluster.node(corrupt).fatal).toEqual([]);
   });
 
   it('is deleted when the log still contains the records it covers', async () => {
     const cluster = await committed([1]);
     await withSnapshot(cluster, [1]);
     cluster.kill(1);
-    damage(cluster, 1, '.checkpoint');
+    corruption(cluster, 1, '.checkpoint');
     await cluster.run(1, 'voter');
     await cluster.everywhere('f');
     expect(cluster.snapshotFiles(1)).toEqual([]);
@@ -208,7 +208,7 @@ describe('a corrupt snapshot', () => {
     await withSnapshot(cluster, [1]);
     await cluster.time.advance(61_000);
     cluster.kill(1);
-    const path = damage(cluster, 1, '.checkpoint');
+    const path = corruption(cluster, 1, '.checkpoint');
     await expect(cluster.run(1, 'voter')).rejects.toMatchObject({ name: 'UnusableSnapshot', path });
     expect(cluster.disk(1).exists(path)).toBe(true);
   });
@@ -227,7 +227,7 @@ describe('snapshot corruption on a running node', () => {
   it('prevents log deletion when no intact snapshot covers the records', async () => {
     const cluster = await withTwoSnapshots();
     const [older = '', newer = ''] = cluster.snapshotFiles(1);
-    cluster.disk(1).flipBits(`${FOLDER}/${newer}`, 100, 0x10);
+    cluster.disk(1).flipBits(`${DIR}/${newer}`, 100, 0x10);
     await cluster.time.advance(61_000);
     expect(cluster.snapshotFiles(1)).toEqual([older, newer]);
     cluster.kill(1);
@@ -239,7 +239,7 @@ describe('snapshot corruption on a running node', () => {
   it('does not prevent retention from deleting an older, corrupt snapshot', async () => {
     const cluster = await withTwoSnapshots();
     const [older = '', newer = ''] = cluster.snapshotFiles(1);
-    cluster.disk(1).flipBits(`${FOLDER}/${older}`, 100, 0x10);
+    cluster.disk(1).flipBits(`${DIR}/${older}`, 100, 0x10);
     await cluster.time.advance(61_000);
     expect(cluster.node(1).fatal).toEqual([]);
     expect(cluster.snapshotFiles(1)).toEqual([newer]);
@@ -250,7 +250,7 @@ describe('a failing disk', () => {
   it.each(['quorum-state', 'meta.properties'])('a torn %s is rejected with its path', async (name) => {
     const cluster = await committed([1]);
     cluster.kill(1);
-    const path = name === 'quorum-state' ? `${FOLDER}/${name}` : `/data/${name}`;
+    const path = name === 'quorum-state' ? `${DIR}/${name}` : `/data/${name}`;
     const file = cluster.disk(1).open(path);
     file.truncate(file.size() - 5);
     file.close();
@@ -260,7 +260,7 @@ describe('a failing disk', () => {
   it.each(['quorum-state', 'meta.properties'])('%s with a flipped bit is rejected with its path', async (name) => {
     const cluster = await committed([1]);
     cluster.kill(1);
-    const path = name === 'quorum-state' ? `${FOLDER}/${name}` : `/data/${name}`;
+    const path = name === 'quorum-state' ? `${DIR}/${name}` : `/data/${name}`;
     cluster.disk(1).flipBits(path, 20, 0x01);
     await expect(cluster.run(1, 'voter')).rejects.toThrow(path);
   });
@@ -288,12 +288,12 @@ describe('a failing disk', () => {
 it('a single voter whose segments are missing fails to start and keeps its snapshot, whatever it covers', async () => {
   const cluster = await committed([1]);
   await cluster.snapshot(1);
-  const kept = cluster.snapshotFiles(1);
+  const retained = cluster.snapshotFiles(1);
   cluster.kill(1);
   const disk = cluster.disk(1);
-  for (const name of disk.list(FOLDER)) if (name.endsWith('.log')) disk.removeFile(`${FOLDER}/${name}`);
+  for (const name of disk.list(DIR)) if (name.endsWith('.log')) disk.removeFile(`${DIR}/${name}`);
   await expect(cluster.run(1, 'voter')).rejects.toThrow(/cannot be used: it is readable only up to offset 0/);
-  expect(cluster.snapshotFiles(1)).toEqual(kept);
+  expect(cluster.snapshotFiles(1)).toEqual(retained);
 });
 
 it('a quorum that lost two of three voters is not ready after the check-quorum timeout', async () => {

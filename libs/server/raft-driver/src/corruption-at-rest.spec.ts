@@ -1,7 +1,7 @@
 import type { MemoryDisk } from '@milena/platform/testing';
 import { BATCH_HEADER_BYTES, batchesOf } from '@milena/record-batch';
 import { BOOTSTRAP_CHECKPOINT_FILE } from './storage/bootstrap-checkpoint';
-import { DamagedVoter, FOLDER } from './testing/damaged-voter';
+import { CorruptVoter, DIR } from './testing/corrupt-voter';
 
 /** The outcome of a startup on a corrupt file, with peers and as the only voter: an error name, or 'whole'. */
 interface Cell {
@@ -11,19 +11,31 @@ interface Cell {
   readonly alone: string;
 }
 
-const repaired = (file: string, damage: string, alone: string): Cell => ({ file, damage, withPeers: 'whole', alone });
-const refused = (file: string, damage: string, error: string): Cell => ({
+const repaired = (file: string, corruption: string, alone: string): Cell => ({
   file,
-  damage,
+  damage: corruption,
+  withPeers: 'whole',
+  alone,
+});
+const rejected = (file: string, corruption: string, error: string): Cell => ({
+  file,
+  damage: corruption,
   withPeers: error,
   alone: error,
 });
-const harmless = (file: string, damage: string): Cell => ({ file, damage, withPeers: 'whole', alone: 'whole' });
+const harmless = (file: string, corruption: string): Cell => ({
+  file,
+  damage: corruption,
+  withPeers: 'whole',
+  alone: 'whole',
+});
 
 const MATRIX: readonly Cell[] = [
-  ...['flipped', 'torn', 'emptied', 'removed'].map((each) => refused('quorum-state', each, 'UnusableQuorumState')),
-  ...['flipped', 'torn', 'emptied'].map((each) => refused('meta.properties', each, 'UnusableLogFolder')),
-  ...['flipped', 'torn', 'emptied', 'removed'].map((each) => refused('bootstrap', each, 'UnusableBootstrapCheckpoint')),
+  ...['flipped', 'torn', 'emptied', 'removed'].map((each) => rejected('quorum-state', each, 'UnusableQuorumState')),
+  ...['flipped', 'torn', 'emptied'].map((each) => rejected('meta.properties', each, 'UnusableLogDirectory')),
+  ...['flipped', 'torn', 'emptied', 'removed'].map((each) =>
+    rejected('bootstrap', each, 'UnusableBootstrapCheckpoint'),
+  ),
   ...['flipped', 'torn', 'emptied', 'removed'].map((each) => repaired('active segment', each, 'UnusableMetadataLog')),
   ...['flipped', 'torn', 'emptied', 'removed'].map((each) => repaired('closed segment', each, 'UnusableMetadataLog')),
   ...['flipped', 'torn', 'emptied'].map((each) => repaired('snapshot', each, 'UnusableSnapshot')),
@@ -35,26 +47,26 @@ const MATRIX: readonly Cell[] = [
   ),
 ];
 
-function pathOf(voter: DamagedVoter, file: string): string {
+function pathOf(voter: CorruptVoter, file: string): string {
   const segments = voter.files().filter((path) => path.endsWith('.log'));
   const snapshot = voter
     .files()
     .findLast((path) => path.endsWith('.checkpoint') && !path.endsWith(BOOTSTRAP_CHECKPOINT_FILE));
   const paths: Readonly<Record<string, string | undefined>> = {
     'meta.properties': '/data/meta.properties',
-    bootstrap: `${FOLDER}/${BOOTSTRAP_CHECKPOINT_FILE}`,
+    bootstrap: `${DIR}/${BOOTSTRAP_CHECKPOINT_FILE}`,
     'active segment': segments.at(-1),
     'closed segment': segments.at(-2),
     snapshot,
     'index of a closed segment': segments.at(-2)?.replace('.log', '.index'),
   };
-  return paths[file] ?? `${FOLDER}/${file}`;
+  return paths[file] ?? `${DIR}/${file}`;
 }
 
 /**
  * Byte positions to flip: the header fields and one record byte of each batch; in other files, a few bytes of values.
  */
-function flips(voter: DamagedVoter, file: string): readonly number[] {
+function flips(voter: CorruptVoter, file: string): readonly number[] {
   const content = voter.content(pathOf(voter, file));
   if (/^(active|closed) segment$/.test(file)) {
     const lengths = [...batchesOf(content)].map(({ header }) => header.sizeInBytes);
@@ -68,7 +80,7 @@ function flips(voter: DamagedVoter, file: string): readonly number[] {
   return [Math.floor(content.length / 2), content.length - 1].filter((position) => position >= 0);
 }
 
-function damages(voter: DamagedVoter, { file, damage }: Cell): readonly ((disk: MemoryDisk) => void)[] {
+function corruptions(voter: CorruptVoter, { file, damage: corruption }: Cell): readonly ((disk: MemoryDisk) => void)[] {
   const path = pathOf(voter, file);
   const cut = (disk: MemoryDisk, share: number): void => {
     const content = voter.content(path);
@@ -77,7 +89,7 @@ function damages(voter: DamagedVoter, { file, damage }: Cell): readonly ((disk: 
     opened.pwrite(content.subarray(0, Math.floor(content.length * share)), 0);
     opened.close();
   };
-  switch (damage) {
+  switch (corruption) {
     case 'flipped':
       return flips(voter, file).map(
         (position) => (disk) => disk.flipBits(path, position, position % 2 === 0 ? 1 : 0x40),
@@ -96,16 +108,16 @@ function damages(voter: DamagedVoter, { file, damage }: Cell): readonly ((disk: 
 describe.each([{ voters: [1, 2, 3] }, { voters: [1] }])(
   'one of the voters $voters finds corruption at startup',
   ({ voters }) => {
-    let voter: DamagedVoter;
+    let voter: CorruptVoter;
 
     beforeAll(async () => {
-      voter = await DamagedVoter.stop(voters);
+      voter = await CorruptVoter.stop(voters);
     });
 
     it.each(MATRIX)('$file $damage: $withPeers with peers, $alone as the only voter', async (cell) => {
       const expected = voters.length > 1 ? cell.withPeers : cell.alone;
-      for (const damage of damages(voter, cell)) {
-        const outcome = await voter.start(damage);
+      for (const corruption of corruptions(voter, cell)) {
+        const outcome = await voter.start(corruption);
         if (outcome.type === 'whole') {
           expect('whole').toBe(expected);
           continue;

@@ -3,13 +3,13 @@ import { failure, type OffsetAndEpoch, type Result } from '@milena/model';
 import type { Platform, Timer } from '@milena/platform';
 import type { Raft } from '@milena/raft';
 import { cleanLog, type MetadataRetention } from '../log/clean-log';
-import { ElectionCalm } from '../election-calm';
+import { QuorumStability } from '../quorum-stability';
 import type { SnapshotStore } from './snapshot-store';
 import { installSnapshot, makeSnapshot } from './snapshot-work';
 import { verifySnapshot } from './verify-snapshot';
 
 /** Options of a SnapshotKeeper. */
-export interface SnapshotKeeperOptions {
+export interface SnapshotManagerOptions {
   readonly platform: Pick<Platform, 'clock' | 'timers' | 'logger'>;
   readonly log: PartitionLog;
   readonly snapshots: SnapshotStore;
@@ -27,8 +27,8 @@ export interface SnapshotKeeperOptions {
  * Manages the snapshots of a running pump. It writes local snapshots one at a time, pausing during elections; installs
  * snapshots fetched from the leader; verifies those that replicas fetch; and periodically enforces log retention.
  */
-export class SnapshotKeeper {
-  readonly #options: SnapshotKeeperOptions;
+export class SnapshotManager {
+  readonly #options: SnapshotManagerOptions;
   #cleaningTimer: Timer | undefined;
   /** Settles when all work in progress has completed. */
   #work: Promise<unknown> = Promise.resolve();
@@ -36,7 +36,7 @@ export class SnapshotKeeper {
   #isVerifying = false;
   #closed = false;
 
-  constructor(options: SnapshotKeeperOptions) {
+  constructor(options: SnapshotManagerOptions) {
     this.#options = options;
   }
 
@@ -52,9 +52,9 @@ export class SnapshotKeeper {
     }
     this.#isMaking = true;
     const { onFatal, platform, raft } = this.#options;
-    const calm = new ElectionCalm(platform.clock, () => raft.leadership);
-    const pace = { mayGoOn: () => !this.#closed, shouldWait: () => !calm.isCalm };
-    const made = makeSnapshot(this.#options, { id, records, ...pace, onFatal });
+    const calm = new QuorumStability(platform.clock, () => raft.leadership);
+    const throttle = { shouldContinue: () => !this.#closed, shouldWait: () => !calm.isStable };
+    const made = makeSnapshot(this.#options, { id, records, ...throttle, onFatal });
     this.#work = Promise.allSettled([this.#work, made]);
     try {
       return await made;
@@ -111,8 +111,8 @@ export class SnapshotKeeper {
   async #clean(): Promise<void> {
     const { platform, log, snapshots, retention } = this.#options;
     const { clock, logger } = platform;
-    const mayGoOn = (): boolean => !this.#closed;
-    const removed = await cleanLog({ log, snapshots, retention, now: clock.wallMs(), mayGoOn });
+    const shouldContinue = (): boolean => !this.#closed;
+    const removed = await cleanLog({ log, snapshots, retention, now: clock.wallMs(), shouldContinue });
     if (removed > 0) logger.info('cleaned the metadata log', { removed, logStartOffset: log.logStartOffset });
   }
 }

@@ -7,17 +7,17 @@ import { QUORUM_STATE_FILE, UnusableQuorumState } from './quorum-state-file';
 /**
  * Throws UnusableQuorumState if a voter has committed records but no quorum-state file, and so has forgotten its vote.
  */
-export function refuseMissingVotes(folder: string, restored: QuorumState | undefined, mark: CommittedMark): void {
+export function checkQuorumStateExists(dir: string, restored: QuorumState | undefined, mark: CommittedMark): void {
   if (restored !== undefined || mark.offset === 0) return;
-  throw new UnusableQuorumState(`${folder}/${QUORUM_STATE_FILE} is missing, although this node has committed records`);
+  throw new UnusableQuorumState(`${dir}/${QUORUM_STATE_FILE} is missing, although this node has committed records`);
 }
 
 /**
  * Throws UnusableQuorumState if committed records have a later epoch than quorum-state. That file is written before the
  * records, so either it is a stale copy that lacks votes, or the records' epoch is corrupt.
  */
-export function refuseForgottenVotes(
-  folder: string,
+export function checkQuorumStateIsCurrent(
+  dir: string,
   restored: QuorumState | undefined,
   { mark, log }: { readonly mark: CommittedMark; readonly log: PartitionLog },
 ): void {
@@ -25,6 +25,6 @@ export function refuseForgottenVotes(
   const [epoch, known] = [log.epochAt(addOffset(mark.offset, -1)), restored?.leaderEpoch ?? 0];
   if (epoch <= known) return;
   throw new UnusableQuorumState(
-    `${folder}/${QUORUM_STATE_FILE} cannot be used: it ends at epoch ${known}, but this node has committed records of epoch ${epoch}`,
+    `${dir}/${QUORUM_STATE_FILE} cannot be used: it ends at epoch ${known}, but this node has committed records of epoch ${epoch}`,
   );
 }

@@ -5,7 +5,7 @@ import type { Disk } from '@milena/platform';
  * Reads an entire file; undefined if it does not exist. Throws DiskError on an I/O error, and MalformedInput if the
  * file exceeds `maxBytes`, because Milena cannot have written it.
  */
-export function readWholeFile(disk: Disk, path: string, maxBytes: number): Buffer | undefined {
+export function readBoundedFile(disk: Disk, path: string, maxBytes: number): Buffer | undefined {
   if (!disk.exists(path)) return undefined;
   const file = disk.open(path, { readOnly: true });
   try {

@@ -1,20 +1,20 @@
 import { silentLogger, type Logger } from '@milena/platform';
-import { metadataFolder } from '../storage/format-storage';
+import { metadataDir } from '../storage/format-storage';
 import { DriverCluster } from '../testing/driver-cluster';
 
-const FOLDER = metadataFolder('/data');
+const DIR = metadataDir('/data');
 
 /** Flips a bit in the latest snapshot of a running node. */
 function rot(cluster: DriverCluster, nodeId: number): void {
-  const path = `${FOLDER}/${cluster.snapshotFiles(nodeId).at(-1) ?? ''}`;
+  const path = `${DIR}/${cluster.snapshotFiles(nodeId).at(-1) ?? ''}`;
   const file = cluster.disk(nodeId).open(path, { readOnly: true });
   const middle = Math.floor(file.size() / 2);
   file.close();
   cluster.disk(nodeId).flipBits(path, middle, 0x10);
 }
 
-function recordingLogger(refusals: string[]): Logger {
-  const warn = (message: string): void => void (message.includes('is corrupt') && refusals.push(message));
+function recordingLogger(rejections: string[]): Logger {
+  const warn = (message: string): void => void (message.includes('is corrupt') && rejections.push(message));
   const logger: Logger = { ...silentLogger, warn, child: () => logger };
   return logger;
 }
@@ -72,14 +72,14 @@ describe('a snapshot that is corrupted on a running leader', () => {
   });
 
   it('does not stop a node that has no peer to fetch it from, and is refetched only after a backoff', async () => {
-    const refusals: string[] = [];
-    const cluster = await behind([1], 101, recordingLogger(refusals));
+    const rejections: string[] = [];
+    const cluster = await behind([1], 101, recordingLogger(rejections));
     rot(cluster, 1);
     const { time } = cluster;
     await cluster.startObserver(101, [1]);
     await time.advance(10_000);
-    expect(refusals.length).toBeGreaterThan(1);
-    expect(refusals.length).toBeLessThan(20);
+    expect(rejections.length).toBeGreaterThan(1);
+    expect(rejections.length).toBeLessThan(20);
     const { epoch } = cluster.active() ?? { epoch: 0 };
     cluster.node(1).driver.append(epoch, [Buffer.from('goes on')]);
     await time.advance(1000);

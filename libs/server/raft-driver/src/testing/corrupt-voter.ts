@@ -1,19 +1,19 @@
 import { crc32c } from '@milena/bytes';
 import { createMemoryDisk, type MemoryDisk } from '@milena/platform/testing';
-import { metadataFolder } from '../storage/format-storage';
+import { metadataDir } from '../storage/format-storage';
 import { DriverCluster } from './driver-cluster';
 
-const LOG_FOLDER = '/data';
+const LOG_DIR = '/data';
 /** The directory of a voter's metadata log. */
-export const FOLDER = metadataFolder(LOG_FOLDER);
-/** The values that `DamagedVoter.stop` commits. */
+export const DIR = metadataDir(LOG_DIR);
+/** The values that `CorruptVoter.stop` commits. */
 const COMMITTED = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h', 'i', 'j', 'k'];
 
 /** The outcome of a startup on a corrupt disk: an error with no file changed, or a healthy node with every record. */
 export type StartOutcome = { readonly type: 'refused'; readonly error: Error } | { readonly type: 'whole' };
 
 /** A stopped voter of a running quorum, which tests restart on corrupted copies of its disk. */
-export class DamagedVoter {
+export class CorruptVoter {
   private constructor(
     readonly cluster: DriverCluster,
     readonly nodeId: number,
@@ -23,7 +23,7 @@ export class DamagedVoter {
    * Starts a quorum and kills one voter, a follower if there is one. Its log starts at a snapshot and has closed
    * segments, and every disk marks all records as committed.
    */
-  static async stop(voters: readonly number[]): Promise<DamagedVoter> {
+  static async stop(voters: readonly number[]): Promise<CorruptVoter> {
     const cluster = await DriverCluster.start({ voters, segmentBytes: 256, retention: { bytes: 1, ms: undefined } });
     await cluster.activeWithin(5000);
     const [first, second] = [COMMITTED.slice(0, 6), COMMITTED.slice(6, 7)];
@@ -36,13 +36,13 @@ export class DamagedVoter {
     await cluster.time.advance(1000);
     const nodeId = voters.find((id) => id !== cluster.active()?.nodeId) ?? voters[0] ?? 0;
     cluster.kill(nodeId);
-    return new DamagedVoter(cluster, nodeId);
+    return new CorruptVoter(cluster, nodeId);
   }
 
   /** Returns the paths of the voter's files, except the lock file. */
   files(): readonly string[] {
     const disk = this.cluster.disk(this.nodeId);
-    return [`${LOG_FOLDER}/meta.properties`, ...disk.list(FOLDER).map((name) => `${FOLDER}/${name}`)].filter((path) =>
+    return [`${LOG_DIR}/meta.properties`, ...disk.list(DIR).map((name) => `${DIR}/${name}`)].filter((path) =>
       disk.exists(path),
     );
   }
@@ -56,13 +56,13 @@ export class DamagedVoter {
   }
 
   /**
-   * Starts the voter on a copy of its disk that `damage` has modified, then kills it and restores the original disk.
+   * Starts the voter on a copy of its disk that `corruption` has modified, then kills it and restores the original disk.
    */
-  async start(damage: (disk: MemoryDisk) => void): Promise<StartOutcome> {
+  async start(corruption: (disk: MemoryDisk) => void): Promise<StartOutcome> {
     const { cluster, nodeId } = this;
     const before = cluster.disk(nodeId);
     cluster.disks.set(nodeId, this.#copy());
-    damage(cluster.disk(nodeId));
+    corruption(cluster.disk(nodeId));
     try {
       return await this.#start();
     } finally {
@@ -82,8 +82,8 @@ export class DamagedVoter {
       return { type: 'refused', error };
     }
     const { driver, listener, fatal } = cluster.node(nodeId);
-    const isWhole = (): boolean => driver.health() && listener.values.length === COMMITTED.length;
-    await cluster.time.runUntil(() => fatal.length > 0 || isWhole(), 10_000);
+    const isComplete = (): boolean => driver.health() && listener.values.length === COMMITTED.length;
+    await cluster.time.runUntil(() => fatal.length > 0 || isComplete(), 10_000);
     expect([...cluster.running.values()].flatMap((node) => node.fatal)).toEqual([]);
     expect(listener.values).toEqual(COMMITTED);
     expect(driver.health()).toBe(true);
@@ -98,7 +98,7 @@ export class DamagedVoter {
 
   #copy(): MemoryDisk {
     const to = createMemoryDisk();
-    to.makeDirectory(FOLDER);
+    to.makeDirectory(DIR);
     for (const path of this.files()) {
       const file = to.open(path, { create: true });
       file.pwrite(this.content(path), 0);

@@ -1,13 +1,13 @@
 import type { ErrorName } from '@milena/model';
 
 /** The error of a rejected voter change. REQUEST_TIMED_OUT is retriable. */
-export interface RefusedChange {
+export interface VoterChangeError {
   readonly error: ErrorName;
   /** Human-readable reason for the error. */
   readonly message: string;
 }
 
 /** Creates the error of a rejected voter change. */
-export function refusedChange(error: ErrorName, message: string): RefusedChange {
+export function voterChangeError(error: ErrorName, message: string): VoterChangeError {
   return { error, message };
 }

@@ -1,9 +1,9 @@
-import { InSyncSet } from './in-sync-set';
+import { IsrState } from './isr-state';
 
 const members = (...ids: number[]) => ids.map((brokerId) => ({ brokerId, brokerEpoch: 10 + brokerId }));
 
 function expanding() {
-  const set = new InSyncSet(5, [1, 2], 7);
+  const set = new IsrState(5, [1, 2], 7);
   const proposal = set.propose('expand', members(1, 2, 3))!;
   return { set, proposal };
 }
@@ -17,7 +17,7 @@ describe('ISR state', () => {
   });
 
   test('a member being removed counts until the controller has removed it', () => {
-    const set = new InSyncSet(5, [1, 2], 7);
+    const set = new IsrState(5, [1, 2], 7);
     const proposal = set.propose('shrink', members(1))!;
     expect(set.maximal).toEqual([1, 2]);
     expect(set.accepted(proposal, { leaderEpoch: 5, isr: [1], partitionEpoch: 8 })).toBe(true);

@@ -33,7 +33,7 @@ export type AfterFailure = 'retry' | 'done';
  * `maximal` is the set of replicas that must have every acknowledged record, whatever the proposal's outcome: it
  * already includes a replica being added, and still includes one being removed (KIP-497).
  */
-export class InSyncSet {
+export class IsrState {
   #committed: readonly number[];
   #partitionEpoch: number;
   #pending: IsrProposal | undefined;

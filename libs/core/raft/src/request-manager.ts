@@ -21,7 +21,7 @@ interface Lane {
  * requests share a single lane. A lane backs off after a failure. A role change clears everything except the per-voter
  * suspensions (`rest`), so a late response to the previous role contributes only its epoch and leader.
  */
-export class Outbox {
+export class RequestManager {
   private nextCorrelationId = 1;
   /** Lanes by request type, then by voter id. */
   private readonly lanes = new Map<RaftRequest['type'], Map<number, Lane>>();
@@ -44,11 +44,11 @@ export class Outbox {
   }
 
   /** Suspends all requests to the voter except fetches until `untilMs`. The suspension survives role changes. */
-  rest(nodeId: number, untilMs: number): void {
+  backOff(nodeId: number, untilMs: number): void {
     this.restsUntilMs.set(nodeId, untilMs);
   }
 
-  isResting(nodeId: number, nowMs: number): boolean {
+  isBackingOff(nodeId: number, nowMs: number): boolean {
     return nowMs < (this.restsUntilMs.get(nodeId) ?? -Infinity);
   }
 

@@ -2,7 +2,7 @@ import { failure, NO_OFFSET, success, type Result } from '@milena/model';
 import type { ProducerEntry } from './producer-state';
 
 /** A transaction marker that a coordinator requests to be written (WriteTxnMarkers). */
-export interface OfferedMarker {
+export interface TransactionMarker {
   readonly producerEpoch: number;
   readonly coordinatorEpoch: number;
   /** Whether the transaction's records have a smaller epoch than its marker (transaction.version 2, KIP-890). */
@@ -16,7 +16,7 @@ export interface OfferedMarker {
  * INVALID_PRODUCER_EPOCH if the producer has a newer epoch, or has started its next transaction in the epoch of a
  * delayed marker (KIP-1228).
  */
-export function refuseMarker(entry: ProducerEntry | undefined, marker: OfferedMarker): Result<void> {
+export function validateMarker(entry: ProducerEntry | undefined, marker: TransactionMarker): Result<void> {
   if (entry === undefined) return success(undefined);
   const { producerEpoch, coordinatorEpoch, endsEpoch } = marker;
   const isOpen = entry.currentTxnFirstOffset !== NO_OFFSET;

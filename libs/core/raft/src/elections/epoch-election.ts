@@ -6,7 +6,7 @@ type Vote = 'granted' | 'rejected' | 'failed' | 'pending';
  * The outcomes `won` and `lost` are final. `stalled` is a hint: at least one voter rejected, and a majority is possible
  * only with voters whose requests failed. Those requests are retried.
  */
-export class Ballot {
+export class EpochElection {
   private readonly votes: Map<number, Vote>;
 
   /** The candidate votes for itself, if it is a voter. */
@@ -49,7 +49,7 @@ export class Ballot {
   }
 
   /** Ids of the voters that have not responded yet. */
-  get unansweredIds(): readonly number[] {
+  get unrecordedIds(): readonly number[] {
     return [...this.idsWith('pending'), ...this.idsWith('failed')];
   }
 

@@ -1,9 +1,9 @@
 import { createSeededRandom, type DiskFault } from '@milena/platform/testing';
-import { formatStorage, metadataFolder } from './storage/format-storage';
+import { formatStorage, metadataDir } from './storage/format-storage';
 import { readMetaProperties } from './storage/meta-properties';
 import { DriverCluster } from './testing/driver-cluster';
 
-const FOLDER = metadataFolder('/data');
+const DIR = metadataDir('/data');
 
 /** A write that fails on a running voter, what triggers it, and whether the voter keeps running. */
 interface Cell {
@@ -126,9 +126,9 @@ describe('a starting voter that cannot', () => {
     { operation: 'open', code: 'EIO', pathIncludes: '.log' },
     { operation: 'open', code: 'EMFILE', pathIncludes: 'committed-mark' },
     { operation: 'pread', code: 'EIO', pathIncludes: 'quorum-state' },
-    { operation: 'list', code: 'EIO', pathIncludes: FOLDER },
-    { operation: 'fsyncDirectory', code: 'EIO', pathIncludes: FOLDER },
-    { operation: 'makeDirectory', code: 'EROFS', pathIncludes: FOLDER },
+    { operation: 'list', code: 'EIO', pathIncludes: DIR },
+    { operation: 'fsyncDirectory', code: 'EIO', pathIncludes: DIR },
+    { operation: 'makeDirectory', code: 'EROFS', pathIncludes: DIR },
   ] as const)('$operation $pathIncludes ($code) reports the error, and the next startup succeeds', async (fault) => {
     const { cluster, failing } = await started();
     cluster.kill(failing);
@@ -151,7 +151,7 @@ describe('a starting voter that cannot', () => {
     disk.setCapacity(disk.usedBytes());
     await cluster.commit('b');
     await cluster.commit('c');
-    expect(disk.space(FOLDER).freeBytes).toBeGreaterThan(15_000);
+    expect(disk.space(DIR).freeBytes).toBeGreaterThan(15_000);
     expect(cluster.node(1).fatal).toEqual([]);
     disk.setCapacity(Infinity);
     await cluster.time.advance(60_000);
@@ -192,8 +192,8 @@ describe('formatting', () => {
         cluster.time.resolve(
           formatStorage({
             platform: { disk, clock: cluster.time.clock, random: createSeededRandom(1) },
-            logFolders: ['/data'],
-            metadataLogFolder: '/data',
+            logDirs: ['/data'],
+            metadataLogDir: '/data',
             clusterId: 'test-cluster',
             nodeId: 1,
             voters: { kind: 'standalone', endpoint },

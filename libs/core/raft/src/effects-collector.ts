@@ -1,14 +1,14 @@
 import type { Offset, OffsetAndEpoch } from '@milena/model';
 import type { RaftResponse } from './messages';
 import { sameQuorumState, type QuorumState } from './quorum-state';
-import type { Leadership, LogFlush, OutgoingAnswer, OutgoingRequest, RaftEffects } from './raft-effects';
+import type { Leadership, LogFlush, OutgoingResponse, OutgoingRequest, RaftEffects } from './raft-effects';
 
 /** Accumulates the state machine's effects until the next call of `take`. */
-export class EffectsGatherer {
+export class EffectsCollector {
   private persist: QuorumState | undefined;
   private flush: LogFlush | undefined;
   private requests: OutgoingRequest[] = [];
-  private answers: OutgoingAnswer[] = [];
+  private responses: OutgoingResponse[] = [];
   private highWatermark: Offset | undefined;
   private install: OffsetAndEpoch | undefined;
   private stopped = false;
@@ -17,11 +17,11 @@ export class EffectsGatherer {
   /** `persisted` is the current content of the quorum-state file. */
   constructor(private persisted: QuorumState) {}
 
-  wantPersisted(state: QuorumState): void {
+  requestPersist(state: QuorumState): void {
     this.persist = sameQuorumState(state, this.persisted) ? undefined : state;
   }
 
-  wantFlushed(flush: LogFlush): void {
+  requestFlush(flush: LogFlush): void {
     this.flush = { ...flush, isUrgent: flush.isUrgent || this.flush?.isUrgent === true };
   }
 
@@ -29,8 +29,8 @@ export class EffectsGatherer {
     this.requests.push(request);
   }
 
-  answer(requestId: number, response: RaftResponse): void {
-    this.answers.push({ requestId, response });
+  respond(requestId: number, response: RaftResponse): void {
+    this.responses.push({ requestId, response });
   }
 
   committed(highWatermark: Offset): void {
@@ -50,7 +50,7 @@ export class EffectsGatherer {
       persist: this.persist,
       flush: this.flush,
       requests: this.requests,
-      answers: this.answers,
+      responses: this.responses,
       highWatermark: this.highWatermark,
       installSnapshot: this.install,
       leadership: sameLeadership(leadership, this.lastLeadership) ? undefined : leadership,
@@ -62,7 +62,7 @@ export class EffectsGatherer {
     this.persist = undefined;
     this.flush = undefined;
     this.requests = [];
-    this.answers = [];
+    this.responses = [];
     this.highWatermark = undefined;
     this.install = undefined;
     this.stopped = false;
