@@ -17,7 +17,7 @@ export const CONSUMER_GROUP_KEYS = {
   'group.consumer.session.timeout.ms': {
     ...ofBroker,
     default: '45000',
-    doc: 'Session timeout in milliseconds for consumer groups that use the KIP-848 protocol. The coordinator removes a member that sends no heartbeat for this long and reassigns its partitions.',
+    doc: 'Default session timeout in milliseconds for consumer groups that use the KIP-848 protocol. The coordinator removes a member that sends no heartbeat for this long and reassigns its partitions.',
   },
   'group.consumer.min.session.timeout.ms': {
     ...ofBroker,
@@ -32,7 +32,7 @@ export const CONSUMER_GROUP_KEYS = {
   'group.consumer.heartbeat.interval.ms': {
     ...ofBroker,
     default: '5000',
-    doc: 'Heartbeat interval in milliseconds that the coordinator gives to members of KIP-848 consumer groups. Members receive new partition assignments in heartbeat responses.',
+    doc: 'Default heartbeat interval in milliseconds that the coordinator gives to members of KIP-848 consumer groups. Members receive new partition assignments in heartbeat responses.',
   },
   'group.consumer.min.heartbeat.interval.ms': {
     ...ofBroker,
@@ -49,7 +49,7 @@ export const CONSUMER_GROUP_KEYS = {
     default: '1000',
     min: 0,
     update: 'cluster-wide',
-    doc: 'Minimum time in milliseconds between two target assignment computations for a KIP-848 consumer group, however often members join or leave. 0 means no delay.',
+    doc: 'Default minimum time in milliseconds between two target assignment computations for a KIP-848 consumer group, however often members join or leave. 0 means no delay.',
   },
   'group.consumer.min.assignment.interval.ms': {
     ...ofBroker,
@@ -67,7 +67,7 @@ export const CONSUMER_GROUP_KEYS = {
     ...ofBroker,
     default: '600000',
     min: 10_000,
-    doc: 'Interval in milliseconds at which the coordinator re-evaluates the regular expression subscriptions of KIP-848 consumer groups. Newly created topics are picked up sooner than this.',
+    doc: 'Interval in milliseconds at which the coordinator re-evaluates the regular expression subscriptions of KIP-848 consumer groups. A new topic or an ACL change triggers this earlier, at most every 10 seconds.',
   },
   'group.consumer.max.size': {
     type: 'int',

@@ -7,7 +7,7 @@ export const CONTROLLER_KEYS = {
     default: 'true',
     scope: 'controller',
     update: 'read-only',
-    doc: 'Whether the controller periodically moves partition leadership back to the preferred replica (the first in the replica list).',
+    doc: 'Whether the controller periodically moves partition leadership back to the preferred replica (the first in the replica list), if that replica is in the ISR and its broker exceeds leader.imbalance.per.broker.percentage.',
   },
   'leader.imbalance.check.interval.seconds': {
     type: 'long',
@@ -24,7 +24,7 @@ export const CONTROLLER_KEYS = {
     max: 100,
     scope: 'controller',
     update: 'read-only',
-    doc: 'Threshold for automatic leader rebalancing, in percent. If other brokers lead more than this share of the partitions whose preferred leader is a given broker, the controller moves their leadership back to that broker.',
+    doc: 'Threshold for automatic leader rebalancing, as a percentage of the partitions whose preferred replica is on a given broker. If more are led by other brokers, the controller moves their leadership back. A partition counts as imbalanced only if its preferred replica is active and in the ISR.',
     differs: 'Kafka in KRaft mode accepts this config but ignores it, and always restores every preferred leader.',
   },
   'metadata.max.idle.interval.ms': {

@@ -79,7 +79,7 @@ const SHARE_KEYS = {
     min: 2,
     scope: 'group',
     update: 'cluster-wide',
-    doc: 'Maximum number of delivery attempts for a record in this share group. A record that no member has accepted by then is archived and not delivered again.',
+    doc: 'Maximum number of delivery attempts for a record in this share group. A record that is released or whose lock expires on the last attempt is archived and not delivered again.',
   },
   'share.partition.max.record.locks': {
     type: 'int',
@@ -87,7 +87,7 @@ const SHARE_KEYS = {
     min: 100,
     scope: 'group',
     update: 'cluster-wide',
-    doc: 'Maximum number of in-flight records (record locks) per partition for this share group.',
+    doc: 'Maximum number of in-flight records (record locks) per partition for this share group. Records that await redelivery count too. At the limit, members receive no new records.',
   },
 } as const satisfies KeyTable;
 

@@ -27,7 +27,7 @@ export const GROUP_KEYS = {
     unit: 'milliseconds',
     scope: 'broker',
     update: 'read-only',
-    doc: 'Time in milliseconds that the coordinator waits for more members to join an empty classic group before it completes the first rebalance. 0 or less disables the delay.',
+    doc: 'Time in milliseconds that the coordinator waits for more members to join an empty classic group before it completes the first rebalance. The wait repeats while new members arrive, up to the rebalance timeout. 0 or less disables the delay.',
   },
   'group.disconnected.member.timeout.ms': {
     type: 'int',
@@ -45,7 +45,7 @@ export const GROUP_KEYS = {
     min: 1,
     scope: 'broker',
     update: 'read-only',
-    doc: 'Maximum number of members in one classic consumer group.',
+    doc: 'Maximum number of members in one group that uses the classic protocol.',
   },
   'offsets.topic.num.partitions': {
     type: 'int',
@@ -81,7 +81,7 @@ export const GROUP_KEYS = {
     unit: 'minutes',
     scope: 'broker',
     update: 'read-only',
-    doc: 'Time in minutes for which committed offsets are retained once their group is empty or no longer subscribes to the topic.',
+    doc: 'Time in minutes after which a committed offset expires, counted from the commit or, in an empty classic group, from when the group became empty if that is later. Offsets of topics that a member subscribes to never expire.',
   },
   'offsets.retention.check.interval.ms': {
     type: 'long',

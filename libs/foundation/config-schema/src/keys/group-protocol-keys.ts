@@ -28,7 +28,7 @@ const MEMBER_KEYS = {
   'group.share.session.timeout.ms': {
     ...time,
     default: '45000',
-    doc: 'Session timeout in milliseconds for share groups. The coordinator removes a member that sends no heartbeat for this long.',
+    doc: 'Default session timeout in milliseconds for share groups. The coordinator removes a member that sends no heartbeat for this long.',
   },
   'group.share.min.session.timeout.ms': {
     ...time,
@@ -43,7 +43,7 @@ const MEMBER_KEYS = {
   'group.share.heartbeat.interval.ms': {
     ...time,
     default: '5000',
-    doc: 'Heartbeat interval in milliseconds that the coordinator gives to members of share groups. Members receive new partition assignments in heartbeat responses.',
+    doc: 'Default heartbeat interval in milliseconds that the coordinator gives to members of share groups. Members receive new partition assignments in heartbeat responses.',
   },
   'group.share.min.heartbeat.interval.ms': {
     ...time,
@@ -60,7 +60,7 @@ const MEMBER_KEYS = {
     default: '1000',
     min: 0,
     update: 'cluster-wide',
-    doc: 'Minimum time in milliseconds between two target assignment computations for a share group, however often members join or leave. 0 means no delay.',
+    doc: 'Default minimum time in milliseconds between two target assignment computations for a share group, however often members join or leave. 0 means no delay.',
   },
   'group.share.min.assignment.interval.ms': {
     ...time,
@@ -86,7 +86,7 @@ const RECORD_KEYS = {
   'group.share.record.lock.duration.ms': {
     ...time,
     default: '30000',
-    doc: 'Duration in milliseconds of the acquisition lock on records delivered to a share group member. Records that the member has not acknowledged by then become available for redelivery.',
+    doc: 'Default duration in milliseconds of the acquisition lock on records delivered to a share group member. Records that the member has not acknowledged by then become available for redelivery.',
   },
   'group.share.min.record.lock.duration.ms': {
     ...time,
@@ -102,7 +102,7 @@ const RECORD_KEYS = {
     ...ofBroker,
     default: '5',
     min: 2,
-    doc: 'Maximum number of delivery attempts for a record in a share group. A record that no member has accepted by then is archived and not delivered again.',
+    doc: 'Default maximum number of delivery attempts for a record in a share group. A record that is released or whose lock expires on the last attempt is archived and not delivered again.',
   },
   'group.share.min.delivery.count.limit': {
     ...ofBroker,
@@ -120,7 +120,7 @@ const RECORD_KEYS = {
     ...ofBroker,
     default: '2000',
     min: 100,
-    doc: 'Maximum number of in-flight records (record locks) per partition for one share group.',
+    doc: 'Default maximum number of in-flight records (record locks) per partition for one share group. Records that await redelivery count too. At the limit, members receive no new records.',
   },
   'group.share.min.partition.max.record.locks': {
     ...ofBroker,
@@ -143,7 +143,7 @@ const DEAD_LETTER_KEYS = {
     default: 'dlq.',
     scope: 'broker',
     update: 'cluster-wide',
-    doc: "Prefix that the name of a share group's dead-letter queue topic must have. Empty allows any name that does not start with two underscores.",
+    doc: "Prefix that the name of a share group's dead-letter queue topic must have. Empty requires no prefix. Names that start with two underscores are never allowed.",
   },
   'errors.deadletterqueue.auto.create.topics.enable': {
     type: 'boolean',
@@ -185,7 +185,7 @@ const STATE_KEYS = {
     ...ofBroker,
     default: '500',
     min: 0,
-    doc: 'Number of update records that the share coordinator writes for a share-partition between two snapshot records of its state.',
+    doc: "How often the share coordinator writes a full snapshot of a share-partition's state. With a value of N, every Nth record is a snapshot and the records in between are updates.",
   },
   'share.coordinator.write.timeout.ms': {
     ...time,

@@ -24,7 +24,7 @@ export const IDENTITY_KEYS = {
     type: 'string',
     scope: 'broker',
     update: 'read-only',
-    doc: 'Rack or availability zone of this broker. The controller spreads the replicas of each partition across racks.',
+    doc: 'Rack or availability zone of this broker. When the controller assigns replicas to a new partition, it spreads them across racks. Existing replicas do not move.',
   },
   'log.dir': {
     type: 'list',
@@ -125,6 +125,6 @@ export const IDENTITY_KEYS = {
     unit: 'bytes',
     scope: 'all',
     update: 'read-only',
-    doc: 'Maximum bytes of metadata records in one KRaft fetch response. The first batch is returned even if it is larger.',
+    doc: 'Maximum bytes of metadata records that the KRaft leader returns in one fetch response. The first batch is returned even if it is larger.',
   },
 } as const satisfies KeyTable;

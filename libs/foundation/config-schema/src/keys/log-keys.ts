@@ -35,7 +35,7 @@ export const LOG_KEYS = {
     default: 'true',
     scope: 'broker',
     update: 'read-only',
-    doc: 'Whether the broker automatically creates a topic when a client requests metadata for one that does not exist.',
+    doc: 'Whether the broker automatically creates a topic when a client requests metadata for one that does not exist. The request must also allow this (allow.auto.create.topics in a consumer).',
   },
   'delete.topic.enable': {
     type: 'boolean',
@@ -51,7 +51,7 @@ export const LOG_KEYS = {
     unit: 'bytes',
     scope: 'broker',
     update: 'cluster-wide',
-    doc: 'Maximum size in bytes of a record batch that the broker accepts from a producer. Default for the topic config max.message.bytes.',
+    doc: 'Maximum size in bytes of a record batch that the broker accepts from a producer, after compression. Default for the topic config max.message.bytes.',
   },
   'log.segment.bytes': {
     type: 'int',
@@ -69,7 +69,7 @@ export const LOG_KEYS = {
     unit: 'milliseconds',
     scope: 'broker',
     update: 'cluster-wide',
-    doc: 'Age in milliseconds at which the broker rolls a new log segment even if the active one is not full. If not set, log.roll.hours applies. Default for the topic config segment.ms.',
+    doc: "Maximum time span in milliseconds of a log segment, by record timestamps: the broker rolls a new segment when it appends a batch that is more than this much newer than the segment's first batch. If not set, log.roll.hours applies. Default for the topic config segment.ms.",
   },
   'log.roll.hours': {
     type: 'int',
@@ -78,7 +78,7 @@ export const LOG_KEYS = {
     unit: 'hours',
     scope: 'broker',
     update: 'read-only',
-    doc: 'Age in hours at which the broker rolls a new log segment even if the active one is not full. Used only if log.roll.ms is not set.',
+    doc: "Maximum time span in hours of a log segment, by record timestamps: the broker rolls a new segment when it appends a batch that is more than this much newer than the segment's first batch. Used only if log.roll.ms is not set.",
   },
   'log.roll.jitter.ms': {
     type: 'long',
@@ -122,14 +122,14 @@ export const LOG_KEYS = {
     unit: 'milliseconds',
     scope: 'broker',
     update: 'cluster-wide',
-    doc: 'Time in milliseconds to retain records: a log segment is deleted once its newest record is older than this. -1 sets no time limit. If not set, log.retention.minutes applies. Default for the topic config retention.ms.',
+    doc: 'Time in milliseconds to retain records, if the cleanup policy includes delete: a log segment is deleted once its largest record timestamp is older than this. -1 sets no time limit. If not set, log.retention.minutes applies. Default for the topic config retention.ms.',
   },
   'log.retention.minutes': {
     type: 'int',
     unit: 'minutes',
     scope: 'broker',
     update: 'read-only',
-    doc: 'Time in minutes to retain records before their log segment is deleted. A negative value sets no time limit. Used only if log.retention.ms is not set; if neither is set, log.retention.hours applies.',
+    doc: 'Time in minutes to retain records before their log segment is deleted, if the cleanup policy includes delete. A negative value sets no time limit. Used only if log.retention.ms is not set; if neither is set, log.retention.hours applies.',
   },
   'log.retention.hours': {
     type: 'int',
@@ -137,7 +137,7 @@ export const LOG_KEYS = {
     unit: 'hours',
     scope: 'broker',
     update: 'read-only',
-    doc: 'Time in hours to retain records before their log segment is deleted. A negative value sets no time limit. Used only if neither log.retention.ms nor log.retention.minutes is set.',
+    doc: 'Time in hours to retain records before their log segment is deleted, if the cleanup policy includes delete. A negative value sets no time limit. Used only if neither log.retention.ms nor log.retention.minutes is set.',
   },
   'log.retention.bytes': {
     type: 'long',
@@ -145,7 +145,7 @@ export const LOG_KEYS = {
     unit: 'bytes',
     scope: 'broker',
     update: 'cluster-wide',
-    doc: "Size in bytes of a partition's log above which the broker deletes its oldest segments. A negative value sets no size limit. Default for the topic config retention.bytes.",
+    doc: 'Size in bytes to retain per partition, if the cleanup policy includes delete: the broker deletes the oldest segment only if at least this many bytes remain without it. A negative value sets no size limit. Default for the topic config retention.bytes.',
   },
   'log.retention.check.interval.ms': {
     type: 'long',
@@ -154,7 +154,7 @@ export const LOG_KEYS = {
     unit: 'milliseconds',
     scope: 'broker',
     update: 'read-only',
-    doc: 'Interval in milliseconds at which the broker checks for log segments that exceed their retention time or size, and deletes them.',
+    doc: 'Interval in milliseconds at which the broker checks for log segments that exceed their retention time or size, and deletes them. The same check expires idle producer IDs.',
   },
   'log.cleanup.policy': {
     type: 'list',
@@ -162,7 +162,7 @@ export const LOG_KEYS = {
     values: ['delete', 'compact'],
     scope: 'broker',
     update: 'cluster-wide',
-    doc: 'How old records are removed: `delete` drops segments beyond the retention limits, `compact` retains only the latest record of each key, and listing both does both. Default for the topic config cleanup.policy.',
+    doc: 'How old records are removed: `delete` drops segments beyond the retention limits, `compact` eventually removes all but the latest record of each key, and listing both does both. Default for the topic config cleanup.policy.',
   },
   'log.segment.delete.delay.ms': {
     type: 'long',
@@ -189,7 +189,7 @@ export const LOG_KEYS = {
     min: 1,
     scope: 'broker',
     update: 'cluster-wide',
-    doc: "Number of records after which the broker flushes (fsyncs) a partition's log to disk. 1 flushes before every acknowledgement. Default for the topic config flush.messages.",
+    doc: "Number of unflushed records at which the broker flushes (fsyncs) a partition's log to disk. 1 flushes before every acknowledgement. Default for the topic config flush.messages.",
   },
   'log.flush.interval.ms': {
     type: 'long',
@@ -197,7 +197,7 @@ export const LOG_KEYS = {
     unit: 'milliseconds',
     scope: 'broker',
     update: 'cluster-wide',
-    doc: 'Maximum time in milliseconds before the broker flushes (fsyncs) an appended record to disk. If not set, log.flush.scheduler.interval.ms applies. Default for the topic config flush.ms.',
+    doc: 'Time in milliseconds after which the broker flushes (fsyncs) an appended record to disk. If not set, log.flush.scheduler.interval.ms applies. Default for the topic config flush.ms.',
   },
   'log.flush.scheduler.interval.ms': {
     type: 'long',
@@ -206,7 +206,7 @@ export const LOG_KEYS = {
     unit: 'milliseconds',
     scope: 'broker',
     update: 'read-only',
-    doc: 'Maximum time in milliseconds before the broker flushes (fsyncs) an appended record to disk, if neither log.flush.interval.ms nor the topic config flush.ms is set. The default disables time-based flushing.',
+    doc: 'Time in milliseconds after which the broker flushes (fsyncs) an appended record to disk, if neither log.flush.interval.ms nor the topic config flush.ms is set. The default disables time-based flushing.',
   },
   'log.flush.offset.checkpoint.interval.ms': {
     type: 'int',
@@ -232,7 +232,7 @@ export const LOG_KEYS = {
     unit: 'milliseconds',
     scope: 'broker',
     update: 'cluster-wide',
-    doc: "Maximum time in milliseconds by which a produced record's CreateTime timestamp may be earlier than the broker's clock. Older records are rejected. Default for the topic config message.timestamp.before.max.ms.",
+    doc: "Maximum time in milliseconds by which a produced record's CreateTime timestamp may be earlier than the broker's clock. Older records are rejected. Ignored if the topic uses LogAppendTime. Default for the topic config message.timestamp.before.max.ms.",
   },
   'log.message.timestamp.after.max.ms': {
     type: 'long',
@@ -241,7 +241,7 @@ export const LOG_KEYS = {
     unit: 'milliseconds',
     scope: 'broker',
     update: 'cluster-wide',
-    doc: "Maximum time in milliseconds by which a produced record's CreateTime timestamp may be later than the broker's clock. Later records are rejected. Default for the topic config message.timestamp.after.max.ms.",
+    doc: "Maximum time in milliseconds by which a produced record's CreateTime timestamp may be later than the broker's clock. Later records are rejected. Ignored if the topic uses LogAppendTime. Default for the topic config message.timestamp.after.max.ms.",
   },
   'compression.type': {
     type: 'enum',
@@ -258,6 +258,6 @@ export const LOG_KEYS = {
     unit: 'milliseconds',
     scope: 'broker',
     update: 'cluster-wide',
-    doc: 'Time in milliseconds without a write after which a partition discards the state (producer ID and sequence numbers) of an idempotent producer.',
+    doc: 'Time in milliseconds after which a partition discards the state (producer ID and sequence numbers) of an idempotent producer, counted from the timestamp of its last batch. A producer with an open transaction does not expire.',
   },
 } as const satisfies KeyTable;

@@ -18,7 +18,7 @@ export const METADATA_KEYS = {
     unit: 'milliseconds',
     scope: 'all',
     update: 'read-only',
-    doc: 'Age in milliseconds at which the node rolls a new segment of the KRaft metadata log even if the active one is not full.',
+    doc: 'Maximum time span in milliseconds of a segment of the KRaft metadata log, by record timestamps. The node rolls a new segment when it appends a batch beyond this span.',
   },
   'metadata.log.max.record.bytes.between.snapshots': {
     type: 'long',
@@ -63,6 +63,6 @@ export const METADATA_KEYS = {
     unit: 'bytes',
     scope: 'all',
     update: 'read-only',
-    doc: 'Maximum bytes of a KRaft metadata snapshot that a node requests in one FetchSnapshot request.',
+    doc: 'Maximum bytes of a KRaft metadata snapshot in one FetchSnapshot response. The lower of the values on the leader and on the fetching node applies.',
   },
 } as const satisfies KeyTable;

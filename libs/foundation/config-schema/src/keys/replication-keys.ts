@@ -51,7 +51,7 @@ export const REPLICATION_KEYS = {
     unit: 'bytes',
     scope: 'broker',
     update: 'read-only',
-    doc: 'Maximum bytes that a follower requests in one replica fetch response, summed over all partitions.',
+    doc: 'Maximum bytes that a follower requests in one replica fetch response, summed over all partitions. The first batch is returned even if it is larger.',
   },
   'replica.fetch.wait.max.ms': {
     type: 'int',
@@ -109,7 +109,7 @@ export const REPLICATION_KEYS = {
     unit: 'bytes',
     scope: 'broker',
     update: 'read-only',
-    doc: 'Maximum bytes that the broker returns in one fetch response, even if the client requests more.',
+    doc: 'Maximum bytes that the broker returns in one fetch response, even if the client requests more. The first batch is returned even if it is larger.',
   },
   'unclean.leader.election.enable': {
     type: 'boolean',

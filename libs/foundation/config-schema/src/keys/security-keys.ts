@@ -17,7 +17,7 @@ export const SECURITY_KEYS = {
     ...STATIC_CONFIG,
     type: 'boolean',
     default: 'false',
-    doc: 'Whether the authorizer allows all principals to access a resource that has no ACL. If false, only super users can access such a resource.',
+    doc: 'Whether the authorizer allows all principals to access a resource that has no ACL. If false, only super users can access such a resource. A wildcard or prefixed ACL that matches the resource counts as its ACL, whichever principal it names.',
   },
   'super.users': {
     ...STATIC_CONFIG,
@@ -82,7 +82,7 @@ export const SECURITY_KEYS = {
     ...MILENA_ONLY,
     type: 'boolean',
     default: 'false',
-    doc: 'Whether a SASL_PLAINTEXT listener that is not bound to loopback may offer PLAIN and OAUTHBEARER, which send passwords and tokens unencrypted.',
+    doc: 'Whether a SASL_PLAINTEXT listener that is not bound to loopback may offer PLAIN and OAUTHBEARER, which send passwords and tokens unencrypted. If false, a node with such a listener fails to start.',
   },
   'sasl.enabled.mechanisms': {
     ...NOT_DYNAMIC,
@@ -119,7 +119,7 @@ export const SECURITY_KEYS = {
     type: 'long',
     default: '3600000',
     min: 1,
-    doc: "Time in milliseconds for which the node caches the OAuth issuer's signing keys (JWKS). It also fetches them again when a token refers to an unknown key.",
+    doc: "Time in milliseconds for which the node caches the OAuth issuer's signing keys (JWKS). It also fetches them again when a token refers to an unknown key, at most every 5 seconds.",
   },
   'sasl.oauthbearer.jwks.endpoint.url': {
     ...STATIC_CONFIG,

@@ -87,7 +87,7 @@ export const SOCKET_KEYS = {
     min: 1,
     scope: 'broker',
     update: 'cluster-wide',
-    doc: 'Maximum number of concurrent client connections per listener. All listeners together are also limited to a quarter of the open files limit (`ulimit -n`). At the limit, a new connection evicts an unauthenticated one. Gateways read this config only at startup.',
+    doc: 'Maximum number of concurrent client connections per listener. All listeners together are also limited to a quarter of the open files limit (`ulimit -n`). At the limit, a new connection evicts an unauthenticated one, or is closed if there is none. Gateways read this config only at startup.',
     differs: 'Kafka has no limit by default.',
   },
   'max.connections.per.ip': {
@@ -96,7 +96,7 @@ export const SOCKET_KEYS = {
     min: 1,
     scope: 'broker',
     update: 'cluster-wide',
-    doc: 'Maximum number of concurrent client connections from one IP address, per listener. Gateways read this config only at startup.',
+    doc: 'Maximum number of concurrent client connections from one IP address, per listener. At the limit, a new connection evicts an unauthenticated one from that address, or is closed if there is none. Gateways read this config only at startup.',
     differs: 'Kafka has no limit by default.',
   },
   'max.connections.per.ip.overrides': {
@@ -126,6 +126,6 @@ export const SOCKET_KEYS = {
     unit: 'milliseconds',
     scope: 'broker',
     update: 'read-only',
-    doc: 'Time in milliseconds without a request after which the broker closes an idle client connection. A negative value disables the timeout. A new connection must always send its first byte within 30 seconds.',
+    doc: 'Time in milliseconds without traffic or an in-flight request after which the broker closes an idle client connection. A negative value disables the timeout. A new connection must always send its first byte within 30 seconds.',
   },
 } as const satisfies KeyTable;

@@ -7,7 +7,7 @@ export const STREAMS_GROUP_KEYS = {
   'group.streams.session.timeout.ms': {
     ...ofBroker,
     default: '45000',
-    doc: 'Session timeout in milliseconds for streams groups. The coordinator removes a member that sends no heartbeat for this long and reassigns its tasks.',
+    doc: 'Default session timeout in milliseconds for streams groups. The coordinator removes a member that sends no heartbeat for this long and reassigns its tasks.',
   },
   'group.streams.min.session.timeout.ms': {
     ...ofBroker,
@@ -22,7 +22,7 @@ export const STREAMS_GROUP_KEYS = {
   'group.streams.heartbeat.interval.ms': {
     ...ofBroker,
     default: '5000',
-    doc: 'Heartbeat interval in milliseconds that the coordinator gives to members of streams groups. Members receive new task assignments in heartbeat responses.',
+    doc: 'Default heartbeat interval in milliseconds that the coordinator gives to members of streams groups. Members receive new task assignments in heartbeat responses.',
   },
   'group.streams.min.heartbeat.interval.ms': {
     ...ofBroker,
@@ -39,7 +39,7 @@ export const STREAMS_GROUP_KEYS = {
     default: '1000',
     min: 0,
     update: 'cluster-wide',
-    doc: 'Minimum time in milliseconds between two task assignment computations for a streams group, however often members join or leave. 0 means no delay.',
+    doc: 'Default minimum time in milliseconds between two task assignment computations for a streams group, however often members join or leave. 0 means no delay.',
   },
   'group.streams.min.assignment.interval.ms': {
     ...ofBroker,
@@ -57,7 +57,7 @@ export const STREAMS_GROUP_KEYS = {
     ...ofBroker,
     default: '3000',
     min: 0,
-    doc: 'Time in milliseconds that the coordinator waits for more members to join an empty streams group before it assigns tasks for the first time. 0 disables the delay.',
+    doc: 'Default time in milliseconds that the coordinator waits for more members to join an empty streams group before it assigns tasks for the first time. 0 disables the delay.',
   },
   'group.streams.max.size': {
     type: 'int',

@@ -11,7 +11,7 @@ export const TOPIC_KEYS = {
     values: ['delete', 'compact'],
     scope: 'topic',
     update: 'cluster-wide',
-    doc: 'How old records of the topic are removed: `delete` drops segments beyond the retention limits, `compact` retains only the latest record of each key, and listing both does both.',
+    doc: 'How old records of the topic are removed: `delete` drops segments beyond the retention limits, `compact` eventually removes all but the latest record of each key, and listing both does both.',
   },
   'compression.gzip.level': {
     type: 'int',
@@ -57,7 +57,7 @@ export const TOPIC_KEYS = {
     unit: 'milliseconds',
     scope: 'topic',
     update: 'cluster-wide',
-    doc: 'Time in milliseconds for which the log cleaner retains a tombstone (a record with a null value) in a compacted topic, so that consumers can see the deletion.',
+    doc: 'Time in milliseconds for which the log cleaner retains a tombstone (a record with a null value) in a compacted topic, so that consumers can see the deletion. The time starts when the cleaner first compacts the tombstone, not when it is produced.',
   },
   'file.delete.delay.ms': {
     type: 'long',
@@ -76,7 +76,7 @@ export const TOPIC_KEYS = {
     min: 1,
     scope: 'topic',
     update: 'cluster-wide',
-    doc: "Number of records after which the broker flushes (fsyncs) a partition's log to disk. 1 flushes before every acknowledgement. The default disables count-based flushing.",
+    doc: "Number of unflushed records at which the broker flushes (fsyncs) a partition's log to disk. 1 flushes before every acknowledgement. The default disables count-based flushing.",
   },
   'flush.ms': {
     type: 'long',
@@ -85,7 +85,7 @@ export const TOPIC_KEYS = {
     unit: 'milliseconds',
     scope: 'topic',
     update: 'cluster-wide',
-    doc: 'Maximum time in milliseconds before the broker flushes (fsyncs) an appended record to disk. The default disables time-based flushing.',
+    doc: 'Time in milliseconds after which the broker flushes (fsyncs) an appended record to disk. The default disables time-based flushing.',
   },
   'index.interval.bytes': {
     type: 'int',
@@ -103,7 +103,7 @@ export const TOPIC_KEYS = {
     unit: 'milliseconds',
     scope: 'topic',
     update: 'cluster-wide',
-    doc: 'Maximum time in milliseconds before a record in a compacted topic becomes eligible for compaction, regardless of min.cleanable.dirty.ratio.',
+    doc: 'Age in milliseconds, by record timestamp, at which an uncompacted record makes its log eligible for compaction regardless of min.cleanable.dirty.ratio. In a compacted topic it also caps segment.ms, because the active segment is never compacted.',
   },
   'errors.deadletterqueue.group.enable': {
     type: 'boolean',
@@ -139,7 +139,7 @@ export const TOPIC_KEYS = {
     unit: 'milliseconds',
     scope: 'topic',
     update: 'cluster-wide',
-    doc: "Maximum time in milliseconds by which a produced record's CreateTime timestamp may be later than the broker's clock. Later records are rejected.",
+    doc: "Maximum time in milliseconds by which a produced record's CreateTime timestamp may be later than the broker's clock. Later records are rejected. Ignored if the topic uses LogAppendTime.",
   },
   'message.timestamp.before.max.ms': {
     type: 'long',
@@ -148,7 +148,7 @@ export const TOPIC_KEYS = {
     unit: 'milliseconds',
     scope: 'topic',
     update: 'cluster-wide',
-    doc: "Maximum time in milliseconds by which a produced record's CreateTime timestamp may be earlier than the broker's clock. Older records are rejected.",
+    doc: "Maximum time in milliseconds by which a produced record's CreateTime timestamp may be earlier than the broker's clock. Older records are rejected. Ignored if the topic uses LogAppendTime.",
   },
   'message.timestamp.type': {
     type: 'enum',
@@ -165,7 +165,7 @@ export const TOPIC_KEYS = {
     max: 1,
     scope: 'topic',
     update: 'cluster-wide',
-    doc: "Fraction of a compacted partition's log, from 0 to 1, that must be uncompacted (dirty) before the log cleaner compacts it. A lower value compacts more often.",
+    doc: "Fraction of uncompacted (dirty) bytes in a partition's log, from 0 to 1, above which the log cleaner compacts it. The active segment does not count. A log that exceeds max.compaction.lag.ms is compacted at any ratio.",
   },
   'min.compaction.lag.ms': {
     type: 'long',
@@ -174,7 +174,7 @@ export const TOPIC_KEYS = {
     unit: 'milliseconds',
     scope: 'topic',
     update: 'cluster-wide',
-    doc: 'Minimum time in milliseconds for which a record in a compacted topic is exempt from compaction.',
+    doc: 'Minimum age in milliseconds, by record timestamp, before a record may be compacted. The log cleaner stops at the first segment that contains a younger record.',
   },
   'min.insync.replicas': {
     type: 'int',
@@ -190,7 +190,7 @@ export const TOPIC_KEYS = {
     unit: 'bytes',
     scope: 'topic',
     update: 'cluster-wide',
-    doc: "Size in bytes of a partition's log above which the broker deletes its oldest segments, if cleanup.policy includes delete. A negative value sets no size limit.",
+    doc: 'Size in bytes to retain per partition, if cleanup.policy includes delete: the broker deletes the oldest segment only if at least this many bytes remain without it. A negative value sets no size limit.',
   },
   'retention.ms': {
     type: 'long',
@@ -199,7 +199,7 @@ export const TOPIC_KEYS = {
     unit: 'milliseconds',
     scope: 'topic',
     update: 'cluster-wide',
-    doc: 'Time in milliseconds to retain records, if cleanup.policy includes delete: a log segment is deleted once its newest record is older than this. -1 sets no time limit.',
+    doc: 'Time in milliseconds to retain records, if cleanup.policy includes delete: a log segment is deleted once its largest record timestamp is older than this. -1 sets no time limit.',
   },
   'segment.bytes': {
     type: 'int',
@@ -235,7 +235,7 @@ export const TOPIC_KEYS = {
     unit: 'milliseconds',
     scope: 'topic',
     update: 'cluster-wide',
-    doc: 'Age in milliseconds at which the broker rolls a new log segment even if the active one is not full.',
+    doc: "Maximum time span in milliseconds of a log segment, by record timestamps: the broker rolls a new segment when it appends a batch that is more than this much newer than the segment's first batch. An idle partition does not roll because of this config.",
   },
   'unclean.leader.election.enable': {
     type: 'boolean',

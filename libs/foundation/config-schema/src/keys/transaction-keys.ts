@@ -10,7 +10,7 @@ export const TRANSACTION_KEYS = {
     unit: 'milliseconds',
     scope: 'broker',
     update: 'read-only',
-    doc: 'Highest transaction timeout, in milliseconds, that a producer may request. The coordinator aborts a transaction that stays open for longer than its timeout.',
+    doc: 'Highest transaction timeout, in milliseconds, that a producer may request; InitProducerId fails with a higher one. The coordinator aborts a transaction that stays open for longer than its timeout.',
   },
   'transactional.id.expiration.ms': {
     type: 'int',
@@ -19,7 +19,7 @@ export const TRANSACTION_KEYS = {
     unit: 'milliseconds',
     scope: 'broker',
     update: 'read-only',
-    doc: 'Time in milliseconds after which the transaction coordinator expires a transactional ID that has not been used.',
+    doc: 'Time in milliseconds after which the transaction coordinator expires a transactional ID whose state has not changed. An ID with a transaction in progress does not expire.',
   },
   'transaction.abort.timed.out.transaction.cleanup.interval.ms': {
     type: 'int',

@@ -150,7 +150,7 @@ export const ZOOKEEPER_KEYS = {
     unit: 'milliseconds',
     scope: 'controller',
     update: 'read-only',
-    doc: "Interval in milliseconds at which the active controller deletes empty container znodes and expired TTL znodes (ZooKeeper's znode.container.checkIntervalMs).",
+    doc: "Interval in milliseconds at which the active controller deletes container znodes whose last child was deleted, and expired TTL znodes without children (ZooKeeper's znode.container.checkIntervalMs).",
     differs: 'A ZooKeeper system property, renamed and prefixed with `zookeeper.`.',
   },
 } as const satisfies KeyTable;
