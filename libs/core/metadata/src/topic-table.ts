@@ -79,7 +79,7 @@ export class TopicTable {
     }
   }
 
-  /** The partition rows of the topic in a slot. */
+  /** The range of partition-table rows of the topic in `slot`, a value from `slots`. */
   rowsAt(slot: number): TopicRows {
     return { first: this.columns.rows.get(slot, FIRST), count: this.columns.rows.get(slot, COUNT) };
   }

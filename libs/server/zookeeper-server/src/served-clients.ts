@@ -14,7 +14,7 @@ export class ServedClients {
     return [...this.#clients];
   }
 
-  /** Returns the client that holds exactly this attachment of a session. */
+  /** Returns the session's client, or undefined if it has none on this shim or has since reconnected. */
   carrying({ sessionId, attachment }: AttachedSession): AttachedClient | undefined {
     const client = this.#bySession.get(clientSessionId(sessionId));
     return client?.session?.attached?.attachment === attachment ? client : undefined;
