@@ -20,6 +20,7 @@ export async function identifyBroker(config: NodeConfig, logger: Logger): Promis
   const introduction = new ZookeeperBootstrap(zookeeperAccess(zookeeper), platform);
   await introduction.clusterId();
   const id = await introduction.newBrokerId(server.number('reserved.broker.max.id'));
+  if (id === undefined) return config;
   logger.info('generated a broker id in ZooKeeper', { id });
-  return id === undefined ? config : withNodeId(config, id);
+  return withNodeId(config, id);
 }
