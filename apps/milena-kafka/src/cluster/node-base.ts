@@ -65,7 +65,7 @@ export async function createNodeBase(around: ClusterEnvironment, { nodeId, serve
   const [connector, serviceHost] = [place.connector, place.server(CONTROLLER.port)];
   const onFatal = (cause: unknown): void => {
     if (incarnation.isOver) return;
-    platform.logger.error('node failed with a fatal error', { cause });
+    platform.logger.error('node failed with a fatal error; stopping the cluster', { cause });
     activity.end(new Error(`node ${nodeId} failed with a fatal error: ${String(cause)}`));
   };
   const metadataLog = createRaftDriver({

@@ -166,7 +166,11 @@ export class AuditLog {
     try {
       if (this.#file !== undefined) this.#append(this.#file, record);
     } catch (error) {
-      if (this.#dropped === 0) this.#logger.error('failed to write the audit log', { file: this.#file, error });
+      if (this.#dropped === 0)
+        this.#logger.error('failed to write the audit log; dropping audit events until a write succeeds', {
+          file: this.#file,
+          error,
+        });
       this.#needsRecovery = true;
       this.#dropped += 1;
     }

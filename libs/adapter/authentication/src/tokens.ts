@@ -23,7 +23,9 @@ function createJwksFetcher(logger: Logger) {
         throw new Error('the document is not a JWKS: it has no "keys" array');
       last = text;
     } catch (error) {
-      logger.error('failed to fetch JWKS', { reason: (error as Error).message });
+      logger.error('failed to fetch JWKS; validating tokens with the last fetched keys, if any', {
+        reason: (error as Error).message,
+      });
     }
     return new Response(last);
   };

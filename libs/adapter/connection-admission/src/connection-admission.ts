@@ -189,7 +189,11 @@ export class ConnectionAdmission {
 
   #reject({ ip, socket }: Pick<Connection, 'ip' | 'socket'>, reason: Reason): void {
     this.#rejected.get(reason)?.add(1);
-    this.#options.logger.debug('rejected a connection', { listener: this.#options.listener, ip, reason });
+    this.#options.logger.debug('rejected or closed a connection because of a connection limit or quota', {
+      listener: this.#options.listener,
+      ip,
+      reason,
+    });
     socket.destroy();
   }
 

@@ -114,7 +114,7 @@ class Listener implements KafkaListener {
       throw new ListenFailure(name, { host, port }, cause as NodeJS.ErrnoException);
     });
     this.#server.on('error', (error) =>
-      this.#options.logger.warn('failed to accept a connection', { error: error.message }),
+      this.#options.logger.warn('failed to accept a connection; still listening', { error: error.message }),
     );
     this.#startTimers();
     this.#options.logger.info('listening for kafka clients', { listener: name, endpoint: endpointText(endpoint) });

@@ -320,7 +320,9 @@ class RegisteringServer implements GrpcServer {
 
   async #listen(sockets: NetServer): Promise<Endpoint> {
     const endpoint = await listenOn(sockets, this.options);
-    sockets.on('error', (error) => this.#logger.error('failed to accept a connection', { error: error.message }));
+    sockets.on('error', (error) =>
+      this.#logger.error('failed to accept a connection; still listening', { error: error.message }),
+    );
     return endpoint;
   }
 

@@ -70,7 +70,7 @@ export function runService(
   }
 
   function fatal(error: unknown): void {
-    logger.error('fatal error', { error });
+    logger.error('fatal error; exiting', { error });
     end(1, `fatal error: ${errorText(error)}`);
   }
 

@@ -65,7 +65,10 @@ function reported(exporter: Sdk.SpanExporter, logger: Logger): Sdk.SpanExporter 
     export: (spans, done) =>
       exporter.export(spans, (result) => {
         const hasFailed = result.code !== 0;
-        if (hasFailed && !isFailing) logger.warn('failed to export traces', { error: result.error?.message });
+        if (hasFailed && !isFailing)
+          logger.warn('failed to export traces; dropping spans until an export succeeds', {
+            error: result.error?.message,
+          });
         if (!hasFailed && isFailing) logger.info('trace export recovered');
         isFailing = hasFailed;
         done(result);

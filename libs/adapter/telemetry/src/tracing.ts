@@ -41,7 +41,7 @@ export function createTracing({ service, nodeId, environment, logger }: TracingO
   if (!isPreloaded && variables === undefined) return OFF;
   const api = createRequire(__filename)('@opentelemetry/api') as OpenTelemetryApi;
   if (variables === undefined) return { tracer: tracerOn(api, api.trace.getTracer(service)), stop: async () => {} };
-  for (const problem of variables.problems) logger.warn('configuration', { warning: problem });
+  for (const problem of variables.problems) logger.warn('configuration warning; continuing', { warning: problem });
   try {
     const { tracer, shutdown } = startSpanExport({ service, nodeId, variables, logger });
     logger.info('trace export enabled', { protocol: variables.protocol });

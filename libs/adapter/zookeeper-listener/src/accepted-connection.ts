@@ -58,7 +58,9 @@ export class AcceptedConnection implements ClientSocket {
     this.#assembler = new PacketAssembler(options.limits.packetBytesMax);
     this.#output = new SocketOutput(socket, (bytes) => options.onTraffic(0, bytes));
     socket.on('data', (chunk) => this.#receive(chunk));
-    socket.on('error', (error) => options.logger.debug('connection error', this.#logFields(error.message)));
+    socket.on('error', (error) =>
+      options.logger.debug('zookeeper client connection failed', this.#logFields(error.message)),
+    );
     socket.on('end', () => this.close());
     socket.on('drain', () => this.#drained());
     socket.once('close', () => {
@@ -212,7 +214,7 @@ export class AcceptedConnection implements ClientSocket {
   }
 
   #disconnect(reason: string): void {
-    this.options.logger.debug('closing connection', this.#logFields(reason));
+    this.options.logger.debug('closing a zookeeper client connection', this.#logFields(reason));
     this.destroy();
   }
 

@@ -65,7 +65,9 @@ class Listener implements ZookeeperListener {
   async start(): Promise<Endpoint> {
     const { host, port, logger } = this.#options;
     const endpoint = await listenOn(this.#server, { host, port });
-    this.#server.on('error', (error) => logger.warn('failed to accept connection', { error: error.message }));
+    this.#server.on('error', (error) =>
+      logger.warn('failed to accept connection; still listening', { error: error.message }),
+    );
     this.#sweep = setInterval(() => this.#enforceTimeouts(), this.#sweepIntervalMs()).unref();
     logger.info('listening for zookeeper clients', { endpoint: endpointText(endpoint) });
     return endpoint;

@@ -238,8 +238,8 @@ class LogLoader {
     if (invalidBytes === 0) return true;
     rejectUnsupportedFormat(segment, validBytes, cleanShutdown || end < this.#recoveryPoint);
     recoveryRules?.beforeCut(end, segment.path('log'));
-    logger.warn('truncating log at first invalid batch', {
-      directory: dir,
+    logger.warn('truncating log at first invalid batch during log recovery', {
+      folder,
       offset: end,
       bytes: invalidBytes,
       recoveryPoint,
@@ -284,7 +284,7 @@ class LogLoader {
     const isShort = maxOffset(this.#end, logStartOffset) < recoveryPoint;
     const lostDurableData = isLoss && isShort;
     if (isShort)
-      logger.warn('log end offset is below the checkpointed recovery point', {
+      logger.warn('log end offset is below the checkpointed recovery point; flushed records may be lost', {
         directory: dir,
         logEndOffset: this.#end,
         recoveryPoint,
@@ -326,7 +326,11 @@ class LogLoader {
   #remove(segment: LogSegment): void {
     const { logger, dir } = this.options;
     segment.markDeleted();
-    segment.remove().catch((error: unknown) => logger.error('failed to delete segment', { directory: dir, error }));
+    segment
+      .remove()
+      .catch((error: unknown) =>
+        logger.error('failed to delete segment; its files stay on disk until the next start', { directory: dir, error }),
+      );
   }
 }
 

@@ -16,7 +16,10 @@ function guarded<T>({ options }: LogState, segment: LogSegment, read: () => T): 
   } catch (error) {
     if (!(error instanceof MalformedInput)) throw error;
     const file = segment.path('log');
-    options.logger.error('log segment is corrupt', { file, reason: error.message });
+    options.logger.error('log segment is corrupt; the read fails with CORRUPT_MESSAGE', {
+      file,
+      reason: error.message,
+    });
     return failure('CORRUPT_MESSAGE', `${file} is corrupt: ${error.message}`);
   }
 }

@@ -29,7 +29,8 @@ describe.each(['a single voter makes snapshots and cleans its log', 'snapshots a
     it('cleans the log without a crash', async () => {
       const cleanedAtMs: number[] = [];
       const onLog = ({ message, atMs }: LogLine): void => {
-        if (message === 'cleaned the metadata log') cleanedAtMs.push(atMs);
+        if (message.startsWith('deleted old metadata snapshots and log segments due to retention'))
+          cleanedAtMs.push(atMs);
       };
       await countEffects(scenario(name), { onLog });
       expect(cleanedAtMs[0]).toBeLessThan(1_700);

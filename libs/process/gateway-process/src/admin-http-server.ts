@@ -77,6 +77,8 @@ export function createAdminHttpServer(options: AdminHttpServerOptions): AdminHtt
 
 async function listening(server: Server, { host, port, logger }: AdminHttpServerOptions): Promise<Endpoint> {
   const endpoint = await listenOn(server, { host, port });
-  server.on('error', (error) => logger.error('failed to accept an HTTP connection', { error: error.message }));
+  server.on('error', (error) =>
+    logger.error('failed to accept an HTTP connection; still listening', { error: error.message }),
+  );
   return endpoint;
 }

@@ -87,7 +87,7 @@ async function open(server: MonitorServer, endpoint: Endpoint, isDefault: boolea
     const reason = code === 'EADDRINUSE' ? 'is in use by another process' : `cannot be bound: ${code}`;
     const text = `monitor.listeners: ${endpointText(endpoint)} ${reason}`;
     if (!isDefault) throw new Error(text, { cause: error });
-    logger.warn('failed to open the monitoring endpoint', {
+    logger.warn('failed to open the monitoring endpoint; continuing without metrics and health endpoints', {
       reason: `${text}; choose another port with monitor.listeners=HTTP://host:port`,
     });
   }

@@ -42,7 +42,9 @@ export function idleMemoryReleaser(logger: Logger): (utilization: number) => voi
     const heapBytes = getHeapStatistics().total_heap_size;
     if (schedule.isDue({ nowMs: performance.now(), utilization, heapBytes, oldBytes: oldBytes() })) {
       // A failure only leaves the memory allocated. No further release is attempted.
-      release(heapBytes).catch((error: unknown) => logger.warn('failed to release idle heap memory', { error }));
+      release(heapBytes).catch((error: unknown) =>
+        logger.warn('failed to release idle heap memory; continuing without further attempts', { error }),
+      );
     }
   };
 }

@@ -56,7 +56,7 @@ function runIdentified(options: ConfiguredService): void {
   const { service, config, warnings, pretty, environment, create } = options;
   const telemetry = createServiceTelemetry({ service, nodeId: config.nodeId, pretty, environment });
   const { logger } = telemetry.outputs;
-  for (const warning of warnings) logger.warn('configuration', { warning });
+  for (const warning of warnings) logger.warn('configuration warning; continuing', { warning });
   startHeapTuning(logger);
   runService((onFatal) => createMonitoredService({ config, telemetry, create, onFatal }), {
     name: service,

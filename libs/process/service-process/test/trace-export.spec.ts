@@ -101,7 +101,7 @@ describe('spans exported to a collector', () => {
     const before = performance.now();
     await stop();
     expect(performance.now() - before).toBeLessThan(3_000);
-    expect(lines.filter(({ message }) => message === 'failed to export traces').length).toBeLessThanOrEqual(1);
+    expect(lines.filter(({ message }) => message.startsWith('failed to export traces')).length).toBeLessThanOrEqual(1);
   });
 
   it('are not created for traces that the sampler drops', async () => {

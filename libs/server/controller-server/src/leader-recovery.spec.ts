@@ -65,7 +65,9 @@ it('finds the replica that has every acknowledged record by comparing logs, and 
   await cluster.time.advance(3_000);
   expect(stateOf(cluster)).toMatchObject({ leader: 2, leaderRecoveryState: 'RECOVERED' });
   expect([101, 102].map((nodeId) => cluster.total(nodeId, COMPARED))).toEqual([1, 0]);
-  const reported = cluster.logger.lines.filter(({ message }) => message === 'elected leaders by comparing logs');
+  const reported = cluster.logger.lines.filter(({ message }) =>
+    message.startsWith('elected leaders for offline partitions by comparing replica logs'),
+  );
   expect(reported).toMatchObject([{ facts: { elections: 1, partitions: ['orders-0 to 2'] } }]);
 });
 

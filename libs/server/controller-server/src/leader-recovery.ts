@@ -110,10 +110,13 @@ export class LeaderRecovery {
     );
     if (names.length === 0 || !outcome.ok) return;
     this.#elections += names.length;
-    controller.options.platform.logger.warn('elected leaders by comparing logs', {
-      elections: names.length,
-      partitions: names.slice(0, NAMES_MAX),
-    });
+    controller.options.platform.logger.warn(
+      'elected leaders for offline partitions by comparing replica logs; unclean ones are also logged separately',
+      {
+        elections: names.length,
+        partitions: names.slice(0, NAMES_MAX),
+      },
+    );
   }
 }
 

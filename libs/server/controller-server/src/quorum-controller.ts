@@ -180,7 +180,7 @@ export class QuorumController implements ActingController, MetadataLogListener {
       .then((result) => {
         if (result.ok) return;
         const { code } = result.error;
-        platform.logger.warn('failed to commit a background controller operation', { operation, code });
+        platform.logger.warn('failed to commit a background controller operation; continuing', { operation, code });
       })
       .catch(onFatal);
   }
@@ -261,7 +261,10 @@ export class QuorumController implements ActingController, MetadataLogListener {
   }
 
   onResigned(epoch: number): void {
-    this.#options.platform.logger.info('resigned as the active controller', { epoch, parked: this.parked });
+    this.#options.platform.logger.info('resigned as the active controller; pending requests fail', {
+      epoch,
+      parked: this.parked,
+    });
     this.#deactivate();
   }
 

@@ -66,9 +66,12 @@ export class CoordinatorPartition<Image extends { readonly size: number }, Activ
     const { deferred } = this.#loading;
     if (deferred.length < DEFERRED_ACTIONS_MAX) deferred.push(action);
     else
-      this.coordination.platform.logger.warn('dropped an event for a loading coordinator', {
-        ...this.partition.topicPartition,
-      });
+      this.coordination.platform.logger.warn(
+        'loading coordinator has too many queued events; dropping the cleanup for deleted topics',
+        {
+          ...this.partition.topicPartition,
+        },
+      );
   }
 
   /** Handles a possible change of the partition's leader or leader epoch. */

@@ -108,7 +108,7 @@ export class CoordinatorStore {
     try {
       await store?.close();
     } catch (error) {
-      this.options.logger.warn('failed to close coordinator store', { error });
+      this.options.logger.warn('failed to close coordinator store; continuing', { error });
     }
   }
 

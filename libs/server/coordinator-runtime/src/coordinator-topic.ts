@@ -120,7 +120,10 @@ export class CoordinatorTopic {
     if (result.ok && replicationFactor < server.number(key)) {
       platform.logger.warn('created internal topic with a lower replication factor than the default', fields);
     } else if (!result.ok && result.error.code !== 'TOPIC_ALREADY_EXISTS') {
-      platform.logger.warn('failed to create internal topic', { ...fields, error: result.error.message });
+      platform.logger.warn('failed to create internal topic; retrying when a request needs it', {
+        ...fields,
+        error: result.error.message,
+      });
     }
   }
 }

@@ -104,7 +104,10 @@ export class StandbyImage<Image> {
       const chunk = readRecordChunk(partition.log, { from: at.nextOffset, upTo: upTo() });
       if (!chunk.ok || chunk.value.nextOffset <= at.nextOffset) {
         const error = chunk.ok ? 'unexpected end of log' : chunk.error.message;
-        logger.error('failed to read coordinator partition', { ...partition.topicPartition, error });
+        logger.error(
+          'failed to read coordinator partition; this broker cannot load the coordinator until a later read succeeds',
+          { ...partition.topicPartition, error },
+        );
         return undefined;
       }
       const { entries, nextOffset } = chunk.value;

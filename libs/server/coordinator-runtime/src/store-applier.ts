@@ -92,7 +92,10 @@ export class StoreApplier<Image> {
       const chunk = readRecordChunk(partition.log, { from, upTo, isStable: true });
       if (!chunk.ok) {
         const facts = { ...partition.topicPartition, error: chunk.error.message };
-        logger.error('failed to read records for the coordinator store', facts);
+        logger.error(
+          'failed to read records for the coordinator store; retrying when the high watermark advances',
+          facts,
+        );
         return;
       }
       const { entries, nextOffset } = chunk.value;
@@ -116,7 +119,7 @@ export class StoreApplier<Image> {
     const isOfThisTopic = applied !== 'none' && applied.topicId === partition.topicId;
     if (isOfThisTopic && isPrefixOfLog(partition.log, applied)) return applied;
     if (applied !== 'none') {
-      logger.info('discarding stored coordinator state that does not match the log', {
+      logger.info('discarding stored coordinator state that does not match the log; rebuilding it from the log', {
         ...partition.topicPartition,
         ...applied,
       });

@@ -87,7 +87,9 @@ describe('start and stop', () => {
     await cluster.replaceDisk(3);
     await cluster.run(3, 'voter', [1, 2]);
     await cluster.everywhere('a');
-    expect(logger.lines.map(({ message }) => message)).toContain('this controller is not in the voter set');
+    expect(logger.lines.map(({ message }) => message)).toContain(
+      'this controller is not in the voter set; running as an observer until it is added',
+    );
     expect(cluster.node(3).driver.describe().leaderId).not.toBe(3);
   });
 });
@@ -161,7 +163,7 @@ describe('a voter that connects to another one', () => {
     const logger = createRecordingLogger();
     const cluster = await DriverCluster.start({ voters: [1, 2, 3], logger });
     await cluster.activeWithin(1000);
-    const text = () => logger.lines.filter(({ message }) => message === 'voter identity mismatch at endpoint');
+    const text = () => logger.lines.filter(({ message }) => message.startsWith('voter identity mismatch at endpoint'));
     await cluster.time.advance(2000);
     expect(text()).toEqual([]);
     cluster.kill(3);

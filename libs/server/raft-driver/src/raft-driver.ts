@@ -227,7 +227,7 @@ class Driver implements RaftDriver {
       lost,
       onRepaired: () => {
         if (this.#phase !== 'running') return;
-        logger.info('repaired the metadata log', { logEndOffset: log.logEndOffset });
+        logger.info('repaired the metadata log; rejoining the quorum', { logEndOffset: log.logEndOffset });
         this.#joinQuorum(parts);
       },
     });

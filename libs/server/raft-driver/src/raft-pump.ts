@@ -149,7 +149,10 @@ class Pump implements RaftPump {
     const { nodeId, directoryId, role, platform } = this.#options.driver;
     const { voters } = this.#raft;
     if (role === 'observer' || voters.includes({ id: nodeId, directoryId })) return;
-    platform.logger.warn('this controller is not in the voter set', { directoryId, voters: voters.ids });
+    platform.logger.warn('this controller is not in the voter set; running as an observer until it is added', {
+      directoryId,
+      voters: voters.ids,
+    });
   }
 
   request(requestId: number, request: RaftRequest): void {

@@ -338,7 +338,10 @@ class Replicas implements BrokerReplicas {
         this.#sender.enqueue(partition, proposal);
       },
       onFailed: (partition, error) => {
-        logger.error('partition is offline after a storage error', { ...partition.topicPartition, error });
+        logger.error('partition is offline after a storage error; failing its whole log directory', {
+          ...partition.topicPartition,
+          error,
+        });
         this.options.onDirectoryFailed(partition.directory, error);
       },
     };

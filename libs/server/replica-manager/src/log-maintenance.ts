@@ -57,7 +57,7 @@ export class LogMaintenance {
       try {
         await logs.checkpointHighWatermarks(ofDirectory);
       } catch (error) {
-        logger.error('failed to checkpoint high watermarks', { path, error });
+        logger.error('failed to checkpoint high watermarks; continuing with the previous checkpoint', { path, error });
       }
     }
   }
@@ -88,7 +88,10 @@ export class LogMaintenance {
           });
         log.expireProducers(now);
       } catch (error) {
-        logger.error('failed to apply log retention', { ...topicPartition, error });
+        logger.error('failed to apply log retention; retrying at the next retention check', {
+          ...topicPartition,
+          error,
+        });
       }
     }
   }

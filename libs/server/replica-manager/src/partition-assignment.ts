@@ -178,7 +178,9 @@ export class PartitionAssignment {
     if (directory !== undefined) this.#missing.delete(name);
     else if (!this.#missing.has(name)) {
       this.#missing.add(name);
-      logger.error('replica not found, it may be in an offline log directory', { ...topicPartition });
+      logger.error('replica not found, it may be in an offline log directory; it stays offline on this broker', {
+        ...topicPartition,
+      });
     }
     return directory;
   }
@@ -228,10 +230,16 @@ export class PartitionAssignment {
     if (failure !== undefined) return;
     const { logger } = this.options;
     const name = topicPartitionName(topicPartition);
-    logger.info('removing partition directory', { partition: name, how });
+    logger.info('removing partition directory: a deleted replica is erased, a stray one is only renamed', {
+      partition: name,
+      how,
+    });
     const retired = how === 'delete' ? logs.delete(topicPartition, deleteDelayMs) : logs.isolateStray(topicPartition);
     retired.catch((error: unknown) => {
-      logger.error('failed to remove partition directory', { partition: name, error });
+      logger.error('failed to remove partition directory; continuing, and its files stay on disk', {
+        partition: name,
+        error,
+      });
     });
   }
 

@@ -174,7 +174,9 @@ export class LedSharePartition {
   #expireLocks(): void {
     const { settings, onFree, key, platform } = this.options;
     if (this.#shared?.expire(this.#nowMs(), settings()) !== true) return;
-    platform.logger.debug('acquisition locks expired', { ...key });
+    platform.logger.debug('acquisition locks expired; the records are redelivered, or archived at the delivery limit', {
+      ...key,
+    });
     void this.#persist();
     onFree();
   }

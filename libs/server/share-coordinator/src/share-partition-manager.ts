@@ -108,7 +108,7 @@ export class SharePartitionManager implements PartitionObserver {
     groups.set(key.groupId, shared);
     void led.load().then((error) => {
       if (error === 'NONE') return;
-      platform.logger.warn('failed to load share partition state', { ...key, error });
+      platform.logger.warn('failed to load share partition state; a later share fetch retries', { ...key, error });
       platform.timers.after(LOAD_RETRY_MS, forget);
     });
     return shared;

@@ -158,7 +158,10 @@ export class ActiveTransactions implements Coordinator<TransactionsImage> {
   async #cleanUp(operation: string, decide: Decide<void>): Promise<void> {
     const done = await this.#submit(operation, decide);
     if (done.ok || this.#isClosed) return;
-    this.parts.platform.logger.warn('failed to clean up transactions', { operation, error: done.error.message });
+    this.parts.platform.logger.warn('failed to clean up transactions; retrying at the next periodic cleanup', {
+      operation,
+      error: done.error.message,
+    });
   }
 
   #submit<Response>(

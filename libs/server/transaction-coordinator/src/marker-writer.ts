@@ -82,11 +82,14 @@ export class MarkerWriter {
       const error = state.leader === NO_NODE ? 'LEADER_NOT_AVAILABLE' : await this.#to(state.leader).write(end);
       if (error === 'NONE') return true;
       if (isFenced(error)) {
-        this.options.logger.warn('transaction marker was fenced by a newer producer or coordinator epoch', {
-          ...place,
-          ...end,
-          error,
-        });
+        this.options.logger.warn(
+          'transaction marker was fenced by a newer producer or coordinator epoch; not retrying it',
+          {
+            ...place,
+            ...end,
+            error,
+          },
+        );
         return error === 'INVALID_PRODUCER_EPOCH';
       }
       this.options.logger.debug('failed to write transaction marker; retrying', {

@@ -101,7 +101,7 @@ describe('a session', () => {
     for (const port of [here, there]) fixture.connector.trouble(port, 'refuses');
     await fixture.time.advance(3 * TIMEOUT_MS);
     expect(fixture.connector.tried.length).toBeGreaterThan(before + 20);
-    const cutOff = 'no connection to zookeeper; retrying';
+    const cutOff = 'connection to zookeeper was lost or could not be established; retrying';
     expect(fixture.warnings).toEqual([cutOff, cutOff]);
     expect(await fixture.send(session, callTo.exists('/mine'))).toEqual({ ok: false, error: 'ConnectionLoss' });
     for (const port of [here, there]) fixture.connector.trouble(port, 'none');

@@ -170,7 +170,7 @@ class DrivenSession implements ZookeeperSession {
 
   #breakOff(why: string): void {
     const { clock, logger } = this.#options.platform;
-    logger.info('closing unhealthy connection to zookeeper', { session: sessionIdText(this.id), why });
+    logger.info('closing unhealthy connection to zookeeper; reconnecting', { session: sessionIdText(this.id), why });
     this.#session.disconnected(clock.monotonicMs());
     this.#connection?.close();
   }
@@ -183,8 +183,8 @@ class DrivenSession implements ZookeeperSession {
     this.#session.disconnected(clock.monotonicMs());
     if (this.#session.phase === 'over') return this.#onLeft();
     const fields = { server: endpointText(server), reason };
-    if (this.#isCutOff) logger.debug('failed to reconnect to zookeeper', fields);
-    else logger.warn('no connection to zookeeper; retrying', fields);
+    if (this.#isCutOff) logger.debug('failed to reconnect to zookeeper; retrying', fields);
+    else logger.warn('connection to zookeeper was lost or could not be established; retrying', fields);
     this.#isCutOff = true;
     this.#timer = timers.after(random.below(RECONNECT_PAUSE_MS), () => {
       this.#timer = undefined;
@@ -193,7 +193,10 @@ class DrivenSession implements ZookeeperSession {
   }
 
   #ended(why: SessionEnd): void {
-    this.#options.platform.logger.warn('zookeeper session ended', { session: sessionIdText(this.id), why });
+    this.#options.platform.logger.warn(
+      'zookeeper session ended: it expired or authentication failed, and its ephemeral znodes are lost',
+      { session: sessionIdText(this.id), why },
+    );
     void this.#leave();
     this.#options.onEnded(why);
   }

@@ -187,7 +187,11 @@ class Server implements ZookeeperServer {
   #onMountChange(conflict: string | undefined): void {
     const { platform, settings } = this.#options;
     const facts = { chroot: settings.kafkaChroot, path: conflict };
-    if (conflict === undefined) platform.logger.info('mounted Kafka metadata', facts);
+    if (conflict === undefined)
+      platform.logger.info(
+        'mounted Kafka metadata as read-only znodes; closing client connections so that they reconnect',
+        facts,
+      );
     else
       platform.logger.warn(
         "failed to mount Kafka metadata: delete the client's znode or change zookeeper.kafka.chroot",

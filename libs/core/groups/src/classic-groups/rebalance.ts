@@ -98,7 +98,11 @@ function becomeEmpty(context: GroupContext, group: ClassicGroup): void {
   persistGroup(context, group, {
     operation: 'empty group',
     settled: (error) => {
-      if (error !== undefined) context.logger.warn('failed to persist empty group state', { groupId, error });
+      if (error !== undefined)
+        context.logger.warn('failed to persist empty group state; continuing with the state in memory', {
+          groupId,
+          error,
+        });
     },
   });
 }

@@ -221,7 +221,7 @@ export class ConsumerGroups {
     const edit = this.edit(groupId);
     const member = edit?.group.members.get(memberId);
     if (edit === undefined || member === undefined) return this.deadlines.cancelAll(groupId, memberId);
-    this.context.logger.info('fencing group member', { groupId, memberId, why });
+    this.context.logger.info('fencing group member; removing it from the group', { groupId, memberId, why });
     this.remove(edit, [memberId]);
     this.write(edit, 'consumer given up', () => {
       const present = this.find(groupId)?.members.get(memberId);

@@ -62,7 +62,11 @@ function expireConsumerOffsets(context: GroupContext, groupId: string, persisted
     return expired.length;
   }
   deleteModernGroup(context, groupId, persisted, (error) => {
-    if (error !== 'NONE') context.logger.warn('failed to delete expired group', { groupId, error });
+    if (error !== 'NONE')
+      context.logger.warn('failed to delete expired group; retrying at the next offset expiration check', {
+        groupId,
+        error,
+      });
   });
   return expired.length + 1;
 }
@@ -104,13 +108,18 @@ function deleteExpiredGroup(context: GroupContext, groups: Groups, group: Classi
   const { groupId } = group;
   deleteGroup(context, group, (error) => {
     if (error === 'NONE') groups.drop(group);
-    else context.logger.warn('failed to delete expired group', { groupId, error });
+    else
+      context.logger.warn('failed to delete expired group; retrying at the next offset expiration check', {
+        groupId,
+        error,
+      });
   });
 }
 
 function writeTombstones(context: GroupContext, operation: string, records: readonly CoordinatorRecord[]): void {
   const settled = (error: string | undefined): void => {
-    if (error !== undefined) context.logger.warn('failed to write offset tombstones', { operation, error });
+    if (error !== undefined)
+      context.logger.warn('failed to write offset tombstones; the offsets are not deleted yet', { operation, error });
   };
   for (let from = 0; from < records.length; from += BATCH_RECORDS_MAX) {
     context.outbox.write({ operation, records: records.slice(from, from + BATCH_RECORDS_MAX), settled });

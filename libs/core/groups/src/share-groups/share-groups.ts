@@ -112,7 +112,11 @@ export class ShareGroups {
     const group = this.find(groupId);
     const member = group?.members.get(memberId);
     if (group === undefined || member === undefined) return this.#deadlines.cancelAll(groupId, memberId);
-    this.context.logger.info('fencing group member', { groupId, memberId, why: 'session timeout expired' });
+    this.context.logger.info('fencing group member; removing it from the group', {
+      groupId,
+      memberId,
+      why: 'session timeout expired',
+    });
     const edit = new ShareGroupEdit(groupId, group, this.#environment(groupId));
     remove(edit, memberId);
     this.#write(edit, 'member of a share group given up', () => {

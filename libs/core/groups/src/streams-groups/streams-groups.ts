@@ -177,7 +177,7 @@ export class StreamsGroups {
     const found = this.#existing(groupId);
     const member = found.ok ? found.value.edit.group.members.get(memberId) : undefined;
     if (!found.ok || member === undefined) return this.#deadlines.cancelAll(groupId, memberId);
-    this.context.logger.info('fencing group member', { groupId, memberId, why });
+    this.context.logger.info('fencing group member; removing it from the group', { groupId, memberId, why });
     removeStreamsMember(found.value.edit, memberId);
     this.#write(found.value.edit, 'streams member given up', () => {
       const present = this.find(groupId)?.members.get(memberId);

@@ -58,7 +58,10 @@ export function writeBootMarker(
       file.close();
     }
   } catch (error) {
-    logger.warn('failed to write boot marker', { path, error });
+    logger.warn(
+      'failed to write boot marker; continuing, but after a crash the next start assumes that writes were lost',
+      { path, error },
+    );
   }
 }
 

@@ -33,7 +33,10 @@ export class DirectoryCheckpoints {
       return parseOffsetCheckpoint(readTextFile(this.disk, this.#path(kind)) ?? '0\n0\n');
     } catch (error) {
       if (!(error instanceof MalformedInput)) throw error;
-      this.logger.warn('ignored corrupt checkpoint file', { path: this.#path(kind), reason: error.message });
+      this.logger.warn('ignored corrupt checkpoint file; using offset 0 for its partitions', {
+        path: this.#path(kind),
+        reason: error.message,
+      });
       return new Map();
     }
   }

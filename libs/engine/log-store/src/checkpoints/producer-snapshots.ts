@@ -50,7 +50,10 @@ export class ProducerSnapshots {
         return { offset: at, entries: this.#read(at) };
       } catch (error) {
         if (!(error instanceof MalformedInput)) throw error;
-        this.logger.warn('deleted corrupt producer snapshot', { directory: this.dir, offset: at });
+        this.logger.warn(
+          'deleted corrupt producer snapshot; rebuilding producer state from an older snapshot or the log',
+          { directory: this.dir, offset: at },
+        );
         this.#remove(at);
       }
     }

@@ -33,7 +33,9 @@ export class SupersededSegments {
     for (const { segment } of due) {
       segment
         .remove()
-        .catch((error: unknown) => logger.error('failed to delete segment files', { directory: dir, error }));
+        .catch((error: unknown) =>
+          logger.error('failed to delete segment files; they stay on disk until the next start', { directory: dir, error }),
+        );
     }
   }
 

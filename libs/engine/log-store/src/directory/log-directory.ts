@@ -320,7 +320,10 @@ export class LogDirectory {
       try {
         this.#remove(dir);
       } catch (error) {
-        logger.warn('failed to remove directory of deleted partition', { directory: dir, error });
+        logger.warn('failed to remove directory of deleted partition; it stays on disk until the next start', {
+          folder,
+          error,
+        });
       }
     };
     this.#removals.set(dir, timers.after(delayMs, remove));
@@ -423,7 +426,10 @@ export class LogDirectory {
       try {
         await this.checkpoint();
       } catch (error) {
-        this.options.logger.error('failed to write checkpoint files', { path: this.path, error });
+        this.options.logger.error('failed to write checkpoint files; retrying at the next checkpoint', {
+          path: this.path,
+          error,
+        });
       }
     }
     this.#isCheckpointing = false;
@@ -470,7 +476,10 @@ export class LogDirectory {
       await this.checkpoint();
       if (allSound) await writeCleanShutdown(disk, `${this.path}/${CLEAN_SHUTDOWN_FILE}`, brokerEpoch);
     } catch (error) {
-      logger.error('failed to close log directory cleanly', { path: this.path, error });
+      logger.error('failed to close log directory cleanly; the next start recovers its logs', {
+        path: this.path,
+        error,
+      });
       // A full disk is not fatal here: the records are on disk, and without the marker the next start recovers the
       // logs.
       if (!isDiskFullError(error)) throw error;

@@ -25,11 +25,14 @@ export function quarantine(
   try {
     if (from === 'entire-file') disk.rename(segment.path('log'), path);
     else copy(chunksOf(segment.file, position), disk.open(path, { create: true }));
-    logger.warn('quarantined log data that recovery removed', fields);
+    logger.warn('quarantined log data that recovery removed; the data is saved in a .quarantined file', fields);
   } catch (error) {
     if (!(error instanceof DiskError && error.isOutOfSpace)) throw error;
     disk.removeFile(path);
-    logger.error('failed to quarantine log data that recovery removed', { ...fields, error });
+    logger.error('failed to quarantine log data that recovery removed; the disk is full, so the data is discarded', {
+      ...fields,
+      error,
+    });
   }
 }
 

@@ -66,7 +66,8 @@ export class SessionExpiry {
         if (outcome.ok) this.#ended += outcome.value;
         if (timer !== this.#timer) return;
         // The next check retries the sessions that were not expired.
-        if (!outcome.ok) logger.warn('failed to expire ZooKeeper sessions', { code: outcome.error.code });
+        if (!outcome.ok)
+          logger.warn('failed to expire ZooKeeper sessions; retrying at the next check', { code: outcome.error.code });
         this.#isEnding = false;
         timer?.schedule();
       })

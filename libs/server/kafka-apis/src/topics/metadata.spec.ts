@@ -197,7 +197,9 @@ describe('Metadata for a topic that does not exist', () => {
     const broker = new FakeBroker();
     expect((await broker.call(metadata, 12, send)).topics).toMatchObject([unknown]);
     expect(broker.controllerCalls).toMatchObject([{ timeoutMs: 1000 }]);
-    expect(broker.logger.lines).toMatchObject([{ level: 'warn', message: 'failed to auto-create topics' }]);
+    expect(broker.logger.lines).toMatchObject([
+      { level: 'warn', message: 'failed to auto-create topics; retrying when a client requests them again' },
+    ]);
   });
 
   it('charges controller_mutation_rate, and over the quota creates nothing but does not throttle the client', async () => {

@@ -52,7 +52,10 @@ export function createTopicAutoCreation(broker: BrokerContext, throttle: ClientT
     const request = { principal, topics: wanted, validateOnly: false, timeoutMs: WAIT_MS };
     const created = await changeMetadata({ broker, trace: undefined }, createTopicsRpc, request);
     if (!created.ok) {
-      broker.platform.logger.warn('failed to auto-create topics', { names, error: created.error.message });
+      broker.platform.logger.warn('failed to auto-create topics; retrying when a client requests them again', {
+        names,
+        error: created.error.message,
+      });
     }
     for (const { name, result } of created.ok ? created.value.topics : []) {
       if (!result.ok && result.error.code !== 'TOPIC_ALREADY_EXISTS') remember(name, result.error.message);

@@ -78,12 +78,16 @@ export async function openMetadataLog(options: OpenMetadataLogOptions): Promise<
   const cause = [...corrupt.values()].at(-1) ?? noSnapshot(dir, log.logStartOffset);
   if (!options.mayFetchAgain) await failOnDataLoss(log, options, { usable, cause: isPrefixLost ? cause : undefined });
   if (isPrefixLost) {
-    logger.error('failed to read the metadata before the log start offset', { error: cause });
+    logger.error(
+      'failed to read the metadata before the log start offset; fetching the whole log again from the quorum',
+      { error: cause },
+    );
     // Persist the known committed offset before the log is emptied.
     mark?.note(log.logStartOffset);
     await mark?.write();
   }
-  for (const error of corrupt.values()) logger.error('deleting corrupt metadata snapshot', { error });
+  for (const error of corrupt.values())
+    logger.error('deleting corrupt metadata snapshot; continuing startup without it', { error });
   const resetsLog = isPrefixLost || hidesLoss(log, mark, usable);
   snapshots.removeWhere((id) => corrupt.has(id) || resetsLog);
   const raftLog = createMetadataRaftLog(log, snapshots);

@@ -105,7 +105,10 @@ export class PeerConnection {
     if (this.#closed || !response.ok || response.value.error === 'NONE') return;
     const { endpoint, logger } = this.options;
     const facts = { voter: request.replica.id, endpoint: endpointText(endpoint), error: response.value.error };
-    logger.warn('voter identity mismatch at endpoint', facts);
+    logger.warn(
+      'voter identity mismatch at endpoint; the node there rejected the expected cluster id, node id or directory id',
+      facts,
+    );
   }
 
   async #unary(request: RaftRequest, timeoutMs: number): Promise<Response> {

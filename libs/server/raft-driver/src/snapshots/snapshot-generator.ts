@@ -105,8 +105,13 @@ export class SnapshotGenerator {
     const written = await this.options.metadataLog.createSnapshot(id, records);
     const facts = { offset: id.offset, epoch: id.epoch, why, tookMs: Math.round(clock.monotonicMs() - beganMs) };
     if (written.ok) logger.info('wrote metadata snapshot', facts);
-    else if (written.error.code === 'KAFKA_STORAGE_ERROR') logger.warn('failed to write metadata snapshot', facts);
+    else if (written.error.code === 'KAFKA_STORAGE_ERROR')
+      logger.warn('failed to write metadata snapshot; retrying when the next snapshot is due', facts);
     // Another component of this process may have just written the same snapshot.
-    else logger.debug('skipped metadata snapshot', { ...facts, cause: written.error.message });
+    else
+      logger.debug(
+        'skipped writing a metadata snapshot, for example because one as recent exists or the node is stopping',
+        { ...facts, cause: written.error.message },
+      );
   }
 }

@@ -113,6 +113,10 @@ export class SnapshotManager {
     const { clock, logger } = platform;
     const shouldContinue = (): boolean => !this.#closed;
     const removed = await cleanLog({ log, snapshots, retention, now: clock.wallMs(), shouldContinue });
-    if (removed > 0) logger.info('cleaned the metadata log', { removed, logStartOffset: log.logStartOffset });
+    if (removed > 0)
+      logger.info('deleted old metadata snapshots and log segments due to retention', {
+        removed,
+        logStartOffset: log.logStartOffset,
+      });
   }
 }

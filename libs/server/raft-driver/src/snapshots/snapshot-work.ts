@@ -25,7 +25,7 @@ export async function installSnapshot(
     await snapshots.install(id);
   } catch (error) {
     if (!(error instanceof UnusableSnapshot)) throw error;
-    logger.warn('the metadata snapshot fetched from the leader is corrupt', {
+    logger.warn('the metadata snapshot fetched from the leader is corrupt; discarding it and fetching again', {
       offset: id.offset,
       epoch: id.epoch,
       error,
@@ -77,7 +77,10 @@ export async function makeSnapshot(
     }
   } catch (error) {
     if (error instanceof DiskError) {
-      platform.logger.error('failed to write metadata snapshot file', { offset: id.offset, error });
+      platform.logger.error('failed to write metadata snapshot file; continuing without this snapshot', {
+        offset: id.offset,
+        error,
+      });
       return failure('KAFKA_STORAGE_ERROR', error.message);
     }
     // A state that cannot be serialized to records cannot be trusted.

@@ -32,9 +32,16 @@ export async function verifySnapshot(
     if (!(error instanceof UnusableSnapshot)) throw error;
     const isCovered = snapshots.ids.some(({ offset }) => offset >= log.logStartOffset && offset < id.offset);
     if (isCovered || log.logStartOffset === 0) {
-      logger.error('deleting corrupt metadata snapshot', { error });
+      logger.error(
+        'deleting corrupt metadata snapshot; the metadata log and any older snapshot still cover its records',
+        { error },
+      );
       snapshots.removeWhere(({ offset, epoch }) => offset === id.offset && epoch === id.epoch);
     } else if (mayFetchAgain) throw error;
-    else logger.error('a metadata snapshot is corrupt and cannot be fetched from another controller', { error });
+    else
+      logger.error(
+        'a metadata snapshot is corrupt and cannot be fetched from another controller; continuing, but do not restart before the next snapshot',
+        { error },
+      );
   }
 }

@@ -36,7 +36,7 @@ export class DiskReserve {
       this.#isThere = this.#write();
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
-      logger.warn('failed to reserve disk space for the metadata log', { error });
+      logger.warn('failed to reserve disk space for the metadata log; continuing and retrying later', { error });
       disk.removeFile(this.options.path);
     }
     if (!this.#isThere) this.#timer = timers.after(REFILL_MS, () => this.fill());
@@ -71,7 +71,9 @@ export class DiskReserve {
     this.#isThere = false;
     const { path, platform } = this.options;
     platform.disk.removeFile(path);
-    platform.logger.error('the disk is full: released the space reserved for the metadata log', { cause });
+    platform.logger.error('the disk is full: released the space reserved for the metadata log; retrying the write', {
+      cause,
+    });
     this.#timer = platform.timers.after(REFILL_MS, () => this.fill());
     return true;
   }

@@ -175,7 +175,7 @@ export class LogCleaner {
   #failed(partition: Partition, error: unknown): void {
     const { logger } = this.options;
     if (error instanceof DiskError && error.isOutOfSpace) {
-      logger.warn('failed to compact log: disk is full', { ...partition.topicPartition, error });
+      logger.warn('failed to compact log: disk is full; retrying later', { ...partition.topicPartition, error });
       return;
     }
     const isExpected = error instanceof DiskError || error instanceof MalformedInput || !(error instanceof Error);

@@ -92,10 +92,13 @@ export class ReplicaMoves {
         const lookup = this.options.hosted.find(topicPartition, undefined);
         const begun = lookup.found ? this.begin(lookup.partition, target) : success(undefined);
         if (!begun.ok)
-          this.options.logger.warn('failed to resume replica move between log directories', {
-            ...topicPartition,
-            error: begun.error.code,
-          });
+          this.options.logger.warn(
+            'failed to resume replica move between log directories; the replica stays in its current directory',
+            {
+              ...topicPartition,
+              error: begun.error.code,
+            },
+          );
       }
     }
   }
@@ -129,7 +132,7 @@ export class ReplicaMoves {
       hasArrived = await this.#move(move);
       if (hasArrived) logger.info('replica moved to another log directory', facts);
     } catch (error) {
-      logger.error('failed to move replica to another log directory', { ...facts, error });
+      logger.error('failed to move replica to another log directory; abandoning the move', { ...facts, error });
       if (error instanceof DiskError && error.path.startsWith(target.path)) this.#failed(target, error);
     }
     this.#running.delete(move);

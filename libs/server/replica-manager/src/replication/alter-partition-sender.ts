@@ -75,7 +75,7 @@ export class AlterPartitionSender {
   #settle(proposals: ReadonlyMap<Partition, IsrProposal>, response: Result<AlterPartitionResponse>): void {
     if (!response.ok) {
       const { code, message } = response.error;
-      this.options.logger.warn('failed to send ISR changes to the controller', {
+      this.options.logger.warn('failed to send ISR changes to the controller; retrying unless the error is final', {
         error: code,
         message,
         partitions: proposals.size,

@@ -173,7 +173,7 @@ export class ReplicaFetcher {
     if (!response.keepsPositions) this.partitions.resetSession();
     if (response.error !== 'NONE') {
       const { leaderId, logger } = this.options;
-      logger.warn('leader rejected replica fetch request', {
+      logger.warn('leader rejected replica fetch request; retrying after a backoff', {
         leaderId,
         error: response.error,
         message: response.errorMessage,

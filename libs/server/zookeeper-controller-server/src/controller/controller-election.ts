@@ -62,7 +62,10 @@ export class ControllerElection {
         // This session still owns /controller after its leadership ended, or after a claim whose response was lost.
         await session.changed(CONTROLLER_PATH, RESIGN_DELAY_MS);
         const released = await session.request(callTo.delete(CONTROLLER_PATH));
-        if (!released.ok) this.options.platform.logger.debug('failed to delete /controller', { why: released.error });
+        if (!released.ok)
+          this.options.platform.logger.debug('failed to delete /controller after resigning; retrying', {
+            why: released.error,
+          });
       } else {
         if (seen?.holder !== undefined) await this.#follow(session, seen.holder.id, seen.former.epoch);
         await (leadership?.isOver === false ? Promise.race([changed, leadership.over]) : changed);
@@ -77,11 +80,11 @@ export class ControllerElection {
     const claimed = await session.request(callTo.transaction(controllerClaim(former, claimant)));
     if (!claimed.ok) {
       if (isPermanentError(claimed.error))
-        platform.logger.warn('failed to become the controller', { zookeeper: claimed.error });
+        platform.logger.warn('failed to become the controller; retrying', { zookeeper: claimed.error });
       return undefined;
     }
     const won = { epoch: former.epoch + 1, version: former.version + 1 };
-    platform.logger.info('elected controller; loading cluster metadata', { epoch: won.epoch });
+    platform.logger.info('this broker was elected controller; loading cluster metadata', { epoch: won.epoch });
     await this.#follow(session, nodeId, won.epoch);
     return begin(session, won);
   }
@@ -121,7 +124,10 @@ export class ControllerElection {
       return { former, holder: { id: readControllerBody(data), session: stat.ephemeralOwner } };
     });
     if (!(seen instanceof MalformedInput)) return seen;
-    this.options.platform.logger.error('failed to parse /controller or /controller_epoch', { message: seen.message });
+    this.options.platform.logger.error(
+      'failed to parse /controller or /controller_epoch; no controller election until the znode is fixed',
+      { message: seen.message },
+    );
     return undefined;
   }
 }

@@ -115,7 +115,10 @@ export class ControllerLog extends LogWithoutQuorum implements MetadataLog {
       return load();
     } catch (thrown) {
       if (!(thrown instanceof CorruptZnode)) throw thrown;
-      this.platform.logger.error('failed to load cluster metadata: corrupt znode', { message: thrown.message });
+      this.platform.logger.error(
+        'failed to load cluster metadata: corrupt znode; giving up the controller role until the next election',
+        { message: thrown.message },
+      );
       return undefined;
     }
   }

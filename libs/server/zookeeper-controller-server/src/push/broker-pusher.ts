@@ -107,7 +107,10 @@ export class BrokerPusher {
 
   /** STALE_BROKER_EPOCH is not reported: the broker's new incarnation gets its own pusher once its znode is seen. */
   #handleRejection(failure: Failure): void {
-    this.options.platform.logger.warn('broker rejected metadata push', { broker: this.broker.id, ...failure });
+    this.options.platform.logger.warn(
+      'broker rejected metadata push; the controller resigns unless the error is STALE_BROKER_EPOCH',
+      { broker: this.broker.id, ...failure },
+    );
     if (failure.code !== 'STALE_BROKER_EPOCH') this.options.onRejected(failure);
   }
 }

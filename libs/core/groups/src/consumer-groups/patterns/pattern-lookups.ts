@@ -77,7 +77,10 @@ export class PatternLookups {
       // On failure, the next heartbeat triggers another lookup.
       settled: (error) => {
         if (error !== undefined)
-          this.context.logger.warn('failed to persist resolved regular expressions', { groupId, error });
+          this.context.logger.warn(
+            'failed to persist resolved regular expressions; the next heartbeat resolves them again',
+            { groupId, error },
+          );
       },
     });
   }
