@@ -239,7 +239,7 @@ class LogLoader {
     rejectUnsupportedFormat(segment, validBytes, cleanShutdown || end < this.#recoveryPoint);
     recoveryRules?.beforeCut(end, segment.path('log'));
     logger.warn('truncating log at first invalid batch during log recovery', {
-      folder,
+      directory: dir,
       offset: end,
       bytes: invalidBytes,
       recoveryPoint,
@@ -329,7 +329,10 @@ class LogLoader {
     segment
       .remove()
       .catch((error: unknown) =>
-        logger.error('failed to delete segment; its files stay on disk until the next start', { directory: dir, error }),
+        logger.error('failed to delete segment; its files stay on disk until the next start', {
+          directory: dir,
+          error,
+        }),
       );
   }
 }

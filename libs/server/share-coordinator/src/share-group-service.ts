@@ -74,7 +74,7 @@ export class ShareGroupService {
 }
 
 /** Applies an operation to share partitions with bounded concurrency. Returns those for which it succeeded. */
-export async function changeStates(
+async function changeStates(
   groupId: string,
   partitions: NamedPartitions,
   change: ChangeState,

@@ -17,7 +17,7 @@ import {
 export type TaskRole = 'active' | 'standby' | 'warmup';
 
 /** All task roles. */
-export const TASK_ROLES: readonly TaskRole[] = ['active', 'standby', 'warmup'];
+const TASK_ROLES: readonly TaskRole[] = ['active', 'standby', 'warmup'];
 
 /** Tasks by role. A task is one partition of one subtopology. */
 export type Tasks = Readonly<Record<TaskRole, Partitions>>;
@@ -36,7 +36,7 @@ export function* eachTask(
 }
 
 /** Whether `tasks` contains the given task in the given role. */
-export function includesTask(tasks: AnyTasks, role: TaskRole, subtopologyId: string, partition: number): boolean {
+function includesTask(tasks: AnyTasks, role: TaskRole, subtopologyId: string, partition: number): boolean {
   return includesPartition(tasks[role], subtopologyId, partition);
 }
 

@@ -5,7 +5,7 @@ import type { KnownTopic, TopicsView } from '../topics-view';
 /**
  * Iterates over the topic names that a member subscribes to, existing or not. An unresolved pattern contributes none.
  */
-export function* topicNamesOf(
+function* topicNamesOf(
   { patterns }: Pick<ConsumerGroup, 'patterns'>,
   { topicNames, topicPattern }: ConsumerMember,
 ): Iterable<string> {

@@ -11,7 +11,7 @@ import type { StreamsGroupDescription } from '../streams-groups/describe-streams
 import type { StreamsHeartbeatResponse } from '../streams-groups/streams-heartbeat';
 
 /** Formats tasks as `SUBTOPOLOGY_PARTITION`, with standby tasks in parentheses. */
-export function shownTasks(tasks: Tasks | OwnedTasks): string {
+function shownTasks(tasks: Tasks | OwnedTasks): string {
   const shown = [...eachTask(tasks)].map(([role, subtopologyId, partition]) => {
     const name = `${subtopologyId}_${partition}`;
     return role === 'active' ? name : `(${name})`;

@@ -1,5 +1,5 @@
 /** Thrown when a Raft safety property is violated. */
-export class SafetyViolation extends Error {
+class SafetyViolation extends Error {
   override readonly name = 'SafetyViolation';
 }
 

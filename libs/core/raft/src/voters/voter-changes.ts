@@ -167,7 +167,7 @@ export function abortVoterChange(context: RaftContext, leader: Leader): void {
   endVoterChange(
     context,
     leader,
-    rejectedChange('NOT_LEADER_OR_FOLLOWER', 'this node lost the quorum leadership during the voter set change'),
+    voterChangeError('NOT_LEADER_OR_FOLLOWER', 'this node lost the quorum leadership during the voter set change'),
   );
 }
 

@@ -34,7 +34,10 @@ export class SupersededSegments {
       segment
         .remove()
         .catch((error: unknown) =>
-          logger.error('failed to delete segment files; they stay on disk until the next start', { directory: dir, error }),
+          logger.error('failed to delete segment files; they stay on disk until the next start', {
+            directory: dir,
+            error,
+          }),
         );
     }
   }

@@ -321,7 +321,7 @@ export class LogDirectory {
         this.#remove(dir);
       } catch (error) {
         logger.warn('failed to remove directory of deleted partition; it stays on disk until the next start', {
-          folder,
+          directory: dir,
           error,
         });
       }

@@ -52,7 +52,7 @@ function persistedGroup({ group, around }: GroupEdit): Omit<PersistedGroup, 'gen
 }
 
 /** Returns a protocol that all classic members support, by the first member's order of preference. */
-export function commonProtocol({ members }: Pick<ConsumerGroup, 'members'>): string | undefined {
+function commonProtocol({ members }: Pick<ConsumerGroup, 'members'>): string | undefined {
   const offers = [...members.values()].flatMap(({ classic }) => classic?.protocols ?? []);
   const counts = new Map<string, number>();
   for (const { name } of offers) counts.set(name, (counts.get(name) ?? 0) + 1);
