@@ -28,7 +28,14 @@ export function startLocalCluster(nodes: readonly DevNode[], environment: NodeJS
     const create = await creatorOf(node.role);
     if (isStopping) return;
     const { role, id, config } = node;
-    const telemetry = createServiceTelemetry({ service: devKind(role).app, nodeId: id, pretty: false, environment });
+    const tracesPerSecond = config.server.number('tracing.requests.per.second');
+    const telemetry = createServiceTelemetry({
+      service: devKind(role).app,
+      nodeId: id,
+      pretty: false,
+      tracesPerSecond,
+      environment,
+    });
     const service = createMonitoredService({ config, telemetry, create, onFatal: endOnFatal });
     running.push({ role, id, service });
     await service.start();

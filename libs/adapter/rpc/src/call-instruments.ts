@@ -1,15 +1,12 @@
-import type { ChannelFailure, Distribution, Meter, SpanOptions, TraceContext, Tracer } from '@milena/platform';
+import {
+  startRpcSpan,
+  type ChannelFailure,
+  type Distribution,
+  type Meter,
+  type TraceContext,
+  type Tracer,
+} from '@milena/platform';
 
-/**
- * Attribute names of OpenTelemetry's RPC conventions (semantic-conventions 1.44), in one place because they are
- * unstable.
- */
-const ATTRIBUTES = {
-  system: 'rpc.system.name',
-  method: 'rpc.method',
-  status: 'rpc.status_code',
-  error: 'error.type',
-} as const;
 const DURATION_METRIC = {
   client: { name: 'rpc_client_call_duration_seconds', help: 'Duration of gRPC calls made, by method and status' },
   server: { name: 'rpc_server_call_duration_seconds', help: 'Duration of gRPC calls served, by method and status' },
@@ -67,27 +64,18 @@ export function createCallInstruments(settings: CallInstrumentsOptions): Observe
     return series;
   }
 
-  function spanOptions(method: string, parent: CallStart['parent'], attributes: CallStart['attributes']): SpanOptions {
-    return {
-      kind: side,
-      ...(parent === undefined ? {} : { parent }),
-      attributes: { [ATTRIBUTES.system]: system, [ATTRIBUTES.method]: method, ...attributes },
-    };
-  }
-
   return ({ method: path, parent, traced, attributes }) => {
     const startMs = performance.now();
     const method = path.slice(1);
     const isTraced = traced && tracer.isOn && (parent !== undefined || startsTraces);
-    const span = isTraced ? tracer.startSpan(method, spanOptions(method, parent, attributes)) : undefined;
+    const span = isTraced ? startRpcSpan(tracer, path, { kind: side, system, parent, attributes }) : undefined;
     return {
       trace: span?.context ?? parent,
       end(failure) {
         const statusCode = failure === undefined ? 'OK' : (failure.status ?? failure.reason);
         duration(method, statusCode).record((performance.now() - startMs) / 1000);
-        span?.setAttribute(ATTRIBUTES.status, statusCode);
+        span?.setAttribute('rpc.status_code', statusCode);
         const error = failure?.failure?.code ?? failure?.status ?? failure?.reason;
-        if (error !== undefined) span?.setAttribute(ATTRIBUTES.error, error);
         span?.end(error);
       },
     };

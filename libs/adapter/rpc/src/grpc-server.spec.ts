@@ -1,5 +1,6 @@
 import { failure, success } from '@milena/model';
-import { noMeter, type Meter, type Tracer } from '@milena/platform';
+import { noMeter, type Meter } from '@milena/platform';
+import { createRecordingTracer } from '@milena/platform/testing';
 import { createGrpcConnector } from './grpc-connector';
 import { createGrpcServer, listenErrorText, type GrpcServer } from './grpc-server';
 import { waitUntil } from './testing/wait-until';
@@ -110,21 +111,7 @@ describe('a gRPC server', () => {
 
 describe('calls over gRPC', () => {
   it('create a client span and a server span in one trace, and are timed on both sides', async () => {
-    const spans: Record<string, unknown>[] = [];
-    let lastSpan = 0;
-    const tracer: Tracer = {
-      isOn: true,
-      startSpan: (name, options = {}) => {
-        const traceparent = `00-${'a'.repeat(32)}-${String(++lastSpan).padStart(16, '0')}-01`;
-        const attributes: Record<string, unknown> = { ...options.attributes };
-        const span = { name, kind: options.kind, parent: options.parent?.traceparent, traceparent, attributes };
-        return {
-          context: { traceparent },
-          setAttribute: (key, value) => void (attributes[key] = value),
-          end: (error) => void spans.push({ ...span, error }),
-        };
-      },
-    };
+    const tracer = createRecordingTracer();
     const recorded: string[] = [];
     const meter: Meter = {
       ...noMeter,
@@ -148,23 +135,17 @@ describe('calls over gRPC', () => {
       'rpc.system.name': 'grpc',
       'rpc.method': method,
       'rpc.status_code': 'UNAVAILABLE',
-      'error.type': 'NOT_CONTROLLER',
     };
-    expect(spans).toHaveLength(2);
-    expect(spans).toMatchObject([
-      {
-        name: method,
-        kind: 'server',
-        parent: expect.stringContaining('0001-01'),
-        error: 'NOT_CONTROLLER',
-        attributes: outcome,
-      },
+    const error = 'NOT_CONTROLLER';
+    expect(tracer.spans).toMatchObject([
       {
         name: method,
         kind: 'client',
         parent: cause,
+        error,
         attributes: { ...outcome, 'server.address': host, 'server.port': port },
       },
+      { name: method, kind: 'server', parent: tracer.spans[0]?.context.traceparent, error, attributes: outcome },
     ]);
     expect(recorded.sort()).toEqual([
       `rpc_client_call_duration_seconds ${method} UNAVAILABLE true`,

@@ -17,6 +17,7 @@ import {
 } from '@milena/connection-admission';
 import { endpointText, invariant, type Endpoint } from '@milena/model';
 import {
+  incomingTrace,
   noMeter,
   noTracer,
   silentLogger,
@@ -41,7 +42,6 @@ import { guardStreams, type CheckHeaders } from './guard-streams';
 import type { HealthService } from './health-service';
 import { handleAuthenticatedCall, type AuthenticateCaller } from './authenticated-call';
 import { CALL_ID_KEY, incomingCallId } from './incoming-call-id';
-import { incomingTrace } from './incoming-trace';
 import { deserializeBytes, serializeBytes } from './pass-through';
 import { PeerConnections, type PeerConnection } from './peer-connections';
 import { createReflection, REFLECTION_METHODS } from './reflection/reflection-service';

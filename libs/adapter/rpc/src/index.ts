@@ -9,7 +9,6 @@ export {
 } from './call-instruments';
 export { grpcStatusCode } from './grpc-status';
 export type { AuthenticateCaller } from './authenticated-call';
-export { incomingTrace } from './incoming-trace';
 export { rethrowOutside } from './pass-through';
 export { failureDetails, type FailureDetail } from './failure-details';
 export { createHealthService, type HealthService } from './health-service';

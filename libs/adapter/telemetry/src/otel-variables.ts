@@ -3,9 +3,9 @@ export type OtlpProtocol = 'grpc' | 'http/protobuf' | 'http/json';
 
 /** Which traces are recorded. */
 export interface OtelSampling {
-  /** Whether the parent span's sampling decision takes precedence over `ratio`. */
+  /** Whether a caller's sampling decision takes precedence over a `ratio` of 0. It always does over other ratios. */
   readonly followsParent: boolean;
-  /** Fraction of traces that is sampled when no parent decides, from 0 to 1. */
+  /** Fraction of requests that is traced when no parent decides, from 0 to 1. */
   readonly ratio: number;
 }
 

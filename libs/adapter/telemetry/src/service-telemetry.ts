@@ -13,6 +13,8 @@ export interface ServiceTelemetryOptions {
   readonly nodeId: number;
   /** Whether to write human-readable log lines instead of JSON. */
   readonly pretty: boolean;
+  /** The value of `tracing.requests.per.second`. */
+  readonly tracesPerSecond: number;
   /** The environment variables; MILENA_LOG_LEVEL and OTEL_* are read. */
   readonly environment: Readonly<Record<string, string | undefined>>;
 }
@@ -29,11 +31,11 @@ export interface ServiceTelemetry {
 
 /** Creates the logger, metrics and tracer of one node. */
 export function createServiceTelemetry(options: ServiceTelemetryOptions): ServiceTelemetry {
-  const { service, nodeId, pretty, environment } = options;
+  const { service, nodeId, pretty, tracesPerSecond, environment } = options;
   const logger = createLogger({ service, nodeId, level: logLevel(environment['MILENA_LOG_LEVEL']), pretty });
   const registry = new MetricRegistry(() => performance.now());
   const metricsPage = createMetricsPage(registry);
-  const tracing = createTracing({ service, nodeId, environment, logger });
+  const tracing = createTracing({ service, nodeId, environment, tracesPerSecond, logger, meter: registry });
   return {
     outputs: { logger, tracer: tracing.tracer, meter: registry },
     monitor: (monitored) => createMonitorHandler({ metricsPage, service: monitored }),

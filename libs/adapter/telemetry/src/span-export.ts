@@ -6,7 +6,11 @@ import type * as HttpJson from '@opentelemetry/exporter-trace-otlp-http';
 import type * as HttpProtobuf from '@opentelemetry/exporter-trace-otlp-proto';
 import type * as Resources from '@opentelemetry/resources';
 import type * as Sdk from '@opentelemetry/sdk-trace';
+import type { WithTraceId } from './open-telemetry-tracer';
 import type { OtelSampling, OtelVariables, OtlpProtocol } from './otel-variables';
+
+/** `SpanKind.SERVER` of @opentelemetry/api, which is imported here for its types only. */
+const SERVER_KIND = 1 as OpenTelemetry.SpanKind;
 
 /** The node whose spans are exported, and the exporter's settings. */
 export interface SpanExportOptions {
@@ -19,6 +23,7 @@ export interface SpanExportOptions {
 /** A private instance of the OpenTelemetry SDK, not shared with other code in the process. */
 export interface SpanExport {
   readonly tracer: OpenTelemetry.Tracer;
+  readonly withTraceId: WithTraceId;
   /** Flushes the remaining spans. The duration depends on the collector. */
   shutdown(): Promise<void>;
 }
@@ -30,16 +35,28 @@ export function startSpanExport({ service, nodeId, variables, logger }: SpanExpo
   const resources = load('@opentelemetry/resources') as typeof Resources;
   const exporter = reported(createExporter(load, variables.protocol), logger);
   const name = service === 'milena' ? service : `milena-${service}`;
+  const randomIds = new sdk.RandomIdGenerator();
+  let chosenTraceId: string | undefined;
   const provider = new sdk.TracerProvider({
     // Later attributes win, so the operator can override the service name and instance id in the environment.
     resource: resources
       .defaultResource()
       .merge(resources.resourceFromAttributes({ 'service.name': name, 'service.instance.id': `${nodeId}` }))
       .merge(resources.detectResources({ detectors: [resources.envDetector] })),
+    idGenerator: {
+      generateTraceId: () => chosenTraceId ?? randomIds.generateTraceId(),
+      generateSpanId: () => randomIds.generateSpanId(),
+    },
     sampler: createSampler(sdk, variables.sampling),
     spanProcessors: [new sdk.BatchSpanProcessor({ exporter, ...variables.batching })],
   });
-  return { tracer: provider.getTracer('milena'), shutdown: () => provider.shutdown() };
+  const withTraceId: WithTraceId = (traceId, start) => {
+    chosenTraceId = traceId;
+    const span = start();
+    chosenTraceId = undefined;
+    return span;
+  };
+  return { tracer: provider.getTracer('milena'), withTraceId, shutdown: () => provider.shutdown() };
 }
 
 function createExporter(load: NodeJS.Require, protocol: OtlpProtocol): Sdk.SpanExporter {
@@ -53,9 +70,18 @@ function createExporter(load: NodeJS.Require, protocol: OtlpProtocol): Sdk.SpanE
   }
 }
 
+/** The ratio applies to requests only. Control-plane events are rare, so they are recorded unless the ratio is 0. */
 function createSampler(sdk: typeof Sdk, { followsParent, ratio }: OtelSampling): Sdk.Sampler {
-  const root = new sdk.TraceIdRatioBasedSampler(ratio);
-  return followsParent ? new sdk.ParentBasedSampler({ root }) : root;
+  if (ratio === 0 && !followsParent) return new sdk.AlwaysOffSampler();
+  const requests = new sdk.TraceIdRatioBasedSampler(ratio);
+  const events = ratio === 0 ? requests : new sdk.AlwaysOnSampler();
+  const root: Sdk.Sampler = {
+    shouldSample: (context, traceId, _name, kind) =>
+      (kind === SERVER_KIND ? requests : events).shouldSample(context, traceId),
+    toString: () => `MilenaSampler{requests=${ratio}}`,
+  };
+  // A ratio sampler on children would cut the traces of events into pieces, so children always follow their parent.
+  return new sdk.ParentBasedSampler({ root });
 }
 
 /** Wraps an exporter so that it logs once when exports start to fail, and once when they recover. */

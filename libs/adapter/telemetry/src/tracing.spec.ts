@@ -1,4 +1,4 @@
-import { noTracer, silentLogger } from '@milena/platform';
+import { noMeter, noTracer, silentLogger } from '@milena/platform';
 import { createRecordingLogger } from '@milena/platform/testing';
 import { context, trace, SpanKind, type Context, type Span, type SpanOptions } from '@opentelemetry/api';
 import { createTracing, type TracingOptions } from './tracing';
@@ -27,7 +27,9 @@ const options = (environment: TracingOptions['environment'] = {}): TracingOption
   service: 'broker',
   nodeId: 1,
   environment,
+  tracesPerSecond: 1,
   logger: silentLogger,
+  meter: noMeter,
 });
 
 describe('createTracing', () => {

@@ -1,8 +1,9 @@
 import { createRequire } from 'node:module';
-import { noTracer, type Logger, type Tracer } from '@milena/platform';
+import { noTracer, type Logger, type Meter, type Tracer } from '@milena/platform';
 import { otelVariables } from './otel-variables';
 import { tracerOn, type OpenTelemetryApi } from './open-telemetry-tracer';
 import { startSpanExport } from './span-export';
+import { createTraceRateLimit } from './trace-rate-limit';
 
 /**
  * The global key under which @opentelemetry/api stores a registered SDK. All copies of version 1 in a process share it.
@@ -17,7 +18,10 @@ export interface TracingOptions {
   readonly nodeId: number;
   /** The environment variables; OTEL_* are read. */
   readonly environment: Readonly<Record<string, string | undefined>>;
+  /** The value of `tracing.requests.per.second`. */
+  readonly tracesPerSecond: number;
   readonly logger: Logger;
+  readonly meter: Meter;
 }
 
 /** A tracer with the function that shuts down its exporter. */
@@ -34,18 +38,21 @@ const OFF: Tracing = { tracer: noTracer, stop: () => Promise.resolve() };
  * private SDK if the OTEL_* variables enable trace export. Otherwise tracing is off and no SDK is loaded. If the
  * exporter cannot be created, tracing is off and a warning is logged.
  */
-export function createTracing({ service, nodeId, environment, logger }: TracingOptions): Tracing {
+export function createTracing(options: TracingOptions): Tracing {
+  const { service, nodeId, environment, tracesPerSecond, logger, meter } = options;
   const registry = (globalThis as Record<symbol, unknown>)[REGISTRY] as { trace?: unknown } | undefined;
   const isPreloaded = registry?.trace !== undefined;
   const variables = isPreloaded ? undefined : otelVariables(environment);
   if (!isPreloaded && variables === undefined) return OFF;
   const api = createRequire(__filename)('@opentelemetry/api') as OpenTelemetryApi;
-  if (variables === undefined) return { tracer: tracerOn(api, api.trace.getTracer(service)), stop: async () => {} };
+  const admits = createTraceRateLimit({ tracesPerSecond, monotonicMs: () => performance.now(), meter });
+  if (variables === undefined)
+    return { tracer: tracerOn({ api, tracer: api.trace.getTracer(service), admits }), stop: async () => {} };
   for (const problem of variables.problems) logger.warn('configuration warning; continuing', { warning: problem });
   try {
-    const { tracer, shutdown } = startSpanExport({ service, nodeId, variables, logger });
+    const { tracer, withTraceId, shutdown } = startSpanExport({ service, nodeId, variables, logger });
     logger.info('trace export enabled', { protocol: variables.protocol });
-    return { tracer: tracerOn(api, tracer), stop: () => within(FLUSH_WITHIN_MS, shutdown()) };
+    return { tracer: tracerOn({ api, tracer, admits, withTraceId }), stop: () => within(FLUSH_WITHIN_MS, shutdown()) };
   } catch (error) {
     // Exporters read their own variables and throw on some invalid values, which must not stop the service.
     logger.warn('failed to create the trace exporter; tracing is disabled', { error });

@@ -1,13 +1,6 @@
 import { failure, offset, type Result } from '@milena/model';
-import {
-  noTracer,
-  type Span,
-  type CallOrigin,
-  type SpanOptions,
-  type TraceContext,
-  type Tracer,
-} from '@milena/platform';
-import { createVirtualTime } from '@milena/platform/testing';
+import { noTracer, type CallOrigin, type TraceContext, type Tracer } from '@milena/platform';
+import { createRecordingTracer, createVirtualTime } from '@milena/platform/testing';
 import {
   createReplicatedState,
   type AppendedRange,
@@ -380,14 +373,7 @@ describe('a call that is retried because its response was lost', () => {
 
 describe('tracing', () => {
   it('creates spans for decide, append and commit, and passes the trace context to the log', async () => {
-    const spans: string[] = [];
-    const tracer: Tracer = {
-      isOn: true,
-      startSpan(name: string, { parent }: SpanOptions = {}): Span {
-        const context = { traceparent: `${name} < ${parent?.traceparent}` };
-        return { context, setAttribute() {}, end: (error) => void spans.push(`${name} ${error ?? 'ok'}`) };
-      },
-    };
+    const tracer = createRecordingTracer();
     const { log, time, state, record } = setUp({ tracer });
     state.onLeader(1);
     record(
@@ -396,7 +382,11 @@ describe('tracing', () => {
     );
     state.onCommitted(log.batches[0]!);
     await time.settle();
-    expect(spans).toEqual(['test.decide ok', 'test.append ok', 'test.commit ok']);
+    expect(tracer.spans.map(({ name, error }) => `${name} ${error ?? 'ok'}`)).toEqual([
+      'test.decide ok',
+      'test.append ok',
+      'test.commit ok',
+    ]);
     expect(log.traces).toEqual([{ traceparent: 'test.append < caller' }]);
   });
 });

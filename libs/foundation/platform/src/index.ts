@@ -42,7 +42,8 @@ export type {
 export { statusOf } from './channel';
 export type { PacketConnection, PacketConnector, PacketHandlers } from './packet-connector';
 export { silentLogger, type Logger } from './logger';
-export { noTracer, type Span, type SpanOptions, type TraceContext, type Tracer } from './tracer';
+export { incomingTrace, startRpcSpan } from './rpc-span';
+export { noTracer, type Span, type SpanAttributes, type SpanOptions, type TraceContext, type Tracer } from './tracer';
 export {
   noMeter,
   type Counter,

@@ -12,12 +12,11 @@ import type { UniversalHandler, UniversalServerResponse } from '@connectrpc/conn
 import { codeToHttpStatus, errorToJsonBytes } from '@connectrpc/connect/protocol-connect';
 import { REQUEST_BYTES_MAX, type GatewayServer } from '@milena/gateway-server';
 import { errorInfo, type Failure } from '@milena/model';
-import { statusOf, type CallContext, type Logger, type Platform } from '@milena/platform';
+import { incomingTrace, statusOf, type CallContext, type Logger, type Platform } from '@milena/platform';
 import {
   createCallInstruments,
   failureDetails,
   grpcStatusCode,
-  incomingTrace,
   methodPath,
   rethrowOutside,
   type AuthenticateCaller,

@@ -54,7 +54,8 @@ export function runConfiguredService(options: ConfiguredService): void {
 
 function runIdentified(options: ConfiguredService): void {
   const { service, config, warnings, pretty, environment, create } = options;
-  const telemetry = createServiceTelemetry({ service, nodeId: config.nodeId, pretty, environment });
+  const tracesPerSecond = config.server.number('tracing.requests.per.second');
+  const telemetry = createServiceTelemetry({ service, nodeId: config.nodeId, pretty, tracesPerSecond, environment });
   const { logger } = telemetry.outputs;
   for (const warning of warnings) logger.warn('configuration warning; continuing', { warning });
   startHeapTuning(logger);

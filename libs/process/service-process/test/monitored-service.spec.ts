@@ -40,6 +40,7 @@ describe('createMonitoredService', () => {
       service: 'test',
       nodeId: 7,
       pretty: false,
+      tracesPerSecond: 1,
       environment: { MILENA_LOG_LEVEL: 'error' },
     });
     const service = createMonitoredService({

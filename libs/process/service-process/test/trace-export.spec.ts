@@ -6,6 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { success } from '@milena/model';
 import { createGrpcServer } from '@milena/rpc';
+import { noMeter } from '@milena/platform';
 import { createRecordingLogger } from '@milena/platform/testing';
 import { createTracing } from '@milena/telemetry';
 import { buildSync } from 'esbuild';
@@ -23,7 +24,17 @@ describe('spans exported to a collector', () => {
     Object.assign(process.env, environment);
     const logger = createRecordingLogger();
     const { lines } = logger;
-    return { lines, ...createTracing({ service: 'broker', nodeId: 3, environment: process.env, logger }) };
+    return {
+      lines,
+      ...createTracing({
+        service: 'broker',
+        nodeId: 3,
+        environment: process.env,
+        tracesPerSecond: 1,
+        logger,
+        meter: noMeter,
+      }),
+    };
   }
 
   /** Creates a span and its child in a separate process, because jest cannot load the HTTP exporters' modules. */
@@ -32,8 +43,8 @@ describe('spans exported to a collector', () => {
     const dir = mkdtempSync(join(ROOT, 'dist', 'trace-export-'));
     const contents = `
       import { createTracing } from '@milena/telemetry';
-      import { silentLogger } from '@milena/platform';
-      const options = { service: 'broker', nodeId: 3, environment: process.env, logger: silentLogger };
+      import { noMeter, silentLogger } from '@milena/platform';
+      const options = { service: 'broker', nodeId: 3, environment: process.env, tracesPerSecond: 1, logger: silentLogger, meter: noMeter };
       const { tracer, stop } = createTracing(options);
       const parent = tracer.startSpan('parent');
       tracer.startSpan('child', { parent: parent.context }).end('NOT_CONTROLLER');

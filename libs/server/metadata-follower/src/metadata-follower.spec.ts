@@ -1,7 +1,7 @@
 import { encodeMetadataRecord, type MetadataRecord } from '@milena/metadata';
 import { offset, success, timestampMs, type Uuid } from '@milena/model';
-import { silentLogger, type SpanOptions, type Tracer } from '@milena/platform';
-import { createVirtualTime } from '@milena/platform/testing';
+import { silentLogger } from '@milena/platform';
+import { createRecordingTracer, createVirtualTime, type RecordingTracer } from '@milena/platform/testing';
 import type { CommittedBatch, MetadataLog, MetadataLogListener, MetadataSnapshot } from '@milena/raft-driver';
 import { MetadataFollower, type MetadataFollowerOptions } from './metadata-follower';
 
@@ -12,22 +12,14 @@ describe('MetadataFollower', () => {
   let log: { subscribe(listener: MetadataLogListener): void };
   let listener: MetadataLogListener;
   let published: string[][];
-  let spans: { readonly name: string; readonly options: SpanOptions | undefined; ended: boolean }[];
+  let tracer: RecordingTracer;
   beforeEach(() => {
     published = [];
-    spans = [];
+    tracer = createRecordingTracer();
     log = { subscribe: (subscriber) => void (listener = subscriber) };
   });
 
   function follower(options: Partial<MetadataFollowerOptions> = {}): MetadataFollower {
-    const tracer: Tracer = {
-      isOn: true,
-      startSpan(name, spanOptions) {
-        const span = { name, options: spanOptions, ended: false };
-        spans.push(span);
-        return { context: undefined, setAttribute() {}, end: () => void (span.ended = true) };
-      },
-    };
     const made = new MetadataFollower({
       platform: { clock: time.clock, timers: time.timers, tracer },
       metadataLog: log,
@@ -208,13 +200,14 @@ describe('MetadataFollower', () => {
     listener.onCommitted(batch(0, [topic('untraced')]));
     const old = timestampMs(Math.floor(time.clock.wallMs() - 120_000));
     listener.onCommitted(batch(1, [topic('old')], { traceparent: TRACEPARENT, timestamp: old }));
-    expect(spans).toEqual([]);
+    expect(tracer.spans).toEqual([]);
     listener.onCommitted(batch(2, [topic('new')], { traceparent: TRACEPARENT }));
-    expect(spans).toMatchObject([
+    expect(tracer.spans).toMatchObject([
       {
         name: 'metadata apply',
-        options: { parent: { traceparent: TRACEPARENT }, attributes: { 'milena.metadata.offset': 2 } },
-        ended: true,
+        parent: TRACEPARENT,
+        attributes: { 'milena.metadata.offset': 2 },
+        endMs: 0,
       },
     ]);
   });

@@ -1,8 +1,7 @@
 import { ByteReader, ByteWriter, MalformedInput } from '@milena/bytes';
 import { isErrorName, type Result } from '@milena/model';
-import { statusOf, type CallOrigin, type UnaryOutcome } from '@milena/platform';
+import { incomingTrace, statusOf, type CallOrigin, type UnaryOutcome } from '@milena/platform';
 import { incomingCallId } from '../incoming-call-id';
-import { incomingTrace } from '../incoming-trace';
 import { serializeBytes } from '../pass-through';
 
 // A framed stream to a unary method carries that method's calls, one at a time. The server first sends an empty

@@ -10,6 +10,15 @@ export const SERVICE_KEYS = {
     doc: 'Listeners of the admin gateway, as NAME://host:port. GRPC serves the admin API. HTTP serves the same API as JSON, and /metrics, /healthz and /readyz.',
     differs: 'Not a Kafka config.',
   },
+  'tracing.requests.per.second': {
+    type: 'int',
+    default: '1',
+    min: 0,
+    scope: 'all',
+    update: 'read-only',
+    doc: 'Maximum number of traces per second that a node starts for each kind of frequent request, such as Produce, with bursts of ten times as many. 0 traces none of them. Elections, admin calls and other control-plane events are not limited. Has no effect unless OTEL_* variables enable tracing.',
+    differs: 'Not a Kafka config.',
+  },
   'http.allowed.hosts': {
     type: 'list',
     default: '',

@@ -20,6 +20,7 @@ export {
 } from '../memory/memory-network';
 export type { Delivery } from '../memory/memory-exchange';
 export { createRecordingLogger, type LogLine, type RecordingLogger } from './recording-logger';
+export { createRecordingTracer, type RecordedSpan, type RecordingTracer } from './recording-tracer';
 export { memoryCompressor } from './compressor/memory-compressor';
 export { describeCompressorContract } from './compressor/compressor-contract';
 export { describeDiskContract, type DiskContractSubject } from './disk-contract';

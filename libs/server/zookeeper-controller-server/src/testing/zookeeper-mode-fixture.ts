@@ -9,7 +9,7 @@ import type { Rpc } from '@milena/cluster-protocol';
 import { resolveServerConfig, type ServerConfig } from '@milena/config-schema';
 import { DEFAULT_LOG_CONFIG, openLogDirectory } from '@milena/log-store';
 import { NO_EPOCH, offset, uuidFromBytes, type Uuid } from '@milena/model';
-import { noMeter, type CallOrigin, type Platform, type Tracer } from '@milena/platform';
+import { noMeter, noTracer, type CallOrigin, type Platform, type Tracer } from '@milena/platform';
 import {
   createMemoryDisk,
   createMemoryNetwork,
@@ -242,10 +242,11 @@ export class ZookeeperModeFixture {
   /** A tracer that records each span under the context of its root. */
   #tracerOf(id: number): Tracer {
     return {
+      ...noTracer,
       isOn: true,
       startSpan: (name, { parent: context = { traceparent: name } } = {}) => {
         this.spans.push(`${id} ${name} ${context.traceparent}`);
-        return { context, setAttribute: () => undefined, end: () => undefined };
+        return { ...noTracer.startSpan(name), context };
       },
     };
   }

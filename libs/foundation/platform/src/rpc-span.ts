@@ -1,0 +1,29 @@
+import type { Span, SpanOptions, TraceContext, Tracer } from './tracer';
+
+/** A W3C `traceparent` in the format of version 00, without the fields that later versions may append. */
+const TRACEPARENT = /^[\da-f]{2}-[\da-f]{32}-[\da-f]{16}-[\da-f]{2}$/;
+
+/**
+ * Validates the `traceparent` that a peer sent; undefined if it is missing or invalid. It is propagated to other
+ * services and written to the metadata log, so no other value may pass.
+ */
+export function incomingTrace(traceparent: unknown): TraceContext | undefined {
+  return typeof traceparent === 'string' && TRACEPARENT.test(traceparent) ? { traceparent } : undefined;
+}
+
+/** Options of `startRpcSpan`. */
+export interface RpcSpanOptions extends SpanOptions {
+  readonly kind: 'client' | 'server';
+  /** The RPC protocol, recorded as `rpc.system.name`. Default: `grpc`. */
+  readonly system?: string;
+}
+
+/**
+ * Starts the span of a unary call, or of one request and its response on a stream, as OpenTelemetry's RPC conventions
+ * (semantic-conventions 1.44) describe it. `path` is `/package.Service/Method`.
+ */
+export function startRpcSpan(tracer: Tracer, path: string, { system = 'grpc', ...options }: RpcSpanOptions): Span {
+  const method = path.slice(1);
+  const attributes = { 'rpc.system.name': system, 'rpc.method': method, ...options.attributes };
+  return tracer.startSpan(method, { ...options, attributes });
+}
