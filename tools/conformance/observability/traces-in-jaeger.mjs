@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { startCluster } from '../harness/cluster.mjs';
 import { adminCallers } from '../harness/clients/admin-callers.mjs';
-import { descendsFrom, startJaeger } from '../harness/clients/jaeger.mjs';
+import { descendsFrom, startJaeger } from '../harness/tracing/jaeger.mjs';
 import { produceLines } from '../harness/clients/kcat.mjs';
 import { expect, until } from '../harness/process.mjs';
 

@@ -1,5 +1,5 @@
 import { runGrpcurl } from '../harness/clients/admin-callers.mjs';
-import { descendsFrom, startJaeger } from '../harness/clients/jaeger.mjs';
+import { descendsFrom, startJaeger } from '../harness/tracing/jaeger.mjs';
 import { milenaJson } from '../harness/cluster.mjs';
 import { expect, until } from '../harness/process.mjs';
 
