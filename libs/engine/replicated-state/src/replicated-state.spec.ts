@@ -387,6 +387,25 @@ describe('tracing', () => {
       'test.append ok',
       'test.commit ok',
     ]);
-    expect(log.traces).toEqual([{ traceparent: 'test.append < caller' }]);
+    expect(log.traces).toEqual([tracer.spans[1]!.context]);
+  });
+
+  it('creates no span and passes no trace context for a request without a trace', () => {
+    const tracer = createRecordingTracer();
+    const { log, state, add } = setUp({ tracer });
+    state.onLeader(1);
+    add('a', 1);
+    expect([tracer.spans, log.traces]).toEqual([[], [undefined]]);
+  });
+
+  it('calls startTrace only for a decision with records, and puts all steps into that trace', () => {
+    const tracer = createRecordingTracer();
+    const { state } = setUp({ tracer });
+    state.onLeader(1);
+    const lazy = { ...options, startTrace: () => tracer.startSpan('event').context };
+    void state.submit(() => answering([], 'done'), lazy);
+    expect(tracer.spans).toEqual([]);
+    void state.submit(() => answering([1], 'done'), lazy);
+    expect(tracer.outline(tracer.spans[0]!)).toEqual(['event', '  test.decide', '  test.append', '  test.commit']);
   });
 });

@@ -1,5 +1,5 @@
 import { failure, invariant, type Offset, type Result } from '@milena/model';
-import type { CallOrigin, Timers, Tracer } from '@milena/platform';
+import type { CallOrigin, Span, Timers, TraceContext, Tracer } from '@milena/platform';
 import type { LeadershipFailures } from './leadership-failures';
 import { ParkedResponses } from './parked-responses';
 import { RecentCalls, type ExecutedCall } from './recent-calls';
@@ -24,6 +24,11 @@ export interface SubmitOptions extends CallOrigin {
   readonly operation: string;
   /** How long the response may wait for the commit. */
   readonly timeoutMs: number;
+  /**
+   * Starts a trace for a request without `trace`. It is called only if the decision has records. `startMs` is the
+   * reading of `Tracer.nowMs` before the decision. A request with neither option makes no spans.
+   */
+  readonly startTrace?: ((startMs: number) => TraceContext | undefined) | undefined;
 }
 
 /** The state after a batch that this leader appended. It becomes the committed state when that batch commits. */
@@ -94,8 +99,13 @@ export class ReplicatedState<State, R, Written = Uint8Array, Read = Buffer> {
     const known = this.#calls.find(options.callId);
     if (known === 'over')
       return Promise.resolve(failure('REQUEST_TIMED_OUT', 'the request is obsolete: its caller has sent a newer one'));
-    const decision = this.#traced('decide', options, () => this.#decided(decide, known));
-    if (decision.records.length > 0) return this.#append(epoch, decision, options);
+    const startMs = this.#options.tracer.nowMs();
+    const decision = this.#decided(decide, known);
+    const hasRecords = decision.records.length > 0;
+    const trace = options.trace ?? (hasRecords ? options.startTrace?.(startMs) : undefined);
+    const traced = trace === undefined ? options : { ...options, trace };
+    this.#startSpan('decide', traced, decision, startMs)?.end();
+    if (hasRecords) return this.#append(epoch, decision, traced);
     const builtOn = this.#pending.at(-1);
     if (builtOn === undefined) return Promise.resolve({ ok: true, value: decision.respond(undefined) });
     return this.#parked.park({ offset: builtOn.lastOffset, appended: false, timeoutMs: options.timeoutMs }, () =>
@@ -177,24 +187,24 @@ export class ReplicatedState<State, R, Written = Uint8Array, Read = Buffer> {
   }
 
   #append<Response>(epoch: number, decision: Decision<R, Response>, options: SubmitOptions): Promise<Result<Response>> {
-    const { machine, log, tracer, name } = this.#options;
+    const { machine, log } = this.#options;
     const { records } = decision;
-    const span = tracer.startSpan(`${name}.append`, this.#spanOptions(options, records.length));
+    const span = this.#startSpan('append', options, decision);
     const values = records.map((record) => machine.encode(record));
-    const trace = span.context ?? options.trace;
+    const trace = span?.context ?? options.trace;
     const { callId } = options;
     const origin = { ...(trace === undefined ? {} : { trace }), ...(callId === undefined ? {} : { callId }) };
     const appended = log.append(epoch, values, origin);
-    span.end(appended.ok ? undefined : appended.error.code);
+    span?.end(appended.ok ? undefined : appended.error.code);
     if (!appended.ok) return Promise.resolve(appended);
     const { baseOffset, lastOffset } = appended.value;
     const before = this.#latest;
     this.#latest = machine.replay(before, { records, baseOffset, epoch });
     this.#remember(callId, records, { before, after: this.#latest, appended: appended.value });
     this.#pending.push({ lastOffset, state: this.#latest });
-    const commit = tracer.startSpan(`${name}.commit`, this.#spanOptions(options, records.length));
+    const commit = this.#startSpan('commit', options, decision);
     return this.#parked.park(
-      { offset: lastOffset, appended: true, timeoutMs: options.timeoutMs, onEnd: (error) => commit.end(error) },
+      { offset: lastOffset, appended: true, timeoutMs: options.timeoutMs, onEnd: (error) => commit?.end(error) },
       () => decision.respond(appended.value),
     );
   }
@@ -205,25 +215,17 @@ export class ReplicatedState<State, R, Written = Uint8Array, Read = Buffer> {
     this.#calls.note(callId, call, machine.memoryOf?.(records) ?? { kind: '', cost: records.length });
   }
 
-  /**
-   * Runs `run` in a span if the request is traced. Untraced requests (heartbeats) create spans only when they append
-   * records.
-   */
-  #traced<T>(step: string, options: SubmitOptions, run: () => T): T {
-    if (options.trace === undefined) return run();
-    const span = this.#options.tracer.startSpan(`${this.#options.name}.${step}`, this.#spanOptions(options));
-    try {
-      return run();
-    } finally {
-      span.end();
-    }
-  }
-
-  #spanOptions({ operation, trace }: SubmitOptions, recordCount?: number) {
-    return {
-      ...(trace === undefined ? {} : { parent: trace }),
-      attributes: { operation, ...(recordCount === undefined ? {} : { records: recordCount }) },
-    };
+  /** Starts the span of one step of a request; undefined if the request belongs to no trace. */
+  #startSpan(
+    step: 'decide' | 'append' | 'commit',
+    { operation, trace }: SubmitOptions,
+    { records }: Decision<R, unknown>,
+    startMs?: number,
+  ): Span | undefined {
+    if (trace === undefined) return undefined;
+    const { tracer, name } = this.#options;
+    const attributes = { 'milena.operation': operation, 'milena.records': records.length };
+    return tracer.startSpan(`${name}.${step}`, { parent: trace, startMs: startMs ?? tracer.nowMs(), attributes });
   }
 }
 
