@@ -4,6 +4,12 @@ import { DeadlineTimer, type ChannelFailure } from '@milena/platform';
 import { CONTROLLER_LIMITS } from './controller-server-options';
 import { isConnectionRefused } from './probe-broker';
 import type { ActingController } from './acting-controller';
+import { brokerFailure } from './tracing/broker-failure';
+
+const LOGGED_CAUSES = {
+  'session timeout': 'its session expired',
+  'connection refused': 'its port refuses connections',
+};
 
 /** Fences brokers whose session has expired or whose port refuses connections. Runs on the active controller only. */
 export class BrokerFencing {
@@ -25,7 +31,7 @@ export class BrokerFencing {
       const nowMs = clock.monotonicMs();
       nextLookMs = nowMs + periodMs;
       for (const broker of sessions.expired(this.#controller.latestImage, nowMs)) {
-        this.#fence(broker, 'its session expired');
+        this.#fence(broker, 'session timeout');
       }
     };
     this.#expiryTimer = new DeadlineTimer({ clock, timers, nextMs: () => nextLookMs, onDue: look });
@@ -57,7 +63,7 @@ export class BrokerFencing {
     const fenceIf = (gone: boolean): void => {
       const { isActive, latestImage } = this.#controller;
       const isCurrent = isActive && latestImage.broker(broker.id)?.epoch === broker.epoch;
-      if (gone && isCurrent) this.#fence(broker, 'its port refuses connections');
+      if (gone && isCurrent) this.#fence(broker, 'connection refused');
     };
     isConnectionRefused({ broker, listenerName, probes, connector, timers: platform.timers })
       .then(fenceIf)
@@ -65,11 +71,16 @@ export class BrokerFencing {
   }
 
   /** Fences a broker. If the append is rejected, the next check for expired sessions retries. */
-  #fence(broker: BrokerRegistration, why: string): void {
+  #fence(broker: BrokerRegistration, cause: keyof typeof LOGGED_CAUSES): void {
     const controller = this.#controller;
     controller.sessions.end(broker.id);
     if (controller.latestImage.broker(broker.id)?.fenced !== false) return;
+    const why = LOGGED_CAUSES[cause];
     controller.options.platform.logger.warn('fencing a broker', { broker: broker.id, epoch: broker.epoch, why });
-    controller.submitInBackground('fence broker', (image) => fenceBroker(image, broker, controller.defaults));
+    controller.submitInBackground(
+      'fence broker',
+      (image) => fenceBroker(image, broker, controller.defaults),
+      brokerFailure(broker, cause),
+    );
   }
 }

@@ -28,6 +28,7 @@ import type { ControllerServerOptions } from './controller-server-options';
 import { QuorumController } from './quorum-controller';
 import { registerZookeeperMetrics } from './znodes/zookeeper-metrics';
 import { SnapshottingController } from './snapshotting-controller';
+import type { ControllerEvent } from './tracing/event-trace';
 
 /** A complete controller, without the network transport. */
 export interface ControllerServer {
@@ -39,8 +40,15 @@ export interface ControllerServer {
   isActive(): boolean;
   /** Whether this controller takes part in a working quorum: it knows a leader and has caught up with what is committed. */
   isReady(): boolean;
-  /** Submits a change that belongs to no request. Only the active controller can do so; a failure is logged. */
-  submitInBackground(operation: string, decideOn: (image: MetadataImage) => Decision<unknown>): void;
+  /**
+   * Submits a change that belongs to no request. Only the active controller can do so; a failure is logged. With
+   * `event`, the change is traced.
+   */
+  submitInBackground(
+    operation: string,
+    decideOn: (image: MetadataImage) => Decision<unknown>,
+    event?: ControllerEvent,
+  ): void;
   /** Metadata as of the last committed batch. */
   committedImage(): MetadataImage;
   /** The metadata that decisions are based on. On the active controller it includes uncommitted records. */
@@ -84,7 +92,7 @@ export function createControllerServer(options: ControllerServerOptions): Contro
     },
     isActive: () => controller.isActive,
     isReady: () => controller.isReady,
-    submitInBackground: (operation, decideOn) => controller.submitInBackground(operation, decideOn),
+    submitInBackground: (...change) => controller.submitInBackground(...change),
     committedImage: () => controller.committedImage,
     latestImage: () => controller.latestImage,
   };

@@ -1,6 +1,7 @@
 import { decide, partitionRules, PreferredLeaders } from '@milena/controller';
 import type { Timer } from '@milena/platform';
 import type { ActingController } from './acting-controller';
+import { eventTrace, type EventTrace } from './tracing/event-trace';
 
 /** The configuration of automatic leader rebalancing. */
 export interface LeaderBalancerSettings {
@@ -26,7 +27,10 @@ export class LeaderBalancer {
   start(): void {
     if (!this.settings.isEnabled) return;
     this.#timer = this.#after(this.settings.intervalMs, () => {
-      this.#rebalance().catch(this.controller.options.onFatal);
+      const { platform, onFatal } = this.controller.options;
+      const event = eventTrace(platform.tracer, { name: 'preferred leader election' });
+      const rebalanced = this.#rebalance(event).catch(onFatal);
+      event?.covers(rebalanced);
     });
   }
 
@@ -36,7 +40,7 @@ export class LeaderBalancer {
     this.#timer = undefined;
   }
 
-  async #rebalance(): Promise<void> {
+  async #rebalance(event: EventTrace | undefined): Promise<void> {
     const generation = this.#generation;
     const { controller } = this;
     const leaders = new PreferredLeaders(controller.latestImage, this.settings.percentage);
@@ -47,6 +51,7 @@ export class LeaderBalancer {
       if (records.length > 0) {
         const outcome = await controller.submit(() => decide(records, undefined), {
           operation: 'elect preferred leaders',
+          event,
         });
         // The next check retries the elections that failed.
         if (!outcome.ok) break;

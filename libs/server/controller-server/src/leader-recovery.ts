@@ -6,6 +6,7 @@ import { CONTROLLER_LIMITS } from './controller-server-options';
 import type { ActingController } from './acting-controller';
 import { OfflinePartitionsLog } from './offline-partitions-log';
 import { requestReplicaLogs, type LogComparison, type ReportedLogs } from './request-replica-logs';
+import { eventTrace } from './tracing/event-trace';
 
 const NAMES_MAX = 10;
 
@@ -90,6 +91,7 @@ export class LeaderRecovery {
   async #elect(comparisons: readonly LogComparison[], reported: ReportedLogs): Promise<void> {
     const controller = this.#controller;
     const names: string[] = [];
+    const event = eventTrace(controller.options.platform.tracer, { name: 'leader recovery' });
     const outcome = await controller.submit(
       (image) => {
         const rulesOf = partitionRules(image, controller.defaults);
@@ -106,7 +108,7 @@ export class LeaderRecovery {
         });
         return decide(records, undefined);
       },
-      { operation: 'elect leaders by comparing logs' },
+      { operation: 'elect leaders by comparing logs', event },
     );
     if (names.length === 0 || !outcome.ok) return;
     this.#elections += names.length;

@@ -7,15 +7,21 @@ import {
   type UnfinishedSweep,
 } from '@milena/controller';
 import type { MetadataRecord } from '@milena/metadata';
-import { KeyCounts, type Result } from '@milena/model';
+import { failure, KeyCounts, success, type Result } from '@milena/model';
 import type { TraceContext } from '@milena/platform';
 import { CONTROLLER_LIMITS } from './controller-server-options';
 import type { ActingController } from './acting-controller';
+import { eventTrace, type EventTrace } from './tracing/event-trace';
+
+/** The trace that a sweep belongs to: that of a request, or else that of an event on the controller. */
+export interface SweepOrigin {
+  readonly trace: TraceContext | undefined;
+  readonly event: EventTrace | undefined;
+}
 
 /** The start delay of a sweep and the trace that it belongs to. */
-interface SweepStart {
+interface SweepStart extends SweepOrigin {
   readonly delayMs: number;
-  readonly trace: TraceContext | undefined;
 }
 
 /**
@@ -49,12 +55,13 @@ export class PartitionSweeper {
     const { latestImage } = this.#controller;
     const leaving = latestImage.brokers().filter(({ inControlledShutdown }) => inControlledShutdown);
     this.#leavingBefore = new Set(leaving.map(({ id }) => id));
-    this.#start(sweepAll(latestImage), undefined, { delayMs: CONTROLLER_LIMITS.firstSweepDelayMs, trace });
+    const event = eventTrace(this.#controller.options.platform.tracer, { name: 'partition check after failover' });
+    this.#start(sweepAll(latestImage), undefined, { delayMs: CONTROLLER_LIMITS.firstSweepDelayMs, trace, event });
   }
 
   /** Continues a sweep that a decision left unfinished. */
-  resume({ sweep, brokerId }: UnfinishedSweep): void {
-    this.#start(sweep, brokerId, { delayMs: 0, trace: undefined });
+  resume({ sweep, brokerId }: UnfinishedSweep, origin: SweepOrigin): void {
+    this.#start(sweep, brokerId, { delayMs: 0, ...origin });
   }
 
   stop(): void {
@@ -64,20 +71,26 @@ export class PartitionSweeper {
 
   #start(sweep: PartitionSweep, brokerId: number | undefined, begun: SweepStart): void {
     this.#running.add(brokerId);
-    this.#run(sweep, brokerId, begun).catch(this.#controller.options.onFatal);
+    const outcome = this.#run(sweep, brokerId, begun);
+    begun.event?.covers(outcome);
+    outcome.catch(this.#controller.options.onFatal);
   }
 
-  async #run(first: PartitionSweep, brokerId: number | undefined, { delayMs, trace }: SweepStart): Promise<void> {
+  async #run(
+    first: PartitionSweep,
+    brokerId: number | undefined,
+    { delayMs, ...origin }: SweepStart,
+  ): Promise<Result<unknown>> {
     const generation = this.#generation;
     let sweep = first;
     let before: Promise<Result<unknown>> | undefined;
     await this.#pause(delayMs);
     while (generation === this.#generation) {
-      const batch = this.#step(sweep, trace);
+      const batch = this.#step(sweep, origin);
       const isLast = sweep.isDone;
       const outcome = await (isLast ? (batch ?? before) : before);
       before = batch;
-      if (generation !== this.#generation) return;
+      if (generation !== this.#generation) break;
       if (outcome?.ok === false) {
         // Restart the sweep, which finds the failed changes again.
         await this.#pause(CONTROLLER_LIMITS.sweepRetryMs);
@@ -85,18 +98,23 @@ export class PartitionSweeper {
         before = undefined;
       } else if (isLast) {
         this.#finished(brokerId);
-        return;
+        return success(undefined);
       } else await this.#pause(0);
     }
+    return failure('NOT_CONTROLLER', 'leadership was lost before the sweep finished');
   }
 
   /** Submits the next records; undefined when the step found none. */
-  #step(sweep: PartitionSweep, trace: TraceContext | undefined): Promise<Result<unknown>> | undefined {
+  #step(sweep: PartitionSweep, { trace, event }: SweepOrigin): Promise<Result<unknown>> | undefined {
     const { latestImage: image, defaults } = this.#controller;
     const records: readonly MetadataRecord[] = sweep.step(image, { rulesOf: partitionRules(image, defaults) });
     if (records.length === 0) return undefined;
     const origin = trace === undefined ? {} : { trace };
-    return this.#controller.submit(() => decide(records, undefined), { operation: 'settle partitions', ...origin });
+    return this.#controller.submit(() => decide(records, undefined), {
+      operation: 'settle partitions',
+      event,
+      ...origin,
+    });
   }
 
   #restartSweep(brokerId: number | undefined): PartitionSweep {

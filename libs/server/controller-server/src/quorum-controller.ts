@@ -30,7 +30,9 @@ import { NoOpRecordWriter } from './no-op-record-writer';
 import { LeaderBalancer } from './leader-balancer';
 import { LeaderRecovery } from './leader-recovery';
 import { logUncleanElections } from './log-unclean-elections';
-import { PartitionSweeper } from './partition-sweeper';
+import { PartitionSweeper, type SweepOrigin } from './partition-sweeper';
+import { traceChanges } from './tracing/change-spans';
+import { eventTrace, type ControllerEvent } from './tracing/event-trace';
 import { ZookeeperControlManager } from './znodes/zookeeper-control-manager';
 
 /**
@@ -158,7 +160,7 @@ export class QuorumController implements ActingController, MetadataLogListener {
    */
   submit<Response>(
     decideOn: (image: MetadataImage, after?: MetadataImage) => Decision<Response>,
-    { operation, timeoutMs = CONTROLLER_LIMITS.commitWaitMs, ...origin }: RequestOptions,
+    { operation, timeoutMs = CONTROLLER_LIMITS.commitWaitMs, event, ...origin }: RequestOptions,
   ): Promise<Result<Response>> {
     const before = this.latestImage;
     let decision: Decision<Response> | undefined;
@@ -167,16 +169,28 @@ export class QuorumController implements ActingController, MetadataLogListener {
     const outcome = this.#replicated.submit(decide, {
       operation,
       timeoutMs: Math.min(timeoutMs, CONTROLLER_LIMITS.commitWaitMsMax),
+      startTrace: event?.start,
       ...origin,
     });
-    if (decision !== undefined) this.#noteDecided(decision, before);
+    event?.covers(outcome);
+    if (decision === undefined) return outcome;
+    const trace = origin.trace ?? event?.context;
+    if (trace !== undefined && this.latestImage !== before) {
+      const counts = traceChanges(this.#options.platform.tracer, trace, decision.records, outcome);
+      event?.add(counts);
+    }
+    this.#noteDecided(decision, before, { trace: origin.trace, event });
     return outcome;
   }
 
-  /** Submits a change that no request waits for. A failure is logged. */
-  submitInBackground(operation: string, decideOn: (image: MetadataImage) => Decision<unknown>): void {
+  /** Submits a change that no request waits for. A failure is logged. With `event`, the change is traced. */
+  submitInBackground(
+    operation: string,
+    decideOn: (image: MetadataImage) => Decision<unknown>,
+    event?: ControllerEvent,
+  ): void {
     const { platform, onFatal } = this.#options;
-    this.submit(decideOn, { operation })
+    this.submit(decideOn, { operation, event: event && eventTrace(platform.tracer, event) })
       .then((result) => {
         if (result.ok) return;
         const { code } = result.error;
@@ -189,6 +203,7 @@ export class QuorumController implements ActingController, MetadataLogListener {
   #noteDecided(
     { records, unfinished }: Pick<Decision<unknown>, 'records' | 'unfinished'>,
     before: MetadataImage,
+    origin: SweepOrigin,
   ): void {
     if (records.length > 0) {
       if (this.latestImage === before) return;
@@ -196,7 +211,7 @@ export class QuorumController implements ActingController, MetadataLogListener {
       this.recovery.noteAppended(records);
       this.#uncleanElections += logUncleanElections(this.#options.platform.logger, before, records);
     }
-    if (unfinished !== undefined && this.isActive) this.sweeper.resume(unfinished);
+    if (unfinished !== undefined && this.isActive) this.sweeper.resume(unfinished, origin);
   }
 
   /** Whether a new incarnation of the broker is registering. The previous one must not be unfenced meanwhile. */

@@ -9,6 +9,7 @@ import {
 import type { BrokerRegistration } from '@milena/metadata';
 import { success, type Result } from '@milena/model';
 import type { QuorumController } from '../quorum-controller';
+import { eventTrace } from '../tracing/event-trace';
 import type { ControllerApi } from './controller-api';
 
 /**
@@ -27,9 +28,11 @@ export const brokerHeartbeatApi: ControllerApi<BrokerHeartbeatRequest, Result<Br
     const decision = brokerHeartbeat(controller.latestImage, request, contextOf(controller, request));
     const response = immediateResponse(controller, request, decision);
     if (response !== undefined) return success(success(response));
+    const attributes = { 'milena.broker.id': request.brokerId, 'milena.broker.epoch': request.brokerEpoch };
     const outcome = controller.submit(() => decision, {
       operation: 'broker heartbeat',
       timeoutMs: sessions.sessionTimeoutMs / 2,
+      event: eventTrace(controller.options.platform.tracer, { name: 'broker state change', attributes }),
       ...(trace === undefined ? {} : { trace }),
     });
     if (controller.isActive && before !== undefined) noteChange(controller, before);

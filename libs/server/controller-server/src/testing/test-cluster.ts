@@ -10,18 +10,12 @@ import { resolveServerConfig, type ServerConfig } from '@milena/config-schema';
 import type { BrokerHeartbeatRequest, RegisterBrokerRequest } from '@milena/controller';
 import { SUPPORTED_FEATURES } from '@milena/metadata';
 import { uuidFromBytes, type Uuid } from '@milena/model';
-import {
-  noMeter,
-  noTracer,
-  type CallOrigin,
-  type Channel,
-  type ChannelFailure,
-  type ReadMetric,
-} from '@milena/platform';
+import { noMeter, type CallOrigin, type Channel, type ChannelFailure, type ReadMetric } from '@milena/platform';
 import {
   createMemoryNetwork,
   createProcessTime,
   createRecordingLogger,
+  createRecordingTracer,
   createSeededRandom,
   createVirtualTime,
   type MemoryServer,
@@ -52,6 +46,7 @@ export class TestCluster {
   readonly network = createMemoryNetwork({ clock: this.time.clock, timers: this.time.timers });
   readonly quorum = new FakeQuorum(this.time.timers);
   readonly logger = createRecordingLogger();
+  readonly tracer = createRecordingTracer(this.time.clock);
   readonly fatal: Error[] = [];
   readonly controllers = new Map<number, ControllerServer>();
   readonly brokers = new Map<
@@ -81,7 +76,7 @@ export class TestCluster {
         timers,
         random: createSeededRandom(nodeId),
         logger: this.logger,
-        tracer: noTracer,
+        tracer: this.tracer,
         meter: {
           ...noMeter,
           total: (name, _, read) => void this.#totals.set(`${nodeId} ${name}`, read),

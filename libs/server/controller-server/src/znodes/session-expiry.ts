@@ -4,6 +4,7 @@ import { DeadlineTimer } from '@milena/platform';
 import { decideExpiry, SessionLeases, type AttachedSession, type RenewedSession } from '@milena/zookeeper';
 import type { ActingController } from '../acting-controller';
 import { CONTROLLER_LIMITS } from '../controller-server-options';
+import { eventTrace } from '../tracing/event-trace';
 
 /** Expires the ZooKeeper sessions that were not renewed within their timeout. Runs on the active controller only. */
 export class SessionExpiry {
@@ -60,8 +61,10 @@ export class SessionExpiry {
     logger.info('expiring ZooKeeper sessions', { sessions: silent.length });
     const timer = this.#timer;
     this.#isEnding = true;
+    const attributes = { 'milena.zookeeper.sessions': silent.length };
+    const event = eventTrace(controller.options.platform.tracer, { name: 'ZooKeeper session expiry', attributes });
     controller
-      .submit((image) => endOf(image, silent), { operation: 'end ZooKeeper sessions' })
+      .submit((image) => endOf(image, silent), { operation: 'end ZooKeeper sessions', event })
       .then((outcome) => {
         if (outcome.ok) this.#ended += outcome.value;
         if (timer !== this.#timer) return;

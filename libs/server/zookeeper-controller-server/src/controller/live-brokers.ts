@@ -1,5 +1,5 @@
 import { registerLiveBroker, unregisterBroker, type ControllerDefaults } from '@milena/controller';
-import type { ControllerServer } from '@milena/controller-server';
+import { brokerFailure, type ControllerServer } from '@milena/controller-server';
 import type { RegisterBrokerRecord } from '@milena/metadata';
 import type { Logger } from '@milena/platform';
 import { BROKERS_PATH } from '@milena/zookeeper-controller';
@@ -39,11 +39,14 @@ export async function followLiveBrokers(options: LiveBrokersOptions): Promise<vo
  */
 function reconcileBrokers(alive: readonly RegisterBrokerRecord[], { controller, defaults }: LiveBrokersOptions): void {
   const epochs = new Set(alive.map(({ brokerEpoch }) => brokerEpoch));
-  for (const { id: brokerId, epoch } of controller.latestImage().brokers()) {
+  for (const { id: brokerId, epoch, fenced } of controller.latestImage().brokers()) {
     if (epochs.has(epoch)) continue;
     const request = { principal: 'User:zookeeper', brokerId, timeoutMs: 0 };
-    controller.submitInBackground('forget a broker that is gone', (image) =>
-      unregisterBroker(image, request, { defaults, voterIds: [] }),
+    controller.submitInBackground(
+      'forget a broker that is gone',
+      (image) => unregisterBroker(image, request, { defaults, voterIds: [] }),
+      // A controlled shutdown fences the broker before its znode disappears.
+      fenced ? undefined : brokerFailure({ id: brokerId, epoch }, 'znode deleted'),
     );
   }
   for (const registration of alive) {
