@@ -1,10 +1,11 @@
 import { brokerHeartbeatRpc } from '@milena/cluster-protocol';
 import type { BrokerHeartbeatResponse } from '@milena/controller';
 import { unreachable, type Result, type Uuid } from '@milena/model';
-import type { Clock, Logger, Timer, Timers } from '@milena/platform';
+import type { Clock, Logger, Timer, Timers, Tracer } from '@milena/platform';
 import type { ActiveControllerChannel } from '@milena/raft-driver';
 import { BrokerStartFailure } from './broker-start-failure';
 import { callController } from './call-controller';
+import { LifecycleTrace } from './lifecycle-trace';
 import type { Registrar } from './registrar';
 
 /** Heartbeat interval after a failed heartbeat and during controlled shutdown. */
@@ -23,6 +24,7 @@ export interface BrokerLifecycleOptions {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly logger: Logger;
+  readonly tracer: Tracer;
   readonly heartbeatIntervalMs: number;
   /** `broker.session.timeout.ms`: time without a heartbeat after which the controller fences the broker. */
   readonly sessionTimeoutMs: number;
@@ -53,8 +55,11 @@ export class BrokerLifecycle {
   #failedDirectories: readonly Uuid[] = [];
   #hasNoDirectory = false;
   #controlledShutdown: { readonly promise: Promise<void>; readonly end: () => void } | undefined;
+  readonly #trace: LifecycleTrace;
 
-  constructor(private readonly options: BrokerLifecycleOptions) {}
+  constructor(private readonly options: BrokerLifecycleOptions) {
+    this.#trace = new LifecycleTrace(options.tracer, options.nodeId);
+  }
 
   get state(): LifecycleState {
     return this.#state;
@@ -79,6 +84,7 @@ export class BrokerLifecycle {
 
   /** Call after applying metadata. Sends a heartbeat at once if the broker is caught up but fenced, to get unfenced. */
   metadataApplied({ isFenced }: { readonly isFenced: boolean }): void {
+    if (this.#state === 'registered' && this.#trace.isOpen && this.#isCaughtUp()) this.#trace.caughtUp({ isFenced });
     if (!isFenced) this.#hasReportedCaughtUp = false;
     if (this.#state !== 'registered' || !isFenced || this.#hasReportedCaughtUp || !this.#isCaughtUp()) return;
     this.#hasReportedCaughtUp = true;
@@ -102,6 +108,7 @@ export class BrokerLifecycle {
     const promise = new Promise<void>((done) => (resolve = done));
     const timeout = this.options.timers.after(this.options.controlledShutdownTimeoutMs, () => {
       this.options.logger.warn('controlled shutdown timed out, stopping anyway');
+      this.#trace.end('controlled shutdown timed out');
       resolve();
     });
     const end = (): void => {
@@ -109,6 +116,7 @@ export class BrokerLifecycle {
       resolve();
     };
     this.#state = 'leaving';
+    this.#trace.shuttingDown(this.#brokerEpoch);
     this.#controlledShutdown = { promise, end };
     this.#heartbeatNow();
     return promise;
@@ -117,6 +125,7 @@ export class BrokerLifecycle {
   /** Stops sending heartbeats. Resolves when the registrar is closed. */
   close(): Promise<void> {
     this.#state = 'closed';
+    this.#trace.end('broker stopped');
     this.#heartbeatTimer?.cancel();
     this.#controlledShutdown?.end();
     return this.options.registrar.close();
@@ -125,9 +134,11 @@ export class BrokerLifecycle {
   async #register(): Promise<void> {
     this.#state = 'registering';
     const formerEpoch = this.#brokerEpoch === NOT_REGISTERED ? undefined : this.#brokerEpoch;
-    const outcome = await this.options.registrar.register(formerEpoch);
+    this.#trace.registering({ isFirst: formerEpoch === undefined });
+    const outcome = await this.options.registrar.register(formerEpoch, () => this.#trace.rpcParent());
     if (outcome === undefined || this.state === 'closed') return;
     if (!outcome.ok) {
+      this.#trace.end(outcome.error.code);
       void this.close();
       this.options.onRejected(new BrokerStartFailure(outcome.error.code, outcome.error.message));
       return;
@@ -136,6 +147,8 @@ export class BrokerLifecycle {
     this.#lastContactMs = this.options.clock.monotonicMs();
     this.#state = 'registered';
     this.#hasReportedCaughtUp = this.#isCaughtUp();
+    this.#trace.registered(outcome.value);
+    if (this.#hasReportedCaughtUp) this.#trace.caughtUp({ isFenced: true });
     this.options.logger.info('broker registered', { brokerEpoch: outcome.value });
     this.options.onRegistered();
     this.#heartbeatNow();
@@ -165,7 +178,13 @@ export class BrokerLifecycle {
       wantShutDown: this.#state === 'leaving',
       offlineLogDirectories: this.#failedDirectories,
     };
-    const outcome = await callController(channel, brokerHeartbeatRpc, request, heartbeatIntervalMs);
+    const outcome = await callController(
+      channel,
+      brokerHeartbeatRpc,
+      request,
+      heartbeatIntervalMs,
+      this.#trace.rpcParent(),
+    );
     this.#isHeartbeatInFlight = false;
     if (outcome.ok) this.#lastContactMs = sentAtMs;
     this.#handleHeartbeatResponse(outcome);
@@ -178,8 +197,10 @@ export class BrokerLifecycle {
         else this.#scheduleHeartbeat(outcome.ok ? this.options.heartbeatIntervalMs : QUICK_HEARTBEAT_MS);
         return;
       case 'leaving':
-        if (outcome.ok ? outcome.value.shouldShutDown : isRegistrationStale(outcome)) this.#controlledShutdown?.end();
-        else this.#scheduleHeartbeat(QUICK_HEARTBEAT_MS);
+        if (outcome.ok ? outcome.value.shouldShutDown : isRegistrationStale(outcome)) {
+          this.#trace.end(outcome.ok ? undefined : outcome.error.code);
+          this.#controlledShutdown?.end();
+        } else this.#scheduleHeartbeat(QUICK_HEARTBEAT_MS);
         return;
       case 'idle':
       case 'registering':

@@ -1,7 +1,7 @@
 import { registerBrokerRpc } from '@milena/cluster-protocol';
 import type { RegisterBrokerRequest } from '@milena/controller';
 import { exponentialBackoffMs, success, type ErrorName, type Failure, type Result } from '@milena/model';
-import type { Clock, Logger, Timer, Timers } from '@milena/platform';
+import type { Clock, Logger, Timer, Timers, TraceContext } from '@milena/platform';
 import type { ActiveControllerChannel } from '@milena/raft-driver';
 import { callController } from './call-controller';
 import type { Registrar } from './registrar';
@@ -47,14 +47,14 @@ export class BrokerRegistrar implements Registrar {
    * while that process lives, so it gives up after a timeout. It does not give up at once, because the takeover may
    * have been a delayed request from a process that is already dead.
    */
-  async register(formerEpoch?: number): Promise<Result<number> | undefined> {
+  async register(formerEpoch?: number, trace?: () => TraceContext | undefined): Promise<Result<number> | undefined> {
     const { channel, clock, logger } = this.options;
     const request = { ...this.options.request, ...(formerEpoch === undefined ? {} : { brokerEpoch: formerEpoch }) };
     this.#duplicateSince = undefined;
     let lastError: ErrorName | undefined;
     for (let attempt = 0; !this.#isClosed; attempt++) {
       const sentAtMs = clock.monotonicMs();
-      const outcome = await callController(channel, registerBrokerRpc, request, CALL_TIMEOUT_MS);
+      const outcome = await callController(channel, registerBrokerRpc, request, CALL_TIMEOUT_MS, trace?.());
       if (this.#isClosed) break;
       if (outcome.ok) return success(outcome.value.brokerEpoch);
       const { error } = outcome;

@@ -1,6 +1,7 @@
 import { MalformedInput } from '@milena/bytes';
 import type { Rpc } from '@milena/cluster-protocol';
 import { failure, type Result } from '@milena/model';
+import type { TraceContext } from '@milena/platform';
 import type { ActiveControllerChannel } from '@milena/raft-driver';
 
 /** Calls the active controller. No response yields REQUEST_TIMED_OUT, a malformed response UNKNOWN_SERVER_ERROR. */
@@ -9,8 +10,9 @@ export async function callController<Request, Response>(
   rpc: Rpc<Request, Result<Response>>,
   request: Request,
   timeoutMs: number,
+  trace?: TraceContext,
 ): Promise<Result<Response>> {
-  const outcome = await channel.unary(rpc.method, rpc.encodeRequest(request), timeoutMs);
+  const outcome = await channel.unary(rpc.method, rpc.encodeRequest(request), timeoutMs, trace);
   if (!outcome.ok)
     return failure('REQUEST_TIMED_OUT', `No response from the active controller: ${outcome.error.message}`);
   try {

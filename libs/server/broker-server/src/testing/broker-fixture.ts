@@ -4,7 +4,7 @@ import { resolveServerConfig, type ServerConfig } from '@milena/config-schema';
 import { DEFAULT_LOG_CONFIG, openLogDirectory } from '@milena/log-store';
 import type { MetadataRecord, PartitionState } from '@milena/metadata';
 import { NO_EPOCH, offset, uuidFromBytes, uuidToBytes, ZERO_UUID, type Uuid } from '@milena/model';
-import { noMeter, noTracer, type Meter, type Platform } from '@milena/platform';
+import { noMeter, noTracer, type Meter, type Platform, type Tracer } from '@milena/platform';
 import {
   createMemoryDisk,
   createMemoryNetwork,
@@ -46,6 +46,8 @@ export function testUuid(last: number): Uuid {
 export interface BrokerFixtureOptions {
   /** Meter with which all brokers register their metrics. */
   readonly meter?: Meter;
+  /** Returns the tracer of a broker. */
+  readonly tracerOf?: (brokerId: number) => Tracer;
   /** Kafka configuration of all brokers. */
   readonly config?: Readonly<Record<string, string>>;
   readonly staysWithoutLogs?: boolean;
@@ -143,7 +145,7 @@ export class BrokerFixture {
       stateStores,
       compressor: this.compressor,
       logger,
-      tracer: noTracer,
+      tracer: this.options.tracerOf?.(id) ?? noTracer,
       meter: this.options.meter ?? noMeter,
     };
     const opened = await this.#openDirectories(platform, directoryId);

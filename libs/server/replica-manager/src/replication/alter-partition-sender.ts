@@ -2,10 +2,11 @@ import { callController } from '@milena/broker-lifecycle';
 import { alterPartitionRpc } from '@milena/cluster-protocol';
 import type { AlterPartitionOutcome, AlterPartitionRequest, AlterPartitionResponse } from '@milena/controller';
 import type { ErrorName, Result, Uuid } from '@milena/model';
-import { BatchingSender, type Logger, type Timers } from '@milena/platform';
+import { BatchingSender, type Logger, type Timers, type Tracer } from '@milena/platform';
 import type { ActiveControllerChannel } from '@milena/raft-driver';
 import type { IsrProposal } from '@milena/replication';
 import type { Partition } from '../partition/partition';
+import { startIsrChangeTrace } from './isr-change-trace';
 
 const CALL_TIMEOUT_MS = 5_000;
 const BACKOFF = { initialMs: 50, maxMs: 1_000 };
@@ -18,6 +19,7 @@ export interface AlterPartitionSenderOptions {
   readonly controllerChannel: ActiveControllerChannel;
   readonly timers: Timers;
   readonly logger: Logger;
+  readonly tracer: Tracer;
   /** Runs the handling of one response, deferring the completion of delayed fetches until it has finished. */
   readonly together: (work: () => void) => void;
 }
@@ -30,12 +32,17 @@ export class AlterPartitionSender {
   readonly #sender: BatchingSender<Partition, IsrProposal, Result<AlterPartitionResponse>>;
 
   constructor(private readonly options: AlterPartitionSenderOptions) {
-    const { controllerChannel, timers, together } = options;
+    const { controllerChannel, timers, tracer, nodeId, together } = options;
     this.#sender = new BatchingSender({
       timers,
       backoff: BACKOFF,
-      send: (proposals) =>
-        callController(controllerChannel, alterPartitionRpc, this.#request(proposals), CALL_TIMEOUT_MS),
+      send: (proposals) => {
+        const trace = startIsrChangeTrace(tracer, nodeId, proposals);
+        const request = this.#request(proposals);
+        const response = callController(controllerChannel, alterPartitionRpc, request, CALL_TIMEOUT_MS, trace?.context);
+        if (trace !== undefined) void response.then(trace.end);
+        return response;
+      },
       onResponse: (proposals, response, backoffs) => {
         together(() => this.#settle(proposals, response));
         // After a failed request, the backoff continues until the queue is empty.
