@@ -1,0 +1,78 @@
+import { milenaJson } from '../harness/cluster.mjs';
+import { expectTrace, outline, SERVICES, withTracedCluster } from '../harness/tracing/traced-cluster.mjs';
+
+export const title = 'Jaeger shows one trace each for the failure, start, ISR change and shutdown of a broker';
+export const needs = ['kcat', 'jaeger'];
+export const tier = 'rotation';
+export const timeoutMs = 180_000;
+export const covers = [
+  'libs/server/broker-lifecycle/',
+  'libs/server/controller-server/src/tracing/',
+  'libs/server/replica-manager/src/replication/isr-change-trace.ts',
+];
+
+const topic = 'orders';
+const { broker, controller } = SERVICES;
+const ofBroker3 = { 'milena.broker.id': '3' };
+
+const has = (spans, service, pattern) => spans.some((span) => span.service === service && pattern.test(span.operation));
+
+/** The expectations that all traces share. Brokers 1 and 2 run throughout. */
+function committedAndApplied(spans) {
+  const appliers = spans.filter(({ service, operation }) => service === broker && /apply/.test(operation));
+  return {
+    'a root without an error': !spans[0].tags.error,
+    'the commit': has(spans, controller, /commit$/),
+    'brokers 1 and 2 apply the change': ['1', '2'].every((id) => appliers.some(({ instance }) => instance === id)),
+  };
+}
+
+const failure = (spans) => ({
+  'the cause': ['connection refused', 'session timeout'].includes(spans[0].tags['milena.failure.cause']),
+  'the fencing': has(spans, controller, /^fence broker 3$/),
+  'the leader changes': has(spans, controller, /^change partition leaders$/),
+  'the number of changed leaders': spans[0].tags['milena.partitions.leader_changed'] >= 1,
+  'one offline partition': spans[0].tags['milena.partitions.offline'] === 1,
+});
+
+const start = (spans) => ({
+  RegisterBroker: [broker, controller].every((service) => has(spans, service, /\/RegisterBroker$/)),
+  'catching up': has(spans, broker, /^catch up/),
+  'the heartbeat': has(spans, controller, /Heartbeat$/),
+  'the unfencing': has(spans, controller, /^unfence broker 3$/),
+  'the election for the offline partition': has(spans, controller, /^change partition leaders$/),
+});
+
+const isrChange = (spans) => ({
+  'the partition': spans.some(
+    ({ operation, tags }) => operation === 'expand ISR' && tags['messaging.destination.name'] === topic,
+  ),
+  AlterPartition: [broker, controller].every((service) => has(spans, service, /\/AlterPartition$/)),
+});
+
+const shutdown = (spans) => ({
+  'its beginning': has(spans, controller, /^begin controlled shutdown of broker 3$/),
+  'the leader changes': has(spans, controller, /^change partition leaders$/),
+  'the fencing': has(spans, controller, /^fence broker 3$/),
+});
+
+export const run = (note) =>
+  withTracedCluster({ controllers: 1 }, async ({ cluster, jaeger }) => {
+    async function check(service, operation, tags, expectations) {
+      const all = (spans) => ({ ...committedAndApplied(spans), ...expectations(spans) });
+      note(`\n${outline(await expectTrace(jaeger, { service, operation, tags }, all))}`);
+    }
+    const shape = (replicas) => ['--partitions', '3', '--replication-factor', `${replicas}`];
+    await milenaJson('topic', 'create', topic, ...shape(3), '--bootstrap-server', cluster.bootstrap);
+    // One partition of this topic is offline while broker 3 is down.
+    await milenaJson('topic', 'create', 'unreplicated', ...shape(1), '--bootstrap-server', cluster.bootstrap);
+
+    await cluster.kill9('broker', 3);
+    await check(controller, 'broker failure', ofBroker3, failure);
+    cluster.restart('broker', 3);
+    await check(broker, 'broker start', ofBroker3, start);
+    await cluster.inEveryIsr(topic, 3, 30_000);
+    await check(broker, 'ISR change', {}, isrChange);
+    cluster.signal('broker', 3, 'SIGTERM');
+    await check(broker, 'broker shutdown', ofBroker3, shutdown);
+  });
