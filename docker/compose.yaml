@@ -14,9 +14,6 @@ x-environment: &environment
   KAFKA_MONITOR_LISTENERS: HTTP://:9404
   OTEL_EXPORTER_OTLP_ENDPOINT: http://jaeger:4317
   OTEL_EXPORTER_OTLP_PROTOCOL: grpc
-  # Samples a fraction of the traces. Admin calls with a sampled trace context are always recorded.
-  OTEL_TRACES_SAMPLER: parentbased_traceidratio
-  OTEL_TRACES_SAMPLER_ARG: ${OTEL_TRACES_SAMPLER_ARG:-0.1}
 
 # The cluster id must not change while the volumes exist. `milena storage random-uuid` generates a new one.
 x-storage: &storage
@@ -162,6 +159,22 @@ services:
       KAFKA_HTTP_ALLOWED_HOSTS: shim-302
     ports: ['127.0.0.1:2281:2181']
     volumes: ['shim-302:/var/lib/milena']
+
+  # Creates a topic and produces one record with acks=all, so that Jaeger has traces to show. Then it exits.
+  first-traces:
+    <<: *broker
+    restart: 'no'
+    healthcheck: { disable: true }
+    depends_on:
+      broker-1: { condition: service_healthy }
+      broker-2: { condition: service_healthy }
+      broker-3: { condition: service_healthy }
+      jaeger: { condition: service_started }
+    entrypoint: [tini, --, sh, -ec]
+    command:
+      - |
+        node apps/milena/main.js topic create orders --if-not-exists --bootstrap-server broker-1:19092
+        echo hello | node apps/milena/main.js produce orders --acks all --bootstrap-server broker-1:19092
 
   jaeger:
     image: jaegertracing/jaeger:${JAEGER_VERSION:-2.15.0}
