@@ -20,6 +20,7 @@ export const pythonClients = [
   'zstandard==0.26.0',
 ];
 const grpcurlVersion = 'v1.9.4';
+const jaegerUiPackage = 'jaeger-query=1.31.0';
 const slowBuildMs = 1_200_000;
 /** Flags shared by all Go builds, so that common packages compile once. Unoptimized, because speed does not matter. */
 const goFlags = ['-trimpath', '-gcflags', 'all=-N -l -dwarf=false', '-ldflags', '-s -w'];
@@ -56,6 +57,8 @@ export const zookeeperClassPath = () => join(jars('zookeeper-tools'), '*');
 export const grpcurl = () => join(cached('grpcurl', grpcurlVersion), 'grpcurl');
 /** Path of the Jaeger v1 all-in-one binary. */
 export const jaeger = () => goProgram('jaeger');
+/** Directory of Jaeger's UI, which that binary lacks. */
+export const jaegerUi = () => cached('ui-of-jaeger', jaegerUiPackage);
 /**
  * Path of a program that checks metrics on stdin with Prometheus' parser and linter, and prints one problem per line.
  */
@@ -140,6 +143,12 @@ const providers = {
       await run('go', ['install', ...goFlags, program], { env: { GOBIN: into }, timeoutMs: slowBuildMs });
     }),
   jaeger: () => goBuild('jaeger', 'github.com/jaegertracing/jaeger/cmd/all-in-one'),
+  jaegerUi: () =>
+    once(jaegerUi(), async (into) => {
+      // Imported on demand, because loading that module runs esbuild.
+      const { extractJaegerUi } = await import('./tracing/jaeger-ui.mjs');
+      await extractJaegerUi(jaegerUiPackage, into);
+    }),
   metricsLinter: () => goBuild('metrics-linter', '.'),
   rawClient: () => goBuild('raw-client', '.'),
   goClients: () =>

@@ -1,30 +1,25 @@
 // Runs Jaeger all-in-one with in-memory storage on free loopback ports, and queries its HTTP API.
 import { spawn } from 'node:child_process';
-import { jaeger } from '../prerequisites.mjs';
-import { until } from '../process.mjs';
+import { jaeger, jaegerUi, unmet } from '../prerequisites.mjs';
+import { expect, until } from '../process.mjs';
 import { reservePort } from '../properties.mjs';
+import { jaegerArguments } from './jaeger-arguments.mjs';
 
-/** All of Jaeger's listeners. None may use its default port, which another Jaeger may have taken. */
-const listeners = {
-  query: 'query.http-server.host-port',
-  otlp: 'collector.otlp.http.host-port',
-  otlpGrpc: 'collector.otlp.grpc.host-port',
-  queryGrpc: 'query.grpc-server.host-port',
-  admin: 'admin.http.host-port',
-  collectorGrpc: 'collector.grpc-server.host-port',
-  collectorHttp: 'collector.http-server.host-port',
-  sampling: 'http-server.host-port',
-};
-/** Jaeger's UDP processors. They are unused, so the operating system chooses their ports. */
-const processors = ['jaeger-binary', 'jaeger-compact', 'zipkin-compact'];
-
-/** Starts Jaeger. `endpoint` is what OTEL_EXPORTER_OTLP_ENDPOINT takes. */
+/** Starts Jaeger. `endpoint` is what OTEL_EXPORTER_OTLP_ENDPOINT takes. It serves the UI if TRACE_SCREENSHOTS is set. */
 export async function startJaeger() {
-  const address = {};
-  for (const name of Object.keys(listeners)) address[name] = `127.0.0.1:${await reservePort()}`;
-  const flags = Object.entries(listeners).map(([name, flag]) => `--${flag}=${address[name]}`);
-  flags.push(...processors.map((name) => `--processor.${name}.server-host-port=127.0.0.1:0`));
-  const child = spawn(jaeger(), [...flags, '--log-level=warn'], {
+  if (!process.env.TRACE_SCREENSHOTS) return launchJaeger({ binary: jaeger() });
+  const problem = await unmet(['jaegerUi']);
+  expect(problem === undefined, `TRACE_SCREENSHOTS needs Jaeger's UI: ${problem}`);
+  return launchJaeger({ binary: jaeger(), staticFiles: jaegerUi() });
+}
+
+/**
+ * Starts the Jaeger v1 or v2 at `binary`, and resolves when it responds. `staticFiles` is the directory of the UI.
+ * @param {{ binary: string, staticFiles?: string, uiPort?: number }} options
+ */
+export async function launchJaeger({ binary, staticFiles, uiPort }) {
+  const address = { query: `127.0.0.1:${uiPort ?? (await reservePort())}`, otlp: `127.0.0.1:${await reservePort()}` };
+  const child = spawn(binary, await jaegerArguments({ binary, staticFiles, ...address }), {
     stdio: ['ignore', 'ignore', 'pipe'],
     // Jaeger would otherwise trace its own queries.
     env: { ...process.env, SPAN_STORAGE_TYPE: 'memory', OTEL_TRACES_SAMPLER: 'always_off' },
@@ -45,8 +40,13 @@ export async function startJaeger() {
       () => true,
       () => undefined,
     );
+  }).catch((error) => {
+    child.kill('SIGKILL');
+    throw error;
   });
   return {
+    /** The base URL of the UI. */
+    url: `http://${address.query}`,
     endpoint: `http://${address.otlp}`,
     /** Returns the spans of a trace, or an empty list. */
     trace: async (id) => spansOf((await get(`/api/traces/${id}`))[0]),

@@ -1,7 +1,9 @@
 // What the tracing cases share: a cluster that exports to a real Jaeger, and assertions on its traces.
+import { join } from 'node:path';
 import { startCluster } from '../cluster.mjs';
 import { until } from '../process.mjs';
 import { startJaeger } from './jaeger.mjs';
+import { screenshotTrace } from './screenshots.mjs';
 
 /** The `service.name` of each role. */
 export const SERVICES = {
@@ -44,11 +46,12 @@ export function outline(spans) {
 /**
  * Searches Jaeger by service, operation and tags until one trace meets all expectations, and returns its spans.
  * `expectations(spans)` returns an object from descriptions to booleans. A failure shows the closest trace.
+ * With TRACE_SCREENSHOTS=directory, saves a screenshot of the trace there.
  */
 export async function expectTrace(jaeger, { service, operation, tags = {}, withinMs = 30_000 }, expectations) {
   const unmet = (spans) => Object.entries(expectations(spans)).flatMap(([what, isMet]) => (isMet ? [] : [what]));
   let closest;
-  return until(`a complete trace of ${operation}`, withinMs, async () => {
+  const spans = await until(`a complete trace of ${operation}`, withinMs, async () => {
     const traces = await jaeger.find(service, operation, tags);
     [closest] = traces.toSorted((left, right) => unmet(left).length - unmet(right).length);
     return closest !== undefined && unmet(closest).length === 0 ? closest : undefined;
@@ -56,4 +59,8 @@ export async function expectTrace(jaeger, { service, operation, tags = {}, withi
     if (closest !== undefined) error.message += `\nmissing: ${unmet(closest).join('; ')}\n${outline(closest)}`;
     throw error;
   });
+  const directory = process.env.TRACE_SCREENSHOTS;
+  const name = `${operation || service}-${spans[0].traceId.slice(0, 7)}`.replaceAll(/\W+/g, '-');
+  if (directory) await screenshotTrace(jaeger, spans, join(directory, `${name}.png`));
+  return spans;
 }
