@@ -1,0 +1,61 @@
+// `npm run screenshots [DIRECTORY]`: takes the manual's screenshots of Jaeger from a real cluster (default: into
+// docs/images). Needs Chromium, Go, and micromamba or conda.
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { buildIfChanged } from '../build/if-changed.mjs';
+import { root, startCluster } from '../conformance/harness/cluster.mjs';
+import { jaeger as jaegerBinary, jaegerUi, unmet } from '../conformance/harness/prerequisites.mjs';
+import { expect } from '../conformance/harness/process.mjs';
+import { launchJaeger } from '../conformance/harness/tracing/jaeger.mjs';
+import { screenshotArchitecture, screenshotTrace } from '../conformance/harness/tracing/screenshots.mjs';
+import { exportTo } from '../conformance/harness/tracing/traced-cluster.mjs';
+import { createTopic, produce, SEARCHES } from './first-traces.mjs';
+
+/** Time for the nodes to finish and export their spans. A trace has no marker for being complete. */
+const SETTLE_MS = 3_000;
+/** The first produce requests also pay for opening connections and compiling code. */
+const PRODUCE_COUNT = 5;
+
+/** Causes the traces on a new cluster. Returns the time (epoch ms) before which traces belong to the cluster's start. */
+async function causeTraces(jaeger) {
+  const cluster = await startCluster({ gateways: 1, shims: 1, env: exportTo(jaeger) });
+  try {
+    const active = await cluster.activeController();
+    const sinceMs = Date.now();
+    await createTopic(cluster.listener('gateway', cluster.ids('gateway')[0], 'HTTP'));
+    for (let count = 0; count < PRODUCE_COUNT; count++) await produce(cluster.bootstrap);
+    await delay(SETTLE_MS);
+    await cluster.kill9('controller', active);
+    await cluster.activeController(30_000);
+    await delay(SETTLE_MS);
+    // A clean shutdown would add another election.
+    for (const { role, id } of cluster.ready.processes) if (cluster.isAlive(role, id)) await cluster.kill9(role, id);
+    return sinceMs;
+  } finally {
+    await cluster.stop();
+  }
+}
+
+const [directory = join(root, 'docs', 'images')] = process.argv.slice(2);
+const problem = await unmet(['jaegerUi', 'jaeger']);
+expect(problem === undefined, `failed to build Jaeger: ${problem}`);
+buildIfChanged();
+const jaeger = await launchJaeger({ binary: jaegerBinary(), staticFiles: jaegerUi() });
+try {
+  const sinceMs = await causeTraces(jaeger);
+  for (const [name, { service, operation }] of Object.entries(SEARCHES)) {
+    const [spans] = (await jaeger.find(service, operation))
+      .filter(([first]) => first.startMs >= sinceMs)
+      .sort((left, right) => right.length - left.length || left[0].durationMs - right[0].durationMs);
+    if (spans === undefined) {
+      console.warn(`skipped trace-${name}.png: ${service} has no trace of ${operation}`);
+      continue;
+    }
+    await screenshotTrace(jaeger, spans, join(directory, `trace-${name}.png`));
+    console.log(`wrote trace-${name}.png (${spans.length} spans)`);
+  }
+  await screenshotArchitecture(jaeger, join(directory, 'trace-architecture.png'));
+  console.log('wrote trace-architecture.png');
+} finally {
+  jaeger.kill();
+}
