@@ -56,6 +56,7 @@ export type {
 export { uniformCommitResponse as commitOutcome } from './offsets/commit-offsets';
 export { fetchOffsets } from './offsets/fetch-offsets';
 export type { GroupEvent, RequestedWrite, Respond } from './outbox';
+export type { GroupType, NamedMember, RebalanceStep } from './rebalance-step';
 export { describeShareGroup, missingShareGroup, type ShareGroupDescription } from './share-groups/describe-share-group';
 export type { ShareHeartbeatRequest } from './share-groups/share-heartbeat';
 export {

@@ -1,6 +1,7 @@
 import type { CoordinatorRecord } from '@milena/group-metadata';
 import type { ErrorName } from '@milena/model';
 import type { Moment } from './moment';
+import type { RebalanceStep } from './rebalance-step';
 
 /** A callback that receives a response. */
 export type Respond<Response> = (response: Response) => void;
@@ -32,6 +33,8 @@ export interface CoordinatorOutputs {
   /** Appends records and reports the outcome later, never synchronously. */
   write(write: RequestedWrite): void;
   count(event: GroupEvent, amount: number): void;
+  /** Receives the steps of rebalances, in order with the writes. Undefined if the host does not observe them. */
+  readonly onRebalanceStep?: ((step: RebalanceStep) => void) | undefined;
 }
 
 /**
@@ -59,6 +62,11 @@ export class Outbox {
 
   count(event: GroupEvent, amount = 1): void {
     this.#effects.push(() => this.outputs.count(event, amount));
+  }
+
+  report(step: RebalanceStep): void {
+    const { onRebalanceStep } = this.outputs;
+    if (onRebalanceStep !== undefined) this.#effects.push(() => onRebalanceStep(step));
   }
 
   /** Runs the buffered effects in order. */

@@ -25,8 +25,10 @@ import { DeadlineTimer, type Platform } from '@milena/platform';
 import { TransactionGuard, type Partition } from '@milena/replica-manager';
 import type { ReplicatedState } from '@milena/replicated-state';
 import { validateMarker, type TransactionMarker } from '@milena/replication';
+import { groupChangeOf } from './group-change';
 import type { GroupEnvironment } from './group-environment';
 import { newMemberId } from './member-id';
+import { RebalanceTraces } from './rebalance-traces';
 
 /** The dependencies that all group coordinators of a broker share. */
 export interface CoordinatorParts {
@@ -54,6 +56,8 @@ export class ActiveCoordinator implements Coordinator<GroupsImage> {
   readonly #log: CoordinatorLog;
   readonly #state: ReplicatedState<GroupsImage, CoordinatorRecord, LogEntry, LogEntry>;
   readonly #timer: DeadlineTimer;
+  /** Undefined if tracing is off. */
+  readonly #traces: RebalanceTraces | undefined;
 
   constructor(
     private readonly parts: CoordinatorParts,
@@ -70,6 +74,8 @@ export class ActiveCoordinator implements Coordinator<GroupsImage> {
       encode: encodeCoordinatorRecord,
       decode: decodeCoordinatorRecord,
     });
+    const traces = platform.tracer.isOn ? new RebalanceTraces(platform) : undefined;
+    this.#traces = traces;
     this.groups = new GroupCoordinator({
       settings,
       consumerTimes: (groupId) => parts.environment.times(groupId),
@@ -79,7 +85,11 @@ export class ActiveCoordinator implements Coordinator<GroupsImage> {
       logger,
       image: () => this.#state.latest,
       newMemberId: (prefix) => newMemberId(prefix, random),
-      outputs: { write: (write) => this.#write(write), count },
+      outputs: {
+        write: (write) => this.#write(write),
+        count,
+        onRebalanceStep: traces && ((step) => traces.onStep(step)),
+      },
     });
     this.#timer = new DeadlineTimer({
       clock,
@@ -150,16 +160,20 @@ export class ActiveCoordinator implements Coordinator<GroupsImage> {
   close(): void {
     this.#timer.close();
     this.groups.close(this.#now());
+    this.#traces?.close();
     this.#state.onResigned();
   }
 
   #write({ operation, records, settled }: RequestedWrite): void {
     const timeoutMs = this.parts.commitTimeoutMs;
+    const before = this.#state.latest;
     const written = this.#state.submit(() => ({ records, respond: () => undefined }), { operation, timeoutMs });
     void written.then((outcome) => {
       settled(outcome.ok ? undefined : outcome.error.code, this.#now());
       this.#timer.schedule();
     });
+    const change = this.#traces && groupChangeOf(records, { before, after: this.#state.latest });
+    if (change !== undefined) this.#traces?.onWrite(change, written);
     // Without followers, the high watermark advanced inside the append, before the state had registered the batch.
     this.highWatermarkMoved();
   }

@@ -66,6 +66,7 @@ export class Groups {
 
   /** Removes a group that was upgraded to the KIP-848 protocol. Pending requests get REBALANCE_IN_PROGRESS. */
   dissolve(group: ClassicGroup): void {
+    this.context.outbox.report({ type: 'ended', groupId: group.groupId, outcome: 'converted' });
     for (const member of [...group.members.values()])
       removeMember(this.context, group, member, 'REBALANCE_IN_PROGRESS');
     for (const memberId of [...group.pendingMembers.keys()]) removePendingMember(this.context, group, memberId);

@@ -103,7 +103,7 @@ function addMember(
   if (group.gathering !== undefined) group.gathering = { ...group.gathering, hasGrown: true };
   group.add(member, request.protocolType);
   keepAlive(context, member, NEW_MEMBER_WAIT_MS);
-  rebalance(context, group, rebalanceReason(`member ${member.memberId} joined`, request));
+  rebalance(context, group, rebalanceReason(`member ${member.memberId} joined`, request), member);
 }
 
 /** A JoinGroup request from an existing member. */
@@ -119,7 +119,7 @@ function rejoin(context: GroupContext, group: ClassicGroup, { member, request, r
     // A client that sends another JoinGroup has abandoned its previous one, which still needs a response.
     completeJoinRequest(context, member, failedJoin(member.memberId, 'REBALANCE_IN_PROGRESS'));
     member.awaitingJoin = respond;
-    rebalance(context, group, rebalanceReason(`${what} ${member.memberId} rejoined`, request));
+    rebalance(context, group, rebalanceReason(`${what} ${member.memberId} rejoined`, request), member);
   };
   const isLeader = group.leaderId === member.memberId;
   const isUnchanged = member.offers(request.protocols);

@@ -1,6 +1,7 @@
 import type { ErrorName } from '@milena/model';
 import type { GroupContext } from '../group-context';
 import type { JoinGroupResponse, SyncGroupResponse } from '../membership-requests';
+import type { NamedMember, RebalanceStep } from '../rebalance-step';
 import type { ClassicGroup } from './classic-group';
 import type { GroupMember } from './group-member';
 
@@ -53,6 +54,17 @@ export function removeMember(
   completeSyncRequest(context, member, failedSync(error));
   context.deadlines.clear(member.session);
   group.remove(member);
+  reportMember(context, group, 'member removed', member);
+}
+
+/** Reports a step of a rebalance that concerns one member. */
+export function reportMember(
+  context: GroupContext,
+  { groupId }: ClassicGroup,
+  type: Extract<RebalanceStep, NamedMember>['type'],
+  { memberId, traits }: GroupMember,
+): void {
+  context.outbox.report({ type, groupId, memberId, clientId: traits.clientId });
 }
 
 /** Removes a pending member (KIP-394). Returns whether it existed. */

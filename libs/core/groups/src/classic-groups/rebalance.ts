@@ -3,21 +3,32 @@ import type { JoinGroupResponse } from '../membership-requests';
 import { resetAssignmentsWithError } from './assignment';
 import type { ClassicGroup } from './classic-group';
 import type { GroupMember } from './group-member';
-import { completeJoinRequest, keepAlive, removeMember } from './membership';
+import { completeJoinRequest, keepAlive, removeMember, reportMember } from './membership';
 import { persistGroup } from './persist-group';
 
-/** Handles a membership change: starts a rebalance, or completes the current join phase if all members have joined. */
-export function rebalance(context: GroupContext, group: ClassicGroup, reason: string): void {
-  if (group.state === 'PreparingRebalance') completeJoinIfAllJoined(context, group);
-  else prepareRebalance(context, group, reason);
+/**
+ * Handles a membership change: starts a rebalance, or completes the current join phase if all members have joined.
+ * `joined` is the member whose JoinGroup request is the change.
+ */
+export function rebalance(context: GroupContext, group: ClassicGroup, reason: string, joined?: GroupMember): void {
+  if (group.state !== 'PreparingRebalance') return prepareRebalance(context, group, reason, joined);
+  if (joined !== undefined) reportMember(context, group, 'member joined', joined);
+  completeJoinIfAllJoined(context, group);
 }
 
 /** Starts a rebalance, in which all members must rejoin. An empty group first waits out the initial rebalance delay. */
-export function prepareRebalance(context: GroupContext, group: ClassicGroup, reason: string): void {
+export function prepareRebalance(
+  context: GroupContext,
+  group: ClassicGroup,
+  reason: string,
+  joined?: GroupMember,
+): void {
   const { deadlines, settings, logger } = context;
   const { monotonicMs, wallMs } = context.now();
   const { groupId, generationId, members } = group;
   logger.info('preparing to rebalance group', { groupId, generationId, members: members.size, reason });
+  context.outbox.report({ type: 'started', groupId, groupType: 'classic', cause: reason });
+  if (joined !== undefined) reportMember(context, group, 'member joined', joined);
   if (group.state === 'CompletingRebalance') resetAssignmentsWithError(context, group, 'REBALANCE_IN_PROGRESS');
   deadlines.clear(group.deadlines.sync);
   const isFirst = group.state === 'Empty';
@@ -74,6 +85,8 @@ function completeJoin(context: GroupContext, group: ClassicGroup): void {
   group.pendingSync.clear();
   if (group.members.size === 0) becomeEmpty(context, group);
   else beginGeneration(context, group);
+  const { groupId, generationId, protocolName, members } = group;
+  context.outbox.report({ type: 'generation formed', groupId, generationId, protocolName, memberCount: members.size });
 }
 
 /** Whether the group has a leader that has rejoined. If the leader has not, elects a member that has. */

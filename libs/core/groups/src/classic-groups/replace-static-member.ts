@@ -5,7 +5,14 @@ import type { JoinGroupResponse } from '../membership-requests';
 import type { Respond } from '../outbox';
 import type { ClassicGroup } from './classic-group';
 import type { GroupMember } from './group-member';
-import { completeJoinRequest, completeSyncRequest, failedJoin, failedSync, keepAlive } from './membership';
+import {
+  completeJoinRequest,
+  completeSyncRequest,
+  failedJoin,
+  failedSync,
+  keepAlive,
+  reportMember,
+} from './membership';
 import { persistGroup } from './persist-group';
 import { completeJoinIfAllJoined, joinedResponse, rebalance } from './rebalance';
 
@@ -31,12 +38,13 @@ export function replaceStaticMember(context: GroupContext, group: ClassicGroup, 
     case 'Stable':
       if (group.selectProtocol() === group.protocolName)
         rejoinWithoutRebalance(context, group, { ...back, formerLeader });
-      else rebalance(context, group, `static member ${member.memberId} rejoined with different protocols`);
+      else rebalance(context, group, `static member ${member.memberId} rejoined with different protocols`, member);
       return;
     case 'CompletingRebalance':
       // The leader may already have the old member id, and would assign nothing to the new one.
-      return rebalance(context, group, `static member ${member.memberId} rejoined`);
+      return rebalance(context, group, `static member ${member.memberId} rejoined`, member);
     default:
+      reportMember(context, group, 'member joined', member);
       return completeJoinIfAllJoined(context, group);
   }
 }

@@ -7,7 +7,7 @@ import { assignmentOf, propagateAssignments, resetAssignmentsWithError } from '.
 import type { ClassicGroup } from './classic-group';
 import type { GroupMember } from './group-member';
 import { memberError } from './member-checks';
-import { completeSyncRequest, failedSync } from './membership';
+import { completeSyncRequest, failedSync, reportMember } from './membership';
 import { persistGroup } from './persist-group';
 import { rebalance } from './rebalance';
 
@@ -34,7 +34,7 @@ export function syncGroup(
       noteSync(context, group, member);
       completeSyncRequest(context, member, failedSync('REBALANCE_IN_PROGRESS'));
       member.awaitingSync = respond;
-      if (group.leaderId === member.memberId) assign(context, group, request);
+      if (group.leaderId === member.memberId) assign(context, group, member, request);
       return;
     default:
       return reject('UNKNOWN_MEMBER_ID');
@@ -57,10 +57,11 @@ function noteSync(context: GroupContext, group: ClassicGroup, member: GroupMembe
 }
 
 /** Persists the leader's assignment, then sends it to the members. */
-function assign(context: GroupContext, group: ClassicGroup, request: SyncGroupRequest): void {
-  const { generationId } = group;
+function assign(context: GroupContext, group: ClassicGroup, leader: GroupMember, request: SyncGroupRequest): void {
+  const { groupId, generationId } = group;
   if (group.assigningGeneration === generationId) return;
   group.assigningGeneration = generationId;
+  reportMember(context, group, 'leader sent assignment', leader);
   const assignments = new Map(request.assignments.map(({ memberId, assignment }) => [memberId, assignment]));
   persistGroup(context, group, {
     operation: 'assignment',
@@ -73,8 +74,10 @@ function assign(context: GroupContext, group: ClassicGroup, request: SyncGroupRe
         propagateAssignments(context, group, assignments);
         group.transitionTo('Stable', context.now().wallMs);
         context.outbox.count('completed rebalance');
-        context.logger.info('group is stable', { groupId: group.groupId, generationId });
+        context.outbox.report({ type: 'ended', groupId, outcome: 'stable' });
+        context.logger.info('group is stable', { groupId, generationId });
       } else {
+        context.outbox.report({ type: 'failed', groupId, error });
         resetAssignmentsWithError(context, group, groupWriteError(error));
         rebalance(context, group, `failed to persist assignment: ${error}`);
       }

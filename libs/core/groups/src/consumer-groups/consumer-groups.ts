@@ -222,6 +222,12 @@ export class ConsumerGroups {
     const member = edit?.group.members.get(memberId);
     if (edit === undefined || member === undefined) return this.deadlines.cancelAll(groupId, memberId);
     this.context.logger.info('fencing group member; removing it from the group', { groupId, memberId, why });
+    this.context.outbox.report({
+      type: 'started',
+      groupId,
+      groupType: 'consumer',
+      cause: `member ${memberId} fenced: ${why}`,
+    });
     this.remove(edit, [memberId]);
     this.write(edit, 'consumer given up', () => {
       const present = this.find(groupId)?.members.get(memberId);

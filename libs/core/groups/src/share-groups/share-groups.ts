@@ -118,6 +118,12 @@ export class ShareGroups {
       why: 'session timeout expired',
     });
     const edit = new ShareGroupEdit(groupId, group, this.#environment(groupId));
+    this.context.outbox.report({
+      type: 'started',
+      groupId,
+      groupType: 'share',
+      cause: `member ${memberId} fenced: session timeout expired`,
+    });
     remove(edit, memberId);
     this.#write(edit, 'member of a share group given up', () => {
       const present = this.find(groupId)?.members.get(memberId);

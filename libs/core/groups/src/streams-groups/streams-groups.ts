@@ -178,6 +178,12 @@ export class StreamsGroups {
     const member = found.ok ? found.value.edit.group.members.get(memberId) : undefined;
     if (!found.ok || member === undefined) return this.#deadlines.cancelAll(groupId, memberId);
     this.context.logger.info('fencing group member; removing it from the group', { groupId, memberId, why });
+    this.context.outbox.report({
+      type: 'started',
+      groupId,
+      groupType: 'streams',
+      cause: `member ${memberId} fenced: ${why}`,
+    });
     removeStreamsMember(found.value.edit, memberId);
     this.#write(found.value.edit, 'streams member given up', () => {
       const present = this.find(groupId)?.members.get(memberId);
