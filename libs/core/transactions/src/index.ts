@@ -8,6 +8,7 @@ export {
 export { abortTimedOut, expireTransactionalIds } from './expiry';
 export { initProducerId, type InitProducerRequest, type InitProducerResponse } from './init-producer-id';
 export {
+  EPOCH_PER_TRANSACTION,
   NEEDS_PRODUCER_ID,
   type Transaction,
   type TransactionDecision,

@@ -2,7 +2,7 @@ import { MalformedInput } from '@milena/bytes';
 import type { Rpc } from '@milena/cluster-protocol';
 import type { MetadataImage } from '@milena/metadata';
 import { failure, success, type Result } from '@milena/model';
-import type { Connector } from '@milena/platform';
+import type { CallOptions, Connector } from '@milena/platform';
 import { createChannelCache, type ChannelCache } from '@milena/raft-driver';
 import type { BrokerConfig } from './broker-config';
 
@@ -37,7 +37,7 @@ export class BrokerPeers {
     nodeId: number,
     rpc: Rpc<Request, Response>,
     request: Request,
-    timeoutMs: number,
+    callOptions: CallOptions,
   ): Promise<Result<Response>> {
     const { config, image } = this.options;
     const listener = image()
@@ -46,7 +46,7 @@ export class BrokerPeers {
     if (listener === undefined)
       return failure('NETWORK_EXCEPTION', `Broker ${nodeId} has no registered inter-broker listener.`);
     const { host, port } = listener;
-    const outcome = await this.#channels.unary({ host, port }, rpc.method, rpc.encodeRequest(request), { timeoutMs });
+    const outcome = await this.#channels.unary({ host, port }, rpc.method, rpc.encodeRequest(request), callOptions);
     if (!outcome.ok) return failure('NETWORK_EXCEPTION', outcome.error.message);
     try {
       return success(rpc.decodeResponse(outcome.value));

@@ -95,7 +95,7 @@ export class RoutingPersister implements Persister {
     if (!located.ok) return located;
     const { nodeId } = located.value;
     if (nodeId === this.options.nodeId) return { ok: true, value: await here(this.options.here) };
-    return this.options.peers.call(nodeId, rpc, request, timeoutMs);
+    return this.options.peers.call(nodeId, rpc, request, { timeoutMs });
   }
 }
 

@@ -88,7 +88,7 @@ export class ShareGroupOffsets {
     const queries = [{ topicId, partition, currentLeaderEpoch: UNKNOWN, leaderEpoch }];
     const brokerEpoch = (image().broker(nodeId)?.epoch ?? 0) as Offset;
     const request = { clusterId, replicaId: nodeId, brokerEpoch, queries };
-    const responded = await peers.call(leader, offsetForLeaderEpochRpc, request, END_TIMEOUT_MS);
+    const responded = await peers.call(leader, offsetForLeaderEpochRpc, request, { timeoutMs: END_TIMEOUT_MS });
     if (!responded.ok) return responded;
     const [response] = responded.value.responses;
     if (response?.error !== 'NONE')

@@ -24,6 +24,8 @@ import {
   type TransactionDecisionContext,
   type TransactionRecord,
 } from '@milena/transactions';
+import type { TransactionTrace } from './transaction-trace';
+import { TransactionTraces } from './transaction-traces';
 
 /** Timeout for a write to be committed. After it, clients retry. */
 const WRITE_TIMEOUT_MS = 30_000;
@@ -38,6 +40,8 @@ export interface DecidedTransaction {
   readonly coordinatorEpoch: number;
   /** A sequence number that increases with each transaction that this coordinator ends. */
   readonly decision: number;
+  /** Undefined if the transaction is not traced. */
+  readonly trace: TransactionTrace | undefined;
 }
 
 /** The dependencies that all transaction coordinators of a broker share. */
@@ -78,6 +82,8 @@ export class ActiveTransactions implements Coordinator<TransactionsImage> {
    * again.
    */
   readonly #finishing = new Set<Transaction>();
+  /** Undefined if tracing is off. */
+  readonly #traces: TransactionTraces | undefined;
   #decisions = 0;
   #isClosed = false;
 
@@ -86,7 +92,8 @@ export class ActiveTransactions implements Coordinator<TransactionsImage> {
     private readonly partition: Partition,
     image: TransactionsImage,
   ) {
-    const { clock, timers } = parts.platform;
+    const { clock, timers, tracer } = parts.platform;
+    this.#traces = tracer.isOn ? new TransactionTraces(parts.platform) : undefined;
     this.#log = new CoordinatorLog({ clock, append: (epoch, batches) => parts.append(partition, epoch, batches) });
     this.#state = createCoordinatorState({
       ...{ name: 'transaction-coordinator', empty: TransactionsImage.empty, image, log: this.#log, timers },
@@ -121,6 +128,7 @@ export class ActiveTransactions implements Coordinator<TransactionsImage> {
 
   close(): void {
     this.#isClosed = true;
+    this.#traces?.close();
     this.#state.onResigned();
   }
 
@@ -172,6 +180,7 @@ export class ActiveTransactions implements Coordinator<TransactionsImage> {
     const wallMs = this.parts.platform.clock.wallMs();
     const moment = freshProducerId === undefined ? { wallMs } : { wallMs, freshProducerId };
     let written: readonly TransactionRecord[] = [];
+    const before = this.#state.latest;
     const outcome = this.#state.submit(
       (image) => {
         const { records, response } = decide(image, moment);
@@ -180,7 +189,12 @@ export class ActiveTransactions implements Coordinator<TransactionsImage> {
       },
       { operation, timeoutMs: WRITE_TIMEOUT_MS },
     );
-    for (const record of written) if (record.type === 'Transaction') this.#decided.add(record.transactionalId);
+    for (const record of written) {
+      if (record.type !== 'Transaction') continue;
+      const { transactionalId: id } = record;
+      this.#decided.add(id);
+      this.#traces?.onWrite(id, { before: before.find(id), after: this.#state.latest.find(id) }, outcome);
+    }
     // Without followers, the high watermark advanced inside the append, before the state had registered the batch.
     this.highWatermarkMoved();
     return outcome;
@@ -204,7 +218,8 @@ export class ActiveTransactions implements Coordinator<TransactionsImage> {
   async #finish(transactionalId: string, transaction: Transaction): Promise<void> {
     const coordinatorEpoch = this.#state.epoch;
     if (coordinatorEpoch === undefined) return;
-    const decided = { transactionalId, transaction, coordinatorEpoch, decision: (this.#decisions += 1) };
+    const trace = this.#traces?.find(transactionalId);
+    const decided = { transactionalId, transaction, coordinatorEpoch, decision: (this.#decisions += 1), trace };
     const isDone = await this.parts.finish(decided, () => this.#isClosed);
     // Until this is written the producer cannot begin its next transaction.
     for (let isKnown = !isDone; !isKnown && !this.#isClosed;) {

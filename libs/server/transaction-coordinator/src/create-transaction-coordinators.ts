@@ -10,7 +10,7 @@ import {
 } from '@milena/coordinator-runtime';
 import { TRANSACTION_TOPIC } from '@milena/metadata';
 import { failure, NO_EPOCH, NO_PRODUCER_ID, success, type ErrorName, type Result } from '@milena/model';
-import type { Connector, Timer } from '@milena/platform';
+import type { Connector, Timer, TraceContext } from '@milena/platform';
 import type { BrokerReplicas, PartitionObserver } from '@milena/replica-manager';
 import {
   addPartitions,
@@ -26,6 +26,7 @@ import {
   type Transaction,
 } from '@milena/transactions';
 import { ActiveTransactions, type Decide, type TransactionParts } from './active-transactions';
+import { spanOfMarkerAppend } from './marker-spans';
 import { MarkerWriter } from './marker-writer';
 import type { ListedTransactions, TransactionCoordinators } from './transaction-coordinators';
 import { writeTransactionEnds, type OffsetsMarkerWriter } from './write-transaction-ends';
@@ -110,7 +111,7 @@ class Transactions implements HostedTransactions {
       nodeId: config.nodeId,
       image,
       peers: this.#peers,
-      writeHere: (ends, timeoutMs) => this.writeEnds(ends, timeoutMs),
+      writeHere: (ends, timeoutMs, trace) => this.writeEnds(ends, timeoutMs, trace),
     });
     return {
       platform,
@@ -227,13 +228,15 @@ class Transactions implements HostedTransactions {
     if (!located.ok) return located.error.code;
     const { nodeId } = located.value;
     if (nodeId === this.options.config.nodeId) return this.addPartitions(request);
-    const responded = await this.#peers.call(nodeId, addPartitionsRpc, request, REQUEST_TIMEOUT_MS);
+    const responded = await this.#peers.call(nodeId, addPartitionsRpc, request, { timeoutMs: REQUEST_TIMEOUT_MS });
     return responded.ok ? responded.value : responded.error.code;
   }
 
-  writeEnds(ends: readonly TxnMarkerEntry[], timeoutMs: number): Promise<readonly ErrorName[]> {
-    const { replicas, groups } = this.options;
-    return writeTransactionEnds({ replicas: replicas(), groups, written: this.#written }, ends, timeoutMs);
+  writeEnds(ends: readonly TxnMarkerEntry[], timeoutMs: number, parent?: TraceContext): Promise<readonly ErrorName[]> {
+    const { replicas, groups, platform, config } = this.options;
+    return spanOfMarkerAppend(platform.tracer, { nodeId: config.nodeId, ends, parent }, () =>
+      writeTransactionEnds({ replicas: replicas(), groups, written: this.#written }, ends, timeoutMs),
+    );
   }
 
   async #decide<Response>(

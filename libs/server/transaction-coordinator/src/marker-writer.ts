@@ -2,8 +2,10 @@ import type { BrokerPeers } from '@milena/broker-lifecycle';
 import { writeMarkersRpc, type TxnMarkerEntry } from '@milena/cluster-protocol';
 import type { MetadataImage } from '@milena/metadata';
 import { NO_NODE, type ErrorName, type TopicPartition } from '@milena/model';
-import type { Logger, Timers } from '@milena/platform';
+import type { Logger, Timers, TraceContext } from '@milena/platform';
 import type { DecidedTransaction } from './active-transactions';
+import { spanOfMarkerRequest } from './marker-spans';
+import type { TransactionTrace } from './transaction-trace';
 
 /** Backoff between attempts to write a marker. */
 const RETRY_MS = 50;
@@ -17,7 +19,11 @@ export interface MarkerWriterOptions {
   readonly image: () => MetadataImage;
   readonly peers: Pick<BrokerPeers, 'call'>;
   /** Writes markers to partitions led by this broker; one error per partition. */
-  readonly writeHere: (ends: readonly TxnMarkerEntry[], timeoutMs: number) => Promise<readonly ErrorName[]>;
+  readonly writeHere: (
+    ends: readonly TxnMarkerEntry[],
+    timeoutMs: number,
+    trace?: TraceContext,
+  ) => Promise<readonly ErrorName[]>;
   readonly timers: Timers;
   readonly logger: Logger;
 }
@@ -25,6 +31,7 @@ export interface MarkerWriterOptions {
 /** A marker for one partition that waits to be sent. */
 interface Waiting {
   readonly end: TxnMarkerEntry;
+  readonly trace: TransactionTrace | undefined;
   readonly settle: (error: ErrorName) => void;
 }
 
@@ -35,11 +42,11 @@ class Outgoing {
   #waiting: Waiting[] = [];
   #isSending = false;
 
-  constructor(private readonly send: (ends: readonly TxnMarkerEntry[]) => Promise<readonly ErrorName[]>) {}
+  constructor(private readonly send: (markers: readonly Waiting[]) => Promise<readonly ErrorName[]>) {}
 
-  write(end: TxnMarkerEntry): Promise<ErrorName> {
+  write(end: TxnMarkerEntry, trace: TransactionTrace | undefined): Promise<ErrorName> {
     return new Promise((settle) => {
-      this.#waiting.push({ end, settle });
+      this.#waiting.push({ end, trace, settle });
       if (!this.#isSending) void this.#sendAll();
     });
   }
@@ -48,7 +55,7 @@ class Outgoing {
     this.#isSending = true;
     while (this.#waiting.length > 0) {
       const sent = this.#waiting.splice(0, MARKERS_PER_REQUEST_MAX);
-      const errors = await this.send(sent.map(({ end }) => end));
+      const errors = await this.send(sent);
       for (const [index, { settle }] of sent.entries()) settle(errors[index] ?? 'NETWORK_EXCEPTION');
     }
     this.#isSending = false;
@@ -79,7 +86,8 @@ export class MarkerWriter {
       const state = this.options.image().topicByName(place.topic)?.partition(place.partition);
       // The partition was deleted and needs no marker.
       if (state === undefined) return true;
-      const error = state.leader === NO_NODE ? 'LEADER_NOT_AVAILABLE' : await this.#to(state.leader).write(end);
+      const error =
+        state.leader === NO_NODE ? 'LEADER_NOT_AVAILABLE' : await this.#to(state.leader).write(end, decided.trace);
       if (error === 'NONE') return true;
       if (isFenced(error)) {
         this.options.logger.warn(
@@ -106,11 +114,17 @@ export class MarkerWriter {
     const known = this.#outgoing.get(brokerId);
     if (known !== undefined) return known;
     const { nodeId, peers, writeHere } = this.options;
-    const outgoing = new Outgoing(async (ends) => {
-      if (brokerId === nodeId) return writeHere(ends, TIMEOUT_MS);
-      const responded = await peers.call(brokerId, writeMarkersRpc, ends, TIMEOUT_MS);
-      return responded.ok ? responded.value : [];
-    });
+    const outgoing = new Outgoing((markers) =>
+      spanOfMarkerRequest(brokerId, markers, async (trace) => {
+        const ends = markers.map(({ end }) => end);
+        if (brokerId === nodeId) return writeHere(ends, TIMEOUT_MS, trace);
+        const responded = await peers.call(brokerId, writeMarkersRpc, ends, {
+          timeoutMs: TIMEOUT_MS,
+          ...(trace && { trace }),
+        });
+        return responded.ok ? responded.value : [];
+      }),
+    );
     this.#outgoing.set(brokerId, outgoing);
     return outgoing;
   }

@@ -1,6 +1,7 @@
 import type { AddTransactionPartitions, TxnMarkerEntry } from '@milena/cluster-protocol';
 import type { CoordinatorLocation } from '@milena/coordinator-runtime';
 import type { ErrorName, Result } from '@milena/model';
+import type { TraceContext } from '@milena/platform';
 import type {
   EndTransactionRequest,
   EndTransactionResponse,
@@ -46,5 +47,5 @@ export interface TransactionCoordinators {
    */
   admit(request: AddTransactionPartitions): Promise<ErrorName>;
   /** Writes markers to partitions that this broker leads. Returns one error code per partition, in request order. */
-  writeEnds(ends: readonly TxnMarkerEntry[], timeoutMs: number): Promise<readonly ErrorName[]>;
+  writeEnds(ends: readonly TxnMarkerEntry[], timeoutMs: number, parent?: TraceContext): Promise<readonly ErrorName[]>;
 }

@@ -140,7 +140,7 @@ export class DeadLetters {
     if (leader === NO_NODE) return 'LEADER_NOT_AVAILABLE';
     const letters = { topic: name, topicId: topic.id, partition, batch };
     if (leader === config.nodeId) return writeHere(letters, leftMs);
-    const responded = await peers.call(leader, writeLettersRpc, letters, leftMs);
+    const responded = await peers.call(leader, writeLettersRpc, letters, { timeoutMs: leftMs });
     return responded.ok ? responded.value : responded.error.code;
   }
 }
