@@ -112,14 +112,15 @@ describe('traces and metrics of separate processes', () => {
       const span = await receiver.span(inTrace('milena-controller-quorum', step));
       expect(receiver.ancestors(span)).toEqual([rpc, rpc, call.name]);
     }
-    for (const [service, instance] of [
-      ['milena-broker', '1'],
-      ['milena-broker', '2'],
-      ['milena-zookeeper-shim', '301'],
-      ['milena-admin-gateway', '201'],
+    for (const [service, kind, instance] of [
+      ['milena-broker', 'broker', '1'],
+      ['milena-broker', 'broker', '2'],
+      ['milena-zookeeper-shim', 'shim', '301'],
+      ['milena-admin-gateway', 'gateway', '201'],
     ] as const) {
-      const apply = await receiver.span(inTrace(service, 'metadata apply', instance));
-      expect(receiver.ancestors(apply)).toEqual(['controller.append', rpc, rpc, call.name]);
+      const apply = await receiver.span(inTrace(service, `apply on ${kind} ${instance}`, instance));
+      await receiver.span(inTrace(service, `replicate to ${kind} ${instance}`, instance));
+      expect(receiver.ancestors(apply)).toEqual([`replicate to ${kind} ${instance}`]);
     }
   });
 
@@ -129,7 +130,7 @@ describe('traces and metrics of separate processes', () => {
     const wait = await receiver.span(({ name }) => name === 'wait for replication');
     const append = await receiver.span(({ name, traceId }) => name === 'append' && traceId === wait.traceId);
     expect([wait, append].map((span) => receiver.ancestors(span))).toEqual([['kafka Produce'], ['kafka Produce']]);
-    expect(receiver.spans.filter(({ name }) => /Fetch|Heartbeat|Vote/.test(name))).toEqual([]);
+    expect(receiver.spans.filter(({ name }) => /^kafka Fetch|Heartbeat/.test(name))).toEqual([]);
   });
 
   it('reports the version of every process in its start-up log line and in its metrics', async () => {

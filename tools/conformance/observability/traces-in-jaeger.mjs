@@ -44,9 +44,9 @@ function missingOfCreate(cluster, active) {
   const wanted = [
     [gatewayService, gateway, /TopicService\/CreateTopic$/],
     ...[/\bdecide$/, /\bappend$/, /\bcommit$/].map((step) => [controllerService, active, step]),
-    ...cluster.ids('broker').map((id) => [brokerService, id, /^metadata apply$/]),
-    ...cluster.ids('zookeeper').map((id) => [shimService, id, /^metadata apply$/]),
-    [gatewayService, gateway, /^metadata apply$/],
+    ...cluster.ids('broker').map((id) => [brokerService, id, /^apply on broker/]),
+    ...cluster.ids('zookeeper').map((id) => [shimService, id, /^apply on shim/]),
+    [gatewayService, gateway, /^apply on gateway/],
   ];
   return (spans) =>
     wanted
@@ -69,8 +69,13 @@ async function createTrace(cluster, jaeger, note) {
   const first = spans.find(
     ({ service, operation }) => service === gatewayService && /TopicService\/CreateTopic$/.test(operation),
   );
+  // An observer pulls the change, so its spans are below a top-level span of their own.
+  const tops = [first, ...spans.filter(({ operation }) => /^replicate to (broker|gateway|shim)/.test(operation))];
   for (const span of spans)
-    expect(descendsFrom(spans, span, first), `${described([span])} hangs on nothing in:\n${described(spans)}`);
+    expect(
+      tops.some((top) => descendsFrom(spans, span, top)),
+      `${described([span])} hangs on nothing in:\n${described(spans)}`,
+    );
   const found = await jaeger.find(gatewayService, first.operation);
   expect(
     found.some(([span]) => span?.traceId === spans[0].traceId),
@@ -108,7 +113,7 @@ export async function run(note) {
     await createTrace(cluster, jaeger, note);
     await produceTrace(cluster, jaeger, note);
     const operations = await jaeger.operations(brokerService);
-    const idle = operations.filter((operation) => /heartbeat|fetch/i.test(operation));
+    const idle = operations.filter((operation) => /heartbeat|^kafka Fetch/i.test(operation));
     expect(idle.length === 0, `idle polls and heartbeats make spans: ${idle}`);
   } catch (error) {
     error.message += `\n${cluster?.recentLog() ?? ''}`;

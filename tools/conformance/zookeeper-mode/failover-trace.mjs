@@ -38,7 +38,7 @@ function missingIn(spans, successor, others) {
   const wanted = [
     ...[/^read the cluster$/, /^write to zookeeper$/].map((step) => [successor, step]),
     ...[successor, ...others].map((id) => [id, /ReplicaControlService\/\w+$/]),
-    ...others.map((id) => [id, /^metadata apply$/]),
+    ...others.map((id) => [id, /^apply on broker/]),
   ];
   return wanted.filter(([id, pattern]) => !has(id, pattern)).map(([id, pattern]) => `${id} ${pattern}`);
 }

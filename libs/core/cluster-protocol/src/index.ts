@@ -3,6 +3,7 @@ export { voteRpc } from './raft/vote-rpc';
 export { beginQuorumEpochRpc } from './raft/begin-quorum-epoch-rpc';
 export { endQuorumEpochRpc } from './raft/end-quorum-epoch-rpc';
 export { raftFetchRpc } from './raft/fetch-rpc';
+export { FETCH_TRACES_MAX, type FetchTrace, type FetchTraces } from './raft/fetch-trace';
 export { fetchSnapshotRpc } from './raft/fetch-snapshot-rpc';
 export { describeQuorumRpc } from './raft/describe-quorum-rpc';
 export { readIndexRpc } from './raft/read-index-rpc';

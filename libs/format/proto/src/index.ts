@@ -19,6 +19,7 @@ export {
   FetchRequestSchema as RaftFetchRequestSchema,
   type FetchResponse as RaftFetchResponse,
   FetchResponseSchema as RaftFetchResponseSchema,
+  type FetchTrace as RaftFetchTrace,
   type SnapshotId,
   type FetchSnapshotRequest,
   FetchSnapshotRequestSchema,

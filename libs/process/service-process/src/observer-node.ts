@@ -97,6 +97,7 @@ function createObserver(
     ...properties,
     platform,
     role: 'observer',
+    observerKind: config.roles.broker ? 'broker' : config.endpoints.zookeeper === undefined ? 'gateway' : 'shim',
     logDir: config.metadataDir,
     // A broker already locks each of its log directories.
     locksLogDir: !config.roles.broker || !config.dataDirs.includes(config.metadataDir),

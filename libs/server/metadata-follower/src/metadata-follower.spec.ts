@@ -198,13 +198,14 @@ describe('MetadataFollower', () => {
   it('creates a span for a traced batch, but not for history that is replayed', () => {
     follower();
     listener.onCommitted(batch(0, [topic('untraced')]));
-    const old = timestampMs(Math.floor(time.clock.wallMs() - 120_000));
-    listener.onCommitted(batch(1, [topic('old')], { traceparent: TRACEPARENT, timestamp: old }));
+    listener.onCommitted(batch(1, [topic('old')], { traceparent: TRACEPARENT }));
     expect(tracer.spans).toEqual([]);
-    listener.onCommitted(batch(2, [topic('new')], { traceparent: TRACEPARENT }));
+    listener.onCommitted(
+      batch(2, [topic('new')], { trace: { parent: { traceparent: TRACEPARENT }, nodeName: 'broker 3' } }),
+    );
     expect(tracer.spans).toMatchObject([
       {
-        name: 'metadata apply',
+        name: 'apply on broker 3',
         parent: TRACEPARENT,
         attributes: { 'milena.metadata.offset': 2 },
         endMs: 0,

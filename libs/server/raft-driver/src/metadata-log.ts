@@ -11,6 +11,14 @@ export interface LeaderInfo {
   readonly endpoint?: Endpoint;
 }
 
+/** The place in a trace for the spans of the work that one node does for a batch. */
+export interface BatchTrace {
+  /** The span on this node by which the batch arrived. */
+  readonly parent: TraceContext;
+  /** This node in span names, such as `broker 3`. */
+  readonly nodeName: string;
+}
+
 /** A committed batch of metadata records. Its records are applied atomically. */
 export interface CommittedBatch {
   readonly baseOffset: Offset;
@@ -21,8 +29,10 @@ export interface CommittedBatch {
   readonly timestamp: TimestampMs;
   /** Record values in offset order; never empty. The buffers stay valid after the callback returns. */
   readonly records: readonly Buffer[];
-  /** The span that caused the batch, when it was traced. */
+  /** The span that caused the batch, as stored in the log. Its trace may have ended long ago; spans use `trace`. */
   readonly traceparent?: string;
+  /** Set if this node received the batch while its trace was open; never for a batch that is replayed from disk. */
+  readonly trace?: BatchTrace;
   /** The id of the RPC that caused the batch, if it had one. */
   readonly callId?: string;
 }

@@ -133,14 +133,14 @@ class Driver implements RaftDriver {
       );
     }
     const timestamp = this.#options.platform.clock.wallMs();
-    return this.#pump.append(epoch, (baseOffset) =>
+    const encode = (baseOffset: Offset): Uint8Array =>
       encodeBatch({
         baseOffset,
         partitionLeaderEpoch: epoch,
         timestamp,
         records: records.map((value, index) => (index === 0 ? { value, headers: originHeaders(origin) } : { value })),
-      }),
-    );
+      });
+    return this.#pump.append(epoch, encode, origin.trace);
   }
 
   subscribe(listener: MetadataLogListener): void {
@@ -291,7 +291,7 @@ class Driver implements RaftDriver {
       voterAccess: this.#options.voterAccess,
       // No pump can respond between the end of a repair and the start of the regular pump.
       accepts: () => this.#phase === 'running' && this.#repair?.isEnding !== true,
-      onRequest: (requestId, request) => this.#pump?.request(requestId, request),
+      onRequest: (requestId, request, trace) => this.#pump?.request(requestId, request, trace),
       onRequestCancelled: (requestId) => this.#pump?.requestCancelled(requestId),
       onReplicaLost: (replicaId, lost) => {
         if (this.#phase !== 'running') return;

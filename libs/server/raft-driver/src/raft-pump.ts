@@ -1,4 +1,5 @@
 import { failure, minOffset, type Offset, type OffsetAndEpoch, type Result, ZERO_OFFSET } from '@milena/model';
+import type { TraceContext } from '@milena/platform';
 import {
   type Appended,
   type KraftUpgrade,
@@ -25,6 +26,7 @@ import { raftOfDriver } from './raft-of-driver';
 import type { RaftPumpOptions } from './raft-pump-options';
 import { SnapshotManager } from './snapshots/snapshot-manager';
 import { createTickTimer } from './tick-timer';
+import { RaftTracing } from './tracing/raft-tracing';
 import { VoterConnections } from './peers/voter-connections';
 
 /**
@@ -33,10 +35,10 @@ import { VoterConnections } from './peers/voter-connections';
  */
 export interface RaftPump {
   start(): void;
-  request(requestId: number, request: RaftRequest): void;
+  request(requestId: number, request: RaftRequest, trace: TraceContext | undefined): void;
   requestCancelled(requestId: number): void;
   /** See MetadataLog.append. `encode` builds the batch for the given base offset. */
-  append(epoch: number, encode: (baseOffset: Offset) => Uint8Array): Result<Appended>;
+  append(epoch: number, encode: (baseOffset: Offset) => Uint8Array, trace: TraceContext | undefined): Result<Appended>;
   /** See MetadataLog.upgradeKraftVersion. */
   upgradeKraftVersion(upgrade: KraftUpgrade): Result<void>;
   resign(epoch: number): void;
@@ -80,6 +82,7 @@ class Pump implements RaftPump {
   readonly #connections: VoterConnections;
   readonly #contact: LeaderContact;
   readonly #metrics: RaftMetrics;
+  readonly #tracing: RaftTracing | undefined;
   #quorumState: QuorumState;
   /** The last quorum state queued for writing, and the kraft.version that determined its file format. */
   #wantedState: QuorumState;
@@ -106,11 +109,13 @@ class Pump implements RaftPump {
     this.#quorumState = options.restored;
     this.#wantedState = options.restored;
     this.#metrics = this.#measure();
+    this.#tracing = driver.platform.tracer.isOn ? new RaftTracing(driver) : undefined;
     const onFatal = (error: unknown): void => this.#fail(error);
     this.#delivery = createCommitDelivery({
       log: raftLog,
       snapshots,
       timers,
+      tracing: this.#tracing,
       onFatal,
       committedAtStart: minOffset(options.mark?.offset ?? ZERO_OFFSET, log.logEndOffset),
     });
@@ -155,16 +160,24 @@ class Pump implements RaftPump {
     });
   }
 
-  request(requestId: number, request: RaftRequest): void {
+  request(requestId: number, request: RaftRequest, trace: TraceContext | undefined): void {
+    this.#tracing?.requested(requestId, request, trace);
     this.#input(() => this.#raft.request(requestId, request));
   }
 
   requestCancelled(requestId: number): void {
+    this.#tracing?.leader.cancelled(requestId);
     this.#input(() => this.#raft.requestCancelled(requestId));
   }
 
-  append(epoch: number, encode: (baseOffset: Offset) => Uint8Array): Result<Appended> {
-    const appended = this.#call(() => this.#input(() => this.#raft.append(epoch, encode)));
+  append(epoch: number, encode: (baseOffset: Offset) => Uint8Array, trace: TraceContext | undefined): Result<Appended> {
+    const append = (): Result<Appended> => {
+      const result = this.#raft.append(epoch, encode);
+      // The effects of this input already include the Fetch responses with the batch.
+      if (result.ok && trace !== undefined) this.#tracing?.leader.appended(result.value.lastOffset, trace);
+      return result;
+    };
+    const appended = this.#call(() => this.#input(append));
     if (appended?.ok === true) this.#metrics.appended(appended.value);
     return appended ?? failure('NOT_CONTROLLER', 'this node is stopping');
   }
@@ -206,6 +219,7 @@ class Pump implements RaftPump {
     if (this.#closed) return Promise.resolve();
     return new Promise((resolve) => {
       this.#onStopped = resolve;
+      this.#tracing?.election.shuttingDown();
       this.#call(() => this.#input(() => this.#raft.shutdown(timeoutMs)));
     });
   }
@@ -219,6 +233,7 @@ class Pump implements RaftPump {
     this.#delivery.close();
     this.#client.close();
     this.#options.service?.close();
+    this.#tracing?.close();
     this.#onStopped?.();
   }
 
@@ -271,16 +286,23 @@ class Pump implements RaftPump {
       timers,
       logger,
       handlers: {
-        onResponse: ({ correlationId }, response) => {
+        onResponse: (request, response) => {
+          this.#tracing?.responded(request, response);
           this.#contact.recordResponse(response);
           const endBefore = log.logEndOffset;
-          this.#input(() => this.#raft.response(correlationId, response));
+          this.#input(() => this.#raft.response(request.correlationId, response));
           if (log.logEndOffset < endBefore) this.#delivery.truncated(log.logEndOffset);
           this.#metrics.fetched(Math.max(0, log.logEndOffset - endBefore));
           if (response.type === 'fetch' && response.error === 'NONE') this.#options.onFetched?.(response);
         },
-        onFailure: ({ correlationId }, reason) => this.#input(() => this.#raft.requestFailed(correlationId, reason)),
-        onPeerSuspected: (nodeId) => this.#input(() => this.#raft.peerSuspected(nodeId)),
+        onFailure: (request, reason) => {
+          this.#tracing?.election.failed(request, reason);
+          this.#input(() => this.#raft.requestFailed(request.correlationId, reason));
+        },
+        onPeerSuspected: (nodeId) => {
+          this.#tracing?.election.peerSuspected(nodeId);
+          this.#input(() => this.#raft.peerSuspected(nodeId));
+        },
       },
     });
   }
@@ -319,6 +341,7 @@ class Pump implements RaftPump {
     try {
       const result = handle();
       const effects = this.#raft.takeEffects();
+      if (effects.leadership !== undefined) this.#tracing?.entered(effects.leadership, this.#options.log.logEndOffset);
       this.#timer.set(effects.nextTickMs);
       this.#queue.push(this.#inForm(effects));
       return result;
@@ -345,6 +368,7 @@ class Pump implements RaftPump {
     if (effects.highWatermark !== undefined) {
       this.#highWatermark = effects.highWatermark;
       this.#metrics.committed(effects.highWatermark);
+      this.#tracing?.committed(effects.highWatermark);
       this.#noteCommitted();
       this.#delivery.committed(effects.highWatermark);
     }
@@ -355,8 +379,9 @@ class Pump implements RaftPump {
   }
 
   #sendOut(effects: RaftEffects): void {
-    for (const response of effects.responses) this.#options.service?.respond(response);
-    for (const request of effects.requests) this.#client.send(request);
+    const tracing = this.#tracing;
+    for (const response of effects.responses) this.#options.service?.respond(tracing?.responding(response) ?? response);
+    for (const request of effects.requests) this.#client.send(tracing?.sending(request) ?? request);
   }
 
   /** Advances the committed mark to the offset that is both committed and on this disk. */

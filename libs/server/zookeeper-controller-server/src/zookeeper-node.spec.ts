@@ -97,7 +97,9 @@ describe('brokers in ZooKeeper mode', () => {
     const traceparent = `00-${'a'.repeat(32)}-${'b'.repeat(16)}-01`;
     await cluster.create('events', { trace: { traceparent } });
     await cluster.agreed();
-    expect(fixture.spans).toEqual(expect.arrayContaining(ALL.map((id) => `${id} metadata apply ${traceparent}`)));
+    expect(fixture.spans).toEqual(
+      expect.arrayContaining(ALL.map((id) => `${id} apply on broker ${id} ${traceparent}`)),
+    );
   });
 
   it('elect exactly one successor when the controller dies, and lose nothing', async () => {
@@ -131,7 +133,7 @@ describe('brokers in ZooKeeper mode', () => {
     await fixture.until('live leaders', () => fixture.controller() !== undefined && left.every(isLed), 3 * SESSION_MS);
     const { id } = fixture.controller()!;
     const ofController = ['read the cluster', 'controller.commit', 'write to zookeeper'].map((name) => `${id} ${name}`);
-    const expected = [...ofController, ...left.map((each) => `${each} metadata apply`)];
+    const expected = [...ofController, ...left.map((each) => `${each} apply on broker ${each}`)];
     expect(fixture.spans).toEqual(expect.arrayContaining(expected.map((span) => `${span} controller failover`)));
   });
 

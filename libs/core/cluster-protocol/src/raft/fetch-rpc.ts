@@ -3,6 +3,7 @@ import { isSafeLong } from '@milena/model';
 import { type RaftEpochEndOffset, RaftFetchRequestSchema, RaftFetchResponseSchema } from '@milena/proto';
 import type { DivergingEpoch, FetchRequest, FetchResponse } from '@milena/raft';
 import { defineRpc } from '../rpc';
+import { type FetchTraces, fetchTracesFromWire, fetchTracesToWire } from './fetch-trace';
 import {
   checkMetadataLog,
   responseHeaderFromWire,
@@ -34,7 +35,7 @@ export const raftFetchRpc = defineRpc(
   'raft.v1.RaftService/Fetch',
   {
     schema: RaftFetchRequestSchema,
-    toWire: (request: FetchRequest) => ({
+    toWire: (request: FetchRequest & FetchTraces) => ({
       clusterId: request.clusterId,
       topicPartition: METADATA_LOG,
       replica: replicaKeyToWire(request.replica),
@@ -45,8 +46,9 @@ export const raftFetchRpc = defineRpc(
       highWatermark: optionalOffsetToWire(request.highWatermark),
       readRound: BigInt(request.readRound ?? 0),
       softwareVersion: request.softwareVersion ?? '',
+      traces: fetchTracesToWire(request),
     }),
-    fromWire(message): FetchRequest {
+    fromWire(message): FetchRequest & FetchTraces {
       checkMetadataLog(message.topicPartition);
       if (message.maxWaitMs < 0) throw new MalformedInput(`invalid max wait of ${message.maxWaitMs} ms`);
       return {
@@ -60,12 +62,13 @@ export const raftFetchRpc = defineRpc(
         ...highWatermarkFromWire(message.highWatermark),
         ...readRoundFromWire(message.readRound),
         ...softwareVersionFromWire(message.softwareVersion),
+        ...fetchTracesFromWire(message.traces),
       };
     },
   },
   {
     schema: RaftFetchResponseSchema,
-    toWire: (response: FetchResponse) => ({
+    toWire: (response: FetchResponse & FetchTraces) => ({
       ...responseHeaderToWire(response),
       highWatermark: optionalOffsetToWire(response.highWatermark),
       logStartOffset: BigInt(response.logStartOffset),
@@ -80,8 +83,9 @@ export const raftFetchRpc = defineRpc(
       ...(response.snapshotId === undefined ? {} : { snapshotId: snapshotIdToWire(response.snapshotId) }),
       readRound: BigInt(response.readRound ?? 0),
       records: response.records as Uint8Array<ArrayBuffer>,
+      traces: fetchTracesToWire(response),
     }),
-    fromWire: (message): FetchResponse => ({
+    fromWire: (message): FetchResponse & FetchTraces => ({
       type: 'fetch',
       ...responseHeaderFromWire(message),
       ...highWatermarkFromWire(message.highWatermark),
@@ -90,6 +94,7 @@ export const raftFetchRpc = defineRpc(
       ...(message.snapshotId === undefined ? {} : { snapshotId: snapshotIdFromWire(message.snapshotId) }),
       ...readRoundFromWire(message.readRound),
       records: message.records,
+      ...fetchTracesFromWire(message.traces),
     }),
   },
 );

@@ -1,10 +1,11 @@
-import { type Offset, ZERO_OFFSET } from '@milena/model';
+import { minOffset, type Offset, ZERO_OFFSET } from '@milena/model';
 import type { Timers } from '@milena/platform';
 import type { Leadership, RaftLog } from '@milena/raft';
 import { CommittedBatches } from './committed-batches';
 import { ListenerProgress } from './listener-progress';
 import type { MetadataLogListener } from '../metadata-log';
 import type { SnapshotStore } from '../snapshots/snapshot-store';
+import type { RaftTracing } from '../tracing/raft-tracing';
 
 /** Delivers committed records and leader changes to the listeners, in the order that MetadataLogListener specifies. */
 export interface CommitDelivery {
@@ -31,14 +32,15 @@ export interface CommitDeliveryOptions {
   readonly timers: Timers;
   /** The committed offset that was stored on this node's disk at startup. */
   readonly committedAtStart: Offset;
+  readonly tracing: Pick<RaftTracing, 'traceOf' | 'delivered'> | undefined;
   onFatal(error: unknown): void;
 }
 
 /** Delivers from `log` and `snapshots`. If a listener throws, the error goes to `onFatal` and delivery stops. */
 export function createCommitDelivery(options: CommitDeliveryOptions): CommitDelivery {
-  const { log, snapshots, timers, onFatal } = options;
+  const { log, snapshots, timers, tracing, onFatal } = options;
   const progresses: ListenerProgress[] = [];
-  const batches = new CommittedBatches(log);
+  const batches = new CommittedBatches(log, tracing);
   let highWatermark: Offset = ZERO_OFFSET;
   let { committedAtStart } = options;
   let leadership: Leadership | undefined;
@@ -58,6 +60,7 @@ export function createCommitDelivery(options: CommitDeliveryOptions): CommitDeli
   /** Delivers one chunk to each listener. Returns whether more is pending. */
   function notifyListeners(): boolean {
     for (const progress of progresses) if (isOpen()) notifyListener(progress);
+    tracing?.delivered(progresses.reduce((end, { nextOffset }) => minOffset(end, nextOffset), highWatermark));
     const isBehind = progresses.some(({ nextOffset, isReplaying }) => isReplaying || nextOffset < highWatermark);
     return isBehind || state === 'changed while running';
   }

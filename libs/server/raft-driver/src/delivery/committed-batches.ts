@@ -2,7 +2,8 @@ import { invariant, type Offset } from '@milena/model';
 import type { RaftLog } from '@milena/raft';
 import { batchesOf, type BatchView } from '@milena/record-batch';
 import { committedBatch } from '../log/committed-batch';
-import type { CommittedBatch } from '../metadata-log';
+import type { BatchTrace, CommittedBatch } from '../metadata-log';
+import type { RaftTracing } from '../tracing/raft-tracing';
 
 /**
  * Bytes of the log that are delivered to one listener before yielding to the event loop: about 2,000 partition records.
@@ -13,11 +14,15 @@ const CHUNK_BYTES = 256 * 1024;
 export class DeliveredBatch {
   #committed: CommittedBatch | undefined;
 
-  constructor(readonly view: BatchView) {}
+  constructor(
+    readonly view: BatchView,
+    private readonly trace: BatchTrace | undefined,
+  ) {}
 
   /** The decoded form of a data batch. All listeners get the same object. Throws MalformedInput. */
   get committed(): CommittedBatch {
-    return (this.#committed ??= committedBatch(this.view));
+    const { view, trace } = this;
+    return (this.#committed ??= trace === undefined ? committedBatch(view) : { ...committedBatch(view), trace });
   }
 }
 
@@ -25,7 +30,10 @@ export class DeliveredBatch {
 export class CommittedBatches {
   #last: { readonly from: Offset; readonly upTo: Offset; readonly batches: readonly DeliveredBatch[] } | undefined;
 
-  constructor(private readonly log: Pick<RaftLog, 'read'>) {}
+  constructor(
+    private readonly log: Pick<RaftLog, 'read'>,
+    private readonly tracing: Pick<RaftTracing, 'traceOf'> | undefined,
+  ) {}
 
   /** Returns the next chunk of batches between `from` and `highWatermark`, at least one. */
   next(from: Offset, highWatermark: Offset): readonly DeliveredBatch[] {
@@ -34,7 +42,7 @@ export class CommittedBatches {
     const batches: DeliveredBatch[] = [];
     for (const view of batchesOf(records)) {
       if (view.header.lastOffset >= highWatermark) break;
-      batches.push(new DeliveredBatch(view));
+      batches.push(new DeliveredBatch(view, this.tracing?.traceOf(view.header.lastOffset)));
     }
     invariant(batches.length > 0, 'the log must contain the records below the high watermark', { from, highWatermark });
     this.#last = { from, upTo: highWatermark, batches };

@@ -1,5 +1,13 @@
 import { type Endpoint, endpointText, NO_NODE, type Uuid } from '@milena/model';
-import type { Channel, ChannelFailure, ChannelFailureReason, Connector, Logger, Timers } from '@milena/platform';
+import type {
+  Channel,
+  ChannelFailure,
+  ChannelFailureReason,
+  Connector,
+  Logger,
+  Timers,
+  TraceContext,
+} from '@milena/platform';
 import type { DescribeReplicaRequest, OutgoingRequest, RaftRequest, RaftResponse, ReplicaKey } from '@milena/raft';
 import { createFetchStream, type FetchStream } from './fetch-stream';
 import type { RaftClientHandlers } from './raft-client-handlers';
@@ -50,8 +58,8 @@ export class PeerConnection {
   }
 
   /** Sends a request other than Fetch. */
-  call(request: OutgoingRequest): void {
-    void this.#call(request);
+  call(request: OutgoingRequest, trace: TraceContext | undefined): void {
+    void this.#call(request, trace);
   }
 
   /** Sends a fetch on the stream. */
@@ -93,8 +101,8 @@ export class PeerConnection {
     handlers.onFailure(request, reason);
   }
 
-  async #call(request: OutgoingRequest): Promise<void> {
-    const response = await this.#unary(request.request, request.timeoutMs);
+  async #call(request: OutgoingRequest, trace: TraceContext | undefined): Promise<void> {
+    const response = await this.#unary(request.request, request.timeoutMs, trace);
     if (this.#closed) return;
     if (response.ok) this.options.handlers.onResponse(request, response.value);
     else this.#fail(request, response.error.reason, response.error.message);
@@ -111,11 +119,12 @@ export class PeerConnection {
     );
   }
 
-  async #unary(request: RaftRequest, timeoutMs: number): Promise<Response> {
+  async #unary(request: RaftRequest, timeoutMs: number, trace?: TraceContext): Promise<Response> {
     const channel = this.#connect();
     const { method, encoded, decode } = unaryCall(request);
     this.#calls += 1;
-    const outcome = await channel.unary(method, encoded, { timeoutMs }).finally(() => (this.#calls -= 1));
+    const call = trace === undefined ? { timeoutMs } : { timeoutMs, trace };
+    const outcome = await channel.unary(method, encoded, call).finally(() => (this.#calls -= 1));
     if (!outcome.ok) {
       if (breaksConnection(outcome.error.reason)) this.#disconnect(channel);
       return outcome;

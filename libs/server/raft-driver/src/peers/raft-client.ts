@@ -1,12 +1,15 @@
 import { endpointText, NO_NODE, type Endpoint, type Uuid } from '@milena/model';
-import type { Connector, Logger, Timers } from '@milena/platform';
+import type { CallOrigin, Connector, Logger, Timers } from '@milena/platform';
 import type { OutgoingRequest, Voter } from '@milena/raft';
 import { PeerConnection } from './peer-connection';
 import type { RaftClientHandlers } from './raft-client-handlers';
 
+/** A request of the state machine, with the trace context of its unary call. */
+export type TracedRequest = OutgoingRequest & Pick<CallOrigin, 'trace'>;
+
 /** The client side of the Raft RPCs. Handlers never run inside `send`. */
 export interface RaftClient {
-  send(request: OutgoingRequest): void;
+  send(request: TracedRequest): void;
   /** Connects in advance to voters that may have to be called soon. */
   greet(clusterId: Uuid, voters: readonly Voter[]): void;
   /** Cancels all requests and closes all connections. No handler runs afterwards. */
@@ -56,7 +59,7 @@ export function createRaftClient(options: {
   return {
     send(request) {
       const peer = peerFor(request);
-      if (request.request.type !== 'fetch') return peer.call(request);
+      if (request.request.type !== 'fetch') return peer.call(request, request.trace);
       // A replica fetches from one node at a time. The stream to the previous node could only report that node's death.
       if (fetchesFrom !== peer) fetchesFrom?.endFetching();
       fetchesFrom = peer;

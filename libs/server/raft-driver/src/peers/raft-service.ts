@@ -13,7 +13,14 @@ import {
   voteRpc,
 } from '@milena/cluster-protocol';
 import { failure, type Result, success } from '@milena/model';
-import type { CallContext, ChannelFailure, ChannelStream, ServiceHost, StreamHandlers } from '@milena/platform';
+import type {
+  CallContext,
+  ChannelFailure,
+  ChannelStream,
+  ServiceHost,
+  StreamHandlers,
+  TraceContext,
+} from '@milena/platform';
 import type { OutgoingResponse, RaftRequest, RaftResponse } from '@milena/raft';
 import type { VoterAccess } from '../raft-driver-options';
 
@@ -22,7 +29,7 @@ export interface RaftServiceHandlers {
   readonly voterAccess: VoterAccess | undefined;
   /** False while the node cannot serve requests: it has not started, or is stopping. */
   accepts(): boolean;
-  onRequest(requestId: number, request: RaftRequest): void;
+  onRequest(requestId: number, request: RaftRequest, trace: TraceContext | undefined): void;
   /** Called when the caller no longer waits for the response. */
   onRequestCancelled(requestId: number): void;
   /** Called when a replica's most recent Fetch stream broke. */
@@ -62,7 +69,7 @@ export function createRaftService(host: ServiceHost, handlers: RaftServiceHandle
       if (response?.error === 'CLUSTER_AUTHORIZATION_FAILED') voterAccess?.onDenied(method, caller);
       reply(response);
     });
-    handlers.onRequest(requestId, voterAccess?.allows(caller) === false ? asObserver(request) : request);
+    handlers.onRequest(requestId, voterAccess?.allows(caller) === false ? asObserver(request) : request, caller.trace);
   }
 
   const serveUnary: ServeUnary = (rpc, isResponse) => {

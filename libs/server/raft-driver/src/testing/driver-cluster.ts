@@ -15,6 +15,7 @@ import {
   createMemoryStateStores,
   createMemoryNetwork,
   createProcessTime,
+  createRecordingTracer,
   createSeededRandom,
   createVirtualTime,
   type MemoryDisk,
@@ -108,6 +109,8 @@ export interface DriverClusterOptions {
   readonly voterAccess?: VoterAccess;
   readonly seed?: number;
   readonly logger?: Logger;
+  /** Whether the nodes record spans in `DriverCluster.tracer`. */
+  readonly isTraced?: boolean;
   /** Size at which a log segment is rolled. Default: 1 MiB. */
   readonly segmentBytes?: number;
   /** Retention settings of an ordinary log, which the metadata log must ignore. */
@@ -123,6 +126,7 @@ export interface DriverClusterOptions {
 /** A cluster of Raft drivers in one process, with virtual time and in-memory disks and network. */
 export class DriverCluster {
   readonly time: VirtualTime = createVirtualTime();
+  readonly tracer = createRecordingTracer(this.time.clock);
   readonly network: MemoryNetwork;
   readonly disks = new Map<number, MemoryDisk>();
   readonly running = new Map<number, DriverProcess>();
@@ -311,7 +315,7 @@ export class DriverCluster {
     const random = this.#random.fork(`node ${nodeId} start ${this.#starts++}`);
     const outputs = {
       logger: (this.options.logger ?? silentLogger).child({ nodeId }),
-      tracer: noTracer,
+      tracer: this.options.isTraced === true ? this.tracer.of(`${nodeId}`) : noTracer,
       meter: noMeter,
       compressor: memoryCompressor,
     };

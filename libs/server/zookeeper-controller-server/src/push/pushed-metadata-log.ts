@@ -83,7 +83,7 @@ export class PushedMetadataLog extends LogWithoutQuorum implements MetadataLog {
         epoch: last.epoch,
         timestamp,
         records: values,
-        ...trace,
+        ...(trace === undefined ? {} : { trace: { parent: trace, nodeName: `broker ${this.nodeId}` } }),
       });
     }
     this.listener?.onDelivered?.(this.end);

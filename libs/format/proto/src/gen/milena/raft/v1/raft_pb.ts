@@ -20,7 +20,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file milena/raft/v1/raft.proto.
  */
 export const file_milena_raft_v1_raft: GenFile = /*@__PURE__*/
-  fileDesc("ChltaWxlbmEvcmFmdC92MS9yYWZ0LnByb3RvEg5taWxlbmEucmFmdC52MSIyCg5Ub3BpY1BhcnRpdGlvbhINCgV0b3BpYxgBIAEoCRIRCglwYXJ0aXRpb24YAiABKAUiLgoKUmVwbGljYUtleRIKCgJpZBgBIAEoBRIUCgxkaXJlY3RvcnlfaWQYAiABKAkiOwoMTm9kZUVuZHBvaW50Eg8KB25vZGVfaWQYASABKAUSDAoEaG9zdBgCIAEoCRIMCgRwb3J0GAMgASgFIjMKDkVwb2NoRW5kT2Zmc2V0Eg0KBWVwb2NoGAEgASgREhIKCmVuZF9vZmZzZXQYAiABKBIiLwoKU25hcHNob3RJZBISCgplbmRfb2Zmc2V0GAEgASgDEg0KBWVwb2NoGAIgASgFIv4BCgtWb3RlUmVxdWVzdBISCgpjbHVzdGVyX2lkGAEgASgJEjcKD3RvcGljX3BhcnRpdGlvbhgCIAEoCzIeLm1pbGVuYS5yYWZ0LnYxLlRvcGljUGFydGl0aW9uEikKBXZvdGVyGAMgASgLMhoubWlsZW5hLnJhZnQudjEuUmVwbGljYUtleRINCgVlcG9jaBgEIAEoBRItCgljYW5kaWRhdGUYBSABKAsyGi5taWxlbmEucmFmdC52MS5SZXBsaWNhS2V5EhIKCmxhc3RfZXBvY2gYBiABKAUSEwoLbGFzdF9vZmZzZXQYByABKAMSEAoIcHJlX3ZvdGUYCCABKAgikQEKDFZvdGVSZXNwb25zZRISCgplcnJvcl9jb2RlGAEgASgREg0KBWVwb2NoGAIgASgFEhEKCWxlYWRlcl9pZBgDIAEoERIUCgx2b3RlX2dyYW50ZWQYBCABKAgSNQoPbGVhZGVyX2VuZHBvaW50GAUgASgLMhwubWlsZW5hLnJhZnQudjEuTm9kZUVuZHBvaW50IuoBChdCZWdpblF1b3J1bUVwb2NoUmVxdWVzdBISCgpjbHVzdGVyX2lkGAEgASgJEjcKD3RvcGljX3BhcnRpdGlvbhgCIAEoCzIeLm1pbGVuYS5yYWZ0LnYxLlRvcGljUGFydGl0aW9uEikKBXZvdGVyGAMgASgLMhoubWlsZW5hLnJhZnQudjEuUmVwbGljYUtleRIRCglsZWFkZXJfaWQYBCABKAUSDQoFZXBvY2gYBSABKAUSNQoPbGVhZGVyX2VuZHBvaW50GAYgASgLMhwubWlsZW5hLnJhZnQudjEuTm9kZUVuZHBvaW50IocBChhCZWdpblF1b3J1bUVwb2NoUmVzcG9uc2USEgoKZXJyb3JfY29kZRgBIAEoERINCgVlcG9jaBgCIAEoBRIRCglsZWFkZXJfaWQYAyABKBESNQoPbGVhZGVyX2VuZHBvaW50GAQgASgLMhwubWlsZW5hLnJhZnQudjEuTm9kZUVuZHBvaW50IusBChVFbmRRdW9ydW1FcG9jaFJlcXVlc3QSEgoKY2x1c3Rlcl9pZBgBIAEoCRI3Cg90b3BpY19wYXJ0aXRpb24YAiABKAsyHi5taWxlbmEucmFmdC52MS5Ub3BpY1BhcnRpdGlvbhIRCglsZWFkZXJfaWQYAyABKAUSDQoFZXBvY2gYBCABKAUSOAoUcHJlZmVycmVkX2NhbmRpZGF0ZXMYBSADKAsyGi5taWxlbmEucmFmdC52MS5SZXBsaWNhS2V5EikKBXZvdGVyGAYgASgLMhoubWlsZW5hLnJhZnQudjEuUmVwbGljYUtleSKFAQoWRW5kUXVvcnVtRXBvY2hSZXNwb25zZRISCgplcnJvcl9jb2RlGAEgASgREg0KBWVwb2NoGAIgASgFEhEKCWxlYWRlcl9pZBgDIAEoERI1Cg9sZWFkZXJfZW5kcG9pbnQYBCABKAsyHC5taWxlbmEucmFmdC52MS5Ob2RlRW5kcG9pbnQipAIKDEZldGNoUmVxdWVzdBISCgpjbHVzdGVyX2lkGAEgASgJEjcKD3RvcGljX3BhcnRpdGlvbhgCIAEoCzIeLm1pbGVuYS5yYWZ0LnYxLlRvcGljUGFydGl0aW9uEisKB3JlcGxpY2EYAyABKAsyGi5taWxlbmEucmFmdC52MS5SZXBsaWNhS2V5Eg0KBWVwb2NoGAQgASgFEhQKDGZldGNoX29mZnNldBgFIAEoAxIaChJsYXN0X2ZldGNoZWRfZXBvY2gYBiABKAUSEwoLbWF4X3dhaXRfbXMYByABKAUSFgoOaGlnaF93YXRlcm1hcmsYCCABKBISEgoKcmVhZF9yb3VuZBgJIAEoAxIYChBzb2Z0d2FyZV92ZXJzaW9uGAogASgJIr0CCg1GZXRjaFJlc3BvbnNlEhIKCmVycm9yX2NvZGUYASABKBESDQoFZXBvY2gYAiABKAUSEQoJbGVhZGVyX2lkGAMgASgREjUKD2xlYWRlcl9lbmRwb2ludBgEIAEoCzIcLm1pbGVuYS5yYWZ0LnYxLk5vZGVFbmRwb2ludBIWCg5oaWdoX3dhdGVybWFyaxgFIAEoEhIYChBsb2dfc3RhcnRfb2Zmc2V0GAYgASgDEjcKD2RpdmVyZ2luZ19lcG9jaBgHIAEoCzIeLm1pbGVuYS5yYWZ0LnYxLkVwb2NoRW5kT2Zmc2V0Eg8KB3JlY29yZHMYCCABKAwSLwoLc25hcHNob3RfaWQYCSABKAsyGi5taWxlbmEucmFmdC52MS5TbmFwc2hvdElkEhIKCnJlYWRfcm91bmQYCiABKAMi9QEKFEZldGNoU25hcHNob3RSZXF1ZXN0EhIKCmNsdXN0ZXJfaWQYASABKAkSNwoPdG9waWNfcGFydGl0aW9uGAIgASgLMh4ubWlsZW5hLnJhZnQudjEuVG9waWNQYXJ0aXRpb24SKwoHcmVwbGljYRgDIAEoCzIaLm1pbGVuYS5yYWZ0LnYxLlJlcGxpY2FLZXkSDQoFZXBvY2gYBCABKAUSLwoLc25hcHNob3RfaWQYBSABKAsyGi5taWxlbmEucmFmdC52MS5TbmFwc2hvdElkEhAKCHBvc2l0aW9uGAYgASgDEhEKCW1heF9ieXRlcxgHIAEoBSLkAQoVRmV0Y2hTbmFwc2hvdFJlc3BvbnNlEhIKCmVycm9yX2NvZGUYASABKBESDQoFZXBvY2gYAiABKAUSEQoJbGVhZGVyX2lkGAMgASgREjUKD2xlYWRlcl9lbmRwb2ludBgEIAEoCzIcLm1pbGVuYS5yYWZ0LnYxLk5vZGVFbmRwb2ludBIvCgtzbmFwc2hvdF9pZBgFIAEoCzIaLm1pbGVuYS5yYWZ0LnYxLlNuYXBzaG90SWQSDAoEc2l6ZRgGIAEoAxIQCghwb3NpdGlvbhgHIAEoAxINCgVieXRlcxgIIAEoDCJkChVEZXNjcmliZVF1b3J1bVJlcXVlc3QSEgoKY2x1c3Rlcl9pZBgBIAEoCRI3Cg90b3BpY19wYXJ0aXRpb24YAiABKAsyHi5taWxlbmEucmFmdC52MS5Ub3BpY1BhcnRpdGlvbiKfAgoWRGVzY3JpYmVRdW9ydW1SZXNwb25zZRISCgplcnJvcl9jb2RlGAEgASgREhEKCWxlYWRlcl9pZBgCIAEoERIUCgxsZWFkZXJfZXBvY2gYAyABKAUSNQoPbGVhZGVyX2VuZHBvaW50GAQgASgLMhwubWlsZW5hLnJhZnQudjEuTm9kZUVuZHBvaW50EhYKDmhpZ2hfd2F0ZXJtYXJrGAUgASgSEjQKDmN1cnJlbnRfdm90ZXJzGAYgAygLMhwubWlsZW5hLnJhZnQudjEuUmVwbGljYVN0YXRlEi8KCW9ic2VydmVycxgHIAMoCzIcLm1pbGVuYS5yYWZ0LnYxLlJlcGxpY2FTdGF0ZRISCgpjbHVzdGVyX2lkGAggASgJIuMBCgxSZXBsaWNhU3RhdGUSKwoHcmVwbGljYRgBIAEoCzIaLm1pbGVuYS5yYWZ0LnYxLlJlcGxpY2FLZXkSFgoObG9nX2VuZF9vZmZzZXQYAiABKBISHwoXbGFzdF9mZXRjaF90aW1lc3RhbXBfbXMYAyABKBISIwobbGFzdF9jYXVnaHRfdXBfdGltZXN0YW1wX21zGAQgASgSEi4KCGVuZHBvaW50GAUgASgLMhwubWlsZW5hLnJhZnQudjEuTm9kZUVuZHBvaW50EhgKEHNvZnR3YXJlX3ZlcnNpb24YBiABKAkicwoQUmVhZEluZGV4UmVxdWVzdBISCgpjbHVzdGVyX2lkGAEgASgJEjcKD3RvcGljX3BhcnRpdGlvbhgCIAEoCzIeLm1pbGVuYS5yYWZ0LnYxLlRvcGljUGFydGl0aW9uEhIKCnRpbWVvdXRfbXMYAyABKAUilAEKEVJlYWRJbmRleFJlc3BvbnNlEhIKCmVycm9yX2NvZGUYASABKBESDQoFZXBvY2gYAiABKAUSEQoJbGVhZGVyX2lkGAMgASgREjUKD2xlYWRlcl9lbmRwb2ludBgEIAEoCzIcLm1pbGVuYS5yYWZ0LnYxLk5vZGVFbmRwb2ludBISCgpyZWFkX2luZGV4GAUgASgSIi0KEUtyYWZ0VmVyc2lvblJhbmdlEgsKA21pbhgBIAEoBRILCgNtYXgYAiABKAUikgEKFkRlc2NyaWJlUmVwbGljYVJlcXVlc3QSEgoKY2x1c3Rlcl9pZBgBIAEoCRI3Cg90b3BpY19wYXJ0aXRpb24YAiABKAsyHi5taWxlbmEucmFmdC52MS5Ub3BpY1BhcnRpdGlvbhIrCgdyZXBsaWNhGAMgASgLMhoubWlsZW5hLnJhZnQudjEuUmVwbGljYUtleSLuAQoXRGVzY3JpYmVSZXBsaWNhUmVzcG9uc2USEgoKZXJyb3JfY29kZRgBIAEoERINCgVlcG9jaBgCIAEoBRIRCglsZWFkZXJfaWQYAyABKBESNQoPbGVhZGVyX2VuZHBvaW50GAQgASgLMhwubWlsZW5hLnJhZnQudjEuTm9kZUVuZHBvaW50EisKB3JlcGxpY2EYBSABKAsyGi5taWxlbmEucmFmdC52MS5SZXBsaWNhS2V5EjkKDmtyYWZ0X3ZlcnNpb25zGAYgASgLMiEubWlsZW5hLnJhZnQudjEuS3JhZnRWZXJzaW9uUmFuZ2Ui6QEKD0FkZFZvdGVyUmVxdWVzdBISCgpjbHVzdGVyX2lkGAEgASgJEjcKD3RvcGljX3BhcnRpdGlvbhgCIAEoCzIeLm1pbGVuYS5yYWZ0LnYxLlRvcGljUGFydGl0aW9uEikKBXZvdGVyGAMgASgLMhoubWlsZW5hLnJhZnQudjEuUmVwbGljYUtleRIuCghlbmRwb2ludBgEIAEoCzIcLm1pbGVuYS5yYWZ0LnYxLk5vZGVFbmRwb2ludBISCgp0aW1lb3V0X21zGAUgASgFEhoKEmFja193aGVuX2NvbW1pdHRlZBgGIAEoCCKWAQoQQWRkVm90ZXJSZXNwb25zZRISCgplcnJvcl9jb2RlGAEgASgREg0KBWVwb2NoGAIgASgFEhEKCWxlYWRlcl9pZBgDIAEoERI1Cg9sZWFkZXJfZW5kcG9pbnQYBCABKAsyHC5taWxlbmEucmFmdC52MS5Ob2RlRW5kcG9pbnQSFQoNZXJyb3JfbWVzc2FnZRgFIAEoCSKMAQoSUmVtb3ZlVm90ZXJSZXF1ZXN0EhIKCmNsdXN0ZXJfaWQYASABKAkSNwoPdG9waWNfcGFydGl0aW9uGAIgASgLMh4ubWlsZW5hLnJhZnQudjEuVG9waWNQYXJ0aXRpb24SKQoFdm90ZXIYAyABKAsyGi5taWxlbmEucmFmdC52MS5SZXBsaWNhS2V5IpkBChNSZW1vdmVWb3RlclJlc3BvbnNlEhIKCmVycm9yX2NvZGUYASABKBESDQoFZXBvY2gYAiABKAUSEQoJbGVhZGVyX2lkGAMgASgREjUKD2xlYWRlcl9lbmRwb2ludBgEIAEoCzIcLm1pbGVuYS5yYWZ0LnYxLk5vZGVFbmRwb2ludBIVCg1lcnJvcl9tZXNzYWdlGAUgASgJIoYCChJVcGRhdGVWb3RlclJlcXVlc3QSEgoKY2x1c3Rlcl9pZBgBIAEoCRI3Cg90b3BpY19wYXJ0aXRpb24YAiABKAsyHi5taWxlbmEucmFmdC52MS5Ub3BpY1BhcnRpdGlvbhINCgVlcG9jaBgDIAEoBRIpCgV2b3RlchgEIAEoCzIaLm1pbGVuYS5yYWZ0LnYxLlJlcGxpY2FLZXkSLgoIZW5kcG9pbnQYBSABKAsyHC5taWxlbmEucmFmdC52MS5Ob2RlRW5kcG9pbnQSOQoOa3JhZnRfdmVyc2lvbnMYBiABKAsyIS5taWxlbmEucmFmdC52MS5LcmFmdFZlcnNpb25SYW5nZSKZAQoTVXBkYXRlVm90ZXJSZXNwb25zZRISCgplcnJvcl9jb2RlGAEgASgREg0KBWVwb2NoGAIgASgFEhEKCWxlYWRlcl9pZBgDIAEoERI1Cg9sZWFkZXJfZW5kcG9pbnQYBCABKAsyHC5taWxlbmEucmFmdC52MS5Ob2RlRW5kcG9pbnQSFQoNZXJyb3JfbWVzc2FnZRgFIAEoCTLWBwoLUmFmdFNlcnZpY2USQQoEVm90ZRIbLm1pbGVuYS5yYWZ0LnYxLlZvdGVSZXF1ZXN0GhwubWlsZW5hLnJhZnQudjEuVm90ZVJlc3BvbnNlEmUKEEJlZ2luUXVvcnVtRXBvY2gSJy5taWxlbmEucmFmdC52MS5CZWdpblF1b3J1bUVwb2NoUmVxdWVzdBooLm1pbGVuYS5yYWZ0LnYxLkJlZ2luUXVvcnVtRXBvY2hSZXNwb25zZRJfCg5FbmRRdW9ydW1FcG9jaBIlLm1pbGVuYS5yYWZ0LnYxLkVuZFF1b3J1bUVwb2NoUmVxdWVzdBomLm1pbGVuYS5yYWZ0LnYxLkVuZFF1b3J1bUVwb2NoUmVzcG9uc2USSAoFRmV0Y2gSHC5taWxlbmEucmFmdC52MS5GZXRjaFJlcXVlc3QaHS5taWxlbmEucmFmdC52MS5GZXRjaFJlc3BvbnNlKAEwARJcCg1GZXRjaFNuYXBzaG90EiQubWlsZW5hLnJhZnQudjEuRmV0Y2hTbmFwc2hvdFJlcXVlc3QaJS5taWxlbmEucmFmdC52MS5GZXRjaFNuYXBzaG90UmVzcG9uc2USXwoORGVzY3JpYmVRdW9ydW0SJS5taWxlbmEucmFmdC52MS5EZXNjcmliZVF1b3J1bVJlcXVlc3QaJi5taWxlbmEucmFmdC52MS5EZXNjcmliZVF1b3J1bVJlc3BvbnNlElAKCVJlYWRJbmRleBIgLm1pbGVuYS5yYWZ0LnYxLlJlYWRJbmRleFJlcXVlc3QaIS5taWxlbmEucmFmdC52MS5SZWFkSW5kZXhSZXNwb25zZRJiCg9EZXNjcmliZVJlcGxpY2ESJi5taWxlbmEucmFmdC52MS5EZXNjcmliZVJlcGxpY2FSZXF1ZXN0GicubWlsZW5hLnJhZnQudjEuRGVzY3JpYmVSZXBsaWNhUmVzcG9uc2USTQoIQWRkVm90ZXISHy5taWxlbmEucmFmdC52MS5BZGRWb3RlclJlcXVlc3QaIC5taWxlbmEucmFmdC52MS5BZGRWb3RlclJlc3BvbnNlElYKC1JlbW92ZVZvdGVyEiIubWlsZW5hLnJhZnQudjEuUmVtb3ZlVm90ZXJSZXF1ZXN0GiMubWlsZW5hLnJhZnQudjEuUmVtb3ZlVm90ZXJSZXNwb25zZRJWCgtVcGRhdGVWb3RlchIiLm1pbGVuYS5yYWZ0LnYxLlVwZGF0ZVZvdGVyUmVxdWVzdBojLm1pbGVuYS5yYWZ0LnYxLlVwZGF0ZVZvdGVyUmVzcG9uc2ViBnByb3RvMw");
+  fileDesc("ChltaWxlbmEvcmFmdC92MS9yYWZ0LnByb3RvEg5taWxlbmEucmFmdC52MSIyCg5Ub3BpY1BhcnRpdGlvbhINCgV0b3BpYxgBIAEoCRIRCglwYXJ0aXRpb24YAiABKAUiLgoKUmVwbGljYUtleRIKCgJpZBgBIAEoBRIUCgxkaXJlY3RvcnlfaWQYAiABKAkiOwoMTm9kZUVuZHBvaW50Eg8KB25vZGVfaWQYASABKAUSDAoEaG9zdBgCIAEoCRIMCgRwb3J0GAMgASgFIjMKDkVwb2NoRW5kT2Zmc2V0Eg0KBWVwb2NoGAEgASgREhIKCmVuZF9vZmZzZXQYAiABKBIiLwoKU25hcHNob3RJZBISCgplbmRfb2Zmc2V0GAEgASgDEg0KBWVwb2NoGAIgASgFIv4BCgtWb3RlUmVxdWVzdBISCgpjbHVzdGVyX2lkGAEgASgJEjcKD3RvcGljX3BhcnRpdGlvbhgCIAEoCzIeLm1pbGVuYS5yYWZ0LnYxLlRvcGljUGFydGl0aW9uEikKBXZvdGVyGAMgASgLMhoubWlsZW5hLnJhZnQudjEuUmVwbGljYUtleRINCgVlcG9jaBgEIAEoBRItCgljYW5kaWRhdGUYBSABKAsyGi5taWxlbmEucmFmdC52MS5SZXBsaWNhS2V5EhIKCmxhc3RfZXBvY2gYBiABKAUSEwoLbGFzdF9vZmZzZXQYByABKAMSEAoIcHJlX3ZvdGUYCCABKAgikQEKDFZvdGVSZXNwb25zZRISCgplcnJvcl9jb2RlGAEgASgREg0KBWVwb2NoGAIgASgFEhEKCWxlYWRlcl9pZBgDIAEoERIUCgx2b3RlX2dyYW50ZWQYBCABKAgSNQoPbGVhZGVyX2VuZHBvaW50GAUgASgLMhwubWlsZW5hLnJhZnQudjEuTm9kZUVuZHBvaW50IuoBChdCZWdpblF1b3J1bUVwb2NoUmVxdWVzdBISCgpjbHVzdGVyX2lkGAEgASgJEjcKD3RvcGljX3BhcnRpdGlvbhgCIAEoCzIeLm1pbGVuYS5yYWZ0LnYxLlRvcGljUGFydGl0aW9uEikKBXZvdGVyGAMgASgLMhoubWlsZW5hLnJhZnQudjEuUmVwbGljYUtleRIRCglsZWFkZXJfaWQYBCABKAUSDQoFZXBvY2gYBSABKAUSNQoPbGVhZGVyX2VuZHBvaW50GAYgASgLMhwubWlsZW5hLnJhZnQudjEuTm9kZUVuZHBvaW50IocBChhCZWdpblF1b3J1bUVwb2NoUmVzcG9uc2USEgoKZXJyb3JfY29kZRgBIAEoERINCgVlcG9jaBgCIAEoBRIRCglsZWFkZXJfaWQYAyABKBESNQoPbGVhZGVyX2VuZHBvaW50GAQgASgLMhwubWlsZW5hLnJhZnQudjEuTm9kZUVuZHBvaW50IusBChVFbmRRdW9ydW1FcG9jaFJlcXVlc3QSEgoKY2x1c3Rlcl9pZBgBIAEoCRI3Cg90b3BpY19wYXJ0aXRpb24YAiABKAsyHi5taWxlbmEucmFmdC52MS5Ub3BpY1BhcnRpdGlvbhIRCglsZWFkZXJfaWQYAyABKAUSDQoFZXBvY2gYBCABKAUSOAoUcHJlZmVycmVkX2NhbmRpZGF0ZXMYBSADKAsyGi5taWxlbmEucmFmdC52MS5SZXBsaWNhS2V5EikKBXZvdGVyGAYgASgLMhoubWlsZW5hLnJhZnQudjEuUmVwbGljYUtleSKFAQoWRW5kUXVvcnVtRXBvY2hSZXNwb25zZRISCgplcnJvcl9jb2RlGAEgASgREg0KBWVwb2NoGAIgASgFEhEKCWxlYWRlcl9pZBgDIAEoERI1Cg9sZWFkZXJfZW5kcG9pbnQYBCABKAsyHC5taWxlbmEucmFmdC52MS5Ob2RlRW5kcG9pbnQi0AIKDEZldGNoUmVxdWVzdBISCgpjbHVzdGVyX2lkGAEgASgJEjcKD3RvcGljX3BhcnRpdGlvbhgCIAEoCzIeLm1pbGVuYS5yYWZ0LnYxLlRvcGljUGFydGl0aW9uEisKB3JlcGxpY2EYAyABKAsyGi5taWxlbmEucmFmdC52MS5SZXBsaWNhS2V5Eg0KBWVwb2NoGAQgASgFEhQKDGZldGNoX29mZnNldBgFIAEoAxIaChJsYXN0X2ZldGNoZWRfZXBvY2gYBiABKAUSEwoLbWF4X3dhaXRfbXMYByABKAUSFgoOaGlnaF93YXRlcm1hcmsYCCABKBISEgoKcmVhZF9yb3VuZBgJIAEoAxIYChBzb2Z0d2FyZV92ZXJzaW9uGAogASgJEioKBnRyYWNlcxgLIAMoCzIaLm1pbGVuYS5yYWZ0LnYxLkZldGNoVHJhY2UiawoKRmV0Y2hUcmFjZRITCgt0cmFjZXBhcmVudBgBIAEoCRITCgtsYXN0X29mZnNldBgCIAEoAxIRCglwYXJrZWRfbXMYAyABKAESEAoIc3RhcnRfbXMYBCABKAESDgoGZW5kX21zGAUgASgBIukCCg1GZXRjaFJlc3BvbnNlEhIKCmVycm9yX2NvZGUYASABKBESDQoFZXBvY2gYAiABKAUSEQoJbGVhZGVyX2lkGAMgASgREjUKD2xlYWRlcl9lbmRwb2ludBgEIAEoCzIcLm1pbGVuYS5yYWZ0LnYxLk5vZGVFbmRwb2ludBIWCg5oaWdoX3dhdGVybWFyaxgFIAEoEhIYChBsb2dfc3RhcnRfb2Zmc2V0GAYgASgDEjcKD2RpdmVyZ2luZ19lcG9jaBgHIAEoCzIeLm1pbGVuYS5yYWZ0LnYxLkVwb2NoRW5kT2Zmc2V0Eg8KB3JlY29yZHMYCCABKAwSLwoLc25hcHNob3RfaWQYCSABKAsyGi5taWxlbmEucmFmdC52MS5TbmFwc2hvdElkEhIKCnJlYWRfcm91bmQYCiABKAMSKgoGdHJhY2VzGAsgAygLMhoubWlsZW5hLnJhZnQudjEuRmV0Y2hUcmFjZSL1AQoURmV0Y2hTbmFwc2hvdFJlcXVlc3QSEgoKY2x1c3Rlcl9pZBgBIAEoCRI3Cg90b3BpY19wYXJ0aXRpb24YAiABKAsyHi5taWxlbmEucmFmdC52MS5Ub3BpY1BhcnRpdGlvbhIrCgdyZXBsaWNhGAMgASgLMhoubWlsZW5hLnJhZnQudjEuUmVwbGljYUtleRINCgVlcG9jaBgEIAEoBRIvCgtzbmFwc2hvdF9pZBgFIAEoCzIaLm1pbGVuYS5yYWZ0LnYxLlNuYXBzaG90SWQSEAoIcG9zaXRpb24YBiABKAMSEQoJbWF4X2J5dGVzGAcgASgFIuQBChVGZXRjaFNuYXBzaG90UmVzcG9uc2USEgoKZXJyb3JfY29kZRgBIAEoERINCgVlcG9jaBgCIAEoBRIRCglsZWFkZXJfaWQYAyABKBESNQoPbGVhZGVyX2VuZHBvaW50GAQgASgLMhwubWlsZW5hLnJhZnQudjEuTm9kZUVuZHBvaW50Ei8KC3NuYXBzaG90X2lkGAUgASgLMhoubWlsZW5hLnJhZnQudjEuU25hcHNob3RJZBIMCgRzaXplGAYgASgDEhAKCHBvc2l0aW9uGAcgASgDEg0KBWJ5dGVzGAggASgMImQKFURlc2NyaWJlUXVvcnVtUmVxdWVzdBISCgpjbHVzdGVyX2lkGAEgASgJEjcKD3RvcGljX3BhcnRpdGlvbhgCIAEoCzIeLm1pbGVuYS5yYWZ0LnYxLlRvcGljUGFydGl0aW9uIp8CChZEZXNjcmliZVF1b3J1bVJlc3BvbnNlEhIKCmVycm9yX2NvZGUYASABKBESEQoJbGVhZGVyX2lkGAIgASgREhQKDGxlYWRlcl9lcG9jaBgDIAEoBRI1Cg9sZWFkZXJfZW5kcG9pbnQYBCABKAsyHC5taWxlbmEucmFmdC52MS5Ob2RlRW5kcG9pbnQSFgoOaGlnaF93YXRlcm1hcmsYBSABKBISNAoOY3VycmVudF92b3RlcnMYBiADKAsyHC5taWxlbmEucmFmdC52MS5SZXBsaWNhU3RhdGUSLwoJb2JzZXJ2ZXJzGAcgAygLMhwubWlsZW5hLnJhZnQudjEuUmVwbGljYVN0YXRlEhIKCmNsdXN0ZXJfaWQYCCABKAki4wEKDFJlcGxpY2FTdGF0ZRIrCgdyZXBsaWNhGAEgASgLMhoubWlsZW5hLnJhZnQudjEuUmVwbGljYUtleRIWCg5sb2dfZW5kX29mZnNldBgCIAEoEhIfChdsYXN0X2ZldGNoX3RpbWVzdGFtcF9tcxgDIAEoEhIjChtsYXN0X2NhdWdodF91cF90aW1lc3RhbXBfbXMYBCABKBISLgoIZW5kcG9pbnQYBSABKAsyHC5taWxlbmEucmFmdC52MS5Ob2RlRW5kcG9pbnQSGAoQc29mdHdhcmVfdmVyc2lvbhgGIAEoCSJzChBSZWFkSW5kZXhSZXF1ZXN0EhIKCmNsdXN0ZXJfaWQYASABKAkSNwoPdG9waWNfcGFydGl0aW9uGAIgASgLMh4ubWlsZW5hLnJhZnQudjEuVG9waWNQYXJ0aXRpb24SEgoKdGltZW91dF9tcxgDIAEoBSKUAQoRUmVhZEluZGV4UmVzcG9uc2USEgoKZXJyb3JfY29kZRgBIAEoERINCgVlcG9jaBgCIAEoBRIRCglsZWFkZXJfaWQYAyABKBESNQoPbGVhZGVyX2VuZHBvaW50GAQgASgLMhwubWlsZW5hLnJhZnQudjEuTm9kZUVuZHBvaW50EhIKCnJlYWRfaW5kZXgYBSABKBIiLQoRS3JhZnRWZXJzaW9uUmFuZ2USCwoDbWluGAEgASgFEgsKA21heBgCIAEoBSKSAQoWRGVzY3JpYmVSZXBsaWNhUmVxdWVzdBISCgpjbHVzdGVyX2lkGAEgASgJEjcKD3RvcGljX3BhcnRpdGlvbhgCIAEoCzIeLm1pbGVuYS5yYWZ0LnYxLlRvcGljUGFydGl0aW9uEisKB3JlcGxpY2EYAyABKAsyGi5taWxlbmEucmFmdC52MS5SZXBsaWNhS2V5Iu4BChdEZXNjcmliZVJlcGxpY2FSZXNwb25zZRISCgplcnJvcl9jb2RlGAEgASgREg0KBWVwb2NoGAIgASgFEhEKCWxlYWRlcl9pZBgDIAEoERI1Cg9sZWFkZXJfZW5kcG9pbnQYBCABKAsyHC5taWxlbmEucmFmdC52MS5Ob2RlRW5kcG9pbnQSKwoHcmVwbGljYRgFIAEoCzIaLm1pbGVuYS5yYWZ0LnYxLlJlcGxpY2FLZXkSOQoOa3JhZnRfdmVyc2lvbnMYBiABKAsyIS5taWxlbmEucmFmdC52MS5LcmFmdFZlcnNpb25SYW5nZSLpAQoPQWRkVm90ZXJSZXF1ZXN0EhIKCmNsdXN0ZXJfaWQYASABKAkSNwoPdG9waWNfcGFydGl0aW9uGAIgASgLMh4ubWlsZW5hLnJhZnQudjEuVG9waWNQYXJ0aXRpb24SKQoFdm90ZXIYAyABKAsyGi5taWxlbmEucmFmdC52MS5SZXBsaWNhS2V5Ei4KCGVuZHBvaW50GAQgASgLMhwubWlsZW5hLnJhZnQudjEuTm9kZUVuZHBvaW50EhIKCnRpbWVvdXRfbXMYBSABKAUSGgoSYWNrX3doZW5fY29tbWl0dGVkGAYgASgIIpYBChBBZGRWb3RlclJlc3BvbnNlEhIKCmVycm9yX2NvZGUYASABKBESDQoFZXBvY2gYAiABKAUSEQoJbGVhZGVyX2lkGAMgASgREjUKD2xlYWRlcl9lbmRwb2ludBgEIAEoCzIcLm1pbGVuYS5yYWZ0LnYxLk5vZGVFbmRwb2ludBIVCg1lcnJvcl9tZXNzYWdlGAUgASgJIowBChJSZW1vdmVWb3RlclJlcXVlc3QSEgoKY2x1c3Rlcl9pZBgBIAEoCRI3Cg90b3BpY19wYXJ0aXRpb24YAiABKAsyHi5taWxlbmEucmFmdC52MS5Ub3BpY1BhcnRpdGlvbhIpCgV2b3RlchgDIAEoCzIaLm1pbGVuYS5yYWZ0LnYxLlJlcGxpY2FLZXkimQEKE1JlbW92ZVZvdGVyUmVzcG9uc2USEgoKZXJyb3JfY29kZRgBIAEoERINCgVlcG9jaBgCIAEoBRIRCglsZWFkZXJfaWQYAyABKBESNQoPbGVhZGVyX2VuZHBvaW50GAQgASgLMhwubWlsZW5hLnJhZnQudjEuTm9kZUVuZHBvaW50EhUKDWVycm9yX21lc3NhZ2UYBSABKAkihgIKElVwZGF0ZVZvdGVyUmVxdWVzdBISCgpjbHVzdGVyX2lkGAEgASgJEjcKD3RvcGljX3BhcnRpdGlvbhgCIAEoCzIeLm1pbGVuYS5yYWZ0LnYxLlRvcGljUGFydGl0aW9uEg0KBWVwb2NoGAMgASgFEikKBXZvdGVyGAQgASgLMhoubWlsZW5hLnJhZnQudjEuUmVwbGljYUtleRIuCghlbmRwb2ludBgFIAEoCzIcLm1pbGVuYS5yYWZ0LnYxLk5vZGVFbmRwb2ludBI5Cg5rcmFmdF92ZXJzaW9ucxgGIAEoCzIhLm1pbGVuYS5yYWZ0LnYxLktyYWZ0VmVyc2lvblJhbmdlIpkBChNVcGRhdGVWb3RlclJlc3BvbnNlEhIKCmVycm9yX2NvZGUYASABKBESDQoFZXBvY2gYAiABKAUSEQoJbGVhZGVyX2lkGAMgASgREjUKD2xlYWRlcl9lbmRwb2ludBgEIAEoCzIcLm1pbGVuYS5yYWZ0LnYxLk5vZGVFbmRwb2ludBIVCg1lcnJvcl9tZXNzYWdlGAUgASgJMtYHCgtSYWZ0U2VydmljZRJBCgRWb3RlEhsubWlsZW5hLnJhZnQudjEuVm90ZVJlcXVlc3QaHC5taWxlbmEucmFmdC52MS5Wb3RlUmVzcG9uc2USZQoQQmVnaW5RdW9ydW1FcG9jaBInLm1pbGVuYS5yYWZ0LnYxLkJlZ2luUXVvcnVtRXBvY2hSZXF1ZXN0GigubWlsZW5hLnJhZnQudjEuQmVnaW5RdW9ydW1FcG9jaFJlc3BvbnNlEl8KDkVuZFF1b3J1bUVwb2NoEiUubWlsZW5hLnJhZnQudjEuRW5kUXVvcnVtRXBvY2hSZXF1ZXN0GiYubWlsZW5hLnJhZnQudjEuRW5kUXVvcnVtRXBvY2hSZXNwb25zZRJICgVGZXRjaBIcLm1pbGVuYS5yYWZ0LnYxLkZldGNoUmVxdWVzdBodLm1pbGVuYS5yYWZ0LnYxLkZldGNoUmVzcG9uc2UoATABElwKDUZldGNoU25hcHNob3QSJC5taWxlbmEucmFmdC52MS5GZXRjaFNuYXBzaG90UmVxdWVzdBolLm1pbGVuYS5yYWZ0LnYxLkZldGNoU25hcHNob3RSZXNwb25zZRJfCg5EZXNjcmliZVF1b3J1bRIlLm1pbGVuYS5yYWZ0LnYxLkRlc2NyaWJlUXVvcnVtUmVxdWVzdBomLm1pbGVuYS5yYWZ0LnYxLkRlc2NyaWJlUXVvcnVtUmVzcG9uc2USUAoJUmVhZEluZGV4EiAubWlsZW5hLnJhZnQudjEuUmVhZEluZGV4UmVxdWVzdBohLm1pbGVuYS5yYWZ0LnYxLlJlYWRJbmRleFJlc3BvbnNlEmIKD0Rlc2NyaWJlUmVwbGljYRImLm1pbGVuYS5yYWZ0LnYxLkRlc2NyaWJlUmVwbGljYVJlcXVlc3QaJy5taWxlbmEucmFmdC52MS5EZXNjcmliZVJlcGxpY2FSZXNwb25zZRJNCghBZGRWb3RlchIfLm1pbGVuYS5yYWZ0LnYxLkFkZFZvdGVyUmVxdWVzdBogLm1pbGVuYS5yYWZ0LnYxLkFkZFZvdGVyUmVzcG9uc2USVgoLUmVtb3ZlVm90ZXISIi5taWxlbmEucmFmdC52MS5SZW1vdmVWb3RlclJlcXVlc3QaIy5taWxlbmEucmFmdC52MS5SZW1vdmVWb3RlclJlc3BvbnNlElYKC1VwZGF0ZVZvdGVyEiIubWlsZW5hLnJhZnQudjEuVXBkYXRlVm90ZXJSZXF1ZXN0GiMubWlsZW5hLnJhZnQudjEuVXBkYXRlVm90ZXJSZXNwb25zZWIGcHJvdG8z");
 
 /**
  * A partition, identified by topic name and index.
@@ -562,6 +562,13 @@ export type FetchRequest = Message<"milena.raft.v1.FetchRequest"> & {
    * @generated from field: string software_version = 10;
    */
   softwareVersion: string;
+
+  /**
+   * The `traces` of the previous response, each with the traceparent of the sender's client span of that Fetch.
+   *
+   * @generated from field: repeated milena.raft.v1.FetchTrace traces = 11;
+   */
+  traces: FetchTrace[];
 };
 
 /**
@@ -570,6 +577,57 @@ export type FetchRequest = Message<"milena.raft.v1.FetchRequest"> & {
  */
 export const FetchRequestSchema: GenMessage<FetchRequest> = /*@__PURE__*/
   messageDesc(file_milena_raft_v1_raft, 11);
+
+/**
+ * A batch of a Fetch response that belongs to a trace. A Fetch turns out to be part of a trace only when it returns such
+ * a batch, so both spans are recorded afterwards: the replica records the client span and echoes this message in its
+ * next request, and the leader then records the server span. A receiver reads at most 32 per message.
+ *
+ * @generated from message milena.raft.v1.FetchTrace
+ */
+export type FetchTrace = Message<"milena.raft.v1.FetchTrace"> & {
+  /**
+   * W3C traceparent: in a response, of the span that appended the batch; in a request, of the replica's client span.
+   *
+   * @generated from field: string traceparent = 1;
+   */
+  traceparent: string;
+
+  /**
+   * Offset of the last record of the batch.
+   *
+   * @generated from field: int64 last_offset = 2;
+   */
+  lastOffset: bigint;
+
+  /**
+   * How long the leader had parked the request before the batch was appended. The spans exclude this time.
+   *
+   * @generated from field: double parked_ms = 3;
+   */
+  parkedMs: number;
+
+  /**
+   * When the leader had both the request and the batch, on the leader's clock.
+   *
+   * @generated from field: double start_ms = 4;
+   */
+  startMs: number;
+
+  /**
+   * When the leader sent the response, on the leader's clock.
+   *
+   * @generated from field: double end_ms = 5;
+   */
+  endMs: number;
+};
+
+/**
+ * Describes the message milena.raft.v1.FetchTrace.
+ * Use `create(FetchTraceSchema)` to create a new message.
+ */
+export const FetchTraceSchema: GenMessage<FetchTrace> = /*@__PURE__*/
+  messageDesc(file_milena_raft_v1_raft, 12);
 
 /**
  * The response to one FetchRequest of the stream.
@@ -649,6 +707,13 @@ export type FetchResponse = Message<"milena.raft.v1.FetchResponse"> & {
    * @generated from field: int64 read_round = 10;
    */
   readRound: bigint;
+
+  /**
+   * The batches in `records` whose trace is still open; empty for a replica that is catching up.
+   *
+   * @generated from field: repeated milena.raft.v1.FetchTrace traces = 11;
+   */
+  traces: FetchTrace[];
 };
 
 /**
@@ -656,7 +721,7 @@ export type FetchResponse = Message<"milena.raft.v1.FetchResponse"> & {
  * Use `create(FetchResponseSchema)` to create a new message.
  */
 export const FetchResponseSchema: GenMessage<FetchResponse> = /*@__PURE__*/
-  messageDesc(file_milena_raft_v1_raft, 12);
+  messageDesc(file_milena_raft_v1_raft, 13);
 
 /**
  * Request for one chunk of a snapshot.
@@ -719,7 +784,7 @@ export type FetchSnapshotRequest = Message<"milena.raft.v1.FetchSnapshotRequest"
  * Use `create(FetchSnapshotRequestSchema)` to create a new message.
  */
 export const FetchSnapshotRequestSchema: GenMessage<FetchSnapshotRequest> = /*@__PURE__*/
-  messageDesc(file_milena_raft_v1_raft, 13);
+  messageDesc(file_milena_raft_v1_raft, 14);
 
 /**
  * One chunk of a snapshot.
@@ -789,7 +854,7 @@ export type FetchSnapshotResponse = Message<"milena.raft.v1.FetchSnapshotRespons
  * Use `create(FetchSnapshotResponseSchema)` to create a new message.
  */
 export const FetchSnapshotResponseSchema: GenMessage<FetchSnapshotResponse> = /*@__PURE__*/
-  messageDesc(file_milena_raft_v1_raft, 14);
+  messageDesc(file_milena_raft_v1_raft, 15);
 
 /**
  * Request to the leader to describe the quorum.
@@ -817,7 +882,7 @@ export type DescribeQuorumRequest = Message<"milena.raft.v1.DescribeQuorumReques
  * Use `create(DescribeQuorumRequestSchema)` to create a new message.
  */
 export const DescribeQuorumRequestSchema: GenMessage<DescribeQuorumRequest> = /*@__PURE__*/
-  messageDesc(file_milena_raft_v1_raft, 15);
+  messageDesc(file_milena_raft_v1_raft, 16);
 
 /**
  * The quorum as its leader sees it.
@@ -887,7 +952,7 @@ export type DescribeQuorumResponse = Message<"milena.raft.v1.DescribeQuorumRespo
  * Use `create(DescribeQuorumResponseSchema)` to create a new message.
  */
 export const DescribeQuorumResponseSchema: GenMessage<DescribeQuorumResponse> = /*@__PURE__*/
-  messageDesc(file_milena_raft_v1_raft, 16);
+  messageDesc(file_milena_raft_v1_raft, 17);
 
 /**
  * Replication progress of one replica.
@@ -943,7 +1008,7 @@ export type ReplicaState = Message<"milena.raft.v1.ReplicaState"> & {
  * Use `create(ReplicaStateSchema)` to create a new message.
  */
 export const ReplicaStateSchema: GenMessage<ReplicaState> = /*@__PURE__*/
-  messageDesc(file_milena_raft_v1_raft, 17);
+  messageDesc(file_milena_raft_v1_raft, 18);
 
 /**
  * Request to the leader for the read index of a linearizable read.
@@ -978,7 +1043,7 @@ export type ReadIndexRequest = Message<"milena.raft.v1.ReadIndexRequest"> & {
  * Use `create(ReadIndexRequestSchema)` to create a new message.
  */
 export const ReadIndexRequestSchema: GenMessage<ReadIndexRequest> = /*@__PURE__*/
-  messageDesc(file_milena_raft_v1_raft, 18);
+  messageDesc(file_milena_raft_v1_raft, 19);
 
 /**
  * The read index for a linearizable read.
@@ -1028,7 +1093,7 @@ export type ReadIndexResponse = Message<"milena.raft.v1.ReadIndexResponse"> & {
  * Use `create(ReadIndexResponseSchema)` to create a new message.
  */
 export const ReadIndexResponseSchema: GenMessage<ReadIndexResponse> = /*@__PURE__*/
-  messageDesc(file_milena_raft_v1_raft, 19);
+  messageDesc(file_milena_raft_v1_raft, 20);
 
 /**
  * A range of supported levels of the `kraft.version` feature.
@@ -1056,7 +1121,7 @@ export type KraftVersionRange = Message<"milena.raft.v1.KraftVersionRange"> & {
  * Use `create(KraftVersionRangeSchema)` to create a new message.
  */
 export const KraftVersionRangeSchema: GenMessage<KraftVersionRange> = /*@__PURE__*/
-  messageDesc(file_milena_raft_v1_raft, 20);
+  messageDesc(file_milena_raft_v1_raft, 21);
 
 /**
  * Request for the identity of the replica at an endpoint.
@@ -1091,7 +1156,7 @@ export type DescribeReplicaRequest = Message<"milena.raft.v1.DescribeReplicaRequ
  * Use `create(DescribeReplicaRequestSchema)` to create a new message.
  */
 export const DescribeReplicaRequestSchema: GenMessage<DescribeReplicaRequest> = /*@__PURE__*/
-  messageDesc(file_milena_raft_v1_raft, 21);
+  messageDesc(file_milena_raft_v1_raft, 22);
 
 /**
  * The identity and supported versions of the responding replica.
@@ -1147,7 +1212,7 @@ export type DescribeReplicaResponse = Message<"milena.raft.v1.DescribeReplicaRes
  * Use `create(DescribeReplicaResponseSchema)` to create a new message.
  */
 export const DescribeReplicaResponseSchema: GenMessage<DescribeReplicaResponse> = /*@__PURE__*/
-  messageDesc(file_milena_raft_v1_raft, 22);
+  messageDesc(file_milena_raft_v1_raft, 23);
 
 /**
  * Request to add a voter to the quorum.
@@ -1204,7 +1269,7 @@ export type AddVoterRequest = Message<"milena.raft.v1.AddVoterRequest"> & {
  * Use `create(AddVoterRequestSchema)` to create a new message.
  */
 export const AddVoterRequestSchema: GenMessage<AddVoterRequest> = /*@__PURE__*/
-  messageDesc(file_milena_raft_v1_raft, 23);
+  messageDesc(file_milena_raft_v1_raft, 24);
 
 /**
  * Result of AddVoter.
@@ -1253,7 +1318,7 @@ export type AddVoterResponse = Message<"milena.raft.v1.AddVoterResponse"> & {
  * Use `create(AddVoterResponseSchema)` to create a new message.
  */
 export const AddVoterResponseSchema: GenMessage<AddVoterResponse> = /*@__PURE__*/
-  messageDesc(file_milena_raft_v1_raft, 24);
+  messageDesc(file_milena_raft_v1_raft, 25);
 
 /**
  * Request to remove a voter from the quorum.
@@ -1288,7 +1353,7 @@ export type RemoveVoterRequest = Message<"milena.raft.v1.RemoveVoterRequest"> & 
  * Use `create(RemoveVoterRequestSchema)` to create a new message.
  */
 export const RemoveVoterRequestSchema: GenMessage<RemoveVoterRequest> = /*@__PURE__*/
-  messageDesc(file_milena_raft_v1_raft, 25);
+  messageDesc(file_milena_raft_v1_raft, 26);
 
 /**
  * Result of RemoveVoter.
@@ -1337,7 +1402,7 @@ export type RemoveVoterResponse = Message<"milena.raft.v1.RemoveVoterResponse"> 
  * Use `create(RemoveVoterResponseSchema)` to create a new message.
  */
 export const RemoveVoterResponseSchema: GenMessage<RemoveVoterResponse> = /*@__PURE__*/
-  messageDesc(file_milena_raft_v1_raft, 26);
+  messageDesc(file_milena_raft_v1_raft, 27);
 
 /**
  * A voter's request to the leader to update its own entry in the voter set.
@@ -1393,7 +1458,7 @@ export type UpdateVoterRequest = Message<"milena.raft.v1.UpdateVoterRequest"> & 
  * Use `create(UpdateVoterRequestSchema)` to create a new message.
  */
 export const UpdateVoterRequestSchema: GenMessage<UpdateVoterRequest> = /*@__PURE__*/
-  messageDesc(file_milena_raft_v1_raft, 27);
+  messageDesc(file_milena_raft_v1_raft, 28);
 
 /**
  * Result of UpdateVoter.
@@ -1442,7 +1507,7 @@ export type UpdateVoterResponse = Message<"milena.raft.v1.UpdateVoterResponse"> 
  * Use `create(UpdateVoterResponseSchema)` to create a new message.
  */
 export const UpdateVoterResponseSchema: GenMessage<UpdateVoterResponse> = /*@__PURE__*/
-  messageDesc(file_milena_raft_v1_raft, 28);
+  messageDesc(file_milena_raft_v1_raft, 29);
 
 /**
  * Raft consensus for one replicated log. Every request identifies the cluster and the log that it is addressed to.

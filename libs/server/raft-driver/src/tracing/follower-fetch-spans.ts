@@ -1,0 +1,102 @@
+import { type FetchTrace, type FetchTraces, raftFetchRpc } from '@milena/cluster-protocol';
+import type { Offset } from '@milena/model';
+import { incomingTrace, type Span, startRpcSpan, type TraceContext, type Tracer } from '@milena/platform';
+import type { FetchRequest, FetchResponse } from '@milena/raft';
+
+/** Maximum number of traced batches that are fetched but not yet applied. Further batches are not traced. */
+const BATCHES_MAX = 256;
+
+/** Options of a FollowerFetchSpans. */
+export interface FollowerFetchSpansOptions {
+  readonly tracer: Tracer;
+  readonly nodeId: number;
+  /** This node in span names, such as `broker 3`. */
+  readonly nodeName: string;
+  /** Whether this node is a controller, and so belongs to the same service as the leader. */
+  readonly isController: boolean;
+}
+
+/**
+ * A replica's side of tracing Fetch. Each traced batch gets a span such as `replicate to broker 3`, which lasts until
+ * the batch is applied. Its children are the Fetch, the append and the listeners' apply spans.
+ */
+export class FollowerFetchSpans {
+  /** The `replicate` spans, by the last offset of their batch. */
+  readonly #replicating = new Map<Offset, Span>();
+  /** The batches of the last response. The next request acknowledges them, and names their client spans. */
+  #unacknowledged: { readonly append: Span; readonly echo: FetchTrace; readonly epoch: number }[] = [];
+  #sentMs = 0;
+
+  constructor(private readonly options: FollowerFetchSpansOptions) {}
+
+  /** Handles a Fetch response, before the state machine appends its records. */
+  received({ epoch, leaderId, records, traces = [] }: FetchResponse & FetchTraces): void {
+    const { tracer, nodeId, nodeName, isController } = this.options;
+    const nowMs = tracer.nowMs();
+    for (const trace of traces) {
+      const cause = incomingTrace(trace.traceparent);
+      const { lastOffset } = trace;
+      if (cause === undefined || this.#replicating.has(lastOffset) || this.#replicating.size >= BATCHES_MAX) continue;
+      // This node's clock bounds the start. Within the bounds the leader's time applies, so that a request that was
+      // slow to arrive does not appear before the change that it fetched.
+      const startMs = Math.min(nowMs, Math.max(this.#sentMs + trace.parkedMs, trace.startMs));
+      const span = tracer.startSpan(`replicate to ${nodeName}`, {
+        ...(isController ? { parent: cause } : { joins: cause }),
+        startMs,
+        attributes: { 'milena.node.id': nodeId, 'milena.metadata.last_offset': lastOffset },
+      });
+      this.#replicating.set(lastOffset, span);
+      const parent = span.context;
+      const attributes = {
+        'milena.peer.node.id': leaderId,
+        'milena.raft.epoch': epoch,
+        'milena.raft.fetch.bytes': records.length,
+      };
+      const fetch = startRpcSpan(tracer, raftFetchRpc.method, { kind: 'client', parent, startMs, attributes });
+      fetch.end(undefined, nowMs);
+      const append = tracer.startSpan(isController ? 'append and fsync' : 'append', { parent });
+      this.#unacknowledged.push({ append, epoch, echo: { ...trace, traceparent: fetch.context?.traceparent ?? '' } });
+    }
+  }
+
+  /** Returns `request` with the client spans of the previous Fetch. A voter sends it once its log is synced. */
+  withTraces(request: FetchRequest): FetchRequest & FetchTraces {
+    const { fetchOffset } = request;
+    this.#sentMs = this.options.tracer.nowMs();
+    const fetched = this.#unacknowledged.splice(0);
+    for (const { append, echo } of fetched) {
+      append.end();
+      if (echo.lastOffset < fetchOffset) continue;
+      // Not an error: a replica ignores the records of the response from which it learns who the leader is.
+      this.#replicating.get(echo.lastOffset)?.setAttribute('milena.raft.fetch.ignored', true);
+      this.#end((lastOffset) => lastOffset === echo.lastOffset, undefined);
+    }
+    this.#end((lastOffset) => lastOffset >= fetchOffset, 'truncated');
+    const traces = fetched.filter(({ epoch }) => epoch === request.epoch).map(({ echo }) => echo);
+    return traces.length === 0 ? request : { ...request, traces };
+  }
+
+  /** Returns the context of the `replicate` span of the batch that ends at `lastOffset`, if it has one. */
+  traceOf(lastOffset: Offset): TraceContext | undefined {
+    return this.#replicating.get(lastOffset)?.context;
+  }
+
+  /** Records that the listeners have applied everything before `end`. */
+  delivered(end: Offset): void {
+    this.#end((lastOffset) => lastOffset < end, undefined);
+  }
+
+  /** Ends all open spans with `error`. */
+  abandon(error: string): void {
+    for (const { append } of this.#unacknowledged.splice(0)) append.end(error);
+    this.#end(() => true, error);
+  }
+
+  #end(isOver: (lastOffset: Offset) => boolean, error: string | undefined): void {
+    for (const [lastOffset, span] of this.#replicating) {
+      if (!isOver(lastOffset)) continue;
+      this.#replicating.delete(lastOffset);
+      span.end(error);
+    }
+  }
+}
