@@ -13,7 +13,6 @@ import type { ObserveCall } from './call-instruments';
 import { CANCELLED, channelFailure } from './channel-failure';
 import { clientCredentials, type ClientTls } from './client-credentials';
 import { openClientStream, type ClientStreamSettings } from './client-stream';
-import { FramedCaller } from './framed/framed-caller';
 import type { GrpcOnlyPeers } from './framed/grpc-only-peers';
 import { openFramedStream } from './framed/open-framed-stream';
 import { CALL_ID_KEY } from './incoming-call-id';
@@ -38,9 +37,6 @@ export interface GrpcChannelSettings {
   readonly maxReceiveBytes: number;
 }
 
-/** A no-op counter, for stream messages that have already been counted as calls. */
-const UNCOUNTED = { add() {} };
-
 function originMetadata(trace: TraceContext | undefined, callId: string | undefined): Metadata {
   const metadata = new Metadata();
   if (trace !== undefined) metadata.set('traceparent', trace.traceparent);
@@ -56,7 +52,6 @@ function originMetadata(trace: TraceContext | undefined, callId: string | undefi
  */
 export class GrpcChannel implements Channel {
   readonly #cancels = new Set<() => void>();
-  readonly #callers = new Map<string, FramedCaller>();
   #client: Client | undefined;
   /** The URI that the connections of `#client` require in the server's certificate. */
   #serverUri: string | undefined;
@@ -72,24 +67,13 @@ export class GrpcChannel implements Channel {
     this.settings.requests(method).add(1);
     const timeoutMs = Math.min(options.timeoutMs, TIMEOUT_MS_MAX);
     const traced = { ...options, timeoutMs, ...(call.trace && { trace: call.trace }) };
-    const caller = options.isOneOfMany === true && this.#mayFrame() ? this.#callerOf(method) : undefined;
-    const outcome = await (caller?.isFree ? caller.call(request, traced) : this.#grpcUnary(method, request, traced));
+    const outcome = await this.#grpcUnary(method, request, traced);
     call.end(outcome.ok ? undefined : outcome.error);
     return outcome;
   }
 
   #mayFrame(): boolean {
     return !this.#closed && !this.settings.grpcOnly.has(this.endpoint);
-  }
-
-  #callerOf(method: string): FramedCaller {
-    let caller = this.#callers.get(method);
-    if (caller === undefined || caller.needsReplacement) {
-      const call = { ...this.settings, endpoint: this.endpoint, method, requests: UNCOUNTED };
-      caller = new FramedCaller((handlers) => openFramedStream(call, handlers));
-      this.#callers.set(method, caller);
-    }
-    return caller;
   }
 
   #grpcUnary(method: string, request: Uint8Array, { timeoutMs, trace, callId }: CallOptions): Promise<UnaryOutcome> {
@@ -171,7 +155,6 @@ export class GrpcChannel implements Channel {
   close(): void {
     this.#closed = true;
     for (const cancel of [...this.#cancels]) cancel();
-    for (const caller of this.#callers.values()) caller.close();
     this.#client?.close();
     this.#client = undefined;
   }

@@ -22,12 +22,10 @@ import {
   noTracer,
   silentLogger,
   type CallContext,
-  type ChannelStream,
   type Logger,
   type Meter,
   type ServiceHost,
   type StreamAcceptor,
-  type StreamHandlers,
   type TraceContext,
   type Tracer,
   type UnaryHandler,
@@ -37,7 +35,6 @@ import type { TlsConnection } from '@milena/tls';
 import { createCallInstruments, type ObservedCall, type ObserveCall } from './call-instruments';
 import { failureStatus } from './failure-status';
 import { acceptFramedStream } from './framed/accept-framed-stream';
-import { FramedCallee, type FramedCallHandler } from './framed/framed-callee';
 import { guardStreams, type CheckHeaders } from './guard-streams';
 import type { HealthService } from './health-service';
 import { handleAuthenticatedCall, type AuthenticateCaller } from './authenticated-call';
@@ -149,7 +146,6 @@ interface Listening {
 class RegisteringServer implements GrpcServer {
   readonly #unary = new Map<string, ServedUnary>();
   readonly #streams = new Map<string, StreamAcceptor>();
-  readonly #callees = new Set<FramedCallee>();
   readonly #observe: ObserveCall;
   readonly #logger: Logger;
   #listening: Listening | undefined;
@@ -232,7 +228,6 @@ class RegisteringServer implements GrpcServer {
       // Closes each connection after its last call. grpc-js invokes the callback too early, so wait for the sockets
       // instead.
       grpc.tryShutdown(() => {});
-      for (const callee of this.#callees) callee.end();
       await settledWithin(closed, graceMs);
     }
     grpc.forceShutdown();
@@ -279,6 +274,10 @@ class RegisteringServer implements GrpcServer {
     );
   }
 
+  /**
+   * Serves any streaming method, because older nodes also open the Raft Fetch as a framed stream. Their framed streams
+   * to unary methods are closed without a message, which makes them send those calls over gRPC.
+   */
   #serveFramed(socket: Socket, connection: PeerConnection, maxQueuedBytes: number): void {
     const { context } = connection;
     acceptFramedStream(socket, {
@@ -286,25 +285,9 @@ class RegisteringServer implements GrpcServer {
       maxReceiveBytes: this.options.maxReceiveBytes ?? 4 * MIB,
       accept: (method, stream) => {
         if (!this.#admitsStream(method, connection)) return undefined;
-        return this.#streams.get(method)?.(stream, context) ?? this.#acceptCalls(method, stream, connection);
+        return this.#streams.get(method)?.(stream, context);
       },
     });
-  }
-
-  /**
-   * Accepts a framed stream of unary calls. Not available with `identify`, because framed calls carry no credentials.
-   */
-  #acceptCalls(method: string, stream: ChannelStream, connection: PeerConnection): StreamHandlers | undefined {
-    const handler = this.#unary.get(method);
-    if (handler === undefined || this.options.identify !== undefined || this.#listening === undefined) return undefined;
-    const response: FramedCallHandler = (request, origin) => {
-      const observed = this.#begin(method, connection, true, origin.trace);
-      const context = { ...connection.context, ...origin, ...(observed.trace && { trace: observed.trace }) };
-      return runUnaryHandler(() => handler(request, context, connection), observed);
-    };
-    const callee: FramedCallee = new FramedCallee(stream, response, () => this.#callees.delete(callee));
-    this.#callees.add(callee);
-    return callee;
   }
 
   #serviceNames(): readonly string[] {

@@ -41,8 +41,6 @@ export interface CallOrigin {
 export interface CallOptions extends CallOrigin {
   /** Timeout in milliseconds from now. It is required, because an unbounded wait is a bug. */
   readonly timeoutMs: number;
-  /** Set by a caller that makes hundreds of sequential calls per second. Such calls may bypass HTTP/2 (decision 55). */
-  readonly isOneOfMany?: boolean;
 }
 
 /**

@@ -80,6 +80,15 @@ describe('a framed stream', () => {
     expect(await call({ host: 'a\0b', port: 70_000 }).closed).toMatchObject({ reason: 'reset' });
   });
 
+  it('to a unary method is closed without a message, so that an older caller keeps using gRPC', async () => {
+    server = createGrpcServer({ host: '127.0.0.1', port: 0 });
+    server.unary(METHOD, (value) => Promise.resolve({ ok: true, value }));
+    const { closed, messages, channel } = call(await server.start());
+    expect([await closed, messages]).toMatchObject([{ reason: 'reset' }, []]);
+    expect(await channel.unary(METHOD, Buffer.from('a'), { timeoutMs: 10_000 })).toMatchObject({ ok: true });
+    channel.close();
+  });
+
   it('treats a name that does not resolve as a timeout, not as a refused connection', async () => {
     expect(await call({ host: 'no..name', port: 9 }).closed).toMatchObject({ reason: 'timeout' });
   });

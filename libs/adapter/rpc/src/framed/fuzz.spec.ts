@@ -1,7 +1,4 @@
-import { MalformedInput } from '@milena/bytes';
-import { failure } from '@milena/model';
-import { fuzz, fuzzFraming } from '@milena/platform/testing';
-import { decodeCallResponse, decodeCall, encodeCallResponse, encodeCall } from './call-messages';
+import { fuzzFraming } from '@milena/platform/testing';
 import { FrameReader } from './frame-reader';
 import { PREFACE } from './framing';
 
@@ -23,18 +20,3 @@ it('corrupt frames are either parsed or rejected', () =>
       return (chunk) => reader.push(chunk);
     },
   }));
-
-it.each([
-  ['calls', encodeCall(Buffer.from('request'), { callId: 'AAAAAAAAAAAAAAAAAAAAAQ' }), decodeCall],
-  ['answers', encodeCallResponse(failure('NOT_CONTROLLER', 'ask another')), decodeCallResponse],
-])('corrupt %s are either decoded or rejected', (_, sound, decode) =>
-  fuzz(sound, (bytes) => {
-    try {
-      decode(bytes);
-      return true;
-    } catch (error) {
-      if (!(error instanceof MalformedInput)) throw error;
-      return false;
-    }
-  }),
-);

@@ -87,7 +87,7 @@ export function createActiveControllerChannel(
   const newId = (): string => randomUuid((count) => random.bytes(count));
 
   async function call(
-    kind: Pick<CallOptions, 'callId' | 'isOneOfMany'>,
+    kind: Pick<CallOptions, 'callId'>,
     ...[method, request, timeoutMs, trace]: Parameters<ControllerCalls['unary']>
   ): Promise<UnaryOutcome> {
     const deadline = clock.monotonicMs() + timeoutMs;
@@ -124,7 +124,7 @@ export function createActiveControllerChannel(
     series() {
       const series = newId();
       let number = 0;
-      const next = () => ({ callId: callIdInSeries({ series, number: (number += 1) }), isOneOfMany: true });
+      const next = () => ({ callId: callIdInSeries({ series, number: (number += 1) }) });
       return { unary: (...options) => call(next(), ...options) };
     },
     close() {

@@ -17,7 +17,6 @@ export interface FetchStream {
 export interface FetchStreamOptions {
   readonly channel: Channel;
   readonly timers: Timers;
-  /** The records of the response are valid during the call only. */
   onResponse(request: OutgoingRequest, response: FetchResponse): void;
   /** Called once when the stream closes. After `end`, it is called only if a request was in flight. */
   onClosed(unanswered: OutgoingRequest | undefined, reason: ChannelFailureReason, message: string): void;
@@ -64,7 +63,6 @@ export function createFetchStream({ channel, timers, onResponse, onClosed }: Fet
   }
 
   const stream = channel.openStream(raftFetchRpc.method, {
-    borrowsMessages: true,
     onMessage,
     onClosed: (failure) => close(failure?.reason ?? 'reset', failure?.message ?? 'the peer ended the stream'),
   });
