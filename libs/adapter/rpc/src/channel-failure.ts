@@ -40,7 +40,7 @@ export function socketFailure(error: SocketError): ChannelFailure {
  * Why grpc-js failed to connect or lost the connection; undefined for a status that the peer sent. grpc-js reports
  * connection failures as statuses that it generates itself, with only a text as details.
  */
-function connectionReason({ code, details }: StatusObject): ChannelFailureReason | undefined {
+function connectionReason({ code, details, metadata }: StatusObject): ChannelFailureReason | undefined {
   switch (code) {
     case status.DEADLINE_EXCEEDED:
       return 'timeout';
@@ -48,6 +48,9 @@ function connectionReason({ code, details }: StatusObject): ChannelFailureReason
       // A local cancellation never gets here, so the peer or the connection ended the stream.
       return 'reset';
     case status.UNAVAILABLE:
+      // A status with response headers comes from a proxy. Its text may quote ECONNREFUSED from the proxy's last
+      // attempt, which does not prove that no earlier attempt was executed.
+      if (metadata.get('content-type').length > 0) return 'reset';
       // A refused stream was not processed (RFC 9113, section 8.7): the peer is stopping or at its limit of concurrent
       // calls.
       return details.includes('Stream refused by server') ? 'refused' : socketFailureReason(details);

@@ -92,6 +92,26 @@ describe('a call whose HTTP/2 stream the peer refuses', () => {
   });
 });
 
+describe('a call through an HTTP/2 proxy whose upstream server is down', () => {
+  it.each([
+    { ':status': 200, 'content-type': 'application/grpc', 'grpc-status': 14, 'grpc-message': 'connect ECONNREFUSED' },
+    { ':status': 502, 'content-type': 'text/html' },
+  ])('fails as reset and never as refused, if the proxy responds with %j', async (headers) => {
+    const proxy = createHttp2Server();
+    proxy.on('stream', (stream) => stream.on('error', () => {}).respond(headers, { endStream: true }));
+    await new Promise<void>((resolve) => proxy.listen(0, '127.0.0.1', resolve));
+    const endpoint = { host: '127.0.0.1', port: (proxy.address() as AddressInfo).port };
+    const connector = createGrpcConnector();
+    const channel = connector.connect(endpoint, 'test');
+    expect(await channel.unary(ECHO, Buffer.alloc(0), { timeoutMs: 10_000 })).toMatchObject({
+      error: { reason: 'reset' },
+    });
+    expect(await connector.refuses(endpoint, 10_000)).toBe(false);
+    channel.close();
+    proxy.close();
+  });
+});
+
 describe('a channel whose connection hangs', () => {
   it('opens a new connection for the next call', async () => {
     const relayed = createGrpcServer({ host: '127.0.0.1', port: 0 });
