@@ -53,6 +53,15 @@ export const REPLICATION_KEYS = {
     update: 'read-only',
     doc: 'Maximum bytes that a follower requests in one replica fetch response, summed over all partitions. The first batch is returned even if it is larger.',
   },
+  'replica.fetch.transport': {
+    type: 'enum',
+    default: 'framed',
+    values: ['framed', 'grpc'],
+    scope: 'broker',
+    update: 'read-only',
+    doc: "How this broker fetches records from partition leaders. `framed` sends the same protobuf messages over a plain connection without HTTP/2, and gives about twice the replicated throughput. With `grpc`, all of this broker's requests to other nodes are gRPC, as an HTTP/2 proxy or a service mesh requires. A leader always serves both.",
+    differs: 'Not a Kafka config.',
+  },
   'replica.fetch.wait.max.ms': {
     type: 'int',
     default: '500',

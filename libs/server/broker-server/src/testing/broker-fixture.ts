@@ -4,7 +4,7 @@ import { resolveServerConfig, type ServerConfig } from '@milena/config-schema';
 import { DEFAULT_LOG_CONFIG, openLogDirectory } from '@milena/log-store';
 import type { MetadataRecord, PartitionState } from '@milena/metadata';
 import { NO_EPOCH, offset, uuidFromBytes, uuidToBytes, ZERO_UUID, type Uuid } from '@milena/model';
-import { noMeter, noTracer, type Meter, type Platform, type Tracer } from '@milena/platform';
+import { noMeter, noTracer, type Connector, type Meter, type Platform, type Tracer } from '@milena/platform';
 import {
   createMemoryDisk,
   createMemoryNetwork,
@@ -50,6 +50,8 @@ export interface BrokerFixtureOptions {
   readonly tracerOf?: (brokerId: number) => Tracer;
   /** Kafka configuration of all brokers. */
   readonly config?: Readonly<Record<string, string>>;
+  /** Wraps the connector of each broker, to observe its calls. */
+  readonly wrapConnector?: (connector: Connector) => Connector;
   readonly staysWithoutLogs?: boolean;
   /** Log directories of each broker, all on one disk. The first one holds the coordinators' state. */
   readonly directories?: readonly string[];
@@ -168,7 +170,7 @@ export class BrokerFixture {
       metadataLog: this.log.view(id, () => broker.isAlive),
       controllerChannel: this.controller.channel(),
       lifecycleChannel: this.controller.channel(),
-      connector: process.connector,
+      connector: this.options.wrapConnector?.(process.connector) ?? process.connector,
       serviceHost: host,
       ...opened,
       stateDir: this.#directories[0] ?? DATA,

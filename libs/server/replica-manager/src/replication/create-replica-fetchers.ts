@@ -30,6 +30,7 @@ export function createReplicaFetchers(options: BrokerFetchersOptions): ReplicaFe
       maxBytes: server.number('replica.fetch.max.bytes'),
       responseMaxBytes: server.number('replica.fetch.response.max.bytes'),
       backoffMaxMs: server.number('replica.fetch.backoff.ms'),
+      isFramed: server.string('replica.fetch.transport') === 'framed',
     },
     together,
   });

@@ -18,6 +18,8 @@ export interface ReplicaFetchLimits {
   /** Maximum bytes per response (`replica.fetch.response.max.bytes`). */
   readonly responseMaxBytes: number;
   readonly backoffMaxMs: number;
+  /** Whether the fetch stream may bypass HTTP/2 (`replica.fetch.transport=framed`, decision 55). */
+  readonly isFramed: boolean;
 }
 
 /** Dependencies and settings of `ReplicaFetcher`. */
@@ -126,7 +128,7 @@ export class ReplicaFetcher {
 
   #openStream(): ChannelStream {
     const stream: ChannelStream = this.#channel.openStream(replicaFetchRpc.method, {
-      borrowsMessages: true,
+      borrowsMessages: this.options.limits.isFramed,
       onMessage: (message) => {
         if (this.#stream === stream) this.#handleResponse(replicaFetchRpc.decodeResponse(message));
       },
