@@ -1,7 +1,8 @@
 import { runGrpcurl } from '../harness/clients/admin-callers.mjs';
 import { descendsFrom, startJaeger } from '../harness/tracing/jaeger.mjs';
+import { expectTrace, exportTo, outline } from '../harness/tracing/traced-cluster.mjs';
 import { milenaJson } from '../harness/cluster.mjs';
-import { expect, until } from '../harness/process.mjs';
+import { expect } from '../harness/process.mjs';
 
 export const title =
   'in ZooKeeper mode grpcurl describes the controller RPCs, and Jaeger shows a failover as one trace';
@@ -18,7 +19,8 @@ export const clusterKinds = ['apache-zookeeper', 'milena-zookeeper'];
 const service = 'milena.replica.v1.ReplicaControlService';
 const methods = ['LeaderAndIsr', 'StopReplica', 'UpdateMetadata'];
 const root = 'controller failover';
-const exportedWithinMs = 30_000;
+/** Tolerance for comparing the times of spans from different processes. */
+const clockSkewMs = 5;
 
 async function checkReflection(cluster) {
   for (const id of cluster.ids('broker')) {
@@ -32,15 +34,39 @@ async function checkReflection(cluster) {
   }
 }
 
-/** The required spans that the trace of a failover lacks, as `broker operation`. */
-function missingIn(spans, successor, others) {
-  const has = (id, pattern) => spans.some(({ instance, operation }) => instance === `${id}` && pattern.test(operation));
-  const wanted = [
-    ...[/^read the cluster$/, /^write to zookeeper$/].map((step) => [successor, step]),
-    ...[successor, ...others].map((id) => [id, /ReplicaControlService\/\w+$/]),
-    ...others.map((id) => [id, /^apply on broker/]),
+/** What the trace of a failover must show, as descriptions and whether each holds. */
+function expectationsOf(spans, successor, others) {
+  const of = (id, pattern) =>
+    spans.filter(({ instance, operation }) => instance === `${id}` && pattern.test(operation));
+  const [first] = of(successor, new RegExp(`^${root}$`));
+  const [elections] = of(successor, /^elect partition leaders$/);
+  const endMs = ({ startMs, durationMs }) => startMs + durationMs;
+  /** The spans `<method> to broker <id>` above a client span and the server span of that broker. */
+  const pushes = (method, id) =>
+    of(successor, new RegExp(`^${method} to broker ${id}$`)).filter((push) =>
+      of(id, new RegExp(`^${service}/${method}$`)).some(
+        (span) => span.tags['span.kind'] === 'server' && descendsFrom(spans, span, push),
+      ),
+    );
+  const ofBroker = (id) => [
+    [`UpdateMetadata to broker ${id}`, pushes('UpdateMetadata', id).length > 0],
+    [
+      `LeaderAndIsr with the new leaders to broker ${id}`,
+      pushes('LeaderAndIsr', id).some((push) => descendsFrom(spans, push, elections)),
+    ],
+    [`broker ${id} applies the change`, of(id, /apply/).length > 0],
   ];
-  return wanted.filter(([id, pattern]) => !has(id, pattern)).map(([id, pattern]) => `${id} ${pattern}`);
+  return {
+    'the root succeeded': first !== undefined && !first.tags.error,
+    'the root covers every span':
+      first !== undefined && spans.every((span) => endMs(span) <= endMs(first) + clockSkewMs),
+    'every RPC descends from the root': spans.every(
+      (span) => !span.operation.startsWith(service) || descendsFrom(spans, span, first),
+    ),
+    'the read from ZooKeeper': of(successor, /^read metadata from ZooKeeper$/).length > 0,
+    'the write to ZooKeeper': of(successor, /^write metadata to ZooKeeper$/).length > 0,
+    ...Object.fromEntries([successor, ...others].flatMap(ofBroker)),
+  };
 }
 
 /** Kills the controller, which leads partitions too, and looks for the trace of its successor. */
@@ -50,30 +76,16 @@ async function checkTrace(cluster, jaeger, note) {
   const killed = await cluster.killController();
   const successor = await cluster.activeController();
   const others = cluster.ids('broker').filter((id) => id !== killed && id !== successor);
-  let spans = [];
-  let missing = ['everything'];
-  await until('the trace of the failover', exportedWithinMs, async () => {
-    const traces = await jaeger.find('milena', root);
-    spans =
-      traces.find((each) => each.some((span) => span.operation === root && span.instance === `${successor}`)) ?? [];
-    missing = missingIn(spans, successor, others);
-    return missing.length === 0;
-  }).catch((error) => {
-    const found = spans.map(({ instance, operation }) => `${instance} ${operation}`);
-    error.message += `\nmissing: ${missing.join(', ')}; Jaeger has:\n${found.join('\n')}`;
-    throw error;
-  });
-  const first = spans.find(({ operation }) => operation === root);
-  for (const span of spans) expect(descendsFrom(spans, span, first), `${span.operation} hangs on nothing`);
-  note(`${spans.length} spans of a failover from ${killed} to ${successor}`);
+  const search = { service: 'milena', operation: root, tags: { 'milena.node.id': `${successor}` } };
+  const spans = await expectTrace(jaeger, search, (found) => expectationsOf(found, successor, others));
+  note(`a failover from ${killed} to ${successor}:\n${outline(spans)}`);
 }
 
 export async function run(note, { startCluster }) {
   const jaeger = await startJaeger();
   let cluster;
   try {
-    const env = { OTEL_EXPORTER_OTLP_ENDPOINT: jaeger.endpoint, OTEL_BSP_SCHEDULE_DELAY: '500' };
-    cluster = await startCluster({ env });
+    cluster = await startCluster({ env: exportTo(jaeger) });
     await checkReflection(cluster);
     await checkTrace(cluster, jaeger, note);
   } catch (error) {

@@ -49,6 +49,8 @@ export interface ControllerServer {
     decideOn: (image: MetadataImage) => Decision<unknown>,
     event?: ControllerEvent,
   ): void;
+  /** Resolves when the leader elections that follow this controller's activation are committed, or it has resigned. */
+  firstSweep(): Promise<unknown>;
   /** Metadata as of the last committed batch. */
   committedImage(): MetadataImage;
   /** The metadata that decisions are based on. On the active controller it includes uncommitted records. */
@@ -93,6 +95,7 @@ export function createControllerServer(options: ControllerServerOptions): Contro
     isActive: () => controller.isActive,
     isReady: () => controller.isReady,
     submitInBackground: (...change) => controller.submitInBackground(...change),
+    firstSweep: () => controller.sweeper.firstSweep,
     committedImage: () => controller.committedImage,
     latestImage: () => controller.latestImage,
   };

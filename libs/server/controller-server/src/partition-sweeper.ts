@@ -31,6 +31,8 @@ interface SweepStart extends SweepOrigin {
  * left unfinished.
  */
 export class PartitionSweeper {
+  /** Resolves when the sweep of the latest `begin` is committed or was stopped. */
+  firstSweep: Promise<unknown> = Promise.resolve();
   readonly #controller: ActingController;
   /** The number of sweeps in progress by broker id; the key undefined counts sweeps over all partitions. */
   readonly #running = new KeyCounts<number | undefined>();
@@ -73,7 +75,8 @@ export class PartitionSweeper {
     this.#running.add(brokerId);
     const outcome = this.#run(sweep, brokerId, begun);
     begun.event?.covers(outcome);
-    outcome.catch(this.#controller.options.onFatal);
+    const running = outcome.catch(this.#controller.options.onFatal);
+    if (brokerId === undefined) this.firstSweep = running;
   }
 
   async #run(

@@ -97,9 +97,11 @@ describe('brokers in ZooKeeper mode', () => {
     const traceparent = `00-${'a'.repeat(32)}-${'b'.repeat(16)}-01`;
     await cluster.create('events', { trace: { traceparent } });
     await cluster.agreed();
-    expect(fixture.spans).toEqual(
-      expect.arrayContaining(ALL.map((id) => `${id} apply on broker ${id} ${traceparent}`)),
-    );
+    const spans = fixture.tracer.spans.filter(({ traceId }) => traceId === 'a'.repeat(32));
+    for (const id of ALL) {
+      expect(spans.map(({ name }) => name)).toContain(`LeaderAndIsr to broker ${id}`);
+      expect(spans.some(({ node, name }) => node === `broker ${id}` && name.includes('apply'))).toBe(true);
+    }
   });
 
   it('elect exactly one successor when the controller dies, and lose nothing', async () => {
@@ -118,23 +120,6 @@ describe('brokers in ZooKeeper mode', () => {
     await fixture.start(former);
     await cluster.agreed();
     expect(fixture.controller()?.id).not.toBe(former);
-  });
-
-  it('load metadata, elect leaders and push in one trace when the controller dies', async () => {
-    const cluster = await Cluster.started();
-    const { fixture } = cluster;
-    await cluster.create('events');
-    await cluster.agreed();
-    const { id: former } = fixture.controller()!;
-    fixture.spans.length = 0;
-    fixture.kill(former);
-    const left = ALL.filter((id) => id !== former);
-    const isLed = (id: number) => cluster.leaders(id, 'events').every((leader) => left.includes(leader));
-    await fixture.until('live leaders', () => fixture.controller() !== undefined && left.every(isLed), 3 * SESSION_MS);
-    const { id } = fixture.controller()!;
-    const ofController = ['read the cluster', 'controller.commit', 'write to zookeeper'].map((name) => `${id} ${name}`);
-    const expected = [...ofController, ...left.map((each) => `${each} apply on broker ${each}`)];
-    expect(fixture.spans).toEqual(expect.arrayContaining(expected.map((span) => `${span} controller failover`)));
   });
 
   it('ignore a deposed controller that still considers itself active', async () => {

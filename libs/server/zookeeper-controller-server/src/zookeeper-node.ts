@@ -10,6 +10,7 @@ import { openZnodes, type ZnodeAcl } from '@milena/zookeeper-controller';
 import type { ZookeeperSessionOptions } from '@milena/zookeeper-driver';
 import { ControllerElection } from './controller/controller-election';
 import { ControllerLog } from './controller/controller-log';
+import { FailoverTrace } from './controller/failover-trace';
 import { followLiveBrokers } from './controller/live-brokers';
 import type { ControllerLeadership, WonEpoch, WrittenChange } from './controller/controller-leadership';
 import { NO_QUORUM } from './log-without-quorum';
@@ -180,9 +181,7 @@ class RunningNode implements ZookeeperNode {
 
   async #begin(session: NodeSession, won: WonEpoch): Promise<ControllerLeadership | undefined> {
     const { platform, connector, nodeId, server } = this.options;
-    const failover = platform.tracer.startSpan('controller failover', {
-      attributes: { 'milena.controller.epoch': won.epoch },
-    });
+    const failover = new FailoverTrace(platform.tracer, { nodeId, epoch: won.epoch });
     const { context: trace } = failover;
     const pushes = new AllPushes({
       platform,
@@ -193,11 +192,14 @@ class RunningNode implements ZookeeperNode {
       onRejected: ({ message }) => begun?.leadership.end(`a broker rejected a metadata push: ${message}`),
     });
     const onWritten = ({ change }: WrittenChange): void => pushes.push(change);
-    const begun = await this.#controllerLog.begin({ session, won, trace, onWritten });
-    failover.end(begun === undefined ? 'failed to activate the controller' : undefined);
-    if (begun === undefined) return undefined;
+    const begun = await this.#controllerLog.begin({ session, won, failover, onWritten });
+    if (begun === undefined) {
+      failover.fail();
+      return undefined;
+    }
     const { leadership, image } = begun;
     pushes.push({ delta: createDelta(image), image, ...(trace === undefined ? {} : { trace }) });
+    void failover.endAfter({ leadership, controller: this.#controller, pushes });
     void leadership.over.then((why) => {
       platform.logger.info('controller leadership ended', { epoch: won.epoch, why });
       pushes.close();

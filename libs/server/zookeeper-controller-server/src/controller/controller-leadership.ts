@@ -104,7 +104,7 @@ export class ControllerLeadership {
     if (!multis.ok || multis.value.length === 0) return !this.#isOver;
     const [parent, ...links] = causes;
     const attributes = { 'milena.zookeeper.multis': multis.value.length };
-    const span = parent && platform.tracer.startSpan('write to zookeeper', { parent, links, attributes });
+    const span = parent && platform.tracer.startSpan('write metadata to ZooKeeper', { parent, links, attributes });
     for (const multi of multis.value) await this.#writeOne(multi);
     span?.end(this.#isOver ? 'controller leadership ended' : undefined);
     return !this.#isOver;

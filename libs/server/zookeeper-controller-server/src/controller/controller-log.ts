@@ -1,6 +1,6 @@
 import { createSnapshotDelta, emptyImage, encodeMetadataRecord, type MetadataImage } from '@milena/metadata';
 import { addOffset, failure, randomUuid, type Offset, type Result } from '@milena/model';
-import type { CallOrigin, Platform, TraceContext } from '@milena/platform';
+import type { CallOrigin, Platform } from '@milena/platform';
 import type { MetadataLog } from '@milena/raft-driver';
 import {
   recoveryWrites,
@@ -14,13 +14,13 @@ import { firstOffset } from '../metadata-offsets';
 import type { NodeSession } from '../session/node-session';
 import { readCluster } from '../session/read-cluster';
 import { ControllerLeadership, type WonEpoch, type WrittenChange } from './controller-leadership';
+import type { FailoverTrace } from './failover-trace';
 
 /** Arguments of `ControllerLog.begin`. */
 export interface LeadershipStart {
   readonly session: NodeSession;
   readonly won: WonEpoch;
-  /** Trace context of the controller failover. */
-  readonly trace: TraceContext | undefined;
+  readonly failover: FailoverTrace;
   /** Called for every committed change, after the controller has been notified of it. */
   readonly onWritten: (written: WrittenChange) => void;
 }
@@ -63,13 +63,14 @@ export class ControllerLog extends LogWithoutQuorum implements MetadataLog {
   async begin({
     session,
     won,
-    trace,
+    failover,
     onWritten,
   }: LeadershipStart): Promise<
     { readonly leadership: ControllerLeadership; readonly image: MetadataImage } | undefined
   > {
-    const { logger, random, clock, timers, tracer } = this.platform;
-    const reading = tracer.startSpan('read the cluster', trace === undefined ? {} : { parent: trace });
+    const { logger, random, clock, timers } = this.platform;
+    const { context: trace } = failover;
+    const reading = failover.startReading();
     const found = await readCluster(session);
     reading.end(found === undefined ? 'failed to read cluster metadata from zookeeper' : undefined);
     if (found === undefined) return undefined;
@@ -105,7 +106,7 @@ export class ControllerLog extends LogWithoutQuorum implements MetadataLog {
     const steps = this.listener?.onSnapshot({ id, timestamp: clock.wallMs(), batches: () => [{ records }] }) ?? [];
     for (const _ of steps) await new Promise<void>((resolve) => timers.after(0, resolve));
     this.#leadership = leadership;
-    this.listener?.onLeader(won.epoch, this.end, trace);
+    this.listener?.onLeader(won.epoch, this.end, failover.startLeaderElections());
     void leadership.over.then(() => this.listener?.onResigned(won.epoch));
     return { leadership, image };
   }

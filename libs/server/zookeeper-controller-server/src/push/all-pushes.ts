@@ -22,6 +22,11 @@ export class AllPushes {
     }
   }
 
+  /** Resolves when every broker has responded to the traced changes pushed so far, or has been given up on. */
+  async tracesEnded(): Promise<void> {
+    await Promise.all([...this.#pushers.values()].map(({ traces }) => traces.ended()));
+  }
+
   close(): void {
     for (const pusher of this.#pushers.values()) pusher.close();
     this.#pushers.clear();

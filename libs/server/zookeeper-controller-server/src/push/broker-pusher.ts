@@ -3,6 +3,7 @@ import type { BrokerRegistration } from '@milena/metadata';
 import type { Failure, Result } from '@milena/model';
 import type { Channel, Connector, Platform, TraceContext } from '@milena/platform';
 import { BrokerPushes, type ImageChange, type PushRequest } from '@milena/zookeeper-controller';
+import { PushTraces } from './push-traces';
 
 /** A metadata change and the trace context of the request that caused it. */
 export interface TracedChange extends ImageChange {
@@ -11,7 +12,7 @@ export interface TracedChange extends ImageChange {
 
 /** Options of `BrokerPusher`. */
 export interface BrokerPusherOptions {
-  readonly platform: Pick<Platform, 'timers' | 'logger'>;
+  readonly platform: Pick<Platform, 'timers' | 'logger' | 'tracer'>;
   readonly connector: Connector;
   readonly controllerId: number;
   readonly controllerEpoch: number;
@@ -29,6 +30,7 @@ const WAITING_MAX = 100;
 
 /** Pushes every change to one broker incarnation, one request at a time, retrying each until it gets a response. */
 export class BrokerPusher {
+  readonly traces: PushTraces;
   readonly #pushes: BrokerPushes;
   readonly #channel: Channel | undefined;
   #waiting: TracedChange[] = [];
@@ -42,6 +44,7 @@ export class BrokerPusher {
     const { connector, controllerId, controllerEpoch, listenerName, platform } = options;
     const route = { controllerId, controllerEpoch, brokerId: broker.id, brokerEpoch: broker.epoch };
     this.#pushes = new BrokerPushes(route);
+    this.traces = new PushTraces(platform.tracer, broker);
     const listener = broker.listeners.find(({ name }) => name === listenerName);
     if (listener === undefined) {
       platform.logger.warn('cannot push metadata: broker has no inter-broker listener', {
@@ -55,13 +58,15 @@ export class BrokerPusher {
 
   push(change: TracedChange): void {
     if (this.#channel === undefined) return;
-    if (this.#waiting.length >= WAITING_MAX) this.#waiting = [];
+    if (this.#waiting.length >= WAITING_MAX) for (const dropped of this.#waiting.splice(0)) this.traces.remove(dropped);
+    this.traces.add(change);
     this.#waiting.push(change);
     if (!this.#isSending) void this.#send(this.#channel);
   }
 
   close(): void {
     this.#isClosed = true;
+    this.traces.abandon('cancelled');
     this.#channel?.close();
   }
 
@@ -69,7 +74,7 @@ export class BrokerPusher {
     this.#isSending = true;
     for (let change = this.#waiting.shift(); change !== undefined; change = this.#waiting.shift()) {
       for (const request of this.#pushes.requests(change)) {
-        const response = await this.#sendWithRetry(channel, request, change.trace);
+        const response = await this.#sendWithRetry(channel, request, change);
         if (this.#isClosed || response === undefined) return;
         if (response.ok) continue;
         if (response.error.code !== 'INVALID_RECORD' || request.isFull) return this.#handleRejection(response.error);
@@ -80,6 +85,7 @@ export class BrokerPusher {
         this.#pushes.startOver();
         this.#waiting.unshift(change);
       }
+      if (this.#waiting[0] !== change) this.traces.remove(change);
     }
     this.#isSending = false;
   }
@@ -87,14 +93,21 @@ export class BrokerPusher {
   async #sendWithRetry(
     channel: Channel,
     request: PushRequest,
-    trace: TraceContext | undefined,
+    change: TracedChange,
   ): Promise<Result<null> | undefined> {
     const rpc = RPCS[request.type];
     const bytes = rpc.encodeRequest(request);
+    this.traces.startRequest(change, request);
     while (!this.#isClosed) {
+      const trace = this.traces.context;
       const call = { timeoutMs: ATTEMPT_MS, ...(trace === undefined ? {} : { trace }) };
       const outcome = await channel.unary(rpc.method, bytes, call);
-      if (outcome.ok) return rpc.decodeResponse(outcome.value);
+      if (outcome.ok) {
+        const response = rpc.decodeResponse(outcome.value);
+        this.traces.responded(response.ok ? undefined : response.error.code);
+        return response;
+      }
+      this.traces.attemptFailed(outcome.error.reason);
       const { platform } = this.options;
       platform.logger.debug('failed to push metadata to broker; retrying', {
         broker: this.broker.id,
@@ -107,6 +120,7 @@ export class BrokerPusher {
 
   /** STALE_BROKER_EPOCH is not reported: the broker's new incarnation gets its own pusher once its znode is seen. */
   #handleRejection(failure: Failure): void {
+    this.traces.abandon(failure.code);
     this.options.platform.logger.warn(
       'broker rejected metadata push; the controller resigns unless the error is STALE_BROKER_EPOCH',
       { broker: this.broker.id, ...failure },

@@ -9,19 +9,21 @@ import type { Rpc } from '@milena/cluster-protocol';
 import { resolveServerConfig, type ServerConfig } from '@milena/config-schema';
 import { DEFAULT_LOG_CONFIG, openLogDirectory } from '@milena/log-store';
 import { NO_EPOCH, offset, uuidFromBytes, type Uuid } from '@milena/model';
-import { noMeter, noTracer, type CallOrigin, type Platform, type Tracer } from '@milena/platform';
+import { noMeter, type CallOrigin, type Platform } from '@milena/platform';
 import {
   createMemoryDisk,
   createMemoryNetwork,
   createMemoryStateStores,
   createProcessTime,
   createRecordingLogger,
+  createRecordingTracer,
   createSeededRandom,
   memoryCompressor,
   type MemoryNetwork,
   type NetworkProcess,
   type ProcessTime,
   type RecordingLogger,
+  type RecordingTracer,
   type VirtualTime,
 } from '@milena/platform/testing';
 import { createActiveControllerChannel } from '@milena/raft-driver';
@@ -58,8 +60,8 @@ export class ZookeeperModeFixture {
   readonly network: MemoryNetwork;
   readonly #brokers = new Map<number, ZookeeperModeBroker>();
   readonly #disks = new Map<string, ReturnType<typeof createMemoryDisk>>();
-  /** Recorded spans, as `broker name traceparent`. A root span uses its own name as the traceparent. */
-  readonly spans: string[] = [];
+  /** The spans of all brokers, whose nodes are named `broker <id>`. */
+  readonly tracer: RecordingTracer;
   /** Fatal errors of all brokers. */
   readonly fatal: Error[] = [];
   #incarnations = 0;
@@ -69,6 +71,7 @@ export class ZookeeperModeFixture {
     readonly clusterId: Uuid,
   ) {
     this.network = createMemoryNetwork(this.time);
+    this.tracer = createRecordingTracer(this.time.clock);
   }
 
   /** Starts brokers with these ids and resolves when all are ready. */
@@ -121,7 +124,7 @@ export class ZookeeperModeFixture {
     const process = this.network.join(host);
     const [time, logger] = [createProcessTime(this.time), createRecordingLogger()];
     const random = createSeededRandom(1000 * this.#incarnations + id);
-    const outputs = { logger, tracer: this.#tracerOf(id), meter: noMeter };
+    const outputs = { logger, tracer: this.tracer.of(`broker ${id}`), meter: noMeter };
     const stateStores = createMemoryStateStores();
     const platform: Platform = { ...time, ...outputs, random, disk, stateStores, compressor: memoryCompressor };
     const opening = openLogDirectory({ ...platform, path: '/data', config: DEFAULT_LOG_CONFIG });
@@ -237,18 +240,6 @@ export class ZookeeperModeFixture {
       }),
     );
     return [...batchesOf(records)].flatMap(({ bytes }) => decodeRecords(bytes).map(({ value }) => String(value)));
-  }
-
-  /** A tracer that records each span under the context of its root. */
-  #tracerOf(id: number): Tracer {
-    return {
-      ...noTracer,
-      isOn: true,
-      startSpan: (name, { parent: context = { traceparent: name } } = {}) => {
-        this.spans.push(`${id} ${name} ${context.traceparent}`);
-        return { ...noTracer.startSpan(name), context };
-      },
-    };
   }
 }
 
