@@ -26,6 +26,7 @@ export { assignDirectoriesRpc } from './controller/assign-directories-rpc';
 export { allocateProducerIdsRpc } from './controller/allocate-producer-ids-rpc';
 export { attachZookeeperSessionRpc } from './controller/attach-zookeeper-session-rpc';
 export { renewZookeeperSessionsRpc } from './controller/renew-zookeeper-sessions-rpc';
+export { streamZnodeWritesRpc } from './controller/stream-znode-writes-rpc';
 export { writeZnodesRpc } from './controller/write-znodes-rpc';
 export { createPartitionsRpc } from './controller/create-partitions-rpc';
 export { alterPartitionReassignmentsRpc } from './controller/alter-partition-reassignments-rpc';

@@ -42,7 +42,7 @@ export const SERVICE_CALLERS: ReadonlyMap<string, readonly ServiceRole[]> = new 
   ...rows(CONTROLLER, 'UnregisterController AlterConfigs', ['broker', 'controller']),
   ...rows(CONTROLLER, 'AlterClientQuotas AlterUserScramCredentials', ['broker', 'controller']),
   ...rows(CONTROLLER, 'AlterPartition AssignDirectories AllocateProducerIds', ['broker']),
-  ...rows(CONTROLLER, 'AttachZookeeperSession RenewZookeeperSessions WriteZnodes', ['zookeeper']),
+  ...rows(CONTROLLER, 'AttachZookeeperSession RenewZookeeperSessions WriteZnodes StreamZnodeWrites', ['zookeeper']),
   ...rows(BROKER, 'ListGroups DescribeGroup DeleteGroup ListGroupOffsets', ['gateway']),
   ...rows(BROKER, 'CommitGroupOffsets DeleteGroupOffsets FindOffsets', ['gateway']),
   ...rows(BROKER, 'ListReplicaLogs ListTopicConfigs GetReplicationConfig', ['gateway']),

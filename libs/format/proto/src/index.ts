@@ -171,6 +171,8 @@ export {
   AttachZookeeperSessionResponseSchema,
   RenewZookeeperSessionsRequestSchema,
   RenewZookeeperSessionsResponseSchema,
+  StreamZnodeWritesRequestSchema,
+  StreamZnodeWritesResponseSchema,
   WriteZnodesRequestSchema,
   WriteZnodesResponseSchema,
   type ZookeeperClientReplies,

@@ -69,7 +69,7 @@ const CLAIMS: readonly Claim[] = [
   [
     'a ZooKeeper session and its identities',
     ['zookeeper'],
-    { ControllerService: 'AttachZookeeperSession RenewZookeeperSessions WriteZnodes' },
+    { ControllerService: 'AttachZookeeperSession RenewZookeeperSessions WriteZnodes StreamZnodeWrites' },
   ],
   ['no identity', SERVICE_ROLES, { RaftService: 'DescribeQuorum DescribeReplica ReadIndex' }],
 ];

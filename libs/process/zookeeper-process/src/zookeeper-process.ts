@@ -21,7 +21,7 @@ import {
 import { createObserverNode, type ServiceNode } from '@milena/service-process';
 import { fourLetterWord } from '@milena/zookeeper';
 import { createZookeeperListener, type ClientSocket, type ZookeeperListener } from '@milena/zookeeper-listener';
-import { createZookeeperServer, type ZookeeperServer } from '@milena/zookeeper-server';
+import { createZookeeperServer, streamingZnodeWrites, type ZookeeperServer } from '@milena/zookeeper-server';
 import { serverRole } from './server-role';
 import { clientLimits, shimSettings } from './shim-settings';
 
@@ -82,7 +82,7 @@ class RunningShim implements ZookeeperProcess {
     const { platform, connector, metadataLog } = this.#node;
     this.#channel = createActiveControllerChannel({
       platform,
-      connector,
+      connector: streamingZnodeWrites(connector, platform),
       metadataLog,
       bootstrap: config.quorum.bootstrap,
     });

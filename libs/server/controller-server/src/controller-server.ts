@@ -10,7 +10,7 @@ import { alterAclsApi } from './api/alter-acls-api';
 import { alterUserScramCredentialsApi } from './api/alter-user-scram-credentials-api';
 import { attachZookeeperSessionApi } from './api/attach-zookeeper-session-api';
 import { brokerHeartbeatApi } from './api/broker-heartbeat-api';
-import { serveApi } from './api/controller-api';
+import { apiHandler, serveApi } from './api/controller-api';
 import { createPartitionsApi } from './api/create-partitions-api';
 import { createTopicsApi } from './api/create-topics-api';
 import { deleteTopicsApi } from './api/delete-topics-api';
@@ -26,6 +26,7 @@ import { writeZnodesApi } from './api/write-znodes-api';
 import { registerControllerMetrics } from './controller-metrics';
 import type { ControllerServerOptions } from './controller-server-options';
 import { QuorumController } from './quorum-controller';
+import { ZnodeWriteStreams } from './znodes/znode-write-streams';
 import { registerZookeeperMetrics } from './znodes/zookeeper-metrics';
 import { SnapshottingController } from './snapshotting-controller';
 import type { ControllerEvent } from './tracing/event-trace';
@@ -84,6 +85,8 @@ export function createControllerServer(options: ControllerServerOptions): Contro
   serveApi(serviceHost, controller, attachZookeeperSessionApi);
   serveApi(serviceHost, controller, renewZookeeperSessionsApi);
   serveApi(serviceHost, controller, writeZnodesApi);
+  const writeStreams = new ZnodeWriteStreams(apiHandler(controller, writeZnodesApi), platform.tracer);
+  writeStreams.serve(serviceHost);
   registerControllerMetrics(platform.meter, controller);
   registerZookeeperMetrics(platform.meter, controller);
   return {
@@ -91,6 +94,7 @@ export function createControllerServer(options: ControllerServerOptions): Contro
     stop() {
       listener.stop();
       controller.stop();
+      writeStreams.stop();
     },
     isActive: () => controller.isActive,
     isReady: () => controller.isReady,

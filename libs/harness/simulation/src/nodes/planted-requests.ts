@@ -4,6 +4,7 @@ import {
   brokerHeartbeatRpc,
   registerBrokerRpc,
   renewZookeeperSessionsRpc,
+  streamZnodeWritesRpc,
   writeMarkersRpc,
   writeZnodesRpc,
   type Rpc,
@@ -27,9 +28,11 @@ export function plantInServices(
 ): ServiceHost {
   const image = (): MetadataImage | undefined => controller()?.latestImage();
   const znodeWrites = (change: (packet: Buffer) => Buffer): ServiceHost =>
-    rewriting(host, writeZnodesRpc, ({ clients }) => ({
-      clients: clients.map((client) => ({ ...client, packets: client.packets.map(change) })),
-    }));
+    rewriting(host, streamZnodeWritesRpc, (call) => {
+      const { clients } = writeZnodesRpc.decodeRequest(call.request);
+      const changed = clients.map((client) => ({ ...client, packets: client.packets.map(change) }));
+      return { ...call, request: writeZnodesRpc.encodeRequest({ clients: changed }) };
+    });
   switch (bug) {
     case 'broker epochs are taken for current': {
       const current = <T extends { brokerId: number; brokerEpoch: number }>(request: T): T => {
@@ -95,12 +98,21 @@ function rewriting<Request, Response>(
   rpc: Rpc<Request, Response>,
   change: (request: Request) => Request,
 ): ServiceHost {
+  const rewritten = (bytes: Uint8Array): Buffer => Buffer.from(rpc.encodeRequest(change(rpc.decodeRequest(bytes))));
   return {
-    stream: (method, accept) => host.stream(method, accept),
+    stream: (method, accept) =>
+      host.stream(method, (stream, context) => {
+        const handlers = accept(stream, context);
+        if (method !== rpc.method) return handlers;
+        return {
+          onMessage: (bytes) => handlers.onMessage(rewritten(bytes)),
+          onClosed: (why) => handlers.onClosed(why),
+        };
+      }),
     unary: (method, handler) =>
       host.unary(method, (bytes, context) => {
         if (method !== rpc.method) return handler(bytes, context);
-        return handler(Buffer.from(rpc.encodeRequest(change(rpc.decodeRequest(bytes)))), context);
+        return handler(rewritten(bytes), context);
       }),
   };
 }

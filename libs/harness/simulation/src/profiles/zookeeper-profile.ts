@@ -1,4 +1,5 @@
 import { createActiveControllerChannel, type RaftDriver } from '@milena/raft-driver';
+import { streamingZnodeWrites } from '@milena/zookeeper-server';
 import { createZnodeCheckers } from '../checkers/znodes/znode-checkers';
 import type { ProcessIncarnation } from '../machine';
 import { drawFaultMix } from '../faults/fault-mix';
@@ -103,7 +104,8 @@ function serveShim(
 ): void {
   const { platform, network } = incarnation;
   const bootstrap = quorum.nodes.map(({ endpoint }) => endpoint);
-  const channel = createActiveControllerChannel({ platform, connector: network.connector, metadataLog, bootstrap });
+  const connector = streamingZnodeWrites(network.connector, platform);
+  const channel = createActiveControllerChannel({ platform, connector, metadataLog, bootstrap });
   attachZookeeperServer({
     world,
     incarnation,

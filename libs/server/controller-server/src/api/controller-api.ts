@@ -1,7 +1,7 @@
 import { MalformedInput } from '@milena/bytes';
 import type { Rpc } from '@milena/cluster-protocol';
 import { failure, success, type Result } from '@milena/model';
-import type { CallOrigin, ServiceHost } from '@milena/platform';
+import type { CallOrigin, ServiceHost, UnaryHandler } from '@milena/platform';
 import type { QuorumController } from '../quorum-controller';
 
 /** The controller's handler of one RPC. It computes a decision and responds once the records are committed. */
@@ -18,9 +18,17 @@ export interface ControllerApi<Request, Response> {
 export function serveApi<Request, Response>(
   host: ServiceHost,
   controller: QuorumController,
-  { rpc, handle }: ControllerApi<Request, Response>,
+  api: ControllerApi<Request, Response>,
 ): void {
-  host.unary(rpc.method, async (bytes, { trace, callId }) => {
+  host.unary(api.rpc.method, apiHandler(controller, api));
+}
+
+/** Returns the handler that `serveApi` registers. It never rejects. */
+export function apiHandler<Request, Response>(
+  controller: QuorumController,
+  { rpc, handle }: ControllerApi<Request, Response>,
+): UnaryHandler {
+  return async (bytes, { trace, callId }) => {
     try {
       const request = rpc.decodeRequest(bytes);
       await controller.electionWait.waitForOutcome();
@@ -32,5 +40,5 @@ export function serveApi<Request, Response>(
       controller.options.onFatal(error instanceof Error ? error : new Error(String(error)));
       return failure('UNKNOWN_SERVER_ERROR', 'fatal internal error in the controller; see its log');
     }
-  });
+  };
 }

@@ -13,7 +13,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file milena/controller/v1/znodes.proto.
  */
 export const file_milena_controller_v1_znodes: GenFile = /*@__PURE__*/
-  fileDesc("CiFtaWxlbmEvY29udHJvbGxlci92MS96bm9kZXMucHJvdG8SFG1pbGVuYS5jb250cm9sbGVyLnYxIn8KHUF0dGFjaFpvb2tlZXBlclNlc3Npb25SZXF1ZXN0EhcKCnNlc3Npb25faWQYASABKANIAIgBARISCgp0aW1lb3V0X21zGAIgASgFEhUKCHBhc3N3b3JkGAMgASgMSAGIAQFCDQoLX3Nlc3Npb25faWRCCwoJX3Bhc3N3b3JkIm8KHkF0dGFjaFpvb2tlZXBlclNlc3Npb25SZXNwb25zZRI/CgdzZXNzaW9uGAEgASgLMi4ubWlsZW5hLmNvbnRyb2xsZXIudjEuQXR0YWNoZWRab29rZWVwZXJTZXNzaW9uEgwKBHp4aWQYAiABKAMiQgoYQXR0YWNoZWRab29rZWVwZXJTZXNzaW9uEhIKCnNlc3Npb25faWQYASABKAMSEgoKYXR0YWNobWVudBgCIAEoBSJyCh1SZW5ld1pvb2tlZXBlclNlc3Npb25zUmVxdWVzdBJACghzZXNzaW9ucxgBIAMoCzIuLm1pbGVuYS5jb250cm9sbGVyLnYxLkF0dGFjaGVkWm9va2VlcGVyU2Vzc2lvbhIPCgdpZGxlX21zGAIgAygFIl4KHlJlbmV3Wm9va2VlcGVyU2Vzc2lvbnNSZXNwb25zZRI8CgRsb3N0GAEgAygLMi4ubWlsZW5hLmNvbnRyb2xsZXIudjEuQXR0YWNoZWRab29rZWVwZXJTZXNzaW9uIi8KEVpvb2tlZXBlcklkZW50aXR5Eg4KBnNjaGVtZRgBIAEoCRIKCgJpZBgCIAEoCSKmAQoVWm9va2VlcGVyQ2xpZW50V3JpdGVzEj8KB3Nlc3Npb24YASABKAsyLi5taWxlbmEuY29udHJvbGxlci52MS5BdHRhY2hlZFpvb2tlZXBlclNlc3Npb24SOwoKaWRlbnRpdGllcxgCIAMoCzInLm1pbGVuYS5jb250cm9sbGVyLnYxLlpvb2tlZXBlcklkZW50aXR5Eg8KB3BhY2tldHMYAyADKAwi9gEKFlpvb2tlZXBlckNsaWVudFJlcGxpZXMSUAoNc2Vzc2lvbl9zdGF0ZRgBIAEoDjI5Lm1pbGVuYS5jb250cm9sbGVyLnYxLlpvb2tlZXBlckNsaWVudFJlcGxpZXMuU2Vzc2lvblN0YXRlEg8KB3BhY2tldHMYAiADKAwieQoMU2Vzc2lvblN0YXRlEh0KGVNFU1NJT05fU1RBVEVfVU5TUEVDSUZJRUQQABIWChJTRVNTSU9OX1NUQVRFX0xJVkUQARIZChVTRVNTSU9OX1NUQVRFX0VYUElSRUQQAhIXChNTRVNTSU9OX1NUQVRFX01PVkVEEAMifgoSV3JpdGVabm9kZXNSZXF1ZXN0EjwKB2NsaWVudHMYASADKAsyKy5taWxlbmEuY29udHJvbGxlci52MS5ab29rZWVwZXJDbGllbnRXcml0ZXMSGQoMa2Fma2FfY2hyb290GAIgASgJSACIAQFCDwoNX2thZmthX2Nocm9vdCJiChNXcml0ZVpub2Rlc1Jlc3BvbnNlEj0KB2NsaWVudHMYASADKAsyLC5taWxlbmEuY29udHJvbGxlci52MS5ab29rZWVwZXJDbGllbnRSZXBsaWVzEgwKBHp4aWQYAiABKANiBnByb3RvMw");
+  fileDesc("CiFtaWxlbmEvY29udHJvbGxlci92MS96bm9kZXMucHJvdG8SFG1pbGVuYS5jb250cm9sbGVyLnYxIn8KHUF0dGFjaFpvb2tlZXBlclNlc3Npb25SZXF1ZXN0EhcKCnNlc3Npb25faWQYASABKANIAIgBARISCgp0aW1lb3V0X21zGAIgASgFEhUKCHBhc3N3b3JkGAMgASgMSAGIAQFCDQoLX3Nlc3Npb25faWRCCwoJX3Bhc3N3b3JkIm8KHkF0dGFjaFpvb2tlZXBlclNlc3Npb25SZXNwb25zZRI/CgdzZXNzaW9uGAEgASgLMi4ubWlsZW5hLmNvbnRyb2xsZXIudjEuQXR0YWNoZWRab29rZWVwZXJTZXNzaW9uEgwKBHp4aWQYAiABKAMiQgoYQXR0YWNoZWRab29rZWVwZXJTZXNzaW9uEhIKCnNlc3Npb25faWQYASABKAMSEgoKYXR0YWNobWVudBgCIAEoBSJyCh1SZW5ld1pvb2tlZXBlclNlc3Npb25zUmVxdWVzdBJACghzZXNzaW9ucxgBIAMoCzIuLm1pbGVuYS5jb250cm9sbGVyLnYxLkF0dGFjaGVkWm9va2VlcGVyU2Vzc2lvbhIPCgdpZGxlX21zGAIgAygFIl4KHlJlbmV3Wm9va2VlcGVyU2Vzc2lvbnNSZXNwb25zZRI8CgRsb3N0GAEgAygLMi4ubWlsZW5hLmNvbnRyb2xsZXIudjEuQXR0YWNoZWRab29rZWVwZXJTZXNzaW9uIi8KEVpvb2tlZXBlcklkZW50aXR5Eg4KBnNjaGVtZRgBIAEoCRIKCgJpZBgCIAEoCSKmAQoVWm9va2VlcGVyQ2xpZW50V3JpdGVzEj8KB3Nlc3Npb24YASABKAsyLi5taWxlbmEuY29udHJvbGxlci52MS5BdHRhY2hlZFpvb2tlZXBlclNlc3Npb24SOwoKaWRlbnRpdGllcxgCIAMoCzInLm1pbGVuYS5jb250cm9sbGVyLnYxLlpvb2tlZXBlcklkZW50aXR5Eg8KB3BhY2tldHMYAyADKAwi9gEKFlpvb2tlZXBlckNsaWVudFJlcGxpZXMSUAoNc2Vzc2lvbl9zdGF0ZRgBIAEoDjI5Lm1pbGVuYS5jb250cm9sbGVyLnYxLlpvb2tlZXBlckNsaWVudFJlcGxpZXMuU2Vzc2lvblN0YXRlEg8KB3BhY2tldHMYAiADKAwieQoMU2Vzc2lvblN0YXRlEh0KGVNFU1NJT05fU1RBVEVfVU5TUEVDSUZJRUQQABIWChJTRVNTSU9OX1NUQVRFX0xJVkUQARIZChVTRVNTSU9OX1NUQVRFX0VYUElSRUQQAhIXChNTRVNTSU9OX1NUQVRFX01PVkVEEAMifgoSV3JpdGVabm9kZXNSZXF1ZXN0EjwKB2NsaWVudHMYASADKAsyKy5taWxlbmEuY29udHJvbGxlci52MS5ab29rZWVwZXJDbGllbnRXcml0ZXMSGQoMa2Fma2FfY2hyb290GAIgASgJSACIAQFCDwoNX2thZmthX2Nocm9vdCJiChNXcml0ZVpub2Rlc1Jlc3BvbnNlEj0KB2NsaWVudHMYASADKAsyLC5taWxlbmEuY29udHJvbGxlci52MS5ab29rZWVwZXJDbGllbnRSZXBsaWVzEgwKBHp4aWQYAiABKAMiUQoYU3RyZWFtWm5vZGVXcml0ZXNSZXF1ZXN0Eg8KB3JlcXVlc3QYASABKAwSDwoHY2FsbF9pZBgCIAEoCRITCgt0cmFjZXBhcmVudBgDIAEoCSJYChlTdHJlYW1abm9kZVdyaXRlc1Jlc3BvbnNlEhAKCHJlc3BvbnNlGAEgASgMEhIKCmVycm9yX2NvZGUYAiABKAUSFQoNZXJyb3JfbWVzc2FnZRgDIAEoCWIGcHJvdG8z");
 
 /**
  * Request to create a ZooKeeper session or to attach an existing session to a new connection.
@@ -343,4 +343,74 @@ export type WriteZnodesResponse = Message<"milena.controller.v1.WriteZnodesRespo
  */
 export const WriteZnodesResponseSchema: GenMessage<WriteZnodesResponse> = /*@__PURE__*/
   messageDesc(file_milena_controller_v1_znodes, 9);
+
+/**
+ * One WriteZnodes call on a StreamZnodeWrites stream, with the values that a unary call has in its gRPC metadata.
+ *
+ * @generated from message milena.controller.v1.StreamZnodeWritesRequest
+ */
+export type StreamZnodeWritesRequest = Message<"milena.controller.v1.StreamZnodeWritesRequest"> & {
+  /**
+   * An encoded WriteZnodesRequest. The shim encodes a batch once for all its retries.
+   *
+   * @generated from field: bytes request = 1;
+   */
+  request: Uint8Array;
+
+  /**
+   * The call id, by which the controller detects a retry (`milena-call-id` of a unary call); empty for none.
+   *
+   * @generated from field: string call_id = 2;
+   */
+  callId: string;
+
+  /**
+   * The W3C trace context of the call; empty if the call is not traced.
+   *
+   * @generated from field: string traceparent = 3;
+   */
+  traceparent: string;
+};
+
+/**
+ * Describes the message milena.controller.v1.StreamZnodeWritesRequest.
+ * Use `create(StreamZnodeWritesRequestSchema)` to create a new message.
+ */
+export const StreamZnodeWritesRequestSchema: GenMessage<StreamZnodeWritesRequest> = /*@__PURE__*/
+  messageDesc(file_milena_controller_v1_znodes, 10);
+
+/**
+ * The outcome of one WriteZnodes call on a StreamZnodeWrites stream. An error does not end the stream.
+ *
+ * @generated from message milena.controller.v1.StreamZnodeWritesResponse
+ */
+export type StreamZnodeWritesResponse = Message<"milena.controller.v1.StreamZnodeWritesResponse"> & {
+  /**
+   * An encoded WriteZnodesResponse; empty if the call failed.
+   *
+   * @generated from field: bytes response = 1;
+   */
+  response: Uint8Array;
+
+  /**
+   * Kafka error code of the call, such as NOT_CONTROLLER; 0 on success.
+   *
+   * @generated from field: int32 error_code = 2;
+   */
+  errorCode: number;
+
+  /**
+   * Human-readable error message; empty on success.
+   *
+   * @generated from field: string error_message = 3;
+   */
+  errorMessage: string;
+};
+
+/**
+ * Describes the message milena.controller.v1.StreamZnodeWritesResponse.
+ * Use `create(StreamZnodeWritesResponseSchema)` to create a new message.
+ */
+export const StreamZnodeWritesResponseSchema: GenMessage<StreamZnodeWritesResponse> = /*@__PURE__*/
+  messageDesc(file_milena_controller_v1_znodes, 11);
 
