@@ -35,6 +35,7 @@ export {
   type SessionEnd,
 } from './client/client-session';
 export { parseConnectString, type ZookeeperAddress } from './client/connect-string';
+export { readWriteOutcome } from './client/write-outcome';
 export type { ZookeeperCall, ZookeeperResult, ZookeeperStep } from './client/zookeeper-call';
 export { CREATOR_ACL, OPEN_ACL, READ_ONLY_ACL } from './protocol/acl';
 export {

@@ -12,7 +12,7 @@ import {
   TransactionBuffer,
 } from '@milena/metadata';
 import { addOffset } from '@milena/model';
-import type { Logger, Platform, Timer } from '@milena/platform';
+import type { Logger, Platform, Timer, TraceContext } from '@milena/platform';
 import {
   applySpan,
   type CommittedBatch,
@@ -32,8 +32,16 @@ const WAITERS_MAX = 10_000;
 /** The log position of a published image: its last record, or the last record of the snapshot it was loaded from. */
 export type PublishedAt = Pick<CommittedBatch, 'lastOffset' | 'epoch' | 'timestamp'>;
 
-/** Receives each metadata update: the delta, the new image, and the position of the last batch or snapshot in it. */
-export type MetadataPublisher = (delta: MetadataDelta, image: MetadataImage, at: PublishedAt) => void;
+/**
+ * Receives each metadata update: the delta, the new image, and the position of the last batch or snapshot in it. `trace`
+ * is the span that applies the batch, if the batch is traced.
+ */
+export type MetadataPublisher = (
+  delta: MetadataDelta,
+  image: MetadataImage,
+  at: PublishedAt,
+  trace?: TraceContext,
+) => void;
 
 /** The settings with which a metadata follower writes snapshots. */
 export interface SnapshotSettings {
@@ -182,7 +190,7 @@ export class MetadataFollower implements MetadataLogListener {
           delta.replay(this.#seen(record), addOffset(baseOffset, index), epoch);
         }
       }
-      this.#take(delta, batch);
+      this.#take(delta, batch, span?.context);
     }
     this.onDelivered(addOffset(batch.lastOffset, 1));
     this.#generator?.onCommitted(batch);
@@ -224,11 +232,11 @@ export class MetadataFollower implements MetadataLogListener {
     return record;
   }
 
-  #take(delta: MetadataDelta, at: PublishedAt): void {
+  #take(delta: MetadataDelta, at: PublishedAt, trace?: TraceContext): void {
     this.#backlog = this.#isCurrent ? undefined : delta;
     if (!this.#isCurrent) return;
     this.#image = delta.apply();
-    this.options.publish(delta, this.#image, at);
+    this.options.publish(delta, this.#image, at, trace);
   }
 
   /** A snapshot of the published image; undefined while committed records are still unpublished. */

@@ -1,6 +1,6 @@
 import { MalformedInput } from '@milena/bytes';
 import type { Rpc } from '@milena/cluster-protocol';
-import type { ChannelFailure, Platform } from '@milena/platform';
+import type { ChannelFailure, Platform, TraceContext } from '@milena/platform';
 import type { ControllerCalls } from '@milena/raft-driver';
 
 /**
@@ -11,6 +11,7 @@ export type CallController = <Request, Response>(
   rpc: Rpc<Request, Response>,
   request: Request,
   timeoutMs: number,
+  trace?: TraceContext,
 ) => Promise<Response | undefined>;
 
 /** Backoff before retrying a call that the controller throttled. */
@@ -21,11 +22,11 @@ export function createCallController(
   channel: ControllerCalls,
   { clock, timers, logger }: Pick<Platform, 'clock' | 'timers' | 'logger'>,
 ): CallController {
-  return async (rpc, request, timeoutMs) => {
+  return async (rpc, request, timeoutMs, trace) => {
     const bytes = rpc.encodeRequest(request);
     const deadlineMs = clock.monotonicMs() + timeoutMs;
     for (let leftMs = timeoutMs; leftMs > 0; leftMs = deadlineMs - clock.monotonicMs()) {
-      const outcome = await channel.unary(rpc.method, bytes, leftMs);
+      const outcome = await channel.unary(rpc.method, bytes, leftMs, trace);
       if (outcome.ok) return decoded(rpc, outcome.value);
       if (!isBusy(outcome.error)) {
         logger.debug('failed to call the active controller', { method: rpc.method, reason: outcome.error.message });

@@ -10,14 +10,19 @@ export interface EventTrees {
 
 /**
  * Returns a function that sends a watch event to a client, if the client may read the znode. For a deleted znode its last ACL
- * counts. The function is for one batch of events: it caches the ACL checks.
+ * counts. The function is for one batch of events: it caches the ACL checks. It calls `onSent` for each event sent.
  */
-export function createEventSender({ tree, before }: EventTrees): (client: AttachedClient, event: WatchEvent) => void {
+export function createEventSender(
+  { tree, before }: EventTrees,
+  onSent?: (event: WatchEvent) => void,
+): (client: AttachedClient, event: WatchEvent) => void {
   const checks = new Map<AttachedClient, AccessCheck>();
   return (client, event) => {
     const isAllowed = checks.get(client) ?? createAccessCheck(client.session?.identities ?? []);
     checks.set(client, isAllowed);
     const acl = tree.find(event.path)?.acl ?? before.znode(event.path)?.acl;
-    if (acl === undefined || isAllowed(acl, 'read')) client.sendEvent(event);
+    if (acl !== undefined && !isAllowed(acl, 'read')) return;
+    client.sendEvent(event);
+    onSent?.(event);
   };
 }

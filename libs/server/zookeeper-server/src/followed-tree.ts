@@ -1,7 +1,7 @@
 import { ZNODES_FEATURE } from '@milena/controller';
 import type { ZnodeEvent, ZnodesImage } from '@milena/metadata';
 import { MetadataFollower, type PublishedAt } from '@milena/metadata-follower';
-import type { Platform, Timer } from '@milena/platform';
+import type { Platform, Timer, TraceContext } from '@milena/platform';
 import type { CommittedLeaderChange, MetadataLog, SnapshotTriggers } from '@milena/raft-driver';
 import { ClientTree, type LogChange, type OnZnodeEvent } from '@milena/zookeeper';
 
@@ -22,9 +22,9 @@ export interface FollowedTreeOptions {
   readonly isWatched: () => boolean;
   /**
    * Called with the events of one batch, in order, after the batch is applied and before any read sees it. `before`
-   * holds the client-created znodes before the batch.
+   * holds the client-created znodes before the batch. `trace` is the span that applies a traced batch.
    */
-  readonly onEvents: (events: readonly ZnodeEvent[], before: ZnodesImage) => void;
+  readonly onEvents: (events: readonly ZnodeEvent[], before: ZnodesImage, trace: TraceContext | undefined) => void;
 }
 
 interface Waiter {
@@ -49,9 +49,9 @@ export class FollowedTree {
       platform,
       metadataLog,
       snapshots: { metadataLog, triggers, logger: platform.logger },
-      publish: (delta, image, batch) => {
+      publish: (delta, image, batch, trace) => {
         this.#takesZnodes = image.featureLevel(ZNODES_FEATURE) > 0;
-        this.#apply((onEvent) => this.tree.apply({ delta, image, change: changeOf(batch) }, onEvent));
+        this.#apply((onEvent) => this.tree.apply({ delta, image, change: changeOf(batch) }, onEvent), trace);
       },
       onCommittedLeaderChange: (change) => this.#applyLeaderChange(change),
       onLocalReplayDone: () => {
@@ -99,14 +99,14 @@ export class FollowedTree {
     this.#apply((onEvent) => this.tree.applyLeaderChange({ leaderId, change }, onEvent));
   }
 
-  #apply(apply: (onEvent: OnZnodeEvent | undefined) => void): void {
+  #apply(apply: (onEvent: OnZnodeEvent | undefined) => void, trace?: TraceContext): void {
     const events: ZnodeEvent[] = [];
     const before = this.tree.znodes;
     const hadConflict = this.tree.mountConflict !== undefined;
     apply(this.options.isWatched() ? (event) => events.push(event) : undefined);
     const { mountConflict } = this.tree;
     if ((mountConflict !== undefined) !== hadConflict) this.options.onMountChange(mountConflict);
-    if (events.length > 0) this.options.onEvents(events, before);
+    if (events.length > 0) this.options.onEvents(events, before, trace);
     const { lastZxid } = this.tree;
     for (const waiter of [...this.#waiters]) if (waiter.zxid <= lastZxid) waiter.done(true);
   }

@@ -166,7 +166,7 @@ function setWatchesOutcome(isSet: boolean): RequestOutcome {
 }
 
 /** Parses the request in a packet. Returns undefined if its body is malformed. */
-function readable(operation: Operation, packet: Buffer): ZookeeperRequest | undefined {
+export function readable(operation: Operation, packet: Buffer): ZookeeperRequest | undefined {
   const reader = new ByteReader(packet);
   readRequestHeader(reader);
   try {

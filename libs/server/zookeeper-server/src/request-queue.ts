@@ -1,5 +1,6 @@
 import { ByteReader } from '@milena/bytes';
 import { invariant } from '@milena/model';
+import type { Span } from '@milena/platform';
 import {
   encodeReply,
   operationOf,
@@ -12,6 +13,7 @@ import { handleRequest, type RequestOutcome } from './handle-request';
 import type { AttachedClient } from './attached-client';
 import { needsAuthentication, type SaslExchange } from './sasl-authentication';
 import type { ServerParts } from './server-parts';
+import { endWriteSpan, startWriteSpan } from './tracing/write-span';
 
 /** Limits of one client's request queue. Once either is reached, the server stops reading from the client. */
 const WAITING_MAX = { requests: 256, bytes: 1024 * 1024 };
@@ -43,6 +45,8 @@ interface WaitingRequest {
   readonly operation: Operation | undefined;
   readonly packet: Buffer;
   readonly receivedMs: number;
+  /** The root span of a traced write, until it has ended. */
+  span?: Span | undefined;
 }
 
 /**
@@ -81,7 +85,7 @@ export class RequestQueue {
       void this.#handleLocally(request);
       return undefined;
     }
-    this.#waiting.push({ ...request, packet: Buffer.from(packet) });
+    this.#waiting.push({ ...request, packet: Buffer.from(packet), span: this.#startSpan(request) });
     this.#waitingBytes += packet.length;
     if (this.size === 1) void this.#work();
     return this.#isFull() ? new Promise((resolve) => (this.#onSpace = resolve)) : undefined;
@@ -94,6 +98,24 @@ export class RequestQueue {
       else await this.#handleLocally(next);
       for (const { packet } of this.#waiting.splice(0, responded)) this.#waitingBytes -= packet.length;
       if (!this.#isFull()) this.#onSpace?.();
+    }
+    // Requests remain only if the connection is closing.
+    this.#endSpans(this.#waiting, []);
+  }
+
+  #startSpan(request: WaitingRequest): Span | undefined {
+    const { tracer } = this.parts.platform;
+    const { operation, packet } = request;
+    if (!tracer.isOn || operation === undefined || !this.#isWrite(request)) return undefined;
+    const { remoteAddress } = this.client.channel;
+    return startWriteSpan(tracer, { operation, packet, sessionId: this.session.id, remoteAddress });
+  }
+
+  #endSpans(requests: readonly WaitingRequest[], replies: readonly Buffer[]): void {
+    if (!this.parts.platform.tracer.isOn) return;
+    for (const [index, request] of requests.entries()) {
+      if (request.span !== undefined) endWriteSpan(request.span, request.operation, replies[index]);
+      request.span = undefined;
     }
   }
 
@@ -129,15 +151,19 @@ export class RequestQueue {
       writes = this.#writesInARow(countMax);
       return writes.map(({ packet }) => packet);
     };
-    const written = await this.parts.writer.write({ session: attached, identities, timeoutMs, nextPackets });
+    const spans = (): readonly Span[] => writes.flatMap(({ span }) => span ?? []);
+    const written = await this.parts.writer.write({ session: attached, identities, timeoutMs, nextPackets, spans });
     if (!written.ok) this.client.close(written.reason);
     else if (await this.parts.waitForZxid(written.zxid, timeoutMs)) this.#finishWrites(writes, written.replies);
     else this.client.close('timed out waiting for the metadata log');
+    // The spans of writes that got a reply have ended already.
+    this.#endSpans(writes, []);
     return writes.length;
   }
 
   #finishWrites(writes: readonly WaitingRequest[], replies: readonly Buffer[]): void {
     for (const reply of replies) this.client.send(reply);
+    this.#endSpans(writes, replies);
     for (const request of writes) this.#recordCompleted(request);
     if (writes.at(-1)?.operation === 'closeSession') this.client.sessionClosed();
   }

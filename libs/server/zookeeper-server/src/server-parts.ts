@@ -12,7 +12,7 @@ import type { Sha1, ZookeeperSettings } from './zookeeper-settings';
 
 /** The server components shared by all clients of one port. */
 export interface ServerParts {
-  readonly platform: Pick<Platform, 'clock' | 'timers' | 'random' | 'logger'>;
+  readonly platform: Pick<Platform, 'clock' | 'timers' | 'random' | 'logger' | 'tracer'>;
   readonly settings: ZookeeperSettings;
   readonly sha1: Sha1;
   /** SASL settings of the port; undefined if it has no SASL. */

@@ -1,7 +1,8 @@
 import { writeZnodesRpc } from '@milena/cluster-protocol';
-import type { Timers } from '@milena/platform';
+import type { Platform, Span } from '@milena/platform';
 import type { ClientWrites, WriteZnodesResponse } from '@milena/zookeeper';
 import type { CallController } from './call-controller';
+import { traceBatch } from './tracing/batch-trace';
 
 /** Size of one WriteZnodes call at which the remaining clients wait for the next call. */
 const CALL_MAX = { packets: 128, bytes: 1024 * 1024 };
@@ -19,6 +20,8 @@ export interface WritingClient extends Omit<ClientWrites, 'packets'> {
    * Returns the next write packets in order, at least one. Called at send time, so that late arrivals join the call.
    */
   nextPackets(countMax: number): readonly Buffer[];
+  /** Returns the root spans of the traced writes among the packets that `nextPackets` returned last. */
+  spans(): readonly Span[];
 }
 
 /**
@@ -47,7 +50,7 @@ export class ZnodeWriter {
 
   constructor(
     private readonly callController: CallController,
-    private readonly timers: Timers,
+    private readonly platform: Pick<Platform, 'timers' | 'tracer'>,
     /** Value of `zookeeper.kafka.chroot`. */
     private readonly kafkaChroot: string,
   ) {}
@@ -74,7 +77,7 @@ export class ZnodeWriter {
 
   async #gather(): Promise<void> {
     await new Promise<void>((resolve) => {
-      const timer = this.timers.after(GATHER_MS_MAX, resolve);
+      const timer = this.platform.timers.after(GATHER_MS_MAX, resolve);
       this.#onGathered = () => {
         timer.cancel();
         resolve();
@@ -82,7 +85,7 @@ export class ZnodeWriter {
     });
     this.#onGathered = undefined;
     // Yield once, so that the last client's pipelined requests join the call.
-    await new Promise<void>((resolve) => this.timers.after(0, resolve));
+    await new Promise<void>((resolve) => this.platform.timers.after(0, resolve));
   }
 
   async #call(): Promise<void> {
@@ -90,7 +93,16 @@ export class ZnodeWriter {
     const called = this.#waiting.splice(0, clients.length);
     this.#calledCount = called.length;
     const timeoutMs = Math.max(...called.map(({ client }) => client.timeoutMs));
-    const response = await this.callController(writeZnodesRpc, { clients, kafkaChroot: this.kafkaChroot }, timeoutMs);
+    const { tracer } = this.platform;
+    const spans = tracer.isOn ? called.flatMap(({ client }) => client.spans()) : [];
+    const trace = traceBatch(
+      tracer,
+      spans,
+      clients.reduce((sum, { packets }) => sum + packets.length, 0),
+    );
+    const request = { clients, kafkaChroot: this.kafkaChroot };
+    const response = await this.callController(writeZnodesRpc, request, timeoutMs, trace?.parent);
+    trace?.end();
     const responded = response?.clients.length ?? 0;
     // Clients that did not fit go first in the next call. The first client of a call always fits.
     if (responded > 0) this.#waiting.unshift(...called.splice(responded));

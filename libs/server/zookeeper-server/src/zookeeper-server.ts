@@ -1,6 +1,6 @@
 import type { ZnodeEvent, ZnodesImage } from '@milena/metadata';
 import { invariant } from '@milena/model';
-import type { Platform, Timer } from '@milena/platform';
+import type { Platform, Timer, TraceContext } from '@milena/platform';
 import type { CallSeries, ControllerCalls, MetadataLog, SnapshotTriggers } from '@milena/raft-driver';
 import {
   notWhitelisted,
@@ -24,6 +24,7 @@ import { ServedClients } from './served-clients';
 import type { ServerParts } from './server-parts';
 import { SessionRenewal } from './session-renewal';
 import { createEventSender } from './event-sender';
+import { FiredWatchesSpan } from './tracing/fired-watches-span';
 import { ZnodeWriter } from './znode-writer';
 import type { Sha1, ZookeeperSettings } from './zookeeper-settings';
 
@@ -101,7 +102,7 @@ class Server implements ZookeeperServer {
       callController,
       writer: new ZnodeWriter(
         createCallController(controllerChannel.series(), platform),
-        platform.timers,
+        platform,
         settings.kafkaChroot,
       ),
       fetchReadIndex: createFetchReadIndex(controllerChannel, platform),
@@ -126,7 +127,7 @@ class Server implements ZookeeperServer {
       kafkaChroot: settings.kafkaChroot,
       onMountChange: (conflict) => this.#onMountChange(conflict),
       isWatched: () => this.#watches.count > 0,
-      onEvents: (events, before) => this.#fire(events, before),
+      onEvents: (events, before, trace) => this.#fire(events, before, trace),
     });
     this.#renewal.start();
     this.#check();
@@ -200,9 +201,11 @@ class Server implements ZookeeperServer {
     for (const client of this.#clients.all()) client.close('Kafka metadata was mounted or unmounted');
   }
 
-  #fire(events: readonly ZnodeEvent[], before: ZnodesImage): void {
-    const send = createEventSender({ tree: this.#tree(), before });
+  #fire(events: readonly ZnodeEvent[], before: ZnodesImage, trace: TraceContext | undefined): void {
+    const span = trace && new FiredWatchesSpan(this.#options.platform.tracer, trace);
+    const send = createEventSender({ tree: this.#tree(), before }, (event) => span?.add(event));
     for (const event of events) this.#watches.fire(event, send);
+    span?.end();
   }
 
   #check(): void {

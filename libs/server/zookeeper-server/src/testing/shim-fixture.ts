@@ -52,7 +52,7 @@ export class ShimFixture {
         timers: this.time.timers,
         random: createSeededRandom(1),
         logger: this.logger,
-        tracer: noTracer,
+        tracer: cluster.tracer?.of(`shim ${(cluster.shimCount += 1)}`) ?? noTracer,
         meter: noMeter,
       },
       settings: { ...SHIM_FIXTURE_SETTINGS, ...settings },
@@ -71,8 +71,12 @@ export class ShimFixture {
   }
 
   /** Starts a shim on a log with leader 101, brokers 1 and 2, and znodes enabled. */
-  static async started(settings?: Partial<ZookeeperSettings>, logins?: SaslAuthentication): Promise<ShimFixture> {
-    const fixture = new ShimFixture(new ShimTestCluster(), settings, logins);
+  static async started(
+    settings?: Partial<ZookeeperSettings>,
+    logins?: SaslAuthentication,
+    cluster = new ShimTestCluster(),
+  ): Promise<ShimFixture> {
+    const fixture = new ShimFixture(cluster, settings, logins);
     fixture.cluster.leader(101);
     fixture.cluster.takeZnodes();
     for (const brokerId of [1, 2]) fixture.cluster.register(brokerId);

@@ -7,8 +7,8 @@ import {
 } from '@milena/cluster-protocol';
 import { encodeMetadataRecord, type MetadataRecord, type ZnodesImage } from '@milena/metadata';
 import { failure, offset, timestampMs, ZERO_UUID } from '@milena/model';
-import type { UnaryOutcome } from '@milena/platform';
-import { createVirtualTime, type VirtualTime } from '@milena/platform/testing';
+import type { TraceContext, UnaryOutcome } from '@milena/platform';
+import { createVirtualTime, type RecordingTracer, type VirtualTime } from '@milena/platform/testing';
 import type { MetadataLogListener } from '@milena/raft-driver';
 import { decideAttach, decideExpiry, decideWrites, SessionLeases } from '@milena/zookeeper';
 import { LogWriter } from '@milena/zookeeper/testing';
@@ -26,6 +26,9 @@ export class ShimTestCluster {
   /** Number of upcoming calls to reject with THROTTLING_QUOTA_EXCEEDED. */
   busyCalls = 0;
   responseDelayMs = 0;
+  /** The tracer of the shims that start from now on, which it names by `shimCount`. */
+  tracer: RecordingTracer | undefined;
+  shimCount = 0;
   /** Number of packets in each WriteZnodes call. */
   readonly writes: number[] = [];
   readonly #log = new LogWriter();
@@ -53,7 +56,7 @@ export class ShimTestCluster {
     this.#delivered.forEach(follower);
   }
 
-  append(records: readonly MetadataRecord[]): number {
+  append(records: readonly MetadataRecord[], trace?: TraceContext): number {
     const baseOffset = this.#log.nextOffset;
     const { change } = this.#log.batch(records);
     const batch = {
@@ -62,6 +65,7 @@ export class ShimTestCluster {
       epoch: change.epoch,
       timestamp: timestampMs(change.timestampMs),
       records: records.map((record) => encodeMetadataRecord(record)),
+      ...(trace && { traceparent: trace.traceparent, trace: { parent: trace, nodeName: 'shim' } }),
     };
     this.#deliver((listener) => listener.onCommitted(batch));
     return baseOffset;
@@ -108,7 +112,7 @@ export class ShimTestCluster {
   }
 
   /** Handles a call from a shim, waiting up to its timeout for the controller to be reachable. */
-  async unary(method: string, request: Uint8Array, timeoutMs: number): Promise<UnaryOutcome> {
+  async unary(method: string, request: Uint8Array, timeoutMs: number, trace?: TraceContext): Promise<UnaryOutcome> {
     const deadlineMs = this.time.nowMs() + timeoutMs;
     if (this.responseDelayMs > 0) await this.#pause(this.responseDelayMs);
     while (!this.isReachable && this.time.nowMs() < deadlineMs) await this.#pause(10);
@@ -120,10 +124,10 @@ export class ShimTestCluster {
       const { error } = failure('THROTTLING_QUOTA_EXCEEDED', 'too many requests in flight');
       return { ok: false, error: { reason: 'status', message: error.message, failure: error } };
     }
-    return { ok: true, value: this.#handle(method, request) };
+    return { ok: true, value: this.#handle(method, request, trace) };
   }
 
-  #handle(method: string, bytes: Uint8Array): Uint8Array {
+  #handle(method: string, bytes: Uint8Array, trace: TraceContext | undefined): Uint8Array {
     const { image } = this.#log;
     switch (method) {
       case readIndexRpc.method:
@@ -139,7 +143,7 @@ export class ShimTestCluster {
         const request = writeZnodesRpc.decodeRequest(bytes);
         this.writes.push(request.clients.reduce((sum, { packets }) => sum + packets.length, 0));
         const settings = { nowMs: this.time.clock.wallMs(), sizeInBytesMax: 100_000_000, lastZxid: this.zxid };
-        return this.#carryOut(writeZnodesRpc, decideWrites(image.znodes, request, settings));
+        return this.#carryOut(writeZnodesRpc, decideWrites(image.znodes, request, settings), trace);
       }
       default: {
         const sessions = renewZookeeperSessionsRpc.decodeRequest(bytes);
@@ -151,8 +155,9 @@ export class ShimTestCluster {
   #carryOut<Response>(
     rpc: Pick<Rpc<never, Response>, 'encodeResponse'>,
     decision: { readonly records: readonly MetadataRecord[]; respond(baseOffset: number | undefined): Response },
+    trace?: TraceContext,
   ): Uint8Array {
-    const baseOffset = decision.records.length === 0 ? undefined : this.append(decision.records);
+    const baseOffset = decision.records.length === 0 ? undefined : this.append(decision.records, trace);
     for (const record of decision.records) {
       if (record.type !== 'ZookeeperSessionRecord') continue;
       const session = this.#log.image.znodes.session(record.sessionId ?? baseOffset ?? 0);
