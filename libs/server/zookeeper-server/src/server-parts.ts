@@ -7,7 +7,7 @@ import type { RequestStatistics } from './request-statistics';
 import type { SaslAuthentication } from './sasl-authentication';
 import type { ServedClients } from './served-clients';
 import type { SessionRenewal } from './session-renewal';
-import type { ZnodeWriter } from './znode-writer';
+import type { ZnodeWriter } from './writes/znode-writer';
 import type { Sha1, ZookeeperSettings } from './zookeeper-settings';
 
 /** The server components shared by all clients of one port. */

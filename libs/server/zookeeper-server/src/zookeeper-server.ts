@@ -25,7 +25,7 @@ import type { ServerParts } from './server-parts';
 import { SessionRenewal } from './session-renewal';
 import { createEventSender } from './event-sender';
 import { FiredWatchesSpan } from './tracing/fired-watches-span';
-import { ZnodeWriter } from './znode-writer';
+import { ZnodeWriter } from './writes/znode-writer';
 import type { Sha1, ZookeeperSettings } from './zookeeper-settings';
 
 /** Interval of the periodic check of quorum health and client timeouts. */

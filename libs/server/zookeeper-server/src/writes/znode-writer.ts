@@ -1,8 +1,8 @@
 import { writeZnodesRpc } from '@milena/cluster-protocol';
 import type { Platform, Span } from '@milena/platform';
 import type { ClientWrites, WriteZnodesResponse } from '@milena/zookeeper';
-import type { CallController } from './call-controller';
-import { traceBatch } from './tracing/batch-trace';
+import type { CallController } from '../call-controller';
+import { traceBatch } from '../tracing/batch-trace';
 
 /** Size of one WriteZnodes call at which the remaining clients wait for the next call. */
 const CALL_MAX = { packets: 128, bytes: 1024 * 1024 };
