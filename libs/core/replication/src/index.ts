@@ -15,6 +15,7 @@ export type {
   ReplicaFetchRequest,
   ReplicaFetchResponse,
   ReplicaFetchResult,
+  TracedBatch,
 } from './replica-fetch';
 export type {
   ReplicaEpochEndResult,

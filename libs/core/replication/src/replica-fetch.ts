@@ -27,6 +27,8 @@ export interface ReplicaFetchRequest {
    */
   readonly isIncremental: boolean;
   readonly partitions: readonly ReplicaFetchPartition[];
+  /** W3C traceparents, not validated, of the follower's client spans for the `tracedBatches` of earlier responses. */
+  readonly clientTraceparents?: readonly string[] | undefined;
 }
 
 /** An epoch and the offset after its last record; both -1 for none. */
@@ -62,4 +64,17 @@ export interface ReplicaFetchResponse {
   /** Whether the leader has cached the fetch positions. If false, the next request must list all its partitions. */
   readonly keepsPositions: boolean;
   readonly partitions: readonly ReplicaFetchResult[];
+  /** The batches in `partitions` for which a traced produce request waits, at most one per trace. */
+  readonly tracedBatches?: readonly TracedBatch[] | undefined;
+}
+
+/** A traced batch in a fetch response. Decoding validates no field, so that tracing cannot fail replication. */
+export interface TracedBatch {
+  /** W3C traceparent of the leader's span that waits for replication. */
+  readonly traceparent: string;
+  readonly topicId: Uuid;
+  readonly partition: number;
+  readonly baseOffset: number;
+  /** Time that the fetch waited on the leader before the batch was appended. */
+  readonly idleMs: number;
 }

@@ -8,6 +8,7 @@ import type { ClientThrottle } from './client-quotas/client-throttle';
 import type { DisconnectedMembers } from './groups/disconnected-members';
 import type { ApiPorts } from './api-ports';
 import type { FetchSessions } from './records/fetch-sessions';
+import type { RequestSpan } from './request-span';
 import type { SaslSession } from './security/sasl-session';
 import type { TopicAutoCreation } from './topics/topic-auto-creation';
 
@@ -43,8 +44,10 @@ export interface NodeRequestContext {
   readonly turn: Turn;
   readonly advertisedApis: readonly AdvertisedApi[];
   readonly throttle: ClientThrottle;
-  /** The parent span for calls that the request causes; undefined if tracing is off. */
+  /** The parent span for calls that the request causes; undefined if the request is not traced. */
   readonly trace: TraceContext | undefined;
+  /** The root span of the request, for the handler to add attributes; undefined if the request is not traced. */
+  readonly span: Pick<RequestSpan, 'describe' | 'resumed'> | undefined;
 }
 
 /** The context of one in-flight request on a broker. */

@@ -12,6 +12,7 @@ import type { RequestHandler } from './request-handler';
 import type { ApiHandler, NodeRequestContext } from './api-handler';
 import { unknownVersionResponse } from './cluster/api-versions';
 import { CloseConnection } from './close-connection';
+import { errorsIn } from './errors-in';
 import { guarded } from './permissions/guarded';
 import { createRequestMetrics } from './request-metrics';
 import { requestSpan } from './request-span';
@@ -27,7 +28,7 @@ const LARGE_REQUEST = { bytes: 16 * 1024, decodeMs: 10 };
 type OfConnection = 'connection' | 'turn' | 'access' | 'sasl';
 
 /** The part of a request's context that is the same for all requests. */
-type Shared = Omit<NodeRequestContext, OfConnection | 'clientId' | 'apiVersion' | 'trace'>;
+type Shared = Omit<NodeRequestContext, OfConnection | 'clientId' | 'apiVersion' | 'trace' | 'span'>;
 
 /**
  * Dispatches Kafka requests to the API handlers. The promise rejects, which closes the connection, if the request is
@@ -84,7 +85,7 @@ async function invokeHandler<Parts>(
 ): Promise<Frame | undefined> {
   const { api } = handler;
   const { broker, throttle } = shared;
-  const { clock, timers, tracer } = broker.platform;
+  const { clock, timers } = broker.platform;
   const { apiVersion, clientId, correlationId } = header;
   const beganMs = clock.monotonicMs();
   const request = api.decodeRequest(reader, apiVersion);
@@ -92,7 +93,7 @@ async function invokeHandler<Parts>(
   if (reader.buffer.length > LARGE_REQUEST.bytes && decodeMs > LARGE_REQUEST.decodeMs)
     await new Promise<void>((resolve) => timers.after(0, resolve));
   const decodedMs = clock.monotonicMs();
-  const span = requestSpan(tracer, api, header, connection);
+  const span = requestSpan(broker, api, { header, request, connection });
   const context = {
     ...shared,
     connection,
@@ -102,6 +103,7 @@ async function invokeHandler<Parts>(
     apiVersion,
     turn,
     trace: span?.context,
+    span,
   };
   // Unauthenticated clients share one principal and can send any client id, so they would use up the quotas of others.
   const isCounted = sasl?.isUnauthenticated !== true;
@@ -111,6 +113,7 @@ async function invokeHandler<Parts>(
     const answering = isServed ? handler.handle(request, context) : handler.rejectVersion?.(request);
     const workMs = decodeMs + clock.monotonicMs() - decodedMs;
     const response = await answering;
+    if (span !== undefined) [problem] = errorsIn(response);
     const requestBytes = reader.buffer.length;
     const throttleTimeMs = isCounted
       ? throttle.after(api, { connection, clientId, requestBytes, response, workMs })

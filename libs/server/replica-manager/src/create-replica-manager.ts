@@ -42,6 +42,7 @@ import type { ReplicaManager } from './replica-manager';
 import { registerReplicaMetrics, type IsrChangeCounters } from './replication/replica-metrics';
 import { FollowerSessions } from './replication/follower-sessions';
 import { serveReplicas } from './replication/replica-service';
+import { TracedAppends } from './tracing/traced-appends';
 import { topicSettings } from './partition/topic-settings';
 import { registerTrafficMetrics } from './traffic/traffic-metrics';
 
@@ -101,6 +102,7 @@ class Replicas implements BrokerReplicas {
   readonly logDirectories: LogDirectories;
   readonly #hosted: HostedPartitions;
   readonly #pendingAcks: ProducePurgatory;
+  readonly #tracedAppends = new TracedAppends();
   readonly #appendOrder = new AppendOrder();
   /** Delayed consumer fetches, by isolation level. */
   readonly #consumerFetches: Readonly<Record<Isolation, FetchPurgatory>>;
@@ -171,6 +173,8 @@ class Replicas implements BrokerReplicas {
     serveReplicas(options.serviceHost, {
       ...served,
       clock: platform.clock,
+      tracer: platform.tracer,
+      tracedAppends: this.#tracedAppends,
       lagTimeMaxMs: server.number('replica.lag.time.max.ms'),
     });
     this.#isrChangeCounters = this.#registerMetrics();
@@ -225,6 +229,7 @@ class Replicas implements BrokerReplicas {
       hosted: this.#hosted,
       pendingAcks: this.#pendingAcks,
       traffic: this.#traffic,
+      tracedAppends: this.#tracedAppends,
     };
     const { batches, ready } = prepareEntries(context, request);
     const partitions = request.entries.map(({ topicPartition }) => topicPartition);

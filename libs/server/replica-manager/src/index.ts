@@ -24,3 +24,4 @@ export type { AppendEntry, AppendOutcome, AppendRequest, RequiredAcks } from './
 export type { MarkerEntry } from './produce/write-markers';
 export { compare, type ReplicaLogs } from './replica-logs';
 export type { ReplicaManager } from './replica-manager';
+export { partitionAttributes } from './tracing/partition-attributes';

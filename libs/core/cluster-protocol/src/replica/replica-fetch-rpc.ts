@@ -1,6 +1,6 @@
-import { create, toBinary } from '@bufbuild/protobuf';
+import { create, toBinary, type MessageShape } from '@bufbuild/protobuf';
 import { MalformedInput } from '@milena/bytes';
-import { errorCode, errorName } from '@milena/model';
+import { errorCode, errorName, type Uuid } from '@milena/model';
 import {
   type FetchPartition,
   type FetchPartitionResult,
@@ -12,6 +12,7 @@ import type {
   ReplicaFetchRequest,
   ReplicaFetchResponse,
   ReplicaFetchResult,
+  TracedBatch,
 } from '@milena/replication';
 import {
   decodeMessage,
@@ -44,6 +45,7 @@ export const replicaFetchRpc = {
       minBytes,
       maxBytes,
       incremental: request.isIncremental,
+      clientTraceparents: [...(request.clientTraceparents ?? [])],
       topics: groupByTopic(partitions, partitionToWire),
     });
     return toBinary(ReplicaFetchRequestSchema, message);
@@ -62,6 +64,7 @@ export const replicaFetchRpc = {
       partitions: message.topics.flatMap(({ topicId, partitions }) =>
         partitions.map((partition) => partitionFromWire(topicId, partition)),
       ),
+      clientTraceparents: message.clientTraceparents.length === 0 ? undefined : message.clientTraceparents,
     };
   },
 
@@ -77,6 +80,7 @@ export const replicaFetchRpc = {
         errorMessage: response.errorMessage,
         keepsPositions: response.keepsPositions,
         topics: groupByTopic(response.partitions, resultToWire),
+        tracedBatches: response.tracedBatches?.map(tracedBatchToWire) ?? [],
       }),
     );
     const recordBytes = response.partitions.reduce((sum, { records }) => sum + records.length, 0);
@@ -113,7 +117,9 @@ export const replicaFetchRpc = {
     if (position !== all.length)
       throw new MalformedInput(`${all.length - position} bytes of records belong to no partition`);
     const { errorMessage, keepsPositions } = message;
-    return { error: errorName(message.errorCode), errorMessage, keepsPositions, partitions };
+    const tracedBatches =
+      message.tracedBatches.length === 0 ? undefined : message.tracedBatches.map(tracedBatchFromWire);
+    return { error: errorName(message.errorCode), errorMessage, keepsPositions, partitions, tracedBatches };
   },
 };
 
@@ -183,6 +189,17 @@ function resultFromWire(topicId: string, message: FetchPartitionResult, records:
           },
         }),
   };
+}
+
+function tracedBatchToWire({ traceparent, topicId, partition, baseOffset, idleMs }: TracedBatch) {
+  return { traceparent, topicId, index: partition, baseOffset: BigInt(baseOffset), idleMs };
+}
+
+function tracedBatchFromWire(
+  message: MessageShape<typeof ReplicaFetchResponseSchema>['tracedBatches'][number],
+): TracedBatch {
+  const { traceparent, topicId, index, baseOffset, idleMs } = message;
+  return { traceparent, topicId: topicId as Uuid, partition: index, baseOffset: Number(baseOffset), idleMs };
 }
 
 function lengthPrefix(length: number): Uint8Array {

@@ -19,6 +19,14 @@ export const SERVICE_KEYS = {
     doc: 'Maximum number of traces per second that a node starts for each kind of frequent request, such as Produce, with bursts of ten times as many. 0 traces none of them. Elections, admin calls and other control-plane events are not limited. Has no effect unless OTEL_* variables enable tracing.',
     differs: 'Not a Kafka config.',
   },
+  'tracing.consumer.fetch.enable': {
+    type: 'boolean',
+    default: 'false',
+    scope: 'broker',
+    update: 'read-only',
+    doc: 'Whether a Fetch request of a consumer starts a trace if it returns records, within the limit of tracing.requests.per.second. Has no effect unless OTEL_* variables enable tracing.',
+    differs: 'Not a Kafka config.',
+  },
   'http.allowed.hosts': {
     type: 'list',
     default: '',

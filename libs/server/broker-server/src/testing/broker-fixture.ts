@@ -4,7 +4,15 @@ import { resolveServerConfig, type ServerConfig } from '@milena/config-schema';
 import { DEFAULT_LOG_CONFIG, openLogDirectory } from '@milena/log-store';
 import type { MetadataRecord, PartitionState } from '@milena/metadata';
 import { NO_EPOCH, offset, uuidFromBytes, uuidToBytes, ZERO_UUID, type Uuid } from '@milena/model';
-import { noMeter, noTracer, type Connector, type Meter, type Platform, type Tracer } from '@milena/platform';
+import {
+  noMeter,
+  noTracer,
+  type Connector,
+  type Meter,
+  type Platform,
+  type TraceContext,
+  type Tracer,
+} from '@milena/platform';
 import {
   createMemoryDisk,
   createMemoryNetwork,
@@ -287,11 +295,13 @@ export class BrokerFixture {
       timeoutMs = 30_000,
       producer,
       onWaiting,
+      trace,
     }: {
       acks?: RequiredAcks;
       timeoutMs?: number;
       producer?: { id: number; sequence: number };
       onWaiting?: () => void;
+      trace?: TraceContext | undefined;
     } = {},
   ): { outcome: AppendOutcome | undefined } {
     const response: { outcome: AppendOutcome | undefined } = { outcome: undefined };
@@ -304,7 +314,7 @@ export class BrokerFixture {
         ? {}
         : { producerId: producer.id as never, producerEpoch: 0, baseSequence: producer.sequence }),
     });
-    const request = { acks, timeoutMs, entries: [{ topicPartition: PARTITION, batches }], onWaiting };
+    const request = { acks, timeoutMs, entries: [{ topicPartition: PARTITION, batches }], onWaiting, trace };
     this.broker(id).server.context.replicaManager.append(request, ([outcome]) => (response.outcome = outcome));
     return response;
   }

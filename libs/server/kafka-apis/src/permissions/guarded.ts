@@ -1,20 +1,14 @@
 import { errorResponseOf, type Api } from '@milena/kafka-protocol';
-import { errorName, invariant } from '@milena/model';
+import { invariant } from '@milena/model';
 import { withoutSecrets } from '@milena/security';
 import type { ApiHandler, NodeRequestContext } from '../api-handler';
+import { errorsIn } from '../errors-in';
 import { CLUSTER_PERMISSIONS } from './cluster-permissions';
 import { GROUP_PERMISSIONS } from './group-permissions';
 import { TOPIC_PERMISSIONS } from './topic-permissions';
 import { TRANSACTION_PERMISSIONS } from './transaction-permissions';
 
 const PERMISSIONS = [...TOPIC_PERMISSIONS, ...GROUP_PERMISSIONS, ...TRANSACTION_PERMISSIONS, ...CLUSTER_PERMISSIONS];
-
-function errorsIn(response: unknown): readonly string[] {
-  if (typeof response !== 'object' || response === null) return [];
-  return Object.entries(response).flatMap(([name, value]) =>
-    name === 'errorCode' && value !== 0 ? [errorName(value as number)] : errorsIn(value),
-  );
-}
 
 /**
  * Wraps a handler with the ACL checks of its API, which apply if an authorizer is configured, and with auditing of

@@ -8,6 +8,7 @@ import type { ApiHandler, RequestContext } from '../api-handler';
 import { OFFSET_MAX } from '../offset-range';
 import { isolationOf } from './isolation-level';
 import { LeaderHints } from './leader-hints';
+import { fetchedAttributes } from './span-attributes';
 import { requestedPartition } from '../requested-topic';
 
 type FetchRequest = RequestOf<typeof fetch>;
@@ -58,7 +59,7 @@ export const fetchApi: ApiHandler<typeof fetch> = {
 async function fullFetch(
   request: FetchRequest,
   isolation: Isolation,
-  { broker, apiVersion, connection, access }: RequestContext,
+  { broker, apiVersion, connection, access, span }: RequestContext,
 ): Promise<FetchResponse> {
   const image = broker.image();
   const entries = request.topics.flatMap((topic) => {
@@ -83,10 +84,13 @@ async function fullFetch(
         maxBytes,
         isolation,
         entries: readable,
+        onResumed: span?.resumed,
       },
       resolve,
     ),
   );
+  if (span !== undefined && read.some(({ records }) => records.length > 0))
+    span.describe(fetchedAttributes(readable, read));
   let next = 0;
   const outcomes = entries.map((entry) => {
     if (!entry.ok) return errorOutcome(entry);

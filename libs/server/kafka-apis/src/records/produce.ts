@@ -7,6 +7,7 @@ import type { AppendEntry, AppendOutcome, RequiredAcks } from '@milena/replica-m
 import type { ApiHandler } from '../api-handler';
 import { CloseConnection } from '../close-connection';
 import { LeaderHints } from './leader-hints';
+import { producedAttributes } from './span-attributes';
 import { requestedPartition } from '../requested-topic';
 import { producerError, mapRetriableCoordinatorError } from '../transactions/producer-errors';
 
@@ -59,6 +60,7 @@ export const produceApi: ApiHandler<typeof produce> = {
     const outcomes = entries
       .map((entry) => (entry.ok ? takeOutcome(appended[next++]) : errorOutcome(entry)))
       .map((outcome) => ({ ...outcome, error: forVersion(outcome.error, apiVersion) }));
+    context.span?.describe(producedAttributes(acks, appended));
     if (acks === 0) return closeOnError(outcomes);
     return response(request, outcomes, new LeaderHints(broker.image(), connection.listenerName));
   },

@@ -19,7 +19,7 @@ import {
   type Result,
   type Uuid,
 } from '@milena/model';
-import { noMeter, noTracer, ONLY_TURN, type UnaryOutcome } from '@milena/platform';
+import { noMeter, noTracer, ONLY_TURN, type Tracer, type UnaryOutcome } from '@milena/platform';
 import {
   createMemoryDisk,
   createMemoryStateStores,
@@ -200,8 +200,8 @@ export class FakeBroker {
   readonly #handle: ReturnType<typeof createApiHandler>;
   #correlationId = 0;
 
-  constructor(config: Readonly<Record<string, string>> = {}, ports: Partial<ApiPorts> = {}) {
-    this.context = this.#context(config);
+  constructor(config: Readonly<Record<string, string>> = {}, ports: Partial<ApiPorts> = {}, tracer = noTracer) {
+    this.context = this.#context(config, tracer);
     this.#handle = createApiHandler(this.context, {
       ...ports,
       deriveScramKeys: (mechanism, saltedPassword) => ({
@@ -262,7 +262,7 @@ export class FakeBroker {
     return this.image.provenance.offset;
   }
 
-  #context(config: Readonly<Record<string, string>>): BrokerContext {
+  #context(config: Readonly<Record<string, string>>, tracer: Tracer): BrokerContext {
     const { clock, timers } = this.#time;
     const random = createSeededRandom(1);
     const groups = (): BrokerContext['groups'] => fakeGroups(this.groups);
@@ -287,7 +287,7 @@ export class FakeBroker {
         stateStores: createMemoryStateStores(),
         compressor: memoryCompressor,
         logger: this.logger,
-        tracer: noTracer,
+        tracer,
         meter: noMeter,
       },
       replicaManager: this.#replicaManager(),

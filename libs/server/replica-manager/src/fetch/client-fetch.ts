@@ -39,9 +39,10 @@ export function clientFetch(
     return;
   }
   const wait = { missingBytes, waitMs: request.maxWaitMs };
-  context.parked[request.isolation].park(first.partitions, wait, () =>
-    response(readAll(context.hosted, request).outcomes),
-  );
+  context.parked[request.isolation].park(first.partitions, wait, () => {
+    request.onResumed?.();
+    response(readAll(context.hosted, request).outcomes);
+  });
 }
 
 function countOutcomes({ hosted, traffic }: ClientFetchContext, outcomes: readonly FetchOutcome[]): void {

@@ -25,6 +25,8 @@ export interface FetchRequest {
   readonly maxBytes: number;
   readonly isolation: Isolation;
   readonly entries: readonly FetchEntry[];
+  /** Called when the long poll of a delayed fetch ends, before the records are read. */
+  readonly onResumed?: (() => void) | undefined;
 }
 
 /** An aborted transaction, whose records a `read_committed` consumer must skip. */

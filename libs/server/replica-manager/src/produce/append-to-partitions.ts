@@ -4,7 +4,8 @@ import type { Tracer } from '@milena/platform';
 import type { BatchResult, RejectedBatch } from '@milena/record-batch';
 import { admissionError, type Admission } from './admit-transaction';
 import type { AppendEntry, AppendOutcome, AppendRequest, RequiredAcks } from './append-request';
-import { spanOfAppend, spanOfWait } from './append-spans';
+import { spanOfAppend, spanOfWait } from '../tracing/append-spans';
+import type { TracedAppends } from '../tracing/traced-appends';
 import type { BrokerTraffic } from '../traffic/broker-traffic';
 import { failedAppend } from './failed-append';
 import type { HostedPartitions } from '../partition/hosted-partitions';
@@ -17,6 +18,7 @@ export interface AppendContext {
   readonly pendingAcks: ProducePurgatory;
   readonly traffic: BrokerTraffic;
   readonly tracer: Tracer;
+  readonly tracedAppends: TracedAppends;
 }
 
 /** The validation and transaction verification results for the entries of a produce request, in request order. */
@@ -38,7 +40,8 @@ export function appendToPartitions(
 ): void {
   const { outcomes, waits } = spanOfAppend(context.tracer, request, () => appendAll(context, request, checked));
   if (waits.length === 0 || request.acks === 0) return respond(outcomes);
-  context.pendingAcks.park(outcomes, waits, request.timeoutMs, spanOfWait(context.tracer, request, respond));
+  const tracedRespond = spanOfWait(context, request, { outcomes, waits }, respond);
+  context.pendingAcks.park(outcomes, waits, request.timeoutMs, tracedRespond);
   if (context.pendingAcks.allowsPipelining) request.onWaiting?.();
 }
 

@@ -43,6 +43,11 @@ export class FetchedPartitions {
     return fetched?.partition === partition && fetched.leaderEpoch === partition.leader.leaderEpoch;
   }
 
+  /** Returns the partition with this topic id and index, if it is being fetched. */
+  find(id: Pick<ReplicaFetchPartition, 'topicId' | 'partition'>): Partition | undefined {
+    return this.#all.get(keyOf(id))?.partition;
+  }
+
   remove(partition: Partition): void {
     const key = keyOfPartition(partition);
     if (this.#all.get(key)?.partition !== partition) return;

@@ -1,7 +1,18 @@
 import { replicaFetchRpc } from '@milena/cluster-protocol';
 import { exponentialBackoffMs, invariant, type Endpoint, type Offset, type Uuid } from '@milena/model';
-import type { Channel, ChannelFailure, ChannelStream, Clock, Connector, Logger, Timer, Timers } from '@milena/platform';
+import type {
+  Channel,
+  ChannelFailure,
+  ChannelStream,
+  Clock,
+  Connector,
+  Logger,
+  Timer,
+  Timers,
+  Tracer,
+} from '@milena/platform';
 import type { ReplicaFetchResponse } from '@milena/replication';
+import { FollowerFetchSpans } from '../tracing/follower-fetch-spans';
 import type { FetchedPartition } from './fetched-partition';
 import { FetchedPartitions } from './fetched-partitions';
 
@@ -36,6 +47,7 @@ export interface ReplicaFetcherOptions {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly logger: Logger;
+  readonly tracer: Tracer;
   /** Runs the handling of one response, deferring the completion of delayed fetches until it has finished. */
   readonly together: (work: () => void) => void;
 }
@@ -49,6 +61,7 @@ export class ReplicaFetcher {
   /** The partitions to fetch. Call `wake` after adding one. */
   readonly partitions: FetchedPartitions;
   readonly #channel: Channel;
+  readonly #spans: FollowerFetchSpans | undefined;
   #stream: ChannelStream | undefined;
   #requests = 0;
   /** Numbers of the requests in flight. */
@@ -61,6 +74,7 @@ export class ReplicaFetcher {
 
   constructor(private readonly options: ReplicaFetcherOptions) {
     this.partitions = new FetchedPartitions(options.limits);
+    this.#spans = options.tracer.isOn ? new FollowerFetchSpans(options, this.partitions) : undefined;
     this.#channel = options.connector.connect(options.endpoint, 'replica');
   }
 
@@ -103,6 +117,7 @@ export class ReplicaFetcher {
         maxWaitMs: limits.waitMaxMs,
         minBytes: limits.minBytes,
         maxBytes: limits.responseMaxBytes,
+        clientTraceparents: this.#spans?.requestSent(),
         ...positions,
       }),
     );
@@ -151,6 +166,7 @@ export class ReplicaFetcher {
     this.#responseTimer?.cancel();
     this.#stream = undefined;
     this.#sent = [];
+    this.#spans?.streamClosed();
     this.partitions.resetSession();
     if (this.#isClosed) return;
     const { leaderId, logger } = this.options;
@@ -172,6 +188,7 @@ export class ReplicaFetcher {
       leaderId: this.options.leaderId,
     });
     if (this.#sent.length === 0) this.#responseTimer?.cancel();
+    const onAppended = this.#spans?.responseReceived(response);
     if (!response.keepsPositions) this.partitions.resetSession();
     if (response.error !== 'NONE') {
       const { leaderId, logger } = this.options;
@@ -186,6 +203,7 @@ export class ReplicaFetcher {
     this.#failures = 0;
     const { together, clock } = this.options;
     together(() => this.partitions.handleResponse(request, response.partitions, clock.monotonicMs()));
+    onAppended?.();
     this.#fetch(0);
   }
 

@@ -2,7 +2,7 @@ import type { MetadataImage } from '@milena/metadata';
 import { offsetForLeaderEpochRpc, replicaFetchRpc } from '@milena/cluster-protocol';
 import { MalformedInput } from '@milena/bytes';
 import { failure, success, type ErrorName, type Offset, type Result, type Uuid } from '@milena/model';
-import type { ChannelStream, Clock, Logger, ServiceHost, StreamHandlers } from '@milena/platform';
+import type { ChannelStream, Clock, Logger, ServiceHost, StreamHandlers, Tracer } from '@milena/platform';
 import type {
   ReplicaEpochEndRequest,
   ReplicaEpochEndResponse,
@@ -15,6 +15,8 @@ import { FollowerSession } from './follower-session';
 import type { HostedPartitions } from '../partition/hosted-partitions';
 import type { DelayedFetch } from '../fetch/fetch-purgatory';
 import { ReadArena } from '../fetch/read-arena';
+import { LeaderFetchSpans } from '../tracing/leader-fetch-spans';
+import type { TracedAppends } from '../tracing/traced-appends';
 
 const IDLE_RECHECK_MS_MAX = 2_000;
 
@@ -28,6 +30,8 @@ export interface ReplicaServiceOptions {
   readonly clock: Clock;
   readonly image: () => MetadataImage;
   readonly logger: Logger;
+  readonly tracer: Tracer;
+  readonly tracedAppends: TracedAppends;
   /** Runs `work`, deferring the completion of delayed fetches until it has finished. */
   readonly together: (work: () => void) => void;
 }
@@ -66,6 +70,7 @@ class FollowerStream implements StreamHandlers {
   #parked: DelayedFetch | undefined;
   #isOpen = true;
   readonly #session: FollowerSession;
+  readonly #spans: LeaderFetchSpans | undefined;
   #wokenMs = -Infinity;
 
   constructor(
@@ -75,12 +80,14 @@ class FollowerStream implements StreamHandlers {
     private readonly arena: ReadArena,
   ) {
     this.#session = new FollowerSession(options.hosted);
+    this.#spans = options.tracer.isOn ? new LeaderFetchSpans(options) : undefined;
     options.followers.open.add(this.#session);
   }
 
   onMessage(message: Uint8Array): void {
     const request = replicaFetchRpc.decodeRequest(message);
     this.#parked?.forceComplete();
+    this.#spans?.requestReceived(request);
     const error = requestError(this.options, request);
     if (error !== undefined) {
       this.#session.clear();
@@ -134,9 +141,10 @@ class FollowerStream implements StreamHandlers {
   ): void {
     if (error !== 'NONE')
       this.options.logger.warn('rejected replica fetch request from follower', { replicaId, error, errorMessage });
+    const tracedBatches = this.#spans?.responding(replicaId, partitions);
     this.stream.send(
       replicaFetchRpc.encodeResponse(
-        { error, errorMessage, partitions, keepsPositions: error === 'NONE' },
+        { error, errorMessage, partitions, keepsPositions: error === 'NONE', tracedBatches },
         this.stream.lend,
       ),
     );

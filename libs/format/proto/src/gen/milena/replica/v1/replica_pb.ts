@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file milena/replica/v1/replica.proto.
  */
 export const file_milena_replica_v1_replica: GenFile = /*@__PURE__*/
-  fileDesc("Ch9taWxlbmEvcmVwbGljYS92MS9yZXBsaWNhLnByb3RvEhFtaWxlbmEucmVwbGljYS52MSKcAQoORmV0Y2hQYXJ0aXRpb24SDQoFaW5kZXgYASABKAUSFAoMZmV0Y2hfb2Zmc2V0GAIgASgDEhwKFGN1cnJlbnRfbGVhZGVyX2Vwb2NoGAMgASgREhoKEmxhc3RfZmV0Y2hlZF9lcG9jaBgEIAEoERIYChBsb2dfc3RhcnRfb2Zmc2V0GAUgASgDEhEKCW1heF9ieXRlcxgGIAEoBSJVCgpGZXRjaFRvcGljEhAKCHRvcGljX2lkGAEgASgJEjUKCnBhcnRpdGlvbnMYAiADKAsyIS5taWxlbmEucmVwbGljYS52MS5GZXRjaFBhcnRpdGlvbiLgAQoMRmV0Y2hSZXF1ZXN0EhIKCmNsdXN0ZXJfaWQYASABKAkSEgoKcmVwbGljYV9pZBgCIAEoBRIUCgxicm9rZXJfZXBvY2gYAyABKAMSEwoLbWF4X3dhaXRfbXMYBCABKAUSEQoJbWluX2J5dGVzGAUgASgFEhEKCW1heF9ieXRlcxgGIAEoBRItCgZ0b3BpY3MYByADKAsyHS5taWxlbmEucmVwbGljYS52MS5GZXRjaFRvcGljEhMKC3RyYWNlcGFyZW50GAggASgJEhMKC2luY3JlbWVudGFsGAkgASgIIjMKDkVwb2NoRW5kT2Zmc2V0Eg0KBWVwb2NoGAEgASgREhIKCmVuZF9vZmZzZXQYAiABKBIiOwoQTGVhZGVySWRBbmRFcG9jaBIRCglsZWFkZXJfaWQYASABKBESFAoMbGVhZGVyX2Vwb2NoGAIgASgRIpQCChRGZXRjaFBhcnRpdGlvblJlc3VsdBINCgVpbmRleBgBIAEoBRISCgplcnJvcl9jb2RlGAIgASgREhYKDmhpZ2hfd2F0ZXJtYXJrGAMgASgSEhgKEGxvZ19zdGFydF9vZmZzZXQYBCABKBISOgoPZGl2ZXJnaW5nX2Vwb2NoGAUgASgLMiEubWlsZW5hLnJlcGxpY2EudjEuRXBvY2hFbmRPZmZzZXQSFgoOcmVjb3Jkc19sZW5ndGgYBiABKAUSOwoOY3VycmVudF9sZWFkZXIYByABKAsyIy5taWxlbmEucmVwbGljYS52MS5MZWFkZXJJZEFuZEVwb2NoEhYKDmxvZ19lbmRfb2Zmc2V0GAggASgSImEKEEZldGNoVG9waWNSZXN1bHQSEAoIdG9waWNfaWQYASABKAkSOwoKcGFydGl0aW9ucxgCIAMoCzInLm1pbGVuYS5yZXBsaWNhLnYxLkZldGNoUGFydGl0aW9uUmVzdWx0IpkBCg1GZXRjaFJlc3BvbnNlEhIKCmVycm9yX2NvZGUYASABKBESFQoNZXJyb3JfbWVzc2FnZRgCIAEoCRIzCgZ0b3BpY3MYAyADKAsyIy5taWxlbmEucmVwbGljYS52MS5GZXRjaFRvcGljUmVzdWx0Eg8KB3JlY29yZHMYBCABKAwSFwoPa2VlcHNfcG9zaXRpb25zGAUgASgIIlUKEEVwb2NoT2ZQYXJ0aXRpb24SDQoFaW5kZXgYASABKAUSHAoUY3VycmVudF9sZWFkZXJfZXBvY2gYAiABKBESFAoMbGVhZGVyX2Vwb2NoGAMgASgFIlkKDEVwb2NoT2ZUb3BpYxIQCgh0b3BpY19pZBgBIAEoCRI3CgpwYXJ0aXRpb25zGAIgAygLMiMubWlsZW5hLnJlcGxpY2EudjEuRXBvY2hPZlBhcnRpdGlvbiKMAQobT2Zmc2V0Rm9yTGVhZGVyRXBvY2hSZXF1ZXN0EhIKCmNsdXN0ZXJfaWQYASABKAkSEgoKcmVwbGljYV9pZBgCIAEoBRIUCgxicm9rZXJfZXBvY2gYAyABKAMSLwoGdG9waWNzGAQgAygLMh8ubWlsZW5hLnJlcGxpY2EudjEuRXBvY2hPZlRvcGljImIKE0Vwb2NoRW5kT2ZQYXJ0aXRpb24SDQoFaW5kZXgYASABKAUSEgoKZXJyb3JfY29kZRgCIAEoERIUCgxsZWFkZXJfZXBvY2gYAyABKBESEgoKZW5kX29mZnNldBgEIAEoEiJfCg9FcG9jaEVuZE9mVG9waWMSEAoIdG9waWNfaWQYASABKAkSOgoKcGFydGl0aW9ucxgCIAMoCzImLm1pbGVuYS5yZXBsaWNhLnYxLkVwb2NoRW5kT2ZQYXJ0aXRpb24iUgocT2Zmc2V0Rm9yTGVhZGVyRXBvY2hSZXNwb25zZRIyCgZ0b3BpY3MYASADKAsyIi5taWxlbmEucmVwbGljYS52MS5FcG9jaEVuZE9mVG9waWMy2QEKDlJlcGxpY2FTZXJ2aWNlEk4KBUZldGNoEh8ubWlsZW5hLnJlcGxpY2EudjEuRmV0Y2hSZXF1ZXN0GiAubWlsZW5hLnJlcGxpY2EudjEuRmV0Y2hSZXNwb25zZSgBMAESdwoUT2Zmc2V0Rm9yTGVhZGVyRXBvY2gSLi5taWxlbmEucmVwbGljYS52MS5PZmZzZXRGb3JMZWFkZXJFcG9jaFJlcXVlc3QaLy5taWxlbmEucmVwbGljYS52MS5PZmZzZXRGb3JMZWFkZXJFcG9jaFJlc3BvbnNlYgZwcm90bzM");
+  fileDesc("Ch9taWxlbmEvcmVwbGljYS92MS9yZXBsaWNhLnByb3RvEhFtaWxlbmEucmVwbGljYS52MSKcAQoORmV0Y2hQYXJ0aXRpb24SDQoFaW5kZXgYASABKAUSFAoMZmV0Y2hfb2Zmc2V0GAIgASgDEhwKFGN1cnJlbnRfbGVhZGVyX2Vwb2NoGAMgASgREhoKEmxhc3RfZmV0Y2hlZF9lcG9jaBgEIAEoERIYChBsb2dfc3RhcnRfb2Zmc2V0GAUgASgDEhEKCW1heF9ieXRlcxgGIAEoBSJVCgpGZXRjaFRvcGljEhAKCHRvcGljX2lkGAEgASgJEjUKCnBhcnRpdGlvbnMYAiADKAsyIS5taWxlbmEucmVwbGljYS52MS5GZXRjaFBhcnRpdGlvbiL9AQoMRmV0Y2hSZXF1ZXN0EhIKCmNsdXN0ZXJfaWQYASABKAkSEgoKcmVwbGljYV9pZBgCIAEoBRIUCgxicm9rZXJfZXBvY2gYAyABKAMSEwoLbWF4X3dhaXRfbXMYBCABKAUSEQoJbWluX2J5dGVzGAUgASgFEhEKCW1heF9ieXRlcxgGIAEoBRItCgZ0b3BpY3MYByADKAsyHS5taWxlbmEucmVwbGljYS52MS5GZXRjaFRvcGljEhMKC3RyYWNlcGFyZW50GAggASgJEhMKC2luY3JlbWVudGFsGAkgASgIEhsKE2NsaWVudF90cmFjZXBhcmVudHMYCiADKAkiMwoORXBvY2hFbmRPZmZzZXQSDQoFZXBvY2gYASABKBESEgoKZW5kX29mZnNldBgCIAEoEiI7ChBMZWFkZXJJZEFuZEVwb2NoEhEKCWxlYWRlcl9pZBgBIAEoERIUCgxsZWFkZXJfZXBvY2gYAiABKBEilAIKFEZldGNoUGFydGl0aW9uUmVzdWx0Eg0KBWluZGV4GAEgASgFEhIKCmVycm9yX2NvZGUYAiABKBESFgoOaGlnaF93YXRlcm1hcmsYAyABKBISGAoQbG9nX3N0YXJ0X29mZnNldBgEIAEoEhI6Cg9kaXZlcmdpbmdfZXBvY2gYBSABKAsyIS5taWxlbmEucmVwbGljYS52MS5FcG9jaEVuZE9mZnNldBIWCg5yZWNvcmRzX2xlbmd0aBgGIAEoBRI7Cg5jdXJyZW50X2xlYWRlchgHIAEoCzIjLm1pbGVuYS5yZXBsaWNhLnYxLkxlYWRlcklkQW5kRXBvY2gSFgoObG9nX2VuZF9vZmZzZXQYCCABKBIiYQoQRmV0Y2hUb3BpY1Jlc3VsdBIQCgh0b3BpY19pZBgBIAEoCRI7CgpwYXJ0aXRpb25zGAIgAygLMicubWlsZW5hLnJlcGxpY2EudjEuRmV0Y2hQYXJ0aXRpb25SZXN1bHQiaQoLVHJhY2VkQmF0Y2gSEwoLdHJhY2VwYXJlbnQYASABKAkSEAoIdG9waWNfaWQYAiABKAkSDQoFaW5kZXgYAyABKAUSEwoLYmFzZV9vZmZzZXQYBCABKAMSDwoHaWRsZV9tcxgFIAEoASLRAQoNRmV0Y2hSZXNwb25zZRISCgplcnJvcl9jb2RlGAEgASgREhUKDWVycm9yX21lc3NhZ2UYAiABKAkSMwoGdG9waWNzGAMgAygLMiMubWlsZW5hLnJlcGxpY2EudjEuRmV0Y2hUb3BpY1Jlc3VsdBIPCgdyZWNvcmRzGAQgASgMEhcKD2tlZXBzX3Bvc2l0aW9ucxgFIAEoCBI2Cg50cmFjZWRfYmF0Y2hlcxgGIAMoCzIeLm1pbGVuYS5yZXBsaWNhLnYxLlRyYWNlZEJhdGNoIlUKEEVwb2NoT2ZQYXJ0aXRpb24SDQoFaW5kZXgYASABKAUSHAoUY3VycmVudF9sZWFkZXJfZXBvY2gYAiABKBESFAoMbGVhZGVyX2Vwb2NoGAMgASgFIlkKDEVwb2NoT2ZUb3BpYxIQCgh0b3BpY19pZBgBIAEoCRI3CgpwYXJ0aXRpb25zGAIgAygLMiMubWlsZW5hLnJlcGxpY2EudjEuRXBvY2hPZlBhcnRpdGlvbiKMAQobT2Zmc2V0Rm9yTGVhZGVyRXBvY2hSZXF1ZXN0EhIKCmNsdXN0ZXJfaWQYASABKAkSEgoKcmVwbGljYV9pZBgCIAEoBRIUCgxicm9rZXJfZXBvY2gYAyABKAMSLwoGdG9waWNzGAQgAygLMh8ubWlsZW5hLnJlcGxpY2EudjEuRXBvY2hPZlRvcGljImIKE0Vwb2NoRW5kT2ZQYXJ0aXRpb24SDQoFaW5kZXgYASABKAUSEgoKZXJyb3JfY29kZRgCIAEoERIUCgxsZWFkZXJfZXBvY2gYAyABKBESEgoKZW5kX29mZnNldBgEIAEoEiJfCg9FcG9jaEVuZE9mVG9waWMSEAoIdG9waWNfaWQYASABKAkSOgoKcGFydGl0aW9ucxgCIAMoCzImLm1pbGVuYS5yZXBsaWNhLnYxLkVwb2NoRW5kT2ZQYXJ0aXRpb24iUgocT2Zmc2V0Rm9yTGVhZGVyRXBvY2hSZXNwb25zZRIyCgZ0b3BpY3MYASADKAsyIi5taWxlbmEucmVwbGljYS52MS5FcG9jaEVuZE9mVG9waWMy2QEKDlJlcGxpY2FTZXJ2aWNlEk4KBUZldGNoEh8ubWlsZW5hLnJlcGxpY2EudjEuRmV0Y2hSZXF1ZXN0GiAubWlsZW5hLnJlcGxpY2EudjEuRmV0Y2hSZXNwb25zZSgBMAESdwoUT2Zmc2V0Rm9yTGVhZGVyRXBvY2gSLi5taWxlbmEucmVwbGljYS52MS5PZmZzZXRGb3JMZWFkZXJFcG9jaFJlcXVlc3QaLy5taWxlbmEucmVwbGljYS52MS5PZmZzZXRGb3JMZWFkZXJFcG9jaFJlc3BvbnNlYgZwcm90bzM");
 
 /**
  * The fetch position in one partition. The fetch offset also acknowledges all earlier records.
@@ -154,7 +154,7 @@ export type FetchRequest = Message<"milena.replica.v1.FetchRequest"> & {
   topics: FetchTopic[];
 
   /**
-   * W3C traceparent of the operation that caused this fetch; empty if there is none.
+   * Unused, because one fetch can belong to several traces. See `client_traceparents`.
    *
    * @generated from field: string traceparent = 8;
    */
@@ -167,6 +167,14 @@ export type FetchRequest = Message<"milena.replica.v1.FetchRequest"> & {
    * @generated from field: bool incremental = 9;
    */
   incremental: boolean;
+
+  /**
+   * W3C traceparents of the client spans that the follower recorded for the `traced_batches` of earlier responses on
+   * this stream. The leader records its server spans as their children.
+   *
+   * @generated from field: repeated string client_traceparents = 10;
+   */
+  clientTraceparents: string[];
 };
 
 /**
@@ -332,6 +340,55 @@ export const FetchTopicResultSchema: GenMessage<FetchTopicResult> = /*@__PURE__*
   messageDesc(file_milena_replica_v1_replica, 6);
 
 /**
+ * A record batch in a FetchResponse for which a traced Produce request waits.
+ *
+ * @generated from message milena.replica.v1.TracedBatch
+ */
+export type TracedBatch = Message<"milena.replica.v1.TracedBatch"> & {
+  /**
+   * W3C traceparent of the leader's span that waits for replication.
+   *
+   * @generated from field: string traceparent = 1;
+   */
+  traceparent: string;
+
+  /**
+   * Topic id (UUID).
+   *
+   * @generated from field: string topic_id = 2;
+   */
+  topicId: string;
+
+  /**
+   * Partition index.
+   *
+   * @generated from field: int32 index = 3;
+   */
+  index: number;
+
+  /**
+   * Offset of the first record of the batch.
+   *
+   * @generated from field: int64 base_offset = 4;
+   */
+  baseOffset: bigint;
+
+  /**
+   * Time that the fetch waited on the leader before the batch was appended, in milliseconds. Spans leave it out.
+   *
+   * @generated from field: double idle_ms = 5;
+   */
+  idleMs: number;
+};
+
+/**
+ * Describes the message milena.replica.v1.TracedBatch.
+ * Use `create(TracedBatchSchema)` to create a new message.
+ */
+export const TracedBatchSchema: GenMessage<TracedBatch> = /*@__PURE__*/
+  messageDesc(file_milena_replica_v1_replica, 7);
+
+/**
  * The response to one FetchRequest of the stream.
  *
  * @generated from message milena.replica.v1.FetchResponse
@@ -373,6 +430,13 @@ export type FetchResponse = Message<"milena.replica.v1.FetchResponse"> & {
    * @generated from field: bool keeps_positions = 5;
    */
   keepsPositions: boolean;
+
+  /**
+   * The traced batches among `records`, at most one per trace. Empty if tracing is off.
+   *
+   * @generated from field: repeated milena.replica.v1.TracedBatch traced_batches = 6;
+   */
+  tracedBatches: TracedBatch[];
 };
 
 /**
@@ -380,7 +444,7 @@ export type FetchResponse = Message<"milena.replica.v1.FetchResponse"> & {
  * Use `create(FetchResponseSchema)` to create a new message.
  */
 export const FetchResponseSchema: GenMessage<FetchResponse> = /*@__PURE__*/
-  messageDesc(file_milena_replica_v1_replica, 7);
+  messageDesc(file_milena_replica_v1_replica, 8);
 
 /**
  * The leader epoch to look up in one partition.
@@ -415,7 +479,7 @@ export type EpochOfPartition = Message<"milena.replica.v1.EpochOfPartition"> & {
  * Use `create(EpochOfPartitionSchema)` to create a new message.
  */
 export const EpochOfPartitionSchema: GenMessage<EpochOfPartition> = /*@__PURE__*/
-  messageDesc(file_milena_replica_v1_replica, 8);
+  messageDesc(file_milena_replica_v1_replica, 9);
 
 /**
  * The partitions of one topic in a request.
@@ -443,7 +507,7 @@ export type EpochOfTopic = Message<"milena.replica.v1.EpochOfTopic"> & {
  * Use `create(EpochOfTopicSchema)` to create a new message.
  */
 export const EpochOfTopicSchema: GenMessage<EpochOfTopic> = /*@__PURE__*/
-  messageDesc(file_milena_replica_v1_replica, 9);
+  messageDesc(file_milena_replica_v1_replica, 10);
 
 /**
  * Request for the end offsets of leader epochs.
@@ -485,7 +549,7 @@ export type OffsetForLeaderEpochRequest = Message<"milena.replica.v1.OffsetForLe
  * Use `create(OffsetForLeaderEpochRequestSchema)` to create a new message.
  */
 export const OffsetForLeaderEpochRequestSchema: GenMessage<OffsetForLeaderEpochRequest> = /*@__PURE__*/
-  messageDesc(file_milena_replica_v1_replica, 10);
+  messageDesc(file_milena_replica_v1_replica, 11);
 
 /**
  * The end offset of a leader epoch in one partition.
@@ -527,7 +591,7 @@ export type EpochEndOfPartition = Message<"milena.replica.v1.EpochEndOfPartition
  * Use `create(EpochEndOfPartitionSchema)` to create a new message.
  */
 export const EpochEndOfPartitionSchema: GenMessage<EpochEndOfPartition> = /*@__PURE__*/
-  messageDesc(file_milena_replica_v1_replica, 11);
+  messageDesc(file_milena_replica_v1_replica, 12);
 
 /**
  * The epoch end offsets for one topic.
@@ -555,7 +619,7 @@ export type EpochEndOfTopic = Message<"milena.replica.v1.EpochEndOfTopic"> & {
  * Use `create(EpochEndOfTopicSchema)` to create a new message.
  */
 export const EpochEndOfTopicSchema: GenMessage<EpochEndOfTopic> = /*@__PURE__*/
-  messageDesc(file_milena_replica_v1_replica, 12);
+  messageDesc(file_milena_replica_v1_replica, 13);
 
 /**
  * The end offsets of the requested leader epochs, in request order.
@@ -576,7 +640,7 @@ export type OffsetForLeaderEpochResponse = Message<"milena.replica.v1.OffsetForL
  * Use `create(OffsetForLeaderEpochResponseSchema)` to create a new message.
  */
 export const OffsetForLeaderEpochResponseSchema: GenMessage<OffsetForLeaderEpochResponse> = /*@__PURE__*/
-  messageDesc(file_milena_replica_v1_replica, 13);
+  messageDesc(file_milena_replica_v1_replica, 14);
 
 /**
  * Served by brokers to the followers of the partitions they lead.

@@ -1,0 +1,17 @@
+import { replicaFetchRpc } from '@milena/cluster-protocol';
+import { startRpcSpan, type Span, type TraceContext, type Tracer } from '@milena/platform';
+
+/** The side, place in the trace and start time of a replica Fetch span. */
+export interface ReplicaFetchSpanOptions {
+  readonly kind: 'client' | 'server';
+  readonly parent: TraceContext | undefined;
+  readonly startMs: number;
+  /** Broker id of the other side. */
+  readonly peerId: number;
+}
+
+/** Starts the follower's or the leader's span of one request and its response on a replica Fetch stream. */
+export function replicaFetchSpan(tracer: Tracer, { peerId, ...options }: ReplicaFetchSpanOptions): Span {
+  const attributes = { 'milena.peer.node.id': peerId };
+  return startRpcSpan(tracer, replicaFetchRpc.method, { ...options, system: 'grpc', attributes });
+}
