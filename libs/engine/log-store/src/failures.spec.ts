@@ -164,7 +164,7 @@ describe('a failing disk', () => {
       const log = open(disk, { topicId: TOPIC_ID });
       fill(log, 3);
       disk.fail({ operation: 'pwrite', code: 'ENOSPC', pathIncludes: name });
-      await expect(log.flush()).rejects.toMatchObject({ code: 'ENOSPC', isDiskFull: true });
+      await expect(log.flush()).rejects.toMatchObject({ code: 'ENOSPC', isOutOfSpace: true });
       expect([log.failure, log.recoveryPoint]).toEqual([undefined, 0]);
       fill(log, 1);
       disk.clearFaults();

@@ -326,14 +326,12 @@ class LogLoader {
   #remove(segment: LogSegment): void {
     const { logger, dir } = this.options;
     segment.markDeleted();
-    segment
-      .remove()
-      .catch((error: unknown) =>
-        logger.error('failed to delete segment; its files stay on disk until the next start', {
-          directory: dir,
-          error,
-        }),
-      );
+    segment.remove().catch((error: unknown) =>
+      logger.error('failed to delete segment; its files stay on disk until the next start', {
+        directory: dir,
+        error,
+      }),
+    );
   }
 }
 

@@ -267,7 +267,7 @@ export interface PartitionLog {
   /**
    * Makes everything appended before this call durable (batches, then leader epochs and directory entries) and resolves
    * to the new recovery point. Concurrent calls share fsyncs; `options` apply only if no flush is in progress. Rejects
-   * with DiskError: a failed fsync marks the log as failed, but after a full disk (`isDiskFull`) a later flush may
+   * with DiskError: a failed fsync marks the log as failed, but after a full disk (`isOutOfSpace`) a later flush may
    * succeed.
    */
   flush(options?: SyncOptions): Promise<Offset>;

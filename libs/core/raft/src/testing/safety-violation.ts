@@ -1,5 +1,8 @@
-/** Thrown when a Raft safety property is violated. */
-class SafetyViolation extends Error {
+/**
+ * Thrown when a Raft safety property is violated.
+ * @public tools/sim/run-patched-specs.mjs loads it by name, which knip cannot see.
+ */
+export class SafetyViolation extends Error {
   override readonly name = 'SafetyViolation';
 }
 

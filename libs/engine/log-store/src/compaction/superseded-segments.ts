@@ -31,14 +31,12 @@ export class SupersededSegments {
     if (due.length === 0) return;
     this.#pendingDeletion = this.#pendingDeletion.filter(({ untilMs }) => untilMs > now);
     for (const { segment } of due) {
-      segment
-        .remove()
-        .catch((error: unknown) =>
-          logger.error('failed to delete segment files; they stay on disk until the next start', {
-            directory: dir,
-            error,
-          }),
-        );
+      segment.remove().catch((error: unknown) =>
+        logger.error('failed to delete segment files; they stay on disk until the next start', {
+          directory: dir,
+          error,
+        }),
+      );
     }
   }
 

@@ -81,7 +81,7 @@ describe('StreamsGroupHeartbeat', () => {
       { name: 'retained', partitions: 2, replicationFactor: -1, configs: [{ name: 'a', value: 'b' }] },
     ]);
     const second = await fake.call(streamsGroupHeartbeat, 1, BEAT);
-    expect(second.status?.[0]?.statusDetail).toBe('missing; Creation failed: kept (no).');
+    expect(second.status?.[0]?.statusDetail).toBe('missing; Creation failed: retained (no).');
     const third = await fake.call(streamsGroupHeartbeat, 1, BEAT);
     expect(third.status?.[0]?.statusDetail).toContain('Creation failed');
   });
