@@ -1,5 +1,5 @@
 export { nodeDisk } from './node-disk';
-export { createNodePlatform, type NodePlatformOptions } from './node-platform';
+export { createNodePlatform } from './node-platform';
 export { openFilesLimit } from './open-files-limit';
 export { portProblem, reservePort, reservePorts } from './reserve-port';
 export { deriveScramKeys, scramHashes } from './scram-keys';

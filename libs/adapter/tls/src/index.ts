@@ -1,5 +1,5 @@
-export { issueCertificate, createCertificateAuthority, type CertificateRequest, type KeyPair } from './certificates';
+export { issueCertificate, createCertificateAuthority } from './certificates';
 export { clientOptions } from './client-options';
-export { createHandshake, type Handshake, type TlsConnection, type TlsPeer } from './handshake';
+export { createHandshake, type Handshake, type TlsConnection } from './handshake';
 export { KeyStores, type SslKeys } from './key-stores';
 export { requireServerUri } from './require-server-uri';

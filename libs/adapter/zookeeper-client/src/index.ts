@@ -1,1 +1,1 @@
-export { createPacketConnector, type ConnectorTls, type PacketConnectorOptions } from './packet-connector';
+export { createPacketConnector } from './packet-connector';

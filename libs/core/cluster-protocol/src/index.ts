@@ -46,7 +46,6 @@ export {
   describeGroupRpc,
   type BrokerDescribeGroupResponse,
   type BrokerGroupMember,
-  type BrokerGroupRequest,
 } from './broker/describe-group-rpc';
 export { deleteGroupRpc, type BrokerDeleteGroupResponse } from './broker/delete-group-rpc';
 export {
@@ -60,23 +59,18 @@ export { deleteGroupOffsetsRpc, type BrokerDeleteGroupOffsetsRequest } from './b
 export { findOffsetsRpc, type FindOffsetsRequest, type FindOffsetsResponse } from './broker/find-offsets-rpc';
 export type { PartitionOffset } from './broker/partition-offset';
 export type { ReplicaLogState } from './broker/replica-log-wire';
-export {
-  listReplicaLogsRpc,
-  type ListReplicaLogsRequest,
-  type ReplicaLogsResponse,
-} from './broker/list-replica-logs-rpc';
-export { describeReplicaLogsRpc, type DescribeReplicaLogsRequest } from './broker/describe-replica-logs-rpc';
+export { listReplicaLogsRpc } from './broker/list-replica-logs-rpc';
+export { describeReplicaLogsRpc } from './broker/describe-replica-logs-rpc';
 export { getReplicationConfigRpc, type ReplicationConfig } from './broker/get-replication-config-rpc';
 export {
   listTopicConfigsRpc,
-  type BrokerListTopicConfigsRequest,
   type BrokerListTopicConfigsResponse,
   type BrokerTopicConfig,
 } from './broker/list-topic-configs-rpc';
 export { deleteShareStateRpc } from './share/delete-share-state-rpc';
 export { initializeShareStateRpc, type InitializeShareState } from './share/initialize-share-state-rpc';
 export { readShareStateRpc, type ReadShareState, type PersistedShareState } from './share/read-share-state-rpc';
-export type { SharePartitionId, ShareStateBatchData } from './share/share-wire';
+export type { SharePartitionId } from './share/share-wire';
 export { writeLettersRpc, type DeadLetterBatch } from './share/write-letters-rpc';
 export { writeShareStateRpc, type WriteShareState } from './share/write-share-state-rpc';
 export { addPartitionsRpc, type AddTransactionPartitions } from './transaction/add-partitions-rpc';

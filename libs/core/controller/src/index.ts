@@ -1,4 +1,4 @@
-export { decide, type AppendedRange, type Decision, type UnfinishedSweep } from './decision';
+export { decide, type Decision, type UnfinishedSweep } from './decision';
 export { controllerDefaults, type ControllerDefaults } from './controller-defaults';
 export { abortRecords, bootstrapRecords, type BootstrapMetadata } from './cluster/bootstrap';
 export { hasControllerRecords, finalizedFeaturesError } from './cluster/feature-levels';
@@ -16,52 +16,42 @@ export { BrokerSessions } from './cluster/broker-sessions';
 export { fenceBroker } from './cluster/fence-broker';
 export {
   registerBroker,
-  type RegisterBrokerContext,
   type RegisterBrokerRequest,
   type RegisterBrokerResponse,
   type RegistrationStep,
 } from './cluster/register-broker';
 export {
   brokerHeartbeat,
-  type BrokerControlState,
   type BrokerHeartbeatContext,
   type BrokerHeartbeatRequest,
   type BrokerHeartbeatResponse,
 } from './cluster/broker-heartbeat';
 export { registerLiveBroker } from './cluster/register-live-broker';
-export { partitionRules, type BrokerAfter, type PartitionRules } from './partitions/partition-rules';
+export { partitionRules } from './partitions/partition-rules';
 export type { ReplicaLogEnd } from './partitions/most-complete-log';
 export { recoverLeader, replicasToCompare } from './partitions/recover-leader';
-export { PreferredLeaders, type PreferredLeadersContext } from './partitions/preferred-leaders';
+export { PreferredLeaders } from './partitions/preferred-leaders';
 export { PartitionSweep, sweepAll, sweepBroker, SWEEP_STEP } from './partitions/partition-sweep';
 export {
   unregisterBroker,
-  type UnregisterBrokerContext,
   type UnregisterBrokerRequest,
   type UnregisterBrokerResponse,
 } from './cluster/unregister-broker';
 export {
   alterPartitionReassignments,
   type AlterPartitionReassignmentsRequest,
-  type PartitionOutcome,
   type PartitionOutcomes,
   type PartitionReassignment,
 } from './partitions/alter-partition-reassignments';
 export { electLeaders, type ElectionType, type ElectLeadersRequest } from './partitions/elect-leaders';
 export { registerController, type RegisterControllerRequest } from './cluster/register-controller';
-export {
-  assignDirectories,
-  type AssignDirectoriesRequest,
-  type DirectoryAssignment,
-} from './partitions/assign-directories';
+export { assignDirectories, type AssignDirectoriesRequest } from './partitions/assign-directories';
 export {
   alterPartition,
-  type AlteredPartition,
   type AlterPartitionOutcome,
   type AlterPartitionProposal,
   type AlterPartitionRequest,
   type AlterPartitionResponse,
-  type IsrMember,
 } from './partitions/alter-partition';
 export {
   allocateProducerIds,
@@ -73,13 +63,9 @@ export {
   MAX_NEW_PARTITIONS,
   type CreatableTopic,
   type CreatedTopic,
-  type CreateTopicsContext,
   type CreateTopicsRequest,
   type CreateTopicsResponse,
-  type TopicConfigLine,
-  type TopicConfigRules,
 } from './topics/create-topics';
-export type { ReplicaAssignment } from './topics/manual-assignment';
 export { TOPIC_NAME_MAX_LENGTH, topicNameError } from './topics/topic-name';
 export {
   deleteTopics,
@@ -91,10 +77,8 @@ export {
 export { topicConfigRules } from './topics/topic-config-rules';
 export {
   createPartitions,
-  type CreatePartitionsContext,
   type CreatePartitionsRequest,
   type CreatePartitionsResponse,
-  type PartitionsToCreate,
 } from './topics/create-partitions';
 export { alterConfigs, type AlterConfigsRequest, type ConfigReplacement } from './configs/alter-configs';
 export {
@@ -108,7 +92,6 @@ export {
   alterClientQuotas,
   type AlterClientQuotasRequest,
   type AlterClientQuotasResponse,
-  type ClientQuotaAlteration,
 } from './clients/alter-client-quotas';
 export {
   alterUserScramCredentials,
@@ -121,5 +104,5 @@ export {
   type UnregisterControllerRequest,
   type UnregisterControllerResponse,
 } from './cluster/unregister-controller';
-export type { AlterConfigsContext, AlterConfigsResponse } from './configs/decide-configs';
+export type { AlterConfigsResponse } from './configs/decide-configs';
 export { alterAcls, type AlterAclsRequest, type AlterAclsResponse } from './security/alter-acls';

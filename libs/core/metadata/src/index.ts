@@ -4,7 +4,6 @@ export {
   offlinePartitionsByAwaitedBroker,
   UNCLEAN_ELECTION_HINT,
 } from './offline-partitions/awaited-brokers';
-export type { ControllerRegistration } from './controller-registration';
 export {
   hasDirectory,
   isActiveBroker,
@@ -14,47 +13,28 @@ export {
   type SecurityProtocol,
   type SupportedFeature,
 } from './broker-registration';
-export { QUOTA_ENTITY_TYPES, type ClientQuota, type QuotaEntity, type QuotaEntityType } from './client-quotas';
+export { QUOTA_ENTITY_TYPES, type QuotaEntity, type QuotaEntityType } from './client-quotas';
 export { SCRAM_SECRET_KEY, type ScramCredential, type ScramMechanism } from './scram-credential';
 export { configResourceKey, type ConfigResource, type ConfigResourceType } from './config-resource';
-export {
-  type AbortTransactionRecord,
-  type BeginTransactionRecord,
-  type BrokerRegistrationChangeRecord,
-  type ClearElrRecord,
-  type ClientQuotaRecord,
-  type ConfigRecord,
-  type EndTransactionRecord,
-  type FeatureLevelRecord,
-  type FenceBrokerRecord,
-  type MetadataRecord,
-  type MetadataRecordType,
-  type NoOpRecord,
-  type PartitionChangeRecord,
-  type PartitionRecord,
-  type ProducerIdsRecord,
-  type RegisterBrokerRecord,
-  type RegisterControllerRecord,
-  type RemoveTopicRecord,
-  type RemoveUserScramCredentialRecord,
-  type TopicRecord,
-  type UnfenceBrokerRecord,
-  type UnregisterBrokerRecord,
-  type UnregisterControllerRecord,
-  type UserScramCredentialRecord,
+export type {
+  ClientQuotaRecord,
+  ConfigRecord,
+  FeatureLevelRecord,
+  MetadataRecord,
+  PartitionChangeRecord,
+  PartitionRecord,
+  ProducerIdsRecord,
+  RegisterBrokerRecord,
+  RemoveTopicRecord,
+  TopicRecord,
+  UnregisterBrokerRecord,
 } from './metadata-record';
 export { isInternalTopic, OFFSETS_TOPIC, SHARE_STATE_TOPIC, TRANSACTION_TOPIC } from './internal-topics';
 export type { TopicImage } from './topic-image';
-export type { HostedPartition, PartitionRole } from './topics-image';
-export {
-  emptyImage,
-  type MetadataImage,
-  type OpenTransaction,
-  type Provenance,
-  type ResourceConfig,
-} from './metadata-image';
+export type { PartitionRole } from './topics-image';
+export { emptyImage, type MetadataImage, type Provenance, type ResourceConfig } from './metadata-image';
 export { createDelta, createSnapshotDelta, type MetadataDelta } from './metadata-delta';
-export { TransactionBuffer, type TransactionalBatch } from './transaction-buffer';
+export { TransactionBuffer } from './transaction-buffer';
 export {
   decodeMetadataBatch,
   decodeMetadataRecord,
@@ -91,15 +71,8 @@ export {
   type ZnodeLifetime,
   type ZookeeperSession,
 } from './znodes/stored-znode';
-export type { ChildNames } from './znodes/child-names';
-export type {
-  EndZookeeperSessionRecord,
-  ZnodeChange,
-  ZnodeRecord,
-  ZnodeTransactionRecord,
-  ZookeeperSessionRecord,
-} from './znodes/znode-records';
-export type { ZnodeLookup, ZnodeMoment, ZnodesEditor } from './znodes/znodes-editor';
+export type { ZnodeChange, ZnodeTransactionRecord } from './znodes/znode-records';
+export type { ZnodeLookup, ZnodesEditor } from './znodes/znodes-editor';
 export { noZnodes, type ZnodesImage } from './znodes/znodes-image';
 export { ACL_CODES, aclKey, CLUSTER_RESOURCE, type Acl } from './acls/acl';
 export { ALL_ACLS, coversName, isAclFilter, matchesAcl, type AclFilter } from './acls/acl-filter';

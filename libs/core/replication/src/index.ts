@@ -1,14 +1,7 @@
-export type { AfterFailure, IsrDecision, IsrProposal, ProposedMember } from './isr-state';
-export { LeaderState, type LeaderOptions, type PartitionUpdate } from './leader-state';
-export type { FollowerFetch } from './replica-progress';
+export type { IsrDecision, IsrProposal } from './isr-state';
+export { LeaderState } from './leader-state';
 export { followerHighWatermark, highWatermarkAfterTruncation } from './follower-high-watermark';
-export {
-  divergenceOf,
-  outOfRangeAction,
-  truncationOffset,
-  type EpochHistory,
-  type OutOfRangeAction,
-} from './truncation';
+export { divergenceOf, outOfRangeAction, truncationOffset } from './truncation';
 export type {
   EpochEnd,
   ReplicaFetchPartition,
@@ -16,13 +9,7 @@ export type {
   ReplicaFetchResponse,
   ReplicaFetchResult,
 } from './replica-fetch';
-export type {
-  ReplicaEpochEndResult,
-  ReplicaEpochEndQuery,
-  ReplicaEpochEndRequest,
-  ReplicaEpochEndResponse,
-} from './epoch-end-query';
-export { LeaderEpochCache, type EpochEndOffset, type EpochEntry } from './leader-epoch-cache';
-export type { EndedTransaction } from './open-transactions';
+export type { ReplicaEpochEndRequest, ReplicaEpochEndResponse } from './epoch-end-query';
+export { LeaderEpochCache, type EpochEntry } from './leader-epoch-cache';
 export { validateMarker, type TransactionMarker } from './validate-marker';
-export { ProducerState, type ProducerBatch, type ProducerEntry, type ProducerVerdict } from './producer-state';
+export { ProducerState, type ProducerEntry, type ProducerVerdict } from './producer-state';

@@ -1,4 +1,4 @@
-export { Access, type Denial, type AuthorizedResourceType, type Operation } from './access';
+export { Access, type Denial, type Operation } from './access';
 export { AclIndex } from './acl-index';
 export { withoutSecrets, type AdmitChange, type Audit, type AuditEvent } from './audit';
 export { Authorizer } from './authorizer';

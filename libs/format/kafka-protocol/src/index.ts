@@ -1,15 +1,8 @@
-export {
-  type Api,
-  type ApiDefinition,
-  type RequestInputOf,
-  type RequestOf,
-  type ResponseInputOf,
-  type ResponseOf,
-} from './api';
+export type { Api, RequestInputOf, RequestOf, ResponseInputOf, ResponseOf } from './api';
 export type { Field, Fields, Message, MessageInput } from './field';
 export { joinFrame, type Frame } from './frame';
 export { readRequestHeader, type RequestHeader } from './request-header';
-export { includesVersion, type VersionRange } from './version-range';
+export { includesVersion } from './version-range';
 export { KAFKA_APIS } from './kafka-apis';
 export { addRaftVoter } from './apis/cluster/add-raft-voter';
 export { alterConfigs } from './apis/configs/alter-configs';
@@ -92,7 +85,6 @@ export { alterShareGroupOffsets } from './apis/share-groups/alter-share-group-of
 export { deleteShareGroupOffsets } from './apis/share-groups/delete-share-group-offsets';
 export { consumerAssignment } from './consumer-protocol/consumer-assignment';
 export { consumerSubscription } from './consumer-protocol/consumer-subscription';
-export type { VersionedBytes } from './consumer-protocol/versioned-bytes';
 export {
   consumerGroupCurrentMemberKey,
   consumerGroupCurrentMemberValue,
@@ -139,7 +131,6 @@ export {
 } from './records/share-group';
 export { shareSnapshotKey, shareSnapshotValue, shareUpdateKey, shareUpdateValue } from './records/share-state';
 export { transactionLogKey, transactionLogValue } from './records/transaction-log';
-export type { RecordSchema, RecordVersions } from './records/record-schema';
 export { errorResponseOf } from './error-response';
 export { RESPONSE_ITEM_SOURCES } from './response-item-sources';
 /** @public The conformance case security/expensive-requests loads this at run time. */

@@ -3,14 +3,13 @@ export {
   LOG_OVERHEAD_BYTES,
   readBatchExtent,
   readBatchHeader,
-  type BatchExtent,
   type BatchHeader,
   type Compression,
   type TimestampType,
 } from './batch-header';
 export { verifyCrc } from './batch-crc';
 export { batchesOf, type BatchView } from './batches-of';
-export { stampBatch, stampTimestamps, type BatchStamp } from './stamp-batch';
+export { stampBatch, stampTimestamps } from './stamp-batch';
 export { encodeBatch, type NewBatch, type NewRecord, type RecordHeader } from './encode-batch';
 export { CompressedBatch, decodeRecords, type LogRecord, type LogRecordHeader } from './decode-records';
 export { checkProducedFrame } from './produced-frame';
@@ -41,8 +40,4 @@ export {
   type TransactionMarker,
   type TransactionOutcome,
 } from './control-records/transaction-marker';
-export type { LeaderChange } from './control-records/leader-change';
-export type { KRaftVersion } from './control-records/kraft-version';
 export type { VoterEndpoint, VoterEntry, Voters } from './control-records/voters';
-export type { SnapshotHeader } from './control-records/snapshot-header';
-export type { SnapshotFooter } from './control-records/snapshot-footer';

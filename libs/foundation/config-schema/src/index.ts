@@ -1,12 +1,11 @@
-export type { KeyDefinition, KeyOfType, KeyTable, Present, UpdateMode, ValueType } from './key-definition';
+export type { KeyDefinition, KeyTable, ValueType } from './key-definition';
 export { SERVER_KEYS, TOPIC_KEYS } from './config-tables';
 export { problemText, type ConfigEntry, type ConfigOrigin, type ConfigProblem, type ConfigValue } from './config-value';
 export { hasConfigVariable, replaceConfigVariables, type ConfigVariable } from './security/config-variables';
 export type { ServerConfig, TopicConfig } from './typed-config';
-export { resolveServerConfig, type ResolvedServerConfig } from './resolve-server-config';
+export { resolveServerConfig } from './resolve-server-config';
 export { resolveTopicConfig, topicKey, topicKeyValidValues, validateTopicConfig } from './topic-config';
-export type { TopicSynonym } from './topic-synonyms';
-export { parseValue, type ParsedText } from './parse-value';
+export { parseValue } from './parse-value';
 export { DISK_RESERVE_RESUME_FACTOR, diskReserveBytes } from './disk-reserve-bytes';
 export { jaasLoginModule, jaasUsers } from './security/jaas-config';
 export { nearestKey } from './nearest-key';
@@ -16,7 +15,7 @@ export { mayBeSecret, validateBrokerConfig } from './broker-config-rules';
 export { validateClientMetricsConfig } from './client-metrics-config';
 export { validateGroupConfig } from './group-config';
 export { layeredServerConfig, serverKey, type ServerConfigLayers } from './server-config-layers';
-export { CONFIG_SOURCES, type DescribedConfig, type ConfigSource, type ConfigSynonym } from './described-config';
+export { CONFIG_SOURCES, type DescribedConfig } from './described-config';
 export {
   describeBrokerConfigEntries,
   describeClientMetricsConfigEntries,

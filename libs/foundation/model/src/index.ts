@@ -1,13 +1,5 @@
-export {
-  errorCode,
-  errorInfo,
-  errorName,
-  isErrorName,
-  type ErrorInfo,
-  type ErrorName,
-  type GrpcStatusName,
-} from './error-code';
-export { failure, success, type Failure, type FailureDetails, type FieldViolation, type Result } from './result';
+export { errorCode, errorInfo, errorName, isErrorName, type ErrorName, type GrpcStatusName } from './error-code';
+export { failure, success, type Failure, type Result } from './result';
 export { invariant, InvariantViolation, unreachable } from './invariant';
 export {
   addOffset,

@@ -1,6 +1,6 @@
 export { callIdInSeries, isCallId, parseCallId, type CallSequence } from './call-id';
 export type { Clock } from './clock';
-export { DeadlineTimer, type DeadlineTimerOptions } from './deadline-timer';
+export { DeadlineTimer } from './deadline-timer';
 export type { Timer, Timers } from './timers';
 export type { Random } from './random';
 export type { CompressionCodec, Compressor, DecompressionFailure } from './compressor';
@@ -21,7 +21,6 @@ export {
   type StateEntry,
   type StateRange,
   type StateStore,
-  type StateStoreErrorCode,
   type StateStores,
 } from './state-store';
 export type {
@@ -55,5 +54,5 @@ export {
 export type { Platform } from './platform';
 export { BatchingSender } from './batching-sender';
 export { BoundedQueue } from './bounded-queue';
-export { ONLY_TURN, RequestPipeline, type RequestPipelineOptions, type Turn } from './request-pipeline';
+export { ONLY_TURN, RequestPipeline, type Turn } from './request-pipeline';
 export { TimeSlicer } from './time-slicer';

@@ -1,2 +1,2 @@
 export { identifyBroker } from './identify-broker';
-export { createBrokerProcess, type BrokerProcess, type BrokerProcessOptions } from './broker-process';
+export { createBrokerProcess, type BrokerProcess } from './broker-process';

@@ -1,1 +1,1 @@
-export { createControllerProcess, type ControllerProcess, type ControllerProcessOptions } from './controller-process';
+export { createControllerProcess, type ControllerProcess } from './controller-process';

@@ -1,1 +1,1 @@
-export { createGatewayProcess, type GatewayProcess, type GatewayProcessOptions } from './gateway-process';
+export { createGatewayProcess, type GatewayProcess } from './gateway-process';

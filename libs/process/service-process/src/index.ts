@@ -1,11 +1,5 @@
 export { clientConnectionsMax } from './client-connections-max';
-export { createObserverNode, type ObserverNodeOptions } from './observer-node';
+export { createObserverNode } from './observer-node';
 export type { ServiceNode } from './service-node';
-export {
-  runConfiguredService,
-  runServiceProcess,
-  type ConfiguredService,
-  type CreateService,
-  type ServiceProcessOptions,
-} from './run-service-process';
-export { createMonitoredService, type MonitoredServiceOptions, type ServiceParts } from './monitored-service';
+export { runConfiguredService, runServiceProcess, type CreateService } from './run-service-process';
+export { createMonitoredService, type ServiceParts } from './monitored-service';

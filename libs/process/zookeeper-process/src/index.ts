@@ -1,1 +1,1 @@
-export { createZookeeperProcess, type ZookeeperProcess, type ZookeeperProcessOptions } from './zookeeper-process';
+export { createZookeeperProcess, type ZookeeperProcess } from './zookeeper-process';

@@ -1,3 +1,2 @@
 export { createControllerServer, type ControllerServer } from './controller-server';
-export type { ControllerServerConfig, ControllerServerOptions } from './controller-server-options';
 export { znodeWriteLimits } from './znodes/write-limits';

@@ -1,10 +1,4 @@
-export {
-  MetadataFollower,
-  type MetadataFollowerOptions,
-  type MetadataPublisher,
-  type PublishedAt,
-  type SnapshotSettings,
-} from './metadata-follower';
+export { MetadataFollower, type PublishedAt } from './metadata-follower';
 export {
   historyRecord,
   metadataAt,

@@ -9,18 +9,15 @@ export type {
   MetadataLogListener,
   MetadataSnapshot,
   QuorumDescription,
-  ReplicaProgress,
 } from './metadata-log';
 export {
   SnapshotGenerator,
   snapshotTriggers,
   type NewSnapshot,
-  type SnapshotGeneratorOptions,
   type SnapshotTriggers,
 } from './snapshots/snapshot-generator';
 export { COMMITTED_MARK_FILE, decodeCommittedMark } from './log/committed-mark';
 export { UnusableMetadataLog } from './log/unusable-metadata-log';
-export { type MetadataRetention } from './log/clean-log';
 export { UnusableSnapshot } from './snapshots/unusable-snapshot';
 export { createChannelCache, type ChannelCache } from './peers/channel-cache';
 export {
@@ -28,33 +25,19 @@ export {
   type CallSeries,
   type ControllerCalls,
   type ActiveControllerChannel,
-  type ActiveControllerChannelOptions,
 } from './peers/active-controller-channel';
-export {
-  createQuorumLeaderChannel,
-  type LeaderCall,
-  type QuorumLeaderChannel,
-  type QuorumLeaderChannelOptions,
-} from './peers/quorum-leader-channel';
+export { createQuorumLeaderChannel, type QuorumLeaderChannel } from './peers/quorum-leader-channel';
 export {
   storedBatches,
   storedFiles,
   storedRecords,
   UnreadableMetadataLog,
-  type StoredBatch,
   type StoredFile,
   type StoredRecord,
 } from './storage/stored-records';
 export { planRecovery, type RecoveryPlan, type RecoverySubject } from './storage/plan-recovery';
-export { recoverQuorum, type RecoveredQuorum } from './storage/recover-quorum';
-export {
-  formatStorage,
-  metadataDir,
-  type FirstVoter,
-  type FirstVoters,
-  type FormatStorageOptions,
-  type FormattedDirectory,
-} from './storage/format-storage';
+export { recoverQuorum } from './storage/recover-quorum';
+export { formatStorage, metadataDir, type FirstVoter, type FirstVoters } from './storage/format-storage';
 export {
   checkMetaProperties,
   ownMetaProperties,
@@ -67,9 +50,4 @@ export {
   UnusableBootstrapCheckpoint,
   type BootstrapCheckpoint,
 } from './storage/bootstrap-checkpoint';
-export {
-  QUORUM_STATE_FILE,
-  readQuorumState,
-  UnusableQuorumState,
-  type QuorumStateFormat,
-} from './storage/quorum-state-file';
+export { QUORUM_STATE_FILE, readQuorumState, UnusableQuorumState } from './storage/quorum-state-file';

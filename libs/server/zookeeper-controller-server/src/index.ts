@@ -1,9 +1,4 @@
 export { newBrokerId } from './session/new-broker-id';
 export { NodeSession } from './session/node-session';
 export { prepareCluster } from './session/prepare-cluster';
-export {
-  createZookeeperNode,
-  type ZookeeperAccess,
-  type ZookeeperNode,
-  type ZookeeperNodeOptions,
-} from './zookeeper-node';
+export { createZookeeperNode, type ZookeeperAccess, type ZookeeperNode } from './zookeeper-node';

@@ -1,3 +1,3 @@
-export type { ClientChannel, ClientConnection } from './client-channel';
+export type { ClientChannel } from './client-channel';
 export { createZookeeperServer, type ZookeeperServer, type ZookeeperServerOptions } from './zookeeper-server';
-export type { Sha1, ZookeeperSettings } from './zookeeper-settings';
+export type { ZookeeperSettings } from './zookeeper-settings';
