@@ -1,10 +1,10 @@
-import { createGatewayProcess } from '@milena/gateway-process';
+import { GatewayProcess } from '@milena/gateway-process';
 import { runServiceProcess } from '@milena/service-process';
 
 runServiceProcess({
   service: 'admin-gateway',
   role: 'gateway',
-  create: createGatewayProcess,
+  create: GatewayProcess,
   argv: process.argv,
   environment: process.env,
 });

@@ -1,10 +1,10 @@
 import { runServiceProcess } from '@milena/service-process';
-import { createZookeeperProcess } from '@milena/zookeeper-process';
+import { ZookeeperProcess } from '@milena/zookeeper-process';
 
 runServiceProcess({
   service: 'zookeeper-shim',
   role: 'zookeeper',
-  create: createZookeeperProcess,
+  create: ZookeeperProcess,
   argv: process.argv,
   environment: process.env,
 });

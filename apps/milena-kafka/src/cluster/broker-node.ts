@@ -1,7 +1,7 @@
-import { createApiHandler, createBrokerServer, DEFAULT_BROKER_LIMITS, type BrokerServer } from '@milena/broker-server';
+import { createApiHandler, DEFAULT_BROKER_LIMITS, BrokerServer } from '@milena/broker-server';
 import { diskReserveBytes } from '@milena/config-schema';
 import { admissionLimits, ConnectionAdmission } from '@milena/connection-admission';
-import { connectionLimits, createKafkaListener, type KafkaListener } from '@milena/kafka-listener';
+import { connectionLimits, KafkaListener } from '@milena/kafka-listener';
 import { DEFAULT_LOG_CONFIG, openLogDirectory, type LogDirectory } from '@milena/log-store';
 import { endpointText } from '@milena/model';
 import type { Disk, DiskSpace, Platform } from '@milena/platform';
@@ -94,7 +94,7 @@ export class BrokerNode {
     const { activity } = this.around;
     const name = clientListenerName(server);
     const limits = admissionLimits(server, CONNECTIONS_MAX);
-    const listener = createKafkaListener({
+    const listener = new KafkaListener({
       ...{ name, host: HOST, port: this.#port, logger, meter },
       limits: connectionLimits(server),
       admission: new ConnectionAdmission({ listener: name, limits, logger, meter }),
@@ -131,7 +131,7 @@ export class BrokerNode {
       { name: 'INTERNAL', ...base.serviceHost.endpoint, securityProtocol: 'PLAINTEXT' },
     ] as const;
     const rack = server.string('broker.rack');
-    return createBrokerServer({
+    return new BrokerServer({
       ...{ ...base, platform, controllerChannel: channel(), lifecycleChannel: channel(), controllers: [CONTROLLER] },
       config: {
         ...{ nodeId, clusterId, server, listeners, interBrokerListenerName: 'INTERNAL', limits: DEFAULT_BROKER_LIMITS },

@@ -1,10 +1,10 @@
 import { createBrokerProcess } from '@milena/broker-process';
 import { createControllerProcess } from '@milena/controller-process';
-import { createGatewayProcess } from '@milena/gateway-process';
+import { GatewayProcess } from '@milena/gateway-process';
 import { createNodePlatform } from '@milena/platform-node';
 import { createObserverNode, type ServiceNode, type ServiceParts } from '@milena/service-process';
 import type { Service } from '@milena/telemetry';
-import { createZookeeperProcess } from '@milena/zookeeper-process';
+import { ZookeeperProcess } from '@milena/zookeeper-process';
 
 /** The part of a node that starts first and stops last: its metadata log, alone or as part of the controller. */
 interface NodeBase {
@@ -26,8 +26,8 @@ export function createNodeService(parts: ServiceParts): Service {
   const shared = { ...parts, node: base.node };
   const broker = roles.broker ? createBrokerProcess(shared) : undefined;
   const askers = [
-    ...(roles.gateway ? [createGatewayProcess(shared)] : []),
-    ...(roles.zookeeper ? [createZookeeperProcess(shared)] : []),
+    ...(roles.gateway ? [new GatewayProcess(shared)] : []),
+    ...(roles.zookeeper ? [new ZookeeperProcess(shared)] : []),
   ];
   const services: readonly Service[] = [base.controller, broker, ...askers].filter((each) => each !== undefined);
   let isStopping = false;

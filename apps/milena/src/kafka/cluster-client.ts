@@ -10,25 +10,6 @@ const GROUP_KEY_TYPE = 0;
 /** A broker in a DescribeCluster response. */
 export type ClusterBroker = ResponseOf<typeof describeCluster>['brokers'][number];
 
-/** Connections to the brokers of a cluster, opened on demand. */
-export interface ClusterClient {
-  /** Connection to the first reachable bootstrap server, for requests that any broker can handle. */
-  readonly any: KafkaClient;
-  /** Returns all brokers, including fenced ones, sorted by id. */
-  brokers(): Promise<readonly ClusterBroker[]>;
-  /**
-   * Returns the connection to a broker. Throws a CommandFailure with exit code 3 if the broker is unknown or fenced.
-   */
-  broker(id: number): Promise<KafkaClient>;
-  /**
-   * Sends a request to a group's coordinator, retrying on retriable errors. Throws a CommandFailure for other errors.
-   */
-  callCoordinator<Response extends ResponseWithErrorCode>(
-    groupId: string,
-    send: (coordinator: KafkaClient) => Promise<Response>,
-  ): Promise<Response & { readonly coordinatorId: number }>;
-}
-
 /** Connects to the first reachable bootstrap server, calls `run`, then closes all connections. */
 export async function withCluster<Value>(
   options: CommandConfig & { readonly bootstrapServer: string },
@@ -36,7 +17,7 @@ export async function withCluster<Value>(
 ): Promise<Value> {
   const security = clientSecurity(options);
   const any = await connectToCluster(options.bootstrapServer, undefined, security);
-  const cluster = new ConnectedCluster(any, security);
+  const cluster = new ClusterClient(any, security);
   try {
     return await run(cluster);
   } finally {
@@ -45,15 +26,18 @@ export async function withCluster<Value>(
   }
 }
 
-class ConnectedCluster implements ClusterClient {
+/** Connections to the brokers of a cluster, opened on demand. */
+export class ClusterClient {
   readonly #opened = new Map<number, Promise<KafkaClient>>();
   #brokers: Promise<readonly ClusterBroker[]> | undefined;
 
   constructor(
+    /** Connection to the first reachable bootstrap server, for requests that any broker can handle. */
     readonly any: KafkaClient,
     private readonly security: ClientSecurity,
   ) {}
 
+  /** Returns all brokers, including fenced ones, sorted by id. */
   brokers(): Promise<readonly ClusterBroker[]> {
     this.#brokers ??= this.#describe();
     return this.#brokers;
@@ -66,6 +50,9 @@ class ConnectedCluster implements ClusterClient {
     return [...cluster.brokers].sort((left, right) => left.brokerId - right.brokerId);
   }
 
+  /**
+   * Returns the connection to a broker. Throws a CommandFailure with exit code 3 if the broker is unknown or fenced.
+   */
   broker(id: number): Promise<KafkaClient> {
     const opened = this.#opened.get(id) ?? this.#connect(id);
     this.#opened.set(id, opened);
@@ -81,6 +68,9 @@ class ConnectedCluster implements ClusterClient {
     );
   }
 
+  /**
+   * Sends a request to a group's coordinator, retrying on retriable errors. Throws a CommandFailure for other errors.
+   */
   callCoordinator<Response extends ResponseWithErrorCode>(
     groupId: string,
     send: (coordinator: KafkaClient) => Promise<Response>,

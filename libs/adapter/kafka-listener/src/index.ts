@@ -1,2 +1,2 @@
-export { createKafkaListener, type KafkaListener, type KafkaListenerOptions } from './kafka-listener';
+export { KafkaListener, type KafkaListenerOptions } from './kafka-listener';
 export { connectionLimits } from './connection-limits';

@@ -4,7 +4,7 @@ import { ConnectionAdmission, DEFAULT_ADMISSION_LIMITS, type AdmissionLimits } f
 import type { Endpoint } from '@milena/model';
 import { noMeter, silentLogger, type Logger } from '@milena/platform';
 import type { ResponseFrame, FrameHandler } from './kafka-connection';
-import { createKafkaListener, type KafkaListener, type KafkaListenerOptions } from './kafka-listener';
+import { KafkaListener, type KafkaListenerOptions } from './kafka-listener';
 import { ListenFailure } from './listen-failure';
 
 /** A client that sends and receives strings as size-prefixed frames. */
@@ -81,7 +81,7 @@ describe('a kafka listener', () => {
   let endpoint: Endpoint;
 
   async function listen(handle: FrameHandler, options: Partial<KafkaListenerOptions> = {}): Promise<void> {
-    listener = createKafkaListener({
+    listener = new KafkaListener({
       name: 'PLAINTEXT',
       host: '127.0.0.1',
       port: 0,
@@ -342,7 +342,7 @@ describe('a kafka listener', () => {
 
   it('names the host and port when the port is in use', async () => {
     await listen(echo);
-    const second = createKafkaListener({
+    const second = new KafkaListener({
       name: 'PLAINTEXT',
       ...endpoint,
       handle: echo,

@@ -25,7 +25,7 @@ const ANONYMOUS = 'User:ANONYMOUS';
 /** How long unused buffers stay in the pool. */
 const TRIM_INTERVAL_MS = 3_000;
 
-/** Options of `createKafkaListener`. */
+/** Options of `KafkaListener`. */
 export interface KafkaListenerOptions {
   /** Listener name, e.g. `PLAINTEXT`. */
   readonly name: string;
@@ -43,23 +43,7 @@ export interface KafkaListenerOptions {
 }
 
 /** A TCP listener for Kafka's protocol. */
-export interface KafkaListener {
-  /** Starts accepting connections and resolves to the bound endpoint. Rejects with ListenFailure. */
-  start(): Promise<Endpoint>;
-  /** Alternative to `start`: opens no port, and serves the connections that the owner of a shared port passes on. */
-  startShared(): Omit<SharedPort, 'hasTls'>;
-  /** Immediately closes the connections that match the predicate. */
-  closeConnections(isMeant: (connection: ConnectionInfo) => boolean): void;
-  /** Stops accepting connections, waits up to `drainMs` for in-flight requests, then closes all connections. */
-  stop(drainMs: number): Promise<void>;
-}
-
-/** Creates a listener. The port is not opened until `start`. */
-export function createKafkaListener(options: KafkaListenerOptions): KafkaListener {
-  return new Listener(options);
-}
-
-class Listener implements KafkaListener {
+export class KafkaListener {
   readonly #options: KafkaListenerOptions;
   readonly #limits: ConnectionLimits;
   readonly #server: Server;
@@ -81,6 +65,7 @@ class Listener implements KafkaListener {
   #trim: NodeJS.Timeout | undefined;
   #allClosed: (() => void) | undefined;
 
+  /** Opens no socket; `start` does. */
   constructor(options: KafkaListenerOptions) {
     this.#options = options;
     this.#limits = { ...DEFAULT_CONNECTION_LIMITS, ...options.limits };
@@ -108,6 +93,7 @@ class Listener implements KafkaListener {
     };
   }
 
+  /** Starts accepting connections and resolves to the bound endpoint. Rejects with ListenFailure. */
   async start(): Promise<Endpoint> {
     const { name, host, port } = this.#options;
     const endpoint = await listenOn(this.#server, { host, port }).catch((cause: unknown) => {
@@ -121,6 +107,7 @@ class Listener implements KafkaListener {
     return endpoint;
   }
 
+  /** Alternative to `start`: opens no port, and serves the connections that the owner of a shared port passes on. */
   startShared(): Omit<SharedPort, 'hasTls'> {
     this.#startTimers();
     return {
@@ -138,10 +125,12 @@ class Listener implements KafkaListener {
     this.#trim = setInterval(() => this.#trimBuffers(), TRIM_INTERVAL_MS).unref();
   }
 
+  /** Immediately closes the connections that match the predicate. */
   closeConnections(isMeant: (connection: ConnectionInfo) => boolean): void {
     for (const connection of [...this.#connections]) if (isMeant(connection.info)) connection.destroy();
   }
 
+  /** Stops accepting connections, waits up to `drainMs` for in-flight requests, then closes all connections. */
   async stop(drainMs: number): Promise<void> {
     this.#isStopped = true;
     this.#server.close();

@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { mkdir, rm } from 'node:fs/promises';
 import { StateStoreError, type Logger, type StateStore, type StateStores } from '@milena/platform';
+import { RocksDbStore } from './rocksdb-store';
 import type RocksDB from 'rocksdb-native';
-import { createRocksDbStore } from './rocksdb-store';
 
 /** Matches RocksDB's error messages for a lock held by this process and by another process. */
 const LOCK_HELD = /lock hold by current process|While lock file/;
@@ -60,7 +60,7 @@ export function createRocksDbStateStores({ logger }: { readonly logger: Logger }
   return {
     has: existsSync,
     async open(dir: string): Promise<StateStore> {
-      return createRocksDbStore(await openOrRecreate(dir, logger), dir);
+      return new RocksDbStore(await openOrRecreate(dir, logger), dir);
     },
   };
 }

@@ -13,7 +13,8 @@ import type RocksDB from 'rocksdb-native';
  * waits forever for an open batch. Writes are submitted one at a time, because RocksDB's threads do not preserve the
  * order of batches.
  */
-class RocksDbStore implements StateStore {
+/** A `StateStore` on an open RocksDB database. */
+export class RocksDbStore implements StateStore {
   #changes: Promise<void> = Promise.resolve();
   #failure: unknown;
   #closed: Promise<void> | undefined;
@@ -81,9 +82,4 @@ class RocksDbStore implements StateStore {
     this.#changes = done.catch((error: unknown) => void (this.#failure ??= error));
     return done;
   }
-}
-
-/** Creates a state store that takes ownership of an open RocksDB database. */
-export function createRocksDbStore(database: RocksDB, dir: string): StateStore {
-  return new RocksDbStore(database, dir);
 }

@@ -8,7 +8,7 @@ import { AcceptedConnection } from './accepted-connection';
 import { DEFAULT_LISTENER_LIMITS, type ListenerLimits } from './listener-limits';
 import type { ZookeeperHandler } from './zookeeper-handler';
 
-/** Options of `createZookeeperListener`. */
+/** Options of `ZookeeperListener`. */
 export interface ZookeeperListenerOptions {
   readonly host: string;
   /** Port to bind; 0 selects a free port. */
@@ -27,19 +27,7 @@ export interface ZookeeperListenerOptions {
 }
 
 /** A TCP listener for ZooKeeper's protocol. */
-export interface ZookeeperListener {
-  /** Starts listening and returns the bound endpoint. Rejects with the system error, such as EADDRINUSE. */
-  start(): Promise<Endpoint>;
-  /** Stops accepting, closes all connections gracefully, and destroys those still open after `lingerMs`. */
-  stop(): Promise<void>;
-}
-
-/** Creates a ZooKeeper listener. No socket is opened before `start`. */
-export function createZookeeperListener(options: ZookeeperListenerOptions): ZookeeperListener {
-  return new Listener(options);
-}
-
-class Listener implements ZookeeperListener {
+export class ZookeeperListener {
   readonly #options: ZookeeperListenerOptions;
   readonly #limits: ListenerLimits;
   readonly #server: Server;
@@ -48,6 +36,7 @@ class Listener implements ZookeeperListener {
   readonly #sent: Counter;
   #sweep: NodeJS.Timeout | undefined;
 
+  /** Opens no socket; `start` does. */
   constructor(options: ZookeeperListenerOptions) {
     this.#options = options;
     this.#limits = { ...DEFAULT_LISTENER_LIMITS, ...options.limits };
@@ -62,6 +51,7 @@ class Listener implements ZookeeperListener {
     this.#sent = meter.counter('zookeeper_server_sent_bytes_total', 'Bytes written to ZooKeeper clients.');
   }
 
+  /** Starts listening and returns the bound endpoint. Rejects with the system error, such as EADDRINUSE. */
   async start(): Promise<Endpoint> {
     const { host, port, logger } = this.#options;
     const endpoint = await listenOn(this.#server, { host, port });
@@ -73,6 +63,7 @@ class Listener implements ZookeeperListener {
     return endpoint;
   }
 
+  /** Stops accepting, closes all connections gracefully, and destroys those still open after `lingerMs`. */
   async stop(): Promise<void> {
     const closed = new Promise<void>((resolve) => this.#server.close(() => resolve()));
     this.#options.admission.closePending();

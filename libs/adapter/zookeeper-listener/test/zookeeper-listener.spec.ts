@@ -2,13 +2,8 @@ import { connect, type Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { ConnectionAdmission, DEFAULT_ADMISSION_LIMITS } from '@milena/connection-admission';
 import { noMeter, silentLogger } from '@milena/platform';
-import {
-  createZookeeperListener,
-  type ClientSocket,
-  type ListenerLimits,
-  type PacketHandler,
-  type ZookeeperListener,
-} from '../src/index';
+import type { ClientSocket, ListenerLimits, PacketHandler } from '../src/index';
+import { ZookeeperListener } from '../src/zookeeper-listener';
 
 const HOST = '127.0.0.1';
 
@@ -76,7 +71,7 @@ describe('a zookeeper listener', () => {
     const outputs = { logger: silentLogger, meter: noMeter };
     const counts = { ...DEFAULT_ADMISSION_LIMITS, connectionsPerIpMax: () => perIpMax };
     const admission = new ConnectionAdmission({ listener: 'ZOOKEEPER', limits: counts, ...outputs });
-    listener = createZookeeperListener({ host: HOST, port: 0, handler, limits, admission, requiresSasl, ...outputs });
+    listener = new ZookeeperListener({ host: HOST, port: 0, handler, limits, admission, requiresSasl, ...outputs });
     const { port } = await listener.start();
     return () => {
       const socket = Object.assign(connect({ host: HOST, port, allowHalfOpen: true }), {

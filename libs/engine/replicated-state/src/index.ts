@@ -7,4 +7,4 @@ export type {
   ReplicatedLog,
   StateMachine,
 } from './state-machine';
-export { createReplicatedState, type ReplicatedState } from './replicated-state';
+export { ReplicatedState } from './replicated-state';

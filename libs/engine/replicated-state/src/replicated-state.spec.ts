@@ -8,14 +8,8 @@ import {
   type Tracer,
 } from '@milena/platform';
 import { createVirtualTime } from '@milena/platform/testing';
-import {
-  createReplicatedState,
-  type AppendedRange,
-  type CallMemory,
-  type CommittedValues,
-  type Decision,
-  type ReplayedBatch,
-} from './index';
+import type { AppendedRange, CallMemory, CommittedValues, Decision, ReplayedBatch } from './index';
+import { ReplicatedState } from './replicated-state';
 
 type Sums = readonly number[];
 
@@ -55,7 +49,7 @@ interface SetUp {
 function setUp({ maxParked = 100, tracer = noTracer, memoryOf }: SetUp = {}) {
   const log = new ManualLog();
   const time = createVirtualTime();
-  const state = createReplicatedState({
+  const state = new ReplicatedState({
     name: 'test',
     machine: memoryOf === undefined ? machine : { ...machine, memoryOf },
     log,

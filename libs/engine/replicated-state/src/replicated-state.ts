@@ -5,7 +5,7 @@ import { ParkedResponses } from './parked-responses';
 import { RecentCalls, type ExecutedCall } from './recent-calls';
 import type { CommittedValues, Decide, Decision, ReplicatedLog, StateMachine } from './state-machine';
 
-/** The options of `createReplicatedState`. */
+/** The options of `ReplicatedState`. */
 export interface ReplicatedStateOptions<State, R, Written = Uint8Array, Read = Buffer> {
   /** Prefix of span names: `controller` gives `controller.decide`, `.append` and `.commit`. */
   readonly name: string;
@@ -225,11 +225,4 @@ export class ReplicatedState<State, R, Written = Uint8Array, Read = Buffer> {
       attributes: { operation, ...(recordCount === undefined ? {} : { records: recordCount }) },
     };
   }
-}
-
-/** Creates a replicated state, which is a follower until `onLeader` is called. */
-export function createReplicatedState<State, R, Written = Uint8Array, Read = Buffer>(
-  options: ReplicatedStateOptions<State, R, Written, Read>,
-): ReplicatedState<State, R, Written, Read> {
-  return new ReplicatedState(options);
 }

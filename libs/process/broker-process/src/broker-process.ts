@@ -29,35 +29,17 @@ export interface BrokerProcessOptions {
   readonly node?: ServiceNode;
 }
 
-/** A broker wired to real sockets and disks. */
-export interface BrokerProcess {
-  /**
-   * Locks and recovers the logs; `start` also does so. A controller that shares the log directory must start after
-   * this.
-   */
-  open(): Promise<void>;
-  /** Resolves when the broker serves clients; waits indefinitely for a controller. Rejects if the broker cannot run. */
-  start(): Promise<void>;
-  /**
-   * Performs a time-limited controlled shutdown, then closes listeners and logs. May be called while `start` is in
-   * progress.
-   */
-  stop(): Promise<void>;
-  /** Whether the broker is registered, unfenced, caught up, in contact with the active controller, and not stopping. */
-  isReady(): boolean;
-  whyNotReady(): string;
-}
-
 /**
  * Creates a broker from its configuration. Throws `UnusableLogDirectory` if its log directory is not formatted or belongs
  * to another node.
  */
 export function createBrokerProcess(options: BrokerProcessOptions): BrokerProcess {
   const { config, outputs, security = new NodeSecurity(config, outputs.logger) } = options;
-  return new RunningBroker({ ...options, security });
+  return new BrokerProcess({ ...options, security });
 }
 
-class RunningBroker implements BrokerProcess {
+/** A broker wired to real sockets and disks. */
+export class BrokerProcess {
   readonly #config: NodeConfig;
   readonly #metadata: MetadataSource;
   readonly #gate: RequestGate;
@@ -72,11 +54,16 @@ class RunningBroker implements BrokerProcess {
     this.#gate = createRequestGate(this.#metadata.platform.timers);
   }
 
+  /**
+   * Locks and recovers the logs; `start` also does so. A controller that shares the log directory must start after
+   * this.
+   */
   async open(): Promise<void> {
     this.#opening ??= openLogs(this.#metadata.platform, this.#config);
     await this.#opening;
   }
 
+  /** Resolves when the broker serves clients; waits indefinitely for a controller. Rejects if the broker cannot run. */
   async start(): Promise<void> {
     const metadata = this.#metadata;
     const storage = await metadata.storage();
@@ -105,6 +92,7 @@ class RunningBroker implements BrokerProcess {
     metadata.platform.logger.info('broker started', { clusterId: storage.clusterId });
   }
 
+  /** Whether the broker is registered, unfenced, caught up, in contact with the active controller, and not stopping. */
   isReady(): boolean {
     return !this.#isStopping && this.#servers?.broker.ready === true;
   }
@@ -121,6 +109,10 @@ class RunningBroker implements BrokerProcess {
     return `the broker is unregistered, fenced, behind on metadata or out of contact with the active controller ${leaderId}`;
   }
 
+  /**
+   * Performs a time-limited controlled shutdown, then closes listeners and logs. May be called while `start` is in
+   * progress.
+   */
   async stop(): Promise<void> {
     this.#isStopping = true;
     const logs = await this.#opening?.catch(() => undefined);

@@ -1,18 +1,7 @@
-import {
-  createApiHandler,
-  createBrokerServer,
-  createConnectionQuota,
-  DEFAULT_BROKER_LIMITS,
-  type BrokerServer,
-} from '@milena/broker-server';
+import { createApiHandler, createConnectionQuota, DEFAULT_BROKER_LIMITS, BrokerServer } from '@milena/broker-server';
 import type { NodeConfig } from '@milena/config';
 import { admissionLimits, ConnectionAdmission, type AdmissionLimits } from '@milena/connection-admission';
-import {
-  connectionLimits,
-  createKafkaListener,
-  type KafkaListener,
-  type KafkaListenerOptions,
-} from '@milena/kafka-listener';
+import { connectionLimits, KafkaListener, type KafkaListenerOptions } from '@milena/kafka-listener';
 import { invariant } from '@milena/model';
 import type { NodeSecurity } from '@milena/node-security';
 import { deriveScramKeys } from '@milena/platform-node';
@@ -82,7 +71,7 @@ export function createBrokerServers(options: BrokerServersOptions): BrokerServer
   const channel = () => createActiveControllerChannel({ platform, connector, metadataLog, bootstrap });
   const controllerChannel = channel();
   const lifecycleChannel = channel();
-  const broker = createBrokerServer({
+  const broker = new BrokerServer({
     platform,
     config: {
       nodeId: config.nodeId,
@@ -155,7 +144,7 @@ function clientListener(
   const saslBytesMax = keys().number('sasl.server.max.receive.size');
   const requestBytesMax = saslBytesMax < 0 ? config.server.number('socket.request.max.bytes') : saslBytesMax;
   const beforeLogin = { requestBytesMax, timeoutMs: AUTHENTICATION_TIMEOUT_MS };
-  return createKafkaListener({
+  return new KafkaListener({
     ...{ ...listener, logger, meter },
     handshake: name === config.listeners.peer?.name ? undefined : security.handshake(name),
     handle: async (frame, connection, turn) => {

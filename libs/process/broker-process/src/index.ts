@@ -1,2 +1,2 @@
 export { identifyBroker } from './identify-broker';
-export { createBrokerProcess, type BrokerProcess } from './broker-process';
+export { createBrokerProcess } from './broker-process';

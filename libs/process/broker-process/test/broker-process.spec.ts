@@ -7,7 +7,8 @@ import { noMeter, noTracer, silentLogger } from '@milena/platform';
 import { createNodePlatform, reservePort } from '@milena/platform-node';
 import { formatStorage } from '@milena/raft-driver';
 import { checkGrpcHealth } from '@milena/rpc/testing';
-import { createBrokerProcess, type BrokerProcess } from '../src/index';
+import { createBrokerProcess } from '../src/index';
+import type { BrokerProcess } from '../src/broker-process';
 
 const CLUSTER_ID = '5L6g3nShT-eMCtK--X86sw';
 const HOST = '127.0.0.1';

@@ -33,25 +33,6 @@ export interface ControllerProcessOptions {
   readonly isDirLocked?: boolean;
 }
 
-/** A KRaft controller wired to real sockets and disks. */
-export interface ControllerProcess {
-  /**
-   * Resolves when the controller listens and its Raft node has started. The health service reports when the quorum is
-   * available.
-   */
-  start(): Promise<void>;
-  /** Resigns leadership, then closes the metadata log and the sockets. */
-  stop(): Promise<void>;
-  /** Whether the controller leads a live quorum or follows the quorum's leader. */
-  isReady(): boolean;
-  whyNotReady(): string;
-  /**
-   * The platform, connector and metadata log shared with the other roles of this process. `start` and `stop` also start
-   * and stop that metadata log.
-   */
-  readonly node: ServiceNode;
-}
-
 /**
  * Creates a controller from its configuration. Throws `UnusableLogDirectory` if its metadata log directory is not
  * formatted or belongs to another node.
@@ -114,7 +95,7 @@ export function createControllerProcess(options: ControllerProcessOptions): Cont
   const { clusterId } = storage;
   const node = { platform, connector, metadataLog, clusterId: () => Promise.resolve(clusterId) };
   const adminClients = serveAdminClients({ config, security, clusterId, node, controller, server });
-  return new RunningController(node, { server, health, controller, adminClients, bind: listener.bind });
+  return new ControllerProcess(node, { server, health, controller, adminClients, bind: listener.bind });
 }
 
 interface Parts {
@@ -125,14 +106,23 @@ interface Parts {
   readonly bind: Endpoint;
 }
 
-class RunningController implements ControllerProcess {
+/** A KRaft controller wired to real sockets and disks. */
+export class ControllerProcess {
   #isStopping = false;
 
   constructor(
+    /**
+     * The platform, connector and metadata log shared with the other roles of this process. `start` and `stop` also start
+     * and stop that metadata log.
+     */
     readonly node: ServiceNode,
     private readonly parts: Parts,
   ) {}
 
+  /**
+   * Resolves when the controller listens and its Raft node has started. The health service reports when the quorum is
+   * available.
+   */
   async start(): Promise<void> {
     const { server, controller, bind } = this.parts;
     await server.start().catch((cause: unknown) => {
@@ -144,6 +134,7 @@ class RunningController implements ControllerProcess {
     this.parts.health.setServing(OVERALL_HEALTH, () => this.isReady());
   }
 
+  /** Whether the controller leads a live quorum or follows the quorum's leader. */
   isReady(): boolean {
     return !this.#isStopping && this.node.metadataLog.health() && this.parts.controller.isReady();
   }
@@ -155,6 +146,7 @@ class RunningController implements ControllerProcess {
     return `the controller is out of contact with leader ${leaderId} of epoch ${epoch}, or has not caught up with it`;
   }
 
+  /** Resigns leadership, then closes the metadata log and the sockets. */
   async stop(): Promise<void> {
     this.#isStopping = true;
     this.parts.health.setServing(OVERALL_HEALTH, false);

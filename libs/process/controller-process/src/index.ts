@@ -1,1 +1,1 @@
-export { createControllerProcess, type ControllerProcess } from './controller-process';
+export { createControllerProcess } from './controller-process';

@@ -2,7 +2,7 @@ import { createControllerApiHandler } from '@milena/kafka-apis/controller-apis';
 import type { NodeConfig } from '@milena/config';
 import { admissionLimits, ConnectionAdmission } from '@milena/connection-admission';
 import type { ControllerServer } from '@milena/controller-server';
-import { connectionLimits, createKafkaListener } from '@milena/kafka-listener';
+import { connectionLimits, KafkaListener } from '@milena/kafka-listener';
 import { invariant, type Uuid } from '@milena/model';
 import type { NodeSecurity } from '@milena/node-security';
 import { deriveScramKeys } from '@milena/platform-node';
@@ -49,7 +49,7 @@ export function serveAdminClients(options: AdminClientsOptions): AdminClients {
   );
   // The connection creation rate limit must not delay a Raft election.
   const limits = { ...admissionLimits(config.server, clientConnectionsMax(config)), creationRateMax: Infinity };
-  const listener = createKafkaListener({
+  const listener = new KafkaListener({
     ...{ name, ...bind, logger: platform.logger, meter: platform.meter },
     // A controller that has not caught up with the metadata log lacks ACLs, and must not authorize anything.
     handle: (frame, connection, turn) =>

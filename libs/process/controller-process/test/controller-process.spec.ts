@@ -8,8 +8,9 @@ import { noMeter, noTracer, silentLogger } from '@milena/platform';
 import { createNodePlatform, reservePort } from '@milena/platform-node';
 import { formatStorage } from '@milena/raft-driver';
 import { checkGrpcHealth } from '@milena/rpc/testing';
-import { createControllerProcess, type ControllerProcess } from '../src/index';
+import { createControllerProcess } from '../src/index';
 import { writtenConfig } from './written-config';
+import type { ControllerProcess } from '../src/controller-process';
 
 const CLUSTER_ID = '5L6g3nShT-eMCtK--X86sw';
 const HOST = '127.0.0.1';

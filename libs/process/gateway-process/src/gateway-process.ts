@@ -2,7 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { AllowedHosts } from '@milena/authentication';
 import type { NodeConfig } from '@milena/config';
 import { admissionLimits, ConnectionAdmission } from '@milena/connection-admission';
-import { createGatewayServer, REQUEST_BYTES_MAX, type GatewayServer } from '@milena/gateway-server';
+import { REQUEST_BYTES_MAX, GatewayServer } from '@milena/gateway-server';
 import { endpointText, invariant, type Endpoint } from '@milena/model';
 import { NodeSecurity } from '@milena/node-security';
 import type { Platform, Timer } from '@milena/platform';
@@ -30,7 +30,7 @@ const DRAIN_MS = 300;
 /** Upper limit on the connections of each listener, even if `max.connections` is higher. */
 const CONNECTIONS_MAX = { GRPC: 10_000, HTTP: 1_000 };
 
-/** Options of `createGatewayProcess`. */
+/** Options of `GatewayProcess`. */
 export interface GatewayProcessOptions {
   readonly config: NodeConfig;
   /** The security components shared by all roles of the process. Default: created from `config`. */
@@ -45,29 +45,7 @@ export interface GatewayProcessOptions {
 }
 
 /** An admin gateway wired to real sockets and to its own replica of the metadata log. */
-export interface GatewayProcess {
-  /**
-   * Resolves when the ports are bound, without waiting for a controller. The health service reports when the gateway is
-   * ready.
-   */
-  start(): Promise<void>;
-  /** Lets in-flight calls complete for a limited time, then closes the sockets and the metadata log. */
-  stop(): Promise<void>;
-  /** Whether the gateway follows a live controller quorum. */
-  isReady(): boolean;
-  /** Why the gateway is not ready; undefined if it is ready. */
-  whyNotReady(): string | undefined;
-}
-
-/**
- * Creates a gateway from its configuration. Throws `UnusableLogDirectory` if its metadata log directory belongs to another
- * node.
- */
-export function createGatewayProcess(options: GatewayProcessOptions): GatewayProcess {
-  return new RunningGateway(options);
-}
-
-class RunningGateway implements GatewayProcess {
+export class GatewayProcess {
   readonly #node: ServiceNode;
   readonly #endpoints: { readonly grpc: Endpoint; readonly http: Endpoint };
   readonly #channel: ActiveControllerChannel;
@@ -80,6 +58,10 @@ class RunningGateway implements GatewayProcess {
   #wasReady = false;
   #isStopping = false;
 
+  /**
+   * Creates a gateway from its configuration. Throws `UnusableLogDirectory` if its metadata log directory belongs to another
+   * node.
+   */
   constructor(private readonly options: GatewayProcessOptions) {
     const {
       config,
@@ -96,7 +78,7 @@ class RunningGateway implements GatewayProcess {
     const { platform, connector, metadataLog } = this.#node;
     const { bootstrap } = config.quorum;
     this.#channel = createActiveControllerChannel({ platform, connector, metadataLog, bootstrap });
-    this.#gateway = createGatewayServer({
+    this.#gateway = new GatewayServer({
       platform,
       server: config.server,
       metadataLog,
@@ -140,6 +122,10 @@ class RunningGateway implements GatewayProcess {
     this.#reportHealth(false);
   }
 
+  /**
+   * Resolves when the ports are bound, without waiting for a controller. The health service reports when the gateway is
+   * ready.
+   */
   async start(): Promise<void> {
     const { grpc, http } = this.#endpoints;
     const bound = {
@@ -155,10 +141,12 @@ class RunningGateway implements GatewayProcess {
     this.#watchReadiness();
   }
 
+  /** Whether the gateway follows a live controller quorum. */
   isReady(): boolean {
     return this.#isReady;
   }
 
+  /** Why the gateway is not ready; undefined if it is ready. */
   whyNotReady(): string | undefined {
     if (this.#isReady) return undefined;
     if (this.#isStopping) return 'stopping';
@@ -167,6 +155,7 @@ class RunningGateway implements GatewayProcess {
     return leaderId === undefined ? 'no active controller is known' : 'catching up with the metadata log';
   }
 
+  /** Lets in-flight calls complete for a limited time, then closes the sockets and the metadata log. */
   async stop(): Promise<void> {
     this.#isStopping = true;
     this.#isReady = false;

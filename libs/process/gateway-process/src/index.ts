@@ -1,1 +1,1 @@
-export { createGatewayProcess, type GatewayProcess } from './gateway-process';
+export { GatewayProcess } from './gateway-process';

@@ -32,7 +32,7 @@ import type { ServiceNode } from '@milena/service-process';
 import { createAdminConnect } from '../src/admin-connect';
 import { createAdminHttpServer } from '../src/admin-http-server';
 import { identifyCallers } from '../src/identify-callers';
-import { createGatewayProcess, type GatewayProcess } from '../src/index';
+import { GatewayProcess } from '../src/gateway-process';
 
 const TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAABQ' as Uuid;
 const RECORDS: readonly MetadataRecord[] = [
@@ -170,14 +170,14 @@ describe('a gateway process', () => {
       throw error;
     };
     const config = configOf(dir, ports, ['http.allowed.hosts=Gateway.example']);
-    const monitor: NonNullable<Parameters<typeof createGatewayProcess>[0]['monitor']> = ({ url }, response) => {
+    const monitor: NonNullable<Parameters<typeof GatewayProcess>[0]['monitor']> = ({ url }, response) => {
       if (url === '/readyz') pagesShown += 1;
       if (url === '/readyz') response.writeHead(gateway.isReady() ? 200 : 503).end();
       return url === '/readyz';
     };
     controller = leaderForReaders();
     const node = scriptedNode(quorum, await controller.start());
-    gateway = createGatewayProcess({ config, outputs, onFatal, node, monitor });
+    gateway = new GatewayProcess({ config, outputs, onFatal, node, monitor });
     await gateway.start();
     grpc = { host: '127.0.0.1', port: ports.grpc };
     web = { host: '127.0.0.1', port: ports.http };
@@ -387,7 +387,7 @@ describe('a gateway process without a quorum', () => {
     const onFatal = (error: unknown) => {
       throw error;
     };
-    const gateway = createGatewayProcess({ config: configOf(dir, ports), outputs, onFatal });
+    const gateway = new GatewayProcess({ config: configOf(dir, ports), outputs, onFatal });
     await gateway.start();
     const channel = connector.connect({ host: '127.0.0.1', port: ports.grpc }, 'spec');
     const health = await createServiceClient(channel, Health).check({}, { timeoutMs: 5_000 });
@@ -407,7 +407,7 @@ describe('a gateway process without a quorum', () => {
       const dir = mkdtempSync(join(tmpdir(), 'milena-gateway-'));
       const ports = { grpc: await reservePort(), http: await reservePort() };
       const config = configOf(dir, ports, ['max.connections.per.ip=2']);
-      const gateway = createGatewayProcess({ config, outputs, onFatal: () => undefined });
+      const gateway = new GatewayProcess({ config, outputs, onFatal: () => undefined });
       await gateway.start();
       const at = { host: '127.0.0.1', port: ports[kind] };
       const clients: { close(): void }[] = [];
@@ -443,9 +443,9 @@ describe('a gateway process without a quorum', () => {
     const onFatal = (error: unknown) => {
       throw error;
     };
-    const first = createGatewayProcess({ config: configOf(dir, ports), outputs, onFatal });
+    const first = new GatewayProcess({ config: configOf(dir, ports), outputs, onFatal });
     await first.start();
-    const second = createGatewayProcess({ config: configOf(join(dir, '2'), ports), outputs, onFatal });
+    const second = new GatewayProcess({ config: configOf(join(dir, '2'), ports), outputs, onFatal });
     await expect(second.start()).rejects.toThrow(`127.0.0.1:${ports.grpc}: the port is already in use`);
     await second.stop();
     await first.stop();

@@ -1,1 +1,1 @@
-export { createZookeeperProcess, type ZookeeperProcess } from './zookeeper-process';
+export { ZookeeperProcess } from './zookeeper-process';

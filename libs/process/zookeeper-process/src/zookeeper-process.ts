@@ -20,8 +20,8 @@ import {
 } from '@milena/rpc';
 import { createObserverNode, type ServiceNode } from '@milena/service-process';
 import { fourLetterWord } from '@milena/zookeeper';
-import { createZookeeperListener, type ClientSocket, type ZookeeperListener } from '@milena/zookeeper-listener';
-import { createZookeeperServer, type ZookeeperServer } from '@milena/zookeeper-server';
+import { ZookeeperListener, type ClientSocket } from '@milena/zookeeper-listener';
+import { ZookeeperServer } from '@milena/zookeeper-server';
 import { serverRole } from './server-role';
 import { clientLimits, shimSettings } from './shim-settings';
 
@@ -30,7 +30,7 @@ const OVERALL_HEALTH = '';
 /** Time allowed at shutdown for in-flight health checks to complete. */
 const DRAIN_MS = 200;
 
-/** Options of `createZookeeperProcess`. */
+/** Options of `ZookeeperProcess`. */
 export interface ZookeeperProcessOptions {
   readonly config: NodeConfig;
   /** Security setup shared by the process. Default: created from `config`. */
@@ -43,26 +43,7 @@ export interface ZookeeperProcessOptions {
 }
 
 /** A ZooKeeper shim with its listeners and its replica of the metadata log. */
-export interface ZookeeperProcess {
-  /** Resolves once the shim is listening, even if no controller is reachable. The health service reports readiness. */
-  start(): Promise<void>;
-  /** Closes the client connections, the metadata log and the listeners. */
-  stop(): Promise<void>;
-  /** Whether the shim is following a live quorum, so that clients read current data. */
-  isReady(): boolean;
-  /** Returns the reason why the shim is not ready, or undefined if it is ready. */
-  whyNotReady(): string | undefined;
-}
-
-/**
- * Creates a ZooKeeper shim from its configuration. Throws `UnusableLogDirectory` if its log directory belongs to another
- * node.
- */
-export function createZookeeperProcess(options: ZookeeperProcessOptions): ZookeeperProcess {
-  return new RunningShim(options);
-}
-
-class RunningShim implements ZookeeperProcess {
+export class ZookeeperProcess {
   readonly #options: ZookeeperProcessOptions;
   readonly #node: ServiceNode;
   readonly #channel: ActiveControllerChannel & CallSeries;
@@ -72,6 +53,10 @@ class RunningShim implements ZookeeperProcess {
   readonly #ports: readonly { readonly endpoint: Endpoint; readonly listener: ZookeeperListener }[];
   #isStopping = false;
 
+  /**
+   * Creates a ZooKeeper shim from its configuration. Throws `UnusableLogDirectory` if its log directory belongs to another
+   * node.
+   */
   constructor(options: ZookeeperProcessOptions) {
     const { config, outputs, onFatal, security = new NodeSecurity(config, outputs.logger) } = options;
     const endpoints = config.endpoints.zookeeper;
@@ -94,7 +79,7 @@ class RunningShim implements ZookeeperProcess {
       health: this.#health,
     });
     const settings = shimSettings(config);
-    this.#server = createZookeeperServer({
+    this.#server = new ZookeeperServer({
       platform,
       settings,
       metadataLog,
@@ -119,6 +104,7 @@ class RunningShim implements ZookeeperProcess {
     );
   }
 
+  /** Resolves once the shim is listening, even if no controller is reachable. The health service reports readiness. */
   async start(): Promise<void> {
     const { endpoints } = this.#options.config;
     await this.#grpc.start().catch((cause: unknown) => {
@@ -138,14 +124,17 @@ class RunningShim implements ZookeeperProcess {
     if (this.#options.node === undefined) void this.#node.metadataLog.start().catch(this.#options.onFatal);
   }
 
+  /** Whether the shim is following a live quorum, so that clients read current data. */
   isReady(): boolean {
     return !this.#isStopping && this.#server.isFollowing();
   }
 
+  /** Returns the reason why the shim is not ready, or undefined if it is ready. */
   whyNotReady(): string | undefined {
     return this.#isStopping ? 'stopping' : this.#server.whyNotFollowing();
   }
 
+  /** Closes the client connections, the metadata log and the listeners. */
   async stop(): Promise<void> {
     this.#isStopping = true;
     this.#health.setServing(OVERALL_HEALTH, false);
@@ -180,7 +169,7 @@ class RunningShim implements ZookeeperProcess {
           };
         },
       };
-    return createZookeeperListener({
+    return new ZookeeperListener({
       ...endpoint,
       handshake: security.handshake(name),
       handler: {

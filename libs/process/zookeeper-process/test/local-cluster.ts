@@ -7,7 +7,7 @@ import { createControllerProcess } from '@milena/controller-process';
 import { noMeter, noTracer, silentLogger } from '@milena/platform';
 import { createNodePlatform, reservePort } from '@milena/platform-node';
 import { formatStorage } from '@milena/raft-driver';
-import { createZookeeperProcess, type ZookeeperProcess } from '../src/index';
+import { ZookeeperProcess } from '../src/zookeeper-process';
 
 const HOST = '127.0.0.1';
 const outputs = { logger: silentLogger, tracer: noTracer, meter: noMeter };
@@ -53,7 +53,7 @@ export class LocalCluster {
       'zookeeper.listeners': `ZOOKEEPER://${address},GRPC://${grpc}`,
       ...more,
     });
-    const shim = createZookeeperProcess({ config, outputs, onFatal: (error) => this.fatal.push(error) });
+    const shim = new ZookeeperProcess({ config, outputs, onFatal: (error) => this.fatal.push(error) });
     this.#running.unshift(shim);
     await shim.start();
     while (!shim.isReady()) await delay(10);

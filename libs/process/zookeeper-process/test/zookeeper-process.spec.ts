@@ -12,8 +12,8 @@ import { createRaftDriver, formatStorage, ownMetaProperties, type RaftDriver } f
 import { createGrpcConnector, createGrpcServer, type GrpcServer } from '@milena/rpc';
 import { checkGrpcHealth } from '@milena/rpc/testing';
 import { bodyOf, readChildren, parseConnectResponse, readServerPacket } from '@milena/zookeeper/testing';
-import { createZookeeperProcess, type ZookeeperProcess } from '../src/index';
 import { SocketClient } from './socket-client';
+import { ZookeeperProcess } from '../src/zookeeper-process';
 
 const HOST = '127.0.0.1';
 const CLUSTER_ID = '5L6g3nShT-eMCtK--X86sw';
@@ -122,7 +122,7 @@ describe('a shim process', () => {
     );
     const loaded = loadConfig({ file, environment: {}, hostname: 'h' });
     if (!loaded.ok) throw new Error(loaded.problems.join('\n'));
-    const shim = createZookeeperProcess({ config: loaded.config, outputs, onFatal: (error) => fatal.push(error) });
+    const shim = new ZookeeperProcess({ config: loaded.config, outputs, onFatal: (error) => fatal.push(error) });
     shims.push(shim);
     await shim.start();
     return { shim, port, grpc };
@@ -197,7 +197,7 @@ describe('a shim process', () => {
     const { port, shim } = await startShim(301);
     await shim.stop();
     const squatter = createServer().listen(port, HOST);
-    const again = createZookeeperProcess({
+    const again = new ZookeeperProcess({
       config: shimConfig(join(dir, 'shim-301.properties')),
       outputs,
       onFatal: (error) => fatal.push(error),

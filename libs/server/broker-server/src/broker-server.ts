@@ -10,7 +10,7 @@ import {
   type Registrar,
 } from '@milena/broker-lifecycle';
 import { layeredServerConfig, type ServerConfig } from '@milena/config-schema';
-import { createGroupCoordinators, type HostedCoordinators } from '@milena/group-coordinator';
+import { GroupCoordinators } from '@milena/group-coordinator';
 import type { BrokerContext, RequestHandler, RequestHandlerFactory } from '@milena/kafka-apis';
 import { SUPPORTED_FEATURES, type MetadataDelta, type MetadataImage, type MetadataRecord } from '@milena/metadata';
 import { MetadataFollower } from '@milena/metadata-follower';
@@ -23,23 +23,17 @@ import {
   type MetadataLog,
 } from '@milena/raft-driver';
 import {
-  createReplicaManager,
   intactIncarnationsOf,
   observers,
+  BrokerReplicas,
   type BrokerDirectory,
-  type BrokerReplicas,
   type OpenedDirectory,
 } from '@milena/replica-manager';
 import { createBrokerShares, serveDeadLetters, serveShareStates, type HostedShares } from '@milena/share-coordinator';
-import {
-  addOrVerifyPartitions,
-  createTransactionCoordinators,
-  serveTransactions,
-  type HostedTransactions,
-} from '@milena/transaction-coordinator';
+import { addOrVerifyPartitions, serveTransactions, TransactionCoordinators } from '@milena/transaction-coordinator';
 import { serveBrokerAdmin } from './admin/broker-admin-service';
 
-/** Dependencies and settings of `createBrokerServer`. */
+/** Dependencies and settings of `BrokerServer`. */
 export interface BrokerServerOptions {
   readonly platform: Platform;
   readonly config: BrokerConfig;
@@ -82,40 +76,7 @@ export interface BrokerServerOptions {
 }
 
 /** A complete broker, except for its sockets. */
-export interface BrokerServer {
-  /**
-   * Resolves once the broker is registered, unfenced and caught up with the metadata log; it waits indefinitely for a
-   * controller. Rejects with `BrokerStartFailure` if the cluster rejects the broker, and with an Error if the broker is
-   * stopped first.
-   */
-  start(): Promise<void>;
-  /** Whether the broker is registered, unfenced and caught up, and a heartbeat succeeded within the session timeout. */
-  readonly ready: boolean;
-  /** Whether the broker is ready and no log directory is full. */
-  readonly acceptsProduce: boolean;
-  /** The error that took all log directories offline, or undefined while at least one is online. */
-  readonly directoryFailure: Error | undefined;
-  readonly context: BrokerContext;
-  readonly handleRequest: RequestHandler;
-  /**
-   * Moves leaderships to other brokers. Resolves when the controller approves the shutdown or the timeout expires, and
-   * at once if `controlled.shutdown.enable` is false.
-   */
-  beginControlledShutdown(): Promise<void>;
-  /** Applies retention and checks free disk space now, without waiting for the next periodic check. */
-  checkFreeSpace(): void;
-  /** Compacts the logs that are due now; resolves when the log cleaner is idle. */
-  compactLogs(): Promise<void>;
-  /** Stops all work and closes the logs cleanly. */
-  stop(): Promise<void>;
-}
-
-/** Creates a broker and registers its services with the service host, which may then start listening. */
-export function createBrokerServer(options: BrokerServerOptions): BrokerServer {
-  return new Broker(options);
-}
-
-class Broker implements BrokerServer {
+export class BrokerServer {
   readonly context: BrokerContext;
   readonly handleRequest: RequestHandler;
   readonly #incarnationId: Uuid;
@@ -123,13 +84,14 @@ class Broker implements BrokerServer {
   readonly #lifecycle: BrokerLifecycle;
   readonly #lostBrokers: RecentlyFencedBrokers;
   readonly #replicas: BrokerReplicas;
-  readonly #groups: HostedCoordinators;
-  readonly #transactions: HostedTransactions;
+  readonly #groups: GroupCoordinators;
+  readonly #transactions: TransactionCoordinators;
   readonly #shares: HostedShares;
   #started: { readonly resolve: () => void; readonly reject: (error: Error) => void } | undefined;
   #hasFailed = false;
   #directoryFailure: Error | undefined;
 
+  /** Creates a broker and registers its services with the service host, which may then start listening. */
   constructor(private readonly options: BrokerServerOptions) {
     const { platform, config, metadataLog, controllerChannel } = options;
     const { nodeId, clusterId } = config;
@@ -159,10 +121,10 @@ class Broker implements BrokerServer {
       logDirectoryPath: options.stateDir,
       replicas: () => this.#replicas,
     };
-    this.#groups = createGroupCoordinators(coordinated);
-    this.#transactions = createTransactionCoordinators({ ...coordinated, groups: this.#groups, producerIds });
+    this.#groups = new GroupCoordinators(coordinated);
+    this.#transactions = new TransactionCoordinators({ ...coordinated, groups: this.#groups, producerIds });
     this.#shares = createBrokerShares({ ...coordinated, groups: this.#groups });
-    this.#replicas = createReplicaManager({
+    this.#replicas = new BrokerReplicas({
       ...options,
       principal,
       image,
@@ -201,6 +163,11 @@ class Broker implements BrokerServer {
     this.handleRequest = options.requestHandler(this.context);
   }
 
+  /**
+   * Resolves once the broker is registered, unfenced and caught up with the metadata log; it waits indefinitely for a
+   * controller. Rejects with `BrokerStartFailure` if the cluster rejects the broker, and with an Error if the broker is
+   * stopped first.
+   */
   start(): Promise<void> {
     for (const { logs } of this.options.logDirectories) logs.beginIncarnation(this.#incarnationId);
     this.#groups.start();
@@ -215,33 +182,43 @@ class Broker implements BrokerServer {
     });
   }
 
+  /** Whether the broker is registered, unfenced and caught up, and a heartbeat succeeded within the session timeout. */
   get ready(): boolean {
     const { state, brokerEpoch, hasLiveSession: isInTouch } = this.#lifecycle;
     const self = this.#follower.image.broker(this.options.config.nodeId);
     return state === 'registered' && isInTouch && self?.epoch === brokerEpoch && !self.fenced && !this.#hasFailed;
   }
 
+  /** Whether the broker is ready and no log directory is full. */
   get acceptsProduce(): boolean {
     return this.ready && !this.#replicas.directories.isAnyFull;
   }
 
+  /** The error that took all log directories offline, or undefined while at least one is online. */
   get directoryFailure(): Error | undefined {
     return this.#directoryFailure;
   }
 
+  /**
+   * Moves leaderships to other brokers. Resolves when the controller approves the shutdown or the timeout expires, and
+   * at once if `controlled.shutdown.enable` is false.
+   */
   beginControlledShutdown(): Promise<void> {
     if (!this.options.config.server.boolean('controlled.shutdown.enable')) return Promise.resolve();
     return this.#lifecycle.beginControlledShutdown();
   }
 
+  /** Compacts the logs that are due now; resolves when the log cleaner is idle. */
   compactLogs(): Promise<void> {
     return this.#replicas.compactLogs();
   }
 
+  /** Applies retention and checks free disk space now, without waiting for the next periodic check. */
   checkFreeSpace(): void {
     this.#replicas.checkFreeSpace();
   }
 
+  /** Stops all work and closes the logs cleanly. */
   async stop(): Promise<void> {
     this.#started?.reject(new Error('The broker was stopped before it became ready.'));
     this.#started = undefined;

@@ -1,5 +1,4 @@
 export { DEFAULT_BROKER_LIMITS, type Registrar } from '@milena/broker-lifecycle';
-export type { GroupCoordinators } from '@milena/group-coordinator';
 export {
   createApiHandler,
   createConnectionQuota,
@@ -8,4 +7,4 @@ export {
   type RequestHandler,
 } from '@milena/kafka-apis';
 export type { AppendOutcome } from '@milena/replica-manager';
-export { createBrokerServer, type BrokerServer, type BrokerServerOptions } from './broker-server';
+export { BrokerServer, type BrokerServerOptions } from './broker-server';

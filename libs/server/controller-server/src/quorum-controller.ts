@@ -18,7 +18,7 @@ import {
   type MetadataLogListener,
   type MetadataSnapshot,
 } from '@milena/raft-driver';
-import { createReplicatedState, type ReplicatedState } from '@milena/replicated-state';
+import { ReplicatedState } from '@milena/replicated-state';
 import type { ActingController, RequestOptions } from './acting-controller';
 import { BrokerFencing } from './broker-fencing';
 import { CONTROLLER_LIMITS, type ControllerServerOptions } from './controller-server-options';
@@ -80,7 +80,7 @@ export class QuorumController implements ActingController, MetadataLogListener {
       percentage: server.number('leader.imbalance.per.broker.percentage'),
     });
     this.#idleRecords = new NoOpRecordWriter(this, server.number('metadata.max.idle.interval.ms'));
-    this.#replicated = createReplicatedState({
+    this.#replicated = new ReplicatedState({
       name: 'controller',
       machine: metadataStateMachine(this.defaults.supportedFeatures),
       log: options.metadataLog,

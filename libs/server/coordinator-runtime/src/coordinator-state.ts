@@ -1,7 +1,7 @@
 import type { KeyedBytes, LogEntry } from '@milena/coordinator';
 import { invariant } from '@milena/model';
 import { noTracer, type Timers } from '@milena/platform';
-import { createReplicatedState, type ReplicatedState } from '@milena/replicated-state';
+import { ReplicatedState } from '@milena/replicated-state';
 import type { CoordinatorLog } from './coordinator-log';
 
 /** Maximum number of uncommitted writes per partition. */
@@ -25,7 +25,7 @@ export function createCoordinatorState<Image, Entry>(
   options: CoordinatorStateOptions<Image, Entry>,
 ): ReplicatedState<Image, Entry, LogEntry, LogEntry> {
   const { name, empty, image, replay, encode, decode, log, timers } = options;
-  const state = createReplicatedState({
+  const state = new ReplicatedState({
     name,
     // Not `image`: it would be retained for the lifetime of the coordinator.
     machine: {

@@ -28,7 +28,7 @@ import { guarded } from './security/permissions';
 import { createMutationQuota } from './topics/mutation-quota';
 import { topicService } from './topics/topic-service';
 
-/** Options of `createGatewayServer`. */
+/** Options of `GatewayServer`. */
 export interface GatewayServerOptions {
   readonly platform: Platform;
   /** The process's configuration. */
@@ -45,27 +45,8 @@ export interface GatewayServerOptions {
 }
 
 /** The logic of an admin gateway, without its listeners. */
-export interface GatewayServer {
+export class GatewayServer {
   /** Every method of the admin API with its handler. */
-  readonly methods: readonly AdminMethod<AdminCaller>[];
-  /** Returns the metadata image that the gateway has applied so far. */
-  image(): MetadataImage;
-  /** Whether `image` has caught up with the quorum once since the start. */
-  hasCaughtUp(): boolean;
-  /** Starts following the metadata log. Call it once, before or after the log itself starts. */
-  start(): void;
-  /** Checks whether the image is following a live quorum. Call it several times per second. */
-  isReady(): boolean;
-  /** Cancels all pending waits and calls. */
-  stop(): void;
-}
-
-/** Creates the logic of an admin gateway. */
-export function createGatewayServer(options: GatewayServerOptions): GatewayServer {
-  return new Gateway(options);
-}
-
-class Gateway implements GatewayServer {
   readonly methods: readonly AdminMethod<AdminCaller>[];
   readonly #follower: MetadataFollower;
   readonly #readiness: QuorumReadiness;
@@ -102,23 +83,28 @@ class Gateway implements GatewayServer {
       .map((method) => guarded(method, guarding));
   }
 
+  /** Returns the metadata image that the gateway has applied so far. */
   image(): MetadataImage {
     return this.#follower.image;
   }
 
+  /** Whether `image` has caught up with the quorum once since the start. */
   hasCaughtUp(): boolean {
     return this.#readiness.hasCaughtUp;
   }
 
+  /** Starts following the metadata log. Call it once, before or after the log itself starts. */
   start(): void {
     this.#follower.start();
     void this.options.clusterId().then((clusterId) => (this.#clusterId = clusterId));
   }
 
+  /** Checks whether the image is following a live quorum. Call it several times per second. */
   isReady(): boolean {
     return this.#readiness.poll() && this.#clusterId !== undefined;
   }
 
+  /** Cancels all pending waits and calls. */
   stop(): void {
     this.#follower.close();
     this.#brokers.close();

@@ -1,3 +1,3 @@
-export { createGatewayServer, type GatewayServer } from './gateway-server';
+export { GatewayServer } from './gateway-server';
 export type { AdminCaller } from './admin-method';
 export { REQUEST_BYTES_MAX } from './request-limits';

@@ -1,4 +1,4 @@
-import type { TransactionEnd } from '@milena/coordinator';
+import type { TransactionEnd, ProducerIdentity } from '@milena/coordinator';
 import {
   CoordinatorPartitions,
   CoordinatorTopic,
@@ -52,13 +52,15 @@ import {
 } from '@milena/groups';
 import { OFFSETS_TOPIC, type MetadataDelta } from '@milena/metadata';
 import type { ErrorName, Result, TopicPartition, Uuid } from '@milena/model';
-import { verifyWithCoordinator, type BrokerReplicas, type PartitionObserver } from '@milena/replica-manager';
+import { verifyWithCoordinator, type PartitionObserver, type BrokerReplicas } from '@milena/replica-manager';
 import type { TransactionMarker } from '@milena/replication';
 import { ActiveCoordinator, type GroupOperation, type CoordinatorParts } from './active-coordinator';
 import { GroupEnvironment } from './group-environment';
 import { registerCoordinatorMetrics } from './coordinator-metrics';
-import type { GroupCoordinators, TransactionOffsetsRequest } from './group-coordinators';
 import { groupSettingsOf } from './group-settings-of';
+
+/** A TxnOffsetCommit request. */
+export type TransactionOffsetsRequest = CommitOffsetsRequest & { readonly transaction: ProducerIdentity };
 
 /** The dependencies of a broker's group coordinators. */
 export interface GroupCoordinatorsOptions extends CoordinatorTopicOptions {
@@ -68,22 +70,15 @@ export interface GroupCoordinatorsOptions extends CoordinatorTopicOptions {
   readonly replicas: () => Pick<BrokerReplicas, 'appendForBroker' | 'logs'>;
 }
 
-/** A broker's group coordinators: the interface for API handlers, plus the lifecycle methods that the broker calls. */
-export interface HostedCoordinators extends GroupCoordinators {
-  readonly observer: PartitionObserver;
-  start(): void;
-  /** Applies a metadata delta, after the replicas have applied it. Deletes the offsets of deleted topics. */
-  apply(delta: MetadataDelta): void;
-  /** Stops the coordinators. Call after the replicas have stopped; resolves when the store is closed. */
-  stop(): Promise<void>;
-}
-
-/** Creates the group coordinators of a broker. */
-export function createGroupCoordinators(options: GroupCoordinatorsOptions): HostedCoordinators {
-  return new Coordinators(options);
-}
-
-class Coordinators implements HostedCoordinators {
+/**
+ * A broker's group coordinators, as API handlers use them: one per `__consumer_offsets` partition that it leads.
+ *
+ * Invalid client input never throws. If this broker cannot serve a request, the error is COORDINATOR_NOT_AVAILABLE (the
+ * topic does not exist), NOT_COORDINATOR (another broker leads, or leadership was lost before the outcome was known) or
+ * COORDINATOR_LOAD_IN_PROGRESS, which Heartbeat reports as NONE and SyncGroup as REBALANCE_IN_PROGRESS. A response that
+ * reflects a change is sent only after the change is committed with acks=all.
+ */
+export class GroupCoordinators {
   readonly #topic: CoordinatorTopic;
   readonly #environment: GroupEnvironment;
   readonly #settings: GroupSettings;
@@ -131,6 +126,7 @@ class Coordinators implements HostedCoordinators {
     this.#partitions.start();
   }
 
+  /** Applies a metadata delta, after the replicas have applied it. Deletes the offsets of deleted topics. */
   apply(delta: MetadataDelta): void {
     this.#partitions.deleteStrayState();
     this.#environment.apply(delta);
@@ -138,18 +134,25 @@ class Coordinators implements HostedCoordinators {
     if (topics.length > 0) this.#partitions.whenLoaded((coordinator) => coordinator.topicsDeleted(topics));
   }
 
+  /** Stops the coordinators. Call after the replicas have stopped; resolves when the store is closed. */
   stop(): Promise<void> {
     return this.#partitions.stop();
   }
 
+  /** Returns a group's `__consumer_offsets` partition. Uses `offsets.topic.num.partitions` until the topic exists. */
   partitionFor(groupId: string): number {
     return this.#topic.partitionFor(groupId);
   }
 
+  /**
+   * Finds a group's coordinator, creating `__consumer_offsets` if needed. Fails with COORDINATOR_NOT_AVAILABLE until
+   * the group's partition has a leader.
+   */
   locate(groupId: string): Promise<Result<CoordinatorLocation>> {
     return this.#topic.locate(groupId);
   }
 
+  /** Handles ConsumerGroupHeartbeat (KIP-848). Resolves once the state in the response is committed. */
   consumerHeartbeat(request: ConsumerHeartbeatRequest): Promise<ConsumerHeartbeatResponse> {
     return this.#route<ConsumerHeartbeatResponse>(request.groupId, {
       execute: (groups, now, respond) => groups.consumerHeartbeat(request, now, respond),
@@ -157,6 +160,7 @@ class Coordinators implements HostedCoordinators {
     });
   }
 
+  /** Handles ShareGroupHeartbeat (KIP-932). Resolves once the state in the response is committed. */
   shareHeartbeat(request: ShareHeartbeatRequest): Promise<ConsumerHeartbeatResponse> {
     return this.#route<ConsumerHeartbeatResponse>(request.groupId, {
       execute: (groups, now, respond) => groups.shareHeartbeat(request, now, respond),
@@ -164,6 +168,7 @@ class Coordinators implements HostedCoordinators {
     });
   }
 
+  /** Records that the share state of these partitions is initialized, so that they can be assigned. */
   shareStatesInitialized(groupId: string, partitions: Partitions): Promise<ErrorName> {
     return this.#route<ErrorName>(groupId, {
       execute: (groups, now, respond) => groups.shareStatesInitialized(groupId, partitions, now, respond),
@@ -171,6 +176,7 @@ class Coordinators implements HostedCoordinators {
     });
   }
 
+  /** Records that the share state of these topics is deleted. */
   shareStatesDeleted(groupId: string, topicIds: ReadonlySet<Uuid>): Promise<ErrorName> {
     return this.#route<ErrorName>(groupId, {
       execute: (groups, now, respond) => groups.shareStatesDeleted(groupId, topicIds, now, respond),
@@ -178,6 +184,7 @@ class Coordinators implements HostedCoordinators {
     });
   }
 
+  /** Handles StreamsGroupHeartbeat (KIP-1071). Resolves once the state in the response is committed. */
   streamsHeartbeat(request: StreamsHeartbeatRequest): Promise<StreamsHeartbeatResponse> {
     return this.#route<StreamsHeartbeatResponse>(request.groupId, {
       execute: (groups, now, respond) => groups.streamsHeartbeat(request, now, respond),
@@ -185,6 +192,7 @@ class Coordinators implements HostedCoordinators {
     });
   }
 
+  /** Handles JoinGroup. Resolves once the next generation has formed, which can take the longest rebalance timeout. */
   joinGroup(request: JoinGroupRequest): Promise<JoinGroupResponse> {
     const { groupId, memberId } = request;
     return this.#route<JoinGroupResponse>(groupId, {
@@ -193,6 +201,7 @@ class Coordinators implements HostedCoordinators {
     });
   }
 
+  /** Handles SyncGroup. Resolves once the leader's assignment is persisted. */
   syncGroup(request: SyncGroupRequest): Promise<SyncGroupResponse> {
     return this.#route<SyncGroupResponse>(request.groupId, {
       execute: (groups, now, respond) => groups.syncGroup(request, now, respond),
@@ -223,6 +232,10 @@ class Coordinators implements HostedCoordinators {
     });
   }
 
+  /**
+   * Handles TxnOffsetCommit. Unless the transaction is already open in the group's partition, `admit` first has the
+   * transaction coordinator add or verify that partition.
+   */
   async commitTransactionOffsets(
     request: TransactionOffsetsRequest,
     admit: (partition: TopicPartition) => Promise<ErrorName>,
@@ -249,6 +262,7 @@ class Coordinators implements HostedCoordinators {
     return Promise.resolve(found.groups.describeGroup(groupId));
   }
 
+  /** Handles ConsumerGroupDescribe (KIP-848) for one group. */
   describeConsumerGroup(groupId: string): Promise<ConsumerGroupDescription> {
     const found = this.#coordinator(groupId);
     if (typeof found === 'string') return Promise.resolve(missingConsumerGroup(groupId, found));
@@ -261,12 +275,14 @@ class Coordinators implements HostedCoordinators {
     return Promise.resolve(describeShareGroup(found.committed, groupId));
   }
 
+  /** Handles StreamsGroupDescribe (KIP-1071) for one group. */
   describeStreamsGroup(groupId: string): Promise<StreamsGroupDescription> {
     const found = this.#coordinator(groupId);
     if (typeof found === 'string') return Promise.resolve(missingStreamsGroup(groupId, found));
     return Promise.resolve(found.groups.describeStreamsGroup(groupId, found.committed));
   }
 
+  /** Lists the groups of all partitions that this broker leads. */
   listGroups(request: ListGroupsRequest): Promise<ListGroupsResponse> {
     const groups = [...this.#partitions.active()]
       .flatMap((coordinator) => listGroups(coordinator.groups.groups, coordinator.committed, request))
@@ -274,6 +290,7 @@ class Coordinators implements HostedCoordinators {
     return Promise.resolve({ error: this.#partitions.isLoading ? 'COORDINATOR_LOAD_IN_PROGRESS' : 'NONE', groups });
   }
 
+  /** Deletes groups. The results are in the order of `groupIds`. */
   deleteGroups(groupIds: readonly string[]): Promise<readonly DeletedGroup[]> {
     return Promise.all(
       groupIds.map((groupId) =>
@@ -292,6 +309,7 @@ class Coordinators implements HostedCoordinators {
     });
   }
 
+  /** Writes a transaction marker to a `__consumer_offsets` partition. Resolves once the marker is committed. */
   endTransaction(
     partition: number,
     end: Omit<TransactionEnd, 'type'> & TransactionMarker,

@@ -1,2 +1,1 @@
-export { createGroupCoordinators, type HostedCoordinators } from './create-group-coordinators';
-export type { GroupCoordinators, TransactionOffsetsRequest } from './group-coordinators';
+export { GroupCoordinators, type TransactionOffsetsRequest } from './create-group-coordinators';

@@ -45,7 +45,7 @@ import { serveReplicas } from './replication/replica-service';
 import { topicSettings } from './partition/topic-settings';
 import { registerTrafficMetrics } from './traffic/traffic-metrics';
 
-/** Dependencies of `createReplicaManager`. */
+/** Dependencies of `BrokerReplicas`. */
 export interface ReplicaManagerOptions {
   readonly platform: Platform;
   readonly config: BrokerConfig;
@@ -67,35 +67,8 @@ export interface ReplicaManagerOptions {
 }
 
 /** The `ReplicaManager` that API handlers use, plus the operations that only the broker itself calls. */
-export interface BrokerReplicas extends ReplicaManager {
-  /** Applies retention and checks free disk space now, without waiting for the next periodic check. */
-  checkFreeSpace(): void;
-  /** Compacts the logs that are due now; resolves when the log cleaner is idle. */
-  compactLogs(): Promise<void>;
+export class BrokerReplicas implements ReplicaManager {
   /** State of the replica logs, for the admin API. */
-  readonly logs: ReplicaLogs;
-  readonly directories: BrokerDirectories;
-  readonly logDirectories: LogDirectories;
-  start(): void;
-  /** Applies a metadata change to the replicas. */
-  apply(delta: MetadataDelta, image: MetadataImage): void;
-  /** Appends broker-generated batches, such as coordinator records, to a partition that this broker leads. */
-  appendForBroker(partition: Partition, append: BrokerAppend): Result<LogAppend>;
-  /** Takes the partitions of a failed log directory offline while the broker keeps running. */
-  goOffline(directory: BrokerDirectory): void;
-  /**
-   * Completes all waiting requests, stops replication and checkpoints the high watermarks. The log directories stay
-   * open.
-   */
-  stop(): Promise<void>;
-}
-
-/** Creates a broker's replica manager and registers `ReplicaService` with the service host. */
-export function createReplicaManager(options: ReplicaManagerOptions): BrokerReplicas {
-  return new Replicas(options);
-}
-
-class Replicas implements BrokerReplicas {
   readonly logs: ReplicaLogs;
   readonly directories: BrokerDirectories;
   readonly logDirectories: LogDirectories;
@@ -117,6 +90,7 @@ class Replicas implements BrokerReplicas {
   readonly #traffic = new BrokerTraffic();
   readonly #isrChangeCounters: IsrChangeCounters;
 
+  /** Creates a broker's replica manager and registers `ReplicaService` with the service host. */
   constructor(private readonly options: ReplicaManagerOptions) {
     const { platform, config, image } = options;
     const { limits, server, clusterId } = config;
@@ -176,10 +150,12 @@ class Replicas implements BrokerReplicas {
     this.#isrChangeCounters = this.#registerMetrics();
   }
 
+  /** Compacts the logs that are due now; resolves when the log cleaner is idle. */
   compactLogs(): Promise<void> {
     return this.#cleaner.compactNow();
   }
 
+  /** Applies retention and checks free disk space now, without waiting for the next periodic check. */
   checkFreeSpace(): void {
     this.#maintenance.expire();
     for (const { diskSpace } of this.directories.online()) diskSpace.check();
@@ -191,10 +167,12 @@ class Replicas implements BrokerReplicas {
     this.#cleaner.start();
   }
 
+  /** Takes the partitions of a failed log directory offline while the broker keeps running. */
   goOffline(directory: BrokerDirectory): void {
     this.#deferFetchCompletion(() => this.#assignment.goOffline(directory));
   }
 
+  /** Applies a metadata change to the replicas. */
   apply(delta: MetadataDelta, image: MetadataImage): void {
     this.#deferFetchCompletion(() => this.#assignment.apply(delta, image));
     if (!this.#hasResumedMoves) this.#moves.resume(this.directories);
@@ -233,6 +211,7 @@ class Replicas implements BrokerReplicas {
     );
   }
 
+  /** Appends broker-generated batches, such as coordinator records, to a partition that this broker leads. */
   appendForBroker(partition: Partition, append: BrokerAppend): Result<LogAppend> {
     return this.#deferFetchCompletion(() => appendForBroker(partition, append));
   }
@@ -255,6 +234,10 @@ class Replicas implements BrokerReplicas {
   readonly endOffsetForEpoch: ReplicaManager['endOffsetForEpoch'] = (queries) =>
     this.#queries.endOffsetForEpoch(queries);
 
+  /**
+   * Completes all waiting requests, stops replication and checkpoints the high watermarks. The log directories stay
+   * open.
+   */
   async stop(): Promise<void> {
     for (const { diskSpace } of this.directories.all) diskSpace.close();
     this.#maintenance.close();

@@ -1,10 +1,10 @@
 import { BrokerPeers } from '@milena/broker-lifecycle';
 import { GroupConfigs } from '@milena/coordinator-runtime';
 import type { MetadataDelta } from '@milena/metadata';
-import { observers, type BrokerReplicas, type PartitionObserver } from '@milena/replica-manager';
+import { observers, type PartitionObserver, type BrokerReplicas } from '@milena/replica-manager';
 import type { ShareGroupCoordinator } from './share-group-coordinator';
 import type { BrokerShares } from './broker-shares';
-import { createShareStates, type ShareStatesOptions } from './create-share-states';
+import { ShareStates, type ShareStatesOptions } from './create-share-states';
 import { DeadLetters } from './dead-letters/dead-letters';
 import { appendDeadLetters } from './dead-letters/append-dead-letters';
 import { ShareFetches } from './share-fetches';
@@ -35,7 +35,7 @@ export interface HostedShares extends BrokerShares {
 /** Creates the share group services of a broker. */
 export function createBrokerShares(options: BrokerSharesOptions): HostedShares {
   const { platform, config, image, groups } = options;
-  const states = createShareStates(options);
+  const states = new ShareStates(options);
   const peers = new BrokerPeers(options, 'share groups');
   const configs = new GroupConfigs(config, image);
   const letters = new DeadLetters({

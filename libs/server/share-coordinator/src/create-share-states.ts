@@ -9,12 +9,12 @@ import {
 import { SHARE_STATE_TOPIC, type MetadataDelta } from '@milena/metadata';
 import type { Result } from '@milena/model';
 import type { Connector, Timer } from '@milena/platform';
-import type { BrokerReplicas, PartitionObserver } from '@milena/replica-manager';
+import type { PartitionObserver, BrokerReplicas } from '@milena/replica-manager';
 import { decodeShareStateRecord, shareKey, ShareStatesImage } from '@milena/share-partitions';
 import { ActiveShareStates, type ShareStateParts } from './active-share-states';
 import { RoutingPersister } from './routing-persister';
 import { LocalPersister } from './local-persister';
-import type { Persister, ShareStates } from './share-states';
+import type { Persister } from './share-states';
 
 /** Interval between checks whether share state logs need pruning. */
 const PRUNE_EVERY_MS = 300_000;
@@ -28,23 +28,11 @@ export interface ShareStatesOptions extends CoordinatorTopicOptions {
   readonly replicas: () => Pick<BrokerReplicas, 'appendForBroker'>;
 }
 
-/** A broker's share coordinators: the interface for other modules, plus the lifecycle methods that the broker calls. */
-export interface HostedShareStates extends ShareStates {
-  readonly observer: PartitionObserver;
-  start(): void;
-  /** Applies a metadata delta, after the replicas have applied it. Deletes the share states of deleted topics. */
-  apply(delta: MetadataDelta): void;
-  /** Stops the coordinators. Call after the replicas have stopped; resolves when the store is closed. */
-  stop(): Promise<void>;
-}
-
-/** Creates the share coordinators of a broker. */
-export function createShareStates(options: ShareStatesOptions): HostedShareStates {
-  return new Coordinators(options);
-}
-
-class Coordinators implements HostedShareStates {
+/** A broker's share coordinators, and its access to those of other brokers. */
+export class ShareStates {
+  /** Serves only keys that this broker coordinates; NOT_COORDINATOR for others. */
   readonly here: Persister;
+  /** Routes to the key's coordinator on any broker, retrying for a while during a failover. */
   readonly anywhere: Persister;
   readonly #topic: CoordinatorTopic;
   readonly #partitions: CoordinatorPartitions<ShareStatesImage, ActiveShareStates>;
@@ -118,6 +106,7 @@ class Coordinators implements HostedShareStates {
     });
   }
 
+  /** Applies a metadata delta, after the replicas have applied it. Deletes the share states of deleted topics. */
   apply(delta: MetadataDelta): void {
     this.#partitions.deleteStrayState();
     const topicIds = new Set(delta.deletedTopics.keys());
@@ -125,12 +114,14 @@ class Coordinators implements HostedShareStates {
     this.#partitions.whenLoaded((coordinator) => void coordinator.topicsDeleted(topicIds));
   }
 
+  /** Stops the coordinators. Call after the replicas have stopped; resolves when the store is closed. */
   async stop(): Promise<void> {
     this.#pruning?.cancel();
     this.#peers.close();
     await this.#partitions.stop();
   }
 
+  /** Finds the share coordinator of a key, `GROUP:TOPIC-ID:PARTITION`. Creates `__share_group_state` if needed. */
   locate(key: string): Promise<Result<CoordinatorLocation>> {
     return this.#topic.locate(key);
   }

@@ -11,7 +11,8 @@ import {
 import type { ErrorName, Result } from '@milena/model';
 import type { Clock, Timers } from '@milena/platform';
 import { shareKey } from '@milena/share-partitions';
-import type { Persister, ShareStates } from './share-states';
+import type { Persister } from './share-states';
+import type { ShareStates } from './create-share-states';
 
 /** Backoff between attempts to reach a share coordinator. */
 const RETRY_MS = 100;

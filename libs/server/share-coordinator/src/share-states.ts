@@ -5,7 +5,6 @@ import type {
   PersistedShareState,
   WriteShareState,
 } from '@milena/cluster-protocol';
-import type { CoordinatorLocation } from '@milena/coordinator-runtime';
 import type { ErrorName, Result } from '@milena/model';
 
 /**
@@ -23,14 +22,4 @@ export interface Persister {
   /** Writes the state of a share partition for its leader. Errors: those of `read`, and FENCED_STATE_EPOCH. */
   write(request: WriteShareState): Promise<ErrorName>;
   delete(key: SharePartitionId): Promise<ErrorName>;
-}
-
-/** A broker's access to the share coordinators. */
-export interface ShareStates {
-  /** Finds the share coordinator of a key, `GROUP:TOPIC-ID:PARTITION`. Creates `__share_group_state` if needed. */
-  locate(key: string): Promise<Result<CoordinatorLocation>>;
-  /** Serves only keys that this broker coordinates; NOT_COORDINATOR for others. */
-  readonly here: Persister;
-  /** Routes to the key's coordinator on any broker, retrying for a while during a failover. */
-  readonly anywhere: Persister;
 }

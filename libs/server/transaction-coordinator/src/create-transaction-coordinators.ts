@@ -11,7 +11,7 @@ import {
 import { TRANSACTION_TOPIC } from '@milena/metadata';
 import { failure, NO_EPOCH, NO_PRODUCER_ID, success, type ErrorName, type Result } from '@milena/model';
 import type { Connector, Timer } from '@milena/platform';
-import type { BrokerReplicas, PartitionObserver } from '@milena/replica-manager';
+import type { PartitionObserver, BrokerReplicas } from '@milena/replica-manager';
 import {
   addPartitions,
   decodeTransactionRecord,
@@ -27,12 +27,24 @@ import {
 } from '@milena/transactions';
 import { ActiveTransactions, type Decide, type TransactionParts } from './active-transactions';
 import { MarkerWriter } from './marker-writer';
-import type { ListedTransactions, TransactionCoordinators } from './transaction-coordinators';
 import { writeTransactionEnds, type OffsetsMarkerWriter } from './write-transaction-ends';
 import { WrittenDecisions } from './written-decisions';
 
 /** Timeout for a request to a transaction coordinator on another broker. */
 const REQUEST_TIMEOUT_MS = 3_000;
+
+/** A transactional id and its state. */
+export interface NamedTransaction {
+  readonly transactionalId: string;
+  readonly transaction: Transaction;
+}
+
+/** The transactional ids of all `__transaction_state` partitions that this broker leads. */
+export interface ListedTransactions {
+  /** COORDINATOR_LOAD_IN_PROGRESS if the list is incomplete because a partition is still loading. */
+  readonly error: ErrorName;
+  readonly transactions: readonly NamedTransaction[];
+}
 
 /** The dependencies of a broker's transaction coordinators. */
 export interface TransactionCoordinatorsOptions extends CoordinatorTopicOptions {
@@ -46,24 +58,12 @@ export interface TransactionCoordinatorsOptions extends CoordinatorTopicOptions 
 }
 
 /**
- * A broker's transaction coordinators: the interface for API handlers, plus the lifecycle methods that the broker
- * calls.
+ * A broker's transaction coordinators, as API handlers use them: one per `__transaction_state` partition that it leads.
+ * If this broker cannot serve a request, the error is COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR or
+ * COORDINATOR_LOAD_IN_PROGRESS. A response that reflects a change is sent only after the change is committed with
+ * acks=all.
  */
-export interface HostedTransactions extends TransactionCoordinators {
-  readonly observer: PartitionObserver;
-  start(): void;
-  /** Called once all of this broker's replicas have been added. Deletes the stored state of other partitions. */
-  replicasKnown(): void;
-  /** Stops the coordinators. Call after the replicas have stopped; resolves when the store is closed. */
-  stop(): Promise<void>;
-}
-
-/** Creates the transaction coordinators of a broker. */
-export function createTransactionCoordinators(options: TransactionCoordinatorsOptions): HostedTransactions {
-  return new Transactions(options);
-}
-
-class Transactions implements HostedTransactions {
+export class TransactionCoordinators {
   readonly #topic: CoordinatorTopic;
   readonly #partitions: CoordinatorPartitions<TransactionsImage, ActiveTransactions>;
   readonly #peers: BrokerPeers;
@@ -141,10 +141,12 @@ class Transactions implements HostedTransactions {
     });
   }
 
+  /** Called once all of this broker's replicas have been added. Deletes the stored state of other partitions. */
   replicasKnown(): void {
     this.#partitions.deleteStrayState();
   }
 
+  /** Stops the coordinators. Call after the replicas have stopped; resolves when the store is closed. */
   async stop(): Promise<void> {
     this.#isStopped = true;
     for (const cleanup of this.#cleanups) cleanup.cancel();
@@ -152,6 +154,7 @@ class Transactions implements HostedTransactions {
     await this.#partitions.stop();
   }
 
+  /** Finds the coordinator of a transactional id. Creates `__transaction_state` if needed. */
   locate(transactionalId: string): Promise<Result<CoordinatorLocation>> {
     return this.#topic.locate(transactionalId);
   }
@@ -192,6 +195,10 @@ class Transactions implements HostedTransactions {
     return decided.ok ? decided.value : errorResponse(decided.error.code);
   }
 
+  /**
+   * Returns the committed state of a transactional id. Fails with TRANSACTIONAL_ID_NOT_FOUND if it is unknown or
+   * expired.
+   */
   describe(transactionalId: string): Result<Transaction> {
     const coordinator = this.#coordinator(transactionalId);
     if (typeof coordinator === 'string')
@@ -209,6 +216,10 @@ class Transactions implements HostedTransactions {
     };
   }
 
+  /**
+   * Has the transaction coordinator, on any broker, add partitions to a transaction or verify them. An add is retried
+   * briefly while the producer's previous transaction is completing.
+   */
   async admit(request: AddTransactionPartitions): Promise<ErrorName> {
     const { config, platform } = this.options;
     const { clock, timers } = platform;
@@ -231,6 +242,7 @@ class Transactions implements HostedTransactions {
     return responded.ok ? responded.value : responded.error.code;
   }
 
+  /** Writes markers to partitions that this broker leads. Returns one error code per partition, in request order. */
   writeEnds(ends: readonly TxnMarkerEntry[], timeoutMs: number): Promise<readonly ErrorName[]> {
     const { replicas, groups } = this.options;
     return writeTransactionEnds({ replicas: replicas(), groups, written: this.#written }, ends, timeoutMs);

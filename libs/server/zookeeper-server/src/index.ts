@@ -1,3 +1,3 @@
 export type { ClientChannel } from './client-channel';
-export { createZookeeperServer, type ZookeeperServer, type ZookeeperServerOptions } from './zookeeper-server';
+export { ZookeeperServer, type ZookeeperServerOptions } from './zookeeper-server';
 export type { ZookeeperSettings } from './zookeeper-settings';

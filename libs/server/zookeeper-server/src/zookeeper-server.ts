@@ -34,7 +34,7 @@ const HANDSHAKE_MS = 10_000;
 /** Time after the handshake within which a client must authenticate, if SASL is required. */
 const AUTHENTICATION_MS = 10_000;
 
-/** Options of `createZookeeperServer`. */
+/** Options of `ZookeeperServer`. */
 export interface ZookeeperServerOptions {
   readonly platform: Pick<Platform, 'clock' | 'timers' | 'random' | 'logger' | 'tracer' | 'meter'>;
   readonly settings: ZookeeperSettings;
@@ -50,27 +50,7 @@ export interface ZookeeperServerOptions {
 }
 
 /** A ZooKeeper shim without its sockets. Clients that connect before `start` are disconnected. */
-export interface ZookeeperServer {
-  /** Starts following the metadata log of a cluster. */
-  start(clusterId: string): void;
-  /** Closes all client connections and stops following the log. */
-  stop(): void;
-  /** Serves a connection. `logins` is set if its port has SASL. */
-  accept(channel: ClientChannel, logins?: SaslAuthentication): ClientConnection;
-  /** Returns the response to a four-letter word. `logins` is set if its port has SASL. */
-  runFourLetterWord(word: string, logins?: SaslAuthentication): string;
-  /** Whether the shim follows a live quorum and has caught up with it. */
-  isFollowing(): boolean;
-  /** Returns a human-readable reason why `isFollowing` is false; otherwise undefined. */
-  whyNotFollowing(): string | undefined;
-}
-
-/** Creates a ZooKeeper shim server. */
-export function createZookeeperServer(options: ZookeeperServerOptions): ZookeeperServer {
-  return new Server(options);
-}
-
-class Server implements ZookeeperServer {
+export class ZookeeperServer {
   readonly #options: ZookeeperServerOptions;
   readonly #availability: Availability;
   readonly #watches: WatchRegistry<AttachedClient>;
@@ -113,6 +93,7 @@ class Server implements ZookeeperServer {
     this.#measure();
   }
 
+  /** Starts following the metadata log of a cluster. */
   start(clusterId: string): void {
     invariant(this.#followed === undefined, 'a server must be started only once');
     const { platform, metadataLog, settings, snapshotTriggers } = this.#options;
@@ -132,6 +113,7 @@ class Server implements ZookeeperServer {
     this.#check();
   }
 
+  /** Closes all client connections and stops following the log. */
   stop(): void {
     this.#timer?.cancel();
     this.#renewal.stop();
@@ -139,12 +121,14 @@ class Server implements ZookeeperServer {
     for (const client of this.#clients.all()) client.close('server is stopping');
   }
 
+  /** Serves a connection. `logins` is set if its port has SASL. */
   accept(channel: ClientChannel, logins?: SaslAuthentication): ClientConnection {
     const client = new ServedClient(channel, { ...this.#parts, logins });
     this.#clients.add(client);
     return client;
   }
 
+  /** Returns the response to a four-letter word. `logins` is set if its port has SASL. */
   runFourLetterWord(word: string, logins?: SaslAuthentication): string {
     const { settings } = this.#options;
     if (logins?.isRequired === true && !UNAUTHENTICATED_WORDS.includes(word)) return notWhitelisted(word);
@@ -156,10 +140,12 @@ class Server implements ZookeeperServer {
     });
   }
 
+  /** Whether the shim follows a live quorum and has caught up with it. */
   isFollowing(): boolean {
     return this.#availability.state === 'following';
   }
 
+  /** Returns a human-readable reason why `isFollowing` is false; otherwise undefined. */
   whyNotFollowing(): string | undefined {
     switch (this.#availability.state) {
       case 'starting':

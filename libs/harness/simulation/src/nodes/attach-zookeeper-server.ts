@@ -1,5 +1,5 @@
 import type { Uuid } from '@milena/model';
-import { createZookeeperServer, type ZookeeperServerOptions, type ZookeeperSettings } from '@milena/zookeeper-server';
+import { ZookeeperServer, type ZookeeperServerOptions, type ZookeeperSettings } from '@milena/zookeeper-server';
 import { serveZookeeperClients } from '../clients/serve-zookeeper-clients';
 import type { ProcessIncarnation } from '../machine';
 import type { World } from '../world';
@@ -39,7 +39,7 @@ export interface AttachZookeeperServerOptions extends Pick<
 export function attachZookeeperServer(options: AttachZookeeperServerOptions): void {
   const { world, incarnation, metadataLog, controllerChannel, clusterId, bug } = options;
   const { platform, network } = incarnation;
-  const server = createZookeeperServer({
+  const server = new ZookeeperServer({
     platform,
     settings: SETTINGS,
     metadataLog,

@@ -1,10 +1,4 @@
-import {
-  createApiHandler,
-  createBrokerServer,
-  DEFAULT_BROKER_LIMITS,
-  type ApiPorts,
-  type BrokerServer,
-} from '@milena/broker-server';
+import { createApiHandler, DEFAULT_BROKER_LIMITS, BrokerServer, type ApiPorts } from '@milena/broker-server';
 import type { MetadataImage } from '@milena/metadata';
 import { DEFAULT_LOG_CONFIG, openLogDirectory, type LogDirectory, type PartitionLog } from '@milena/log-store';
 import { topicPartitionName, type Endpoint, type TopicPartition, type Uuid } from '@milena/model';
@@ -251,7 +245,7 @@ export class BrokerNode implements WatchedBroker {
       ...{ incarnation, nodeId, clusterId, listeners, server, peers, onFatal },
       ...{ directoryId: this.#directoryIds[0] ?? '', dir: DATA_DIRECTORY },
     });
-    const broker = createBrokerServer({
+    const broker = new BrokerServer({
       platform,
       config,
       metadataLog: withCheckBeforeBatches(metadataLog, () => this.options.beforeChange?.(this)),

@@ -27,10 +27,10 @@ import type {
   OpenedDirectory,
   RequiredAcks,
 } from '@milena/replica-manager';
-import { createBrokerServer } from '../broker-server';
 import type { FixtureBroker } from './fixture-broker';
 import { ScriptedController } from './scripted-controller';
 import { ScriptedMetadataLog } from './scripted-metadata-log';
+import { BrokerServer } from '../broker-server';
 
 const CLUSTER_ID = testUuid(9);
 /** The topic that the fixture creates. */
@@ -150,7 +150,7 @@ export class BrokerFixture {
     const host = process.server(9094);
     const fatal: Error[] = [];
     const connectionsMax: number[] = [];
-    const server = createBrokerServer({
+    const server = new BrokerServer({
       platform,
       config: {
         nodeId: id,

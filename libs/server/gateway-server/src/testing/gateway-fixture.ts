@@ -14,7 +14,7 @@ import {
   memoryCompressor,
 } from '@milena/platform/testing';
 import type { AdmitChange } from '@milena/security';
-import { createGatewayServer, type GatewayServer } from '../gateway-server';
+import { GatewayServer } from '../gateway-server';
 import { ScriptedLog } from './scripted-log';
 
 type Json = Record<string, unknown>;
@@ -46,7 +46,7 @@ export class GatewayFixture {
     );
     if (!resolved.ok) throw new Error(JSON.stringify(resolved.problems));
     const random = createSeededRandom(1);
-    this.gateway = createGatewayServer({
+    this.gateway = new GatewayServer({
       platform: {
         ...this.time,
         random,

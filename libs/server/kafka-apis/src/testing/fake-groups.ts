@@ -5,7 +5,7 @@ export function fakeGroups(scripted: Partial<GroupCoordinators> = {}): GroupCoor
   const unscripted = (name: string) => (): never => {
     throw new Error(`the spec has no answer for groups.${name}`);
   };
-  return {
+  const methods: Partial<GroupCoordinators> = {
     partitionFor: unscripted('partitionFor'),
     locate: unscripted('locate'),
     consumerHeartbeat: unscripted('consumerHeartbeat'),
@@ -30,4 +30,5 @@ export function fakeGroups(scripted: Partial<GroupCoordinators> = {}): GroupCoor
     endTransaction: unscripted('endTransaction'),
     ...scripted,
   };
+  return methods as GroupCoordinators;
 }

@@ -5,7 +5,7 @@ export function fakeTransactions(scripted: Partial<TransactionCoordinators> = {}
   const unscripted = (name: string) => (): never => {
     throw new Error(`the spec has no answer for transactions.${name}`);
   };
-  return {
+  const methods: Partial<TransactionCoordinators> = {
     locate: unscripted('locate'),
     initProducerId: unscripted('initProducerId'),
     addPartitions: unscripted('addPartitions'),
@@ -16,4 +16,5 @@ export function fakeTransactions(scripted: Partial<TransactionCoordinators> = {}
     writeEnds: unscripted('writeEnds'),
     ...scripted,
   };
+  return methods as TransactionCoordinators;
 }

@@ -1,9 +1,4 @@
-import {
-  createBrokerServer,
-  DEFAULT_BROKER_LIMITS,
-  type AppendOutcome,
-  type BrokerServer,
-} from '@milena/broker-server';
+import { DEFAULT_BROKER_LIMITS, BrokerServer, type AppendOutcome } from '@milena/broker-server';
 import { materializeBytes } from '@milena/bytes';
 import type { Rpc } from '@milena/cluster-protocol';
 import { resolveServerConfig, type ServerConfig } from '@milena/config-schema';
@@ -149,7 +144,7 @@ export class ZookeeperModeFixture {
     });
     const { metadataLog, registrar } = node;
     const channel = () => createActiveControllerChannel({ ...common, metadataLog, bootstrap: [] });
-    const broker = createBrokerServer({
+    const broker = new BrokerServer({
       ...common,
       config: {
         ...{ nodeId: id, clusterId, listeners, interBrokerListenerName: 'INTERNAL', server },

@@ -10,7 +10,7 @@ import type { MetadataLogListener } from '@milena/raft-driver';
 import { whitelistedWords, type ServerRole } from '@milena/zookeeper';
 import type { ClientChannel, ClientConnection } from '../client-channel';
 import type { SaslAuthentication } from '../sasl-authentication';
-import { createZookeeperServer, type ZookeeperServer } from '../zookeeper-server';
+import { ZookeeperServer } from '../zookeeper-server';
 import type { ZookeeperSettings } from '../zookeeper-settings';
 import { CLUSTER_ID, ShimTestCluster } from './shim-test-cluster';
 import { ShimTestClient } from './shim-test-client';
@@ -46,7 +46,7 @@ export class ShimFixture {
     settings: Partial<ZookeeperSettings> = {},
     readonly logins?: SaslAuthentication,
   ) {
-    this.server = createZookeeperServer({
+    this.server = new ZookeeperServer({
       platform: {
         clock: this.time.clock,
         timers: this.time.timers,
