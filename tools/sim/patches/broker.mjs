@@ -137,7 +137,7 @@ export const BROKER_BUGS = [
     profile: 'cluster',
     patches: [
       {
-        file: 'create-replica-manager.ts',
+        file: 'broker-replicas.ts',
         find: '{ ...request, maxBytes }',
         replace: "{ ...request, maxBytes, isolation: 'uncommitted' }",
       },

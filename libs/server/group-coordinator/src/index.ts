@@ -1,1 +1,1 @@
-export { GroupCoordinators, type TransactionOffsetsRequest } from './create-group-coordinators';
+export { GroupCoordinators, type TransactionOffsetsRequest } from './group-coordinators';

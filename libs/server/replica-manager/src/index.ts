@@ -1,4 +1,4 @@
-export { BrokerReplicas } from './create-replica-manager';
+export { BrokerReplicas } from './broker-replicas';
 export type { FetchEntry, FetchOutcome, FetchRequest } from './fetch/fetch-request';
 export { BrokerDirectory, type OpenedDirectory } from './log-dirs/broker-directory';
 export { intactIncarnationsOf } from './log-dirs/intact-incarnations';

@@ -1,7 +1,7 @@
 import type { ShareGroupOffsets } from './share-group-offsets';
 import type { ShareGroupService } from './share-group-service';
 import type { ShareMembers } from './share-members';
-import type { ShareStates } from './create-share-states';
+import type { ShareStates } from './share-states';
 
 /** A broker's share group services (KIP-932), as API handlers use them. */
 export interface BrokerShares {

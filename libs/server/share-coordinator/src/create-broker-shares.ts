@@ -4,7 +4,7 @@ import type { MetadataDelta } from '@milena/metadata';
 import { observers, type PartitionObserver, type BrokerReplicas } from '@milena/replica-manager';
 import type { ShareGroupCoordinator } from './share-group-coordinator';
 import type { BrokerShares } from './broker-shares';
-import { ShareStates, type ShareStatesOptions } from './create-share-states';
+import { ShareStates, type ShareStatesOptions } from './share-states';
 import { DeadLetters } from './dead-letters/dead-letters';
 import { appendDeadLetters } from './dead-letters/append-dead-letters';
 import { ShareFetches } from './share-fetches';

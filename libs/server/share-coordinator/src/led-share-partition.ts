@@ -12,7 +12,7 @@ import {
 } from '@milena/share-partitions';
 import { readForShareFetch, recordsBetween, type ShareRead } from './read-for-share-fetch';
 import type { ShareRecordSettings } from './share-record-settings';
-import type { Persister } from './share-states';
+import type { Persister } from './persister';
 
 /** The dependencies of a `LedSharePartition`. */
 export interface LedSharePartitionOptions {

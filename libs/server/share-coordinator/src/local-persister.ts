@@ -14,7 +14,7 @@ import {
   type ShareStatesImage,
 } from '@milena/share-partitions';
 import type { ActiveShareStates } from './active-share-states';
-import type { Persister } from './share-states';
+import type { Persister } from './persister';
 
 type Decide<T> = (image: ShareStatesImage, moment: ShareStateContext) => ShareStateDecision<Result<T>>;
 

@@ -11,8 +11,8 @@ import {
 import type { ErrorName, Result } from '@milena/model';
 import type { Clock, Timers } from '@milena/platform';
 import { shareKey } from '@milena/share-partitions';
-import type { Persister } from './share-states';
-import type { ShareStates } from './create-share-states';
+import type { Persister } from './persister';
+import type { ShareStates } from './share-states';
 
 /** Backoff between attempts to reach a share coordinator. */
 const RETRY_MS = 100;

@@ -6,7 +6,7 @@ import {
 } from '@milena/cluster-protocol';
 import { success } from '@milena/model';
 import type { ServiceHost } from '@milena/platform';
-import type { Persister } from './share-states';
+import type { Persister } from './persister';
 
 /** Serves other brokers: `ShareStateService` on the peer listener. Call before the host starts to listen. */
 export function serveShareStates(host: ServiceHost, states: Persister): void {

@@ -3,7 +3,7 @@ import { offsetForLeaderEpochRpc, type SharePartitionId, type PersistedShareStat
 import type { MetadataImage } from '@milena/metadata';
 import { failure, type ErrorName, type Offset, type Result, type Uuid } from '@milena/model';
 import type { ShareGroupCoordinator } from './share-group-coordinator';
-import type { Persister } from './share-states';
+import type { Persister } from './persister';
 
 /** Timeout for fetching a partition's end offset from its leader. */
 const END_TIMEOUT_MS = 2_000;

@@ -8,7 +8,7 @@ import type {
 } from '@milena/groups';
 import type { ErrorName, Uuid } from '@milena/model';
 import type { ShareGroupCoordinator } from './share-group-coordinator';
-import type { Persister } from './share-states';
+import type { Persister } from './persister';
 
 /** Maximum number of share states initialized or deleted concurrently. */
 const STATES_AT_A_TIME = 50;

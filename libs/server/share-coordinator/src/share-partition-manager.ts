@@ -7,7 +7,7 @@ import type { Partition, PartitionObserver, ReplicaManager } from '@milena/repli
 import type { UndeliverableRecords } from '@milena/share-partitions';
 import { LedSharePartition } from './led-share-partition';
 import { shareRecordSettings, type ShareRecordSettings } from './share-record-settings';
-import type { Persister } from './share-states';
+import type { Persister } from './persister';
 import { WaitingMembers } from './waiting-members';
 
 /**

@@ -1,25 +1,128 @@
-import type {
-  InitializeShareState,
-  ReadShareState,
-  SharePartitionId,
-  PersistedShareState,
-  WriteShareState,
-} from '@milena/cluster-protocol';
-import type { ErrorName, Result } from '@milena/model';
+import { BrokerPeers } from '@milena/broker-lifecycle';
+import {
+  CoordinatorPartitions,
+  CoordinatorTopic,
+  decodeEntries,
+  type CoordinatorLocation,
+  type CoordinatorTopicOptions,
+} from '@milena/coordinator-runtime';
+import { SHARE_STATE_TOPIC, type MetadataDelta } from '@milena/metadata';
+import type { Result } from '@milena/model';
+import type { Connector, Timer } from '@milena/platform';
+import type { PartitionObserver, BrokerReplicas } from '@milena/replica-manager';
+import { decodeShareStateRecord, shareKey, ShareStatesImage } from '@milena/share-partitions';
+import { ActiveShareStates, type ShareStateParts } from './active-share-states';
+import { RoutingPersister } from './routing-persister';
+import { LocalPersister } from './local-persister';
+import type { Persister } from './persister';
 
-/**
- * Persists the delivery state of share partitions (KIP-932). Each call resolves once the state that it reflects is
- * committed.
- */
-export interface Persister {
-  /** Creates or resets the state of a share partition. Returns FENCED_STATE_EPOCH for an older state epoch. */
-  initialize(request: InitializeShareState): Promise<ErrorName>;
-  /**
-   * Reads the state of a share partition. Errors: INVALID_REQUEST if it is not initialized, FENCED_LEADER_EPOCH for a
-   * former leader.
-   */
-  read(request: ReadShareState): Promise<Result<PersistedShareState>>;
-  /** Writes the state of a share partition for its leader. Errors: those of `read`, and FENCED_STATE_EPOCH. */
-  write(request: WriteShareState): Promise<ErrorName>;
-  delete(key: SharePartitionId): Promise<ErrorName>;
+/** Interval between checks whether share state logs need pruning. */
+const PRUNE_EVERY_MS = 300_000;
+
+/** The dependencies of a broker's share coordinators. */
+export interface ShareStatesOptions extends CoordinatorTopicOptions {
+  readonly connector: Connector;
+  /** The broker's log directory. The coordinator store has its own subdirectory in it. */
+  readonly logDirectoryPath: string;
+  /** Resolved lazily, when this broker first leads a partition. */
+  readonly replicas: () => Pick<BrokerReplicas, 'appendForBroker'>;
+}
+
+/** A broker's share coordinators, and its access to those of other brokers. */
+export class ShareStates {
+  /** Serves only keys that this broker coordinates; NOT_COORDINATOR for others. */
+  readonly here: Persister;
+  /** Routes to the key's coordinator on any broker, retrying for a while during a failover. */
+  readonly anywhere: Persister;
+  readonly #topic: CoordinatorTopic;
+  readonly #partitions: CoordinatorPartitions<ShareStatesImage, ActiveShareStates>;
+  readonly #peers: BrokerPeers;
+  #pruning: Timer | undefined;
+
+  constructor(private readonly options: ShareStatesOptions) {
+    const { platform, config, logDirectoryPath, replicas } = options;
+    const { server, nodeId } = config;
+    this.#topic = new CoordinatorTopic(options, {
+      name: SHARE_STATE_TOPIC,
+      keys: 'share.coordinator.state.topic',
+      minIsrKey: 'share.coordinator.state.topic.min.isr',
+      cleanupPolicy: 'delete',
+      configs: [
+        { name: 'compression.type', value: 'producer' },
+        { name: 'min.insync.replicas', value: String(server.number('share.coordinator.state.topic.min.isr')) },
+        { name: 'retention.ms', value: '-1' },
+      ],
+    });
+    const timeoutMs = server.number('share.coordinator.write.timeout.ms');
+    const parts: ShareStateParts = {
+      platform,
+      updatesPerSnapshot: server.number('share.coordinator.snapshot.update.records.per.snapshot'),
+      writeTimeoutMs: timeoutMs,
+      append: (partition, leaderEpoch, batches) => replicas().appendForBroker(partition, { leaderEpoch, batches }),
+    };
+    this.#partitions = new CoordinatorPartitions(
+      {
+        platform,
+        topic: SHARE_STATE_TOPIC,
+        what: 'states of shared partitions',
+        emptyImage: ShareStatesImage.empty,
+        replay: (image, entries) => {
+          const records = entries.filter((entry) => 'key' in entry);
+          return image.replay(decodeEntries(records, decodeShareStateRecord, platform.logger));
+        },
+        createCoordinator: (partition, image) => new ActiveShareStates(parts, partition, image),
+      },
+      `${logDirectoryPath}/.share-state`,
+    );
+    this.#peers = new BrokerPeers(options, 'share groups');
+    this.here = new LocalPersister((key) => {
+      if (!this.#topic.exists) return 'COORDINATOR_NOT_AVAILABLE';
+      return this.#partitions.coordinator(this.#topic.partitionFor(shareKey(key)));
+    });
+    const locate = (key: string): Promise<Result<CoordinatorLocation>> => this.locate(key);
+    this.anywhere = new RoutingPersister({
+      ...platform,
+      nodeId,
+      locate,
+      here: this.here,
+      peers: this.#peers,
+      timeoutMs,
+    });
+  }
+
+  get observer(): PartitionObserver {
+    return this.#partitions;
+  }
+
+  start(): void {
+    this.#partitions.start();
+    this.#pruneLater();
+  }
+
+  #pruneLater(): void {
+    this.#pruning = this.options.platform.timers.after(PRUNE_EVERY_MS, () => {
+      for (const coordinator of this.#partitions.active()) void coordinator.prune();
+      this.#pruneLater();
+    });
+  }
+
+  /** Applies a metadata delta, after the replicas have applied it. Deletes the share states of deleted topics. */
+  apply(delta: MetadataDelta): void {
+    this.#partitions.deleteStrayState();
+    const topicIds = new Set(delta.deletedTopics.keys());
+    if (topicIds.size === 0) return;
+    this.#partitions.whenLoaded((coordinator) => void coordinator.topicsDeleted(topicIds));
+  }
+
+  /** Stops the coordinators. Call after the replicas have stopped; resolves when the store is closed. */
+  async stop(): Promise<void> {
+    this.#pruning?.cancel();
+    this.#peers.close();
+    await this.#partitions.stop();
+  }
+
+  /** Finds the share coordinator of a key, `GROUP:TOPIC-ID:PARTITION`. Creates `__share_group_state` if needed. */
+  locate(key: string): Promise<Result<CoordinatorLocation>> {
+    return this.#topic.locate(key);
+  }
 }

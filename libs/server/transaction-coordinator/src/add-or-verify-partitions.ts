@@ -1,6 +1,6 @@
 import type { ErrorName } from '@milena/model';
 import type { TransactionVerificationRequest } from '@milena/replica-manager';
-import type { TransactionCoordinators } from './create-transaction-coordinators';
+import type { TransactionCoordinators } from './transaction-coordinators';
 
 /**
  * Has the transaction coordinator add or verify partitions before their leader accepts a transaction's first records

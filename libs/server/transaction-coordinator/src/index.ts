@@ -1,3 +1,3 @@
 export { addOrVerifyPartitions } from './add-or-verify-partitions';
-export { TransactionCoordinators } from './create-transaction-coordinators';
+export { TransactionCoordinators } from './transaction-coordinators';
 export { serveTransactions } from './serve-transactions';

@@ -1,7 +1,7 @@
 import { addPartitionsRpc, writeMarkersRpc } from '@milena/cluster-protocol';
 import { success } from '@milena/model';
 import type { ServiceHost } from '@milena/platform';
-import type { TransactionCoordinators } from './create-transaction-coordinators';
+import type { TransactionCoordinators } from './transaction-coordinators';
 
 /** Commit timeout for the markers of one request: slightly less than the requesting broker waits. */
 const TIMEOUT_MS = 2_500;
