@@ -101,10 +101,12 @@ export const BROKER_BUGS = [
     profile: 'cluster',
     patches: [
       {
-        file: 'active-transactions.ts',
+        file: 'replicated-coordinator.ts',
         after: 'takeCommitted(',
         find: 'this.partition.highWatermark',
-        replace: 'this.partition.log.logEndOffset',
+        replace: `this.partition.topicPartition.topic === '__transaction_state'
+          ? this.partition.log.logEndOffset
+          : this.partition.highWatermark`,
       },
     ],
   },

@@ -132,3 +132,6 @@ class ServingStates implements HealthService {
 export function createHealthService(): HealthService {
   return new ServingStates();
 }
+
+/** The service name under which the gRPC health service reports the overall status of the server. */
+export const OVERALL_HEALTH = '';

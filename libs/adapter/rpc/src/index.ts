@@ -6,5 +6,5 @@ export type { AuthenticateCaller } from './authenticated-call';
 export { incomingTrace } from './incoming-trace';
 export { rethrowOutside } from './pass-through';
 export { failureDetails } from './failure-details';
-export { createHealthService, type HealthService } from './health-service';
+export { createHealthService, OVERALL_HEALTH, type HealthService } from './health-service';
 export { createServiceClient, decodeMessage, methodPath } from './typed-service';

@@ -1,15 +1,12 @@
 import type { NodeConfig } from '@milena/config';
 import { NodeSecurity } from '@milena/node-security';
-import type { Platform } from '@milena/platform';
-import type { ServiceNode } from '@milena/service-process';
+import { OVERALL_HEALTH } from '@milena/rpc';
+import type { RoleOptions } from '@milena/service-process';
 import { createBrokerServers, listen, type BrokerServers } from './broker-servers';
 import { quorumMetadata, type MetadataSource, type MetadataSourceOptions } from './metadata-source';
 import { closeLogs, openLogs, type OpenedLogs } from './open-logs';
 import { createRequestGate, type RequestGate } from './request-gate';
 import { ZookeeperMetadata } from './zookeeper-metadata';
-
-/** The service name under which the gRPC health service reports the overall status of the server. */
-const OVERALL_HEALTH = '';
 /**
  * The gRPC health service name that reports whether the broker is ready and has free disk space for produce requests.
  */
@@ -17,23 +14,11 @@ const PRODUCERS = 'producers';
 /** How long in-flight requests may take to complete when the listeners stop. */
 const DRAIN_MS = 500;
 
-/** Options of `createBrokerProcess`. */
-export interface BrokerProcessOptions {
-  readonly config: NodeConfig;
-  /** The security components shared by all roles of the process. Default: created from `config`. */
-  readonly security?: NodeSecurity;
-  readonly outputs: Pick<Platform, 'logger' | 'tracer' | 'meter'>;
-  /** Called when the process must exit immediately, because its state can no longer be trusted. */
-  readonly onFatal: (error: unknown) => void;
-  /** Set if the process also has other roles. The creator of the node then starts and stops the metadata log. */
-  readonly node?: ServiceNode;
-}
-
 /**
  * Creates a broker from its configuration. Throws `UnusableLogDirectory` if its log directory is not formatted or belongs
  * to another node.
  */
-export function createBrokerProcess(options: BrokerProcessOptions): BrokerProcess {
+export function createBrokerProcess(options: RoleOptions): BrokerProcess {
   const { config, outputs, security = new NodeSecurity(config, outputs.logger) } = options;
   return new BrokerProcess({ ...options, security });
 }

@@ -1,10 +1,9 @@
-import type { NodeConfig } from '@milena/config';
 import type { Registrar } from '@milena/broker-server';
 import type { NodeSecurity } from '@milena/node-security';
 import type { Connector, Platform, ServiceHost } from '@milena/platform';
 import { createNodePlatform } from '@milena/platform-node';
 import { ownMetaProperties, type MetadataLog, type MetaProperties } from '@milena/raft-driver';
-import { createObserverNode, type ServiceNode } from '@milena/service-process';
+import { createObserverNode, type RoleOptions } from '@milena/service-process';
 
 /**
  * The metadata log that a broker follows. `registrar` is set if the broker does not register with the active controller
@@ -32,12 +31,8 @@ export interface MetadataSource {
 }
 
 /** Options of a `MetadataSource`. `node` is set if another role of this process owns the metadata log. */
-export interface MetadataSourceOptions {
-  readonly config: NodeConfig;
+export interface MetadataSourceOptions extends RoleOptions {
   readonly security: NodeSecurity;
-  readonly outputs: Pick<Platform, 'logger' | 'tracer' | 'meter'>;
-  readonly onFatal: (error: unknown) => void;
-  readonly node?: ServiceNode;
 }
 
 /**

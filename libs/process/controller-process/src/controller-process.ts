@@ -1,8 +1,7 @@
-import { metadataLogConfig, type NodeConfig } from '@milena/config';
+import { metadataLogConfig } from '@milena/config';
 import { createControllerServer, znodeWriteLimits, type ControllerServer } from '@milena/controller-server';
 import { invariant, MILENA_VERSION, type Endpoint } from '@milena/model';
 import { NodeSecurity } from '@milena/node-security';
-import type { Platform } from '@milena/platform';
 import { createNodePlatform } from '@milena/platform-node';
 import { createRaftDriver, metadataDir, ownMetaProperties, readBootstrapCheckpoint } from '@milena/raft-driver';
 import {
@@ -10,25 +9,17 @@ import {
   createGrpcServer,
   createHealthService,
   listenErrorText,
+  OVERALL_HEALTH,
   type GrpcServer,
   type HealthService,
 } from '@milena/rpc';
-import type { ServiceNode } from '@milena/service-process';
+import type { ServiceNode, RoleOptions } from '@milena/service-process';
 import { serveAdminClients, type AdminClients } from './serve-admin-clients';
-
-/** The service name under which the gRPC health service reports the overall status of the server. */
-const OVERALL_HEALTH = '';
 /** How long in-flight calls may take to complete when the server stops. */
 const DRAIN_MS = 200;
 
 /** Options of `createControllerProcess`. */
-export interface ControllerProcessOptions {
-  readonly config: NodeConfig;
-  /** The security components shared by all roles of the process. Default: created from `config`. */
-  readonly security?: NodeSecurity;
-  readonly outputs: Pick<Platform, 'logger' | 'tracer' | 'meter'>;
-  /** Called when the process must exit immediately, because its state can no longer be trusted. */
-  readonly onFatal: (error: unknown) => void;
+export interface ControllerProcessOptions extends Omit<RoleOptions, 'node'> {
   /** Set if a broker in this process already holds the lock on the metadata log directory. */
   readonly isDirLocked?: boolean;
 }

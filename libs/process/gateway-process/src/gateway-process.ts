@@ -1,28 +1,25 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { AllowedHosts } from '@milena/authentication';
-import type { NodeConfig } from '@milena/config';
 import { admissionLimits, ConnectionAdmission } from '@milena/connection-admission';
 import { REQUEST_BYTES_MAX, GatewayServer } from '@milena/gateway-server';
 import { endpointText, invariant, type Endpoint } from '@milena/model';
 import { NodeSecurity } from '@milena/node-security';
-import type { Platform, Timer } from '@milena/platform';
+import type { Timer } from '@milena/platform';
 import { createNodePlatform } from '@milena/platform-node';
 import { createActiveControllerChannel, type ActiveControllerChannel } from '@milena/raft-driver';
 import {
   createGrpcServer,
   createHealthService,
   listenErrorText,
+  OVERALL_HEALTH,
   type GrpcServer,
   type HealthService,
 } from '@milena/rpc';
-import { createObserverNode, type ServiceNode } from '@milena/service-process';
+import { createObserverNode, type ServiceNode, type RoleOptions } from '@milena/service-process';
 import { createAdminConnect } from './admin-connect';
 import { serveAdminGrpc } from './admin-grpc';
 import { createAdminHttpServer, type AdminHttpServer } from './admin-http-server';
 import { identifyCallers } from './identify-callers';
-
-/** The service name under which the gRPC health service reports the overall status of the server. */
-const OVERALL_HEALTH = '';
 /** How often the gateway checks whether it follows a live quorum. */
 const HEALTH_INTERVAL_MS = 50;
 /** How long in-flight calls may take to complete when the gateway stops. */
@@ -31,15 +28,7 @@ const DRAIN_MS = 300;
 const CONNECTIONS_MAX = { GRPC: 10_000, HTTP: 1_000 };
 
 /** Options of `GatewayProcess`. */
-export interface GatewayProcessOptions {
-  readonly config: NodeConfig;
-  /** The security components shared by all roles of the process. Default: created from `config`. */
-  readonly security?: NodeSecurity;
-  readonly outputs: Pick<Platform, 'logger' | 'tracer' | 'meter'>;
-  /** Called when the process must exit immediately, because its state can no longer be trusted. */
-  readonly onFatal: (error: unknown) => void;
-  /** Set if another role of this process owns the metadata log, and starts and stops it. */
-  readonly node?: ServiceNode;
+export interface GatewayProcessOptions extends RoleOptions {
   /** Serves the metrics, health and readiness paths on the HTTP listener. */
   readonly monitor?: (request: IncomingMessage, response: ServerResponse) => boolean;
 }

@@ -1,3 +1,5 @@
+import type { NodeConfig } from '@milena/config';
+import type { NodeSecurity } from '@milena/node-security';
 import type { Connector, Platform } from '@milena/platform';
 import type { RaftDriver } from '@milena/raft-driver';
 
@@ -11,4 +13,16 @@ export interface ServiceNode {
    * Resolves to the cluster id: immediately if the directory is formatted, otherwise once the quorum has reported it.
    */
   clusterId(): Promise<string>;
+}
+
+/** The options of each role that a process can run: broker, controller, admin gateway or ZooKeeper shim. */
+export interface RoleOptions {
+  readonly config: NodeConfig;
+  /** The security components shared by all roles of the process. Default: created from `config`. */
+  readonly security?: NodeSecurity;
+  readonly outputs: Pick<Platform, 'logger' | 'tracer' | 'meter'>;
+  /** Called when the process must exit immediately, because its state can no longer be trusted. */
+  readonly onFatal: (error: unknown) => void;
+  /** Set if another role of this process owns the metadata log, and starts and stops it. */
+  readonly node?: ServiceNode;
 }

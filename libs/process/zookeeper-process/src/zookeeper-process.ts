@@ -1,9 +1,7 @@
 import { createHash } from 'node:crypto';
-import type { NodeConfig } from '@milena/config';
 import { ConnectionAdmission } from '@milena/connection-admission';
 import { invariant, type Endpoint } from '@milena/model';
 import { NodeSecurity } from '@milena/node-security';
-import type { Platform } from '@milena/platform';
 import { createNodePlatform } from '@milena/platform-node';
 import {
   createActiveControllerChannel,
@@ -15,36 +13,22 @@ import {
   createGrpcServer,
   createHealthService,
   listenErrorText,
+  OVERALL_HEALTH,
   type GrpcServer,
   type HealthService,
 } from '@milena/rpc';
-import { createObserverNode, type ServiceNode } from '@milena/service-process';
+import { createObserverNode, type ServiceNode, type RoleOptions } from '@milena/service-process';
 import { fourLetterWord } from '@milena/zookeeper';
 import { ZookeeperListener, type ClientSocket } from '@milena/zookeeper-listener';
 import { ZookeeperServer } from '@milena/zookeeper-server';
 import { serverRole } from './server-role';
 import { clientLimits, shimSettings } from './shim-settings';
-
-/** The service name that stands for the entire server in the gRPC health protocol. */
-const OVERALL_HEALTH = '';
 /** Time allowed at shutdown for in-flight health checks to complete. */
 const DRAIN_MS = 200;
 
-/** Options of `ZookeeperProcess`. */
-export interface ZookeeperProcessOptions {
-  readonly config: NodeConfig;
-  /** Security setup shared by the process. Default: created from `config`. */
-  readonly security?: NodeSecurity;
-  readonly outputs: Pick<Platform, 'logger' | 'tracer' | 'meter'>;
-  /** Called when the process must exit immediately, because its state can no longer be trusted. */
-  readonly onFatal: (error: unknown) => void;
-  /** Set if another role in this process owns the metadata log. That role starts and stops it. */
-  readonly node?: ServiceNode;
-}
-
 /** A ZooKeeper shim with its listeners and its replica of the metadata log. */
 export class ZookeeperProcess {
-  readonly #options: ZookeeperProcessOptions;
+  readonly #options: RoleOptions;
   readonly #node: ServiceNode;
   readonly #channel: ActiveControllerChannel & CallSeries;
   readonly #health: HealthService;
@@ -57,7 +41,7 @@ export class ZookeeperProcess {
    * Creates a ZooKeeper shim from its configuration. Throws `UnusableLogDirectory` if its log directory belongs to another
    * node.
    */
-  constructor(options: ZookeeperProcessOptions) {
+  constructor(options: RoleOptions) {
     const { config, outputs, onFatal, security = new NodeSecurity(config, outputs.logger) } = options;
     const endpoints = config.endpoints.zookeeper;
     invariant(endpoints !== undefined, 'a shim must have listeners', { nodeId: config.nodeId });

@@ -1,11 +1,5 @@
-import type { LogEntry, ProducerIdentity, TransactionEnd } from '@milena/coordinator';
-import {
-  CoordinatorLog,
-  createCoordinatorState,
-  type Coordinator,
-  type CoordinatorLogOptions,
-  type LogPosition,
-} from '@milena/coordinator-runtime';
+import type { ProducerIdentity, TransactionEnd } from '@milena/coordinator';
+import { ReplicatedCoordinator, type CoordinatorDependencies } from '@milena/coordinator-runtime';
 import {
   decodeCoordinatorRecord,
   encodeCoordinatorRecord,
@@ -21,25 +15,18 @@ import {
   type Respond,
 } from '@milena/groups';
 import type { ErrorName } from '@milena/model';
-import { DeadlineTimer, type Platform } from '@milena/platform';
+import { DeadlineTimer } from '@milena/platform';
 import { TransactionGuard, type Partition } from '@milena/replica-manager';
-import type { ReplicatedState } from '@milena/replicated-state';
 import { validateMarker, type TransactionMarker } from '@milena/replication';
 import type { GroupEnvironment } from './group-environment';
 import { newMemberId } from './member-id';
 
 /** The dependencies that all group coordinators of a broker share. */
-export interface CoordinatorParts {
-  readonly platform: Platform;
+export interface CoordinatorParts extends CoordinatorDependencies {
   readonly settings: GroupSettings;
   readonly environment: GroupEnvironment;
   /** `offsets.commit.timeout.ms` */
   readonly commitTimeoutMs: number;
-  /** Appends to a partition if this broker leads it in the given epoch. */
-  readonly append: (
-    partition: Partition,
-    ...appended: Parameters<CoordinatorLogOptions['append']>
-  ) => ReturnType<CoordinatorLogOptions['append']>;
   readonly count: (event: GroupEvent, amount: number) => void;
 }
 
@@ -49,27 +36,25 @@ export type GroupOperation<Response> = (groups: GroupCoordinator, now: Moment, r
 /**
  * The active group coordinator of one partition. Connects a `GroupCoordinator` to its replicated state and its timer.
  */
-export class ActiveCoordinator implements Coordinator<GroupsImage> {
+export class ActiveCoordinator extends ReplicatedCoordinator<GroupsImage, CoordinatorRecord> {
   readonly groups: GroupCoordinator;
-  readonly #log: CoordinatorLog;
-  readonly #state: ReplicatedState<GroupsImage, CoordinatorRecord, LogEntry, LogEntry>;
   readonly #timer: DeadlineTimer;
 
   constructor(
     private readonly parts: CoordinatorParts,
-    private readonly partition: Partition,
+    partition: Partition,
     /** The state committed before this broker's leader epoch. */
     image: GroupsImage,
   ) {
-    const { platform, settings, append, count } = parts;
-    const { clock, logger, random, timers } = platform;
-    this.#log = new CoordinatorLog({ clock, append: (epoch, batches) => append(partition, epoch, batches) });
-    this.#state = createCoordinatorState({
-      ...{ name: 'group-coordinator', empty: GroupsImage.empty, image, log: this.#log, timers },
-      replay: (before, records) => before.replay(records),
+    super(parts, partition, {
+      name: 'group-coordinator',
+      empty: GroupsImage.empty,
+      image,
       encode: encodeCoordinatorRecord,
       decode: decodeCoordinatorRecord,
     });
+    const { platform, settings, count } = parts;
+    const { clock, logger, random, timers } = platform;
     this.groups = new GroupCoordinator({
       settings,
       consumerTimes: (groupId) => parts.environment.times(groupId),
@@ -77,7 +62,7 @@ export class ActiveCoordinator implements Coordinator<GroupsImage> {
       streamsTimes: (groupId) => parts.environment.streamsTimes(groupId),
       topics: () => parts.environment.topics(),
       logger,
-      image: () => this.#state.latest,
+      image: () => this.state.latest,
       newMemberId: (prefix) => newMemberId(prefix, random),
       outputs: { write: (write) => this.#write(write), count },
     });
@@ -89,25 +74,11 @@ export class ActiveCoordinator implements Coordinator<GroupsImage> {
     });
   }
 
-  /** The state built from committed records only. */
-  get committed(): GroupsImage {
-    return this.#state.committed;
-  }
-
-  get committedUpTo(): LogPosition | undefined {
-    return this.#log.committedUpTo;
-  }
-
   /** Starts coordinating in the given leader epoch. */
-  start(leaderEpoch: number): void {
-    this.#state.onLeader(leaderEpoch);
+  override start(leaderEpoch: number): void {
+    super.start(leaderEpoch);
     this.groups.load(this.#now());
     this.#timer.schedule();
-  }
-
-  /** Continues in a higher leader epoch without affecting members or pending requests. */
-  continueIn(leaderEpoch: number): void {
-    this.#state.onNextEpoch(leaderEpoch);
   }
 
   /** Runs an operation on the coordinator. The response may take until a group's next generation is formed. */
@@ -116,11 +87,6 @@ export class ActiveCoordinator implements Coordinator<GroupsImage> {
       request(this.groups, this.#now(), resolve);
       this.#timer.schedule();
     });
-  }
-
-  /** Completes the writes below the new high watermark. */
-  highWatermarkMoved(): void {
-    for (const batch of this.#log.takeCommitted(this.partition.highWatermark)) this.#state.onCommitted(batch);
   }
 
   /** Returns the guard that keeps a producer from committing offsets in a transaction that would never be ended. */
@@ -135,7 +101,7 @@ export class ActiveCoordinator implements Coordinator<GroupsImage> {
     const { producerId, producerEpoch, outcome, coordinatorEpoch } = end;
     const record = { type: 'TransactionEnd', producerId, producerEpoch, outcome, coordinatorEpoch } as const;
     const decision = { records: [record], respond: () => undefined };
-    const written = this.#state.submit(() => decision, { operation: 'transaction end', timeoutMs });
+    const written = this.state.submit(() => decision, { operation: 'transaction end', timeoutMs });
     this.highWatermarkMoved();
     const ended = await written;
     return ended.ok ? 'NONE' : ended.error.code;
@@ -147,15 +113,15 @@ export class ActiveCoordinator implements Coordinator<GroupsImage> {
   }
 
   /** Stops the coordinator and fails pending requests with NOT_COORDINATOR. */
-  close(): void {
+  override close(): void {
     this.#timer.close();
     this.groups.close(this.#now());
-    this.#state.onResigned();
+    super.close();
   }
 
   #write({ operation, records, settled }: RequestedWrite): void {
     const timeoutMs = this.parts.commitTimeoutMs;
-    const written = this.#state.submit(() => ({ records, respond: () => undefined }), { operation, timeoutMs });
+    const written = this.state.submit(() => ({ records, respond: () => undefined }), { operation, timeoutMs });
     void written.then((outcome) => {
       settled(outcome.ok ? undefined : outcome.error.code, this.#now());
       this.#timer.schedule();

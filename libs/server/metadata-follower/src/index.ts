@@ -8,3 +8,4 @@ export {
   type MetadataMoment,
 } from './metadata-history';
 export { why, type WhyLink, type WhySubject } from './why';
+export { ConditionWaiters } from './condition-waiters';

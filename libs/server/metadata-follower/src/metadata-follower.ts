@@ -12,7 +12,7 @@ import {
   TransactionBuffer,
 } from '@milena/metadata';
 import { addOffset } from '@milena/model';
-import type { Logger, Platform, Timer } from '@milena/platform';
+import type { Logger, Platform } from '@milena/platform';
 import {
   applySpan,
   type CommittedBatch,
@@ -25,9 +25,7 @@ import {
   SnapshotGenerator,
   type SnapshotTriggers,
 } from '@milena/raft-driver';
-
-/** Maximum number of callers that may wait for metadata at the same time. */
-const WAITERS_MAX = 10_000;
+import { ConditionWaiters } from './condition-waiters';
 
 /** The log position of a published image: its last record, or the last record of the snapshot it was loaded from. */
 export type PublishedAt = Pick<CommittedBatch, 'lastOffset' | 'epoch' | 'timestamp'>;
@@ -69,12 +67,6 @@ interface DecodedBatch extends Omit<CommittedBatch, 'records'> {
   readonly records: readonly MetadataRecord[];
 }
 
-interface Waiter {
-  readonly isDue: () => boolean;
-  readonly done: (reached: boolean) => void;
-  readonly timer: Timer;
-}
-
 /**
  * Follows the metadata log as an observer, like Kafka's MetadataLoader: it turns batches into deltas and images, and
  * publishes every image. A metadata transaction is published as one delta when it ends, and not at all if it is aborted
@@ -90,7 +82,7 @@ export class MetadataFollower implements MetadataLogListener {
   /** End offset (exclusive) of what the log has delivered, including control records and an open transaction. */
   #deliveredEnd = 0;
   readonly #transactions = new TransactionBuffer<DecodedBatch>();
-  readonly #waiters = new Set<Waiter>();
+  readonly #waiters = new ConditionWaiters();
   readonly #generator: SnapshotGenerator | undefined;
 
   constructor(private readonly options: MetadataFollowerOptions) {
@@ -134,18 +126,7 @@ export class MetadataFollower implements MetadataLogListener {
   }
 
   #waitUntil(isDue: () => boolean, timeoutMs: number): Promise<boolean> {
-    if (isDue()) return Promise.resolve(true);
-    if (timeoutMs <= 0 || this.#isClosed || this.#waiters.size >= WAITERS_MAX) return Promise.resolve(false);
-    return new Promise((resolve) => {
-      const done = (reached: boolean): void => {
-        waiter.timer.cancel();
-        this.#waiters.delete(waiter);
-        resolve(reached);
-      };
-      const timer = this.options.platform.timers.after(timeoutMs, () => done(false));
-      const waiter: Waiter = { isDue, done, timer };
-      this.#waiters.add(waiter);
-    });
+    return this.#waiters.wait(isDue, timeoutMs, this.options.platform.timers);
   }
 
   /**
@@ -197,7 +178,7 @@ export class MetadataFollower implements MetadataLogListener {
 
   onDelivered(end: number): void {
     this.#deliveredEnd = Math.max(this.#deliveredEnd, end);
-    for (const waiter of [...this.#waiters]) if (waiter.isDue()) waiter.done(true);
+    this.#waiters.check();
   }
 
   onLeader(): void {
@@ -216,7 +197,7 @@ export class MetadataFollower implements MetadataLogListener {
   close(): void {
     this.#isClosed = true;
     this.#generator?.close();
-    for (const waiter of [...this.#waiters]) waiter.done(false);
+    this.#waiters.close();
   }
 
   #seen(record: MetadataRecord): MetadataRecord {

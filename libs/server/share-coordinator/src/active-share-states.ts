@@ -1,16 +1,6 @@
-import type { LogEntry } from '@milena/coordinator';
-import {
-  CoordinatorLog,
-  createCoordinatorState,
-  recordsOnly,
-  type Coordinator,
-  type CoordinatorLogOptions,
-  type LogPosition,
-} from '@milena/coordinator-runtime';
+import { recordsOnly, ReplicatedCoordinator, type CoordinatorDependencies } from '@milena/coordinator-runtime';
 import type { Result, Uuid } from '@milena/model';
-import type { Platform } from '@milena/platform';
 import type { Partition } from '@milena/replica-manager';
-import type { ReplicatedState } from '@milena/replicated-state';
 import {
   decodeShareStateRecord,
   encodeShareStateRecord,
@@ -28,61 +18,28 @@ const BATCH_RECORDS_MAX = 500;
 const LOG_RECORDS_MIN = 10_000;
 
 /** The dependencies that all share coordinators of a broker have in common. */
-export interface ShareStateParts {
-  readonly platform: Platform;
+export interface ShareStateParts extends CoordinatorDependencies {
   readonly updatesPerSnapshot: number;
   /** `share.coordinator.write.timeout.ms` */
   readonly writeTimeoutMs: number;
-  /** Appends to a partition if this broker leads it in the given epoch. */
-  readonly append: (
-    partition: Partition,
-    ...appended: Parameters<CoordinatorLogOptions['append']>
-  ) => ReturnType<CoordinatorLogOptions['append']>;
 }
 
 /** The active share coordinator of one `__share_group_state` partition. */
-export class ActiveShareStates implements Coordinator<ShareStatesImage> {
-  readonly #log: CoordinatorLog;
-  readonly #state: ReplicatedState<ShareStatesImage, ShareStateRecord, LogEntry, LogEntry>;
+export class ActiveShareStates extends ReplicatedCoordinator<ShareStatesImage, ShareStateRecord> {
   #isPruning = false;
 
   constructor(
     private readonly parts: ShareStateParts,
-    private readonly partition: Partition,
+    partition: Partition,
     image: ShareStatesImage,
   ) {
-    const { clock, timers } = parts.platform;
-    this.#log = new CoordinatorLog({ clock, append: (epoch, batches) => parts.append(partition, epoch, batches) });
-    this.#state = createCoordinatorState({
-      ...{ name: 'share-coordinator', empty: ShareStatesImage.empty, image, log: this.#log, timers },
-      replay: (before, records) => before.replay(records),
+    super(parts, partition, {
+      name: 'share-coordinator',
+      empty: ShareStatesImage.empty,
+      image,
       encode: encodeShareStateRecord,
       decode: recordsOnly(decodeShareStateRecord),
     });
-  }
-
-  get committed(): ShareStatesImage {
-    return this.#state.committed;
-  }
-
-  get committedUpTo(): LogPosition | undefined {
-    return this.#log.committedUpTo;
-  }
-
-  start(leaderEpoch: number): void {
-    this.#state.onLeader(leaderEpoch);
-  }
-
-  continueIn(leaderEpoch: number): void {
-    this.#state.onNextEpoch(leaderEpoch);
-  }
-
-  highWatermarkMoved(): void {
-    for (const batch of this.#log.takeCommitted(this.partition.highWatermark)) this.#state.onCommitted(batch);
-  }
-
-  close(): void {
-    this.#state.onResigned();
   }
 
   /** Runs a decision on the latest image, and resolves with its response once its records are committed. */
@@ -92,7 +49,7 @@ export class ActiveShareStates implements Coordinator<ShareStatesImage> {
   ): Promise<Result<Response>> {
     const { platform, updatesPerSnapshot, writeTimeoutMs } = this.parts;
     const moment = { wallMs: platform.clock.wallMs(), updatesPerSnapshot };
-    const outcome = this.#state.submit(
+    const outcome = this.state.submit(
       (image) => {
         const { records, response } = decide(image, moment);
         return { records, respond: () => response };
@@ -120,7 +77,7 @@ export class ActiveShareStates implements Coordinator<ShareStatesImage> {
     if (this.#isPruning || log.logEndOffset - log.logStartOffset <= recordsMax) return;
     this.#isPruning = true;
     const end = log.logEndOffset;
-    const isWritten = await this.#writeAll('snapshots of all states', snapshotsOf(this.#state.latest, this.#wallMs()));
+    const isWritten = await this.#writeAll('snapshots of all states', snapshotsOf(this.state.latest, this.#wallMs()));
     this.#isPruning = false;
     if (!isWritten || this.partition.leaderState === undefined) return;
     const pruned = this.partition.deleteRecordsBefore(end);

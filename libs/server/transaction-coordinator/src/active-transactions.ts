@@ -1,16 +1,6 @@
-import type { LogEntry } from '@milena/coordinator';
-import {
-  CoordinatorLog,
-  createCoordinatorState,
-  recordsOnly,
-  type Coordinator,
-  type CoordinatorLogOptions,
-  type LogPosition,
-} from '@milena/coordinator-runtime';
+import { recordsOnly, ReplicatedCoordinator, type CoordinatorDependencies } from '@milena/coordinator-runtime';
 import { failure, type ProducerId, type Result } from '@milena/model';
-import type { Platform } from '@milena/platform';
 import type { Partition } from '@milena/replica-manager';
-import type { ReplicatedState } from '@milena/replicated-state';
 import {
   abortTimedOut,
   completeTransaction,
@@ -41,15 +31,9 @@ export interface DecidedTransaction {
 }
 
 /** The dependencies that all transaction coordinators of a broker share. */
-export interface TransactionParts {
-  readonly platform: Platform;
+export interface TransactionParts extends CoordinatorDependencies {
   /** `transactional.id.expiration.ms` */
   readonly expirationMs: number;
-  /** Appends to a partition if this broker leads it in the given epoch. */
-  readonly append: (
-    partition: Partition,
-    ...appended: Parameters<CoordinatorLogOptions['append']>
-  ) => ReturnType<CoordinatorLogOptions['append']>;
   readonly newProducerId: () => Promise<Result<ProducerId>>;
   /**
    * Writes the markers to all partitions. Resolves to true when done, or false once another coordinator takes over (see
@@ -68,9 +52,7 @@ export type Decide<Response> = (
  * The active transaction coordinator of one `__transaction_state` partition. Decides requests and completes prepared
  * transactions.
  */
-export class ActiveTransactions implements Coordinator<TransactionsImage> {
-  readonly #log: CoordinatorLog;
-  readonly #state: ReplicatedState<TransactionsImage, TransactionRecord, LogEntry, LogEntry>;
+export class ActiveTransactions extends ReplicatedCoordinator<TransactionsImage, TransactionRecord> {
   /** Transactional ids that were written recently and may need markers once the write is committed. */
   readonly #decided = new Set<string>();
   /**
@@ -83,45 +65,32 @@ export class ActiveTransactions implements Coordinator<TransactionsImage> {
 
   constructor(
     private readonly parts: TransactionParts,
-    private readonly partition: Partition,
+    partition: Partition,
     image: TransactionsImage,
   ) {
-    const { clock, timers } = parts.platform;
-    this.#log = new CoordinatorLog({ clock, append: (epoch, batches) => parts.append(partition, epoch, batches) });
-    this.#state = createCoordinatorState({
-      ...{ name: 'transaction-coordinator', empty: TransactionsImage.empty, image, log: this.#log, timers },
-      replay: (before, records) => before.replay(records),
+    super(parts, partition, {
+      name: 'transaction-coordinator',
+      empty: TransactionsImage.empty,
+      image,
       encode: encodeTransactionRecord,
       decode: recordsOnly(decodeTransactionRecord),
     });
   }
 
-  get committed(): TransactionsImage {
-    return this.#state.committed;
-  }
-
-  get committedUpTo(): LogPosition | undefined {
-    return this.#log.committedUpTo;
-  }
-
-  start(leaderEpoch: number): void {
-    this.#state.onLeader(leaderEpoch);
+  override start(leaderEpoch: number): void {
+    super.start(leaderEpoch);
     for (const [transactionalId] of this.committed.entries()) this.#decided.add(transactionalId);
     this.#finishDecided();
   }
 
-  continueIn(leaderEpoch: number): void {
-    this.#state.onNextEpoch(leaderEpoch);
-  }
-
-  highWatermarkMoved(): void {
-    for (const batch of this.#log.takeCommitted(this.partition.highWatermark)) this.#state.onCommitted(batch);
+  override highWatermarkMoved(): void {
+    super.highWatermarkMoved();
     this.#finishDecided();
   }
 
-  close(): void {
+  override close(): void {
     this.#isClosed = true;
-    this.#state.onResigned();
+    super.close();
   }
 
   /**
@@ -172,7 +141,7 @@ export class ActiveTransactions implements Coordinator<TransactionsImage> {
     const wallMs = this.parts.platform.clock.wallMs();
     const moment = freshProducerId === undefined ? { wallMs } : { wallMs, freshProducerId };
     let written: readonly TransactionRecord[] = [];
-    const outcome = this.#state.submit(
+    const outcome = this.state.submit(
       (image) => {
         const { records, response } = decide(image, moment);
         written = records;
@@ -192,7 +161,7 @@ export class ActiveTransactions implements Coordinator<TransactionsImage> {
   #finishDecided(): void {
     for (const transactionalId of this.#decided) {
       const transaction = this.committed.find(transactionalId);
-      if (transaction !== this.#state.latest.find(transactionalId)) continue;
+      if (transaction !== this.state.latest.find(transactionalId)) continue;
       this.#decided.delete(transactionalId);
       const isDecided = transaction?.status === 'PrepareCommit' || transaction?.status === 'PrepareAbort';
       if (!isDecided || this.#finishing.has(transaction)) continue;
@@ -202,7 +171,7 @@ export class ActiveTransactions implements Coordinator<TransactionsImage> {
   }
 
   async #finish(transactionalId: string, transaction: Transaction): Promise<void> {
-    const coordinatorEpoch = this.#state.epoch;
+    const coordinatorEpoch = this.state.epoch;
     if (coordinatorEpoch === undefined) return;
     const decided = { transactionalId, transaction, coordinatorEpoch, decision: (this.#decisions += 1) };
     const isDone = await this.parts.finish(decided, () => this.#isClosed);

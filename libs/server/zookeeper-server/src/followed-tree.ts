@@ -1,12 +1,9 @@
 import { ZNODES_FEATURE } from '@milena/controller';
 import type { ZnodeEvent, ZnodesImage } from '@milena/metadata';
-import { MetadataFollower, type PublishedAt } from '@milena/metadata-follower';
-import type { Platform, Timer } from '@milena/platform';
+import { MetadataFollower, ConditionWaiters, type PublishedAt } from '@milena/metadata-follower';
+import type { Platform } from '@milena/platform';
 import type { CommittedLeaderChange, MetadataLog, SnapshotTriggers } from '@milena/raft-driver';
 import { ClientTree, type LogChange, type OnZnodeEvent } from '@milena/zookeeper';
-
-/** Maximum number of concurrent waits for a zxid. */
-const WAITERS_MAX = 10_000;
 
 /** Options of `FollowedTree`. */
 export interface FollowedTreeOptions {
@@ -27,18 +24,11 @@ export interface FollowedTreeOptions {
   readonly onEvents: (events: readonly ZnodeEvent[], before: ZnodesImage) => void;
 }
 
-interface Waiter {
-  readonly zxid: number;
-  readonly done: (reached: boolean) => void;
-  readonly timer: Timer;
-}
-
 /** Keeps the client-visible tree up to date with the metadata log. */
 export class FollowedTree {
   readonly tree: ClientTree;
   readonly #follower: MetadataFollower;
-  readonly #waiters = new Set<Waiter>();
-  #isClosed = false;
+  readonly #waiters = new ConditionWaiters();
   #takesZnodes = false;
   #isRestored = false;
 
@@ -73,25 +63,13 @@ export class FollowedTree {
 
   /** Resolves to whether the tree reached `zxid` within `timeoutMs`. */
   waitFor(zxid: number, timeoutMs: number): Promise<boolean> {
-    if (this.tree.lastZxid >= zxid) return Promise.resolve(true);
-    if (timeoutMs <= 0 || this.#isClosed || this.#waiters.size >= WAITERS_MAX) return Promise.resolve(false);
-    return new Promise((resolve) => {
-      const done = (reached: boolean): void => {
-        waiter.timer.cancel();
-        this.#waiters.delete(waiter);
-        resolve(reached);
-      };
-      const timer = this.options.platform.timers.after(timeoutMs, () => done(false));
-      const waiter: Waiter = { zxid, done, timer };
-      this.#waiters.add(waiter);
-    });
+    return this.#waiters.wait(() => this.tree.lastZxid >= zxid, timeoutMs, this.options.platform.timers);
   }
 
   /** Stops following the log and fails all pending waits. The tree remains readable. */
   close(): void {
-    this.#isClosed = true;
     this.#follower.close();
-    for (const waiter of [...this.#waiters]) waiter.done(false);
+    this.#waiters.close();
   }
 
   #applyLeaderChange({ leaderId, epoch, offset, timestamp }: CommittedLeaderChange): void {
@@ -107,8 +85,7 @@ export class FollowedTree {
     const { mountConflict } = this.tree;
     if ((mountConflict !== undefined) !== hadConflict) this.options.onMountChange(mountConflict);
     if (events.length > 0) this.options.onEvents(events, before);
-    const { lastZxid } = this.tree;
-    for (const waiter of [...this.#waiters]) if (waiter.zxid <= lastZxid) waiter.done(true);
+    this.#waiters.check();
   }
 }
 

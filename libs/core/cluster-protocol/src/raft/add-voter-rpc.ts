@@ -1,12 +1,10 @@
 import { AddVoterRequestSchema, AddVoterResponseSchema } from '@milena/proto';
 import type { AddVoterRequest, AddVoterResponse } from '@milena/raft';
-import { defineRpc } from '../rpc';
+import { defineRaftRpc } from './define-raft-rpc';
 import {
-  checkMetadataLog,
   clusterIdFromWire,
   requiredEndpointFromWire,
   endpointToWire,
-  METADATA_LOG,
   outcomeFromWire,
   outcomeToWire,
   replicaKeyFromWire,
@@ -15,29 +13,25 @@ import {
 import { naturalFromWire } from '../wire-values';
 
 /** AddVoter (KIP-853, Kafka's AddRaftVoter). */
-export const addVoterRpc = defineRpc(
-  'raft.v1.RaftService/AddVoter',
+export const addVoterRpc = defineRaftRpc(
+  'AddVoter',
   {
     schema: AddVoterRequestSchema,
     toWire: (request: AddVoterRequest) => ({
       clusterId: request.clusterId ?? '',
-      topicPartition: METADATA_LOG,
       voter: replicaKeyToWire(request.voter),
       endpoint: endpointToWire(request.voter.id, request.endpoint),
       timeoutMs: request.timeoutMs,
       ackWhenCommitted: request.ackWhenCommitted,
     }),
-    fromWire(message): AddVoterRequest {
-      checkMetadataLog(message.topicPartition);
-      return {
-        type: 'addVoter',
-        ...clusterIdFromWire(message.clusterId),
-        voter: replicaKeyFromWire(message.voter),
-        endpoint: requiredEndpointFromWire(message.endpoint),
-        timeoutMs: naturalFromWire(message.timeoutMs, 'timeout'),
-        ackWhenCommitted: message.ackWhenCommitted,
-      };
-    },
+    fromWire: (message): AddVoterRequest => ({
+      type: 'addVoter',
+      ...clusterIdFromWire(message.clusterId),
+      voter: replicaKeyFromWire(message.voter),
+      endpoint: requiredEndpointFromWire(message.endpoint),
+      timeoutMs: naturalFromWire(message.timeoutMs, 'timeout'),
+      ackWhenCommitted: message.ackWhenCommitted,
+    }),
   },
   {
     schema: AddVoterResponseSchema,

@@ -1,34 +1,30 @@
 import { MalformedInput } from '@milena/bytes';
 import { BeginQuorumEpochRequestSchema, BeginQuorumEpochResponseSchema } from '@milena/proto';
 import type { BeginQuorumEpochRequest, BeginQuorumEpochResponse } from '@milena/raft';
-import { defineRpc } from '../rpc';
+import { defineRaftRpc } from './define-raft-rpc';
 import {
-  checkMetadataLog,
   endpointFromWire,
   endpointToWire,
   responseHeaderFromWire,
   responseHeaderToWire,
-  METADATA_LOG,
   replicaKeyFromWire,
   replicaKeyToWire,
 } from './raft-wire-values';
 import { naturalFromWire } from '../wire-values';
 
 /** BeginQuorumEpoch (KIP-595). */
-export const beginQuorumEpochRpc = defineRpc(
-  'raft.v1.RaftService/BeginQuorumEpoch',
+export const beginQuorumEpochRpc = defineRaftRpc(
+  'BeginQuorumEpoch',
   {
     schema: BeginQuorumEpochRequestSchema,
     toWire: (request: BeginQuorumEpochRequest) => ({
       clusterId: request.clusterId,
-      topicPartition: METADATA_LOG,
       voter: replicaKeyToWire(request.voter),
       leaderId: request.leaderId,
       epoch: request.epoch,
       leaderEndpoint: endpointToWire(request.leaderId, request.leaderEndpoint),
     }),
     fromWire(message): BeginQuorumEpochRequest {
-      checkMetadataLog(message.topicPartition);
       if (message.leaderEndpoint === undefined) throw new MalformedInput('the leader endpoint is missing');
       return {
         type: 'beginQuorumEpoch',

@@ -1,20 +1,19 @@
 import { NO_OFFSET } from '@milena/model';
 import { DescribeQuorumRequestSchema, DescribeQuorumResponseSchema, type ReplicaState } from '@milena/proto';
 import type { DescribeQuorumRequest, DescribeQuorumResponse, ReplicaProgress } from '@milena/raft';
-import { defineRpc } from '../rpc';
+import { defineRaftRpc } from './define-raft-rpc';
 import {
-  checkMetadataLog,
   endpointFromWire,
   endpointToWire,
   responseHeaderFromWire,
   responseHeaderToWire,
   highWatermarkFromWire,
-  METADATA_LOG,
   optionalOffsetToWire,
   replicaKeyFromWire,
   replicaKeyToWire,
   softwareVersionFromWire,
   timestampFromWire,
+  clusterIdFromWire,
 } from './raft-wire-values';
 import { offsetFromWire } from '../wire-values';
 
@@ -41,15 +40,12 @@ function progressFromWire(message: ReplicaState): ReplicaProgress {
 }
 
 /** DescribeQuorum (KIP-642). */
-export const describeQuorumRpc = defineRpc(
-  'raft.v1.RaftService/DescribeQuorum',
+export const describeQuorumRpc = defineRaftRpc(
+  'DescribeQuorum',
   {
     schema: DescribeQuorumRequestSchema,
-    toWire: (request: DescribeQuorumRequest) => ({ clusterId: request.clusterId ?? '', topicPartition: METADATA_LOG }),
-    fromWire(message): DescribeQuorumRequest {
-      checkMetadataLog(message.topicPartition);
-      return { type: 'describeQuorum', ...(message.clusterId === '' ? {} : { clusterId: message.clusterId }) };
-    },
+    toWire: (request: DescribeQuorumRequest) => ({ clusterId: request.clusterId ?? '' }),
+    fromWire: (message): DescribeQuorumRequest => ({ type: 'describeQuorum', ...clusterIdFromWire(message.clusterId) }),
   },
   {
     schema: DescribeQuorumResponseSchema,

@@ -1,34 +1,28 @@
 import { DescribeReplicaRequestSchema, DescribeReplicaResponseSchema } from '@milena/proto';
 import type { DescribeReplicaRequest, DescribeReplicaResponse } from '@milena/raft';
-import { defineRpc } from '../rpc';
+import { defineRaftRpc } from './define-raft-rpc';
 import {
-  checkMetadataLog,
   responseHeaderFromWire,
   responseHeaderToWire,
   kraftVersionsFromWire,
-  METADATA_LOG,
   replicaKeyFromWire,
   replicaKeyToWire,
 } from './raft-wire-values';
 
 /** DescribeReplica: the leader's check of an endpoint before it adds that endpoint to the voter set. */
-export const describeReplicaRpc = defineRpc(
-  'raft.v1.RaftService/DescribeReplica',
+export const describeReplicaRpc = defineRaftRpc(
+  'DescribeReplica',
   {
     schema: DescribeReplicaRequestSchema,
     toWire: (request: DescribeReplicaRequest) => ({
       clusterId: request.clusterId,
-      topicPartition: METADATA_LOG,
       replica: replicaKeyToWire(request.replica),
     }),
-    fromWire(message): DescribeReplicaRequest {
-      checkMetadataLog(message.topicPartition);
-      return {
-        type: 'describeReplica',
-        clusterId: message.clusterId,
-        replica: replicaKeyFromWire(message.replica),
-      };
-    },
+    fromWire: (message): DescribeReplicaRequest => ({
+      type: 'describeReplica',
+      clusterId: message.clusterId,
+      replica: replicaKeyFromWire(message.replica),
+    }),
   },
   {
     schema: DescribeReplicaResponseSchema,

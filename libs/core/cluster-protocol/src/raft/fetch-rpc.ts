@@ -2,13 +2,11 @@ import { MalformedInput } from '@milena/bytes';
 import { isSafeLong } from '@milena/model';
 import { type RaftEpochEndOffset, RaftFetchRequestSchema, RaftFetchResponseSchema } from '@milena/proto';
 import type { DivergingEpoch, FetchRequest, FetchResponse } from '@milena/raft';
-import { defineRpc } from '../rpc';
+import { defineRaftRpc } from './define-raft-rpc';
 import {
-  checkMetadataLog,
   responseHeaderFromWire,
   responseHeaderToWire,
   highWatermarkFromWire,
-  METADATA_LOG,
   optionalOffsetToWire,
   replicaKeyFromWire,
   replicaKeyToWire,
@@ -30,13 +28,12 @@ function readRoundFromWire(value: bigint): { readRound?: number } {
 }
 
 /** Fetch of the metadata log (KIP-595). Requests and responses alternate on one stream, in order. */
-export const raftFetchRpc = defineRpc(
-  'raft.v1.RaftService/Fetch',
+export const raftFetchRpc = defineRaftRpc(
+  'Fetch',
   {
     schema: RaftFetchRequestSchema,
     toWire: (request: FetchRequest) => ({
       clusterId: request.clusterId,
-      topicPartition: METADATA_LOG,
       replica: replicaKeyToWire(request.replica),
       epoch: request.epoch,
       fetchOffset: BigInt(request.fetchOffset),
@@ -47,7 +44,6 @@ export const raftFetchRpc = defineRpc(
       softwareVersion: request.softwareVersion ?? '',
     }),
     fromWire(message): FetchRequest {
-      checkMetadataLog(message.topicPartition);
       if (message.maxWaitMs < 0) throw new MalformedInput(`invalid max wait of ${message.maxWaitMs} ms`);
       return {
         type: 'fetch',

@@ -2,15 +2,8 @@ import { MalformedInput } from '@milena/bytes';
 import { isSafeLong } from '@milena/model';
 import { FetchSnapshotRequestSchema, FetchSnapshotResponseSchema } from '@milena/proto';
 import type { FetchSnapshotRequest, FetchSnapshotResponse } from '@milena/raft';
-import { defineRpc } from '../rpc';
-import {
-  checkMetadataLog,
-  responseHeaderFromWire,
-  responseHeaderToWire,
-  METADATA_LOG,
-  replicaKeyFromWire,
-  replicaKeyToWire,
-} from './raft-wire-values';
+import { defineRaftRpc } from './define-raft-rpc';
+import { responseHeaderFromWire, responseHeaderToWire, replicaKeyFromWire, replicaKeyToWire } from './raft-wire-values';
 import { snapshotIdFromWire, snapshotIdToWire } from './snapshot-id-wire';
 import { naturalFromWire } from '../wire-values';
 
@@ -20,31 +13,27 @@ function bytesFromWire(value: bigint, what: string): number {
 }
 
 /** FetchSnapshot of the metadata log (KIP-630). Each call returns one chunk. */
-export const fetchSnapshotRpc = defineRpc(
-  'raft.v1.RaftService/FetchSnapshot',
+export const fetchSnapshotRpc = defineRaftRpc(
+  'FetchSnapshot',
   {
     schema: FetchSnapshotRequestSchema,
     toWire: (request: FetchSnapshotRequest) => ({
       clusterId: request.clusterId,
-      topicPartition: METADATA_LOG,
       replica: replicaKeyToWire(request.replica),
       epoch: request.epoch,
       snapshotId: snapshotIdToWire(request.snapshotId),
       position: BigInt(request.position),
       maxBytes: request.maxBytes,
     }),
-    fromWire(message): FetchSnapshotRequest {
-      checkMetadataLog(message.topicPartition);
-      return {
-        type: 'fetchSnapshot',
-        clusterId: message.clusterId,
-        replica: replicaKeyFromWire(message.replica),
-        epoch: naturalFromWire(message.epoch, 'epoch'),
-        snapshotId: snapshotIdFromWire(message.snapshotId),
-        position: bytesFromWire(message.position, 'position'),
-        maxBytes: naturalFromWire(message.maxBytes, 'max bytes'),
-      };
-    },
+    fromWire: (message): FetchSnapshotRequest => ({
+      type: 'fetchSnapshot',
+      clusterId: message.clusterId,
+      replica: replicaKeyFromWire(message.replica),
+      epoch: naturalFromWire(message.epoch, 'epoch'),
+      snapshotId: snapshotIdFromWire(message.snapshotId),
+      position: bytesFromWire(message.position, 'position'),
+      maxBytes: naturalFromWire(message.maxBytes, 'max bytes'),
+    }),
   },
   {
     schema: FetchSnapshotResponseSchema,

@@ -4,19 +4,12 @@ import {
   errorCode,
   errorName,
   isSafeLong,
-  METADATA_PARTITION,
   NO_NODE,
   type Offset,
   type TimestampMs,
   timestampMs,
-  type TopicPartition,
 } from '@milena/model';
-import type {
-  KraftVersionRange,
-  NodeEndpoint,
-  ReplicaKey as WireReplicaKey,
-  TopicPartition as WireTopicPartition,
-} from '@milena/proto';
+import type { KraftVersionRange, NodeEndpoint, ReplicaKey as WireReplicaKey } from '@milena/proto';
 import {
   type KraftVersions,
   type ReplicaKey,
@@ -25,16 +18,6 @@ import {
   type VoterChangeOutcome,
 } from '@milena/raft';
 import { hostFromWire, naturalFromWire, offsetFromWire, uuidFromWire } from '../wire-values';
-
-/** The partition of the metadata log, to which every Raft request is addressed. */
-export const METADATA_LOG: TopicPartition = METADATA_PARTITION;
-
-/** Throws MalformedInput unless the request is addressed to the metadata log. */
-export function checkMetadataLog(topicPartition: WireTopicPartition | undefined): void {
-  if (topicPartition?.topic !== METADATA_LOG.topic || topicPartition.partition !== METADATA_LOG.partition) {
-    throw new MalformedInput(`not the metadata log: ${topicPartition?.topic}-${topicPartition?.partition}`);
-  }
-}
 
 /** Converts a replica key to message fields. An unknown directory id becomes the empty string. */
 export function replicaKeyToWire(key: ReplicaKey): { id: number; directoryId: string } {

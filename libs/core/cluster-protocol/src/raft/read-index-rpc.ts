@@ -1,31 +1,27 @@
 import { MalformedInput } from '@milena/bytes';
 import { ReadIndexRequestSchema, ReadIndexResponseSchema } from '@milena/proto';
 import type { ReadIndexRequest, ReadIndexResponse } from '@milena/raft';
-import { defineRpc } from '../rpc';
+import { defineRaftRpc } from './define-raft-rpc';
 import { offsetFromWire } from '../wire-values';
 import {
-  checkMetadataLog,
   clusterIdFromWire,
   responseHeaderFromWire,
   responseHeaderToWire,
-  METADATA_LOG,
   optionalOffsetToWire,
 } from './raft-wire-values';
 
 /**
  * ReadIndex: returns the offset up to which a linearizable read must apply the log (Raft dissertation, section 6.4).
  */
-export const readIndexRpc = defineRpc(
-  'raft.v1.RaftService/ReadIndex',
+export const readIndexRpc = defineRaftRpc(
+  'ReadIndex',
   {
     schema: ReadIndexRequestSchema,
     toWire: (request: ReadIndexRequest) => ({
       clusterId: request.clusterId ?? '',
-      topicPartition: METADATA_LOG,
       timeoutMs: request.timeoutMs,
     }),
     fromWire(message): ReadIndexRequest {
-      checkMetadataLog(message.topicPartition);
       if (message.timeoutMs < 0) throw new MalformedInput(`invalid timeout of ${message.timeoutMs} ms`);
       return { type: 'readIndex', ...clusterIdFromWire(message.clusterId), timeoutMs: message.timeoutMs };
     },

@@ -1,10 +1,8 @@
 import { RemoveVoterRequestSchema, RemoveVoterResponseSchema } from '@milena/proto';
 import type { RemoveVoterRequest, RemoveVoterResponse } from '@milena/raft';
-import { defineRpc } from '../rpc';
+import { defineRaftRpc } from './define-raft-rpc';
 import {
-  checkMetadataLog,
   clusterIdFromWire,
-  METADATA_LOG,
   outcomeFromWire,
   outcomeToWire,
   replicaKeyFromWire,
@@ -12,23 +10,19 @@ import {
 } from './raft-wire-values';
 
 /** RemoveVoter (KIP-853, Kafka's RemoveRaftVoter). */
-export const removeVoterRpc = defineRpc(
-  'raft.v1.RaftService/RemoveVoter',
+export const removeVoterRpc = defineRaftRpc(
+  'RemoveVoter',
   {
     schema: RemoveVoterRequestSchema,
     toWire: (request: RemoveVoterRequest) => ({
       clusterId: request.clusterId ?? '',
-      topicPartition: METADATA_LOG,
       voter: replicaKeyToWire(request.voter),
     }),
-    fromWire(message): RemoveVoterRequest {
-      checkMetadataLog(message.topicPartition);
-      return {
-        type: 'removeVoter',
-        ...clusterIdFromWire(message.clusterId),
-        voter: replicaKeyFromWire(message.voter),
-      };
-    },
+    fromWire: (message): RemoveVoterRequest => ({
+      type: 'removeVoter',
+      ...clusterIdFromWire(message.clusterId),
+      voter: replicaKeyFromWire(message.voter),
+    }),
   },
   {
     schema: RemoveVoterResponseSchema,

@@ -1,13 +1,11 @@
 import { UpdateVoterRequestSchema, UpdateVoterResponseSchema } from '@milena/proto';
 import type { UpdateVoterRequest, UpdateVoterResponse } from '@milena/raft';
-import { defineRpc } from '../rpc';
+import { defineRaftRpc } from './define-raft-rpc';
 import {
-  checkMetadataLog,
   clusterIdFromWire,
   requiredEndpointFromWire,
   endpointToWire,
   kraftVersionsFromWire,
-  METADATA_LOG,
   outcomeFromWire,
   outcomeToWire,
   replicaKeyFromWire,
@@ -16,29 +14,25 @@ import {
 import { naturalFromWire } from '../wire-values';
 
 /** UpdateVoter (KIP-853, Kafka's UpdateRaftVoter). */
-export const updateVoterRpc = defineRpc(
-  'raft.v1.RaftService/UpdateVoter',
+export const updateVoterRpc = defineRaftRpc(
+  'UpdateVoter',
   {
     schema: UpdateVoterRequestSchema,
     toWire: (request: UpdateVoterRequest) => ({
       clusterId: request.clusterId ?? '',
-      topicPartition: METADATA_LOG,
       epoch: request.epoch,
       voter: replicaKeyToWire(request.voter),
       endpoint: endpointToWire(request.voter.id, request.endpoint),
       kraftVersions: request.kraftVersions,
     }),
-    fromWire(message): UpdateVoterRequest {
-      checkMetadataLog(message.topicPartition);
-      return {
-        type: 'updateVoter',
-        ...clusterIdFromWire(message.clusterId),
-        epoch: naturalFromWire(message.epoch, 'epoch'),
-        voter: replicaKeyFromWire(message.voter),
-        endpoint: requiredEndpointFromWire(message.endpoint),
-        kraftVersions: kraftVersionsFromWire(message.kraftVersions),
-      };
-    },
+    fromWire: (message): UpdateVoterRequest => ({
+      type: 'updateVoter',
+      ...clusterIdFromWire(message.clusterId),
+      epoch: naturalFromWire(message.epoch, 'epoch'),
+      voter: replicaKeyFromWire(message.voter),
+      endpoint: requiredEndpointFromWire(message.endpoint),
+      kraftVersions: kraftVersionsFromWire(message.kraftVersions),
+    }),
   },
   {
     schema: UpdateVoterResponseSchema,

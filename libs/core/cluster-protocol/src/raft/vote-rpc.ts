@@ -1,24 +1,16 @@
 import { VoteRequestSchema, VoteResponseSchema } from '@milena/proto';
 import type { VoteRequest, VoteResponse } from '@milena/raft';
-import { defineRpc } from '../rpc';
-import {
-  checkMetadataLog,
-  responseHeaderFromWire,
-  responseHeaderToWire,
-  METADATA_LOG,
-  replicaKeyFromWire,
-  replicaKeyToWire,
-} from './raft-wire-values';
+import { defineRaftRpc } from './define-raft-rpc';
+import { responseHeaderFromWire, responseHeaderToWire, replicaKeyFromWire, replicaKeyToWire } from './raft-wire-values';
 import { naturalFromWire, offsetFromWire } from '../wire-values';
 
 /** Vote, with pre-vote (KIP-595, KIP-996). */
-export const voteRpc = defineRpc(
-  'raft.v1.RaftService/Vote',
+export const voteRpc = defineRaftRpc(
+  'Vote',
   {
     schema: VoteRequestSchema,
     toWire: (request: VoteRequest) => ({
       clusterId: request.clusterId,
-      topicPartition: METADATA_LOG,
       voter: replicaKeyToWire(request.voter),
       epoch: request.epoch,
       candidate: replicaKeyToWire(request.candidate),
@@ -26,19 +18,16 @@ export const voteRpc = defineRpc(
       lastOffset: BigInt(request.lastOffset),
       preVote: request.preVote,
     }),
-    fromWire(message): VoteRequest {
-      checkMetadataLog(message.topicPartition);
-      return {
-        type: 'vote',
-        clusterId: message.clusterId,
-        voter: replicaKeyFromWire(message.voter),
-        epoch: naturalFromWire(message.epoch, 'epoch'),
-        candidate: replicaKeyFromWire(message.candidate),
-        lastEpoch: naturalFromWire(message.lastEpoch, 'epoch'),
-        lastOffset: offsetFromWire(message.lastOffset),
-        preVote: message.preVote,
-      };
-    },
+    fromWire: (message): VoteRequest => ({
+      type: 'vote',
+      clusterId: message.clusterId,
+      voter: replicaKeyFromWire(message.voter),
+      epoch: naturalFromWire(message.epoch, 'epoch'),
+      candidate: replicaKeyFromWire(message.candidate),
+      lastEpoch: naturalFromWire(message.lastEpoch, 'epoch'),
+      lastOffset: offsetFromWire(message.lastOffset),
+      preVote: message.preVote,
+    }),
   },
   {
     schema: VoteResponseSchema,
