@@ -106,3 +106,4 @@ export {
 } from './cluster/unregister-controller';
 export type { AlterConfigsResponse } from './configs/decide-configs';
 export { alterAcls, type AlterAclsRequest, type AlterAclsResponse } from './security/alter-acls';
+export { isReassigning } from './partitions/reassignment';

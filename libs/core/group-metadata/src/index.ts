@@ -44,7 +44,6 @@ export {
   INITIAL_STREAMS_ASSIGNMENT,
   streamsStateOf,
   taskKey,
-  type Endpoint,
   type StreamsGroup,
   type StreamsGroupState,
   type StreamsMember,

@@ -58,11 +58,7 @@ export interface MemberAssignment {
 }
 
 /** A SyncGroup request, with which a member fetches its assignment. The leader's request carries all assignments. */
-export interface SyncGroupRequest {
-  readonly groupId: string;
-  readonly generationId: number;
-  readonly memberId: string;
-  readonly groupInstanceId?: string;
+export interface SyncGroupRequest extends HeartbeatRequest {
   /** If set, must match the group's protocol type (KIP-559). */
   readonly protocolType?: string;
   /** If set, must match the selected protocol (KIP-559). */

@@ -7,6 +7,7 @@ import type { MetadataRecord, RegisterBrokerRecord, RegisterControllerRecord } f
 import { aclKey } from './acls/acl';
 import { scramCredentialKey } from './scram-credential';
 import { noZnodes, type ZnodesImage } from './znodes/znodes-image';
+import { encodeMetadataRecord } from './codec/metadata-record-codec';
 
 function byText<T>(items: Iterable<T>, text: (item: T) => string): T[] {
   return [...items].sort((left, right) => (text(left) < text(right) ? -1 : 1));
@@ -90,4 +91,9 @@ export function* znodeRecords(znodes: ZnodesImage): Iterable<MetadataRecord> {
     const { children: _, descendantCount: _count, descendantBytes: _bytes, ...state } = znodes.existing(path);
     yield { type: 'ZnodeRecord', path, ...state };
   }
+}
+
+/** The encoded records of `imageRecords`, as a snapshot contains them. */
+export function* encodedRecords(image: MetadataImage): Generator<Uint8Array> {
+  for (const record of imageRecords(image)) yield encodeMetadataRecord(record);
 }

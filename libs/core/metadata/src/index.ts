@@ -59,7 +59,7 @@ export {
   STREAMS_VERSION_FEATURE,
   SUPPORTED_FEATURES,
 } from './supported-features';
-export { brokerRecord, imageRecords } from './image-records';
+export { brokerRecord, imageRecords, encodedRecords } from './image-records';
 export { imageDigest } from './image-digest';
 export { isSameImage } from './is-same-image';
 export {
@@ -77,3 +77,5 @@ export { noZnodes, type ZnodesImage } from './znodes/znodes-image';
 export { ACL_CODES, aclKey, CLUSTER_RESOURCE, type Acl } from './acls/acl';
 export { ALL_ACLS, coversName, isAclFilter, matchesAcl, type AclFilter } from './acls/acl-filter';
 export { numberedAcl, parseAcl, readAcl, type NumberedAcl } from './acls/acl-forms';
+export { listenerToWire, featureToWire, featureFromWire } from './codec/node-values';
+export { partitionAfter } from './partition-after';

@@ -1,4 +1,4 @@
-import type { Uuid } from '@milena/model';
+import { isSameList, type Uuid } from '@milena/model';
 
 /** The leader recovery state (KIP-704). RECOVERING: the leader was elected uncleanly and may have lost records. */
 export type LeaderRecoveryState = 'RECOVERED' | 'RECOVERING';
@@ -50,8 +50,4 @@ export function isSamePartitionState(left: PartitionState, right: PartitionState
     isSameList(left.elr, right.elr) &&
     isSameList(left.lastKnownElr, right.lastKnownElr)
   );
-}
-
-function isSameList<T>(left: readonly T[], right: readonly T[]): boolean {
-  return left === right || (left.length === right.length && left.every((item, index) => item === right[index]));
 }

@@ -4,6 +4,7 @@ import type { PartitionState } from './partition-state';
 import type { TopicEntry } from './topic-table';
 import { TopicsEdit } from './topics-edit';
 import type { TopicsImage } from './topics-image';
+import { partitionAfter } from './partition-after';
 
 const NONE: readonly number[] = Object.freeze([]);
 
@@ -65,19 +66,7 @@ export class TopicsDelta {
     const topic = this.#edit.topic(topicId);
     const before = this.#edit.partition(topic, partitionId);
     invariant(before !== undefined, 'a partition change must refer to an existing partition', { topicId, partitionId });
-    const after: PartitionState = {
-      replicas: record.replicas ?? before.replicas,
-      isr: record.isr ?? before.isr,
-      leader: record.leader ?? before.leader,
-      leaderEpoch: before.leaderEpoch + (record.leader === undefined ? 0 : 1),
-      partitionEpoch: before.partitionEpoch + 1,
-      leaderRecoveryState: record.leaderRecoveryState ?? before.leaderRecoveryState,
-      directories: record.directories ?? before.directories,
-      addingReplicas: record.addingReplicas ?? before.addingReplicas,
-      removingReplicas: record.removingReplicas ?? before.removingReplicas,
-      elr: record.elr ?? before.elr,
-      lastKnownElr: record.lastKnownElr ?? before.lastKnownElr,
-    };
+    const after = partitionAfter(before, record);
     this.#check(topic, partitionId, after);
     this.#edit.setPartition(topic, partitionId, after);
     this.#changed(topicId, partitionId);

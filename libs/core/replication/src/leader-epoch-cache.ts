@@ -1,4 +1,5 @@
 import { invariant, NO_EPOCH, ZERO_OFFSET, type Offset } from '@milena/model';
+import type { EpochEnd } from './replica-fetch';
 
 /** A leader epoch and the offset of its first record. */
 export interface EpochEntry {
@@ -6,13 +7,7 @@ export interface EpochEntry {
   readonly startOffset: Offset;
 }
 
-/** The largest known epoch at or below a requested one, and its end offset; both -1 if unknown. */
-export interface EpochEndOffset {
-  readonly epoch: number;
-  readonly endOffset: number;
-}
-
-const UNKNOWN: EpochEndOffset = { epoch: NO_EPOCH, endOffset: -1 };
+const UNKNOWN: EpochEnd = { epoch: NO_EPOCH, endOffset: -1 };
 
 /**
  * Maps each leader epoch of a log to its start offset (KIP-101, KIP-279). Entries increase strictly in both. The cache
@@ -49,7 +44,7 @@ export class LeaderEpochCache {
   }
 
   /** Returns the OffsetForLeaderEpoch result for `epoch`, in a log that ends at `logEndOffset`. */
-  endOffsetFor(epoch: number, logEndOffset: Offset): EpochEndOffset {
+  endOffsetFor(epoch: number, logEndOffset: Offset): EpochEnd {
     if (epoch < 0) return UNKNOWN;
     if (epoch === this.latestEpoch) return { epoch, endOffset: logEndOffset };
     const higherIndex = this.#firstIndex((entry) => entry.epoch > epoch);

@@ -1,12 +1,13 @@
 import type { LazyBytes } from '@milena/bytes';
 import type { Offset, ProducerId, Result, TimestampMs, TopicPartition, Uuid } from '@milena/model';
 import type { Clock, Disk, DiskError, Logger, SyncOptions } from '@milena/platform';
-import type { ProducerEntry } from '@milena/replication';
+import type { ProducerEntry, EpochEnd } from '@milena/replication';
 import type { CleanableBounds, CleanablePart } from './compaction/cleanable-part';
 import type { Compaction, CompactionRequest } from './compaction/compaction-request';
 import type { LogConfig } from './log-config';
 import type { RecoveryRules } from './recovery-rules';
 import type { AbortedTransaction } from './segments/transaction-index';
+import type { FoundRecord } from './find-by-timestamp';
 
 /** The options of `openPartitionLog`. */
 export interface PartitionLogOptions {
@@ -117,26 +118,9 @@ export interface LocatedRecords {
   readonly upTo: Offset;
 }
 
-/**
- * The result for OffsetForLeaderEpoch: the largest known epoch at or below the requested one, and its end offset. (-1,
- * -1) if unknown.
- */
-export interface EpochEnd {
-  readonly epoch: number;
-  /** The end offset of the epoch, or -1 if unknown. */
-  readonly endOffset: number;
-}
-
 /** The result of a timestamp lookup. `leaderEpoch` is -1 if unknown. */
-export interface TimestampedOffset {
-  readonly offset: Offset;
-  readonly timestamp: TimestampMs;
+export interface TimestampedOffset extends FoundRecord {
   readonly leaderEpoch: number;
-  /**
-   * Set if the record is inside this compressed batch, which the log cannot decompress. Offset and timestamp are then
-   * those of the batch.
-   */
-  readonly compressedBatch?: Buffer;
 }
 
 /**

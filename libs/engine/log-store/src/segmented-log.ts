@@ -9,7 +9,7 @@ import {
   type Uuid,
 } from '@milena/model';
 import type { DiskError, SyncOptions } from '@milena/platform';
-import type { ProducerEntry } from '@milena/replication';
+import type { ProducerEntry, EpochEnd } from '@milena/replication';
 import { appendAsFollower, appendAsLeader } from './append-batches';
 import type { CleanableBounds, CleanablePart } from './compaction/cleanable-part';
 import { compactLog } from './compaction/compact-log';
@@ -19,7 +19,6 @@ import { deleteOldSegments, deleteRecordsBefore } from './segments/delete-segmen
 import type { LogConfig } from './log-config';
 import type { LogState } from './log-state';
 import type {
-  EpochEnd,
   LocatedRecords,
   LogAppend,
   LogRead,

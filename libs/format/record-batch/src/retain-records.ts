@@ -4,6 +4,7 @@ import { computeBatchCrc } from './batch-crc';
 import { BATCH_ATTRIBUTE, BATCH_FIELD, BATCH_HEADER_BYTES, LOG_OVERHEAD_BYTES, type BatchHeader } from './batch-header';
 import { varintSize } from './encode-batch';
 import { walkRecords, type WalkedRecord } from './record-walk';
+import { writeInt64 } from './stamp-batch';
 
 /** The position of a retained record in the records section of its batch. */
 type RetainedRecord = Pick<WalkedRecord, 'start' | 'end' | 'afterTimestamp' | 'timestampDelta'>;
@@ -62,11 +63,11 @@ export function retainRecords(
   let attributes = header.attributes & ~BATCH_ATTRIBUTE.compressionMask;
   if (deleteHorizon !== undefined) {
     attributes |= BATCH_ATTRIBUTE.deleteHorizon;
-    writeTimestamp(retained, deleteHorizon, BATCH_FIELD.baseTimestamp);
+    writeInt64(retained, deleteHorizon, BATCH_FIELD.baseTimestamp);
   }
   if (header.timestampType === 'CreateTime') {
     const newest = places.reduce((delta, each) => Math.max(delta, each.timestampDelta), -Infinity);
-    writeTimestamp(retained, (header.baseTimestamp + newest) as TimestampMs, BATCH_FIELD.maxTimestamp);
+    writeInt64(retained, (header.baseTimestamp + newest) as TimestampMs, BATCH_FIELD.maxTimestamp);
   }
   return sealed(retained, attributes, places.length);
 }
@@ -77,7 +78,7 @@ export function retainRecords(
  */
 export function emptyBatch(batch: Buffer, header: BatchHeader): Buffer {
   const empty = Buffer.from(batch.subarray(0, BATCH_HEADER_BYTES));
-  writeTimestamp(empty, NO_TIMESTAMP, BATCH_FIELD.baseTimestamp);
+  writeInt64(empty, NO_TIMESTAMP, BATCH_FIELD.baseTimestamp);
   return sealed(empty, header.attributes & ~(BATCH_ATTRIBUTE.compressionMask | BATCH_ATTRIBUTE.deleteHorizon), 0);
 }
 
@@ -108,9 +109,4 @@ function rebaseTimestamps(
     writer.bytes(records.subarray(afterTimestamp, end));
   }
   return writer.finish();
-}
-
-function writeTimestamp(batch: Buffer, value: TimestampMs, at: number): void {
-  batch.writeInt32BE(Math.floor(value / 2 ** 32), at);
-  batch.writeUInt32BE(value >>> 0, at + 4);
 }

@@ -10,7 +10,8 @@ export interface BatchStamp {
 
 const PRESERVED_ATTRIBUTES = BATCH_ATTRIBUTE.compressionMask | BATCH_ATTRIBUTE.transactional | BATCH_ATTRIBUTE.control;
 
-function writeInt64(batch: Buffer, value: number, at: number): void {
+/** Writes a safe integer as a big-endian int64, without allocating a bigint. */
+export function writeInt64(batch: Buffer, value: number, at: number): void {
   batch.writeInt32BE(Math.floor(value / 2 ** 32), at);
   batch.writeUInt32BE(value >>> 0, at + 4);
 }

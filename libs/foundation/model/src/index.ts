@@ -32,3 +32,4 @@ export { endpointText, parseEndpoint, parseReachableEndpoint, type Endpoint } fr
 export { exponentialBackoffMs, type Backoff } from './exponential-backoff';
 export { KeyCounts } from './key-counts';
 export { MILENA_VERSION } from './version';
+export { isSameList } from './is-same-list';

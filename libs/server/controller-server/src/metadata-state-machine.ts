@@ -6,7 +6,7 @@ import {
   decodeMetadataRecord,
   emptyImage,
   encodeMetadataRecord,
-  imageRecords,
+  encodedRecords,
   type MetadataImage,
   type MetadataRecord,
   type SupportedFeature,
@@ -62,8 +62,4 @@ export function snapshotOfImage(image: MetadataImage): NewSnapshot | undefined {
   if (image.openTransaction !== undefined) return undefined;
   const { offset, epoch } = image.provenance;
   return { id: { offset: addOffset(offset, 1), epoch }, records: encodedRecords(image) };
-}
-
-function* encodedRecords(image: MetadataImage): Generator<Uint8Array> {
-  for (const record of imageRecords(image)) yield encodeMetadataRecord(record);
 }

@@ -4,12 +4,11 @@ import {
   decodeMetadataBatch,
   decodeMetadataRecord,
   emptyImage,
-  encodeMetadataRecord,
-  imageRecords,
+  TransactionBuffer,
+  encodedRecords,
   type MetadataDelta,
   type MetadataImage,
   type MetadataRecord,
-  TransactionBuffer,
 } from '@milena/metadata';
 import { addOffset } from '@milena/model';
 import type { Logger, Platform } from '@milena/platform';
@@ -218,8 +217,4 @@ export class MetadataFollower implements MetadataLogListener {
     const { offset, epoch } = this.#image.provenance;
     return { id: { offset: addOffset(offset, 1), epoch }, records: encodedRecords(this.#image) };
   }
-}
-
-function* encodedRecords(image: MetadataImage): Generator<Uint8Array> {
-  for (const record of imageRecords(image)) yield encodeMetadataRecord(record);
 }

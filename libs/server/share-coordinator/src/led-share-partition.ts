@@ -38,6 +38,7 @@ export interface AcquireLimits {
   readonly memberId: string;
   readonly recordsMax: number;
   readonly batchSize: number;
+  /** Whether `recordsMax` is a hard limit that may split a batch. */
   readonly isStrict: boolean;
 }
 

@@ -4,19 +4,15 @@ import type { AcquiredRange } from '@milena/share-partitions';
 import type { SharePartitionEntry, SharePartitionManager } from './share-partition-manager';
 import type { SessionPartition } from './share-sessions';
 import type { ShareRead } from './read-for-share-fetch';
+import type { AcquireLimits } from './led-share-partition';
 
 /** The parameters of a share fetch. */
-export interface ShareFetch {
+export interface ShareFetch extends AcquireLimits {
   readonly groupId: string;
-  readonly memberId: string;
   readonly partitions: readonly SessionPartition[];
   readonly maxWaitMs: number;
   readonly minBytes: number;
   readonly maxBytes: number;
-  readonly recordsMax: number;
-  readonly batchSize: number;
-  /** Whether `recordsMax` is a hard limit that may split a batch. */
-  readonly isStrict: boolean;
   /** Aborted when the client's connection closes. */
   readonly closed: AbortSignal;
 }

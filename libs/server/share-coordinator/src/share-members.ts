@@ -9,6 +9,7 @@ import {
   type SessionPartition,
   type ShareSession,
   type ShareSessions,
+  type SessionRequest,
 } from './share-sessions';
 import type { SharePartitionManager } from './share-partition-manager';
 
@@ -18,13 +19,7 @@ export interface PartitionAcknowledgements extends SessionPartition {
 }
 
 /** The fields that ShareFetch and ShareAcknowledge requests have in common. */
-export interface ShareMemberRequest {
-  readonly groupId: string;
-  readonly memberId: string;
-  /** The share session epoch. */
-  readonly epoch: number;
-  /** Aborted when the member's connection closes, which releases its acquired records. */
-  readonly closed: AbortSignal;
+export interface ShareMemberRequest extends SessionRequest {
   readonly acknowledgements: readonly PartitionAcknowledgements[];
   /** Whether the request renews acquisition locks. */
   readonly isRenewal: boolean;

@@ -1,9 +1,10 @@
 import type { RegisterBrokerRequest, RegisterBrokerResponse } from '@milena/controller';
+import { listenerToWire, featureToWire, featureFromWire } from '@milena/metadata';
 import { NO_OFFSET, type Result } from '@milena/model';
 import { RegisterBrokerRequestSchema, RegisterBrokerResponseSchema } from '@milena/proto';
 import { naturalFromWire, offsetFromWire, offsetOrNoneFromWire, uuidFromWire } from '../wire-values';
 import { defineRpc } from '../rpc';
-import { featureFromWire, featureToWire, listenerFromWire, listenerToWire } from './node-on-wire';
+import { listenerFromWire } from './node-on-wire';
 import { outcomeFromWire, outcomeToWire } from './wire-outcome';
 
 /** Registration of a broker (KIP-631). */

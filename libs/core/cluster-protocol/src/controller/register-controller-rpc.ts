@@ -1,9 +1,10 @@
 import type { RegisterControllerRequest } from '@milena/controller';
+import { listenerToWire, featureToWire, featureFromWire } from '@milena/metadata';
 import type { Result } from '@milena/model';
 import { RegisterControllerRequestSchema, RegisterControllerResponseSchema } from '@milena/proto';
 import { defineRpc } from '../rpc';
 import { naturalFromWire, uuidFromWire } from '../wire-values';
-import { featureFromWire, featureToWire, listenerFromWire, listenerToWire } from './node-on-wire';
+import { listenerFromWire } from './node-on-wire';
 import { outcomeFromWire, outcomeToWire } from './wire-outcome';
 
 /** Registration of a controller (KIP-919). */

@@ -1,6 +1,7 @@
 import {
   hasDirectory,
   isActiveBroker,
+  partitionAfter,
   type LeaderRecoveryState,
   type MetadataImage,
   type MetadataRecord,
@@ -11,7 +12,6 @@ import { defaultDirectory } from '../cluster/default-directory';
 import { checkBrokerEpoch } from '../cluster/check-broker-epoch';
 import type { ControllerDefaults } from '../controller-defaults';
 import { decide, type Decision } from '../decision';
-import { partitionAfter } from './partition-after';
 import { partitionChange } from './partition-change';
 import { partitionRules, type PartitionRules } from './partition-rules';
 

@@ -1,7 +1,6 @@
-import type { PartitionState } from '@milena/metadata';
+import { partitionAfter, type PartitionState } from '@milena/metadata';
 import { NO_NODE } from '@milena/model';
 import { rulesWith, stateWith } from '../testing/partition-fixture';
-import { partitionAfter } from './partition-after';
 import { partitionChange, type PartitionChangeInput } from './partition-change';
 import type { PartitionRules } from './partition-rules';
 import { settlePartition } from './settle-partition';

@@ -1,5 +1,5 @@
 import type { LeaderRecoveryState, PartitionChangeRecord, PartitionState } from '@milena/metadata';
-import { NO_NODE, ZERO_UUID, type Uuid } from '@milena/model';
+import { NO_NODE, ZERO_UUID, isSameList, type Uuid } from '@milena/model';
 import { electLeader, type ElectionKind } from './elect-leader';
 import type { PartitionRules } from './partition-rules';
 import { completedReassignment } from './reassignment';
@@ -63,21 +63,21 @@ export function partitionChange(input: PartitionChangeInput): PartitionChangeRec
   const after = targetLeadership(input, assignment);
   const tookAway = before.replicas.some((id) => !assignment.replicas.includes(id));
   const change = {
-    ...(sameItems(after.isr, before.isr) ? {} : { isr: after.isr }),
+    ...(isSameList(after.isr, before.isr) ? {} : { isr: after.isr }),
     ...(after.leader === before.leader && !tookAway ? {} : { leader: after.leader }),
-    ...(sameItems(assignment.replicas, before.replicas) ? {} : { replicas: assignment.replicas }),
-    ...(sameItems(assignment.addingReplicas, before.addingReplicas)
+    ...(isSameList(assignment.replicas, before.replicas) ? {} : { replicas: assignment.replicas }),
+    ...(isSameList(assignment.addingReplicas, before.addingReplicas)
       ? {}
       : { addingReplicas: assignment.addingReplicas }),
-    ...(sameItems(assignment.removingReplicas, before.removingReplicas)
+    ...(isSameList(assignment.removingReplicas, before.removingReplicas)
       ? {}
       : { removingReplicas: assignment.removingReplicas }),
     ...(after.leaderRecoveryState === before.leaderRecoveryState && !after.isUnclean
       ? {}
       : { leaderRecoveryState: after.leaderRecoveryState }),
-    ...(sameItems(after.directories, before.directories) ? {} : { directories: after.directories }),
-    ...(sameItems(after.elr, before.elr) ? {} : { elr: after.elr }),
-    ...(sameItems(after.lastKnownElr, before.lastKnownElr) ? {} : { lastKnownElr: after.lastKnownElr }),
+    ...(isSameList(after.directories, before.directories) ? {} : { directories: after.directories }),
+    ...(isSameList(after.elr, before.elr) ? {} : { elr: after.elr }),
+    ...(isSameList(after.lastKnownElr, before.lastKnownElr) ? {} : { lastKnownElr: after.lastKnownElr }),
   };
   if (Object.keys(change).length === 0) return undefined;
   return { type: 'PartitionChangeRecord', topicId: input.topicId, partitionId: input.partitionId, ...change };
@@ -179,9 +179,4 @@ function withDirectoryOf(
   return directories.map((directory, index) =>
     replicas[index] === leader && !rules.hasDirectory(leader, directory) ? rules.defaultDirectory(leader) : directory,
   );
-}
-
-/** Whether two lists hold the same items in the same order. */
-function sameItems<T>(left: readonly T[], right: readonly T[]): boolean {
-  return left === right || (left.length === right.length && left.every((item, index) => item === right[index]));
 }

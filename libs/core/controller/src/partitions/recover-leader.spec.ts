@@ -1,8 +1,7 @@
-import type { PartitionState } from '@milena/metadata';
+import { partitionAfter, type PartitionState } from '@milena/metadata';
 import { NO_NODE } from '@milena/model';
 import { rulesWith, stateWith } from '../testing/partition-fixture';
 import type { ReplicaLogEnd } from './most-complete-log';
-import { partitionAfter } from './partition-after';
 import { recoverLeader, replicasToCompare } from './recover-leader';
 
 /** The state after a failure: replicas 1 to 3, of which 3 was the last ISR member and is down. */

@@ -1,8 +1,8 @@
-import type { Map } from 'immutable';
 import { unreachable } from '@milena/model';
 import type { ConsumerGroupChange } from '../records/consumer-group-record';
-import { NEW_GROUP, ownerKey, type ConsumerGroup, type ConsumerMember, type CurrentAssignment } from './consumer-group';
+import { NEW_GROUP, ownerKey, type ConsumerGroup, type CurrentAssignment } from './consumer-group';
 import { eachPartition } from './partitions';
+import { changed, withMember } from '../with-member';
 
 /**
  * Returns the consumer group with one record applied. Records must not depend on each other: a compacted log or a store
@@ -38,15 +38,6 @@ export function isConsumerGroupDeleted(group: ConsumerGroup): boolean {
   return !hasBegun && members.isEmpty() && positions.isEmpty() && targets.isEmpty() && patterns.isEmpty();
 }
 
-function withMember(group: ConsumerGroup, memberId: string, member: ConsumerMember | undefined): ConsumerGroup {
-  const before = group.members.get(memberId)?.instanceId;
-  const staticMembers = group.staticMembers.withMutations((edited) => {
-    if (before !== undefined && edited.get(before) === memberId) edited.delete(before);
-    if (member?.instanceId !== undefined) edited.set(member.instanceId, memberId);
-  });
-  return { ...group, members: changed(group.members, memberId, member), staticMembers };
-}
-
 function withCurrentAssignment(
   group: ConsumerGroup,
   memberId: string,
@@ -65,8 +56,4 @@ function withCurrentAssignment(
     }
   });
   return { ...group, positions: changed(group.positions, memberId, position), owners };
-}
-
-function changed<T>(map: Map<string, T>, key: string, value: T | undefined): Map<string, T> {
-  return value === undefined ? map.delete(key) : map.set(key, value);
 }

@@ -1,7 +1,7 @@
-import type { Map } from 'immutable';
 import { unreachable } from '@milena/model';
 import type { ShareGroupChange } from '../records/share-group-record';
 import { NEW_SHARE_GROUP, NO_STATE, type ShareGroup } from './share-group';
+import { changed } from '../with-member';
 
 /**
  * Returns the share group with one record applied. Records must not depend on each other: a store sorted by key yields
@@ -52,8 +52,4 @@ export function isShareGroupDeleted(group: ShareGroup): boolean {
   const hasBegun = epoch !== NEW_SHARE_GROUP.epoch || assignmentEpoch !== NEW_SHARE_GROUP.assignmentEpoch;
   const hasState = state.initialized.size + state.initializing.size > 0;
   return !hasBegun && !hasState && members.isEmpty() && positions.isEmpty() && targets.isEmpty();
-}
-
-function changed<T>(map: Map<string, T>, key: string, value: T | undefined): Map<string, T> {
-  return value === undefined ? map.delete(key) : map.set(key, value);
 }

@@ -1,14 +1,9 @@
 import { Map } from 'immutable';
 import { unreachable } from '@milena/model';
 import type { StreamsGroupChange } from '../records/streams-group-record';
-import {
-  NEW_STREAMS_GROUP,
-  taskKey,
-  type StreamsGroup,
-  type StreamsMember,
-  type StreamsCurrentAssignment,
-} from './streams-group';
+import { NEW_STREAMS_GROUP, taskKey, type StreamsGroup, type StreamsCurrentAssignment } from './streams-group';
 import { eachTask, type TaskRole } from './tasks';
+import { changed, withMember } from '../with-member';
 
 /** Returns the streams group with one record applied. Records may be replayed in any order. */
 export function replayStreamsGroup(group: StreamsGroup, change: StreamsGroupChange): StreamsGroup {
@@ -41,15 +36,6 @@ export function isStreamsGroupDeleted(group: StreamsGroup): boolean {
   return !hasBegun && topology === undefined && members.isEmpty() && positions.isEmpty() && targets.isEmpty();
 }
 
-function withMember(group: StreamsGroup, memberId: string, member: StreamsMember | undefined): StreamsGroup {
-  const before = group.members.get(memberId)?.instanceId;
-  const staticMembers = group.staticMembers.withMutations((edited) => {
-    if (before !== undefined && edited.get(before) === memberId) edited.delete(before);
-    if (member?.instanceId !== undefined) edited.set(member.instanceId, memberId);
-  });
-  return { ...group, members: changed(group.members, memberId, member), staticMembers };
-}
-
 function withCurrentAssignment(
   group: StreamsGroup,
   memberId: string,
@@ -75,8 +61,4 @@ function withCurrentAssignment(
 function* heldOf({ assigned, revoking }: StreamsCurrentAssignment): ReturnType<typeof eachTask> {
   yield* eachTask(assigned);
   yield* eachTask(revoking);
-}
-
-function changed<T>(map: Map<string, T>, key: string, value: T | undefined): Map<string, T> {
-  return value === undefined ? map.delete(key) : map.set(key, value);
 }

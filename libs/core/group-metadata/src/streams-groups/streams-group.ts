@@ -1,16 +1,11 @@
 import { Map } from 'immutable';
+import type { Endpoint } from '@milena/model';
 import type { ConsumerGroupState, MemberState } from '../consumer-groups/consumer-group';
 import { NO_TASKS, type OwnedTasks, type TaskRole, type Tasks } from './tasks';
 import type { KeyValue, Topology } from './topology';
 
 /** State of a streams group. NotReady: required topics are missing or have the wrong partition count. */
 export type StreamsGroupState = ConsumerGroupState | 'NotReady';
-
-/** The address at which a Streams application instance serves interactive queries. */
-export interface Endpoint {
-  readonly host: string;
-  readonly port: number;
-}
 
 /** Metadata of a streams group member, which is one stream thread of one application instance. */
 export interface StreamsMember {

@@ -1,4 +1,4 @@
-import { INITIAL_ASSIGNMENT, type ConsumerGroup } from '@milena/group-metadata';
+import { INITIAL_ASSIGNMENT, type ConsumerGroup, type StreamsGroup } from '@milena/group-metadata';
 import { failure, success, type Result } from '@milena/model';
 import { temporaryLeaveAssignment, writeMemberTombstones, validateInstanceId } from './admit-member';
 import { downgradeGroup, shouldDowngrade } from './classic/downgrade';
@@ -28,10 +28,9 @@ export function removeMembers(edit: GroupEdit, memberIds: Iterable<string>, down
 
 /** Validates the member that a leave heartbeat names. Errors: UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID. */
 export function leavingMember(
-  { members, staticMembers }: ConsumerGroup,
-  request: ConsumerHeartbeatRequest,
+  { members, staticMembers }: ConsumerGroup | StreamsGroup,
+  { memberId, instanceId }: Pick<ConsumerHeartbeatRequest, 'memberId' | 'instanceId'>,
 ): Result<string> {
-  const { memberId, instanceId } = request;
   if (instanceId !== undefined) {
     const problem = validateInstanceId(instanceId, staticMembers.get(instanceId), memberId);
     if (!problem.ok) return problem;

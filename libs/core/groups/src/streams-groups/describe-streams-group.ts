@@ -1,3 +1,4 @@
+import type { TopicPartitions } from '@milena/coordinator';
 import {
   INITIAL_STREAMS_ASSIGNMENT,
   NO_TASKS,
@@ -15,7 +16,7 @@ import type { TopicsView } from '../topics-view';
 import { configureTopology } from './configured-topology';
 import { inputPartitionsOf } from './endpoints';
 import type { StreamsTransientState } from './streams-transient-state';
-import type { InputPartitions, TaskOffsets } from './streams-heartbeat';
+import type { TaskOffsets } from './streams-heartbeat';
 
 /** A streams group member as StreamsGroupDescribe reports it. */
 export interface DescribedStreamsMember extends StreamsMember {
@@ -24,7 +25,7 @@ export interface DescribedStreamsMember extends StreamsMember {
   readonly assigned: Tasks;
   readonly target: Tasks;
   /** The input partitions of the member's active tasks. */
-  readonly reads: readonly InputPartitions[];
+  readonly reads: readonly TopicPartitions[];
   readonly offsets: TaskOffsets;
   readonly endOffsets: TaskOffsets;
 }

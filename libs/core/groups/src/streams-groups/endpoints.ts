@@ -1,6 +1,7 @@
+import type { TopicPartitions } from '@milena/coordinator';
 import { sourcesOf, tasksOf, type Partitions, type StreamsGroup, type Topology } from '@milena/group-metadata';
 import type { TopicsView } from '../topics-view';
-import type { EndpointPartitions, InputPartitions } from './streams-heartbeat';
+import type { EndpointPartitions } from './streams-heartbeat';
 
 /** Returns the input partitions of each member that has an interactive query endpoint. */
 export function endpointsOf(
@@ -21,7 +22,7 @@ export function inputPartitionsOf(
   tasks: Partitions,
   { subtopologies }: Topology,
   topics: TopicsView,
-): readonly InputPartitions[] {
+): readonly TopicPartitions[] {
   return subtopologies.flatMap((subtopology) => {
     const partitions = [...(tasks.get(subtopology.subtopologyId) ?? [])].sort((left, right) => left - right);
     return [...sourcesOf(subtopology)].flatMap((topic) => {

@@ -1,23 +1,6 @@
 import type { StreamsGroup, StreamsGroupChange } from '@milena/group-metadata';
-import { failure, success, type Result } from '@milena/model';
-import { validateInstanceId } from '../consumer-groups/admit-member';
 import { writeStreamsMemberTombstones } from './admit-streams-member';
-import type { StreamsHeartbeatRequest } from './streams-heartbeat';
 import type { StreamsEdit } from './streams-edit';
-
-/** Validates the member that a leave heartbeat names. Errors: UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID. */
-export function leavingStreamsMember(
-  { members, staticMembers }: StreamsGroup,
-  { memberId, instanceId }: StreamsHeartbeatRequest,
-): Result<string> {
-  if (instanceId !== undefined) {
-    const problem = validateInstanceId(instanceId, staticMembers.get(instanceId), memberId);
-    if (!problem.ok) return problem;
-  }
-  return members.has(memberId)
-    ? success(memberId)
-    : failure('UNKNOWN_MEMBER_ID', `Member ${memberId} is not a member of the group.`);
-}
 
 /** Removes a streams member and bumps the group epoch, so that its tasks are reassigned. */
 export function removeStreamsMember(edit: StreamsEdit, memberId: string): void {

@@ -23,7 +23,7 @@ import { ConfiguredTopologies } from './configured-topology';
 import { describeStreamsGroup, type StreamsGroupDescription } from './describe-streams-group';
 import { handleStreamsHeartbeat } from './handle-streams-heartbeat';
 import { StreamsTransientStates } from './streams-transient-state';
-import { streamsGroupTombstones, leavingStreamsMember, removeStreamsMember } from './leave-streams-group';
+import { streamsGroupTombstones, removeStreamsMember } from './leave-streams-group';
 import { computeStreamsTargetAssignment } from './streams-target-assignment';
 import { StreamsEdit } from './streams-edit';
 import {
@@ -31,6 +31,7 @@ import {
   type StreamsHeartbeatRequest,
   type StreamsHeartbeatResponse,
 } from './streams-heartbeat';
+import { leavingMember } from '../consumer-groups/remove-members';
 
 /** The streams group that a member joins, and the empty classic group that it replaces, if any. */
 interface Joined {
@@ -150,7 +151,7 @@ export class StreamsGroups {
 
   #leave(edit: StreamsEdit, request: StreamsHeartbeatRequest, respond: Respond<StreamsHeartbeatResponse>): void {
     const { groupId, memberEpoch } = request;
-    const leaving = leavingStreamsMember(edit.group, request);
+    const leaving = leavingMember(edit.group, request);
     if (!leaving.ok) return this.#reject(leaving, respond);
     const memberId = leaving.value;
     if (request.shutsDown) this.#notes.of(groupId).stoppedBy ??= memberId;

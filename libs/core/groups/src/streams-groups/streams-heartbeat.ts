@@ -1,5 +1,6 @@
-import type { Endpoint, InternalTopic, KeyValue, Tasks, Topology } from '@milena/group-metadata';
-import type { ErrorName, Int64 } from '@milena/model';
+import type { TopicPartitions } from '@milena/coordinator';
+import type { InternalTopic, KeyValue, Tasks, Topology } from '@milena/group-metadata';
+import type { ErrorName, Int64, Endpoint } from '@milena/model';
 import type { HeartbeatError } from '../consumer-groups/consumer-heartbeat';
 import type { StreamsStatus } from './streams-status';
 
@@ -39,17 +40,11 @@ export interface StreamsHeartbeatRequest {
   readonly clientHost: string;
 }
 
-/** Input partitions of one topic. */
-export interface InputPartitions {
-  readonly topic: string;
-  readonly partitions: readonly number[];
-}
-
 /** The partitions for which an application instance can serve interactive queries. */
 export interface EndpointPartitions {
   readonly endpoint: Endpoint;
-  readonly active: readonly InputPartitions[];
-  readonly standby: readonly InputPartitions[];
+  readonly active: readonly TopicPartitions[];
+  readonly standby: readonly TopicPartitions[];
 }
 
 /** A StreamsGroupHeartbeat response: the member's epoch, tasks and statuses, or an error. */

@@ -1,3 +1,5 @@
+import { isSameList } from '@milena/model';
+
 /** Size of the cache of recently returned list numbers. Must be a power of two. */
 const RECENT = 1024;
 
@@ -25,7 +27,7 @@ export class ListPool<T extends string | number> {
     this.#recent ??= new Int32Array(RECENT);
     const place = hint & (RECENT - 1);
     const recent = this.#recent[place] ?? 0;
-    if (isSame(this.get(recent), list)) return recent;
+    if (isSameList(this.get(recent), list)) return recent;
     const key = list.join();
     let number = this.#numbers.get(key);
     if (number === undefined) {
@@ -40,10 +42,4 @@ export class ListPool<T extends string | number> {
   get(number: number): readonly T[] {
     return this.#lists[number] ?? [];
   }
-}
-
-function isSame<T>(left: readonly T[], right: readonly T[]): boolean {
-  if (left.length !== right.length) return false;
-  for (let index = 0; index < left.length; index++) if (left[index] !== right[index]) return false;
-  return true;
 }

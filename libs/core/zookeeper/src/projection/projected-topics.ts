@@ -1,5 +1,5 @@
 import type { MetadataDelta, MetadataImage, PartitionState } from '@milena/metadata';
-import type { Uuid } from '@milena/model';
+import { isSameList, type Uuid } from '@milena/model';
 import { BEFORE_THE_LOG, type LogChange } from '../tree/log-change';
 import type { OnZnodeEvent } from '../tree/znode';
 import { READ_ONLY_ACL } from '../protocol/acl';
@@ -165,12 +165,8 @@ export class ProjectedTopics {
 function sameAssignment(before: PartitionState | undefined, after: PartitionState): boolean {
   if (before === undefined) return false;
   return (
-    sameIds(before.replicas, after.replicas) &&
-    sameIds(before.addingReplicas, after.addingReplicas) &&
-    sameIds(before.removingReplicas, after.removingReplicas)
+    isSameList(before.replicas, after.replicas) &&
+    isSameList(before.addingReplicas, after.addingReplicas) &&
+    isSameList(before.removingReplicas, after.removingReplicas)
   );
-}
-
-function sameIds(left: readonly number[], right: readonly number[]): boolean {
-  return left === right || (left.length === right.length && left.every((id, index) => id === right[index]));
 }

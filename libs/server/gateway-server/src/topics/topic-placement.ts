@@ -1,7 +1,12 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
 import { alterPartitionReassignmentsRpc, electLeadersRpc } from '@milena/cluster-protocol';
-import type { ElectionType, PartitionOutcomes, PartitionReassignment } from '@milena/controller';
-import type { PartitionState, TopicImage } from '@milena/metadata';
+import {
+  isReassigning,
+  type ElectionType,
+  type PartitionOutcomes,
+  type PartitionReassignment,
+} from '@milena/controller';
+import type { TopicImage } from '@milena/metadata';
 import { success, type Failure, type Result } from '@milena/model';
 import { AdminElectionType, ReadConsistency, type PartitionFailureSchema, type TopicService } from '@milena/proto';
 import type { AdminResponse, AdminCall, AdminRequest } from '../admin-method';
@@ -148,10 +153,6 @@ function aboutPartition(error: Failure, partition: { readonly topic: string; rea
 
 function reassigningIndexes(topic: TopicImage): readonly number[] {
   return [...topic.partitions()].flatMap((state, index) => (isReassigning(state) ? [index] : []));
-}
-
-function isReassigning({ addingReplicas, removingReplicas }: PartitionState): boolean {
-  return addingReplicas.length > 0 || removingReplicas.length > 0;
 }
 
 /** Returns the reassignments in progress among these partitions, according to this gateway's image. */

@@ -1,9 +1,9 @@
 import type { PartitionLog } from '@milena/log-store';
 import { success, type Result } from '@milena/model';
-import { DiskError, type Clock, type Logger, type Timers } from '@milena/platform';
+import { DiskError, type Logger } from '@milena/platform';
 import type { BrokerDirectories } from './broker-directories';
 import type { BrokerDirectory } from './broker-directory';
-import { Throttler } from './throttler';
+import { Throttler, type ThrottlerOptions } from './throttler';
 import type { HostedPartitions } from '../partition/hosted-partitions';
 import { onDisk } from '../partition/on-disk';
 import type { Partition } from '../partition/partition';
@@ -17,13 +17,9 @@ const RUNNING_MAX = 4;
 const BLOCKED_RETRY_MS = 500;
 
 /** Dependencies and settings of `ReplicaMoves`. */
-export interface ReplicaMovesOptions {
+export interface ReplicaMovesOptions extends ThrottlerOptions {
   readonly hosted: HostedPartitions;
-  readonly clock: Clock;
-  readonly timers: Timers;
   readonly logger: Logger;
-  /** `replica.alter.log.dirs.io.max.bytes.per.second`, for all moves together. */
-  readonly bytesPerSecondMax: () => number;
   readonly isCompacting: (partition: Partition) => boolean;
   /** Called when a partition has switched to its new log directory. */
   readonly onMoved: (partition: Partition) => void;

@@ -1,6 +1,7 @@
-import type { PartitionChangeRecord, PartitionState } from '@milena/metadata';
+import type { PartitionChangeRecord } from './metadata-record';
+import type { PartitionState } from './partition-state';
 
-/** The partition once the record has taken effect, as every node will see it; `undefined` leaves it as it is. */
+/** Returns the state of a partition after a change record; without a record, the state is unchanged. */
 export function partitionAfter(before: PartitionState, record: PartitionChangeRecord | undefined): PartitionState {
   if (record === undefined) return before;
   return {
