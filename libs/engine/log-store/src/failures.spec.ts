@@ -2,8 +2,8 @@ import { timestampMs } from '@milena/model';
 import { DiskError } from '@milena/platform';
 import { createMemoryDisk, createVirtualTime, type MemoryDisk } from '@milena/platform/testing';
 import { batchesOf } from '@milena/record-batch';
-import type { PartitionLog } from './partition-log';
 import { at, batch, contents, fill, DIR, NOW, open, SMALL, TOPIC_ID, valueOf } from './testing/log-fixture';
+import type { PartitionLog } from './segmented-log';
 
 /** Returns the log end offset that would survive a power failure. */
 function durableEnd(disk: MemoryDisk): number {

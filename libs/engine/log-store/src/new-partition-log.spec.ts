@@ -3,8 +3,8 @@ import { DiskError, silentLogger } from '@milena/platform';
 import { createMemoryDisk, createSeededRandom, createVirtualTime, type MemoryDisk } from '@milena/platform/testing';
 import type { LogDirectory } from './directory/log-directory';
 import { openLogDirectory } from './directory/open-log-directory';
-import type { PartitionLog } from './partition-log';
 import { at, batch, contents, fill, DIR, NOW, SMALL, TOPIC_ID, valueOf } from './testing/log-fixture';
+import type { PartitionLog } from './segmented-log';
 
 const ORDERS: TopicPartition = { topic: 'orders', partition: 0 };
 const OTHER_ID = 'EBESExQVFhcYGRobHB0eHw';

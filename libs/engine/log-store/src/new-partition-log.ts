@@ -7,8 +7,8 @@ import { UnsyncedMarker } from './checkpoints/unsynced-marker';
 import { SupersededSegments } from './compaction/superseded-segments';
 import { LogFlusher } from './log-flusher';
 import type { LogState } from './log-state';
-import type { PartitionLog, PartitionLogOptions } from './partition-log';
-import { SegmentedLog } from './segmented-log';
+import type { PartitionLogOptions } from './partition-log';
+import { PartitionLog } from './segmented-log';
 import { SegmentList } from './segments/segment-list';
 
 /**
@@ -38,5 +38,5 @@ export function newPartitionLog(options: PartitionLogOptions & { readonly topicI
     truncations: 0,
     superseded: new SupersededSegments(options),
   };
-  return new SegmentedLog(state);
+  return new PartitionLog(state);
 }

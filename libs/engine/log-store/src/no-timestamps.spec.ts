@@ -1,9 +1,9 @@
 import { NO_TIMESTAMP, timestampMs } from '@milena/model';
 import { createMemoryDisk } from '@milena/platform/testing';
 import type { LogConfig } from './log-config';
-import type { PartitionLog } from './partition-log';
 import { compact } from './testing/keyed-log';
 import { batch, NOW, open, SMALL, valueOf } from './testing/log-fixture';
+import type { PartitionLog } from './segmented-log';
 
 function scenario(config: Partial<LogConfig> = {}) {
   const time = { nowMs: NOW as number };

@@ -4,9 +4,9 @@ import { SupersededSegments } from './compaction/superseded-segments';
 import { loadLog } from './load-log';
 import { LogFlusher } from './log-flusher';
 import type { LogState } from './log-state';
-import type { PartitionLog, PartitionLogOptions } from './partition-log';
+import type { PartitionLogOptions } from './partition-log';
 import { PartitionMetadata } from './checkpoints/partition-metadata';
-import { SegmentedLog } from './segmented-log';
+import { PartitionLog } from './segmented-log';
 import { parentDirectory } from './checkpoints/small-file';
 
 /**
@@ -51,5 +51,5 @@ export function openPartitionLog(options: PartitionLogOptions): PartitionLog {
     truncations: 0,
     superseded: new SupersededSegments(options),
   };
-  return new SegmentedLog(state);
+  return new PartitionLog(state);
 }

@@ -2,7 +2,6 @@ import { timestampMs } from '@milena/model';
 import { createMemoryDisk, type MemoryDisk } from '@milena/platform/testing';
 import { batchesOf } from '@milena/record-batch';
 import fc from 'fast-check';
-import type { PartitionLog } from './partition-log';
 import type { RecoveryRules } from './recovery-rules';
 import {
   at,
@@ -20,6 +19,7 @@ import {
   TOPIC_ID,
   valueOf,
 } from './testing/log-fixture';
+import type { PartitionLog } from './segmented-log';
 
 const FIRST_LOG = logName(0);
 

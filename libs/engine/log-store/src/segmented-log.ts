@@ -24,7 +24,6 @@ import type {
   LogRead,
   LogReadResult,
   LogRecovery,
-  PartitionLog,
   TimestampedOffset,
 } from './partition-log';
 import { abortedTransactions, locateRecords, offsetForTimestamp, offsetOfMaxTimestamp, readLog } from './query-log';
@@ -33,10 +32,13 @@ import type { AbortedTransaction } from './segments/transaction-index';
 import { truncateFullyAndStartAt, truncateTo } from './truncate-log';
 
 /**
- * The only implementation of `PartitionLog`: Kafka's segmented log on top of the `Disk` port. It rejects operations
- * once the log has failed.
+ * The log of one partition on disk, in Kafka's file format, used for both data partitions and the metadata log. It has
+ * a single owner. A synchronous call has reached the page cache when it returns, and is durable after a later `flush`.
+ * I/O errors are thrown as DiskError. A failed append leaves the log unchanged. A failed fsync, or an append that
+ * cannot be rolled back, marks the log as failed permanently: `failure` is set, methods that return a Result return
+ * KAFKA_STORAGE_ERROR, and the others throw `failure`.
  */
-export class SegmentedLog implements PartitionLog {
+export class PartitionLog {
   #isClosed = false;
 
   constructor(private readonly log: LogState) {}
@@ -65,14 +67,20 @@ export class SegmentedLog implements PartitionLog {
     return this.log.logEndOffset;
   }
 
+  /** The latest epoch in the leader epoch cache, or -1 if the cache is empty. */
   get latestEpoch(): number {
     return this.log.epochs.latestEpoch;
   }
 
+  /** The first offset that has not been compacted. */
   get firstDirtyOffset(): Offset {
     return this.log.firstDirtyOffset;
   }
 
+  /**
+   * All records below this offset are durable. After an unclean shutdown it starts from the checkpointed value; flush
+   * to advance it.
+   */
   get recoveryPoint(): Offset {
     return this.log.flusher.recoveryPoint;
   }
@@ -81,6 +89,7 @@ export class SegmentedLog implements PartitionLog {
     return this.log.segments.sizeInBytes;
   }
 
+  /** Number of segments. It is 0 until the first append creates the partition directory. */
   get segmentCount(): number {
     return this.log.segments.all.length;
   }
@@ -93,6 +102,7 @@ export class SegmentedLog implements PartitionLog {
     return this.log.recovery;
   }
 
+  /** Returns the state of all known producers (DescribeProducers), least recently active first. */
   producers(): Iterable<ProducerEntry> {
     return this.log.producers.entries();
   }
@@ -101,10 +111,19 @@ export class SegmentedLog implements PartitionLog {
     return this.log.producers.entry(producerId);
   }
 
+  /**
+   * Returns the last stable offset, which bounds read_committed consumers and compaction: the lower of the high
+   * watermark and the first offset of the oldest transaction that is open or whose marker is not yet replicated. Never
+   * below the log start offset.
+   */
   lastStableOffset(highWatermark: Offset): Offset {
     return maxOffset(this.log.logStartOffset, this.log.producers.transactions.lastStableOffset(highWatermark));
   }
 
+  /**
+   * Returns the aborted transactions with records in [from, upTo), ordered by the offset of their abort marker, which
+   * may be beyond `upTo`. The list is complete up to the last stable offset. Throws DiskError.
+   */
   abortedTransactions(from: Offset, upTo: Offset): readonly AbortedTransaction[] {
     return abortedTransactions(this.#working(), from, upTo);
   }
@@ -120,88 +139,153 @@ export class SegmentedLog implements PartitionLog {
     return this.log;
   }
 
+  /** Writes partition.metadata if the log has no topic id. Returns INCONSISTENT_TOPIC_ID if it has a different one. */
   assignTopicId(topicId: Uuid): Result<void> {
     return this.#guarded(() => this.log.metadata.assign(topicId));
   }
 
+  /** Replaces the config. It applies from the next append on. */
   reconfigure(config: LogConfig): void {
     this.log.config = config;
   }
 
+  /** Records that leader epoch `epoch` starts at `startOffset`. A new leader calls this before its first append. */
   assignEpochStartOffset(epoch: number, startOffset: Offset): void {
     const log = this.#working();
     if (log.epochs.assign(epoch, startOffset)) log.flusher.epochsChanged();
   }
 
+  /**
+   * Appends one or more complete, validated batches. Offsets, leader epoch and LogAppendTime are patched into `batches`
+   * in place; records are not inspected. Errors: OUT_OF_ORDER_SEQUENCE_NUMBER, INVALID_PRODUCER_EPOCH,
+   * RECORD_LIST_TOO_LARGE, CORRUPT_MESSAGE, KAFKA_STORAGE_ERROR. Nothing is written on error.
+   */
   appendAsLeader(batches: Buffer, leaderEpoch: number): Result<LogAppend> {
     return this.#guarded(() => appendAsLeader(this.log, batches, leaderEpoch));
   }
 
+  /**
+   * Appends batches from the partition leader (or Raft leader) unchanged. CRCs are verified, and offsets must increase
+   * from the log end offset. Errors: CORRUPT_MESSAGE, OFFSET_OUT_OF_RANGE, RECORD_LIST_TOO_LARGE, KAFKA_STORAGE_ERROR.
+   */
   appendAsFollower(batches: Buffer): Result<LogAppend> {
     return this.#guarded(() => appendAsFollower(this.log, batches));
   }
 
+  /**
+   * Reads complete batches from one segment. Errors: OFFSET_OUT_OF_RANGE outside [log start offset, log end offset],
+   * KAFKA_STORAGE_ERROR.
+   */
   read(read: LogRead): Result<LogReadResult> {
     return this.#guarded(() => readLog(this.log, read));
   }
 
+  /**
+   * Like `read`, but a result larger than `readNowMax` bytes is read from disk only when it is needed. That later read
+   * throws DiskError if the records have been deleted or truncated.
+   */
   locate(read: LogRead, readNowMax: number): Result<LocatedRecords> {
     return this.#guarded(() => locateRecords(this.log, read, readNowMax));
   }
 
+  /** Returns the end offset of leader epoch `epoch` in this log (KIP-101, KIP-279). */
   endOffsetForEpoch(epoch: number): EpochEnd {
     return this.log.epochs.endOffsetFor(epoch, this.log.logEndOffset);
   }
 
+  /** Returns the leader epoch of offset `at` according to the leader epoch cache, or -1 if unknown. */
   epochAt(at: Offset): number {
     return this.log.epochs.epochAt(at);
   }
 
+  /**
+   * Finds the first record at or above both the log start offset and `from` whose timestamp is at least `timestamp`;
+   * success(undefined) if there is none. For a compressed batch, the offset is its base offset or `from`, whichever is
+   * higher.
+   */
   offsetForTimestamp(timestamp: TimestampMs, from?: Offset): Result<TimestampedOffset | undefined> {
     return this.#guarded(() => offsetForTimestamp(this.log, timestamp, from));
   }
 
+  /**
+   * Finds the first record with the largest timestamp (ListOffsets -3). For a compressed batch, the offset is its last
+   * offset.
+   */
   offsetOfMaxTimestamp(): Result<TimestampedOffset | undefined> {
     return this.#guarded(() => offsetOfMaxTimestamp(this.log));
   }
 
+  /**
+   * Removes all batches that contain offsets from `to` on, and updates the leader epoch cache and producer state.
+   * Returns true if data was removed.
+   */
   truncateTo(to: Offset): boolean {
     return truncateTo(this.#working(), to);
   }
 
+  /**
+   * Removes all data and starts an empty log at `startOffset`. The log start offset becomes `logStartOffset`, if given.
+   */
   truncateFullyAndStartAt(startOffset: Offset, logStartOffset?: Offset): void {
     truncateFullyAndStartAt(this.#working(), startOffset, logStartOffset);
   }
 
+  /**
+   * Advances the log start offset to `before` and deletes the segments entirely below it. Returns OFFSET_OUT_OF_RANGE
+   * above the log end offset.
+   */
   deleteRecordsBefore(before: Offset): Result<Offset> {
     return this.#guarded(() => deleteRecordsBefore(this.log, before));
   }
 
+  /**
+   * Deletes segments by retention time and size, but no record at or above `highWatermark`. Returns the number of
+   * deleted segments.
+   */
   deleteOldSegments(now: TimestampMs, highWatermark: Offset): number {
     this.log.superseded.expire();
     return deleteOldSegments(this.#working(), now, highWatermark);
   }
 
+  /** Returns the part of the log that is eligible for compaction. */
   cleanable(bounds: CleanableBounds): CleanablePart {
     return findCleanablePart(this.log, bounds);
   }
 
+  /**
+   * Compacts the closed segments below `request.upTo`: removes all but the latest record of each key, and expired
+   * tombstones (KIP-534). Offsets do not change, and reads and appends continue meanwhile. Returns CORRUPT_MESSAGE if a
+   * record cannot be read. Rejects with DiskError; if the disk was merely full, the log remains usable. Calls must not
+   * overlap.
+   */
   async compact(request: CompactionRequest): Promise<Result<Compaction>> {
     return compactLog(this.#working(), request, () => !this.#isClosed && this.failure === undefined);
   }
 
+  /** Removes the state of idempotent producers that have not written for `producerIdExpirationMs`. */
   expireProducers(now: TimestampMs): void {
     this.log.producers.expire(now, this.log.config.producerIdExpirationMs);
   }
 
+  /**
+   * Closes the active segment and starts a new one at the log end offset, for example so that a snapshot can replace
+   * the old one.
+   */
   roll(): void {
     rollLog(this.#working());
   }
 
+  /**
+   * Makes everything appended before this call durable (batches, then leader epochs and directory entries) and resolves
+   * to the new recovery point. Concurrent calls share fsyncs; `options` apply only if no flush is in progress. Rejects
+   * with DiskError: a failed fsync marks the log as failed, but after a full disk (`isOutOfSpace`) a later flush may
+   * succeed.
+   */
   flush(options?: SyncOptions): Promise<Offset> {
     return this.log.flusher.flush(options);
   }
 
+  /** Reports that recovery-point-offset-checkpoint now durably contains this recovery point of the log. */
   recoveryPointCheckpointed(recoveryPoint: Offset): void {
     const { segments, unsyncedMarker } = this.log;
     // A truncation during the write has made the checkpoint stale already.
@@ -209,6 +293,7 @@ export class SegmentedLog implements PartitionLog {
     unsyncedMarker.checkpointed(recoveryPoint, { coversClosedSegments: recoveryPoint >= segments.active.baseOffset });
   }
 
+  /** Flushes, writes a producer snapshot, trims the indexes and closes all files. A failed log only closes its files. */
   async close(): Promise<void> {
     if (this.#isClosed) return;
     this.#isClosed = true;
@@ -226,6 +311,7 @@ export class SegmentedLog implements PartitionLog {
     }
   }
 
+  /** Closes the files without writing anything more. Used for a partition that is being deleted. */
   async abandon(): Promise<void> {
     if (this.#isClosed) return;
     this.#isClosed = true;

@@ -1,7 +1,7 @@
 import { isServerConfigChanged } from '@milena/broker-lifecycle';
+import type { PartitionLog } from '@milena/log-store';
 import type { MetadataDelta, MetadataImage, PartitionState } from '@milena/metadata';
 import { NO_NODE, topicPartitionName, ZERO_UUID, type Result, type TopicPartition, type Uuid } from '@milena/model';
-import type { PartitionLog } from '@milena/log-store';
 import type { DiskError, Logger } from '@milena/platform';
 import type { BrokerDirectories } from './log-dirs/broker-directories';
 import type { BrokerDirectory } from './log-dirs/broker-directory';

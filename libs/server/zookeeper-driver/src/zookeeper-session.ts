@@ -53,25 +53,13 @@ export interface ZookeeperSessionOptions {
   readonly onEnded: (why: SessionEnd) => void;
 }
 
-/** A ZooKeeper client session that reconnects automatically. */
-export interface ZookeeperSession {
-  /** Session id, which is the `ephemeralOwner` of its ephemeral znodes. 0n before the first connection. */
-  readonly id: bigint;
-  /**
-   * Submits a call; the promise never rejects. Requests are pipelined and run in submission order. On a lost
-   * connection, reads are retried and writes fail with ConnectionLoss.
-   */
-  request<Response>(call: ZookeeperCall<Response>): Promise<ZookeeperResult<Response>>;
-  /** Closes the session after all earlier calls. Resolves when its connection and timers are released. */
-  close(): Promise<void>;
-}
-
 /** Opens a ZooKeeper session. Calls may be submitted immediately; they wait for the first connection. */
 export function openZookeeperSession(options: ZookeeperSessionOptions): ZookeeperSession {
-  return new DrivenSession(options);
+  return new ZookeeperSession(options);
 }
 
-class DrivenSession implements ZookeeperSession {
+/** A ZooKeeper client session that reconnects automatically. */
+export class ZookeeperSession {
   readonly #options: ZookeeperSessionOptions;
   readonly #session: ClientSession;
   readonly #silence: DeadlineTimer;
@@ -107,14 +95,20 @@ class DrivenSession implements ZookeeperSession {
     this.#connect();
   }
 
+  /** Session id, which is the `ephemeralOwner` of its ephemeral znodes. 0n before the first connection. */
   get id(): bigint {
     return this.#session.id;
   }
 
+  /**
+   * Submits a call; the promise never rejects. Requests are pipelined and run in submission order. On a lost
+   * connection, reads are retried and writes fail with ConnectionLoss.
+   */
   request<Response>(call: ZookeeperCall<Response>): Promise<ZookeeperResult<Response>> {
     return new Promise((resolve) => this.#session.submit(call, resolve));
   }
 
+  /** Closes the session after all earlier calls. Resolves when its connection and timers are released. */
   async close(): Promise<void> {
     if (this.#session.phase === 'connected') {
       const ended = await this.request(callTo.closeSession());

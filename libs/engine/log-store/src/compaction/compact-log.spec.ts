@@ -1,9 +1,9 @@
 import { type Offset } from '@milena/model';
 import { createMemoryDisk, createSeededRandom, type CrashMode, type MemoryDisk } from '@milena/platform/testing';
 import fc from 'fast-check';
-import type { PartitionLog } from '../partition-log';
 import { compact, later, recordsOf, TableWriter, type Rows } from '../testing/keyed-log';
 import { open, SMALL } from '../testing/log-fixture';
+import type { PartitionLog } from '../segmented-log';
 
 const MINUTE = 60_000;
 

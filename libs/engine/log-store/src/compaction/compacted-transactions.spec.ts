@@ -7,9 +7,9 @@ import {
   readTransactionMarker,
   type TransactionOutcome,
 } from '@milena/record-batch';
-import type { PartitionLog } from '../partition-log';
 import { compact, later, recordsOf } from '../testing/keyed-log';
 import { at, batch, NOW, open, SMALL, valueOf } from '../testing/log-fixture';
+import type { PartitionLog } from '../segmented-log';
 
 const SEGMENTS = { ...SMALL, segmentBytes: 600 };
 const VALUE = 'v'.repeat(100);

@@ -7,9 +7,9 @@ import {
   type MemoryDisk,
 } from '@milena/platform/testing';
 import { batch, contents, idempotent, NOW, SMALL, TOPIC_ID, valueOf } from '../testing/log-fixture';
-import type { PartitionLog } from '../partition-log';
 import type { LogDirectory } from './log-directory';
 import { openLogDirectory } from './open-log-directory';
+import type { PartitionLog } from '../segmented-log';
 
 const ORDERS: TopicPartition = { topic: 'orders', partition: 0 };
 const random = createSeededRandom(22);

@@ -30,8 +30,9 @@ import { MissingRecords } from '../checkpoints/missing-records';
 import type { LogConfig } from '../log-config';
 import { newPartitionLog } from '../new-partition-log';
 import { openPartitionLog } from '../open-partition-log';
-import type { PartitionLog, PartitionLogOptions } from '../partition-log';
+import type { PartitionLogOptions } from '../partition-log';
 import { retiredName, type RetiredDirectories } from './retired-directories';
+import type { PartitionLog } from '../segmented-log';
 
 /** Maximum number of logs that `flushAll` and `close` fsync concurrently. */
 const FLUSHES_MAX = 16;

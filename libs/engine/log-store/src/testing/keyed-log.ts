@@ -2,8 +2,8 @@ import { producerId, timestampMs, type Offset } from '@milena/model';
 import { memoryCompressor } from '@milena/platform/testing';
 import { BATCH_HEADER_BYTES, batchesOf, decodeRecords, replaceRecords, type LogRecord } from '@milena/record-batch';
 import type { Compaction, CompactionRequest } from '../compaction/compaction-request';
-import type { PartitionLog } from '../partition-log';
 import { batch, NOW, valueOf } from './log-fixture';
+import type { PartitionLog } from '../segmented-log';
 
 /** A keyed record: the key and its new value, or null for a tombstone. */
 export type Row = readonly [key: string, value: string | null];

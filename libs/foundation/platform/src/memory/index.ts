@@ -1,3 +1,3 @@
 export { createMemoryDisk } from './memory-disk';
-export { createMemoryNetwork, type MemoryNetwork } from './memory-network';
+export { createMemoryNetwork } from './memory-network';
 export { createMemoryStateStores } from './memory-state-stores';

@@ -6,42 +6,6 @@ import { MemoryFile } from './memory-file';
 import { MemoryDirectory, type CrashMode, type MemoryEntry } from './memory-directory';
 import { createSeededRandom, type SeededRandom } from './seeded-random';
 
-/**
- * An in-memory disk that loses unsynced data in a simulated crash. File contents are durable after `fdatasync`, and
- * directory entries after `fsyncDirectory` of their directory. Neither implies the other, and a rename between two
- * directories needs both directories synced.
- */
-export interface MemoryDisk extends Disk {
-  /**
-   * Simulates a process crash or a power failure, depending on `mode`. Open files and locks become invalid, and
-   * in-flight syncs never settle. Afterwards a new process can use the disk.
-   */
-  crash(mode?: CrashMode): void;
-  /** Changes the boot id and loses nothing. After `crash('keep')`, this is a power failure that came after the writeback. */
-  reboot(): void;
-  /** Injects a fault into future calls. */
-  fail(fault: DiskFault): void;
-  clearFaults(): void;
-  /** Sets the disk size. A write beyond it stores the part that fits and then fails with ENOSPC. */
-  setCapacity(bytes: number): void;
-  /** The total size of all files, in bytes. */
-  usedBytes(): number;
-  /** The sorted entries of a directory that would survive a power failure. */
-  listDurable(dir: string): readonly string[];
-  /** The content of a file that would survive a power failure; undefined if its directory entry would not survive. */
-  readDurable(path: string): Buffer | undefined;
-  /** Erases everything, as if the disk were replaced. Call it only while no process uses the disk. */
-  wipe(): void;
-  /** Flips stored bits of one byte, in cache and on disk. */
-  flipBits(path: string, position: number, mask: number): void;
-  /** Simulates a misdirected write: replaces stored bytes in the page cache and on disk. Never grows the file. */
-  overwrite(path: string, position: number, bytes: Uint8Array): void;
-  /** Simulates a hung disk: syncs that start from now on do not complete before `unstall`. */
-  stall(): void;
-  /** Ends a `stall`. The waiting syncs complete after the normal sync latency. */
-  unstall(): void;
-}
-
 /** Options of `createMemoryDisk`. */
 export interface MemoryDiskOptions {
   /** Source of modification times. Without it, a write sets the modification time to 0. */
@@ -82,7 +46,12 @@ class PathParts {
   }
 }
 
-class TreeDisk implements MemoryDisk {
+/**
+ * An in-memory disk that loses unsynced data in a simulated crash. File contents are durable after `fdatasync`, and
+ * directory entries after `fsyncDirectory` of their directory. Neither implies the other, and a rename between two
+ * directories needs both directories synced.
+ */
+export class MemoryDisk implements Disk {
   #root = new MemoryDirectory();
   readonly #faults = new DiskFaults();
   readonly #parts = new PathParts();
@@ -97,6 +66,10 @@ class TreeDisk implements MemoryDisk {
     this.#random = options.random ?? createSeededRandom(0);
   }
 
+  /**
+   * Simulates a process crash or a power failure, depending on `mode`. Open files and locks become invalid, and
+   * in-flight syncs never settle. Afterwards a new process can use the disk.
+   */
   crash(mode: CrashMode = 'lose-unsynced'): void {
     this.#incarnation.alive = false;
     this.#incarnation = { alive: true, locks: new Set() };
@@ -104,10 +77,12 @@ class TreeDisk implements MemoryDisk {
     this.#root.crash(mode, this.#random);
   }
 
+  /** Changes the boot id and loses nothing. After `crash('keep')`, this is a power failure that came after the writeback. */
   reboot(): void {
     this.#boots += 1;
   }
 
+  /** Injects a fault into future calls. */
   fail(fault: DiskFault): void {
     this.#faults.add(fault);
   }
@@ -116,20 +91,24 @@ class TreeDisk implements MemoryDisk {
     this.#faults.clear();
   }
 
+  /** The total size of all files, in bytes. */
   usedBytes(): number {
     return this.#root.usedBytes();
   }
 
+  /** The sorted entries of a directory that would survive a power failure. */
   listDurable(dir: string): readonly string[] {
     const entry = this.#findDurable(dir);
     return entry instanceof MemoryDirectory ? [...entry.durableNames.keys()].sort() : [];
   }
 
+  /** The content of a file that would survive a power failure; undefined if its directory entry would not survive. */
   readDurable(path: string): Buffer | undefined {
     const entry = this.#findDurable(path);
     return entry instanceof MemoryFile ? entry.durableBytes() : undefined;
   }
 
+  /** Erases everything, as if the disk were replaced. Call it only while no process uses the disk. */
   wipe(): void {
     this.#root = new MemoryDirectory();
   }
@@ -138,22 +117,27 @@ class TreeDisk implements MemoryDisk {
     return `boot ${this.#boots}`;
   }
 
+  /** Sets the disk size. A write beyond it stores the part that fits and then fails with ENOSPC. */
   setCapacity(bytes: number): void {
     this.#capacityBytes = bytes;
   }
 
+  /** Flips stored bits of one byte, in cache and on disk. */
   flipBits(path: string, position: number, mask: number): void {
     this.#file(path, 'flipBits').flipBits(position, mask);
   }
 
+  /** Simulates a misdirected write: replaces stored bytes in the page cache and on disk. Never grows the file. */
   overwrite(path: string, position: number, bytes: Uint8Array): void {
     this.#file(path, 'overwrite').overwrite(position, bytes);
   }
 
+  /** Simulates a hung disk: syncs that start from now on do not complete before `unstall`. */
   stall(): void {
     this.#stalled ??= [];
   }
 
+  /** Ends a `stall`. The waiting syncs complete after the normal sync latency. */
   unstall(): void {
     const waiting = this.#stalled ?? [];
     this.#stalled = undefined;
@@ -432,5 +416,5 @@ class TreeDisk implements MemoryDisk {
 
 /** Creates an empty in-memory disk. */
 export function createMemoryDisk(options: MemoryDiskOptions = {}): MemoryDisk {
-  return new TreeDisk(options);
+  return new MemoryDisk(options);
 }

@@ -2,7 +2,7 @@ import { success, type Endpoint } from '@milena/model';
 import type { Channel, ChannelFailure } from '../channel';
 import { describeChannelContract } from '../testing/channel-contract';
 import { MAX_QUEUED_BYTES } from '../testing/channel-contract-fixture';
-import { createMemoryNetwork, type MemoryNetwork, type MemoryServer, type NetworkProcess } from './memory-network';
+import { createMemoryNetwork, type MemoryServer, type NetworkProcess, type MemoryNetwork } from './memory-network';
 import { createSeededRandom } from './seeded-random';
 import { createVirtualTime, type VirtualTime } from '../testing/virtual-time';
 

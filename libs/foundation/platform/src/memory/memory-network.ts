@@ -26,46 +26,6 @@ export interface MemoryNetworkOptions {
   readonly onSend?: (from: string) => void;
 }
 
-/**
- * An in-memory network that behaves like TCP.
- * - Messages are ordered within a stream, but not across streams.
- * - A blocked link delays messages until it is healed or the connection times out.
- * - A lost message resets its connection, and the caller cannot know whether the request was executed.
- * - A port without a listener refuses connections, and a crashed process resets its connections.
- * - Messages are copied on delivery, so processes never share bytes, and a sender that modifies a sent buffer corrupts
- * the message as on a real network.
- */
-export interface MemoryNetwork {
-  /** Adds a process with the given host name. Several processes may share a host if they use different ports. */
-  join(host: string): NetworkProcess;
-  /** Blocks the link from one host to another, in that direction only. */
-  block(from: string, to: string): void;
-  /** Unblocks a link, and delivers the messages that were delayed. */
-  heal(from: string, to: string): void;
-  healAll(): void;
-  /** Resets every connection between two hosts. */
-  resetConnections(left: string, right: string): void;
-  /** Sets the fraction of messages, 0 to 1, that are lost. Each loss resets its connection. */
-  setLossRate(rate: number): void;
-  /**
-   * Sets the fraction of unary requests, 0 to 1, that are delivered twice, for the methods that `concerns` selects.
-   * Every RPC must tolerate duplicates.
-   */
-  setDuplicates(rate: number, concerns: (method: string) => boolean): void;
-  /** Pauses a host. Its connections stay open, and messages to it wait until it is resumed. */
-  pause(host: string): void;
-  resume(host: string): void;
-  /** Changes the latency of messages sent from now on. */
-  setLatency(latencyMs: { readonly min: number; readonly max: number }): void;
-  /**
-   * Sets the fraction of messages, 0 to 1, that take up to `maxMs` and delay later messages of their stream. A unary
-   * call may time out meanwhile, and its request still arrives.
-   */
-  setStragglers(rate: number, maxMs: number): void;
-  /** Delivers all straggling messages within the normal latency. */
-  hurryStragglers(): void;
-}
-
 /** The handle of one process on the memory network. */
 export interface NetworkProcess {
   readonly connector: Connector;
@@ -85,7 +45,16 @@ export interface MemoryServer extends ServiceHost {
   stop(): void;
 }
 
-class SimulatedNetwork implements MemoryNetwork, NetworkCore {
+/**
+ * An in-memory network that behaves like TCP.
+ * - Messages are ordered within a stream, but not across streams.
+ * - A blocked link delays messages until it is healed or the connection times out.
+ * - A lost message resets its connection, and the caller cannot know whether the request was executed.
+ * - A port without a listener refuses connections, and a crashed process resets its connections.
+ * - Messages are copied on delivery, so processes never share bytes, and a sender that modifies a sent buffer corrupts
+ * the message as on a real network.
+ */
+export class MemoryNetwork implements NetworkCore {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly maxQueuedBytes: number;
@@ -118,6 +87,7 @@ class SimulatedNetwork implements MemoryNetwork, NetworkCore {
     this.#onSend = options.onSend;
   }
 
+  /** Adds a process with the given host name. Several processes may share a host if they use different ports. */
   join(host: string): NetworkProcess {
     const incarnation: ProcessIncarnation = { host, alive: true };
     return {
@@ -131,6 +101,7 @@ class SimulatedNetwork implements MemoryNetwork, NetworkCore {
     };
   }
 
+  /** Blocks the link from one host to another, in that direction only. */
   block(from: string, to: string): void {
     const key = `${from}>${to}`;
     const cut = {};
@@ -140,6 +111,7 @@ class SimulatedNetwork implements MemoryNetwork, NetworkCore {
     });
   }
 
+  /** Unblocks a link, and delivers the messages that were delayed. */
   heal(from: string, to: string): void {
     this.#blocked.delete(`${from}>${to}`);
     this.#pumpStalled();
@@ -150,6 +122,7 @@ class SimulatedNetwork implements MemoryNetwork, NetworkCore {
     this.#pumpStalled();
   }
 
+  /** Resets every connection between two hosts. */
   resetConnections(left: string, right: string): void {
     for (const exchange of [...this.exchanges]) {
       if (exchange.serverIncarnation === undefined) continue;
@@ -158,10 +131,15 @@ class SimulatedNetwork implements MemoryNetwork, NetworkCore {
     }
   }
 
+  /** Sets the fraction of messages, 0 to 1, that are lost. Each loss resets its connection. */
   setLossRate(rate: number): void {
     this.#lossRate = rate;
   }
 
+  /**
+   * Sets the fraction of unary requests, 0 to 1, that are delivered twice, for the methods that `concerns` selects.
+   * Every RPC must tolerate duplicates.
+   */
   setDuplicates(rate: number, concerns: (method: string) => boolean): void {
     this.#duplicates = rate === 0 ? undefined : { rate, concerns };
   }
@@ -171,6 +149,7 @@ class SimulatedNetwork implements MemoryNetwork, NetworkCore {
     return duplicates !== undefined && duplicates.concerns(method) && this.#random.chance(duplicates.rate);
   }
 
+  /** Pauses a host. Its connections stay open, and messages to it wait until it is resumed. */
   pause(host: string): void {
     if (!this.#paused.has(host)) this.#paused.set(host, []);
   }
@@ -193,14 +172,20 @@ class SimulatedNetwork implements MemoryNetwork, NetworkCore {
     this.#onSend?.(from);
   }
 
+  /** Changes the latency of messages sent from now on. */
   setLatency(latencyMs: { readonly min: number; readonly max: number }): void {
     this.#latency = latencyMs;
   }
 
+  /**
+   * Sets the fraction of messages, 0 to 1, that take up to `maxMs` and delay later messages of their stream. A unary
+   * call may time out meanwhile, and its request still arrives.
+   */
   setStragglers(rate: number, maxMs: number): void {
     this.#stragglers = { rate, maxMs };
   }
 
+  /** Delivers all straggling messages within the normal latency. */
   hurryStragglers(): void {
     for (const wire of this.straggling) wire.hurry();
     this.straggling.clear();
@@ -270,5 +255,5 @@ class SimulatedNetwork implements MemoryNetwork, NetworkCore {
 
 /** Creates an empty in-memory network. */
 export function createMemoryNetwork(options: MemoryNetworkOptions): MemoryNetwork {
-  return new SimulatedNetwork(options);
+  return new MemoryNetwork(options);
 }

@@ -11,19 +11,6 @@ import type { CrashMode } from './memory-directory';
 import { MemoryStateTable } from './memory-state-table';
 import { createSeededRandom, type SeededRandom } from './seeded-random';
 
-/** In-memory state stores that lose unflushed data in a simulated power failure. */
-export interface MemoryStateStores extends StateStores {
-  /**
-   * Simulates a process crash or a power failure. Open stores become invalid, and in-flight calls never settle. A power
-   * failure loses the unflushed batches; with `tear`, a random prefix of them survives.
-   */
-  crash(mode?: CrashMode): void;
-  /** Makes the next `times` writes or flushes fail with IO. */
-  failWrites(times?: number): void;
-  /** Deletes a store that is not open, as if it had become unreadable. The next `open` finds it empty. */
-  lose(dir: string): void;
-}
-
 /** Options of `createMemoryStateStores`. */
 export interface MemoryStateStoresOptions {
   /** If set, every call takes simulated time. Otherwise calls complete at once. */
@@ -39,7 +26,8 @@ interface StoreIncarnation {
   alive: boolean;
 }
 
-class MemoryStores implements MemoryStateStores {
+/** In-memory state stores that lose unflushed data in a simulated power failure. */
+export class MemoryStateStores implements StateStores {
   readonly #tables = new Map<string, MemoryStateTable>();
   readonly #random: SeededRandom;
   #incarnation: StoreIncarnation = { alive: true };
@@ -64,6 +52,10 @@ class MemoryStores implements MemoryStateStores {
     return this.#store(dir, table, incarnation);
   }
 
+  /**
+   * Simulates a process crash or a power failure. Open stores become invalid, and in-flight calls never settle. A power
+   * failure loses the unflushed batches; with `tear`, a random prefix of them survives.
+   */
   crash(mode: CrashMode = 'lose-unsynced'): void {
     this.#incarnation.alive = false;
     this.#incarnation = { alive: true };
@@ -71,10 +63,12 @@ class MemoryStores implements MemoryStateStores {
     for (const table of this.#tables.values()) table.crash(mode, this.#random);
   }
 
+  /** Makes the next `times` writes or flushes fail with IO. */
   failWrites(times = 1): void {
     this.#failuresLeft = times;
   }
 
+  /** Deletes a store that is not open, as if it had become unreadable. The next `open` finds it empty. */
   lose(dir: string): void {
     if (this.#locked.has(dir)) throw new StateStoreError('LOCKED', dir, 'lose');
     this.#tables.delete(dir);
@@ -128,5 +122,5 @@ function rangeOf(table: MemoryStateTable, { gte, lt, limit = MAX_RANGE_ENTRIES }
 
 /** Creates empty in-memory state stores. */
 export function createMemoryStateStores(options: MemoryStateStoresOptions = {}): MemoryStateStores {
-  return new MemoryStores(options);
+  return new MemoryStateStores(options);
 }

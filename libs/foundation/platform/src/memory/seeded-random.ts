@@ -1,20 +1,6 @@
 import { invariant } from '@milena/model';
 import type { Random } from '../random';
 
-/** A deterministic random number generator with a seed. Do not use it for secrets. */
-export interface SeededRandom extends Random {
-  /** Uniform in [0, 1). */
-  fraction(): number;
-  /** True with the given probability, 0 to 1. */
-  chance(probability: number): boolean;
-  /**
-   * Derives an independent generator from this generator's seed and `label` alone, regardless of the numbers drawn so
-   * far. Drawing more in one part of a simulation therefore affects no other part. The same label always gives the same
-   * sequence.
-   */
-  fork(label: string): SeededRandom;
-}
-
 /** One step of splitmix32: spreads similar seeds over the whole state. */
 function splitMix(state: number): number {
   let mixed = (state + 0x9e3779b9) | 0;
@@ -31,7 +17,8 @@ function hashLabel(seed: number, label: string): number {
 }
 
 /** xoshiro128** (Blackman and Vigna): 128 bits of state, four additions and rotations per number. */
-class Xoshiro implements SeededRandom {
+/** A deterministic random number generator with a seed. Do not use it for secrets. */
+export class SeededRandom implements Random {
   readonly #seed: readonly [number, number];
   #a: number;
   #b: number;
@@ -59,6 +46,7 @@ class Xoshiro implements SeededRandom {
     return result;
   }
 
+  /** Uniform in [0, 1). */
   fraction(): number {
     return this.uint32() / 2 ** 32;
   }
@@ -70,6 +58,7 @@ class Xoshiro implements SeededRandom {
     return Math.floor(this.fraction() * bound);
   }
 
+  /** True with the given probability, 0 to 1. */
   chance(probability: number): boolean {
     return this.fraction() < probability;
   }
@@ -83,14 +72,19 @@ class Xoshiro implements SeededRandom {
     return bytes;
   }
 
+  /**
+   * Derives an independent generator from this generator's seed and `label` alone, regardless of the numbers drawn so
+   * far. Drawing more in one part of a simulation therefore affects no other part. The same label always gives the same
+   * sequence.
+   */
   fork(label: string): SeededRandom {
     const [low, high] = this.#seed;
-    return new Xoshiro(hashLabel(low, label), hashLabel(splitMix(high), label));
+    return new SeededRandom(hashLabel(low, label), hashLabel(splitMix(high), label));
   }
 }
 
 /** Creates a generator that produces the same numbers for the same seed, which must be a non-negative safe integer. */
 export function createSeededRandom(seed: number): SeededRandom {
   invariant(Number.isSafeInteger(seed) && seed >= 0, 'the seed must be a non-negative safe integer', { seed });
-  return new Xoshiro(seed >>> 0, Math.floor(seed / 2 ** 32));
+  return new SeededRandom(seed >>> 0, Math.floor(seed / 2 ** 32));
 }

@@ -1,18 +1,13 @@
 export { createVirtualTime, type VirtualTime } from './virtual-time';
 export { createPausableTimers, type PausableTimers } from './pausable-timers';
 export { createProcessTime, type ProcessTime } from './process-time';
-export { createSeededRandom, type SeededRandom } from '../memory/seeded-random';
-export { createMemoryDisk, type MemoryDisk } from '../memory/memory-disk';
+export { createSeededRandom } from '../memory/seeded-random';
+export { createMemoryDisk } from '../memory/memory-disk';
 export type { CrashMode } from '../memory/memory-directory';
 export type { DiskFault } from '../memory/disk-faults';
-export { createMemoryStateStores, type MemoryStateStores } from '../memory/memory-state-stores';
+export { createMemoryStateStores } from '../memory/memory-state-stores';
 export { describeStateStoreContract } from './state-store-contract';
-export {
-  createMemoryNetwork,
-  type MemoryNetwork,
-  type MemoryServer,
-  type NetworkProcess,
-} from '../memory/memory-network';
+export { createMemoryNetwork, type MemoryServer, type NetworkProcess } from '../memory/memory-network';
 export type { Delivery } from '../memory/memory-exchange';
 export { createRecordingLogger, type RecordingLogger } from './recording-logger';
 export { memoryCompressor } from './compressor/memory-compressor';

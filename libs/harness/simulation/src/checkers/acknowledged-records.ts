@@ -1,6 +1,6 @@
+import type { PartitionLog } from '@milena/log-store';
 import type { MetadataImage, PartitionState } from '@milena/metadata';
 import { topicPartitionName, type Offset, type TopicPartition, type Uuid } from '@milena/model';
-import type { PartitionLog } from '@milena/log-store';
 import { configured, configuredMinIsr } from '../configured';
 import type { BatchMark } from '../read-log';
 import type { World } from '../world';

@@ -2,8 +2,8 @@ import {
   DEFAULT_LOG_CONFIG,
   type LogConfig,
   openPartitionLog,
-  type PartitionLog,
   type PartitionLogOptions,
+  type PartitionLog,
 } from '@milena/log-store';
 import {
   invariant,

@@ -1,5 +1,5 @@
-import { maxOffset, minOffset, type Offset } from '@milena/model';
 import type { PartitionLog } from '@milena/log-store';
+import { maxOffset, minOffset, type Offset } from '@milena/model';
 import { DiskError } from '@milena/platform';
 
 /** The parts of a log that `AcknowledgedEnd` uses. */

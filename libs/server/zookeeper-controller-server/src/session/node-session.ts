@@ -1,6 +1,6 @@
 import type { Meter, Timers } from '@milena/platform';
 import type { ZookeeperCall, ZookeeperResult } from '@milena/zookeeper';
-import { openZookeeperSession, type ZookeeperSession, type ZookeeperSessionOptions } from '@milena/zookeeper-driver';
+import { openZookeeperSession, type ZookeeperSessionOptions, type ZookeeperSession } from '@milena/zookeeper-driver';
 import { ZookeeperMetrics } from './zookeeper-metrics';
 
 interface Waiting {
