@@ -2,7 +2,7 @@ import { failure, invariant, NO_TIMESTAMP, success, type Offset, type Result, ty
 import { DiskError } from '@milena/platform';
 import { updateProducerState, type LoggedBatch } from './logged-batch';
 import type { LogState } from './log-state';
-import type { LogAppend } from './partition-log';
+import type { LogAppend } from './partition-log-types';
 import { placeFollowerBatches, placeLeaderBatches, type PlacedBatches } from './place-batches';
 import { addSegment, createPartitionDirectory, rollLog } from './roll-log';
 import { truncateFullyAndStartAt, truncateTo } from './truncate-log';

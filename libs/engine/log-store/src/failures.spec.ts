@@ -3,7 +3,7 @@ import { DiskError } from '@milena/platform';
 import { createMemoryDisk, createVirtualTime, type MemoryDisk } from '@milena/platform/testing';
 import { batchesOf } from '@milena/record-batch';
 import { at, batch, contents, fill, DIR, NOW, open, SMALL, TOPIC_ID, valueOf } from './testing/log-fixture';
-import type { PartitionLog } from './segmented-log';
+import type { PartitionLog } from './partition-log';
 
 /** Returns the log end offset that would survive a power failure. */
 function durableEnd(disk: MemoryDisk): number {

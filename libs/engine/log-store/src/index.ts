@@ -1,5 +1,5 @@
 export { DEFAULT_LOG_CONFIG, type LogConfig } from './log-config';
-export type { LocatedRecords, LogAppend, LogRead, PartitionLogOptions, TimestampedOffset } from './partition-log';
+export type { LocatedRecords, LogAppend, LogRead, PartitionLogOptions, TimestampedOffset } from './partition-log-types';
 export type { CleanablePart } from './compaction/cleanable-part';
 export type { Compaction } from './compaction/compaction-request';
 export type { AbortedTransaction } from './segments/transaction-index';
@@ -11,4 +11,4 @@ export type { CheckpointedOffset } from './checkpoints/offset-checkpoint';
 export type { MissingRecords } from './checkpoints/missing-records';
 export { openLogDirectory } from './directory/open-log-directory';
 export { replaceFile } from './checkpoints/small-file';
-export type { PartitionLog } from './segmented-log';
+export type { PartitionLog } from './partition-log';

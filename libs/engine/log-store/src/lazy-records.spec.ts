@@ -1,7 +1,7 @@
 import { materializeBytes } from '@milena/bytes';
 import fc from 'fast-check';
 import { at, batch, fill, open, valueOf } from './testing/log-fixture';
-import type { PartitionLog } from './segmented-log';
+import type { PartitionLog } from './partition-log';
 
 const complete = { maxBytes: 10_000, minOneBatch: true };
 

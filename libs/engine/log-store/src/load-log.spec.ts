@@ -2,10 +2,10 @@ import { crc32c } from '@milena/bytes';
 import { DiskError } from '@milena/platform';
 import { createMemoryDisk, createRecordingLogger, type MemoryDisk } from '@milena/platform/testing';
 import { writeFile } from './checkpoints/small-file';
-import type { PartitionLogOptions } from './partition-log';
+import type { PartitionLogOptions } from './partition-log-types';
 import { segmentFileName } from './segments/segment-files';
 import { at, batch, corruptFile, fill, DIR, idempotent, open, SMALL, valueOf } from './testing/log-fixture';
-import type { PartitionLog } from './segmented-log';
+import type { PartitionLog } from './partition-log';
 
 const BATCH_BYTES = batch(2).length;
 const MAGIC_AT = 16;

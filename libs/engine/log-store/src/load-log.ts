@@ -9,7 +9,7 @@ import { rewriteAfterFailedSync } from './checkpoints/failed-sync';
 import { parseLeaderEpochCheckpoint } from './checkpoints/leader-epoch-checkpoint';
 import { UnsyncedMarker } from './checkpoints/unsynced-marker';
 import { LogSegment } from './segments/log-segment';
-import type { LogRecovery, PartitionLogOptions } from './partition-log';
+import type { LogRecovery, PartitionLogOptions } from './partition-log-types';
 import { ProducerSnapshots } from './checkpoints/producer-snapshots';
 import { quarantine } from './segments/quarantine';
 import { rebuildProducers } from './rebuild-producers';

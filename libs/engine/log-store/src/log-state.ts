@@ -3,7 +3,7 @@ import type { LeaderEpochCache, ProducerState } from '@milena/replication';
 import type { SupersededSegments } from './compaction/superseded-segments';
 import type { LogConfig } from './log-config';
 import type { LogFlusher } from './log-flusher';
-import type { LogRecovery, PartitionLogOptions } from './partition-log';
+import type { LogRecovery, PartitionLogOptions } from './partition-log-types';
 import type { PartitionMetadata } from './checkpoints/partition-metadata';
 import type { ProducerSnapshots } from './checkpoints/producer-snapshots';
 import type { UnsyncedMarker } from './checkpoints/unsynced-marker';

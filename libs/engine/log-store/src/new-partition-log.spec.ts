@@ -4,7 +4,7 @@ import { createMemoryDisk, createSeededRandom, createVirtualTime, type MemoryDis
 import type { LogDirectory } from './directory/log-directory';
 import { openLogDirectory } from './directory/open-log-directory';
 import { at, batch, contents, fill, DIR, NOW, SMALL, TOPIC_ID, valueOf } from './testing/log-fixture';
-import type { PartitionLog } from './segmented-log';
+import type { PartitionLog } from './partition-log';
 
 const ORDERS: TopicPartition = { topic: 'orders', partition: 0 };
 const OTHER_ID = 'EBESExQVFhcYGRobHB0eHw';

@@ -7,8 +7,8 @@ import { UnsyncedMarker } from './checkpoints/unsynced-marker';
 import { SupersededSegments } from './compaction/superseded-segments';
 import { LogFlusher } from './log-flusher';
 import type { LogState } from './log-state';
-import type { PartitionLogOptions } from './partition-log';
-import { PartitionLog } from './segmented-log';
+import type { PartitionLogOptions } from './partition-log-types';
+import { PartitionLog } from './partition-log';
 import { SegmentList } from './segments/segment-list';
 
 /**

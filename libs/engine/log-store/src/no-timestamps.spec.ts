@@ -3,7 +3,7 @@ import { createMemoryDisk } from '@milena/platform/testing';
 import type { LogConfig } from './log-config';
 import { compact } from './testing/keyed-log';
 import { batch, NOW, open, SMALL, valueOf } from './testing/log-fixture';
-import type { PartitionLog } from './segmented-log';
+import type { PartitionLog } from './partition-log';
 
 function scenario(config: Partial<LogConfig> = {}) {
   const time = { nowMs: NOW as number };

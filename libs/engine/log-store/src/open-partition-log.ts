@@ -4,9 +4,9 @@ import { SupersededSegments } from './compaction/superseded-segments';
 import { loadLog } from './load-log';
 import { LogFlusher } from './log-flusher';
 import type { LogState } from './log-state';
-import type { PartitionLogOptions } from './partition-log';
+import type { PartitionLogOptions } from './partition-log-types';
 import { PartitionMetadata } from './checkpoints/partition-metadata';
-import { PartitionLog } from './segmented-log';
+import { PartitionLog } from './partition-log';
 import { parentDirectory } from './checkpoints/small-file';
 
 /**

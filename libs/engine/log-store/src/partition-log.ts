@@ -1,120 +1,326 @@
-import type { LazyBytes } from '@milena/bytes';
-import type { Offset, TimestampMs, TopicPartition, Uuid } from '@milena/model';
-import type { Clock, Disk, DiskError, Logger } from '@milena/platform';
+import {
+  failure,
+  maxOffset,
+  type Offset,
+  type ProducerId,
+  type Result,
+  type TimestampMs,
+  type TopicPartition,
+  type Uuid,
+} from '@milena/model';
+import type { DiskError, SyncOptions } from '@milena/platform';
+import type { ProducerEntry, EpochEnd } from '@milena/replication';
+import { appendAsFollower, appendAsLeader } from './append-batches';
+import type { CleanableBounds, CleanablePart } from './compaction/cleanable-part';
+import { compactLog } from './compaction/compact-log';
+import type { Compaction, CompactionRequest } from './compaction/compaction-request';
+import { findCleanablePart } from './compaction/find-cleanable-part';
+import { deleteOldSegments, deleteRecordsBefore } from './segments/delete-segments';
 import type { LogConfig } from './log-config';
-import type { RecoveryRules } from './recovery-rules';
-import type { FoundRecord } from './find-by-timestamp';
-
-/** The options of `openPartitionLog`. */
-export interface PartitionLogOptions {
-  readonly disk: Disk;
-  readonly clock: Clock;
-  readonly logger: Logger;
-  /** Path of the partition directory. It is created if missing. */
-  readonly dir: string;
-  readonly topicPartition: TopicPartition;
-  /** The topic id, which is written to partition.metadata if the partition has none. */
-  readonly topicId?: Uuid;
-  readonly config: LogConfig;
-  /** All records below this offset are known to be durable (from recovery-point-offset-checkpoint). 0 if unknown. */
-  readonly recoveryPoint: Offset;
-  /** Whether the owner checkpoints the recovery point and reports that with `recoveryPointCheckpointed` (see UnsyncedMarker). */
-  readonly isCheckpointed?: boolean;
-  /** From log-start-offset-checkpoint. The log starts at this offset or at its first segment, whichever is higher. */
-  readonly logStartOffset?: Offset;
-  /** From cleaner-offset-checkpoint: the log is compacted and durable below this offset. 0 if unknown. */
-  readonly firstDirtyOffset?: Offset;
-  /**
-   * Whether the last shutdown was clean. If not, the segments from the recovery point on are scanned for torn or
-   * corrupt batches.
-   */
-  readonly cleanShutdown: boolean;
-  /** Whether the partition directory was just renamed. The first flush then makes the rename durable. */
-  readonly isRenamed?: boolean;
-  /** Additional checks that the owner of the log applies to each batch during recovery. */
-  readonly recoveryRules?: RecoveryRules;
-  /** Called when a truncation lowers the recovery point, so that the owner can update the checkpoint soon. */
-  readonly onRecoveryPointLowered?: () => void;
-  /**
-   * Called once, as soon as the log is marked as failed, even if that happens in the background with no caller to see
-   * the error.
-   */
-  readonly onFailed?: (error: DiskError) => void;
-  /**
-   * Called before recovery discards more than the torn tail of an append, that is, before it drops data that had been
-   * written.
-   */
-  readonly beforeLoss?: () => void;
-}
-
-/** The outcome of recovery when a log was opened. */
-export interface LogRecovery {
-  /** Number of segments that were validated batch by batch. */
-  readonly scannedSegments: number;
-  /** Bytes removed from the first invalid batch on, including entire later segments. */
-  readonly truncatedBytes: number;
-  /**
-   * True if the log ends below its recovery point and no truncation explains it: data that had been fsynced, and
-   * possibly acknowledged, is lost. The owner must decide whether the replica may continue.
-   */
-  readonly lostDurableData: boolean;
-}
+import type { LogState } from './log-state';
+import type {
+  LocatedRecords,
+  LogAppend,
+  LogRead,
+  LogReadResult,
+  LogRecovery,
+  TimestampedOffset,
+} from './partition-log-types';
+import { abortedTransactions, locateRecords, offsetForTimestamp, offsetOfMaxTimestamp, readLog } from './query-log';
+import { rollLog } from './roll-log';
+import type { AbortedTransaction } from './segments/transaction-index';
+import { truncateFullyAndStartAt, truncateTo } from './truncate-log';
 
 /**
- * The result of an append. For a duplicate batch from an idempotent producer, the offsets are those of the original.
+ * The log of one partition on disk, in Kafka's file format, used for both data partitions and the metadata log. It has
+ * a single owner. A synchronous call has reached the page cache when it returns, and is durable after a later `flush`.
+ * I/O errors are thrown as DiskError. A failed append leaves the log unchanged. A failed fsync, or an append that
+ * cannot be rolled back, marks the log as failed permanently: `failure` is set, methods that return a Result return
+ * KAFKA_STORAGE_ERROR, and the others throw `failure`.
  */
-export interface LogAppend {
-  readonly firstOffset: Offset;
-  readonly lastOffset: Offset;
-  /** The LogAppendTime that the leader set in the batches, or -1 with CreateTime. */
-  readonly appendTimestamp: TimestampMs;
-  readonly logStartOffset: Offset;
-  /** True if nothing was written because the producer's batch is already in the log. */
-  readonly isDuplicate: boolean;
-}
+export class PartitionLog {
+  #isClosed = false;
 
-/** The parameters of a read from a log. */
-export interface LogRead {
-  /** The read starts at the batch that contains this offset, or else at the next batch. */
-  readonly from: Offset;
+  constructor(private readonly log: LogState) {}
+
+  get topicPartition(): TopicPartition {
+    return this.log.options.topicPartition;
+  }
+
+  get dir(): string {
+    return this.log.options.dir;
+  }
+
+  get topicId(): Uuid | undefined {
+    return this.log.metadata.topicId;
+  }
+
+  get config(): LogConfig {
+    return this.log.config;
+  }
+
+  get logStartOffset(): Offset {
+    return this.log.logStartOffset;
+  }
+
+  get logEndOffset(): Offset {
+    return this.log.logEndOffset;
+  }
+
+  /** The latest epoch in the leader epoch cache, or -1 if the cache is empty. */
+  get latestEpoch(): number {
+    return this.log.epochs.latestEpoch;
+  }
+
+  /** The first offset that has not been compacted. */
+  get firstDirtyOffset(): Offset {
+    return this.log.firstDirtyOffset;
+  }
+
   /**
-   * Exclusive upper bound for all offsets in the returned batches: the high watermark for consumers, the log end offset
-   * for followers.
+   * All records below this offset are durable. After an unclean shutdown it starts from the checkpointed value; flush
+   * to advance it.
    */
-  readonly upTo: Offset;
-  readonly maxBytes: number;
-  /** Return the first batch even if it is larger than `maxBytes`. */
-  readonly minOneBatch: boolean;
+  get recoveryPoint(): Offset {
+    return this.log.flusher.recoveryPoint;
+  }
+
+  get sizeInBytes(): number {
+    return this.log.segments.sizeInBytes;
+  }
+
+  /** Number of segments. It is 0 until the first append creates the partition directory. */
+  get segmentCount(): number {
+    return this.log.segments.all.length;
+  }
+
+  get failure(): DiskError | undefined {
+    return this.log.flusher.failure;
+  }
+
+  get recovery(): LogRecovery {
+    return this.log.recovery;
+  }
+
+  /** Returns the state of all known producers (DescribeProducers), least recently active first. */
+  producers(): Iterable<ProducerEntry> {
+    return this.log.producers.entries();
+  }
+
+  producer(producerId: ProducerId): ProducerEntry | undefined {
+    return this.log.producers.entry(producerId);
+  }
+
   /**
-   * Skip leading batches that compaction has emptied, unless nothing follows them. Some clients treat a response with
-   * only empty batches as the end of the log. Not for followers, which must replicate them.
+   * Returns the last stable offset, which bounds read_committed consumers and compaction: the lower of the high
+   * watermark and the first offset of the oldest transaction that is open or whose marker is not yet replicated. Never
+   * below the log start offset.
    */
-  readonly skipsEmpty?: boolean;
+  lastStableOffset(highWatermark: Offset): Offset {
+    return maxOffset(this.log.logStartOffset, this.log.producers.transactions.lastStableOffset(highWatermark));
+  }
+
   /**
-   * Allocates the result buffer, for example from a pool. It must return at least `bytes` bytes; the result is a view
-   * of its start. Default: a new buffer.
+   * Returns the aborted transactions with records in [from, upTo), ordered by the offset of their abort marker, which
+   * may be beyond `upTo`. The list is complete up to the last stable offset. Throws DiskError.
    */
-  readonly allocate?: (bytes: number) => Buffer;
-}
+  abortedTransactions(from: Offset, upTo: Offset): readonly AbortedTransaction[] {
+    return abortedTransactions(this.#working(), from, upTo);
+  }
 
-/**
- * Zero or more complete batches read from a log. The caller owns the buffer and may hold it as long as needed. The
- * first batch may start below the requested offset.
- */
-export interface LogReadResult {
-  readonly records: Buffer;
-  /** The offset to read next. Equals the requested offset if `records` is empty. */
-  readonly nextOffset: Offset;
-}
+  #guarded<T>(run: () => Result<T>): Result<T> {
+    if (this.failure !== undefined) return failure('KAFKA_STORAGE_ERROR', this.failure.message);
+    if (this.#isClosed) return failure('KAFKA_STORAGE_ERROR', `the log in ${this.dir} is closed`);
+    return run();
+  }
 
-/** Records located in a log, either already read or to be read later. */
-export interface LocatedRecords {
-  readonly records: Buffer | LazyBytes;
-  /** Exclusive upper bound of the offsets in `records`. */
-  readonly upTo: Offset;
-}
+  #working(): LogState {
+    if (this.failure !== undefined) throw this.failure;
+    return this.log;
+  }
 
-/** The result of a timestamp lookup. `leaderEpoch` is -1 if unknown. */
-export interface TimestampedOffset extends FoundRecord {
-  readonly leaderEpoch: number;
+  /** Writes partition.metadata if the log has no topic id. Returns INCONSISTENT_TOPIC_ID if it has a different one. */
+  assignTopicId(topicId: Uuid): Result<void> {
+    return this.#guarded(() => this.log.metadata.assign(topicId));
+  }
+
+  /** Replaces the config. It applies from the next append on. */
+  reconfigure(config: LogConfig): void {
+    this.log.config = config;
+  }
+
+  /** Records that leader epoch `epoch` starts at `startOffset`. A new leader calls this before its first append. */
+  assignEpochStartOffset(epoch: number, startOffset: Offset): void {
+    const log = this.#working();
+    if (log.epochs.assign(epoch, startOffset)) log.flusher.epochsChanged();
+  }
+
+  /**
+   * Appends one or more complete, validated batches. Offsets, leader epoch and LogAppendTime are patched into `batches`
+   * in place; records are not inspected. Errors: OUT_OF_ORDER_SEQUENCE_NUMBER, INVALID_PRODUCER_EPOCH,
+   * RECORD_LIST_TOO_LARGE, CORRUPT_MESSAGE, KAFKA_STORAGE_ERROR. Nothing is written on error.
+   */
+  appendAsLeader(batches: Buffer, leaderEpoch: number): Result<LogAppend> {
+    return this.#guarded(() => appendAsLeader(this.log, batches, leaderEpoch));
+  }
+
+  /**
+   * Appends batches from the partition leader (or Raft leader) unchanged. CRCs are verified, and offsets must increase
+   * from the log end offset. Errors: CORRUPT_MESSAGE, OFFSET_OUT_OF_RANGE, RECORD_LIST_TOO_LARGE, KAFKA_STORAGE_ERROR.
+   */
+  appendAsFollower(batches: Buffer): Result<LogAppend> {
+    return this.#guarded(() => appendAsFollower(this.log, batches));
+  }
+
+  /**
+   * Reads complete batches from one segment. Errors: OFFSET_OUT_OF_RANGE outside [log start offset, log end offset],
+   * KAFKA_STORAGE_ERROR.
+   */
+  read(read: LogRead): Result<LogReadResult> {
+    return this.#guarded(() => readLog(this.log, read));
+  }
+
+  /**
+   * Like `read`, but a result larger than `readNowMax` bytes is read from disk only when it is needed. That later read
+   * throws DiskError if the records have been deleted or truncated.
+   */
+  locate(read: LogRead, readNowMax: number): Result<LocatedRecords> {
+    return this.#guarded(() => locateRecords(this.log, read, readNowMax));
+  }
+
+  /** Returns the end offset of leader epoch `epoch` in this log (KIP-101, KIP-279). */
+  endOffsetForEpoch(epoch: number): EpochEnd {
+    return this.log.epochs.endOffsetFor(epoch, this.log.logEndOffset);
+  }
+
+  /** Returns the leader epoch of offset `at` according to the leader epoch cache, or -1 if unknown. */
+  epochAt(at: Offset): number {
+    return this.log.epochs.epochAt(at);
+  }
+
+  /**
+   * Finds the first record at or above both the log start offset and `from` whose timestamp is at least `timestamp`;
+   * success(undefined) if there is none. For a compressed batch, the offset is its base offset or `from`, whichever is
+   * higher.
+   */
+  offsetForTimestamp(timestamp: TimestampMs, from?: Offset): Result<TimestampedOffset | undefined> {
+    return this.#guarded(() => offsetForTimestamp(this.log, timestamp, from));
+  }
+
+  /**
+   * Finds the first record with the largest timestamp (ListOffsets -3). For a compressed batch, the offset is its last
+   * offset.
+   */
+  offsetOfMaxTimestamp(): Result<TimestampedOffset | undefined> {
+    return this.#guarded(() => offsetOfMaxTimestamp(this.log));
+  }
+
+  /**
+   * Removes all batches that contain offsets from `to` on, and updates the leader epoch cache and producer state.
+   * Returns true if data was removed.
+   */
+  truncateTo(to: Offset): boolean {
+    return truncateTo(this.#working(), to);
+  }
+
+  /**
+   * Removes all data and starts an empty log at `startOffset`. The log start offset becomes `logStartOffset`, if given.
+   */
+  truncateFullyAndStartAt(startOffset: Offset, logStartOffset?: Offset): void {
+    truncateFullyAndStartAt(this.#working(), startOffset, logStartOffset);
+  }
+
+  /**
+   * Advances the log start offset to `before` and deletes the segments entirely below it. Returns OFFSET_OUT_OF_RANGE
+   * above the log end offset.
+   */
+  deleteRecordsBefore(before: Offset): Result<Offset> {
+    return this.#guarded(() => deleteRecordsBefore(this.log, before));
+  }
+
+  /**
+   * Deletes segments by retention time and size, but no record at or above `highWatermark`. Returns the number of
+   * deleted segments.
+   */
+  deleteOldSegments(now: TimestampMs, highWatermark: Offset): number {
+    this.log.superseded.expire();
+    return deleteOldSegments(this.#working(), now, highWatermark);
+  }
+
+  /** Returns the part of the log that is eligible for compaction. */
+  cleanable(bounds: CleanableBounds): CleanablePart {
+    return findCleanablePart(this.log, bounds);
+  }
+
+  /**
+   * Compacts the closed segments below `request.upTo`: removes all but the latest record of each key, and expired
+   * tombstones (KIP-534). Offsets do not change, and reads and appends continue meanwhile. Returns CORRUPT_MESSAGE if a
+   * record cannot be read. Rejects with DiskError; if the disk was merely full, the log remains usable. Calls must not
+   * overlap.
+   */
+  async compact(request: CompactionRequest): Promise<Result<Compaction>> {
+    return compactLog(this.#working(), request, () => !this.#isClosed && this.failure === undefined);
+  }
+
+  /** Removes the state of idempotent producers that have not written for `producerIdExpirationMs`. */
+  expireProducers(now: TimestampMs): void {
+    this.log.producers.expire(now, this.log.config.producerIdExpirationMs);
+  }
+
+  /**
+   * Closes the active segment and starts a new one at the log end offset, for example so that a snapshot can replace
+   * the old one.
+   */
+  roll(): void {
+    rollLog(this.#working());
+  }
+
+  /**
+   * Makes everything appended before this call durable (batches, then leader epochs and directory entries) and resolves
+   * to the new recovery point. Concurrent calls share fsyncs; `options` apply only if no flush is in progress. Rejects
+   * with DiskError: a failed fsync marks the log as failed, but after a full disk (`isOutOfSpace`) a later flush may
+   * succeed.
+   */
+  flush(options?: SyncOptions): Promise<Offset> {
+    return this.log.flusher.flush(options);
+  }
+
+  /** Reports that recovery-point-offset-checkpoint now durably contains this recovery point of the log. */
+  recoveryPointCheckpointed(recoveryPoint: Offset): void {
+    const { segments, unsyncedMarker } = this.log;
+    // A truncation during the write has made the checkpoint stale already.
+    if (segments.isEmpty || this.failure !== undefined || recoveryPoint > this.recoveryPoint) return;
+    unsyncedMarker.checkpointed(recoveryPoint, { coversClosedSegments: recoveryPoint >= segments.active.baseOffset });
+  }
+
+  /** Flushes, writes a producer snapshot, trims the indexes and closes all files. A failed log only closes its files. */
+  async close(): Promise<void> {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    const { segments, flusher, snapshots, producers, options } = this.log;
+    try {
+      if (this.failure !== undefined) return;
+      await flusher.flush();
+      if (segments.isEmpty || flusher.isUnchangedSinceShutdown) return;
+      snapshots.write(this.logEndOffset, producers);
+      segments.active.deactivate();
+      await segments.active.sync(true);
+      await options.disk.fsyncDirectory(this.dir);
+    } finally {
+      await this.#closeFiles();
+    }
+  }
+
+  /** Closes the files without writing anything more. Used for a partition that is being deleted. */
+  async abandon(): Promise<void> {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    this.log.flusher.stop();
+    await this.#closeFiles();
+  }
+
+  async #closeFiles(): Promise<void> {
+    for (const segment of this.log.segments.all) await segment.close();
+    await this.log.superseded.close();
+  }
 }

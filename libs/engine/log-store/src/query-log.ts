@@ -3,7 +3,7 @@ import { failure, maxOffset, minOffset, success, type Offset, type Result, type 
 import { findByTimestamp, findMaxTimestamp, type FoundRecord } from './find-by-timestamp';
 import type { LogSegment } from './segments/log-segment';
 import type { LogState } from './log-state';
-import type { LocatedRecords, LogRead, LogReadResult, TimestampedOffset } from './partition-log';
+import type { LocatedRecords, LogRead, LogReadResult, TimestampedOffset } from './partition-log-types';
 import { locateInSegment, readSegment } from './segments/read-segment';
 import type { AbortedTransaction } from './segments/transaction-index';
 

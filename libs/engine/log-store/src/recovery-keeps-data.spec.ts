@@ -5,7 +5,7 @@ import { DiskError } from '@milena/platform';
 import { createMemoryDisk, createRecordingLogger, type MemoryDisk } from '@milena/platform/testing';
 import { parseOffsetCheckpoint } from './checkpoints/offset-checkpoint';
 import { readTextFile, writeFile } from './checkpoints/small-file';
-import type { PartitionLogOptions } from './partition-log';
+import type { PartitionLogOptions } from './partition-log-types';
 import { segmentFileName } from './segments/segment-files';
 import { compact, TableWriter } from './testing/keyed-log';
 import {
@@ -23,7 +23,7 @@ import {
   TOPIC_ID,
   valueOf,
 } from './testing/log-fixture';
-import type { PartitionLog } from './segmented-log';
+import type { PartitionLog } from './partition-log';
 
 const TESTDATA = join(__dirname, '..', 'testdata');
 const BATCH_BYTES = batch(2).length;

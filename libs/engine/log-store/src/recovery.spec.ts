@@ -19,7 +19,7 @@ import {
   TOPIC_ID,
   valueOf,
 } from './testing/log-fixture';
-import type { PartitionLog } from './segmented-log';
+import type { PartitionLog } from './partition-log';
 
 const FIRST_LOG = logName(0);
 

@@ -2,7 +2,7 @@ import { NO_OFFSET, offset, producerId } from '@milena/model';
 import { createMemoryDisk } from '@milena/platform/testing';
 import { encodeTransactionMarker, type TransactionOutcome } from '@milena/record-batch';
 import { at, batch, corruptFile, fileBytes, NOW, open, valueOf } from './testing/log-fixture';
-import type { PartitionLog } from './segmented-log';
+import type { PartitionLog } from './partition-log';
 
 /** Appends a transactional batch with the producer's next sequence number. */
 function write(log: PartitionLog, id: number, records = 2): void {

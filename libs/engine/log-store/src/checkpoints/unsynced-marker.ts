@@ -1,6 +1,6 @@
 import { minOffset, type Offset } from '@milena/model';
 import { DiskError } from '@milena/platform';
-import type { PartitionLogOptions } from '../partition-log';
+import type { PartitionLogOptions } from '../partition-log-types';
 import { parseSegmentFileName, segmentFileName } from '../segments/segment-files';
 
 /**

@@ -9,7 +9,7 @@ import {
 } from '@milena/record-batch';
 import { compact, later, recordsOf } from '../testing/keyed-log';
 import { at, batch, NOW, open, SMALL, valueOf } from '../testing/log-fixture';
-import type { PartitionLog } from '../segmented-log';
+import type { PartitionLog } from '../partition-log';
 
 const SEGMENTS = { ...SMALL, segmentBytes: 600 };
 const VALUE = 'v'.repeat(100);

@@ -9,7 +9,7 @@ import {
 import { batch, contents, idempotent, NOW, SMALL, TOPIC_ID, valueOf } from '../testing/log-fixture';
 import type { LogDirectory } from './log-directory';
 import { openLogDirectory } from './open-log-directory';
-import type { PartitionLog } from '../segmented-log';
+import type { PartitionLog } from '../partition-log';
 
 const ORDERS: TopicPartition = { topic: 'orders', partition: 0 };
 const random = createSeededRandom(22);

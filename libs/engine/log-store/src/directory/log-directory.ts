@@ -30,9 +30,9 @@ import { MissingRecords } from '../checkpoints/missing-records';
 import type { LogConfig } from '../log-config';
 import { newPartitionLog } from '../new-partition-log';
 import { openPartitionLog } from '../open-partition-log';
-import type { PartitionLogOptions } from '../partition-log';
+import type { PartitionLogOptions } from '../partition-log-types';
 import { retiredName, type RetiredDirectories } from './retired-directories';
-import type { PartitionLog } from '../segmented-log';
+import type { PartitionLog } from '../partition-log';
 
 /** Maximum number of logs that `flushAll` and `close` fsync concurrently. */
 const FLUSHES_MAX = 16;

@@ -14,10 +14,10 @@ import { DirectoryCheckpoints, type CheckpointKind } from '../checkpoints/direct
 import { MissingRecords } from '../checkpoints/missing-records';
 import { LogDirectory, type LogDirectoryOptions } from './log-directory';
 import { openPartitionLog } from '../open-partition-log';
-import type { PartitionLogOptions } from '../partition-log';
+import type { PartitionLogOptions } from '../partition-log-types';
 import { parentDirectory } from '../checkpoints/small-file';
 import { RetiredDirectories } from './retired-directories';
-import type { PartitionLog } from '../segmented-log';
+import type { PartitionLog } from '../partition-log';
 
 const LOCK_FILE = '.lock';
 

@@ -1,5 +1,5 @@
 import { DiskError, type DiskFile } from '@milena/platform';
-import type { PartitionLogOptions } from '../partition-log';
+import type { PartitionLogOptions } from '../partition-log-types';
 import { FileWindow } from './file-window';
 import type { LogSegment } from './log-segment';
 

@@ -3,7 +3,7 @@ import { BATCH_HEADER_BYTES, readBatchExtent } from '@milena/record-batch';
 import { scanHeaders, type ScannedBatch } from './batch-scan';
 import { LazyRecords } from './lazy-records';
 import type { LogSegment } from './log-segment';
-import type { LocatedRecords, LogRead, LogReadResult } from '../partition-log';
+import type { LocatedRecords, LogRead, LogReadResult } from '../partition-log-types';
 
 const EMPTY = Buffer.alloc(0);
 

@@ -12,9 +12,9 @@ import type { LogDirectory, LogDirectoryOptions } from '../directory/log-directo
 import { openLogDirectory } from '../directory/open-log-directory';
 import { DEFAULT_LOG_CONFIG, type LogConfig } from '../log-config';
 import { openPartitionLog } from '../open-partition-log';
-import type { PartitionLogOptions } from '../partition-log';
+import type { PartitionLogOptions } from '../partition-log-types';
 import { segmentFileName } from '../segments/segment-files';
-import type { PartitionLog } from '../segmented-log';
+import type { PartitionLog } from '../partition-log';
 
 /** Partition directory of the log under test. */
 export const DIR = '/data/orders-0';

@@ -1,0 +1,120 @@
+import type { LazyBytes } from '@milena/bytes';
+import type { Offset, TimestampMs, TopicPartition, Uuid } from '@milena/model';
+import type { Clock, Disk, DiskError, Logger } from '@milena/platform';
+import type { LogConfig } from './log-config';
+import type { RecoveryRules } from './recovery-rules';
+import type { FoundRecord } from './find-by-timestamp';
+
+/** The options of `openPartitionLog`. */
+export interface PartitionLogOptions {
+  readonly disk: Disk;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** Path of the partition directory. It is created if missing. */
+  readonly dir: string;
+  readonly topicPartition: TopicPartition;
+  /** The topic id, which is written to partition.metadata if the partition has none. */
+  readonly topicId?: Uuid;
+  readonly config: LogConfig;
+  /** All records below this offset are known to be durable (from recovery-point-offset-checkpoint). 0 if unknown. */
+  readonly recoveryPoint: Offset;
+  /** Whether the owner checkpoints the recovery point and reports that with `recoveryPointCheckpointed` (see UnsyncedMarker). */
+  readonly isCheckpointed?: boolean;
+  /** From log-start-offset-checkpoint. The log starts at this offset or at its first segment, whichever is higher. */
+  readonly logStartOffset?: Offset;
+  /** From cleaner-offset-checkpoint: the log is compacted and durable below this offset. 0 if unknown. */
+  readonly firstDirtyOffset?: Offset;
+  /**
+   * Whether the last shutdown was clean. If not, the segments from the recovery point on are scanned for torn or
+   * corrupt batches.
+   */
+  readonly cleanShutdown: boolean;
+  /** Whether the partition directory was just renamed. The first flush then makes the rename durable. */
+  readonly isRenamed?: boolean;
+  /** Additional checks that the owner of the log applies to each batch during recovery. */
+  readonly recoveryRules?: RecoveryRules;
+  /** Called when a truncation lowers the recovery point, so that the owner can update the checkpoint soon. */
+  readonly onRecoveryPointLowered?: () => void;
+  /**
+   * Called once, as soon as the log is marked as failed, even if that happens in the background with no caller to see
+   * the error.
+   */
+  readonly onFailed?: (error: DiskError) => void;
+  /**
+   * Called before recovery discards more than the torn tail of an append, that is, before it drops data that had been
+   * written.
+   */
+  readonly beforeLoss?: () => void;
+}
+
+/** The outcome of recovery when a log was opened. */
+export interface LogRecovery {
+  /** Number of segments that were validated batch by batch. */
+  readonly scannedSegments: number;
+  /** Bytes removed from the first invalid batch on, including entire later segments. */
+  readonly truncatedBytes: number;
+  /**
+   * True if the log ends below its recovery point and no truncation explains it: data that had been fsynced, and
+   * possibly acknowledged, is lost. The owner must decide whether the replica may continue.
+   */
+  readonly lostDurableData: boolean;
+}
+
+/**
+ * The result of an append. For a duplicate batch from an idempotent producer, the offsets are those of the original.
+ */
+export interface LogAppend {
+  readonly firstOffset: Offset;
+  readonly lastOffset: Offset;
+  /** The LogAppendTime that the leader set in the batches, or -1 with CreateTime. */
+  readonly appendTimestamp: TimestampMs;
+  readonly logStartOffset: Offset;
+  /** True if nothing was written because the producer's batch is already in the log. */
+  readonly isDuplicate: boolean;
+}
+
+/** The parameters of a read from a log. */
+export interface LogRead {
+  /** The read starts at the batch that contains this offset, or else at the next batch. */
+  readonly from: Offset;
+  /**
+   * Exclusive upper bound for all offsets in the returned batches: the high watermark for consumers, the log end offset
+   * for followers.
+   */
+  readonly upTo: Offset;
+  readonly maxBytes: number;
+  /** Return the first batch even if it is larger than `maxBytes`. */
+  readonly minOneBatch: boolean;
+  /**
+   * Skip leading batches that compaction has emptied, unless nothing follows them. Some clients treat a response with
+   * only empty batches as the end of the log. Not for followers, which must replicate them.
+   */
+  readonly skipsEmpty?: boolean;
+  /**
+   * Allocates the result buffer, for example from a pool. It must return at least `bytes` bytes; the result is a view
+   * of its start. Default: a new buffer.
+   */
+  readonly allocate?: (bytes: number) => Buffer;
+}
+
+/**
+ * Zero or more complete batches read from a log. The caller owns the buffer and may hold it as long as needed. The
+ * first batch may start below the requested offset.
+ */
+export interface LogReadResult {
+  readonly records: Buffer;
+  /** The offset to read next. Equals the requested offset if `records` is empty. */
+  readonly nextOffset: Offset;
+}
+
+/** Records located in a log, either already read or to be read later. */
+export interface LocatedRecords {
+  readonly records: Buffer | LazyBytes;
+  /** Exclusive upper bound of the offsets in `records`. */
+  readonly upTo: Offset;
+}
+
+/** The result of a timestamp lookup. `leaderEpoch` is -1 if unknown. */
+export interface TimestampedOffset extends FoundRecord {
+  readonly leaderEpoch: number;
+}
