@@ -15,5 +15,5 @@ export {
   type TransactionRecord,
   type TransactionStatus,
 } from './transaction';
-export { decodeTransactionRecord, encodeTransactionRecord } from './transaction-record-codec';
+export { decodeTransactionRecord, encodeTransactionRecord, TRANSACTION_STATUSES } from './transaction-record-codec';
 export { TransactionsImage } from './transactions-image';

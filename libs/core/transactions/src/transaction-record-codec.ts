@@ -9,7 +9,7 @@ const KEY_VERSION = 0;
 const VALUE_VERSION = 1;
 
 /** Transaction states, indexed by Kafka's numeric codes. */
-const STATUSES: readonly TransactionStatus[] = [
+export const TRANSACTION_STATUSES: readonly TransactionStatus[] = [
   'Empty',
   'Ongoing',
   'PrepareCommit',
@@ -45,7 +45,7 @@ function encodeTransaction(transaction: Transaction): Buffer {
     nextProducerId,
     producerEpoch,
     transactionTimeoutMs: transaction.timeoutMs,
-    transactionStatus: STATUSES.indexOf(status),
+    transactionStatus: TRANSACTION_STATUSES.indexOf(status),
     transactionPartitions:
       status === 'Empty' ? null : partitions.map(({ topic, partitions: partitionIds }) => ({ topic, partitionIds })),
     transactionLastUpdateTimestampMs: transaction.updatedMs,
@@ -56,7 +56,7 @@ function encodeTransaction(transaction: Transaction): Buffer {
 
 function decodeTransaction(bytes: Buffer): Transaction {
   const value = transactionLogValue.decode(bytes);
-  const status = STATUSES[value.transactionStatus];
+  const status = TRANSACTION_STATUSES[value.transactionStatus];
   if (status === undefined) throw new MalformedInput(`unknown transaction status ${value.transactionStatus}`);
   return {
     producerId: value.producerId as ProducerId,

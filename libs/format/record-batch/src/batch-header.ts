@@ -170,3 +170,13 @@ function endingAt(value: number, position: number): Offset {
   if (!Number.isSafeInteger(value)) throw new MalformedInput(`batch offsets out of range at position ${position}`);
   return value as Offset;
 }
+
+/** The header of a record batch; undefined if the bytes are malformed. */
+export function tryReadBatchHeader(batch: Buffer): BatchHeader | undefined {
+  try {
+    return readBatchHeader(batch);
+  } catch (error) {
+    if (error instanceof MalformedInput) return undefined;
+    throw error;
+  }
+}

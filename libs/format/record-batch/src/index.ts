@@ -3,6 +3,7 @@ export {
   LOG_OVERHEAD_BYTES,
   readBatchExtent,
   readBatchHeader,
+  tryReadBatchHeader,
   type BatchHeader,
   type Compression,
   type TimestampType,

@@ -4,6 +4,8 @@ import {
   NO_PARTITIONS,
   type OwnedPartitions,
   type CurrentAssignment,
+  type ConsumerGroup,
+  type StreamsGroup,
 } from '@milena/group-metadata';
 import { failure, success, type Result } from '@milena/model';
 import {
@@ -22,16 +24,11 @@ export function admitMember(edit: GroupEdit, request: ConsumerHeartbeatRequest):
   const { memberId, memberEpoch, instanceId } = request;
   const { staticMembers, members } = edit.group;
   const holder = instanceId === undefined ? undefined : staticMembers.get(instanceId);
-  if (memberEpoch !== JOIN_GROUP_MEMBER_EPOCH) return validateExistingMember(edit, request, holder);
+  if (memberEpoch !== JOIN_GROUP_MEMBER_EPOCH) return validateExistingMember(edit, request);
   if (holder !== undefined && holder !== memberId) return takeOverInstanceId(edit, holder, memberId);
   if (members.has(memberId)) {
     const position = edit.group.positions.get(memberId);
-    if (position?.epoch === LEAVE_GROUP_STATIC_MEMBER_EPOCH)
-      edit.writeCurrentAssignment(memberId, {
-        ...position,
-        epoch: JOIN_GROUP_MEMBER_EPOCH,
-        previousEpoch: JOIN_GROUP_MEMBER_EPOCH,
-      });
+    if (position?.epoch === LEAVE_GROUP_STATIC_MEMBER_EPOCH) edit.writeCurrentAssignment(memberId, rejoining(position));
     return success(undefined);
   }
   const { membersMax } = edit.around.settings;
@@ -39,18 +36,10 @@ export function admitMember(edit: GroupEdit, request: ConsumerHeartbeatRequest):
   return failure('GROUP_MAX_SIZE_REACHED', `The consumer group has reached its maximum size of ${membersMax} members.`);
 }
 
-function validateExistingMember(
-  edit: GroupEdit,
-  request: ConsumerHeartbeatRequest,
-  holder: string | undefined,
-): Result<void> {
-  const { memberId, memberEpoch, instanceId, owned } = request;
-  if (instanceId !== undefined) {
-    const problem = validateInstanceId(instanceId, holder, memberId);
-    if (!problem.ok) return problem;
-  }
-  if (!edit.group.members.has(memberId))
-    return failure('UNKNOWN_MEMBER_ID', `Member ${memberId} is not a member of the group.`);
+function validateExistingMember(edit: GroupEdit, request: ConsumerHeartbeatRequest): Result<void> {
+  const { memberId, memberEpoch, owned } = request;
+  const member = validateMember(edit.group, request);
+  if (!member.ok) return member;
   const position = edit.group.positions.get(memberId) ?? INITIAL_ASSIGNMENT;
   if (memberEpoch === position.epoch) return success(undefined);
   // The response with the new epoch may have been lost. That is safe if the member owns only partitions assigned to it.
@@ -96,11 +85,7 @@ export function replaceMember(edit: GroupEdit, formerId: string, memberId: strin
   writeMemberTombstones(edit, formerId);
   edit.writeMember(memberId, member);
   edit.write({ type: 'ConsumerGroupTargetMember', memberId, value: target });
-  edit.writeCurrentAssignment(memberId, {
-    ...position,
-    epoch: JOIN_GROUP_MEMBER_EPOCH,
-    previousEpoch: JOIN_GROUP_MEMBER_EPOCH,
-  });
+  edit.writeCurrentAssignment(memberId, rejoining(position));
 }
 
 /** Writes the tombstones of a member. The caller decides whether to bump the group epoch. */
@@ -128,4 +113,23 @@ export function temporaryLeaveAssignment(position: CurrentAssignment): CurrentAs
     assigned,
     revoking: NO_PARTITIONS,
   };
+}
+
+/** Validates the member that a heartbeat names, and returns its id. Errors: UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID. */
+export function validateMember(
+  { members, staticMembers }: ConsumerGroup | StreamsGroup,
+  { memberId, instanceId }: Pick<ConsumerHeartbeatRequest, 'memberId' | 'instanceId'>,
+): Result<string> {
+  if (instanceId !== undefined) {
+    const problem = validateInstanceId(instanceId, staticMembers.get(instanceId), memberId);
+    if (!problem.ok) return problem;
+  }
+  return members.has(memberId)
+    ? success(memberId)
+    : failure('UNKNOWN_MEMBER_ID', `Member ${memberId} is not a member of the group.`);
+}
+
+/** Returns a member's current assignment with its epochs reset to those of a joining member. */
+export function rejoining<Assignment extends { readonly epoch: number }>(position: Assignment): Assignment {
+  return { ...position, epoch: JOIN_GROUP_MEMBER_EPOCH, previousEpoch: JOIN_GROUP_MEMBER_EPOCH };
 }

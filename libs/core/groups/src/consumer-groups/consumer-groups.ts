@@ -20,8 +20,9 @@ import { GroupEdit, type ConsumerGroupEnvironment } from './group-edit';
 import { MemberDeadlines } from './member-deadlines';
 import { PatternLookups } from './patterns/pattern-lookups';
 import { consumerGroupTombstones } from './consumer-group-tombstones';
-import { leavingMember, removeMembers, leaveTemporarily } from './remove-members';
+import { removeMembers, leaveTemporarily } from './remove-members';
 import { TopicsHashes } from './subscriptions';
+import { validateMember } from './admit-member';
 
 /** A response that is held until its records are committed, and the error response to use if the write fails. */
 export interface DeferredResponse<Response> {
@@ -191,7 +192,7 @@ export class ConsumerGroups {
 
   #leave(edit: GroupEdit, request: ConsumerHeartbeatRequest, respond: Respond<ConsumerHeartbeatResponse>): void {
     const { groupId, memberEpoch } = request;
-    const leaving = leavingMember(edit.group, request);
+    const leaving = validateMember(edit.group, request);
     if (!leaving.ok) return this.#reject(leaving, respond);
     const memberId = leaving.value;
     if (memberEpoch === LEAVE_GROUP_STATIC_MEMBER_EPOCH) leaveTemporarily(edit, memberId);

@@ -1,9 +1,8 @@
-import { INITIAL_ASSIGNMENT, type ConsumerGroup, type StreamsGroup } from '@milena/group-metadata';
-import { failure, success, type Result } from '@milena/model';
-import { temporaryLeaveAssignment, writeMemberTombstones, validateInstanceId } from './admit-member';
+import { INITIAL_ASSIGNMENT } from '@milena/group-metadata';
+import { temporaryLeaveAssignment, writeMemberTombstones } from './admit-member';
 import { downgradeGroup, shouldDowngrade } from './classic/downgrade';
 import { deleteUnusedPatterns } from './change-member';
-import { LEAVE_GROUP_STATIC_MEMBER_EPOCH, type ConsumerHeartbeatRequest } from './consumer-heartbeat';
+import { LEAVE_GROUP_STATIC_MEMBER_EPOCH } from './consumer-heartbeat';
 import type { GroupEdit } from './group-edit';
 
 /** The settings that decide whether a consumer group is downgraded after members leave. */
@@ -24,20 +23,6 @@ export function removeMembers(edit: GroupEdit, memberIds: Iterable<string>, down
   // The group is empty: there is nothing to assign, and the next member need not wait for the assignment interval.
   const value = { assignmentEpoch: edit.group.epoch, assignedAtMs: 0 };
   edit.write({ type: 'ConsumerGroupTargetMetadata', value });
-}
-
-/** Validates the member that a leave heartbeat names. Errors: UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID. */
-export function leavingMember(
-  { members, staticMembers }: ConsumerGroup | StreamsGroup,
-  { memberId, instanceId }: Pick<ConsumerHeartbeatRequest, 'memberId' | 'instanceId'>,
-): Result<string> {
-  if (instanceId !== undefined) {
-    const problem = validateInstanceId(instanceId, staticMembers.get(instanceId), memberId);
-    if (!problem.ok) return problem;
-  }
-  return members.has(memberId)
-    ? success(memberId)
-    : failure('UNKNOWN_MEMBER_ID', `Member ${memberId} is not a member of the group.`);
 }
 
 /** Marks a static member as temporarily gone. Its partitions are not reassigned until its session expires. */

@@ -7,7 +7,7 @@ import {
   type StreamsCurrentAssignment,
 } from '@milena/group-metadata';
 import { failure, success, type Result } from '@milena/model';
-import { validateInstanceId } from '../consumer-groups/admit-member';
+import { validateMember, rejoining } from '../consumer-groups/admit-member';
 import { JOIN_GROUP_MEMBER_EPOCH, LEAVE_GROUP_STATIC_MEMBER_EPOCH } from '../consumer-groups/consumer-heartbeat';
 import type { StreamsHeartbeatRequest } from './streams-heartbeat';
 import type { StreamsEdit } from './streams-edit';
@@ -21,7 +21,7 @@ export function admitStreamsMember(edit: StreamsEdit, request: StreamsHeartbeatR
   const { memberId, memberEpoch, instanceId } = request;
   const { members, staticMembers, positions } = edit.group;
   const holder = instanceId === undefined ? undefined : staticMembers.get(instanceId);
-  if (memberEpoch !== JOIN_GROUP_MEMBER_EPOCH) return validateExistingMember(edit, request, holder);
+  if (memberEpoch !== JOIN_GROUP_MEMBER_EPOCH) return validateExistingMember(edit, request);
   if (holder !== undefined) {
     const position = positions.get(holder);
     if (position?.epoch !== LEAVE_GROUP_STATIC_MEMBER_EPOCH)
@@ -37,18 +37,10 @@ export function admitStreamsMember(edit: StreamsEdit, request: StreamsHeartbeatR
   return failure('GROUP_MAX_SIZE_REACHED', `The streams group has reached its maximum size of ${membersMax} members.`);
 }
 
-function validateExistingMember(
-  edit: StreamsEdit,
-  request: StreamsHeartbeatRequest,
-  holder: string | undefined,
-): Result<void> {
-  const { memberId, memberEpoch, instanceId, owned } = request;
-  if (instanceId !== undefined) {
-    const problem = validateInstanceId(instanceId, holder, memberId);
-    if (!problem.ok) return problem;
-  }
-  if (!edit.group.members.has(memberId))
-    return failure('UNKNOWN_MEMBER_ID', `Member ${memberId} is not a member of the group.`);
+function validateExistingMember(edit: StreamsEdit, request: StreamsHeartbeatRequest): Result<void> {
+  const { memberId, memberEpoch, owned } = request;
+  const member = validateMember(edit.group, request);
+  if (!member.ok) return member;
   const { epoch, previousEpoch, assigned } = edit.group.positions.get(memberId) ?? INITIAL_STREAMS_ASSIGNMENT;
   if (memberEpoch === epoch) return success(undefined);
   // The response with the new epoch may have been lost. That is safe if the member owns only tasks assigned to it.
@@ -72,11 +64,7 @@ function replaceStreamsMember(
   if (formerId !== memberId) writeStreamsMemberTombstones(edit, formerId);
   edit.writeMember(memberId, member);
   edit.writeTarget(memberId, target);
-  edit.writeCurrentAssignment(memberId, {
-    ...position,
-    epoch: JOIN_GROUP_MEMBER_EPOCH,
-    previousEpoch: JOIN_GROUP_MEMBER_EPOCH,
-  });
+  edit.writeCurrentAssignment(memberId, rejoining(position));
 }
 
 /** Writes the tombstones of a streams group member. The caller decides whether to bump the group epoch. */

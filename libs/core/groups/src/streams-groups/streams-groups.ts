@@ -31,7 +31,7 @@ import {
   type StreamsHeartbeatRequest,
   type StreamsHeartbeatResponse,
 } from './streams-heartbeat';
-import { leavingMember } from '../consumer-groups/remove-members';
+import { validateMember } from '../consumer-groups/admit-member';
 
 /** The streams group that a member joins, and the empty classic group that it replaces, if any. */
 interface Joined {
@@ -151,7 +151,7 @@ export class StreamsGroups {
 
   #leave(edit: StreamsEdit, request: StreamsHeartbeatRequest, respond: Respond<StreamsHeartbeatResponse>): void {
     const { groupId, memberEpoch } = request;
-    const leaving = leavingMember(edit.group, request);
+    const leaving = validateMember(edit.group, request);
     if (!leaving.ok) return this.#reject(leaving, respond);
     const memberId = leaving.value;
     if (request.shutsDown) this.#notes.of(groupId).stoppedBy ??= memberId;

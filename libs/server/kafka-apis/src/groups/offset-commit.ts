@@ -1,11 +1,8 @@
-import { offsetCommit, type ResponseInputOf } from '@milena/kafka-protocol';
-import { errorCode, type ErrorName } from '@milena/model';
+import { offsetCommit } from '@milena/kafka-protocol';
+import type { ErrorName } from '@milena/model';
 import type { ApiHandler } from '../api-handler';
-import { outcomesByPartition } from '../records/outcomes-by-partition';
-import { offsetsToCommit } from './offsets-to-commit';
+import { offsetsToCommit, commitResponseTopics } from './offsets-to-commit';
 import { mapInSlices } from '../map-in-slices';
-
-type TopicResponse = ResponseInputOf<typeof offsetCommit>['topics'][number];
 
 /** First version that supports member epochs and GROUP_ID_NOT_FOUND (KIP-848). */
 const MEMBER_EPOCHS_SINCE = 9;
@@ -37,17 +34,8 @@ export const offsetCommitApi: ApiHandler<typeof offsetCommit> = {
               topics: known,
             })
           ).topics;
-    const outcomeOf = outcomesByPartition(committed);
-    return {
-      topics: requested.map(({ topic, known: { topic: name }, rejected }): TopicResponse => ({
-        name: topic.name,
-        topicId: topic.topicId,
-        partitions: topic.partitions.map(({ partitionIndex }) => {
-          const error = rejected.get(partitionIndex) ?? outcomeOf(name, partitionIndex);
-          return { partitionIndex, errorCode: errorCode(forVersion(error, apiVersion)) };
-        }),
-      })),
-    };
+    const topicResponses = commitResponseTopics(requested, committed, (error) => forVersion(error, apiVersion));
+    return { topics: topicResponses };
   },
 };
 

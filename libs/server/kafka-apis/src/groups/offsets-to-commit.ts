@@ -1,8 +1,9 @@
-import type { OffsetsToCommit, OffsetToCommit } from '@milena/groups';
+import type { OffsetsToCommit, OffsetToCommit, CommitOffsetsResponse } from '@milena/groups';
 import type { offsetCommit, RequestOf } from '@milena/kafka-protocol';
 import type { MetadataImage } from '@milena/metadata';
-import type { ErrorName } from '@milena/model';
+import { errorCode, type ErrorName } from '@milena/model';
 import { requestedPartition } from '../requested-topic';
+import { outcomesByPartition } from '../records/outcomes-by-partition';
 
 type RequestedTopic = RequestOf<typeof offsetCommit>['topics'][number];
 
@@ -34,4 +35,21 @@ export function offsetsToCommit(topic: RequestedTopic, image: MetadataImage, isB
     });
   }
   return { topic, known: { topic: name, partitions }, rejected };
+}
+
+/** Builds the topics of an OffsetCommit or TxnOffsetCommit response, in the order of the request. */
+export function commitResponseTopics(
+  requested: readonly ReturnType<typeof offsetsToCommit>[],
+  committed: CommitOffsetsResponse['topics'],
+  forVersion: (error: ErrorName) => ErrorName,
+) {
+  const outcomeOf = outcomesByPartition(committed);
+  return requested.map(({ topic, known: { topic: name }, rejected }) => ({
+    name: topic.name,
+    topicId: topic.topicId,
+    partitions: topic.partitions.map(({ partitionIndex }) => {
+      const error = rejected.get(partitionIndex) ?? outcomeOf(name, partitionIndex);
+      return { partitionIndex, errorCode: errorCode(forVersion(error)) };
+    }),
+  }));
 }

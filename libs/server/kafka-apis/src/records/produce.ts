@@ -1,8 +1,7 @@
-import { MalformedInput } from '@milena/bytes';
 import { produce, type RequestOf, type ResponseInputOf } from '@milena/kafka-protocol';
 import { isInternalTopic, type MetadataImage } from '@milena/metadata';
 import { errorCode, failure, success, type ErrorName, type Result } from '@milena/model';
-import { checkProducedFrame, readBatchHeader, type BatchHeader } from '@milena/record-batch';
+import { checkProducedFrame, tryReadBatchHeader } from '@milena/record-batch';
 import type { AppendEntry, AppendOutcome, RequiredAcks } from '@milena/replica-manager';
 import type { ApiHandler } from '../api-handler';
 import { CloseConnection } from '../close-connection';
@@ -89,18 +88,8 @@ function requestError({ acks, transactionalId, topicData }: ProduceRequest) {
     return failure('INVALID_REQUIRED_ACKS', `acks must be 0, 1 or -1, but is ${acks}`);
   if (transactionalId !== null) return undefined;
   const batches = topicData.flatMap(({ partitionData }) => partitionData.map(({ records }) => records));
-  if (!batches.some((batch) => batch !== null && headerOf(batch)?.isTransactional === true)) return undefined;
+  if (!batches.some((batch) => batch !== null && tryReadBatchHeader(batch)?.isTransactional === true)) return undefined;
   return failure('TRANSACTIONAL_ID_AUTHORIZATION_FAILED', 'a transactional batch requires a transactional id');
-}
-
-/** The header of a record batch; undefined if the bytes are malformed. */
-function headerOf(batch: Buffer): BatchHeader | undefined {
-  try {
-    return readBatchHeader(batch);
-  } catch (error) {
-    if (error instanceof MalformedInput) return undefined;
-    throw error;
-  }
 }
 
 function appendEntry(
@@ -130,7 +119,7 @@ function appendEntry(
 function batchError(batches: Buffer, version: number): ReturnType<typeof failure> | undefined {
   const framed = checkProducedFrame(batches);
   if (!framed.ok) return framed;
-  if (version >= ZSTD_SINCE || headerOf(batches)?.compression !== 'zstd') return undefined;
+  if (version >= ZSTD_SINCE || tryReadBatchHeader(batches)?.compression !== 'zstd') return undefined;
   return failure('UNSUPPORTED_COMPRESSION_TYPE', `zstd compression requires Produce version ${ZSTD_SINCE} or later`);
 }
 

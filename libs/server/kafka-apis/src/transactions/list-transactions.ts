@@ -1,20 +1,11 @@
 import { listTransactions, type RequestOf } from '@milena/kafka-protocol';
 import { errorCode, success } from '@milena/model';
 import { patternProblem } from '@milena/patterns';
-import type { Transaction, TransactionStatus } from '@milena/transactions';
+import { TRANSACTION_STATUSES, type Transaction } from '@milena/transactions';
 import type { ApiHandler } from '../api-handler';
 import { matchingIds } from './matching-ids';
 
 type Request = RequestOf<typeof listTransactions>;
-
-const STATUSES: readonly TransactionStatus[] = [
-  'Empty',
-  'Ongoing',
-  'PrepareCommit',
-  'PrepareAbort',
-  'CompleteCommit',
-  'CompleteAbort',
-];
 /** States that are valid in a filter, because Kafka has them, but that never occur here. */
 const NEVER_SEEN: readonly string[] = ['Dead', 'PrepareEpochFence'];
 
@@ -24,7 +15,7 @@ export const listTransactionsApi: ApiHandler<typeof listTransactions> = {
   async handle(request, { broker, access }) {
     const { error, transactions } = broker.transactions.list();
     const { clock, timers } = broker.platform;
-    const known: readonly string[] = [...STATUSES, ...NEVER_SEEN];
+    const known: readonly string[] = [...TRANSACTION_STATUSES, ...NEVER_SEEN];
     const pattern = request.transactionalIdPattern ?? '';
     const response = {
       throttleTimeMs: 0,

@@ -1,8 +1,7 @@
 import { txnOffsetCommit } from '@milena/kafka-protocol';
-import { errorCode, producerId, type ErrorName } from '@milena/model';
+import { producerId, type ErrorName } from '@milena/model';
 import type { ApiHandler } from '../api-handler';
-import { offsetsToCommit } from '../groups/offsets-to-commit';
-import { outcomesByPartition } from '../records/outcomes-by-partition';
+import { offsetsToCommit, commitResponseTopics } from '../groups/offsets-to-commit';
 import { producerError, mapRetriableCoordinatorError } from './producer-errors';
 
 /** TxnOffsetCommit never returns PRODUCER_FENCED: it returns INVALID_PRODUCER_EPOCH, which makes the client abort. */
@@ -39,18 +38,8 @@ export const txnOffsetCommitApi: ApiHandler<typeof txnOffsetCommit> = {
       const error = await broker.transactions.admit({ transactionalId, ...transaction, verifyOnly, partitions });
       return mapRetriableCoordinatorError(error, 'COORDINATOR_LOAD_IN_PROGRESS');
     });
-    const outcomeOf = outcomesByPartition(committed.topics);
-    return {
-      throttleTimeMs: 0,
-      topics: requested.map(({ topic, known: { topic: name }, rejected }) => ({
-        name: topic.name,
-        topicId: topic.topicId,
-        partitions: topic.partitions.map(({ partitionIndex }) => {
-          const error = rejected.get(partitionIndex) ?? outcomeOf(name, partitionIndex);
-          return { partitionIndex, errorCode: errorCode(forVersion(error, apiVersion)) };
-        }),
-      })),
-    };
+    const topicResponses = commitResponseTopics(requested, committed.topics, (error) => forVersion(error, apiVersion));
+    return { throttleTimeMs: 0, topics: topicResponses };
   },
 };
 

@@ -1,6 +1,5 @@
-import { MalformedInput } from '@milena/bytes';
 import type { ErrorName, ProducerId, TopicPartition } from '@milena/model';
-import { readBatchHeader, type BatchHeader } from '@milena/record-batch';
+import { readBatchHeader, tryReadBatchHeader, type BatchHeader } from '@milena/record-batch';
 import type { HostedPartitions } from '../partition/hosted-partitions';
 import { verifyWithCoordinator, TransactionGuard } from '../partition/transaction-guard';
 import type { AppendEntry, AppendTransaction } from './append-request';
@@ -39,7 +38,7 @@ export function admitTransaction(
   }[] = [];
   for (const { topicPartition, topicId, batches } of entries) {
     const lookup = hosted.find(topicPartition, topicId);
-    const header = headerOf(batches);
+    const header = tryReadBatchHeader(batches);
     const isGuarded = lookup.found && header?.isTransactional === true;
     const guard = isGuarded ? new TransactionGuard(lookup.partition, header) : undefined;
     admissions.push(guard === undefined ? undefined : { guard });
@@ -56,16 +55,6 @@ export function admitTransaction(
     return admissions.map((admission) => (admission?.guard.isOpen === false ? { ...admission, error } : admission));
   });
   return { admissions, requested };
-}
-
-/** Returns undefined for a malformed batch, which validation rejects later. */
-function headerOf(batch: Buffer): BatchHeader | undefined {
-  try {
-    return readBatchHeader(batch);
-  } catch (error) {
-    if (error instanceof MalformedInput) return undefined;
-    throw error;
-  }
 }
 
 /**

@@ -1,6 +1,17 @@
 import { defineApi } from '../../api';
 import { array, bool, int16, int32, int8, string } from '../../field';
 
+/** The response fields of AlterConfigs and IncrementalAlterConfigs. */
+export const alterConfigsResponse = {
+  throttleTimeMs: int32('0+'),
+  responses: array('0+', {
+    errorCode: int16('0+'),
+    errorMessage: string('0+', { nullable: '0+', default: null }),
+    resourceType: int8('0+'),
+    resourceName: string('0+'),
+  }),
+};
+
 /**
  * AlterConfigs (33): replaces the entire configuration of topics and brokers; superseded by IncrementalAlterConfigs
  * (KIP-339). v2 flexible.
@@ -18,13 +29,5 @@ export const alterConfigs = defineApi({
     }),
     validateOnly: bool('0+'),
   },
-  response: {
-    throttleTimeMs: int32('0+'),
-    responses: array('0+', {
-      errorCode: int16('0+'),
-      errorMessage: string('0+', { nullable: '0+', default: null }),
-      resourceType: int8('0+'),
-      resourceName: string('0+'),
-    }),
-  },
+  response: alterConfigsResponse,
 });

@@ -1,5 +1,6 @@
 import { defineApi } from '../../api';
-import { array, bool, int16, int32, int8, string } from '../../field';
+import { array, bool, int8, string } from '../../field';
+import { alterConfigsResponse } from './alter-configs';
 
 /**
  * IncrementalAlterConfigs (44): sets, deletes, appends to and subtracts from individual config keys (KIP-339). v1
@@ -22,13 +23,5 @@ export const incrementalAlterConfigs = defineApi({
     }),
     validateOnly: bool('0+'),
   },
-  response: {
-    throttleTimeMs: int32('0+'),
-    responses: array('0+', {
-      errorCode: int16('0+'),
-      errorMessage: string('0+', { nullable: '0+', default: null }),
-      resourceType: int8('0+'),
-      resourceName: string('0+'),
-    }),
-  },
+  response: alterConfigsResponse,
 });

@@ -1,6 +1,21 @@
 import { defineApi } from '../../api';
 import { array, int16, int32, int32List, string, stringList, struct, uuid } from '../../field';
 
+/** The response fields of ConsumerGroupHeartbeat and ShareGroupHeartbeat. */
+export const groupHeartbeatResponse = {
+  throttleTimeMs: int32('0+', { default: 0 }),
+  errorCode: int16('0+'),
+  errorMessage: string('0+', { nullable: '0+', default: null }),
+  memberId: string('0+', { nullable: '0+', default: null }),
+  memberEpoch: int32('0+', { default: 0 }),
+  heartbeatIntervalMs: int32('0+', { default: 0 }),
+  assignment: struct(
+    '0+',
+    { topicPartitions: array('0+', { topicId: uuid('0+'), partitions: int32List('0+') }) },
+    { nullable: '0+' },
+  ),
+};
+
 /**
  * ConsumerGroupHeartbeat (68): the single request with which a consumer joins, stays in and leaves a group, and
  * receives its assignment (KIP-848). Null and -1 mean "unchanged". v1 regex subscriptions and client-generated member
@@ -27,17 +42,5 @@ export const consumerGroupHeartbeat = defineApi({
       { nullable: '0+', default: null },
     ),
   },
-  response: {
-    throttleTimeMs: int32('0+', { default: 0 }),
-    errorCode: int16('0+'),
-    errorMessage: string('0+', { nullable: '0+', default: null }),
-    memberId: string('0+', { nullable: '0+', default: null }),
-    memberEpoch: int32('0+', { default: 0 }),
-    heartbeatIntervalMs: int32('0+', { default: 0 }),
-    assignment: struct(
-      '0+',
-      { topicPartitions: array('0+', { topicId: uuid('0+'), partitions: int32List('0+') }) },
-      { nullable: '0+' },
-    ),
-  },
+  response: groupHeartbeatResponse,
 });

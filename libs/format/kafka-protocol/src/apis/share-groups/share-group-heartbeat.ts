@@ -1,5 +1,6 @@
 import { defineApi } from '../../api';
-import { array, int16, int32, int32List, string, stringList, struct, uuid } from '../../field';
+import { int32, string, stringList } from '../../field';
+import { groupHeartbeatResponse } from '../groups/consumer-group-heartbeat';
 
 /**
  * ShareGroupHeartbeat (76): a consumer joins, stays in and leaves a share group, and receives its assignment (KIP-932).
@@ -17,17 +18,5 @@ export const shareGroupHeartbeat = defineApi({
     rackId: string('0+', { nullable: '0+', default: null }),
     subscribedTopicNames: stringList('0+', { nullable: '0+', default: null }),
   },
-  response: {
-    throttleTimeMs: int32('0+', { default: 0 }),
-    errorCode: int16('0+'),
-    errorMessage: string('0+', { nullable: '0+', default: null }),
-    memberId: string('0+', { nullable: '0+', default: null }),
-    memberEpoch: int32('0+', { default: 0 }),
-    heartbeatIntervalMs: int32('0+', { default: 0 }),
-    assignment: struct(
-      '0+',
-      { topicPartitions: array('0+', { topicId: uuid('0+'), partitions: int32List('0+') }) },
-      { nullable: '0+' },
-    ),
-  },
+  response: groupHeartbeatResponse,
 });
