@@ -2,7 +2,8 @@ import { create, toBinary } from '@bufbuild/protobuf';
 import { failure, success } from '@milena/model';
 import { createMemoryNetwork, createVirtualTime } from '@milena/platform/testing';
 import { BrokerHeartbeatRequestSchema, BrokerLifecycleService } from '@milena/proto';
-import { createServiceClient, decodeMessage, methodPath, serveUnary } from './typed-service';
+import { createServiceClient, decodeMessage, methodPath } from './typed-service';
+import { serveUnary } from './testing/serve-unary';
 
 describe('a typed service', () => {
   const setUp = () => {

@@ -4,11 +4,11 @@ import {
   createSnapshotDelta,
   emptyImage,
   imageRecords,
-  isSameImage,
   type ClientQuotaRecord,
   type MetadataImage,
   type MetadataRecord,
 } from './index';
+import { isSameImage } from './testing';
 
 const alice = { user: 'alice', mechanism: 'SCRAM-SHA-256' } as const;
 const credential: MetadataRecord = {

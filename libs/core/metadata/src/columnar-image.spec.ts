@@ -4,7 +4,6 @@ import {
   createDelta,
   createSnapshotDelta,
   emptyImage,
-  imageDigest,
   imageRecords,
   type MetadataRecord,
   type PartitionRole,
@@ -14,6 +13,7 @@ import { MetadataImage } from './metadata-image';
 import { isSamePartitionState } from './partition-state';
 import { nextReference, referenceHosted, type ReferenceImage } from './testing/reference-image';
 import { noTopics } from './topics-image';
+import { imageDigest } from './testing';
 
 /** One random change: its kind, topic, partition and variant, and whether the delta is applied after it. */
 interface Step {

@@ -3,8 +3,7 @@ import type { BrokerRegistration } from './broker-registration';
 import { encodeMetadataRecord } from './codec/metadata-record-codec';
 import { configResourceKey, type ConfigResource } from './config-resource';
 import type { ControllerRegistration } from './controller-registration';
-import { brokerRecord, controllerRecord } from './image-records';
-import { haveSameClients } from './is-same-image';
+import { brokerRecord, controllerRecord, clientRecords } from './image-records';
 import type { MetadataImage, ResourceConfig } from './metadata-image';
 import { isSamePartitionState } from './partition-state';
 import type { TopicImage } from './topic-image';
@@ -101,6 +100,15 @@ function configChanges(before: MetadataImage, after: MetadataImage): ConfigResou
   return [...changed.values()];
 }
 
-function isSameConfig(left: ResourceConfig, right: ResourceConfig): boolean {
+/** Whether two configs have the same keys and values. */
+export function isSameConfig(left: ResourceConfig, right: ResourceConfig): boolean {
   return left.size === right.size && [...left].every(([name, value]) => right.get(name) === value);
+}
+
+/** Whether two images have equal client quotas, SCRAM credentials and ACLs. */
+export function haveSameClients(left: MetadataImage, right: MetadataImage): boolean {
+  const [one, other] = [left.contents(), right.contents()];
+  if ((['clientQuotas', 'scramCredentials', 'acls'] as const).every((part) => one[part] === other[part])) return true;
+  const encoded = (image: MetadataImage): Buffer => Buffer.concat([...clientRecords(image)].map(encodeMetadataRecord));
+  return encoded(left).equals(encoded(right));
 }

@@ -6,12 +6,11 @@ import {
   decodeMetadataRecord,
   emptyImage,
   encodeMetadataRecord,
-  imageDigest,
   imageRecords,
-  isSameImage,
   type MetadataImage,
   type MetadataRecord,
 } from './index';
+import { imageDigest, isSameImage } from './testing';
 
 interface Step {
   readonly kind: number;

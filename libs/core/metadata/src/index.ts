@@ -60,8 +60,6 @@ export {
   SUPPORTED_FEATURES,
 } from './supported-features';
 export { brokerRecord, imageRecords, encodedRecords } from './image-records';
-export { imageDigest } from './image-digest';
-export { isSameImage } from './is-same-image';
 export {
   parentPath,
   znodeName,

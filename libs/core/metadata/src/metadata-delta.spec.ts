@@ -3,11 +3,11 @@ import {
   createDelta,
   createSnapshotDelta,
   emptyImage,
-  imageDigest,
   imageRecords,
   type MetadataImage,
   type MetadataRecord,
 } from './index';
+import { imageDigest } from './testing';
 
 const topicId = 'AAAAAAAAAAAAAAAAAAAABQ';
 

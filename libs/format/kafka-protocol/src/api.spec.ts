@@ -1,5 +1,5 @@
 import { ByteReader, ByteWriter, MalformedInput } from '@milena/bytes';
-import { int64Of, uuidFromBytes } from '@milena/model';
+import { isSafeLong, uuidFromBytes } from '@milena/model';
 import fc from 'fast-check';
 import type { Api } from './api';
 import type { Field, Fields, ScalarType } from './field';
@@ -21,7 +21,10 @@ const SCALARS: Record<ScalarType, fc.Arbitrary<unknown>> = {
   int32: int(32),
   int64,
   int64Clamped: int64,
-  int64Exact: fc.oneof(int64, fc.bigInt(-(2n ** 63n), 2n ** 63n - 1n).map(int64Of)),
+  int64Exact: fc.oneof(
+    int64,
+    fc.bigInt(-(2n ** 63n), 2n ** 63n - 1n).map((value) => (isSafeLong(value) ? Number(value) : value)),
+  ),
   float64: fc.double(),
   string: fc.string({ maxLength: 40 }),
   uuid: fc.uint8Array({ minLength: 16, maxLength: 16 }).map((bytes) => uuidFromBytes(bytes)),

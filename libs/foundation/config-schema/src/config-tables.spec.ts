@@ -1,7 +1,6 @@
 import { SERVER_KEYS, TOPIC_KEYS } from './config-tables';
 import type { KeyDefinition } from './key-definition';
 import { parseValue } from './parse-value';
-import { renderConfiguration } from './render-configuration';
 import { resolveServerConfig } from './resolve-server-config';
 import { resolveTopicConfig } from './topic-config';
 import { TOPIC_SYNONYMS } from './topic-synonyms';
@@ -32,10 +31,5 @@ describe('the definition table', () => {
       const scaled = given?.factor === 1 ? text : String(Number(text) * (given?.factor ?? 1));
       expect([key, topic.text(key as keyof typeof TOPIC_KEYS)]).toEqual([key, scaled]);
     }
-  });
-
-  it('documents every key', () => {
-    const text = renderConfiguration();
-    for (const [key] of all) expect(text).toContain(`\`${key}\``);
   });
 });

@@ -9,8 +9,6 @@ export { parseValue } from './parse-value';
 export { DISK_RESERVE_RESUME_FACTOR, diskReserveBytes } from './disk-reserve-bytes';
 export { jaasLoginModule, jaasUsers } from './security/jaas-config';
 export { nearestKey } from './nearest-key';
-/** @public tools/generate loads this at run time. */
-export { renderConfiguration } from './render-configuration';
 export { mayBeSecret, validateBrokerConfig } from './broker-config-rules';
 export { validateClientMetricsConfig } from './client-metrics-config';
 export { validateGroupConfig } from './group-config';

@@ -3,7 +3,6 @@ export { failure, success, type Failure, type Result } from './result';
 export { invariant, InvariantViolation, unreachable } from './invariant';
 export {
   addOffset,
-  int64Of,
   isSafeLong,
   LONG_MAX_TEXT,
   maxOffset,

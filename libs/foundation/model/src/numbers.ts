@@ -78,8 +78,3 @@ export function producerId(value: number): ProducerId {
 export function isSafeLong(value: bigint): boolean {
   return value >= BigInt(Number.MIN_SAFE_INTEGER) && value <= BigInt(Number.MAX_SAFE_INTEGER);
 }
-
-/** A 64-bit value as an Int64: a number if it is a safe integer. */
-export function int64Of(value: bigint): Int64 {
-  return isSafeLong(value) ? Number(value) : value;
-}

@@ -1,6 +1,6 @@
 import { brokerHeartbeatRpc, createTopicsRpc, registerBrokerRpc } from '@milena/cluster-protocol';
-import { imageDigest } from '@milena/metadata';
 import { decodeMetadataRecord } from '@milena/metadata';
+import { imageDigest } from '@milena/metadata/testing';
 import { COMMIT_DELAY_MS } from './testing/fake-quorum';
 import { id, registration, SESSION_TIMEOUT_MS, TestCluster, topicRequest } from './testing/test-cluster';
 

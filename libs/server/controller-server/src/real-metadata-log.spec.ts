@@ -1,5 +1,5 @@
 import { createTopicsRpc, registerBrokerRpc, brokerHeartbeatRpc } from '@milena/cluster-protocol';
-import { imageDigest } from '@milena/metadata';
+import { imageDigest } from '@milena/metadata/testing';
 import { randomUuid } from '@milena/model';
 import { noMeter, noTracer, silentLogger } from '@milena/platform';
 import {

@@ -4,13 +4,12 @@ import {
   createDelta,
   createSnapshotDelta,
   emptyImage,
-  imageDigest,
   imageRecords,
-  isSameImage,
   type MetadataImage,
   type MetadataRecord,
   type ZnodeChange,
 } from '../index';
+import { imageDigest, isSameImage } from '../testing';
 
 const ACL = [{ permissions: 31, scheme: 'world', id: 'anyone' }];
 const PATHS = ['/a', '/b', '/a/x', '/a/y', '/a/x/1', '/b/z'];

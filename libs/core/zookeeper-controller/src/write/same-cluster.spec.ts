@@ -1,5 +1,6 @@
-import { imageRecords, isSameImage, type MetadataImage } from '@milena/metadata';
+import { imageRecords, type MetadataImage } from '@milena/metadata';
 import fc from 'fast-check';
+import { isSameImage } from '@milena/metadata/testing';
 import { loadCluster } from '../load/load-cluster';
 import { recordsOf } from '../testing/random-records';
 import { imageOf, registerBrokers, TestController } from '../testing/test-controller';

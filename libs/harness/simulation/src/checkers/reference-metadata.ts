@@ -2,11 +2,10 @@ import {
   createDelta,
   decodeMetadataRecord,
   emptyImage,
-  imageDigest,
-  isSameImage,
   type MetadataImage,
   type MetadataRecord,
 } from '@milena/metadata';
+import { imageDigest, isSameImage } from '@milena/metadata/testing';
 import { addOffset } from '@milena/model';
 import type { CommittedBatch } from '@milena/raft-driver';
 import { UncleanElectionRequests } from './unclean-election-requests';

@@ -1,8 +1,9 @@
-import { encodeMetadataRecord } from './codec/metadata-record-codec';
-import { brokerRecord, clientRecords, controllerRecord, znodeRecords } from './image-records';
-import type { MetadataImage, ResourceConfig } from './metadata-image';
-import type { MetadataRecord } from './metadata-record';
-import { isSamePartitionState } from './partition-state';
+import { encodeMetadataRecord } from '../codec/metadata-record-codec';
+import { brokerRecord, controllerRecord, znodeRecords } from '../image-records';
+import type { MetadataImage } from '../metadata-image';
+import type { MetadataRecord } from '../metadata-record';
+import { isSamePartitionState } from '../partition-state';
+import { haveSameClients, isSameConfig } from '../image-changes';
 
 /**
  * Whether two images have the same offset and equal contents. An open transaction is excluded. Equivalent to comparing
@@ -44,18 +45,6 @@ function haveSameConfigs(left: MetadataImage, right: MetadataImage): boolean {
     resources.length === [...left.configuredResources()].length &&
     resources.every((resource) => isSameConfig(left.config(resource), right.config(resource)))
   );
-}
-
-function isSameConfig(left: ResourceConfig, right: ResourceConfig): boolean {
-  return left.size === right.size && [...left].every(([name, value]) => right.get(name) === value);
-}
-
-/** Whether two images have equal client quotas, SCRAM credentials and ACLs. */
-export function haveSameClients(left: MetadataImage, right: MetadataImage): boolean {
-  const [one, other] = [left.contents(), right.contents()];
-  if ((['clientQuotas', 'scramCredentials', 'acls'] as const).every((part) => one[part] === other[part])) return true;
-  const encoded = (image: MetadataImage): Buffer => Buffer.concat([...clientRecords(image)].map(encodeMetadataRecord));
-  return encoded(left).equals(encoded(right));
 }
 
 /**

@@ -1,7 +1,7 @@
 import { crc32c } from '@milena/bytes';
-import { encodeMetadataRecord } from './codec/metadata-record-codec';
-import { imageRecords } from './image-records';
-import type { MetadataImage } from './metadata-image';
+import { encodeMetadataRecord } from '../codec/metadata-record-codec';
+import { imageRecords } from '../image-records';
+import type { MetadataImage } from '../metadata-image';
 
 /**
  * A short digest that is equal for equal images at the same offset, used to check that all nodes agree. It excludes an

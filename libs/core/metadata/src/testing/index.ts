@@ -1,0 +1,2 @@
+export { imageDigest } from './image-digest';
+export { isSameImage } from './is-same-image';
