@@ -42,10 +42,6 @@ export class ReplicaProgress {
     return this.#brokerEpoch;
   }
 
-  get lastCaughtUpMs(): number {
-    return this.#lastCaughtUpMs;
-  }
-
   /** Records a fetch. Returns false and changes nothing if its broker epoch is stale. */
   fetched(fetch: FollowerFetch, leaderEndOffset: Offset): boolean {
     if (fetch.brokerEpoch < this.#brokerEpoch) return false;

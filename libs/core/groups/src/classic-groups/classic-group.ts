@@ -32,7 +32,6 @@ export interface InitialRebalanceDelay {
  */
 export class ClassicGroup {
   state: GroupState = 'Empty';
-  previousState: GroupState = 'Empty';
   generationId = 0;
   /** Undefined until the first member joins, that is, for a group that only has committed offsets. */
   protocolType: string | undefined;
@@ -103,7 +102,6 @@ export class ClassicGroup {
   }
 
   transitionTo(state: GroupState, wallMs: number): void {
-    this.previousState = this.state;
     this.state = state;
     this.stateTimestamp = wallMs;
   }

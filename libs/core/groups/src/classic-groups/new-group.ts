@@ -32,7 +32,6 @@ export function loadedGroup(context: GroupContext, groupId: string, persisted: P
     keepAlive(context, member);
   }
   group.state = members.length === 0 ? 'Empty' : 'Stable';
-  group.previousState = group.state;
   group.stateTimestamp = stateTimestamp;
   group.generationId = generation;
   group.protocolType = protocolType === '' ? undefined : protocolType;
