@@ -56,10 +56,14 @@ async function creatorOf(role: DevRole): Promise<CreateService> {
       return createControllerProcess;
     case 'broker':
       return createBrokerProcess;
-    case 'gateway':
-      return (await import('@milena/gateway-process')).createGatewayProcess;
-    case 'zookeeper':
-      return (await import('@milena/zookeeper-process')).createZookeeperProcess;
+    case 'gateway': {
+      const { GatewayProcess } = await import('@milena/gateway-process');
+      return (options) => new GatewayProcess(options);
+    }
+    case 'zookeeper': {
+      const { ZookeeperProcess } = await import('@milena/zookeeper-process');
+      return (options) => new ZookeeperProcess(options);
+    }
     default:
       return unreachable(role);
   }

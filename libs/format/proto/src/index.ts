@@ -112,6 +112,7 @@ export {
 } from './gen/milena/replica/v1/replica_pb';
 export {
   type PushedRecord,
+  PushSchema,
   type Push,
   LeaderAndIsrRequestSchema,
   LeaderAndIsrResponseSchema,

@@ -170,7 +170,7 @@ describe('a gateway process', () => {
       throw error;
     };
     const config = configOf(dir, ports, ['http.allowed.hosts=Gateway.example']);
-    const monitor: NonNullable<Parameters<typeof GatewayProcess>[0]['monitor']> = ({ url }, response) => {
+    const monitor: NonNullable<ConstructorParameters<typeof GatewayProcess>[0]['monitor']> = ({ url }, response) => {
       if (url === '/readyz') pagesShown += 1;
       if (url === '/readyz') response.writeHead(gateway.isReady() ? 200 : 503).end();
       return url === '/readyz';

@@ -1,4 +1,5 @@
 export { DEFAULT_BROKER_LIMITS, type Registrar } from '@milena/broker-lifecycle';
+export type { GroupCoordinators } from '@milena/group-coordinator';
 export {
   createApiHandler,
   createConnectionQuota,

@@ -10,5 +10,5 @@ export interface BrokerShares {
   readonly offsets: Pick<ShareGroupOffsets, 'describe' | 'alter' | 'deleteOffsets'>;
   /** Handles ShareFetch and ShareAcknowledge for the partitions that this broker leads. */
   readonly members: Pick<ShareMembers, 'fetch' | 'acknowledge'>;
-  readonly states: ShareStates;
+  readonly states: Pick<ShareStates, 'locate' | 'here' | 'anywhere'>;
 }

@@ -1,3 +1,4 @@
+import type { MessageInitShape } from '@bufbuild/protobuf';
 import { MalformedInput } from '@milena/bytes';
 import {
   configMessage,
@@ -9,7 +10,7 @@ import {
   unregisterBrokerMessage,
 } from '@milena/metadata';
 import { unreachable, type Result } from '@milena/model';
-import type { Push, PushedRecord as WireRecord } from '@milena/proto';
+import type { Push, PushedRecord as WireRecord, PushSchema } from '@milena/proto';
 import type { PushedRecord, PushRequest, PushType } from '@milena/zookeeper-controller';
 import { outcomeFromWire, outcomeToWire, type WireOutcome } from '../controller/wire-outcome';
 import { naturalFromWire, offsetFromWire, uuidFromWire } from '../wire-values';
@@ -17,10 +18,13 @@ import { naturalFromWire, offsetFromWire, uuidFromWire } from '../wire-values';
 /**
  * The wire conversion of a LeaderAndIsr, UpdateMetadata or StopReplica request. The three differ only in their type.
  */
-export function pushForm(type: PushType) {
+export function pushForm(type: PushType): {
+  toWire(request: PushRequest): { push: MessageInitShape<typeof PushSchema> };
+  fromWire(message: { readonly push?: Push | undefined }): PushRequest;
+} {
   return {
-    toWire: (request: PushRequest) => ({ push: pushToWire(request) }),
-    fromWire: ({ push }: { readonly push?: Push | undefined }): PushRequest => pushFromWire(type, push),
+    toWire: (request) => ({ push: pushToWire(request) }),
+    fromWire: ({ push }) => pushFromWire(type, push),
   };
 }
 

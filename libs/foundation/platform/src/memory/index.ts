@@ -1,3 +1,3 @@
 export { createMemoryDisk } from './memory-disk';
-export { createMemoryNetwork } from './memory-network';
+export { createMemoryNetwork, type MemoryNetwork, type MemoryServer, type NetworkProcess } from './memory-network';
 export { createMemoryStateStores } from './memory-state-stores';

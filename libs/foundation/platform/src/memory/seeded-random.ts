@@ -16,8 +16,10 @@ function hashLabel(seed: number, label: string): number {
   return hash >>> 0;
 }
 
-/** xoshiro128** (Blackman and Vigna): 128 bits of state, four additions and rotations per number. */
-/** A deterministic random number generator with a seed. Do not use it for secrets. */
+/**
+ * A deterministic random number generator with a seed: xoshiro128** (Blackman and Vigna), with 128 bits of state. Do
+ * not use it for secrets.
+ */
 export class SeededRandom implements Random {
   readonly #seed: readonly [number, number];
   #a: number;
