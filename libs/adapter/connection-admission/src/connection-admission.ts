@@ -62,7 +62,6 @@ interface Connection {
 export class ConnectionAdmission {
   /** The limits may be replaced while the listener runs; open connections are not closed. */
   limits: AdmissionLimits;
-  readonly #options: ConnectionAdmissionOptions;
   readonly #rejected: ReadonlyMap<Reason, Counter>;
   readonly #counts = { unauthenticated: 0, client: 0, service: 0 };
   readonly #clientsByIp = new KeyCounts<string>();
@@ -73,9 +72,8 @@ export class ConnectionAdmission {
   /** The token bucket of the creation rate, as the time at which it is full again. */
   #bucketFullAtMs = 0;
 
-  constructor(options: ConnectionAdmissionOptions) {
+  constructor(private readonly options: ConnectionAdmissionOptions) {
     const { listener, limits, meter } = options;
-    this.#options = options;
     this.limits = limits;
     const help = 'Connections closed by a connection limit.';
     const counter = (reason: Reason) => meter.counter('milena_connections_rejected_total', help, { listener, reason });
@@ -120,7 +118,7 @@ export class ConnectionAdmission {
    * any.
    */
   #evictIfFull(ip: string): Reason | undefined {
-    const reserve = this.#options.isShared === true ? SHARED_PORT_RESERVE : 0;
+    const reserve = this.options.isShared === true ? SHARED_PORT_RESERVE : 0;
     const perIpMax = this.limits.connectionsPerIpMax(ip);
     if (perIpMax === 0) return 'max_connections_per_ip';
     const fromIp = this.#unauthenticatedByIp.get(ip) ?? new Set<Connection>();
@@ -140,7 +138,7 @@ export class ConnectionAdmission {
 
   /** Calls `proceed` when the rates allow it. As in Kafka, a client above its quota is held, because it would reconnect at once. */
   #throttle(connection: Connection, proceed: () => void): void {
-    const heldMs = this.#options.ipThrottleMs?.(connection.ip) ?? 0;
+    const heldMs = this.options.ipThrottleMs?.(connection.ip) ?? 0;
     if (heldMs > 0) {
       connection.timer = setTimeout(() => this.#close(connection, 'ip_quota'), heldMs);
       return;
@@ -189,8 +187,8 @@ export class ConnectionAdmission {
 
   #reject({ ip, socket }: Pick<Connection, 'ip' | 'socket'>, reason: Reason): void {
     this.#rejected.get(reason)?.add(1);
-    this.#options.logger.debug('rejected or closed a connection because of a connection limit or quota', {
-      listener: this.#options.listener,
+    this.options.logger.debug('rejected or closed a connection because of a connection limit or quota', {
+      listener: this.options.listener,
       ip,
       reason,
     });

@@ -44,7 +44,6 @@ export interface KafkaListenerOptions {
 
 /** A TCP listener for Kafka's protocol. */
 export class KafkaListener {
-  readonly #options: KafkaListenerOptions;
   readonly #limits: ConnectionLimits;
   readonly #server: Server;
   readonly #buffers: FrameBufferPool;
@@ -66,8 +65,7 @@ export class KafkaListener {
   #allClosed: (() => void) | undefined;
 
   /** Opens no socket; `start` does. */
-  constructor(options: KafkaListenerOptions) {
-    this.#options = options;
+  constructor(private readonly options: KafkaListenerOptions) {
     this.#limits = { ...DEFAULT_CONNECTION_LIMITS, ...options.limits };
     // Size the pool to the limit for partial requests; otherwise requests that never complete cause garbage
     // collections.
@@ -95,15 +93,15 @@ export class KafkaListener {
 
   /** Starts accepting connections and resolves to the bound endpoint. Rejects with ListenFailure. */
   async start(): Promise<Endpoint> {
-    const { name, host, port } = this.#options;
+    const { name, host, port } = this.options;
     const endpoint = await listenOn(this.#server, { host, port }).catch((cause: unknown) => {
       throw new ListenFailure(name, { host, port }, cause as NodeJS.ErrnoException);
     });
     this.#server.on('error', (error) =>
-      this.#options.logger.warn('failed to accept a connection; still listening', { error: error.message }),
+      this.options.logger.warn('failed to accept a connection; still listening', { error: error.message }),
     );
     this.#startTimers();
-    this.#options.logger.info('listening for kafka clients', { listener: name, endpoint: endpointText(endpoint) });
+    this.options.logger.info('listening for kafka clients', { listener: name, endpoint: endpointText(endpoint) });
     return endpoint;
   }
 
@@ -111,7 +109,7 @@ export class KafkaListener {
   startShared(): Omit<SharedPort, 'hasTls'> {
     this.#startTimers();
     return {
-      admission: this.#options.admission,
+      admission: this.options.admission,
       accept: (socket, secured, admitted) => {
         if (this.#isStopped || socket.destroyed) return void socket.destroy();
         socket.allowHalfOpen = true;
@@ -134,7 +132,7 @@ export class KafkaListener {
   async stop(drainMs: number): Promise<void> {
     this.#isStopped = true;
     this.#server.close();
-    this.#options.admission.closePending();
+    this.options.admission.closePending();
     for (const connection of [...this.#connections]) connection.drain();
     if (this.#connections.size > 0) await this.#awaitClosed(drainMs);
     clearInterval(this.#sweep);
@@ -152,7 +150,7 @@ export class KafkaListener {
     const stream = secured?.socket ?? accepted;
     const info = {
       id: this.#nextConnectionId++,
-      listenerName: this.#options.name,
+      listenerName: this.options.name,
       remoteAddress: endpointText({ host: admitted.ip, port: stream.remotePort ?? 0 }),
       principal: secured?.principal ?? ANONYMOUS,
     };
@@ -169,12 +167,12 @@ export class KafkaListener {
     return new ServedConnection({
       info,
       authenticate: () => admitted.authenticate('client'),
-      handle: this.#options.handle,
+      handle: this.options.handle,
       limits: this.#limits,
       buffers: this.#buffers,
       unfinished: this.#partialRequests,
       responses: this.#responses,
-      logger: this.#options.logger,
+      logger: this.options.logger,
       now: () => performance.now(),
       onTraffic: this.#countTraffic,
       onStarved: (starved) => this.#starved.add(starved),

@@ -48,7 +48,6 @@ export interface ServedConnectionOptions {
  * responses in request order. Reading stops while the pipeline is full or the client does not read its responses.
  */
 export class ServedConnection {
-  readonly #options: ServedConnectionOptions;
   readonly #assembler: FrameAssembler;
   readonly #requests: RequestPipeline<AssembledFrame, ResponseFrame | undefined>;
   #socket: Socket | undefined;
@@ -71,8 +70,7 @@ export class ServedConnection {
   /** When the socket last accepted a chunk of a response. */
   #lastSentMs = 0;
 
-  constructor(options: ServedConnectionOptions) {
-    this.#options = options;
+  constructor(private readonly options: ServedConnectionOptions) {
     const { beforeLogin, requestBytesMax } = options.limits;
     const { authenticate = () => true } = options;
     const admit = (): void => {
@@ -102,7 +100,7 @@ export class ServedConnection {
   }
 
   get info(): ConnectionInfo {
-    return this.#options.info;
+    return this.options.info;
   }
 
   get #isClosed(): boolean {
@@ -112,26 +110,26 @@ export class ServedConnection {
   /** Starts serving a paused socket whose bytes arrive at `receive`; `onClosed` is called once. */
   attach(socket: Socket, onClosed: () => void): void {
     this.#socket = socket;
-    this.#output = new ResponseWriter(socket, this.#options.responses, {
+    this.#output = new ResponseWriter(socket, this.options.responses, {
       onSent: (bytes) => {
-        this.#lastSentMs = this.#options.now();
-        this.#options.onTraffic(0, bytes);
+        this.#lastSentMs = this.options.now();
+        this.options.onTraffic(0, bytes);
       },
       onDrained: () => this.#onBacklogDrained(),
       onReadFailed: (error) => this.#abortResponse(error),
     });
     socket.on('error', (error) =>
-      this.#options.logger.debug('client connection failed', { ...this.info, error: error.message }),
+      this.options.logger.debug('client connection failed', { ...this.info, error: error.message }),
     );
     socket.on('end', () => this.#stopAcceptingRequests());
     socket.once('close', () => {
       this.#closing.abort('closed');
       this.#leftover = undefined;
       this.#assembler.abandon();
-      this.#options.unfinished.update(this, undefined, this.#options.now());
+      this.options.unfinished.update(this, undefined, this.options.now());
       this.#requests.close();
       this.#output?.abandon();
-      this.#options.onReleased();
+      this.options.onReleased();
       onClosed();
     });
     socket.resume();
@@ -141,8 +139,8 @@ export class ServedConnection {
   receive(chunk: Buffer): void {
     if (this.#draining || this.#isClosed) return;
     this.#receivedBytes += chunk.length;
-    this.#lastTrafficMs = this.#options.now();
-    this.#options.onTraffic(chunk.length, 0);
+    this.#lastTrafficMs = this.options.now();
+    this.options.onTraffic(chunk.length, 0);
     this.#assembleFrames(chunk);
     this.#fullReads = chunk.length < READ_BYTES ? 0 : this.#fullReads + 1;
     if (this.#fullReads === FULL_READS_MAX) setImmediate(() => this.#resumeAfterYield());
@@ -169,7 +167,7 @@ export class ServedConnection {
 
   /** Closes the connection and logs the reason. */
   closeWithReason(reason: string): void {
-    this.#options.logger.debug('closing a connection', { ...this.info, reason });
+    this.options.logger.debug('closing a connection', { ...this.info, reason });
     this.destroy();
   }
 
@@ -180,7 +178,7 @@ export class ServedConnection {
 
   /** Closes the connection if one of its timeouts has expired. */
   enforceTimeouts(): void {
-    const { limits, now } = this.#options;
+    const { limits, now } = this.options;
     const nowMs = now();
     if (nowMs > this.#authenticationDeadlineMs) return this.closeWithReason('authentication timed out');
     const waitingSinceMs = this.#stalledSinceMs ?? this.#endedAtMs;
@@ -222,7 +220,7 @@ export class ServedConnection {
 
   /** Whether there is memory to read more. If not, `reconsider` is called once there may be. */
   #hasMemory(): boolean {
-    const { limits, buffers, unfinished, onStarved } = this.#options;
+    const { limits, buffers, unfinished, onStarved } = this.options;
     if (this.#assembler.midFrame) return unfinished.mayRead(this);
     const isThere = buffers.lentBytes - unfinished.heldBytes <= limits.heldBytesMax;
     if (!isThere) onStarved(this);
@@ -231,7 +229,7 @@ export class ServedConnection {
 
   #enforceFrameRate(check: { readonly atMs: number; readonly receivedBytes: number }, nowMs: number): void {
     const elapsedMs = nowMs - check.atMs;
-    if (elapsedMs <= this.#options.limits.frameTimeoutMs) return;
+    if (elapsedMs <= this.options.limits.frameTimeoutMs) return;
     const bytesPerSecond = ((this.#receivedBytes - check.receivedBytes) * 1000) / elapsedMs;
     if (bytesPerSecond < FRAME_RATE_MIN) this.closeWithReason('request too slow');
     else this.#frameCheck = { atMs: nowMs, receivedBytes: this.#receivedBytes };
@@ -247,13 +245,13 @@ export class ServedConnection {
       // follow.
       const consumed = this.#requests.isFull ? 0 : this.#assembler.push(chunk, take);
       this.#leftover = consumed < chunk.length ? Buffer.from(chunk.subarray(consumed)) : undefined;
-      this.#options.unfinished.update(this, this.#assembler.partial, this.#lastTrafficMs);
+      this.options.unfinished.update(this, this.#assembler.partial, this.#lastTrafficMs);
       this.#frameCheck = this.#assembler.midFrame
         ? (this.#frameCheck ?? { atMs: this.#lastTrafficMs, receivedBytes: this.#receivedBytes })
         : undefined;
     } catch (error) {
       if (!(error instanceof BadFrameSize)) throw error;
-      this.#options.onBadRequest(this.info, error);
+      this.options.onBadRequest(this.info, error);
       this.#socket?.pause();
       this.#stopAcceptingRequests();
     }
@@ -262,7 +260,7 @@ export class ServedConnection {
   /** Splits the leftover bytes into frames once the pipeline is less than half full. */
   #assembleLeftover(): void {
     const leftover = this.#leftover;
-    const isHalfFree = !this.#requests.isFull && this.#requests.size * 2 < this.#options.limits.queuedRequestsMax;
+    const isHalfFree = !this.#requests.isFull && this.#requests.size * 2 < this.options.limits.queuedRequestsMax;
     if (leftover === undefined || !isHalfFree) return;
     this.#leftover = undefined;
     this.#assembleFrames(leftover);
@@ -270,16 +268,16 @@ export class ServedConnection {
   }
 
   #release(buffer: Buffer): void {
-    this.#options.buffers.recycle(buffer);
-    this.#options.onReleased();
+    this.options.buffers.recycle(buffer);
+    this.options.onReleased();
   }
 
   #sendResponse(response: ResponseFrame | undefined): void {
-    this.#lastTrafficMs = this.#options.now();
+    this.#lastTrafficMs = this.options.now();
     const output = this.#output;
     if (response !== undefined && output !== undefined && this.#endedAtMs === undefined) {
       output.send(response);
-      const { responseBacklogBytesMax } = this.#options.limits;
+      const { responseBacklogBytesMax } = this.options.limits;
       if (output.backlogBytes > responseBacklogBytesMax) output.flush();
       if (output.backlogBytes > responseBacklogBytesMax) this.#awaitBacklog();
     }
@@ -289,7 +287,7 @@ export class ServedConnection {
 
   /** Pauses request handling and reading until the client has read its responses. */
   #awaitBacklog(): void {
-    this.#stalledSinceMs ??= this.#options.now();
+    this.#stalledSinceMs ??= this.options.now();
     this.#requests.pause();
     this.#updateReading();
   }
@@ -304,12 +302,12 @@ export class ServedConnection {
   /** Sends the queued responses, then closes the connection. */
   #end(): void {
     if (this.#endedAtMs !== undefined) return;
-    this.#endedAtMs = this.#options.now();
+    this.#endedAtMs = this.options.now();
     this.#output?.end();
   }
 
   #rejectRequest(error: unknown): void {
-    this.#options.onBadRequest(this.info, error);
+    this.options.onBadRequest(this.info, error);
     this.#draining = true;
     this.#leftover = undefined;
     this.#end();
@@ -318,7 +316,7 @@ export class ServedConnection {
   /** Closes the connection because a partly sent response cannot be completed. */
   #abortResponse(error: unknown): void {
     if (error instanceof InvariantViolation) throw error;
-    this.#options.onBadRequest(this.info, error);
+    this.options.onBadRequest(this.info, error);
     this.destroy();
   }
 }

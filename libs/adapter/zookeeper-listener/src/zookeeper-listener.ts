@@ -28,7 +28,6 @@ export interface ZookeeperListenerOptions {
 
 /** A TCP listener for ZooKeeper's protocol. */
 export class ZookeeperListener {
-  readonly #options: ZookeeperListenerOptions;
   readonly #limits: ListenerLimits;
   readonly #server: Server;
   readonly #connections = new Set<AcceptedConnection>();
@@ -37,8 +36,7 @@ export class ZookeeperListener {
   #sweep: NodeJS.Timeout | undefined;
 
   /** Opens no socket; `start` does. */
-  constructor(options: ZookeeperListenerOptions) {
-    this.#options = options;
+  constructor(private readonly options: ZookeeperListenerOptions) {
     this.#limits = { ...DEFAULT_LISTENER_LIMITS, ...options.limits };
     this.#server = createServer({ allowHalfOpen: true, noDelay: true, keepAlive: true });
     this.#server.on('connection', (socket) =>
@@ -53,7 +51,7 @@ export class ZookeeperListener {
 
   /** Starts listening and returns the bound endpoint. Rejects with the system error, such as EADDRINUSE. */
   async start(): Promise<Endpoint> {
-    const { host, port, logger } = this.#options;
+    const { host, port, logger } = this.options;
     const endpoint = await listenOn(this.#server, { host, port });
     this.#server.on('error', (error) =>
       logger.warn('failed to accept connection; still listening', { error: error.message }),
@@ -66,7 +64,7 @@ export class ZookeeperListener {
   /** Stops accepting, closes all connections gracefully, and destroys those still open after `lingerMs`. */
   async stop(): Promise<void> {
     const closed = new Promise<void>((resolve) => this.#server.close(() => resolve()));
-    this.#options.admission.closePending();
+    this.options.admission.closePending();
     for (const connection of [...this.#connections]) connection.close();
     const cutOff = setTimeout(() => {
       for (const connection of [...this.#connections]) connection.destroy();
@@ -81,10 +79,10 @@ export class ZookeeperListener {
       remoteAddress: endpointText({ host: admitted.ip, port: socket.remotePort ?? 0 }),
       principal,
       admitted,
-      requiresSasl: this.#options.requiresSasl ?? false,
-      handler: this.#options.handler,
+      requiresSasl: this.options.requiresSasl ?? false,
+      handler: this.options.handler,
       limits: this.#limits,
-      logger: this.#options.logger,
+      logger: this.options.logger,
       now: () => performance.now(),
       onTraffic: (inBytes, outBytes) => {
         if (inBytes > 0) this.#received.add(inBytes);

@@ -41,7 +41,6 @@ interface PendingState<State> {
  * without loading anything.
  */
 export class ReplicatedState<State, R, Written = Uint8Array, Read = Buffer> {
-  readonly #options: ReplicatedStateOptions<State, R, Written, Read>;
   readonly #parked: ParkedResponses;
   readonly #calls = new RecentCalls<State>();
   #committed: State;
@@ -49,8 +48,7 @@ export class ReplicatedState<State, R, Written = Uint8Array, Read = Buffer> {
   #pending: PendingState<State>[] = [];
   #epoch: number | undefined;
 
-  constructor(options: ReplicatedStateOptions<State, R, Written, Read>) {
-    this.#options = options;
+  constructor(private readonly options: ReplicatedStateOptions<State, R, Written, Read>) {
     this.#parked = new ParkedResponses(options.timers);
     this.#committed = options.machine.initial;
     this.#latest = options.machine.initial;
@@ -85,8 +83,8 @@ export class ReplicatedState<State, R, Written = Uint8Array, Read = Buffer> {
   submit<Response>(decide: Decide<State, R, Response>, options: SubmitOptions): Promise<Result<Response>> {
     const epoch = this.#epoch;
     if (epoch === undefined)
-      return Promise.resolve(failure(this.#options.failures.notLeading, 'this node is not the leader'));
-    if (Math.max(this.#parked.size, this.#pending.length) >= this.#options.maxParked) {
+      return Promise.resolve(failure(this.options.failures.notLeading, 'this node is not the leader'));
+    if (Math.max(this.#parked.size, this.#pending.length) >= this.options.maxParked) {
       return Promise.resolve(
         failure('THROTTLING_QUOTA_EXCEEDED', 'too many changes are waiting to be committed; retry later'),
       );
@@ -117,7 +115,7 @@ export class ReplicatedState<State, R, Written = Uint8Array, Read = Buffer> {
   onCommitted(batch: CommittedValues<Read>): void {
     const next = this.#pending[0];
     if (next === undefined) {
-      const { machine } = this.#options;
+      const { machine } = this.options;
       const records = machine.decode(batch.records);
       const { baseOffset, lastOffset, epoch, callId } = batch;
       const before = this.#committed;
@@ -167,7 +165,7 @@ export class ReplicatedState<State, R, Written = Uint8Array, Read = Buffer> {
     if (uncommitted !== undefined) this.#calls.forgetFrom(uncommitted.lastOffset);
     this.#pending = [];
     this.#latest = this.#committed;
-    this.#parked.abandonAll(this.#options.failures);
+    this.#parked.abandonAll(this.options.failures);
   }
 
   #decided<Response>(decide: Decide<State, R, Response>, call: ExecutedCall<State> | undefined): Decision<R, Response> {
@@ -177,7 +175,7 @@ export class ReplicatedState<State, R, Written = Uint8Array, Read = Buffer> {
   }
 
   #append<Response>(epoch: number, decision: Decision<R, Response>, options: SubmitOptions): Promise<Result<Response>> {
-    const { machine, log, tracer, name } = this.#options;
+    const { machine, log, tracer, name } = this.options;
     const { records } = decision;
     const span = tracer.startSpan(`${name}.append`, this.#spanOptions(options, records.length));
     const values = records.map((record) => machine.encode(record));
@@ -201,7 +199,7 @@ export class ReplicatedState<State, R, Written = Uint8Array, Read = Buffer> {
 
   #remember(callId: string | undefined, records: readonly R[], call: ExecutedCall<State>): void {
     if (callId === undefined) return;
-    const { machine } = this.#options;
+    const { machine } = this.options;
     this.#calls.note(callId, call, machine.memoryOf?.(records) ?? { kind: '', cost: records.length });
   }
 
@@ -211,7 +209,7 @@ export class ReplicatedState<State, R, Written = Uint8Array, Read = Buffer> {
    */
   #traced<T>(step: string, options: SubmitOptions, run: () => T): T {
     if (options.trace === undefined) return run();
-    const span = this.#options.tracer.startSpan(`${this.#options.name}.${step}`, this.#spanOptions(options));
+    const span = this.options.tracer.startSpan(`${this.options.name}.${step}`, this.#spanOptions(options));
     try {
       return run();
     } finally {

@@ -47,7 +47,6 @@ interface InFlightRequest<Response> {
  * handlers allow.
  */
 export class RequestPipeline<Request, Response> {
-  readonly #options: RequestPipelineOptions<Request, Response>;
   readonly #waiting: BoundedQueue<Request>;
   readonly #inFlight: InFlightRequest<Response>[] = [];
   /** The request that currently blocks the next from starting; undefined if the next may start. */
@@ -56,8 +55,7 @@ export class RequestPipeline<Request, Response> {
   #isPaused = false;
   #isOver = false;
 
-  constructor(options: RequestPipelineOptions<Request, Response>) {
-    this.#options = options;
+  constructor(private readonly options: RequestPipelineOptions<Request, Response>) {
     this.#waiting = new BoundedQueue(options.capacity);
   }
 
@@ -68,7 +66,7 @@ export class RequestPipeline<Request, Response> {
 
   /** Whether the pipeline accepts no more requests, because it is at capacity, a handler rejected, or it was closed. */
   get isFull(): boolean {
-    return this.#isOver || this.size >= this.#options.capacity;
+    return this.#isOver || this.size >= this.options.capacity;
   }
 
   /** Adds a request. Returns false if the pipeline is full. */
@@ -91,7 +89,7 @@ export class RequestPipeline<Request, Response> {
   /** Discards the requests that have not started. */
   dropWaiting(): void {
     for (let request = this.#waiting.poll(); request !== undefined; request = this.#waiting.poll()) {
-      this.#options.onReleased(request);
+      this.options.onReleased(request);
     }
   }
 
@@ -132,7 +130,7 @@ export class RequestPipeline<Request, Response> {
           : new Promise((resolve, reject) => (entry.waiter = { resolve, reject })),
       passOn: () => this.#passOn(entry),
     };
-    void this.#options.handle(request, turn).then(
+    void this.options.handle(request, turn).then(
       (response) => this.#settled(entry, request, { ok: true, response }),
       (error: unknown) => {
         // A broken invariant must stop the process, not just close this connection.
@@ -150,7 +148,7 @@ export class RequestPipeline<Request, Response> {
 
   #settled(entry: InFlightRequest<Response>, request: Request, outcome: Outcome<Response>): void {
     entry.outcome = outcome;
-    this.#options.onReleased(request);
+    this.options.onReleased(request);
     if (!outcome.ok) this.#stopAccepting();
     this.#deliverResponses();
     this.#passOn(entry);
@@ -160,10 +158,10 @@ export class RequestPipeline<Request, Response> {
     for (let first = this.#inFlight[0]; first?.outcome !== undefined; first = this.#inFlight[0]) {
       if (!first.outcome.ok) {
         this.close();
-        return this.#options.onRejected(first.outcome.error);
+        return this.options.onRejected(first.outcome.error);
       }
       this.#inFlight.shift();
-      this.#options.onResponse(first.outcome.response);
+      this.options.onResponse(first.outcome.response);
     }
     this.#inFlight[0]?.waiter?.resolve();
   }

@@ -2,8 +2,9 @@ import type { NodeConfig } from '@milena/config';
 import { invariant } from '@milena/model';
 import type { Platform, ServiceHost } from '@milena/platform';
 import { createNodePlatform } from '@milena/platform-node';
-import { formatStorage, ownMetaProperties, type MetaProperties } from '@milena/raft-driver';
+import { ownMetaProperties, type MetaProperties } from '@milena/raft-driver';
 import { createGrpcConnector } from '@milena/rpc';
+import { formatObserverStorage } from '@milena/service-process';
 import { createZookeeperNode, type ZookeeperAccess, type ZookeeperNode } from '@milena/zookeeper-controller-server';
 import { brokerListeners } from './broker-listeners';
 import type { FollowedMetadata, MetadataSource, MetadataSourceOptions } from './metadata-source';
@@ -40,15 +41,7 @@ export class ZookeeperMetadata implements MetadataSource {
     const { nodeId, metadataDir, file: configFile } = this.#config;
     const clusterId = await this.#bootstrap.clusterId();
     if (clusterId === undefined) return undefined;
-    await formatStorage({
-      platform,
-      logDirs: [metadataDir],
-      metadataLogDir: metadataDir,
-      clusterId,
-      nodeId,
-      voters: { kind: 'none' },
-      ignoreFormatted: true,
-    });
+    await formatObserverStorage(platform, this.#config, clusterId);
     return ownMetaProperties(platform.disk, metadataDir, { nodeId, configFile });
   }
 

@@ -1,5 +1,5 @@
 export { clientConnectionsMax } from './client-connections-max';
-export { createObserverNode } from './observer-node';
+export { createObserverNode, formatObserverStorage } from './observer-node';
 export type { ServiceNode, RoleOptions } from './service-node';
 export { runConfiguredService, runServiceProcess, type CreateService } from './run-service-process';
 export { createMonitoredService, type ServiceParts } from './monitored-service';

@@ -75,15 +75,7 @@ async function formatMetadataDirectory(
   clusterId: string,
 ): Promise<MetaProperties> {
   const { nodeId, metadataDir, file: configFile } = config;
-  await formatStorage({
-    platform,
-    logDirs: [metadataDir],
-    metadataLogDir: metadataDir,
-    clusterId,
-    nodeId,
-    voters: { kind: 'none' },
-    ignoreFormatted: true,
-  });
+  await formatObserverStorage(platform, config, clusterId);
   platform.logger.info('formatted the metadata log directory', { directory: metadataDir, clusterId });
   return ownMetaProperties(platform.disk, metadataDir, { nodeId, configFile });
 }
@@ -109,5 +101,19 @@ function createObserver(
     softwareVersion: MILENA_VERSION,
     ...metadataLogConfig(config.server),
     onFatal,
+  });
+}
+
+/** Formats the metadata log directory of a node that is not a voter, unless it is already formatted. */
+export async function formatObserverStorage(platform: Platform, config: NodeConfig, clusterId: string): Promise<void> {
+  const { nodeId, metadataDir } = config;
+  await formatStorage({
+    platform,
+    logDirs: [metadataDir],
+    metadataLogDir: metadataDir,
+    clusterId,
+    nodeId,
+    voters: { kind: 'none' },
+    ignoreFormatted: true,
   });
 }

@@ -28,7 +28,6 @@ const DRAIN_MS = 200;
 
 /** A ZooKeeper shim with its listeners and its replica of the metadata log. */
 export class ZookeeperProcess {
-  readonly #options: RoleOptions;
   readonly #node: ServiceNode;
   readonly #channel: ActiveControllerChannel & CallSeries;
   readonly #health: HealthService;
@@ -41,11 +40,10 @@ export class ZookeeperProcess {
    * Creates a ZooKeeper shim from its configuration. Throws `UnusableLogDirectory` if its log directory belongs to another
    * node.
    */
-  constructor(options: RoleOptions) {
+  constructor(private readonly options: RoleOptions) {
     const { config, outputs, onFatal, security = new NodeSecurity(config, outputs.logger) } = options;
     const endpoints = config.endpoints.zookeeper;
     invariant(endpoints !== undefined, 'a shim must have listeners', { nodeId: config.nodeId });
-    this.#options = options;
     this.#node =
       options.node ?? createObserverNode({ config, security, platform: createNodePlatform(outputs), onFatal });
     const { platform, connector, metadataLog } = this.#node;
@@ -90,7 +88,7 @@ export class ZookeeperProcess {
 
   /** Resolves once the shim is listening, even if no controller is reachable. The health service reports readiness. */
   async start(): Promise<void> {
-    const { endpoints } = this.#options.config;
+    const { endpoints } = this.options.config;
     await this.#grpc.start().catch((cause: unknown) => {
       throw new Error(listenErrorText(cause, endpoints.zookeeper?.grpc ?? { host: '', port: 0 }), { cause });
     });
@@ -105,7 +103,7 @@ export class ZookeeperProcess {
       if (!this.#isStopping) this.#server.start(clusterId);
     });
     // Not awaited: with a new log directory, startup waits indefinitely for the quorum to supply the cluster id.
-    if (this.#options.node === undefined) void this.#node.metadataLog.start().catch(this.#options.onFatal);
+    if (this.options.node === undefined) void this.#node.metadataLog.start().catch(this.options.onFatal);
   }
 
   /** Whether the shim is following a live quorum, so that clients read current data. */
@@ -124,7 +122,7 @@ export class ZookeeperProcess {
     this.#health.setServing(OVERALL_HEALTH, false);
     this.#server.stop();
     await Promise.all(this.#ports.map(({ listener }) => listener.stop()));
-    if (this.#options.node === undefined) await this.#node.metadataLog.stop();
+    if (this.options.node === undefined) await this.#node.metadataLog.stop();
     this.#channel.close();
     await this.#grpc.stop(DRAIN_MS);
   }
@@ -134,7 +132,7 @@ export class ZookeeperProcess {
     endpoint: Endpoint,
     { security, admission }: { readonly security: NodeSecurity; readonly admission: ConnectionAdmission },
   ): ZookeeperListener {
-    const { config } = this.#options;
+    const { config } = this.options;
     const { logger, meter } = this.#node.platform;
     const sasl = security.saslAuthenticator(name);
     const logins = sasl && {

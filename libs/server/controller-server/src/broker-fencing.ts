@@ -7,24 +7,21 @@ import type { ActingController } from './acting-controller';
 
 /** Fences brokers whose session has expired or whose port refuses connections. Runs on the active controller only. */
 export class BrokerFencing {
-  readonly #controller: ActingController;
   #expiryTimer: DeadlineTimer | undefined;
 
-  constructor(controller: ActingController) {
-    this.#controller = controller;
-  }
+  constructor(private readonly controller: ActingController) {}
 
   /** Starts checking periodically for expired broker sessions. */
   start(): void {
     this.#expiryTimer?.close();
-    const { clock, timers } = this.#controller.options.platform;
-    const { sessions } = this.#controller;
+    const { clock, timers } = this.controller.options.platform;
+    const { sessions } = this.controller;
     const periodMs = Math.min(500, Math.max(10, sessions.sessionTimeoutMs / 20));
     let nextLookMs = clock.monotonicMs() + periodMs;
     const look = (): void => {
       const nowMs = clock.monotonicMs();
       nextLookMs = nowMs + periodMs;
-      for (const broker of sessions.expired(this.#controller.latestImage, nowMs)) {
+      for (const broker of sessions.expired(this.controller.latestImage, nowMs)) {
         this.#fence(broker, 'its session expired');
       }
     };
@@ -39,23 +36,23 @@ export class BrokerFencing {
 
   /** Probes the ports of all unfenced brokers, which may have died together with the previous active controller. */
   probeAll(): void {
-    for (const broker of this.#controller.latestImage.brokers()) if (!broker.fenced) this.#fenceIfDead(broker, 1);
+    for (const broker of this.controller.latestImage.brokers()) if (!broker.fenced) this.#fenceIfDead(broker, 1);
   }
 
   /**
    * Handles a broken stream from a broker. Its process may have died, which probing its port confirms (decision 11).
    */
   streamLost(brokerId: number, { reason }: ChannelFailure): void {
-    const broker = this.#controller.latestImage.broker(brokerId);
-    if (!this.#controller.isActive || broker === undefined || reason !== 'reset') return;
+    const broker = this.controller.latestImage.broker(brokerId);
+    if (!this.controller.isActive || broker === undefined || reason !== 'reset') return;
     this.#fenceIfDead(broker, CONTROLLER_LIMITS.lostBrokerProbes);
   }
 
   #fenceIfDead(broker: BrokerRegistration, probes: number): void {
-    const { platform, connector, config, onFatal } = this.#controller.options;
+    const { platform, connector, config, onFatal } = this.controller.options;
     const listenerName = config.server.string('inter.broker.listener.name');
     const fenceIf = (gone: boolean): void => {
-      const { isActive, latestImage } = this.#controller;
+      const { isActive, latestImage } = this.controller;
       const isCurrent = isActive && latestImage.broker(broker.id)?.epoch === broker.epoch;
       if (gone && isCurrent) this.#fence(broker, 'its port refuses connections');
     };
@@ -66,7 +63,7 @@ export class BrokerFencing {
 
   /** Fences a broker. If the append is rejected, the next check for expired sessions retries. */
   #fence(broker: BrokerRegistration, why: string): void {
-    const controller = this.#controller;
+    const controller = this.controller;
     controller.sessions.end(broker.id);
     if (controller.latestImage.broker(broker.id)?.fenced !== false) return;
     controller.options.platform.logger.warn('fencing a broker', { broker: broker.id, epoch: broker.epoch, why });

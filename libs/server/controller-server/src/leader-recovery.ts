@@ -15,7 +15,6 @@ const NAMES_MAX = 10;
  * It runs after metadata changes that can make such an election possible, and repeats while there are logs to compare.
  */
 export class LeaderRecovery {
-  readonly #controller: ActingController;
   readonly #offlineLog = new OfflinePartitionsLog();
   #next: { readonly timer: Timer; readonly dueMs: number } | undefined;
   #isRunning = false;
@@ -23,9 +22,7 @@ export class LeaderRecovery {
   #generation = 0;
   #elections = 0;
 
-  constructor(controller: ActingController) {
-    this.#controller = controller;
-  }
+  constructor(private readonly controller: ActingController) {}
 
   /** The number of leaders that this node has elected by comparing logs. */
   get elections(): number {
@@ -49,8 +46,8 @@ export class LeaderRecovery {
 
   /** Never postpones a scheduled run, so a steady stream of metadata changes cannot keep a partition offline. */
   #runWithin(ms: number): void {
-    const { platform, onFatal } = this.#controller.options;
-    const dueMs = this.#controller.nowMs() + ms;
+    const { platform, onFatal } = this.controller.options;
+    const dueMs = this.controller.nowMs() + ms;
     if (this.#next !== undefined && this.#next.dueMs <= dueMs) return;
     this.#next?.timer.cancel();
     const timer = platform.timers.after(ms, () => {
@@ -66,7 +63,7 @@ export class LeaderRecovery {
     const comparisons = this.#comparisons();
     if (comparisons.length > 0) {
       this.#isRunning = true;
-      const reported = await requestReplicaLogs(this.#controller, comparisons);
+      const reported = await requestReplicaLogs(this.controller, comparisons);
       const { recoveredAtOnceMax } = CONTROLLER_LIMITS;
       for (let from = 0; from < comparisons.length && generation === this.#generation; from += recoveredAtOnceMax) {
         await this.#elect(comparisons.slice(from, from + recoveredAtOnceMax), reported);
@@ -75,11 +72,11 @@ export class LeaderRecovery {
       if (generation !== this.#generation) return;
       this.#runWithin(CONTROLLER_LIMITS.recoveryRetryMs);
     }
-    this.#offlineLog.update(this.#controller.options.platform.logger, this.#controller.latestImage);
+    this.#offlineLog.update(this.controller.options.platform.logger, this.controller.latestImage);
   }
 
   #comparisons(): readonly LogComparison[] {
-    const { latestImage, defaults } = this.#controller;
+    const { latestImage, defaults } = this.controller;
     const rulesOf = partitionRules(latestImage, defaults);
     return [...latestImage.hostedPartitions(NO_NODE, 'leader')].flatMap(({ topic: { name }, partition, state }) => {
       const brokerIds = replicasToCompare(state, rulesOf(name));
@@ -88,7 +85,7 @@ export class LeaderRecovery {
   }
 
   async #elect(comparisons: readonly LogComparison[], reported: ReportedLogs): Promise<void> {
-    const controller = this.#controller;
+    const controller = this.controller;
     const names: string[] = [];
     const outcome = await controller.submit(
       (image) => {

@@ -25,7 +25,6 @@ interface SweepStart {
  * left unfinished.
  */
 export class PartitionSweeper {
-  readonly #controller: ActingController;
   /** The number of sweeps in progress by broker id; the key undefined counts sweeps over all partitions. */
   readonly #running = new KeyCounts<number | undefined>();
   /** Brokers that were in controlled shutdown when this controller became active. They may still have leaderships. */
@@ -33,9 +32,7 @@ export class PartitionSweeper {
   /** Incremented when this controller stops being active, which ends the sweeps in progress. */
   #generation = 0;
 
-  constructor(controller: ActingController) {
-    this.#controller = controller;
-  }
+  constructor(private readonly controller: ActingController) {}
 
   /** Whether a sweep in progress may still move leaderships off this broker. */
   isSweeping(brokerId: number): boolean {
@@ -46,7 +43,7 @@ export class PartitionSweeper {
    * Starts a sweep over all partitions after a short delay, so that requests that waited for a controller run first.
    */
   begin(trace?: TraceContext): void {
-    const { latestImage } = this.#controller;
+    const { latestImage } = this.controller;
     const leaving = latestImage.brokers().filter(({ inControlledShutdown }) => inControlledShutdown);
     this.#leavingBefore = new Set(leaving.map(({ id }) => id));
     this.#start(sweepAll(latestImage), undefined, { delayMs: CONTROLLER_LIMITS.firstSweepDelayMs, trace });
@@ -64,7 +61,7 @@ export class PartitionSweeper {
 
   #start(sweep: PartitionSweep, brokerId: number | undefined, begun: SweepStart): void {
     this.#running.add(brokerId);
-    this.#run(sweep, brokerId, begun).catch(this.#controller.options.onFatal);
+    this.#run(sweep, brokerId, begun).catch(this.controller.options.onFatal);
   }
 
   async #run(first: PartitionSweep, brokerId: number | undefined, { delayMs, trace }: SweepStart): Promise<void> {
@@ -92,15 +89,15 @@ export class PartitionSweeper {
 
   /** Submits the next records; undefined when the step found none. */
   #step(sweep: PartitionSweep, trace: TraceContext | undefined): Promise<Result<unknown>> | undefined {
-    const { latestImage: image, defaults } = this.#controller;
+    const { latestImage: image, defaults } = this.controller;
     const records: readonly MetadataRecord[] = sweep.step(image, { rulesOf: partitionRules(image, defaults) });
     if (records.length === 0) return undefined;
     const origin = trace === undefined ? {} : { trace };
-    return this.#controller.submit(() => decide(records, undefined), { operation: 'settle partitions', ...origin });
+    return this.controller.submit(() => decide(records, undefined), { operation: 'settle partitions', ...origin });
   }
 
   #restartSweep(brokerId: number | undefined): PartitionSweep {
-    const { latestImage } = this.#controller;
+    const { latestImage } = this.controller;
     return brokerId === undefined ? sweepAll(latestImage) : sweepBroker(latestImage, brokerId);
   }
 
@@ -113,13 +110,13 @@ export class PartitionSweeper {
    * Records the offset of the last leadership move of a broker in controlled shutdown, which other brokers must reach.
    */
   #noteShutdown(brokerId: number): void {
-    const { latestImage: image, sessions } = this.#controller;
+    const { latestImage: image, sessions } = this.controller;
     const broker = image.broker(brokerId);
     if (broker === undefined || broker.fenced || !broker.inControlledShutdown || this.isSweeping(brokerId)) return;
     sessions.beginControlledShutdown(broker, image.provenance.offset);
   }
 
   #pause(ms: number): Promise<void> {
-    return new Promise((resolve) => this.#controller.options.platform.timers.after(ms, resolve));
+    return new Promise((resolve) => this.controller.options.platform.timers.after(ms, resolve));
   }
 }

@@ -30,12 +30,10 @@ export interface LogRepairOptions {
 export class LogRepair {
   /** The pump that fetches the records. The caller starts it. */
   readonly pump: RaftPump;
-  readonly #options: LogRepairOptions;
   #isEnding = false;
   #ended: Promise<void> = Promise.resolve();
 
-  constructor(options: LogRepairOptions) {
-    this.#options = options;
+  constructor(private readonly options: LogRepairOptions) {
     this.pump = createRaftPump({
       ...options.pump,
       driver: withoutVote(options.pump.driver),
@@ -57,11 +55,11 @@ export class LogRepair {
   #fetched(response: FetchResponse): void {
     if (this.#isEnding || !isCaughtUp(response)) return;
     this.#isEnding = true;
-    this.#ended = this.#end().catch((error: unknown) => this.#options.pump.onFatal(error));
+    this.#ended = this.#end().catch((error: unknown) => this.options.pump.onFatal(error));
   }
 
   async #end(): Promise<void> {
-    const { dir, lost, pump } = this.#options;
+    const { dir, lost, pump } = this.options;
     const { log, driver } = pump;
     if (log.logEndOffset < lost.committed) {
       const reason = `the leader's log ends at offset ${log.logEndOffset}, but this node had committed records up to offset ${lost.committed}`;
@@ -70,7 +68,7 @@ export class LogRepair {
     await this.pump.close();
     await log.flush();
     await endPendingRepair(driver.platform.disk, dir);
-    this.#options.onRepaired();
+    this.options.onRepaired();
   }
 }
 

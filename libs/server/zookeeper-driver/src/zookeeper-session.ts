@@ -60,7 +60,6 @@ export function openZookeeperSession(options: ZookeeperSessionOptions): Zookeepe
 
 /** A ZooKeeper client session that reconnects automatically. */
 export class ZookeeperSession {
-  readonly #options: ZookeeperSessionOptions;
   readonly #session: ClientSession;
   readonly #silence: DeadlineTimer;
   #attempts: number;
@@ -72,8 +71,7 @@ export class ZookeeperSession {
   #onLeft: () => void = () => undefined;
   #left: Promise<void> | undefined;
 
-  constructor(options: ZookeeperSessionOptions) {
-    this.#options = options;
+  constructor(private readonly options: ZookeeperSessionOptions) {
     const { address, platform } = options;
     this.#session = new ClientSession({
       connectionTimeoutMs: options.timeoutMs,
@@ -113,7 +111,7 @@ export class ZookeeperSession {
     if (this.#session.phase === 'connected') {
       const ended = await this.request(callTo.closeSession());
       if (!ended.ok)
-        this.#options.platform.logger.debug('failed to close zookeeper session; it will expire', {
+        this.options.platform.logger.debug('failed to close zookeeper session; it will expire', {
           error: ended.error,
         });
     }
@@ -122,7 +120,7 @@ export class ZookeeperSession {
   }
 
   #connect(): void {
-    const { connector, address, platform } = this.#options;
+    const { connector, address, platform } = this.options;
     const server = address.servers[this.#attempts % address.servers.length];
     invariant(server !== undefined, 'a zookeeper address must have at least one server', { chroot: address.chroot });
     this.#attempts += 1;
@@ -137,7 +135,7 @@ export class ZookeeperSession {
   }
 
   #receive(packet: Buffer): void {
-    if (this.#isCutOff) this.#options.platform.logger.info('connected to zookeeper');
+    if (this.#isCutOff) this.options.platform.logger.info('connected to zookeeper');
     this.#isCutOff = false;
     try {
       this.#session.receive(packet);
@@ -149,7 +147,7 @@ export class ZookeeperSession {
   }
 
   #pingLater(): void {
-    const { clock, timers } = this.#options.platform;
+    const { clock, timers } = this.options.platform;
     this.#timer = timers.after(this.#session.contact.pingIntervalMs, () => {
       this.#session.ping(clock.monotonicMs());
       this.#silence.schedule();
@@ -159,18 +157,18 @@ export class ZookeeperSession {
 
   #breakOffIfSilent(): void {
     const { silentAtMs } = this.#session.contact;
-    if (silentAtMs !== undefined && silentAtMs <= this.#options.platform.clock.monotonicMs()) this.#breakOff('silence');
+    if (silentAtMs !== undefined && silentAtMs <= this.options.platform.clock.monotonicMs()) this.#breakOff('silence');
   }
 
   #breakOff(why: string): void {
-    const { clock, logger } = this.#options.platform;
+    const { clock, logger } = this.options.platform;
     logger.info('closing unhealthy connection to zookeeper; reconnecting', { session: sessionIdText(this.id), why });
     this.#session.disconnected(clock.monotonicMs());
     this.#connection?.close();
   }
 
   #disconnected(server: Endpoint, reason: string): void {
-    const { clock, timers, random, logger } = this.#options.platform;
+    const { clock, timers, random, logger } = this.options.platform;
     this.#connection = undefined;
     this.#timer?.cancel();
     this.#timer = undefined;
@@ -187,12 +185,12 @@ export class ZookeeperSession {
   }
 
   #ended(why: SessionEnd): void {
-    this.#options.platform.logger.warn(
+    this.options.platform.logger.warn(
       'zookeeper session ended: it expired or authentication failed, and its ephemeral znodes are lost',
       { session: sessionIdText(this.id), why },
     );
     void this.#leave();
-    this.#options.onEnded(why);
+    this.options.onEnded(why);
   }
 
   /** Releases the timers and the connection of a session that has ended. */

@@ -51,7 +51,6 @@ export interface ZookeeperServerOptions {
 
 /** A ZooKeeper shim without its sockets. Clients that connect before `start` are disconnected. */
 export class ZookeeperServer {
-  readonly #options: ZookeeperServerOptions;
   readonly #availability: Availability;
   readonly #watches: WatchRegistry<AttachedClient>;
   readonly #clients = new ServedClients();
@@ -62,9 +61,8 @@ export class ZookeeperServer {
   #followed: FollowedTree | undefined;
   #timer: Timer | undefined;
 
-  constructor(options: ZookeeperServerOptions) {
+  constructor(private readonly options: ZookeeperServerOptions) {
     const { platform, settings, metadataLog, controllerChannel, sha1 } = options;
-    this.#options = options;
     this.#availability = new Availability(metadataLog, settings);
     this.#watches = new WatchRegistry(settings.watchLimits);
     this.#statistics = new RequestStatistics(platform.meter);
@@ -96,7 +94,7 @@ export class ZookeeperServer {
   /** Starts following the metadata log of a cluster. */
   start(clusterId: string): void {
     invariant(this.#followed === undefined, 'a server must be started only once');
-    const { platform, metadataLog, settings, snapshotTriggers } = this.#options;
+    const { platform, metadataLog, settings, snapshotTriggers } = this.options;
     this.#clusterId = clusterId;
     this.#followed = new FollowedTree({
       platform,
@@ -130,7 +128,7 @@ export class ZookeeperServer {
 
   /** Returns the response to a four-letter word. `logins` is set if its port has SASL. */
   runFourLetterWord(word: string, logins?: SaslAuthentication): string {
-    const { settings } = this.#options;
+    const { settings } = this.options;
     if (logins?.isRequired === true && !UNAUTHENTICATED_WORDS.includes(word)) return notWhitelisted(word);
     const [status, tree] = [this.#status(), this.#followed?.tree];
     const isServing = status !== undefined && tree !== undefined;
@@ -171,7 +169,7 @@ export class ZookeeperServer {
 
   /** No watch event describes this change, so clients must reconnect and set their watches again. */
   #onMountChange(conflict: string | undefined): void {
-    const { platform, settings } = this.#options;
+    const { platform, settings } = this.options;
     const facts = { chroot: settings.kafkaChroot, path: conflict };
     if (conflict === undefined)
       platform.logger.info(
@@ -192,7 +190,7 @@ export class ZookeeperServer {
   }
 
   #check(): void {
-    const { clock, timers, logger } = this.#options.platform;
+    const { clock, timers, logger } = this.options.platform;
     const nowMs = clock.monotonicMs();
     const { state: before, isReadOnly: wasReadOnly } = this.#availability;
     const isRestored = this.#followed?.isRestored === true;
@@ -204,7 +202,7 @@ export class ZookeeperServer {
     }
     if (state !== before) {
       logger.info('zookeeper shim availability changed', { state, before });
-      if ((state === 'following') !== (before === 'following')) this.#options.onFollowing(state === 'following');
+      if ((state === 'following') !== (before === 'following')) this.options.onFollowing(state === 'following');
     }
     for (const client of this.#clients.all()) this.#checkClient(client, nowMs);
     this.#timer = timers.after(CHECK_INTERVAL_MS, () => this.#check());
@@ -241,8 +239,8 @@ export class ZookeeperServer {
     if (tree === undefined || state === 'starting') return undefined;
     const clients = this.#clients.all();
     return {
-      version: this.#options.settings.version,
-      role: this.#availability.isReadOnly ? { mode: 'read-only' } : this.#options.role(),
+      version: this.options.settings.version,
+      role: this.#availability.isReadOnly ? { mode: 'read-only' } : this.options.role(),
       latencyMs: this.#statistics.latencyMs,
       received: this.#statistics.received,
       sent: this.#statistics.sent,
@@ -263,7 +261,7 @@ export class ZookeeperServer {
   }
 
   #measure(): void {
-    const { meter } = this.#options.platform;
+    const { meter } = this.options.platform;
     meter.gauge(
       'zookeeper_server_sessions',
       'ZooKeeper sessions connected to this shim.',

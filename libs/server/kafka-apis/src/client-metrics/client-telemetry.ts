@@ -58,7 +58,6 @@ const MISSED_PUSHES = 3;
 
 /** Manages client telemetry (KIP-714): assigns subscriptions, enforces push intervals and stores pushed metrics. */
 export class ClientTelemetry {
-  readonly #broker: BrokerContext;
   readonly #subscriptions: MetricSubscriptions;
   readonly #pushed: PushedMetrics;
   readonly #instances = new Map<Uuid, ClientInstance>();
@@ -67,15 +66,14 @@ export class ClientTelemetry {
    */
   readonly #software = new WeakMap<ClientConnection['closed'], { readonly name: string; readonly version: string }>();
 
-  constructor(broker: BrokerContext) {
-    this.#broker = broker;
+  constructor(private readonly broker: BrokerContext) {
     this.#subscriptions = new MetricSubscriptions(broker.image);
     this.#pushed = new PushedMetrics(broker.platform.meter, () => this.#nowMs());
   }
 
   /** Maximum size of a push in bytes (`telemetry.max.bytes`). */
   get pushBytesMax(): number {
-    return this.#broker.config.server.number('telemetry.max.bytes');
+    return this.broker.config.server.number('telemetry.max.bytes');
   }
 
   /** Records the software name and version that a client sent in ApiVersions. */
@@ -88,7 +86,7 @@ export class ClientTelemetry {
    * THROTTLING_QUOTA_EXCEEDED if the client requests it too often.
    */
   subscribe(instanceId: Uuid, caller: TelemetryCaller): Result<AssignedSubscription> {
-    const { random } = this.#broker.platform;
+    const { random } = this.broker.platform;
     const id = instanceId === ZERO_UUID ? randomUuid((count) => random.bytes(count)) : instanceId;
     const nowMs = this.#nowMs();
     const instance = this.#instance(id);
@@ -126,7 +124,7 @@ export class ClientTelemetry {
     if (codec === undefined)
       return failure('UNSUPPORTED_COMPRESSION_TYPE', `unknown compression type ${compressionType}`);
     const bytesMax = this.pushBytesMax * DECOMPRESSION_RATIO_MAX;
-    const opened = await this.#broker.platform.compressor.decompress(codec, metrics, bytesMax);
+    const opened = await this.broker.platform.compressor.decompress(codec, metrics, bytesMax);
     return typeof opened === 'string'
       ? failure('INVALID_RECORD', `failed to decompress the metrics: ${opened}`)
       : success(opened);
@@ -167,7 +165,7 @@ export class ClientTelemetry {
   }
 
   #nowMs(): number {
-    return this.#broker.platform.clock.monotonicMs();
+    return this.broker.platform.clock.monotonicMs();
   }
 }
 
