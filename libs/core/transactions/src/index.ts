@@ -13,7 +13,6 @@ export {
   type TransactionDecision,
   type TransactionDecisionContext,
   type TransactionRecord,
-  type TransactionStatus,
 } from './transaction';
 export { decodeTransactionRecord, encodeTransactionRecord, TRANSACTION_STATUSES } from './transaction-record-codec';
 export { TransactionsImage } from './transactions-image';

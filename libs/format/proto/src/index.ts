@@ -1,5 +1,4 @@
 export {
-  type TopicPartition,
   type ReplicaKey,
   type NodeEndpoint,
   type EpochEndOffset as RaftEpochEndOffset,
@@ -32,7 +31,6 @@ export {
 } from './gen/milena/raft/v1/raft_pb';
 export {
   type BrokerListener,
-  type SupportedFeature,
   RegisterBrokerRequestSchema,
   RegisterBrokerResponseSchema,
   BrokerHeartbeatRequestSchema,

@@ -8,11 +8,11 @@ import {
   type SharePartitionId,
   type PersistedShareState,
 } from '@milena/cluster-protocol';
+import type { CoordinatorLocation } from '@milena/coordinator-runtime';
 import type { ErrorName, Result } from '@milena/model';
 import type { Clock, Timers } from '@milena/platform';
 import { shareKey } from '@milena/share-partitions';
 import type { Persister } from './persister';
-import type { ShareStates } from './share-states';
 
 /** Backoff between attempts to reach a share coordinator. */
 const RETRY_MS = 100;
@@ -20,7 +20,7 @@ const RETRY_MS = 100;
 /** The dependencies of `RoutingPersister`. */
 export interface RoutingPersisterOptions {
   readonly nodeId: number;
-  readonly locate: ShareStates['locate'];
+  readonly locate: (key: string) => Promise<Result<CoordinatorLocation>>;
   readonly here: Persister;
   readonly peers: Pick<BrokerPeers, 'call'>;
   /** How long to keep retrying. */
