@@ -1,6 +1,6 @@
 import { NO_NODE, NO_OFFSET, type Offset } from '@milena/model';
 import type { Platform } from '@milena/platform';
-import type { Appended, Leadership, RoleName } from '@milena/raft';
+import type { Leadership, RoleName, Appended } from '@milena/raft';
 import { RecentValues } from './delivery/recent-values';
 
 /** Maximum number of uncommitted appends tracked for commit latency. Further ones are not measured. */

@@ -1,4 +1,4 @@
-import { createRaft, type Raft, type RaftOptions } from '@milena/raft';
+import { createRaft, type RaftOptions, type Raft } from '@milena/raft';
 import { createMetadataRaftBatches } from './log/metadata-raft-batches';
 import type { RaftDriverOptions } from './raft-driver-options';
 

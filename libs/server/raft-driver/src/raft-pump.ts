@@ -1,14 +1,14 @@
 import { failure, minOffset, type Offset, type OffsetAndEpoch, type Result, ZERO_OFFSET } from '@milena/model';
 import {
-  type Appended,
   type KraftUpgrade,
   DEFAULT_RAFT_SETTINGS,
   type Leadership,
   type QuorumState,
-  type Raft,
   type RaftEffects,
   type RaftRequest,
   type Voter,
+  type Raft,
+  type Appended,
 } from '@milena/raft';
 import { DEFAULT_METADATA_RETENTION } from './log/clean-log';
 import { createCommitDelivery } from './delivery/commit-delivery';

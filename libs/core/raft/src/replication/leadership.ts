@@ -12,7 +12,6 @@ import { completeDelayedFetches } from './fetch-requests';
 import { DYNAMIC_VOTERS, SUPPORTED_KRAFT_VERSIONS } from '../voters/kraft-versions';
 import type { BeginQuorumEpochRequest } from '../messages';
 import type { OutgoingRequest } from '../raft-effects';
-import type { Appended } from '../raft';
 import type { ControlRecord } from '../raft-batches';
 import type { RaftContext } from '../raft-context';
 import { pollReads } from './read-index';
@@ -20,6 +19,12 @@ import type { ReplicaKey } from '../voters/replica-key';
 import type { Leader } from '../roles/leader';
 import { isLeaderRemoved, pollVoterChange } from '../voters/voter-changes';
 import { sameVoter, type Voter, type VoterSet } from '../voters/voter-set';
+
+/** The offsets of an appended batch. The batch is committed when the high watermark passes `lastOffset`. */
+export interface Appended {
+  readonly baseOffset: Offset;
+  readonly lastOffset: Offset;
+}
 
 /**
  * Becomes the leader and appends the epoch's first batch: a LeaderChange record, followed by the voter set if only the

@@ -1,10 +1,9 @@
 import { timestampMs, type Endpoint } from '@milena/model';
 import type { SeededRandom } from '@milena/platform/testing';
-import { createRaft } from '../create-raft';
+import { createRaft, type Raft } from '../create-raft';
 import type { RaftRequest, RaftResponse } from '../messages';
 import { checkNewSnapshot } from '../snapshots/new-snapshot-check';
 import { INITIAL_QUORUM_STATE, type QuorumState } from '../quorum-state';
-import type { Raft } from '../raft';
 import type { RaftEffects } from '../raft-effects';
 import type { BootstrapVoters, RaftOptions } from '../raft-options';
 import { replicaKeyText, type ReplicaKey } from '../voters/replica-key';

@@ -1,7 +1,7 @@
 import type { PartitionLog } from '@milena/log-store';
 import { addOffset, failure, type OffsetAndEpoch, type Result, success, type TimestampMs } from '@milena/model';
 import { type Clock, DiskError, type Logger } from '@milena/platform';
-import { checkNewSnapshot, type Raft, type RaftLog } from '@milena/raft';
+import { checkNewSnapshot, type RaftLog, type Raft } from '@milena/raft';
 import { readBatchHeader } from '@milena/record-batch';
 import { createMetadataRaftBatches, voterEntry } from '../log/metadata-raft-batches';
 import { createMetadataRaftLog } from '../log/metadata-raft-log';
