@@ -40,5 +40,5 @@ export { checkNewSnapshot } from './snapshots/new-snapshot-check';
 export type { ControlRecord, RaftBatch, RaftBatches } from './raft-batches';
 export { DEFAULT_RAFT_SETTINGS, type BootstrapVoters, type RaftOptions, type RaftSettings } from './raft-options';
 export type { Leadership, LogFlush, OutgoingResponse, OutgoingRequest, RaftEffects, RoleName } from './raft-effects';
-export { createRaft, type Raft } from './create-raft';
+export { createRaft, type Raft } from './raft';
 export type { Appended } from './replication/leadership';

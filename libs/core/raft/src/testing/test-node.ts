@@ -1,6 +1,6 @@
 import { timestampMs, type Endpoint } from '@milena/model';
 import type { SeededRandom } from '@milena/platform/testing';
-import { createRaft, type Raft } from '../create-raft';
+import { createRaft, type Raft } from '../raft';
 import type { RaftRequest, RaftResponse } from '../messages';
 import { checkNewSnapshot } from '../snapshots/new-snapshot-check';
 import { INITIAL_QUORUM_STATE, type QuorumState } from '../quorum-state';
