@@ -1,2 +1,2 @@
 export { pipelineCalls } from './pipeline-calls';
-export { openZookeeperSession, type ZookeeperSessionOptions } from './zookeeper-session';
+export { openZookeeperSession, type ZookeeperSession, type ZookeeperSessionOptions } from './zookeeper-session';
