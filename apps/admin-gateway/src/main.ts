@@ -4,7 +4,7 @@ import { runServiceProcess } from '@milena/service-process';
 runServiceProcess({
   service: 'admin-gateway',
   role: 'gateway',
-  create: GatewayProcess,
+  create: (parts) => new GatewayProcess(parts),
   argv: process.argv,
   environment: process.env,
 });

@@ -4,7 +4,7 @@ import { ZookeeperProcess } from '@milena/zookeeper-process';
 runServiceProcess({
   service: 'zookeeper-shim',
   role: 'zookeeper',
-  create: ZookeeperProcess,
+  create: (parts) => new ZookeeperProcess(parts),
   argv: process.argv,
   environment: process.env,
 });
