@@ -101,10 +101,12 @@ export const BROKER_BUGS = [
     profile: 'cluster',
     patches: [
       {
-        file: 'active-transactions.ts',
+        file: 'replicated-coordinator.ts',
         after: 'takeCommitted(',
         find: 'this.partition.highWatermark',
-        replace: 'this.partition.log.logEndOffset',
+        replace: `this.partition.topicPartition.topic === '__transaction_state'
+          ? this.partition.log.logEndOffset
+          : this.partition.highWatermark`,
       },
     ],
   },
@@ -137,7 +139,7 @@ export const BROKER_BUGS = [
     profile: 'cluster',
     patches: [
       {
-        file: 'create-replica-manager.ts',
+        file: 'broker-replicas.ts',
         find: '{ ...request, maxBytes }',
         replace: "{ ...request, maxBytes, isolation: 'uncommitted' }",
       },

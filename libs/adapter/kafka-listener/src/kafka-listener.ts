@@ -25,7 +25,7 @@ const ANONYMOUS = 'User:ANONYMOUS';
 /** How long unused buffers stay in the pool. */
 const TRIM_INTERVAL_MS = 3_000;
 
-/** Options of `createKafkaListener`. */
+/** Options of `KafkaListener`. */
 export interface KafkaListenerOptions {
   /** Listener name, e.g. `PLAINTEXT`. */
   readonly name: string;
@@ -43,24 +43,7 @@ export interface KafkaListenerOptions {
 }
 
 /** A TCP listener for Kafka's protocol. */
-export interface KafkaListener {
-  /** Starts accepting connections and resolves to the bound endpoint. Rejects with ListenFailure. */
-  start(): Promise<Endpoint>;
-  /** Alternative to `start`: opens no port, and serves the connections that the owner of a shared port passes on. */
-  startShared(): Omit<SharedPort, 'hasTls'>;
-  /** Immediately closes the connections that match the predicate. */
-  closeConnections(isMeant: (connection: ConnectionInfo) => boolean): void;
-  /** Stops accepting connections, waits up to `drainMs` for in-flight requests, then closes all connections. */
-  stop(drainMs: number): Promise<void>;
-}
-
-/** Creates a listener. The port is not opened until `start`. */
-export function createKafkaListener(options: KafkaListenerOptions): KafkaListener {
-  return new Listener(options);
-}
-
-class Listener implements KafkaListener {
-  readonly #options: KafkaListenerOptions;
+export class KafkaListener {
   readonly #limits: ConnectionLimits;
   readonly #server: Server;
   readonly #buffers: FrameBufferPool;
@@ -81,8 +64,8 @@ class Listener implements KafkaListener {
   #trim: NodeJS.Timeout | undefined;
   #allClosed: (() => void) | undefined;
 
-  constructor(options: KafkaListenerOptions) {
-    this.#options = options;
+  /** Opens no socket; `start` does. */
+  constructor(private readonly options: KafkaListenerOptions) {
     this.#limits = { ...DEFAULT_CONNECTION_LIMITS, ...options.limits };
     // Size the pool to the limit for partial requests; otherwise requests that never complete cause garbage
     // collections.
@@ -108,23 +91,25 @@ class Listener implements KafkaListener {
     };
   }
 
+  /** Starts accepting connections and resolves to the bound endpoint. Rejects with ListenFailure. */
   async start(): Promise<Endpoint> {
-    const { name, host, port } = this.#options;
+    const { name, host, port } = this.options;
     const endpoint = await listenOn(this.#server, { host, port }).catch((cause: unknown) => {
       throw new ListenFailure(name, { host, port }, cause as NodeJS.ErrnoException);
     });
     this.#server.on('error', (error) =>
-      this.#options.logger.warn('failed to accept a connection; still listening', { error: error.message }),
+      this.options.logger.warn('failed to accept a connection; still listening', { error: error.message }),
     );
     this.#startTimers();
-    this.#options.logger.info('listening for kafka clients', { listener: name, endpoint: endpointText(endpoint) });
+    this.options.logger.info('listening for kafka clients', { listener: name, endpoint: endpointText(endpoint) });
     return endpoint;
   }
 
+  /** Alternative to `start`: opens no port, and serves the connections that the owner of a shared port passes on. */
   startShared(): Omit<SharedPort, 'hasTls'> {
     this.#startTimers();
     return {
-      admission: this.#options.admission,
+      admission: this.options.admission,
       accept: (socket, secured, admitted) => {
         if (this.#isStopped || socket.destroyed) return void socket.destroy();
         socket.allowHalfOpen = true;
@@ -138,14 +123,16 @@ class Listener implements KafkaListener {
     this.#trim = setInterval(() => this.#trimBuffers(), TRIM_INTERVAL_MS).unref();
   }
 
+  /** Immediately closes the connections that match the predicate. */
   closeConnections(isMeant: (connection: ConnectionInfo) => boolean): void {
     for (const connection of [...this.#connections]) if (isMeant(connection.info)) connection.destroy();
   }
 
+  /** Stops accepting connections, waits up to `drainMs` for in-flight requests, then closes all connections. */
   async stop(drainMs: number): Promise<void> {
     this.#isStopped = true;
     this.#server.close();
-    this.#options.admission.closePending();
+    this.options.admission.closePending();
     for (const connection of [...this.#connections]) connection.drain();
     if (this.#connections.size > 0) await this.#awaitClosed(drainMs);
     clearInterval(this.#sweep);
@@ -163,7 +150,7 @@ class Listener implements KafkaListener {
     const stream = secured?.socket ?? accepted;
     const info = {
       id: this.#nextConnectionId++,
-      listenerName: this.#options.name,
+      listenerName: this.options.name,
       remoteAddress: endpointText({ host: admitted.ip, port: stream.remotePort ?? 0 }),
       principal: secured?.principal ?? ANONYMOUS,
     };
@@ -180,12 +167,12 @@ class Listener implements KafkaListener {
     return new ServedConnection({
       info,
       authenticate: () => admitted.authenticate('client'),
-      handle: this.#options.handle,
+      handle: this.options.handle,
       limits: this.#limits,
       buffers: this.#buffers,
       unfinished: this.#partialRequests,
       responses: this.#responses,
-      logger: this.#options.logger,
+      logger: this.options.logger,
       now: () => performance.now(),
       onTraffic: this.#countTraffic,
       onStarved: (starved) => this.#starved.add(starved),

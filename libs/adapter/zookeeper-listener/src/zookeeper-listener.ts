@@ -8,7 +8,7 @@ import { AcceptedConnection } from './accepted-connection';
 import { DEFAULT_LISTENER_LIMITS, type ListenerLimits } from './listener-limits';
 import type { ZookeeperHandler } from './zookeeper-handler';
 
-/** Options of `createZookeeperListener`. */
+/** Options of `ZookeeperListener`. */
 export interface ZookeeperListenerOptions {
   readonly host: string;
   /** Port to bind; 0 selects a free port. */
@@ -27,20 +27,7 @@ export interface ZookeeperListenerOptions {
 }
 
 /** A TCP listener for ZooKeeper's protocol. */
-export interface ZookeeperListener {
-  /** Starts listening and returns the bound endpoint. Rejects with the system error, such as EADDRINUSE. */
-  start(): Promise<Endpoint>;
-  /** Stops accepting, closes all connections gracefully, and destroys those still open after `lingerMs`. */
-  stop(): Promise<void>;
-}
-
-/** Creates a ZooKeeper listener. No socket is opened before `start`. */
-export function createZookeeperListener(options: ZookeeperListenerOptions): ZookeeperListener {
-  return new Listener(options);
-}
-
-class Listener implements ZookeeperListener {
-  readonly #options: ZookeeperListenerOptions;
+export class ZookeeperListener {
   readonly #limits: ListenerLimits;
   readonly #server: Server;
   readonly #connections = new Set<AcceptedConnection>();
@@ -48,8 +35,8 @@ class Listener implements ZookeeperListener {
   readonly #sent: Counter;
   #sweep: NodeJS.Timeout | undefined;
 
-  constructor(options: ZookeeperListenerOptions) {
-    this.#options = options;
+  /** Opens no socket; `start` does. */
+  constructor(private readonly options: ZookeeperListenerOptions) {
     this.#limits = { ...DEFAULT_LISTENER_LIMITS, ...options.limits };
     this.#server = createServer({ allowHalfOpen: true, noDelay: true, keepAlive: true });
     this.#server.on('connection', (socket) =>
@@ -62,8 +49,9 @@ class Listener implements ZookeeperListener {
     this.#sent = meter.counter('zookeeper_server_sent_bytes_total', 'Bytes written to ZooKeeper clients.');
   }
 
+  /** Starts listening and returns the bound endpoint. Rejects with the system error, such as EADDRINUSE. */
   async start(): Promise<Endpoint> {
-    const { host, port, logger } = this.#options;
+    const { host, port, logger } = this.options;
     const endpoint = await listenOn(this.#server, { host, port });
     this.#server.on('error', (error) =>
       logger.warn('failed to accept connection; still listening', { error: error.message }),
@@ -73,9 +61,10 @@ class Listener implements ZookeeperListener {
     return endpoint;
   }
 
+  /** Stops accepting, closes all connections gracefully, and destroys those still open after `lingerMs`. */
   async stop(): Promise<void> {
     const closed = new Promise<void>((resolve) => this.#server.close(() => resolve()));
-    this.#options.admission.closePending();
+    this.options.admission.closePending();
     for (const connection of [...this.#connections]) connection.close();
     const cutOff = setTimeout(() => {
       for (const connection of [...this.#connections]) connection.destroy();
@@ -90,10 +79,10 @@ class Listener implements ZookeeperListener {
       remoteAddress: endpointText({ host: admitted.ip, port: socket.remotePort ?? 0 }),
       principal,
       admitted,
-      requiresSasl: this.#options.requiresSasl ?? false,
-      handler: this.#options.handler,
+      requiresSasl: this.options.requiresSasl ?? false,
+      handler: this.options.handler,
       limits: this.#limits,
-      logger: this.#options.logger,
+      logger: this.options.logger,
       now: () => performance.now(),
       onTraffic: (inBytes, outBytes) => {
         if (inBytes > 0) this.#received.add(inBytes);

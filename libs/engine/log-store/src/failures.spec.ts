@@ -2,8 +2,8 @@ import { timestampMs } from '@milena/model';
 import { DiskError } from '@milena/platform';
 import { createMemoryDisk, createVirtualTime, type MemoryDisk } from '@milena/platform/testing';
 import { batchesOf } from '@milena/record-batch';
-import type { PartitionLog } from './partition-log';
 import { at, batch, contents, fill, DIR, NOW, open, SMALL, TOPIC_ID, valueOf } from './testing/log-fixture';
+import type { PartitionLog } from './partition-log';
 
 /** Returns the log end offset that would survive a power failure. */
 function durableEnd(disk: MemoryDisk): number {
@@ -164,7 +164,7 @@ describe('a failing disk', () => {
       const log = open(disk, { topicId: TOPIC_ID });
       fill(log, 3);
       disk.fail({ operation: 'pwrite', code: 'ENOSPC', pathIncludes: name });
-      await expect(log.flush()).rejects.toMatchObject({ code: 'ENOSPC', isDiskFull: true });
+      await expect(log.flush()).rejects.toMatchObject({ code: 'ENOSPC', isOutOfSpace: true });
       expect([log.failure, log.recoveryPoint]).toEqual([undefined, 0]);
       fill(log, 1);
       disk.clearFaults();

@@ -9,7 +9,7 @@ import { rewriteAfterFailedSync } from './checkpoints/failed-sync';
 import { parseLeaderEpochCheckpoint } from './checkpoints/leader-epoch-checkpoint';
 import { UnsyncedMarker } from './checkpoints/unsynced-marker';
 import { LogSegment } from './segments/log-segment';
-import type { LogRecovery, PartitionLogOptions } from './partition-log';
+import type { LogRecovery, PartitionLogOptions } from './partition-log-types';
 import { ProducerSnapshots } from './checkpoints/producer-snapshots';
 import { quarantine } from './segments/quarantine';
 import { rebuildProducers } from './rebuild-producers';
@@ -326,14 +326,12 @@ class LogLoader {
   #remove(segment: LogSegment): void {
     const { logger, dir } = this.options;
     segment.markDeleted();
-    segment
-      .remove()
-      .catch((error: unknown) =>
-        logger.error('failed to delete segment; its files stay on disk until the next start', {
-          directory: dir,
-          error,
-        }),
-      );
+    segment.remove().catch((error: unknown) =>
+      logger.error('failed to delete segment; its files stay on disk until the next start', {
+        directory: dir,
+        error,
+      }),
+    );
   }
 }
 

@@ -5,7 +5,7 @@ import { ParkedResponses } from './parked-responses';
 import { RecentCalls, type ExecutedCall } from './recent-calls';
 import type { CommittedValues, Decide, Decision, ReplicatedLog, StateMachine } from './state-machine';
 
-/** The options of `createReplicatedState`. */
+/** The options of `ReplicatedState`. */
 export interface ReplicatedStateOptions<State, R, Written = Uint8Array, Read = Buffer> {
   /** Prefix of span names: `controller` gives `controller.decide`, `.append` and `.commit`. */
   readonly name: string;
@@ -46,7 +46,6 @@ interface PendingState<State> {
  * without loading anything.
  */
 export class ReplicatedState<State, R, Written = Uint8Array, Read = Buffer> {
-  readonly #options: ReplicatedStateOptions<State, R, Written, Read>;
   readonly #parked: ParkedResponses;
   readonly #calls = new RecentCalls<State>();
   #committed: State;
@@ -54,8 +53,7 @@ export class ReplicatedState<State, R, Written = Uint8Array, Read = Buffer> {
   #pending: PendingState<State>[] = [];
   #epoch: number | undefined;
 
-  constructor(options: ReplicatedStateOptions<State, R, Written, Read>) {
-    this.#options = options;
+  constructor(private readonly options: ReplicatedStateOptions<State, R, Written, Read>) {
     this.#parked = new ParkedResponses(options.timers);
     this.#committed = options.machine.initial;
     this.#latest = options.machine.initial;
@@ -90,8 +88,8 @@ export class ReplicatedState<State, R, Written = Uint8Array, Read = Buffer> {
   submit<Response>(decide: Decide<State, R, Response>, options: SubmitOptions): Promise<Result<Response>> {
     const epoch = this.#epoch;
     if (epoch === undefined)
-      return Promise.resolve(failure(this.#options.failures.notLeading, 'this node is not the leader'));
-    if (Math.max(this.#parked.size, this.#pending.length) >= this.#options.maxParked) {
+      return Promise.resolve(failure(this.options.failures.notLeading, 'this node is not the leader'));
+    if (Math.max(this.#parked.size, this.#pending.length) >= this.options.maxParked) {
       return Promise.resolve(
         failure('THROTTLING_QUOTA_EXCEEDED', 'too many changes are waiting to be committed; retry later'),
       );
@@ -99,7 +97,7 @@ export class ReplicatedState<State, R, Written = Uint8Array, Read = Buffer> {
     const known = this.#calls.find(options.callId);
     if (known === 'over')
       return Promise.resolve(failure('REQUEST_TIMED_OUT', 'the request is obsolete: its caller has sent a newer one'));
-    const startMs = this.#options.tracer.nowMs();
+    const startMs = this.options.tracer.nowMs();
     const decision = this.#decided(decide, known);
     const hasRecords = decision.records.length > 0;
     const trace = options.trace ?? (hasRecords ? options.startTrace?.(startMs) : undefined);
@@ -127,7 +125,7 @@ export class ReplicatedState<State, R, Written = Uint8Array, Read = Buffer> {
   onCommitted(batch: CommittedValues<Read>): void {
     const next = this.#pending[0];
     if (next === undefined) {
-      const { machine } = this.#options;
+      const { machine } = this.options;
       const records = machine.decode(batch.records);
       const { baseOffset, lastOffset, epoch, callId } = batch;
       const before = this.#committed;
@@ -177,7 +175,7 @@ export class ReplicatedState<State, R, Written = Uint8Array, Read = Buffer> {
     if (uncommitted !== undefined) this.#calls.forgetFrom(uncommitted.lastOffset);
     this.#pending = [];
     this.#latest = this.#committed;
-    this.#parked.abandonAll(this.#options.failures);
+    this.#parked.abandonAll(this.options.failures);
   }
 
   #decided<Response>(decide: Decide<State, R, Response>, call: ExecutedCall<State> | undefined): Decision<R, Response> {
@@ -187,7 +185,7 @@ export class ReplicatedState<State, R, Written = Uint8Array, Read = Buffer> {
   }
 
   #append<Response>(epoch: number, decision: Decision<R, Response>, options: SubmitOptions): Promise<Result<Response>> {
-    const { machine, log } = this.#options;
+    const { machine, log } = this.options;
     const { records } = decision;
     const span = this.#startSpan('append', options, decision);
     const values = records.map((record) => machine.encode(record));
@@ -211,7 +209,7 @@ export class ReplicatedState<State, R, Written = Uint8Array, Read = Buffer> {
 
   #remember(callId: string | undefined, records: readonly R[], call: ExecutedCall<State>): void {
     if (callId === undefined) return;
-    const { machine } = this.#options;
+    const { machine } = this.options;
     this.#calls.note(callId, call, machine.memoryOf?.(records) ?? { kind: '', cost: records.length });
   }
 
@@ -223,15 +221,8 @@ export class ReplicatedState<State, R, Written = Uint8Array, Read = Buffer> {
     startMs?: number,
   ): Span | undefined {
     if (trace === undefined) return undefined;
-    const { tracer, name } = this.#options;
+    const { tracer, name } = this.options;
     const attributes = { 'milena.operation': operation, 'milena.records': records.length };
     return tracer.startSpan(`${name}.${step}`, { parent: trace, startMs: startMs ?? tracer.nowMs(), attributes });
   }
-}
-
-/** Creates a replicated state, which is a follower until `onLeader` is called. */
-export function createReplicatedState<State, R, Written = Uint8Array, Read = Buffer>(
-  options: ReplicatedStateOptions<State, R, Written, Read>,
-): ReplicatedState<State, R, Written, Read> {
-  return new ReplicatedState(options);
 }

@@ -1,17 +1,8 @@
-export {
-  errorCode,
-  errorInfo,
-  errorName,
-  isErrorName,
-  type ErrorInfo,
-  type ErrorName,
-  type GrpcStatusName,
-} from './error-code';
-export { failure, success, type Failure, type FailureDetails, type FieldViolation, type Result } from './result';
+export { errorCode, errorInfo, errorName, isErrorName, type ErrorName, type GrpcStatusName } from './error-code';
+export { failure, success, type Failure, type Result } from './result';
 export { invariant, InvariantViolation, unreachable } from './invariant';
 export {
   addOffset,
-  int64Of,
   isSafeLong,
   LONG_MAX_TEXT,
   maxOffset,
@@ -40,3 +31,4 @@ export { endpointText, parseEndpoint, parseReachableEndpoint, type Endpoint } fr
 export { exponentialBackoffMs, type Backoff } from './exponential-backoff';
 export { KeyCounts } from './key-counts';
 export { MILENA_VERSION } from './version';
+export { isSameList } from './is-same-list';

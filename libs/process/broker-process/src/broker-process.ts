@@ -1,15 +1,12 @@
 import type { NodeConfig } from '@milena/config';
 import { NodeSecurity } from '@milena/node-security';
-import type { Platform } from '@milena/platform';
-import type { ServiceNode } from '@milena/service-process';
+import { OVERALL_HEALTH } from '@milena/rpc';
+import type { RoleOptions } from '@milena/service-process';
 import { createBrokerServers, listen, type BrokerServers } from './broker-servers';
 import { quorumMetadata, type MetadataSource, type MetadataSourceOptions } from './metadata-source';
 import { closeLogs, openLogs, type OpenedLogs } from './open-logs';
 import { createRequestGate, type RequestGate } from './request-gate';
 import { ZookeeperMetadata } from './zookeeper-metadata';
-
-/** The service name under which the gRPC health service reports the overall status of the server. */
-const OVERALL_HEALTH = '';
 /**
  * The gRPC health service name that reports whether the broker is ready and has free disk space for produce requests.
  */
@@ -17,47 +14,17 @@ const PRODUCERS = 'producers';
 /** How long in-flight requests may take to complete when the listeners stop. */
 const DRAIN_MS = 500;
 
-/** Options of `createBrokerProcess`. */
-export interface BrokerProcessOptions {
-  readonly config: NodeConfig;
-  /** The security components shared by all roles of the process. Default: created from `config`. */
-  readonly security?: NodeSecurity;
-  readonly outputs: Pick<Platform, 'logger' | 'tracer' | 'meter'>;
-  /** Called when the process must exit immediately, because its state can no longer be trusted. */
-  readonly onFatal: (error: unknown) => void;
-  /** Set if the process also has other roles. The creator of the node then starts and stops the metadata log. */
-  readonly node?: ServiceNode;
-}
-
-/** A broker wired to real sockets and disks. */
-export interface BrokerProcess {
-  /**
-   * Locks and recovers the logs; `start` also does so. A controller that shares the log directory must start after
-   * this.
-   */
-  open(): Promise<void>;
-  /** Resolves when the broker serves clients; waits indefinitely for a controller. Rejects if the broker cannot run. */
-  start(): Promise<void>;
-  /**
-   * Performs a time-limited controlled shutdown, then closes listeners and logs. May be called while `start` is in
-   * progress.
-   */
-  stop(): Promise<void>;
-  /** Whether the broker is registered, unfenced, caught up, in contact with the active controller, and not stopping. */
-  isReady(): boolean;
-  whyNotReady(): string;
-}
-
 /**
  * Creates a broker from its configuration. Throws `UnusableLogDirectory` if its log directory is not formatted or belongs
  * to another node.
  */
-export function createBrokerProcess(options: BrokerProcessOptions): BrokerProcess {
+export function createBrokerProcess(options: RoleOptions): BrokerProcess {
   const { config, outputs, security = new NodeSecurity(config, outputs.logger) } = options;
-  return new RunningBroker({ ...options, security });
+  return new BrokerProcess({ ...options, security });
 }
 
-class RunningBroker implements BrokerProcess {
+/** A broker wired to real sockets and disks. */
+export class BrokerProcess {
   readonly #config: NodeConfig;
   readonly #metadata: MetadataSource;
   readonly #gate: RequestGate;
@@ -72,11 +39,16 @@ class RunningBroker implements BrokerProcess {
     this.#gate = createRequestGate(this.#metadata.platform.timers);
   }
 
+  /**
+   * Locks and recovers the logs; `start` also does so. A controller that shares the log directory must start after
+   * this.
+   */
   async open(): Promise<void> {
     this.#opening ??= openLogs(this.#metadata.platform, this.#config);
     await this.#opening;
   }
 
+  /** Resolves when the broker serves clients; waits indefinitely for a controller. Rejects if the broker cannot run. */
   async start(): Promise<void> {
     const metadata = this.#metadata;
     const storage = await metadata.storage();
@@ -105,6 +77,7 @@ class RunningBroker implements BrokerProcess {
     metadata.platform.logger.info('broker started', { clusterId: storage.clusterId });
   }
 
+  /** Whether the broker is registered, unfenced, caught up, in contact with the active controller, and not stopping. */
   isReady(): boolean {
     return !this.#isStopping && this.#servers?.broker.ready === true;
   }
@@ -121,6 +94,10 @@ class RunningBroker implements BrokerProcess {
     return `the broker is unregistered, fenced, behind on metadata or out of contact with the active controller ${leaderId}`;
   }
 
+  /**
+   * Performs a time-limited controlled shutdown, then closes listeners and logs. May be called while `start` is in
+   * progress.
+   */
   async stop(): Promise<void> {
     this.#isStopping = true;
     const logs = await this.#opening?.catch(() => undefined);

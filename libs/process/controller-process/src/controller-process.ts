@@ -1,8 +1,7 @@
-import { metadataLogConfig, type NodeConfig } from '@milena/config';
+import { metadataLogConfig } from '@milena/config';
 import { createControllerServer, znodeWriteLimits, type ControllerServer } from '@milena/controller-server';
 import { invariant, MILENA_VERSION, type Endpoint } from '@milena/model';
 import { NodeSecurity } from '@milena/node-security';
-import type { Platform } from '@milena/platform';
 import { createNodePlatform } from '@milena/platform-node';
 import { createRaftDriver, metadataDir, ownMetaProperties, readBootstrapCheckpoint } from '@milena/raft-driver';
 import {
@@ -10,46 +9,19 @@ import {
   createGrpcServer,
   createHealthService,
   listenErrorText,
+  OVERALL_HEALTH,
   type GrpcServer,
   type HealthService,
 } from '@milena/rpc';
-import type { ServiceNode } from '@milena/service-process';
+import type { ServiceNode, RoleOptions } from '@milena/service-process';
 import { serveAdminClients, type AdminClients } from './serve-admin-clients';
-
-/** The service name under which the gRPC health service reports the overall status of the server. */
-const OVERALL_HEALTH = '';
 /** How long in-flight calls may take to complete when the server stops. */
 const DRAIN_MS = 200;
 
 /** Options of `createControllerProcess`. */
-export interface ControllerProcessOptions {
-  readonly config: NodeConfig;
-  /** The security components shared by all roles of the process. Default: created from `config`. */
-  readonly security?: NodeSecurity;
-  readonly outputs: Pick<Platform, 'logger' | 'tracer' | 'meter'>;
-  /** Called when the process must exit immediately, because its state can no longer be trusted. */
-  readonly onFatal: (error: unknown) => void;
+export interface ControllerProcessOptions extends Omit<RoleOptions, 'node'> {
   /** Set if a broker in this process already holds the lock on the metadata log directory. */
   readonly isDirLocked?: boolean;
-}
-
-/** A KRaft controller wired to real sockets and disks. */
-export interface ControllerProcess {
-  /**
-   * Resolves when the controller listens and its Raft node has started. The health service reports when the quorum is
-   * available.
-   */
-  start(): Promise<void>;
-  /** Resigns leadership, then closes the metadata log and the sockets. */
-  stop(): Promise<void>;
-  /** Whether the controller leads a live quorum or follows the quorum's leader. */
-  isReady(): boolean;
-  whyNotReady(): string;
-  /**
-   * The platform, connector and metadata log shared with the other roles of this process. `start` and `stop` also start
-   * and stop that metadata log.
-   */
-  readonly node: ServiceNode;
 }
 
 /**
@@ -114,7 +86,7 @@ export function createControllerProcess(options: ControllerProcessOptions): Cont
   const { clusterId } = storage;
   const node = { platform, connector, metadataLog, clusterId: () => Promise.resolve(clusterId) };
   const adminClients = serveAdminClients({ config, security, clusterId, node, controller, server });
-  return new RunningController(node, { server, health, controller, adminClients, bind: listener.bind });
+  return new ControllerProcess(node, { server, health, controller, adminClients, bind: listener.bind });
 }
 
 interface Parts {
@@ -125,14 +97,23 @@ interface Parts {
   readonly bind: Endpoint;
 }
 
-class RunningController implements ControllerProcess {
+/** A KRaft controller wired to real sockets and disks. */
+export class ControllerProcess {
   #isStopping = false;
 
   constructor(
+    /**
+     * The platform, connector and metadata log shared with the other roles of this process. `start` and `stop` also start
+     * and stop that metadata log.
+     */
     readonly node: ServiceNode,
     private readonly parts: Parts,
   ) {}
 
+  /**
+   * Resolves when the controller listens and its Raft node has started. The health service reports when the quorum is
+   * available.
+   */
   async start(): Promise<void> {
     const { server, controller, bind } = this.parts;
     await server.start().catch((cause: unknown) => {
@@ -144,6 +125,7 @@ class RunningController implements ControllerProcess {
     this.parts.health.setServing(OVERALL_HEALTH, () => this.isReady());
   }
 
+  /** Whether the controller leads a live quorum or follows the quorum's leader. */
   isReady(): boolean {
     return !this.#isStopping && this.node.metadataLog.health() && this.parts.controller.isReady();
   }
@@ -155,6 +137,7 @@ class RunningController implements ControllerProcess {
     return `the controller is out of contact with leader ${leaderId} of epoch ${epoch}, or has not caught up with it`;
   }
 
+  /** Resigns leadership, then closes the metadata log and the sockets. */
   async stop(): Promise<void> {
     this.#isStopping = true;
     this.parts.health.setServing(OVERALL_HEALTH, false);

@@ -1,28 +1,25 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { AllowedHosts } from '@milena/authentication';
-import type { NodeConfig } from '@milena/config';
 import { admissionLimits, ConnectionAdmission } from '@milena/connection-admission';
-import { createGatewayServer, REQUEST_BYTES_MAX, type GatewayServer } from '@milena/gateway-server';
+import { REQUEST_BYTES_MAX, GatewayServer } from '@milena/gateway-server';
 import { endpointText, invariant, type Endpoint } from '@milena/model';
 import { NodeSecurity } from '@milena/node-security';
-import type { Platform, Timer } from '@milena/platform';
+import type { Timer } from '@milena/platform';
 import { createNodePlatform } from '@milena/platform-node';
 import { createActiveControllerChannel, type ActiveControllerChannel } from '@milena/raft-driver';
 import {
   createGrpcServer,
   createHealthService,
   listenErrorText,
+  OVERALL_HEALTH,
   type GrpcServer,
   type HealthService,
 } from '@milena/rpc';
-import { createObserverNode, type ServiceNode } from '@milena/service-process';
+import { createObserverNode, type ServiceNode, type RoleOptions } from '@milena/service-process';
 import { createAdminConnect } from './admin-connect';
 import { serveAdminGrpc } from './admin-grpc';
 import { createAdminHttpServer, type AdminHttpServer } from './admin-http-server';
 import { identifyCallers } from './identify-callers';
-
-/** The service name under which the gRPC health service reports the overall status of the server. */
-const OVERALL_HEALTH = '';
 /** How often the gateway checks whether it follows a live quorum. */
 const HEALTH_INTERVAL_MS = 50;
 /** How long in-flight calls may take to complete when the gateway stops. */
@@ -30,44 +27,14 @@ const DRAIN_MS = 300;
 /** Upper limit on the connections of each listener, even if `max.connections` is higher. */
 const CONNECTIONS_MAX = { GRPC: 10_000, HTTP: 1_000 };
 
-/** Options of `createGatewayProcess`. */
-export interface GatewayProcessOptions {
-  readonly config: NodeConfig;
-  /** The security components shared by all roles of the process. Default: created from `config`. */
-  readonly security?: NodeSecurity;
-  readonly outputs: Pick<Platform, 'logger' | 'tracer' | 'meter'>;
-  /** Called when the process must exit immediately, because its state can no longer be trusted. */
-  readonly onFatal: (error: unknown) => void;
-  /** Set if another role of this process owns the metadata log, and starts and stops it. */
-  readonly node?: ServiceNode;
+/** Options of `GatewayProcess`. */
+export interface GatewayProcessOptions extends RoleOptions {
   /** Serves the metrics, health and readiness paths on the HTTP listener. */
   readonly monitor?: (request: IncomingMessage, response: ServerResponse) => boolean;
 }
 
 /** An admin gateway wired to real sockets and to its own replica of the metadata log. */
-export interface GatewayProcess {
-  /**
-   * Resolves when the ports are bound, without waiting for a controller. The health service reports when the gateway is
-   * ready.
-   */
-  start(): Promise<void>;
-  /** Lets in-flight calls complete for a limited time, then closes the sockets and the metadata log. */
-  stop(): Promise<void>;
-  /** Whether the gateway follows a live controller quorum. */
-  isReady(): boolean;
-  /** Why the gateway is not ready; undefined if it is ready. */
-  whyNotReady(): string | undefined;
-}
-
-/**
- * Creates a gateway from its configuration. Throws `UnusableLogDirectory` if its metadata log directory belongs to another
- * node.
- */
-export function createGatewayProcess(options: GatewayProcessOptions): GatewayProcess {
-  return new RunningGateway(options);
-}
-
-class RunningGateway implements GatewayProcess {
+export class GatewayProcess {
   readonly #node: ServiceNode;
   readonly #endpoints: { readonly grpc: Endpoint; readonly http: Endpoint };
   readonly #channel: ActiveControllerChannel;
@@ -80,6 +47,10 @@ class RunningGateway implements GatewayProcess {
   #wasReady = false;
   #isStopping = false;
 
+  /**
+   * Creates a gateway from its configuration. Throws `UnusableLogDirectory` if its metadata log directory belongs to another
+   * node.
+   */
   constructor(private readonly options: GatewayProcessOptions) {
     const {
       config,
@@ -96,7 +67,7 @@ class RunningGateway implements GatewayProcess {
     const { platform, connector, metadataLog } = this.#node;
     const { bootstrap } = config.quorum;
     this.#channel = createActiveControllerChannel({ platform, connector, metadataLog, bootstrap });
-    this.#gateway = createGatewayServer({
+    this.#gateway = new GatewayServer({
       platform,
       server: config.server,
       metadataLog,
@@ -140,6 +111,10 @@ class RunningGateway implements GatewayProcess {
     this.#reportHealth(false);
   }
 
+  /**
+   * Resolves when the ports are bound, without waiting for a controller. The health service reports when the gateway is
+   * ready.
+   */
   async start(): Promise<void> {
     const { grpc, http } = this.#endpoints;
     const bound = {
@@ -155,10 +130,12 @@ class RunningGateway implements GatewayProcess {
     this.#watchReadiness();
   }
 
+  /** Whether the gateway follows a live controller quorum. */
   isReady(): boolean {
     return this.#isReady;
   }
 
+  /** Why the gateway is not ready; undefined if it is ready. */
   whyNotReady(): string | undefined {
     if (this.#isReady) return undefined;
     if (this.#isStopping) return 'stopping';
@@ -167,6 +144,7 @@ class RunningGateway implements GatewayProcess {
     return leaderId === undefined ? 'no active controller is known' : 'catching up with the metadata log';
   }
 
+  /** Lets in-flight calls complete for a limited time, then closes the sockets and the metadata log. */
   async stop(): Promise<void> {
     this.#isStopping = true;
     this.#isReady = false;

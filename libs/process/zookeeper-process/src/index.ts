@@ -1,1 +1,1 @@
-export { createZookeeperProcess, type ZookeeperProcess, type ZookeeperProcessOptions } from './zookeeper-process';
+export { ZookeeperProcess } from './zookeeper-process';

@@ -1,9 +1,7 @@
 import { createHash } from 'node:crypto';
-import type { NodeConfig } from '@milena/config';
 import { ConnectionAdmission } from '@milena/connection-admission';
 import { invariant, type Endpoint } from '@milena/model';
 import { NodeSecurity } from '@milena/node-security';
-import type { Platform } from '@milena/platform';
 import { createNodePlatform } from '@milena/platform-node';
 import {
   createActiveControllerChannel,
@@ -15,55 +13,21 @@ import {
   createGrpcServer,
   createHealthService,
   listenErrorText,
+  OVERALL_HEALTH,
   type GrpcServer,
   type HealthService,
 } from '@milena/rpc';
-import { createObserverNode, type ServiceNode } from '@milena/service-process';
+import { createObserverNode, type ServiceNode, type RoleOptions } from '@milena/service-process';
 import { fourLetterWord } from '@milena/zookeeper';
-import { createZookeeperListener, type ClientSocket, type ZookeeperListener } from '@milena/zookeeper-listener';
-import { createZookeeperServer, streamingZnodeWrites, type ZookeeperServer } from '@milena/zookeeper-server';
+import { ZookeeperListener, type ClientSocket } from '@milena/zookeeper-listener';
+import { streamingZnodeWrites, ZookeeperServer } from '@milena/zookeeper-server';
 import { serverRole } from './server-role';
 import { clientLimits, shimSettings } from './shim-settings';
-
-/** The service name that stands for the entire server in the gRPC health protocol. */
-const OVERALL_HEALTH = '';
 /** Time allowed at shutdown for in-flight health checks to complete. */
 const DRAIN_MS = 200;
 
-/** Options of `createZookeeperProcess`. */
-export interface ZookeeperProcessOptions {
-  readonly config: NodeConfig;
-  /** Security setup shared by the process. Default: created from `config`. */
-  readonly security?: NodeSecurity;
-  readonly outputs: Pick<Platform, 'logger' | 'tracer' | 'meter'>;
-  /** Called when the process must exit immediately, because its state can no longer be trusted. */
-  readonly onFatal: (error: unknown) => void;
-  /** Set if another role in this process owns the metadata log. That role starts and stops it. */
-  readonly node?: ServiceNode;
-}
-
 /** A ZooKeeper shim with its listeners and its replica of the metadata log. */
-export interface ZookeeperProcess {
-  /** Resolves once the shim is listening, even if no controller is reachable. The health service reports readiness. */
-  start(): Promise<void>;
-  /** Closes the client connections, the metadata log and the listeners. */
-  stop(): Promise<void>;
-  /** Whether the shim is following a live quorum, so that clients read current data. */
-  isReady(): boolean;
-  /** Returns the reason why the shim is not ready, or undefined if it is ready. */
-  whyNotReady(): string | undefined;
-}
-
-/**
- * Creates a ZooKeeper shim from its configuration. Throws `UnusableLogDirectory` if its log directory belongs to another
- * node.
- */
-export function createZookeeperProcess(options: ZookeeperProcessOptions): ZookeeperProcess {
-  return new RunningShim(options);
-}
-
-class RunningShim implements ZookeeperProcess {
-  readonly #options: ZookeeperProcessOptions;
+export class ZookeeperProcess {
   readonly #node: ServiceNode;
   readonly #channel: ActiveControllerChannel & CallSeries;
   readonly #health: HealthService;
@@ -72,11 +36,14 @@ class RunningShim implements ZookeeperProcess {
   readonly #ports: readonly { readonly endpoint: Endpoint; readonly listener: ZookeeperListener }[];
   #isStopping = false;
 
-  constructor(options: ZookeeperProcessOptions) {
+  /**
+   * Creates a ZooKeeper shim from its configuration. Throws `UnusableLogDirectory` if its log directory belongs to another
+   * node.
+   */
+  constructor(private readonly options: RoleOptions) {
     const { config, outputs, onFatal, security = new NodeSecurity(config, outputs.logger) } = options;
     const endpoints = config.endpoints.zookeeper;
     invariant(endpoints !== undefined, 'a shim must have listeners', { nodeId: config.nodeId });
-    this.#options = options;
     this.#node =
       options.node ?? createObserverNode({ config, security, platform: createNodePlatform(outputs), onFatal });
     const { platform, connector, metadataLog } = this.#node;
@@ -94,7 +61,7 @@ class RunningShim implements ZookeeperProcess {
       health: this.#health,
     });
     const settings = shimSettings(config);
-    this.#server = createZookeeperServer({
+    this.#server = new ZookeeperServer({
       platform,
       settings,
       metadataLog,
@@ -119,8 +86,9 @@ class RunningShim implements ZookeeperProcess {
     );
   }
 
+  /** Resolves once the shim is listening, even if no controller is reachable. The health service reports readiness. */
   async start(): Promise<void> {
-    const { endpoints } = this.#options.config;
+    const { endpoints } = this.options.config;
     await this.#grpc.start().catch((cause: unknown) => {
       throw new Error(listenErrorText(cause, endpoints.zookeeper?.grpc ?? { host: '', port: 0 }), { cause });
     });
@@ -135,23 +103,26 @@ class RunningShim implements ZookeeperProcess {
       if (!this.#isStopping) this.#server.start(clusterId);
     });
     // Not awaited: with a new log directory, startup waits indefinitely for the quorum to supply the cluster id.
-    if (this.#options.node === undefined) void this.#node.metadataLog.start().catch(this.#options.onFatal);
+    if (this.options.node === undefined) void this.#node.metadataLog.start().catch(this.options.onFatal);
   }
 
+  /** Whether the shim is following a live quorum, so that clients read current data. */
   isReady(): boolean {
     return !this.#isStopping && this.#server.isFollowing();
   }
 
+  /** Returns the reason why the shim is not ready, or undefined if it is ready. */
   whyNotReady(): string | undefined {
     return this.#isStopping ? 'stopping' : this.#server.whyNotFollowing();
   }
 
+  /** Closes the client connections, the metadata log and the listeners. */
   async stop(): Promise<void> {
     this.#isStopping = true;
     this.#health.setServing(OVERALL_HEALTH, false);
     this.#server.stop();
     await Promise.all(this.#ports.map(({ listener }) => listener.stop()));
-    if (this.#options.node === undefined) await this.#node.metadataLog.stop();
+    if (this.options.node === undefined) await this.#node.metadataLog.stop();
     this.#channel.close();
     await this.#grpc.stop(DRAIN_MS);
   }
@@ -161,7 +132,7 @@ class RunningShim implements ZookeeperProcess {
     endpoint: Endpoint,
     { security, admission }: { readonly security: NodeSecurity; readonly admission: ConnectionAdmission },
   ): ZookeeperListener {
-    const { config } = this.#options;
+    const { config } = this.options;
     const { logger, meter } = this.#node.platform;
     const sasl = security.saslAuthenticator(name);
     const logins = sasl && {
@@ -180,7 +151,7 @@ class RunningShim implements ZookeeperProcess {
           };
         },
       };
-    return createZookeeperListener({
+    return new ZookeeperListener({
       ...endpoint,
       handshake: security.handshake(name),
       handler: {

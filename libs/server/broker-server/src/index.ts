@@ -8,4 +8,4 @@ export {
   type RequestHandler,
 } from '@milena/kafka-apis';
 export type { AppendOutcome } from '@milena/replica-manager';
-export { createBrokerServer, type BrokerServer, type BrokerServerOptions } from './broker-server';
+export { BrokerServer, type BrokerServerOptions } from './broker-server';

@@ -33,7 +33,6 @@ interface SweepStart extends SweepOrigin {
 export class PartitionSweeper {
   /** Resolves when the sweep of the latest `begin` is committed or was stopped. */
   firstSweep: Promise<unknown> = Promise.resolve();
-  readonly #controller: ActingController;
   /** The number of sweeps in progress by broker id; the key undefined counts sweeps over all partitions. */
   readonly #running = new KeyCounts<number | undefined>();
   /** Brokers that were in controlled shutdown when this controller became active. They may still have leaderships. */
@@ -41,9 +40,7 @@ export class PartitionSweeper {
   /** Incremented when this controller stops being active, which ends the sweeps in progress. */
   #generation = 0;
 
-  constructor(controller: ActingController) {
-    this.#controller = controller;
-  }
+  constructor(private readonly controller: ActingController) {}
 
   /** Whether a sweep in progress may still move leaderships off this broker. */
   isSweeping(brokerId: number): boolean {
@@ -54,10 +51,10 @@ export class PartitionSweeper {
    * Starts a sweep over all partitions after a short delay, so that requests that waited for a controller run first.
    */
   begin(trace?: TraceContext): void {
-    const { latestImage } = this.#controller;
+    const { latestImage } = this.controller;
     const leaving = latestImage.brokers().filter(({ inControlledShutdown }) => inControlledShutdown);
     this.#leavingBefore = new Set(leaving.map(({ id }) => id));
-    const event = eventTrace(this.#controller.options.platform.tracer, { name: 'partition check after failover' });
+    const event = eventTrace(this.controller.options.platform.tracer, { name: 'partition check after failover' });
     this.#start(sweepAll(latestImage), undefined, { delayMs: CONTROLLER_LIMITS.firstSweepDelayMs, trace, event });
   }
 
@@ -75,7 +72,7 @@ export class PartitionSweeper {
     this.#running.add(brokerId);
     const outcome = this.#run(sweep, brokerId, begun);
     begun.event?.covers(outcome);
-    const running = outcome.catch(this.#controller.options.onFatal);
+    const running = outcome.catch(this.controller.options.onFatal);
     if (brokerId === undefined) this.firstSweep = running;
   }
 
@@ -109,11 +106,11 @@ export class PartitionSweeper {
 
   /** Submits the next records; undefined when the step found none. */
   #step(sweep: PartitionSweep, { trace, event }: SweepOrigin): Promise<Result<unknown>> | undefined {
-    const { latestImage: image, defaults } = this.#controller;
+    const { latestImage: image, defaults } = this.controller;
     const records: readonly MetadataRecord[] = sweep.step(image, { rulesOf: partitionRules(image, defaults) });
     if (records.length === 0) return undefined;
     const origin = trace === undefined ? {} : { trace };
-    return this.#controller.submit(() => decide(records, undefined), {
+    return this.controller.submit(() => decide(records, undefined), {
       operation: 'settle partitions',
       event,
       ...origin,
@@ -121,7 +118,7 @@ export class PartitionSweeper {
   }
 
   #restartSweep(brokerId: number | undefined): PartitionSweep {
-    const { latestImage } = this.#controller;
+    const { latestImage } = this.controller;
     return brokerId === undefined ? sweepAll(latestImage) : sweepBroker(latestImage, brokerId);
   }
 
@@ -134,13 +131,13 @@ export class PartitionSweeper {
    * Records the offset of the last leadership move of a broker in controlled shutdown, which other brokers must reach.
    */
   #noteShutdown(brokerId: number): void {
-    const { latestImage: image, sessions } = this.#controller;
+    const { latestImage: image, sessions } = this.controller;
     const broker = image.broker(brokerId);
     if (broker === undefined || broker.fenced || !broker.inControlledShutdown || this.isSweeping(brokerId)) return;
     sessions.beginControlledShutdown(broker, image.provenance.offset);
   }
 
   #pause(ms: number): Promise<void> {
-    return new Promise((resolve) => this.#controller.options.platform.timers.after(ms, resolve));
+    return new Promise((resolve) => this.controller.options.platform.timers.after(ms, resolve));
   }
 }

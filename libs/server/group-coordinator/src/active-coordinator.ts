@@ -1,11 +1,5 @@
-import type { LogEntry, ProducerIdentity, TransactionEnd } from '@milena/coordinator';
-import {
-  CoordinatorLog,
-  createCoordinatorState,
-  type Coordinator,
-  type CoordinatorLogOptions,
-  type LogPosition,
-} from '@milena/coordinator-runtime';
+import type { ProducerIdentity, TransactionEnd } from '@milena/coordinator';
+import { ReplicatedCoordinator, type CoordinatorDependencies } from '@milena/coordinator-runtime';
 import {
   decodeCoordinatorRecord,
   encodeCoordinatorRecord,
@@ -21,9 +15,8 @@ import {
   type Respond,
 } from '@milena/groups';
 import type { ErrorName } from '@milena/model';
-import { DeadlineTimer, type Platform } from '@milena/platform';
+import { DeadlineTimer } from '@milena/platform';
 import { TransactionGuard, type Partition } from '@milena/replica-manager';
-import type { ReplicatedState } from '@milena/replicated-state';
 import { validateMarker, type TransactionMarker } from '@milena/replication';
 import { groupChangeOf } from './group-change';
 import type { GroupEnvironment } from './group-environment';
@@ -31,17 +24,11 @@ import { newMemberId } from './member-id';
 import { RebalanceTraces } from './rebalance-traces';
 
 /** The dependencies that all group coordinators of a broker share. */
-export interface CoordinatorParts {
-  readonly platform: Platform;
+export interface CoordinatorParts extends CoordinatorDependencies {
   readonly settings: GroupSettings;
   readonly environment: GroupEnvironment;
   /** `offsets.commit.timeout.ms` */
   readonly commitTimeoutMs: number;
-  /** Appends to a partition if this broker leads it in the given epoch. */
-  readonly append: (
-    partition: Partition,
-    ...appended: Parameters<CoordinatorLogOptions['append']>
-  ) => ReturnType<CoordinatorLogOptions['append']>;
   readonly count: (event: GroupEvent, amount: number) => void;
 }
 
@@ -51,29 +38,27 @@ export type GroupOperation<Response> = (groups: GroupCoordinator, now: Moment, r
 /**
  * The active group coordinator of one partition. Connects a `GroupCoordinator` to its replicated state and its timer.
  */
-export class ActiveCoordinator implements Coordinator<GroupsImage> {
+export class ActiveCoordinator extends ReplicatedCoordinator<GroupsImage, CoordinatorRecord> {
   readonly groups: GroupCoordinator;
-  readonly #log: CoordinatorLog;
-  readonly #state: ReplicatedState<GroupsImage, CoordinatorRecord, LogEntry, LogEntry>;
   readonly #timer: DeadlineTimer;
   /** Undefined if tracing is off. */
   readonly #traces: RebalanceTraces | undefined;
 
   constructor(
     private readonly parts: CoordinatorParts,
-    private readonly partition: Partition,
+    partition: Partition,
     /** The state committed before this broker's leader epoch. */
     image: GroupsImage,
   ) {
-    const { platform, settings, append, count } = parts;
-    const { clock, logger, random, timers } = platform;
-    this.#log = new CoordinatorLog({ clock, append: (epoch, batches) => append(partition, epoch, batches) });
-    this.#state = createCoordinatorState({
-      ...{ name: 'group-coordinator', empty: GroupsImage.empty, image, log: this.#log, timers },
-      replay: (before, records) => before.replay(records),
+    super(parts, partition, {
+      name: 'group-coordinator',
+      empty: GroupsImage.empty,
+      image,
       encode: encodeCoordinatorRecord,
       decode: decodeCoordinatorRecord,
     });
+    const { platform, settings, count } = parts;
+    const { clock, logger, random, timers } = platform;
     const traces = platform.tracer.isOn ? new RebalanceTraces(platform) : undefined;
     this.#traces = traces;
     this.groups = new GroupCoordinator({
@@ -83,7 +68,7 @@ export class ActiveCoordinator implements Coordinator<GroupsImage> {
       streamsTimes: (groupId) => parts.environment.streamsTimes(groupId),
       topics: () => parts.environment.topics(),
       logger,
-      image: () => this.#state.latest,
+      image: () => this.state.latest,
       newMemberId: (prefix) => newMemberId(prefix, random),
       outputs: {
         write: (write) => this.#write(write),
@@ -99,25 +84,11 @@ export class ActiveCoordinator implements Coordinator<GroupsImage> {
     });
   }
 
-  /** The state built from committed records only. */
-  get committed(): GroupsImage {
-    return this.#state.committed;
-  }
-
-  get committedUpTo(): LogPosition | undefined {
-    return this.#log.committedUpTo;
-  }
-
   /** Starts coordinating in the given leader epoch. */
-  start(leaderEpoch: number): void {
-    this.#state.onLeader(leaderEpoch);
+  override start(leaderEpoch: number): void {
+    super.start(leaderEpoch);
     this.groups.load(this.#now());
     this.#timer.schedule();
-  }
-
-  /** Continues in a higher leader epoch without affecting members or pending requests. */
-  continueIn(leaderEpoch: number): void {
-    this.#state.onNextEpoch(leaderEpoch);
   }
 
   /** Runs an operation on the coordinator. The response may take until a group's next generation is formed. */
@@ -126,11 +97,6 @@ export class ActiveCoordinator implements Coordinator<GroupsImage> {
       request(this.groups, this.#now(), resolve);
       this.#timer.schedule();
     });
-  }
-
-  /** Completes the writes below the new high watermark. */
-  highWatermarkMoved(): void {
-    for (const batch of this.#log.takeCommitted(this.partition.highWatermark)) this.#state.onCommitted(batch);
   }
 
   /** Returns the guard that keeps a producer from committing offsets in a transaction that would never be ended. */
@@ -145,7 +111,7 @@ export class ActiveCoordinator implements Coordinator<GroupsImage> {
     const { producerId, producerEpoch, outcome, coordinatorEpoch } = end;
     const record = { type: 'TransactionEnd', producerId, producerEpoch, outcome, coordinatorEpoch } as const;
     const decision = { records: [record], respond: () => undefined };
-    const written = this.#state.submit(() => decision, { operation: 'transaction end', timeoutMs });
+    const written = this.state.submit(() => decision, { operation: 'transaction end', timeoutMs });
     this.highWatermarkMoved();
     const ended = await written;
     return ended.ok ? 'NONE' : ended.error.code;
@@ -157,22 +123,22 @@ export class ActiveCoordinator implements Coordinator<GroupsImage> {
   }
 
   /** Stops the coordinator and fails pending requests with NOT_COORDINATOR. */
-  close(): void {
+  override close(): void {
     this.#timer.close();
     this.groups.close(this.#now());
     this.#traces?.close();
-    this.#state.onResigned();
+    super.close();
   }
 
   #write({ operation, records, settled }: RequestedWrite): void {
     const timeoutMs = this.parts.commitTimeoutMs;
-    const before = this.#state.latest;
-    const written = this.#state.submit(() => ({ records, respond: () => undefined }), { operation, timeoutMs });
+    const before = this.state.latest;
+    const written = this.state.submit(() => ({ records, respond: () => undefined }), { operation, timeoutMs });
     void written.then((outcome) => {
       settled(outcome.ok ? undefined : outcome.error.code, this.#now());
       this.#timer.schedule();
     });
-    const change = this.#traces && groupChangeOf(records, { before, after: this.#state.latest });
+    const change = this.#traces && groupChangeOf(records, { before, after: this.state.latest });
     if (change !== undefined) this.#traces?.onWrite(change, written);
     // Without followers, the high watermark advanced inside the append, before the state had registered the batch.
     this.highWatermarkMoved();

@@ -1,10 +1,4 @@
-export {
-  MetadataFollower,
-  type MetadataFollowerOptions,
-  type MetadataPublisher,
-  type PublishedAt,
-  type SnapshotSettings,
-} from './metadata-follower';
+export { MetadataFollower, type PublishedAt } from './metadata-follower';
 export {
   historyRecord,
   metadataAt,
@@ -14,3 +8,4 @@ export {
   type MetadataMoment,
 } from './metadata-history';
 export { why, type WhyLink, type WhySubject } from './why';
+export { ConditionWaiters } from './condition-waiters';

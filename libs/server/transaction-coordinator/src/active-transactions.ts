@@ -1,16 +1,6 @@
-import type { LogEntry } from '@milena/coordinator';
-import {
-  CoordinatorLog,
-  createCoordinatorState,
-  recordsOnly,
-  type Coordinator,
-  type CoordinatorLogOptions,
-  type LogPosition,
-} from '@milena/coordinator-runtime';
+import { recordsOnly, ReplicatedCoordinator, type CoordinatorDependencies } from '@milena/coordinator-runtime';
 import { failure, type ProducerId, type Result } from '@milena/model';
-import type { Platform } from '@milena/platform';
 import type { Partition } from '@milena/replica-manager';
-import type { ReplicatedState } from '@milena/replicated-state';
 import {
   abortTimedOut,
   completeTransaction,
@@ -45,15 +35,9 @@ export interface DecidedTransaction {
 }
 
 /** The dependencies that all transaction coordinators of a broker share. */
-export interface TransactionParts {
-  readonly platform: Platform;
+export interface TransactionParts extends CoordinatorDependencies {
   /** `transactional.id.expiration.ms` */
   readonly expirationMs: number;
-  /** Appends to a partition if this broker leads it in the given epoch. */
-  readonly append: (
-    partition: Partition,
-    ...appended: Parameters<CoordinatorLogOptions['append']>
-  ) => ReturnType<CoordinatorLogOptions['append']>;
   readonly newProducerId: () => Promise<Result<ProducerId>>;
   /**
    * Writes the markers to all partitions. Resolves to true when done, or false once another coordinator takes over (see
@@ -72,9 +56,7 @@ export type Decide<Response> = (
  * The active transaction coordinator of one `__transaction_state` partition. Decides requests and completes prepared
  * transactions.
  */
-export class ActiveTransactions implements Coordinator<TransactionsImage> {
-  readonly #log: CoordinatorLog;
-  readonly #state: ReplicatedState<TransactionsImage, TransactionRecord, LogEntry, LogEntry>;
+export class ActiveTransactions extends ReplicatedCoordinator<TransactionsImage, TransactionRecord> {
   /** Transactional ids that were written recently and may need markers once the write is committed. */
   readonly #decided = new Set<string>();
   /**
@@ -89,47 +71,34 @@ export class ActiveTransactions implements Coordinator<TransactionsImage> {
 
   constructor(
     private readonly parts: TransactionParts,
-    private readonly partition: Partition,
+    partition: Partition,
     image: TransactionsImage,
   ) {
-    const { clock, timers, tracer } = parts.platform;
-    this.#traces = tracer.isOn ? new TransactionTraces(parts.platform) : undefined;
-    this.#log = new CoordinatorLog({ clock, append: (epoch, batches) => parts.append(partition, epoch, batches) });
-    this.#state = createCoordinatorState({
-      ...{ name: 'transaction-coordinator', empty: TransactionsImage.empty, image, log: this.#log, timers },
-      replay: (before, records) => before.replay(records),
+    super(parts, partition, {
+      name: 'transaction-coordinator',
+      empty: TransactionsImage.empty,
+      image,
       encode: encodeTransactionRecord,
       decode: recordsOnly(decodeTransactionRecord),
     });
+    this.#traces = parts.platform.tracer.isOn ? new TransactionTraces(parts.platform) : undefined;
   }
 
-  get committed(): TransactionsImage {
-    return this.#state.committed;
-  }
-
-  get committedUpTo(): LogPosition | undefined {
-    return this.#log.committedUpTo;
-  }
-
-  start(leaderEpoch: number): void {
-    this.#state.onLeader(leaderEpoch);
+  override start(leaderEpoch: number): void {
+    super.start(leaderEpoch);
     for (const [transactionalId] of this.committed.entries()) this.#decided.add(transactionalId);
     this.#finishDecided();
   }
 
-  continueIn(leaderEpoch: number): void {
-    this.#state.onNextEpoch(leaderEpoch);
-  }
-
-  highWatermarkMoved(): void {
-    for (const batch of this.#log.takeCommitted(this.partition.highWatermark)) this.#state.onCommitted(batch);
+  override highWatermarkMoved(): void {
+    super.highWatermarkMoved();
     this.#finishDecided();
   }
 
-  close(): void {
+  override close(): void {
     this.#isClosed = true;
     this.#traces?.close();
-    this.#state.onResigned();
+    super.close();
   }
 
   /**
@@ -180,8 +149,8 @@ export class ActiveTransactions implements Coordinator<TransactionsImage> {
     const wallMs = this.parts.platform.clock.wallMs();
     const moment = freshProducerId === undefined ? { wallMs } : { wallMs, freshProducerId };
     let written: readonly TransactionRecord[] = [];
-    const before = this.#state.latest;
-    const outcome = this.#state.submit(
+    const before = this.state.latest;
+    const outcome = this.state.submit(
       (image) => {
         const { records, response } = decide(image, moment);
         written = records;
@@ -193,7 +162,7 @@ export class ActiveTransactions implements Coordinator<TransactionsImage> {
       if (record.type !== 'Transaction') continue;
       const { transactionalId: id } = record;
       this.#decided.add(id);
-      this.#traces?.onWrite(id, { before: before.find(id), after: this.#state.latest.find(id) }, outcome);
+      this.#traces?.onWrite(id, { before: before.find(id), after: this.state.latest.find(id) }, outcome);
     }
     // Without followers, the high watermark advanced inside the append, before the state had registered the batch.
     this.highWatermarkMoved();
@@ -206,7 +175,7 @@ export class ActiveTransactions implements Coordinator<TransactionsImage> {
   #finishDecided(): void {
     for (const transactionalId of this.#decided) {
       const transaction = this.committed.find(transactionalId);
-      if (transaction !== this.#state.latest.find(transactionalId)) continue;
+      if (transaction !== this.state.latest.find(transactionalId)) continue;
       this.#decided.delete(transactionalId);
       const isDecided = transaction?.status === 'PrepareCommit' || transaction?.status === 'PrepareAbort';
       if (!isDecided || this.#finishing.has(transaction)) continue;
@@ -216,7 +185,7 @@ export class ActiveTransactions implements Coordinator<TransactionsImage> {
   }
 
   async #finish(transactionalId: string, transaction: Transaction): Promise<void> {
-    const coordinatorEpoch = this.#state.epoch;
+    const coordinatorEpoch = this.state.epoch;
     if (coordinatorEpoch === undefined) return;
     const trace = this.#traces?.find(transactionalId);
     const decided = { transactionalId, transaction, coordinatorEpoch, decision: (this.#decisions += 1), trace };

@@ -53,26 +53,13 @@ export interface ZookeeperSessionOptions {
   readonly onEnded: (why: SessionEnd) => void;
 }
 
-/** A ZooKeeper client session that reconnects automatically. */
-export interface ZookeeperSession {
-  /** Session id, which is the `ephemeralOwner` of its ephemeral znodes. 0n before the first connection. */
-  readonly id: bigint;
-  /**
-   * Submits a call; the promise never rejects. Requests are pipelined and run in submission order. On a lost
-   * connection, reads are retried and writes fail with ConnectionLoss.
-   */
-  request<Response>(call: ZookeeperCall<Response>): Promise<ZookeeperResult<Response>>;
-  /** Closes the session after all earlier calls. Resolves when its connection and timers are released. */
-  close(): Promise<void>;
-}
-
 /** Opens a ZooKeeper session. Calls may be submitted immediately; they wait for the first connection. */
 export function openZookeeperSession(options: ZookeeperSessionOptions): ZookeeperSession {
-  return new DrivenSession(options);
+  return new ZookeeperSession(options);
 }
 
-class DrivenSession implements ZookeeperSession {
-  readonly #options: ZookeeperSessionOptions;
+/** A ZooKeeper client session that reconnects automatically. */
+export class ZookeeperSession {
   readonly #session: ClientSession;
   readonly #silence: DeadlineTimer;
   #attempts: number;
@@ -84,8 +71,7 @@ class DrivenSession implements ZookeeperSession {
   #onLeft: () => void = () => undefined;
   #left: Promise<void> | undefined;
 
-  constructor(options: ZookeeperSessionOptions) {
-    this.#options = options;
+  constructor(private readonly options: ZookeeperSessionOptions) {
     const { address, platform } = options;
     this.#session = new ClientSession({
       connectionTimeoutMs: options.timeoutMs,
@@ -107,19 +93,25 @@ class DrivenSession implements ZookeeperSession {
     this.#connect();
   }
 
+  /** Session id, which is the `ephemeralOwner` of its ephemeral znodes. 0n before the first connection. */
   get id(): bigint {
     return this.#session.id;
   }
 
+  /**
+   * Submits a call; the promise never rejects. Requests are pipelined and run in submission order. On a lost
+   * connection, reads are retried and writes fail with ConnectionLoss.
+   */
   request<Response>(call: ZookeeperCall<Response>): Promise<ZookeeperResult<Response>> {
     return new Promise((resolve) => this.#session.submit(call, resolve));
   }
 
+  /** Closes the session after all earlier calls. Resolves when its connection and timers are released. */
   async close(): Promise<void> {
     if (this.#session.phase === 'connected') {
       const ended = await this.request(callTo.closeSession());
       if (!ended.ok)
-        this.#options.platform.logger.debug('failed to close zookeeper session; it will expire', {
+        this.options.platform.logger.debug('failed to close zookeeper session; it will expire', {
           error: ended.error,
         });
     }
@@ -128,7 +120,7 @@ class DrivenSession implements ZookeeperSession {
   }
 
   #connect(): void {
-    const { connector, address, platform } = this.#options;
+    const { connector, address, platform } = this.options;
     const server = address.servers[this.#attempts % address.servers.length];
     invariant(server !== undefined, 'a zookeeper address must have at least one server', { chroot: address.chroot });
     this.#attempts += 1;
@@ -143,7 +135,7 @@ class DrivenSession implements ZookeeperSession {
   }
 
   #receive(packet: Buffer): void {
-    if (this.#isCutOff) this.#options.platform.logger.info('connected to zookeeper');
+    if (this.#isCutOff) this.options.platform.logger.info('connected to zookeeper');
     this.#isCutOff = false;
     try {
       this.#session.receive(packet);
@@ -155,7 +147,7 @@ class DrivenSession implements ZookeeperSession {
   }
 
   #pingLater(): void {
-    const { clock, timers } = this.#options.platform;
+    const { clock, timers } = this.options.platform;
     this.#timer = timers.after(this.#session.contact.pingIntervalMs, () => {
       this.#session.ping(clock.monotonicMs());
       this.#silence.schedule();
@@ -165,18 +157,18 @@ class DrivenSession implements ZookeeperSession {
 
   #breakOffIfSilent(): void {
     const { silentAtMs } = this.#session.contact;
-    if (silentAtMs !== undefined && silentAtMs <= this.#options.platform.clock.monotonicMs()) this.#breakOff('silence');
+    if (silentAtMs !== undefined && silentAtMs <= this.options.platform.clock.monotonicMs()) this.#breakOff('silence');
   }
 
   #breakOff(why: string): void {
-    const { clock, logger } = this.#options.platform;
+    const { clock, logger } = this.options.platform;
     logger.info('closing unhealthy connection to zookeeper; reconnecting', { session: sessionIdText(this.id), why });
     this.#session.disconnected(clock.monotonicMs());
     this.#connection?.close();
   }
 
   #disconnected(server: Endpoint, reason: string): void {
-    const { clock, timers, random, logger } = this.#options.platform;
+    const { clock, timers, random, logger } = this.options.platform;
     this.#connection = undefined;
     this.#timer?.cancel();
     this.#timer = undefined;
@@ -193,12 +185,12 @@ class DrivenSession implements ZookeeperSession {
   }
 
   #ended(why: SessionEnd): void {
-    this.#options.platform.logger.warn(
+    this.options.platform.logger.warn(
       'zookeeper session ended: it expired or authentication failed, and its ephemeral znodes are lost',
       { session: sessionIdText(this.id), why },
     );
     void this.#leave();
-    this.#options.onEnded(why);
+    this.options.onEnded(why);
   }
 
   /** Releases the timers and the connection of a session that has ended. */

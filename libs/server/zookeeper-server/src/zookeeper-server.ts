@@ -35,7 +35,7 @@ const HANDSHAKE_MS = 10_000;
 /** Time after the handshake within which a client must authenticate, if SASL is required. */
 const AUTHENTICATION_MS = 10_000;
 
-/** Options of `createZookeeperServer`. */
+/** Options of `ZookeeperServer`. */
 export interface ZookeeperServerOptions {
   readonly platform: Pick<Platform, 'clock' | 'timers' | 'random' | 'logger' | 'tracer' | 'meter'>;
   readonly settings: ZookeeperSettings;
@@ -51,28 +51,7 @@ export interface ZookeeperServerOptions {
 }
 
 /** A ZooKeeper shim without its sockets. Clients that connect before `start` are disconnected. */
-export interface ZookeeperServer {
-  /** Starts following the metadata log of a cluster. */
-  start(clusterId: string): void;
-  /** Closes all client connections and stops following the log. */
-  stop(): void;
-  /** Serves a connection. `logins` is set if its port has SASL. */
-  accept(channel: ClientChannel, logins?: SaslAuthentication): ClientConnection;
-  /** Returns the response to a four-letter word. `logins` is set if its port has SASL. */
-  runFourLetterWord(word: string, logins?: SaslAuthentication): string;
-  /** Whether the shim follows a live quorum and has caught up with it. */
-  isFollowing(): boolean;
-  /** Returns a human-readable reason why `isFollowing` is false; otherwise undefined. */
-  whyNotFollowing(): string | undefined;
-}
-
-/** Creates a ZooKeeper shim server. */
-export function createZookeeperServer(options: ZookeeperServerOptions): ZookeeperServer {
-  return new Server(options);
-}
-
-class Server implements ZookeeperServer {
-  readonly #options: ZookeeperServerOptions;
+export class ZookeeperServer {
   readonly #availability: Availability;
   readonly #watches: WatchRegistry<AttachedClient>;
   readonly #clients = new ServedClients();
@@ -83,9 +62,8 @@ class Server implements ZookeeperServer {
   #followed: FollowedTree | undefined;
   #timer: Timer | undefined;
 
-  constructor(options: ZookeeperServerOptions) {
+  constructor(private readonly options: ZookeeperServerOptions) {
     const { platform, settings, metadataLog, controllerChannel, sha1 } = options;
-    this.#options = options;
     this.#availability = new Availability(metadataLog, settings);
     this.#watches = new WatchRegistry(settings.watchLimits);
     this.#statistics = new RequestStatistics(platform.meter);
@@ -114,9 +92,10 @@ class Server implements ZookeeperServer {
     this.#measure();
   }
 
+  /** Starts following the metadata log of a cluster. */
   start(clusterId: string): void {
     invariant(this.#followed === undefined, 'a server must be started only once');
-    const { platform, metadataLog, settings, snapshotTriggers } = this.#options;
+    const { platform, metadataLog, settings, snapshotTriggers } = this.options;
     this.#clusterId = clusterId;
     this.#followed = new FollowedTree({
       platform,
@@ -133,6 +112,7 @@ class Server implements ZookeeperServer {
     this.#check();
   }
 
+  /** Closes all client connections and stops following the log. */
   stop(): void {
     this.#timer?.cancel();
     this.#renewal.stop();
@@ -140,14 +120,16 @@ class Server implements ZookeeperServer {
     for (const client of this.#clients.all()) client.close('server is stopping');
   }
 
+  /** Serves a connection. `logins` is set if its port has SASL. */
   accept(channel: ClientChannel, logins?: SaslAuthentication): ClientConnection {
     const client = new ServedClient(channel, { ...this.#parts, logins });
     this.#clients.add(client);
     return client;
   }
 
+  /** Returns the response to a four-letter word. `logins` is set if its port has SASL. */
   runFourLetterWord(word: string, logins?: SaslAuthentication): string {
-    const { settings } = this.#options;
+    const { settings } = this.options;
     if (logins?.isRequired === true && !UNAUTHENTICATED_WORDS.includes(word)) return notWhitelisted(word);
     const [status, tree] = [this.#status(), this.#followed?.tree];
     const isServing = status !== undefined && tree !== undefined;
@@ -157,10 +139,12 @@ class Server implements ZookeeperServer {
     });
   }
 
+  /** Whether the shim follows a live quorum and has caught up with it. */
   isFollowing(): boolean {
     return this.#availability.state === 'following';
   }
 
+  /** Returns a human-readable reason why `isFollowing` is false; otherwise undefined. */
   whyNotFollowing(): string | undefined {
     switch (this.#availability.state) {
       case 'starting':
@@ -186,7 +170,7 @@ class Server implements ZookeeperServer {
 
   /** No watch event describes this change, so clients must reconnect and set their watches again. */
   #onMountChange(conflict: string | undefined): void {
-    const { platform, settings } = this.#options;
+    const { platform, settings } = this.options;
     const facts = { chroot: settings.kafkaChroot, path: conflict };
     if (conflict === undefined)
       platform.logger.info(
@@ -202,14 +186,14 @@ class Server implements ZookeeperServer {
   }
 
   #fire(events: readonly ZnodeEvent[], before: ZnodesImage, trace: TraceContext | undefined): void {
-    const span = trace && new FiredWatchesSpan(this.#options.platform.tracer, trace);
+    const span = trace && new FiredWatchesSpan(this.options.platform.tracer, trace);
     const send = createEventSender({ tree: this.#tree(), before }, (event) => span?.add(event));
     for (const event of events) this.#watches.fire(event, send);
     span?.end();
   }
 
   #check(): void {
-    const { clock, timers, logger } = this.#options.platform;
+    const { clock, timers, logger } = this.options.platform;
     const nowMs = clock.monotonicMs();
     const { state: before, isReadOnly: wasReadOnly } = this.#availability;
     const isRestored = this.#followed?.isRestored === true;
@@ -221,7 +205,7 @@ class Server implements ZookeeperServer {
     }
     if (state !== before) {
       logger.info('zookeeper shim availability changed', { state, before });
-      if ((state === 'following') !== (before === 'following')) this.#options.onFollowing(state === 'following');
+      if ((state === 'following') !== (before === 'following')) this.options.onFollowing(state === 'following');
     }
     for (const client of this.#clients.all()) this.#checkClient(client, nowMs);
     this.#timer = timers.after(CHECK_INTERVAL_MS, () => this.#check());
@@ -258,8 +242,8 @@ class Server implements ZookeeperServer {
     if (tree === undefined || state === 'starting') return undefined;
     const clients = this.#clients.all();
     return {
-      version: this.#options.settings.version,
-      role: this.#availability.isReadOnly ? { mode: 'read-only' } : this.#options.role(),
+      version: this.options.settings.version,
+      role: this.#availability.isReadOnly ? { mode: 'read-only' } : this.options.role(),
       latencyMs: this.#statistics.latencyMs,
       received: this.#statistics.received,
       sent: this.#statistics.sent,
@@ -280,7 +264,7 @@ class Server implements ZookeeperServer {
   }
 
   #measure(): void {
-    const { meter } = this.#options.platform;
+    const { meter } = this.options.platform;
     meter.gauge(
       'zookeeper_server_sessions',
       'ZooKeeper sessions connected to this shim.',

@@ -2,14 +2,12 @@ import { MalformedInput } from '@milena/bytes';
 import { isSafeLong } from '@milena/model';
 import { type RaftEpochEndOffset, RaftFetchRequestSchema, RaftFetchResponseSchema } from '@milena/proto';
 import type { DivergingEpoch, FetchRequest, FetchResponse } from '@milena/raft';
-import { defineRpc } from '../rpc';
-import { type FetchTraces, fetchTracesFromWire, fetchTracesToWire } from './fetch-trace';
+import { fetchTracesFromWire, fetchTracesToWire, type FetchTraces } from './fetch-trace';
+import { defineRaftRpc } from './define-raft-rpc';
 import {
-  checkMetadataLog,
   responseHeaderFromWire,
   responseHeaderToWire,
   highWatermarkFromWire,
-  METADATA_LOG,
   optionalOffsetToWire,
   replicaKeyFromWire,
   replicaKeyToWire,
@@ -31,13 +29,12 @@ function readRoundFromWire(value: bigint): { readRound?: number } {
 }
 
 /** Fetch of the metadata log (KIP-595). Requests and responses alternate on one stream, in order. */
-export const raftFetchRpc = defineRpc(
-  'raft.v1.RaftService/Fetch',
+export const raftFetchRpc = defineRaftRpc(
+  'Fetch',
   {
     schema: RaftFetchRequestSchema,
     toWire: (request: FetchRequest & FetchTraces) => ({
       clusterId: request.clusterId,
-      topicPartition: METADATA_LOG,
       replica: replicaKeyToWire(request.replica),
       epoch: request.epoch,
       fetchOffset: BigInt(request.fetchOffset),
@@ -49,7 +46,6 @@ export const raftFetchRpc = defineRpc(
       traces: fetchTracesToWire(request),
     }),
     fromWire(message): FetchRequest & FetchTraces {
-      checkMetadataLog(message.topicPartition);
       if (message.maxWaitMs < 0) throw new MalformedInput(`invalid max wait of ${message.maxWaitMs} ms`);
       return {
         type: 'fetch',
