@@ -108,7 +108,7 @@ describe('traces and metrics of separate processes', () => {
       (instance === undefined || span.instance === instance);
     expect(call).toMatchObject({ service: 'milena-admin-gateway', instance: '201' });
     const rpc = 'milena.controller.v1.ControllerService/CreateTopics';
-    for (const step of ['controller.decide', 'controller.append', 'controller.commit']) {
+    for (const step of ['compute records', 'append records', 'wait for commit']) {
       const span = await receiver.span(inTrace('milena-controller-quorum', step));
       expect(receiver.ancestors(span)).toEqual([rpc, rpc, call.name]);
     }

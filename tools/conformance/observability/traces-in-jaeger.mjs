@@ -43,7 +43,7 @@ function missingOfCreate(cluster, active) {
   const [gateway] = cluster.ids('gateway');
   const wanted = [
     [gatewayService, gateway, /TopicService\/CreateTopic$/],
-    ...[/\bdecide$/, /\bappend$/, /\bcommit$/].map((step) => [controllerService, active, step]),
+    ...[/^compute records$/, /^append records$/, /^wait for commit$/].map((step) => [controllerService, active, step]),
     ...cluster.ids('broker').map((id) => [brokerService, id, /^apply on broker/]),
     ...cluster.ids('zookeeper').map((id) => [shimService, id, /^apply on shim/]),
     [gatewayService, gateway, /^apply on gateway/],
@@ -79,7 +79,7 @@ async function createTrace(cluster, jaeger, note) {
   const found = await jaeger.find(gatewayService, first.operation);
   expect(
     found.some(([span]) => span?.traceId === spans[0].traceId),
-    'a search by service and operation finds it not',
+    'a search by service and operation does not find the trace',
   );
   note(
     `CreateTopic: ${spans.length} spans of ${new Set(spans.map(({ service, instance }) => service + instance)).size} processes`,
@@ -113,7 +113,8 @@ export async function run(note) {
     await createTrace(cluster, jaeger, note);
     await produceTrace(cluster, jaeger, note);
     const operations = await jaeger.operations(brokerService);
-    const idle = operations.filter((operation) => /heartbeat|^kafka Fetch/i.test(operation));
+    // BrokerHeartbeat is part of the trace `broker start`. The case tracing/idle shows that it makes no spans later.
+    const idle = operations.filter((operation) => /^kafka (Fetch|.*Heartbeat)/.test(operation));
     expect(idle.length === 0, `idle polls and heartbeats make spans: ${idle}`);
   } catch (error) {
     error.message += `\n${cluster?.recentLog() ?? ''}`;

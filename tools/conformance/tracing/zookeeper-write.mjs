@@ -35,7 +35,7 @@ function expectations(spans) {
     'a root of kind server with the session id':
       root?.tags['span.kind'] === 'server' && /^0x/.test(root.tags['milena.zookeeper.session.id']),
     'the RPC from the shim to the controller': client?.operation === rpc && client.parent === root?.id,
-    'the decision and the commit': onController('decide') && onController('commit'),
+    'the decision and the commit': onController('compute records') && onController('wait for commit'),
     'one watch fired on the other shim':
       watches?.tags['milena.zookeeper.watch.count'] === 1 &&
       watches.tags['milena.zookeeper.path'] === path &&

@@ -43,7 +43,6 @@ function setUp({ maxParked = 100, tracer = noTracer, memoryOf }: SetUp = {}) {
   const log = new ManualLog();
   const time = createVirtualTime();
   const state = new ReplicatedState({
-    name: 'test',
     machine: memoryOf === undefined ? machine : { ...machine, memoryOf },
     log,
     failures: { notLeading: 'NOT_CONTROLLER', outcomeUnknown: 'REQUEST_TIMED_OUT' },
@@ -377,9 +376,9 @@ describe('tracing', () => {
     state.onCommitted(log.batches[0]!);
     await time.settle();
     expect(tracer.spans.map(({ name, error }) => `${name} ${error ?? 'ok'}`)).toEqual([
-      'test.decide ok',
-      'test.append ok',
-      'test.commit ok',
+      'compute records ok',
+      'append records ok',
+      'wait for commit ok',
     ]);
     expect(log.traces).toEqual([tracer.spans[1]!.context]);
   });
@@ -400,6 +399,11 @@ describe('tracing', () => {
     void state.submit(() => answering([], 'done'), lazy);
     expect(tracer.spans).toEqual([]);
     void state.submit(() => answering([1], 'done'), lazy);
-    expect(tracer.outline(tracer.spans[0]!)).toEqual(['event', '  test.decide', '  test.append', '  test.commit']);
+    expect(tracer.outline(tracer.spans[0]!)).toEqual([
+      'event',
+      '  compute records',
+      '  append records',
+      '  wait for commit',
+    ]);
   });
 });

@@ -7,8 +7,6 @@ import type { CommittedValues, Decide, Decision, ReplicatedLog, StateMachine } f
 
 /** The options of `ReplicatedState`. */
 export interface ReplicatedStateOptions<State, R, Written = Uint8Array, Read = Buffer> {
-  /** Prefix of span names: `controller` gives `controller.decide`, `.append` and `.commit`. */
-  readonly name: string;
   readonly machine: StateMachine<State, R, Written, Read>;
   readonly log: ReplicatedLog<Written>;
   readonly failures: LeadershipFailures;
@@ -102,7 +100,7 @@ export class ReplicatedState<State, R, Written = Uint8Array, Read = Buffer> {
     const hasRecords = decision.records.length > 0;
     const trace = options.trace ?? (hasRecords ? options.startTrace?.(startMs) : undefined);
     const traced = trace === undefined ? options : { ...options, trace };
-    this.#startSpan('decide', traced, decision, startMs)?.end();
+    this.#startSpan('compute records', traced, decision, startMs)?.end();
     if (hasRecords) return this.#append(epoch, decision, traced);
     const builtOn = this.#pending.at(-1);
     if (builtOn === undefined) return Promise.resolve({ ok: true, value: decision.respond(undefined) });
@@ -187,7 +185,7 @@ export class ReplicatedState<State, R, Written = Uint8Array, Read = Buffer> {
   #append<Response>(epoch: number, decision: Decision<R, Response>, options: SubmitOptions): Promise<Result<Response>> {
     const { machine, log } = this.options;
     const { records } = decision;
-    const span = this.#startSpan('append', options, decision);
+    const span = this.#startSpan('append records', options, decision);
     const values = records.map((record) => machine.encode(record));
     const trace = span?.context ?? options.trace;
     const { callId } = options;
@@ -200,7 +198,7 @@ export class ReplicatedState<State, R, Written = Uint8Array, Read = Buffer> {
     this.#latest = machine.replay(before, { records, baseOffset, epoch });
     this.#remember(callId, records, { before, after: this.#latest, appended: appended.value });
     this.#pending.push({ lastOffset, state: this.#latest });
-    const commit = this.#startSpan('commit', options, decision);
+    const commit = this.#startSpan('wait for commit', options, decision);
     return this.#parked.park(
       { offset: lastOffset, appended: true, timeoutMs: options.timeoutMs, onEnd: (error) => commit?.end(error) },
       () => decision.respond(appended.value),
@@ -215,14 +213,14 @@ export class ReplicatedState<State, R, Written = Uint8Array, Read = Buffer> {
 
   /** Starts the span of one step of a request; undefined if the request belongs to no trace. */
   #startSpan(
-    step: 'decide' | 'append' | 'commit',
+    name: 'compute records' | 'append records' | 'wait for commit',
     { operation, trace }: SubmitOptions,
     { records }: Decision<R, unknown>,
     startMs?: number,
   ): Span | undefined {
     if (trace === undefined) return undefined;
-    const { tracer, name } = this.options;
+    const { tracer } = this.options;
     const attributes = { 'milena.operation': operation, 'milena.records': records.length };
-    return tracer.startSpan(`${name}.${step}`, { parent: trace, startMs: startMs ?? tracer.nowMs(), attributes });
+    return tracer.startSpan(name, { parent: trace, startMs: startMs ?? tracer.nowMs(), attributes });
   }
 }

@@ -83,7 +83,6 @@ export class QuorumController implements ActingController, MetadataLogListener {
     });
     this.#idleRecords = new NoOpRecordWriter(this, server.number('metadata.max.idle.interval.ms'));
     this.#replicated = new ReplicatedState({
-      name: 'controller',
       machine: metadataStateMachine(this.defaults.supportedFeatures),
       log: options.metadataLog,
       // The next controller may still commit an appended change. NOT_CONTROLLER would make the caller apply it twice.

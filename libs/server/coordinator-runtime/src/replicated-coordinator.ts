@@ -22,7 +22,6 @@ export interface CoordinatorDependencies {
 
 /** The state machine of a coordinator: its image, and the codec of its records. */
 export interface CoordinatorMachine<Image, Entry> {
-  readonly name: string;
   readonly empty: Image;
   /** The state committed before this broker's leader epoch. */
   readonly image: Image;
@@ -41,12 +40,11 @@ export abstract class ReplicatedCoordinator<
   constructor(
     { platform, append }: CoordinatorDependencies,
     protected readonly partition: Partition,
-    { name, empty, image, encode, decode }: CoordinatorMachine<Image, Entry>,
+    { empty, image, encode, decode }: CoordinatorMachine<Image, Entry>,
   ) {
     const { clock, timers } = platform;
     this.#log = new CoordinatorLog({ clock, append: (epoch, batches) => append(partition, epoch, batches) });
     this.state = new ReplicatedState({
-      name,
       // Not `image`: it would be retained for the lifetime of the coordinator.
       machine: {
         initial: empty,

@@ -51,7 +51,6 @@ export class ActiveCoordinator extends ReplicatedCoordinator<GroupsImage, Coordi
     image: GroupsImage,
   ) {
     super(parts, partition, {
-      name: 'group-coordinator',
       empty: GroupsImage.empty,
       image,
       encode: encodeCoordinatorRecord,

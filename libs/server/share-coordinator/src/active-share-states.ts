@@ -34,7 +34,6 @@ export class ActiveShareStates extends ReplicatedCoordinator<ShareStatesImage, S
     image: ShareStatesImage,
   ) {
     super(parts, partition, {
-      name: 'share-coordinator',
       empty: ShareStatesImage.empty,
       image,
       encode: encodeShareStateRecord,

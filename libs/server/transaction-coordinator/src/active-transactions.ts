@@ -75,7 +75,6 @@ export class ActiveTransactions extends ReplicatedCoordinator<TransactionsImage,
     image: TransactionsImage,
   ) {
     super(parts, partition, {
-      name: 'transaction-coordinator',
       empty: TransactionsImage.empty,
       image,
       encode: encodeTransactionRecord,

@@ -35,9 +35,9 @@ it('a broker failure is one trace with its cause, the fencing and the leader cha
   expect(others).toEqual([]);
   expect(cluster.tracer.outline(root!).filter((line) => !line.includes('apply'))).toEqual([
     'broker failure',
-    '  controller.decide',
-    '  controller.append',
-    '  controller.commit',
+    '  compute records',
+    '  append records',
+    '  wait for commit',
     '  fence broker 1',
     '  change partition leaders',
   ]);
@@ -54,7 +54,7 @@ it('the root of a broker failure covers and counts all batches', async () => {
   const cluster = await clusterWith(partitions);
   await cluster.time.advance(2 * SESSION_TIMEOUT_MS);
   const [root] = rootsOf(cluster);
-  const commits = cluster.tracer.spans.filter(({ name }) => name === 'controller.commit');
+  const commits = cluster.tracer.spans.filter(({ name }) => name === 'wait for commit');
   expect(commits.length).toBeGreaterThan(1);
   expect(root).toMatchObject({ error: undefined, attributes: { 'milena.partitions.offline': partitions } });
   expect(root!.endMs).toBeGreaterThanOrEqual(commits.at(-1)!.endMs!);
