@@ -32,6 +32,7 @@ function expectations(spans, brokers) {
     'the append on the leader': child(root, 'append')?.tags['messaging.kafka.offset'] === 1,
     'the high watermark': child(wait, 'advance high watermark')?.tags['milena.high_watermark'] === 2,
     ...Object.fromEntries(brokers.filter((id) => id !== root?.instance).flatMap(ofFollower)),
+    'no span before the root': spans.every(({ startMs }) => startMs >= root?.startMs),
     'no errors': spans.every(({ tags }) => !tags.error),
   };
 }

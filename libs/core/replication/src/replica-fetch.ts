@@ -76,5 +76,7 @@ export interface TracedBatch {
   readonly partition: number;
   readonly baseOffset: number;
   /** Time that the fetch waited on the leader before the batch was appended. */
-  readonly idleMs: number;
+  readonly parkedMs: number;
+  /** When the leader had both the fetch and the batch, on the leader's clock. */
+  readonly startMs: number;
 }

@@ -41,6 +41,7 @@ export type {
 export { statusOf } from './channel';
 export type { PacketConnection, PacketConnector, PacketHandlers } from './packet-connector';
 export { silentLogger, type Logger } from './logger';
+export { longPollStartMs } from './long-poll-start';
 export { incomingTrace, startRpcSpan } from './rpc-span';
 export { noTracer, type Span, type SpanAttributes, type SpanOptions, type TraceContext, type Tracer } from './tracer';
 export {

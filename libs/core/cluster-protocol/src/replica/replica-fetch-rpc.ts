@@ -191,15 +191,15 @@ function resultFromWire(topicId: string, message: FetchPartitionResult, records:
   };
 }
 
-function tracedBatchToWire({ traceparent, topicId, partition, baseOffset, idleMs }: TracedBatch) {
-  return { traceparent, topicId, index: partition, baseOffset: BigInt(baseOffset), idleMs };
+function tracedBatchToWire({ traceparent, topicId, partition, baseOffset, parkedMs, startMs }: TracedBatch) {
+  return { traceparent, topicId, index: partition, baseOffset: BigInt(baseOffset), parkedMs, startMs };
 }
 
 function tracedBatchFromWire(
   message: MessageShape<typeof ReplicaFetchResponseSchema>['tracedBatches'][number],
 ): TracedBatch {
-  const { traceparent, topicId, index, baseOffset, idleMs } = message;
-  return { traceparent, topicId: topicId as Uuid, partition: index, baseOffset: Number(baseOffset), idleMs };
+  const { traceparent, topicId, index, baseOffset, parkedMs, startMs } = message;
+  return { traceparent, topicId: topicId as Uuid, partition: index, baseOffset: Number(baseOffset), parkedMs, startMs };
 }
 
 function lengthPrefix(length: number): Uint8Array {

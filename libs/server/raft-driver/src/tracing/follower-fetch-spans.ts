@@ -1,6 +1,13 @@
 import { type FetchTrace, type FetchTraces, raftFetchRpc } from '@milena/cluster-protocol';
 import type { Offset } from '@milena/model';
-import { incomingTrace, type Span, startRpcSpan, type TraceContext, type Tracer } from '@milena/platform';
+import {
+  incomingTrace,
+  longPollStartMs,
+  type Span,
+  startRpcSpan,
+  type TraceContext,
+  type Tracer,
+} from '@milena/platform';
 import type { FetchRequest, FetchResponse } from '@milena/raft';
 
 /** Maximum number of traced batches that are fetched but not yet applied. Further batches are not traced. */
@@ -35,11 +42,9 @@ export class FollowerFetchSpans {
     const nowMs = tracer.nowMs();
     for (const trace of traces) {
       const cause = incomingTrace(trace.traceparent);
-      const { lastOffset } = trace;
+      const { lastOffset, parkedMs, startMs: serverStartMs } = trace;
       if (cause === undefined || this.#replicating.has(lastOffset) || this.#replicating.size >= BATCHES_MAX) continue;
-      // This node's clock bounds the start. Within the bounds the leader's time applies, so that a request that was
-      // slow to arrive does not appear before the change that it fetched.
-      const startMs = Math.min(nowMs, Math.max(this.#sentMs + trace.parkedMs, trace.startMs));
+      const startMs = longPollStartMs({ sentMs: this.#sentMs, receivedMs: nowMs, parkedMs, serverStartMs });
       const span = tracer.startSpan(`replicate to ${nodeName}`, {
         ...(isController ? { parent: cause } : { joins: cause }),
         startMs,
@@ -54,7 +59,7 @@ export class FollowerFetchSpans {
       };
       const fetch = startRpcSpan(tracer, raftFetchRpc.method, { kind: 'client', parent, startMs, attributes });
       fetch.end(undefined, nowMs);
-      const append = tracer.startSpan(isController ? 'append and fsync' : 'append', { parent });
+      const append = tracer.startSpan(`${isController ? 'append and fsync' : 'append'} on ${nodeName}`, { parent });
       this.#unacknowledged.push({ append, epoch, echo: { ...trace, traceparent: fetch.context?.traceparent ?? '' } });
     }
   }

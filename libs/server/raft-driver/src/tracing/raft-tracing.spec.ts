@@ -112,7 +112,7 @@ describe('the trace of a batch', () => {
       '10: replicate to observer 10',
       `  10: ${FETCH}`,
       `    ${active.nodeId}: ${FETCH}`,
-      '  10: append',
+      '  10: append on observer 10',
     ]);
     expect(named(spans, FETCH)).toHaveLength(6);
     expect(spans.filter(({ startMs, endMs }) => startMs < root.startMs || !(endMs! < root.startMs + 50))).toEqual([]);

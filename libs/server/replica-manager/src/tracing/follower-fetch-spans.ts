@@ -1,4 +1,4 @@
-import { incomingTrace, type Tracer } from '@milena/platform';
+import { incomingTrace, longPollStartMs, type Tracer } from '@milena/platform';
 import type { ReplicaFetchResponse, TracedBatch } from '@milena/replication';
 import type { FetchedPartitions } from '../replication/fetched-partitions';
 import { partitionAttributes } from './partition-attributes';
@@ -57,8 +57,7 @@ export class FollowerFetchSpans {
     const waiting = incomingTrace(batch.traceparent);
     const partition = this.partitions.find(batch);
     if (waiting === undefined || partition === undefined) return;
-    // The comparison also rejects NaN.
-    const startMs = batch.idleMs > 0 ? Math.min(sentMs + batch.idleMs, receivedMs) : sentMs;
+    const startMs = longPollStartMs({ sentMs, receivedMs, parkedMs: batch.parkedMs, serverStartMs: batch.startMs });
     const { logEndOffset } = partition.log;
     const error = logEndOffset > batch.baseOffset ? undefined : 'batch not appended';
     const attributes = { ...partitionAttributes(partition.topicPartition, batch.baseOffset), 'milena.node.id': nodeId };

@@ -45,7 +45,7 @@ export class LeaderFetchSpans {
     const batches = sent.map(({ batch, appendedMs }) => {
       const startMs = Math.max(this.#receivedMs, appendedMs);
       this.#served.push({ traceId: traceIdOf(batch.traceparent), startMs, endMs });
-      return { ...batch, idleMs: startMs - this.#receivedMs };
+      return { ...batch, startMs, parkedMs: startMs - this.#receivedMs };
     });
     // A follower of an older version, or one that does not trace, never names its client spans.
     this.#served = this.#served.slice(-TRACED_REQUESTS_MAX);

@@ -13,5 +13,5 @@ export interface ReplicaFetchSpanOptions {
 /** Starts the follower's or the leader's span of one request and its response on a replica Fetch stream. */
 export function replicaFetchSpan(tracer: Tracer, { peerId, ...options }: ReplicaFetchSpanOptions): Span {
   const attributes = { 'milena.peer.node.id': peerId };
-  return startRpcSpan(tracer, replicaFetchRpc.method, { ...options, system: 'grpc', attributes });
+  return startRpcSpan(tracer, replicaFetchRpc.method, { ...options, attributes });
 }

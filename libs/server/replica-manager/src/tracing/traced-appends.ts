@@ -7,7 +7,7 @@ export const TRACED_REQUESTS_MAX = 32;
 
 /** A batch that a traced produce request has appended on the leader. */
 export interface TracedAppend {
-  readonly batch: Omit<TracedBatch, 'idleMs'>;
+  readonly batch: Omit<TracedBatch, 'parkedMs' | 'startMs'>;
   /** `Tracer.nowMs` after the append. */
   readonly appendedMs: number;
 }
