@@ -43,7 +43,15 @@ export type { PacketConnection, PacketConnector, PacketHandlers } from './packet
 export { silentLogger, type Logger } from './logger';
 export { longPollStartMs } from './long-poll-start';
 export { incomingTrace, startRpcSpan } from './rpc-span';
-export { noTracer, type Span, type SpanAttributes, type SpanOptions, type TraceContext, type Tracer } from './tracer';
+export {
+  clipAttribute,
+  noTracer,
+  type Span,
+  type SpanAttributes,
+  type SpanOptions,
+  type TraceContext,
+  type Tracer,
+} from './tracer';
 export {
   noMeter,
   type Counter,

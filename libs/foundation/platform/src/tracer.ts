@@ -6,6 +6,11 @@ export interface TraceContext {
 /** The attributes of a span or of a span event. Jaeger calls them tags. */
 export type SpanAttributes = Readonly<Record<string, string | number | boolean>>;
 
+/** Truncates text that a client chose, such as an id or a path, to the 256 characters that an attribute may have. */
+export function clipAttribute(text: string): string {
+  return text.slice(0, 256);
+}
+
 /** A trace span that has started and not yet ended. */
 export interface Span {
   /** The context to pass to child spans; undefined when tracing is off. */

@@ -1,5 +1,5 @@
 import type { NamedMember } from '@milena/groups';
-import type { Span, SpanAttributes, Tracer } from '@milena/platform';
+import { clipAttribute, type Span, type SpanAttributes, type Tracer } from '@milena/platform';
 
 /** Maximum number of member spans in a phase. The last members are retained, because the group waited for them. */
 const MEMBER_SPANS_MAX = 20;
@@ -82,10 +82,5 @@ export class RebalanceTrace {
 }
 
 function attributesOf({ memberId, clientId }: NamedMember): SpanAttributes {
-  return { 'milena.group.member.id': clipped(memberId), 'messaging.client.id': clipped(clientId) };
-}
-
-/** Shortens text that a client chose, which can be up to 32 KiB long. */
-export function clipped(text: string): string {
-  return text.slice(0, 256);
+  return { 'milena.group.member.id': clipAttribute(memberId), 'messaging.client.id': clipAttribute(clientId) };
 }

@@ -1,9 +1,9 @@
 import { NEW_GROUP } from '@milena/group-metadata';
 import type { GroupType, RebalanceStep } from '@milena/groups';
 import { unreachable, type Result } from '@milena/model';
-import type { Platform, Timer } from '@milena/platform';
+import { clipAttribute, type Platform, type Timer } from '@milena/platform';
 import { causeOf, progressOf, type GroupChange, type ReconcilingGroup } from './group-change';
-import { clipped, RebalanceTrace, type RebalanceOutcome } from './rebalance-trace';
+import { RebalanceTrace, type RebalanceOutcome } from './rebalance-trace';
 
 /** A trace ends after this time, so that a stuck rebalance is exported. Twice the default `max.poll.interval.ms`. */
 const TRACE_MAX_MS = 10 * 60_000;
@@ -82,9 +82,9 @@ export class RebalanceTraces {
     if (!tracer.admits('group rebalance')) return;
     const trace = new RebalanceTrace(tracer, {
       'messaging.system': 'kafka',
-      'messaging.consumer.group.name': clipped(groupId),
+      'messaging.consumer.group.name': clipAttribute(groupId),
       'milena.group.protocol': groupType,
-      'milena.rebalance.cause': clipped(cause),
+      'milena.rebalance.cause': clipAttribute(cause),
     });
     trace.startPhase(groupType === 'classic' ? 'join phase' : 'wait for target assignment');
     const timer = timers.after(TRACE_MAX_MS, () => this.#end(groupId, 'failed', 'rebalance did not complete'));

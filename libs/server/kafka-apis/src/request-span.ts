@@ -1,11 +1,8 @@
 import type { RequestHeader } from '@milena/kafka-protocol';
-import type { Span, SpanAttributes, TraceContext, Tracer } from '@milena/platform';
+import { clipAttribute, type Span, type SpanAttributes, type TraceContext, type Tracer } from '@milena/platform';
 import { apiTracing } from './api-tracing';
 import type { NodeContext } from './broker-context';
 import type { ClientConnection } from './client-connection';
-
-/** Maximum length of an id from a client in an attribute. The protocol allows ids of any length. */
-const ID_LENGTH_MAX = 255;
 
 /** The root span `kafka <API>` of a request. */
 export interface RequestSpan {
@@ -76,5 +73,5 @@ function attributesOf(name: string, { header, request, connection }: ReceivedReq
 }
 
 function idAttribute(name: string, id: unknown): SpanAttributes {
-  return typeof id === 'string' ? { [name]: id.slice(0, ID_LENGTH_MAX) } : {};
+  return typeof id === 'string' ? { [name]: clipAttribute(id) } : {};
 }

@@ -1,5 +1,5 @@
 import type { Result } from '@milena/model';
-import type { Platform, Span, SpanOptions, Timer } from '@milena/platform';
+import { clipAttribute, type Platform, type Span, type SpanOptions, type Timer } from '@milena/platform';
 import type { Transaction } from '@milena/transactions';
 import { partitionAttributes } from './partition-attributes';
 
@@ -9,8 +9,6 @@ const ADD_SPANS_MAX = 20;
 const MARKER_SPANS_MAX = 100;
 /** A trace ends this long after the decision, so that a transaction whose markers are stuck is exported. */
 const COMPLETION_MAX_MS = 60_000;
-/** A client may choose a transactional id of up to 32 KiB. */
-const ID_LENGTH_MAX = 256;
 
 /** How a transaction ended. With `timeout` and `fenced`, the coordinator aborted it. */
 export type TransactionOutcome = 'commit' | 'abort' | 'timeout' | 'fenced';
@@ -41,7 +39,7 @@ export class TransactionTrace {
     const { tracer } = platform;
     const attributes = {
       'messaging.system': 'kafka',
-      'milena.transactional.id': transactionalId.slice(0, ID_LENGTH_MAX),
+      'milena.transactional.id': clipAttribute(transactionalId),
       'milena.producer.id': transaction.producerId,
       'milena.producer.epoch': transaction.producerEpoch,
     };

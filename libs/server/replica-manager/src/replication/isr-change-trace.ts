@@ -3,6 +3,7 @@ import type { Result } from '@milena/model';
 import type { TraceContext, Tracer } from '@milena/platform';
 import type { IsrProposal } from '@milena/replication';
 import type { Partition } from '../partition/partition';
+import { partitionAttributes } from '../tracing/partition-attributes';
 
 const NAME = 'ISR change';
 /** The most partitions of one request that get a span of their own. */
@@ -30,9 +31,7 @@ export function startIsrChangeTrace(
   });
   const shown = [...proposals].slice(0, PARTITION_SPANS_MAX).map(([{ topicId, topicPartition }, proposal]) => {
     const attributes = {
-      'messaging.system': 'kafka',
-      'messaging.destination.name': topicPartition.topic,
-      'messaging.destination.partition.id': `${topicPartition.partition}`,
+      ...partitionAttributes(topicPartition),
       'milena.leader.epoch': proposal.leaderEpoch,
       'milena.isr': proposal.newIsr.map((member) => member.brokerId).join(),
     };
