@@ -16,7 +16,7 @@ export const SERVICE_KEYS = {
     min: 0,
     scope: 'all',
     update: 'read-only',
-    doc: 'Maximum number of traces per second that a node starts for each kind of frequent request, such as Produce, with bursts of ten times as many. 0 traces none of them. Elections, admin calls and other control-plane events are not limited. Has no effect unless OTEL_* variables enable tracing.',
+    doc: 'Maximum number of traces per second that a node starts for each frequent operation, with bursts of ten times as many. The limit applies separately to Produce and each other frequent Kafka API, to each kind of ZooKeeper write, and to transactions, group rebalances and ISR changes. 0 traces none of them. Elections, admin changes, and the start, failure and shutdown of brokers are not limited. Has no effect unless OTEL_* variables enable tracing.',
     differs: 'Not a Kafka config.',
   },
   'tracing.consumer.fetch.enable': {
