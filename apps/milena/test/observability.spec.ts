@@ -119,8 +119,8 @@ describe('traces and metrics of separate processes', () => {
       ['milena-admin-gateway', 'gateway', '201'],
     ] as const) {
       const apply = await receiver.span(inTrace(service, `apply on ${kind} ${instance}`, instance));
-      await receiver.span(inTrace(service, `replicate to ${kind} ${instance}`, instance));
-      expect(receiver.ancestors(apply)).toEqual([`replicate to ${kind} ${instance}`]);
+      await receiver.span(inTrace(service, `replicate metadata to ${kind} ${instance}`, instance));
+      expect(receiver.ancestors(apply)).toEqual([`replicate metadata to ${kind} ${instance}`]);
     }
   });
 

@@ -70,7 +70,10 @@ async function createTrace(cluster, jaeger, note) {
     ({ service, operation }) => service === gatewayService && /TopicService\/CreateTopic$/.test(operation),
   );
   // An observer pulls the change, so its spans are below a top-level span of their own.
-  const tops = [first, ...spans.filter(({ operation }) => /^replicate to (broker|gateway|shim)/.test(operation))];
+  const tops = [
+    first,
+    ...spans.filter(({ operation }) => /^replicate metadata to (broker|gateway|shim)/.test(operation)),
+  ];
   for (const span of spans)
     expect(
       tops.some((top) => descendsFrom(spans, span, top)),

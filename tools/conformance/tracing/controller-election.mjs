@@ -30,7 +30,7 @@ function wonElection(cluster, spans, former) {
     'the first Fetch of the follower': hasRaftFetch(spans, `controller ${voter}`),
     'the first Fetch of a broker': cluster.ids('broker').some((id) => hasRaftFetch(spans, `broker ${id}`)),
     'the first commit': has('commit first record of epoch'),
-    'the activation': has('become active controller'),
+    'the activation': has(`activate controller ${won?.instance}`),
   };
 }
 

@@ -9,7 +9,7 @@ export function hasRaftFetch(spans, node) {
     spans.find(
       ({ parent, operation, tags }) => parent === span.id && operation === FETCH && tags['span.kind'] === kind,
     );
-  const replicate = spans.find(({ operation }) => operation === `replicate to ${node}`);
+  const replicate = spans.find(({ operation }) => operation === `replicate metadata to ${node}`);
   const client = replicate && fetchBelow(replicate, 'client');
   return client !== undefined && fetchBelow(client, 'server')?.service === SERVICES.controller;
 }

@@ -87,7 +87,7 @@ export class ElectionSpans {
     if (election?.step === undefined || election.isCommitted === true || !this.#isInOwnEpoch(highWatermark)) return;
     election.isCommitted = true;
     election.step.end();
-    election.step = this.tracer.startSpan('become active controller', { parent: election.span.context });
+    election.step = this.tracer.startSpan(`activate controller ${this.nodeId}`, { parent: election.span.context });
   }
 
   /** Records that the listeners have received everything before `end`, and `onLeader` if that was due. */

@@ -24,14 +24,19 @@ export interface FollowerFetchSpansOptions {
 }
 
 /**
- * A replica's side of tracing Fetch. Each traced batch gets a span such as `replicate to broker 3`, which lasts until
- * the batch is applied. Its children are the Fetch, the append and the listeners' apply spans.
+ * A replica's side of tracing Fetch. Each traced batch gets a span such as `replicate metadata to broker 3`, which
+ * lasts until the batch is applied. Its children are the Fetch, the append and the listeners' apply spans.
  */
 export class FollowerFetchSpans {
   /** The `replicate` spans, by the last offset of their batch. */
   readonly #replicating = new Map<Offset, Span>();
   /** The batches of the last response. The next request acknowledges them, and names their client spans. */
-  #unacknowledged: { readonly append: Span; readonly echo: FetchTrace; readonly epoch: number }[] = [];
+  #unacknowledged: {
+    readonly receivedMs: number;
+    readonly parent: TraceContext | undefined;
+    readonly echo: FetchTrace;
+    readonly epoch: number;
+  }[] = [];
   #sentMs = 0;
 
   constructor(private readonly options: FollowerFetchSpansOptions) {}
@@ -45,7 +50,7 @@ export class FollowerFetchSpans {
       const { lastOffset, parkedMs, startMs: serverStartMs } = trace;
       if (cause === undefined || this.#replicating.has(lastOffset) || this.#replicating.size >= BATCHES_MAX) continue;
       const startMs = longPollStartMs({ sentMs: this.#sentMs, receivedMs: nowMs, parkedMs, serverStartMs });
-      const span = tracer.startSpan(`replicate to ${nodeName}`, {
+      const span = tracer.startSpan(`replicate metadata to ${nodeName}`, {
         ...(isController ? { parent: cause } : { joins: cause }),
         startMs,
         attributes: { 'milena.node.id': nodeId, 'milena.metadata.last_offset': lastOffset },
@@ -59,19 +64,27 @@ export class FollowerFetchSpans {
       };
       const fetch = startRpcSpan(tracer, raftFetchRpc.method, { kind: 'client', parent, startMs, attributes });
       fetch.end(undefined, nowMs);
-      const append = tracer.startSpan(`${isController ? 'append and fsync' : 'append'} on ${nodeName}`, { parent });
-      this.#unacknowledged.push({ append, epoch, echo: { ...trace, traceparent: fetch.context?.traceparent ?? '' } });
+      this.#unacknowledged.push({
+        receivedMs: nowMs,
+        parent,
+        epoch,
+        echo: { ...trace, traceparent: fetch.context?.traceparent ?? '' },
+      });
     }
   }
 
   /** Returns `request` with the client spans of the previous Fetch. A voter sends it once its log is synced. */
   withTraces(request: FetchRequest): FetchRequest & FetchTraces {
     const { fetchOffset } = request;
-    this.#sentMs = this.options.tracer.nowMs();
+    const { tracer, nodeName, isController } = this.options;
+    this.#sentMs = tracer.nowMs();
     const fetched = this.#unacknowledged.splice(0);
-    for (const { append, echo } of fetched) {
-      append.end();
-      if (echo.lastOffset < fetchOffset) continue;
+    for (const { receivedMs, parent, echo } of fetched) {
+      if (echo.lastOffset < fetchOffset) {
+        const name = `${isController ? 'append and fsync' : 'append'} on ${nodeName}`;
+        tracer.startSpan(name, { parent, startMs: receivedMs }).end();
+        continue;
+      }
       // Not an error: a replica ignores the records of the response from which it learns who the leader is.
       this.#replicating.get(echo.lastOffset)?.setAttribute('milena.raft.fetch.ignored', true);
       this.#end((lastOffset) => lastOffset === echo.lastOffset, undefined);
@@ -93,7 +106,7 @@ export class FollowerFetchSpans {
 
   /** Ends all open spans with `error`. */
   abandon(error: string): void {
-    for (const { append } of this.#unacknowledged.splice(0)) append.end(error);
+    this.#unacknowledged = [];
     this.#end(() => true, error);
   }
 

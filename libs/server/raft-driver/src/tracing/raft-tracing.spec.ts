@@ -57,11 +57,11 @@ describe('the trace of an election', () => {
         `  ${winner}: request vote from controller ${voter}`,
         `  ${winner}: announce leader to controller ${voter}`,
         `  ${winner}: commit first record of epoch`,
-        `    ${voter}: replicate to controller ${voter}`,
+        `    ${voter}: replicate metadata to controller ${voter}`,
         `      ${voter}: ${FETCH}`,
         `        ${winner}: ${FETCH}`,
-        `  ${winner}: become active controller`,
-        '10: replicate to observer 10',
+        `  ${winner}: activate controller ${winner}`,
+        '10: replicate metadata to observer 10',
       ]),
     );
     const [vote] = named(spans, `request vote from controller ${voter}`);
@@ -79,7 +79,7 @@ describe('the trace of an election', () => {
         `${active.nodeId}: controller election`,
         `  ${active.nodeId}: announce resignation to controller ${winner}`,
         `    ${winner}: election on controller ${winner}`,
-        `      ${winner}: become active controller`,
+        `      ${winner}: activate controller ${winner}`,
       ]),
     );
     expect(named(spans, 'controller election').map(({ attributes }) => attributes)).toMatchObject([
@@ -107,9 +107,9 @@ describe('the trace of a batch', () => {
     const root = appendTraced(cluster, 'a');
     await cluster.time.advance(1000);
     const lines = cluster.tracer.outline(root);
-    for (const id of followers) expect(lines).toContain(`  ${id}: replicate to controller ${id}`);
+    for (const id of followers) expect(lines).toContain(`  ${id}: replicate metadata to controller ${id}`);
     expect(lines.slice(-4)).toEqual([
-      '10: replicate to observer 10',
+      '10: replicate metadata to observer 10',
       `  10: ${FETCH}`,
       `    ${active.nodeId}: ${FETCH}`,
       '  10: append on observer 10',
@@ -117,7 +117,7 @@ describe('the trace of a batch', () => {
     expect(named(spans, FETCH)).toHaveLength(6);
     expect(spans.filter(({ startMs, endMs }) => startMs < root.startMs || !(endMs! < root.startMs + 50))).toEqual([]);
     expect(cluster.node(10).listener.batches.at(-1)?.trace).toEqual({
-      parent: named(spans, 'replicate to observer 10')[0]?.context,
+      parent: named(spans, 'replicate metadata to observer 10')[0]?.context,
       nodeName: 'observer 10',
     });
   });
@@ -142,7 +142,7 @@ describe('the trace of a batch', () => {
     appendTraced(cluster, 'a');
     await cluster.time.advance(100);
     await cluster.stop(10);
-    expect(named(spans, 'replicate to observer 10')).toMatchObject([{ error: 'shutdown' }]);
+    expect(named(spans, 'replicate metadata to observer 10')).toMatchObject([{ error: 'shutdown' }]);
   });
 
   it('is ignored if its traceparent is invalid', async () => {
