@@ -16,6 +16,9 @@ const set = [
   'transaction.abort.timed.out.transaction.cleanup.interval.ms=500',
 ];
 
+/** Jaeger rounds times to microseconds. */
+const ROUNDING_MS = 0.01;
+
 /** Waits for the trace of the transaction whose transactional id is named after its outcome. */
 function traceOf({ cluster, jaeger }, outcome) {
   const tags = { 'milena.transactional.id': outcome };
@@ -29,6 +32,8 @@ function traceOf({ cluster, jaeger }, outcome) {
           append.instance === `${id}` &&
           named(`write markers to broker ${id}`).some((write) => descendsFrom(spans, append, write)),
       );
+    const [prepare] = named(`prepare ${decision}`);
+    const markers = spans.filter((span) => span.operation.startsWith('write markers'));
     const rpcs = spans.filter((span) => span.operation.endsWith('/WriteMarkers'));
     return {
       'the outcome': root.tags['milena.transaction.outcome'] === outcome,
@@ -38,6 +43,9 @@ function traceOf({ cluster, jaeger }, outcome) {
         (name) => named(name).length > 0,
       ),
       'markers on each broker': cluster.ids('broker').every(hasMarkers),
+      'no marker before the decision is committed': markers.every(
+        ({ startMs }) => startMs >= prepare?.startMs + prepare?.durationMs - ROUNDING_MS,
+      ),
       'both sides of the RPCs': ['client', 'server'].every((kind) =>
         rpcs.some((rpc) => rpc.tags['span.kind'] === kind),
       ),

@@ -29,6 +29,7 @@ export class TransactionTrace {
   #omitted = 0;
   #outcome: TransactionOutcome | undefined;
   #timer: Timer | undefined;
+  #endPrepare: (() => void) | undefined;
   #isEnded = false;
 
   /** Starts the root span. `ageMs` is the time since the transaction began. */
@@ -60,12 +61,14 @@ export class TransactionTrace {
     for (const [name, value] of Object.entries(attributes)) this.#root.setAttribute(name, value);
     // Only EndTxn reveals the client's version.
     if (ERRORS[outcome] === undefined) this.#root.setAttribute('milena.transaction.version', version);
-    this.#write(outcome === 'commit' ? 'prepare commit' : 'prepare abort', committed);
+    this.#endPrepare = this.#write(outcome === 'commit' ? 'prepare commit' : 'prepare abort', committed);
     this.#timer = this.platform.timers.after(COMPLETION_MAX_MS, () => this.end('transaction did not complete'));
   }
 
   /** Starts the span of one request with markers of this transaction; undefined if the trace is full or has ended. */
   startMarkers(brokerId: number, options: Pick<SpanOptions, 'links'>): Span | undefined {
+    // Markers are sent when the decision is committed, before its promise is observed. The spans must keep that order.
+    this.#endPrepare?.();
     if (this.#markersLeft-- <= 0) this.#omitted += 1;
     if (this.#markersLeft < 0) return undefined;
     const attributes = { 'milena.peer.node.id': brokerId };
@@ -87,9 +90,15 @@ export class TransactionTrace {
     this.#root.end((this.#outcome && ERRORS[this.#outcome]) ?? error);
   }
 
-  #write(name: string, committed: Committed): void {
-    const span = this.#startChild(name, {});
-    void committed.then((write) => span?.end(write.ok ? undefined : write.error.code));
+  /** Starts a span that ends with `committed`. Returns a function that ends it earlier. */
+  #write(name: string, committed: Committed): () => void {
+    let span = this.#startChild(name, {});
+    const end = (error?: string): void => {
+      span?.end(error);
+      span = undefined;
+    };
+    void committed.then((write) => end(write.ok ? undefined : write.error.code));
+    return end;
   }
 
   #startChild(name: string, options: SpanOptions): Span | undefined {
