@@ -4,19 +4,25 @@
 //   dist/apps/<app>/program.js   everything of ours, as CommonJS, with a source map
 //   dist/apps/<app>/apart-*.js   large packages that only some commands need, loaded when they are
 //   dist/apps/<app>/LICENSE      and THIRD-PARTY-NOTICES.txt, for the packages in these bundles
+//   dist/apps/<app>/.packages    directories of the packages in these bundles, as JSON, for the SBOM
 //   dist/apps/<app>/.inputs      hash of what it was built from
 import { build } from 'esbuild';
 import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { externalPackages } from './external-packages.mjs';
+import { apartPackages, externalPackages } from './external-packages.mjs';
 import { inputHash, root, stampOf } from './input-hash.mjs';
 import { writeLicenseFiles } from './license-files.mjs';
 
-/** Packages bundled separately and loaded only by `import()`, each with its dependencies that stay in node_modules. */
-const APART = new Map([['@platformatic/kafka', ['@platformatic/wasm-utils', 'protobufjs']]]);
 const FORBIDDEN = [/\.spec\.ts$/, /\/testing\//, /^node_modules\/(?:@swc|jest|fast-check|typescript)\b/, /\.node$/];
 
-const MAIN = `'use strict';
+/** The text of main.js. Old versions of Node must be able to parse it. */
+const mainScript = (name) => `'use strict';
+function fail(problem) {
+  console.error('${name}: ' + problem);
+  process.exit(1);
+}
+if (parseInt(process.versions.node, 10) < 24)
+  fail('Node 24 or later is required, but this is Node ' + process.versions.node + '. The release archives include Node.');
 const { setFlagsFromString } = require('node:v8');
 setFlagsFromString('--semi-space-growth-factor=1');
 setFlagsFromString('--heap-growing-percent=100');
@@ -25,17 +31,22 @@ setFlagsFromString('--no-concurrent-array-buffer-sweeping');
 const { enableCompileCache } = require('node:module');
 const { join } = require('node:path');
 enableCompileCache(join(__dirname, '.compile-cache'));
-require('./program.js');
+try {
+  require('./program.js');
+} catch (error) {
+  if (error.code !== 'MODULE_NOT_FOUND') throw error;
+  fail('the installation is incomplete: ' + error.message.split('\\n')[0] + '. Use a release archive (npm run release).');
+}
 `;
 
 const fileOfApart = (name) => `apart-${name.replace(/\W+/g, '-').replace(/^-/, '')}.js`;
 
-/** Leaves the packages of APART out of a bundle and notes which of them it uses. */
+/** Leaves the packages of apartPackages out of a bundle and notes which of them it uses. */
 const leaveApart = (used) => ({
   name: 'leave-apart',
   setup({ onResolve }) {
     onResolve({ filter: /^[^./]/ }, ({ path, kind }) => {
-      if (!APART.has(path)) return undefined;
+      if (!apartPackages.has(path)) return undefined;
       if (kind !== 'dynamic-import') return { errors: [{ text: `${path} may only be reached by import()` }] };
       used.add(path);
       return { path: `./${fileOfApart(path)}`, external: true };
@@ -43,7 +54,7 @@ const leaveApart = (used) => ({
   },
 });
 
-/** Bundles one package of APART into a file, which loads several times faster than its hundreds of modules. */
+/** Bundles one package of apartPackages into a file, which loads several times faster than its hundreds of modules. */
 function bundleApart(name, folder) {
   return build({
     absWorkingDir: root,
@@ -53,7 +64,7 @@ function bundleApart(name, folder) {
     platform: 'node',
     target: 'node24',
     format: 'cjs',
-    external: [...externalPackages, ...(APART.get(name) ?? [])],
+    external: [...externalPackages, ...(apartPackages.get(name) ?? [])],
     define: { 'import.meta.url': 'moduleUrl' },
     banner: { js: "const moduleUrl = require('node:url').pathToFileURL(__filename).href;" },
     metafile: true,
@@ -96,10 +107,11 @@ async function bundle(projectRoot) {
   const strays = Object.keys(metafile.inputs).filter((input) => FORBIDDEN.some((pattern) => pattern.test(input)));
   if (strays.length > 0) throw new Error(`${name}: does not belong into a bundle: ${strays.join(', ')}`);
   const apartBuilds = await Promise.all([...apart].map((each) => bundleApart(each, folder)));
-  writeLicenseFiles(join(root, folder), [metafile, ...apartBuilds.map((each) => each.metafile)]);
+  const packages = writeLicenseFiles(join(root, folder), [metafile, ...apartBuilds.map((each) => each.metafile)]);
   const outputs = [...apartBuilds.flatMap((each) => each.outputFiles), ...outputFiles];
   for (const { path, contents } of outputs) replaceFile(path, contents);
-  replaceFile(join(root, folder, 'main.js'), MAIN);
+  replaceFile(join(root, folder, 'main.js'), mainScript(name));
+  replaceFile(join(root, folder, '.packages'), JSON.stringify(packages));
   replaceFile(stampOf(projectRoot), inputs); // last, so that a broken build is tried again
   const bytes = metafile.outputs[join(folder, 'program.js')]?.bytes ?? 0;
   console.error(`milena: built ${folder}/main.js (${Math.round(bytes / 1024)} KiB)`);

@@ -1,12 +1,23 @@
-/** Packages that stay outside of every bundle: they bring native code, load files at run time or must exist once per process. */
+/**
+ * Packages that stay outside of every bundle: they bring native code, load files at run time or must exist once per
+ * process. A package that is loaded with `createRequire` must be listed too, or the release archives lack it.
+ */
 export const externalPackages = [
   '@grpc/grpc-js',
   'pino',
   '@node-rs/crc32',
   '@opentelemetry/api',
+  '@opentelemetry/exporter-trace-otlp-grpc',
+  '@opentelemetry/exporter-trace-otlp-http',
+  '@opentelemetry/exporter-trace-otlp-proto',
+  '@opentelemetry/resources',
+  '@opentelemetry/sdk-trace',
   'rocksdb-native',
   'snappy',
   'lz4-napi',
   'node-forge',
   'jks-js',
 ];
+
+/** Packages bundled separately and loaded only by `import()`, each with its dependencies that stay in node_modules. */
+export const apartPackages = new Map([['@platformatic/kafka', ['@platformatic/wasm-utils', 'protobufjs']]]);

@@ -6,15 +6,17 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { inputHash, root, stampOf } from './input-hash.mjs';
 
-const APPS = ['controller-quorum', 'broker', 'admin-gateway', 'zookeeper-shim', 'milena'].map((app) => `apps/${app}`);
+const APPS = ['controller-quorum', 'broker', 'admin-gateway', 'zookeeper-shim', 'milena'];
 
 /** The command line's bundle. */
 export const milena = join(root, 'dist', 'apps', 'milena', 'main.js');
 
-/** Builds what is out of date; ends the process when that fails. */
-export function buildIfChanged() {
+/** Builds the bundles of `apps` that are out of date; ends the process when that fails. */
+export function buildIfChanged(apps = APPS) {
   const wanted = inputHash();
-  const stale = APPS.filter((app) => !existsSync(stampOf(app)) || readFileSync(stampOf(app), 'utf8') !== wanted);
+  const stale = apps
+    .map((app) => `apps/${app}`)
+    .filter((app) => !existsSync(stampOf(app)) || readFileSync(stampOf(app), 'utf8') !== wanted);
   if (stale.length === 0) return;
   const bundle = join(root, 'tools', 'build', 'bundle.mjs');
   const outcome = spawnSync(process.execPath, [bundle, ...stale], { cwd: root, stdio: ['ignore', 2, 2] });

@@ -48,6 +48,7 @@ function packageNotice(folder, bundledFiles) {
  * Writes Milena's licence and the notices of all third-party code in the bundles.
  * @param {string} folder absolute path of the folder that holds the bundles
  * @param {import('esbuild').Metafile[]} metafiles of builds whose working directory is the repository
+ * @returns {string[]} the directories of the bundled packages, relative to the repository
  */
 export function writeLicenseFiles(folder, metafiles) {
   const outputs = metafiles.flatMap((metafile) => Object.values(metafile.outputs));
@@ -70,4 +71,5 @@ export function writeLicenseFiles(folder, metafiles) {
   const text = notices.map((parts) => parts.map((part) => part.trimEnd()).join('\n\n')).join('\n\n---\n\n');
   writeFileSync(join(folder, 'THIRD-PARTY-NOTICES.txt'), `${text}\n`);
   copyFileSync(join(root, 'LICENSE'), join(folder, 'LICENSE'));
+  return packages;
 }

@@ -1,11 +1,10 @@
 // The steps of .github/workflows/release.yml; RELEASING.md describes the process. Every command first checks that TAG matches
 // the version in package.json and that CHANGELOG.md has a section for that version.
 //   github-release.mjs check TAG     only checks, and prints the release notes
-//   github-release.mjs build TAG     writes the milena-kafka tarball, the SBOM and SHA256SUMS to dist/release; needs the
-//                                    dependencies, so run it through tools/runtime/exec.mjs
+//   github-release.mjs build TAG     writes the archives, the milena-kafka tarball, the SBOMs and SHA256SUMS to dist/release;
+//                                    needs the dependencies, so run it through tools/runtime/exec.mjs
 //   github-release.mjs publish TAG   creates the GitHub release from dist/release; needs `gh` and GH_TOKEN
 import { execFileSync } from 'node:child_process';
-import { createHash } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -47,17 +46,8 @@ function build() {
   run(process.execPath, 'tools/package/package.mjs');
   run('npm', 'pack', './dist/milena-kafka', '--pack-destination', folder, '--loglevel=warn');
   writeFileSync(join(folder, `milena-${version}.cdx.json`), run(process.execPath, 'tools/check/sbom.mjs'));
-  const checksums = readdirSync(folder)
-    .sort()
-    .map(
-      (name) =>
-        `${createHash('sha256')
-          .update(readFileSync(join(folder, name)))
-          .digest('hex')}  ${name}\n`,
-    )
-    .join('');
-  writeFileSync(join(folder, 'SHA256SUMS'), checksums);
-  process.stdout.write(checksums);
+  // Last, because its SHA256SUMS covers all files in the directory.
+  process.stdout.write(run(process.execPath, 'tools/release/release.mjs'));
 }
 
 /** @param {string} notes */

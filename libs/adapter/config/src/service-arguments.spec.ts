@@ -4,11 +4,11 @@ describe('serviceArguments', () => {
   it('parses --config, --set overrides in order, and --pretty', () => {
     expect(serviceArguments(['--config', 'a.properties', '--set', 'a=1', '--pretty', '--set=b=2'])).toEqual({
       ok: true,
-      value: { file: 'a.properties', overrides: ['a=1', 'b=2'], pretty: true, version: false },
+      value: { file: 'a.properties', overrides: ['a=1', 'b=2'], pretty: true, version: false, help: false },
     });
     expect(serviceArguments([])).toEqual({
       ok: true,
-      value: { file: undefined, overrides: [], pretty: false, version: false },
+      value: { file: undefined, overrides: [], pretty: false, version: false, help: false },
     });
   });
 

@@ -10,6 +10,8 @@ export interface ServiceArguments {
   readonly pretty: boolean;
   /** `--version`: print the version and exit. */
   readonly version: boolean;
+  /** `--help`: print the usage and exit. */
+  readonly help: boolean;
 }
 
 /** The parsed arguments, or a one-line error message. */
@@ -21,19 +23,20 @@ const OPTIONS = {
   set: { type: 'string', multiple: true },
   pretty: { type: 'boolean' },
   version: { type: 'boolean' },
+  help: { type: 'boolean', short: 'h' },
 } as const satisfies ParseArgsConfig['options'];
 
 /** Parses the command line of a service. `argv` excludes the executable and the script. */
 export function serviceArguments(argv: readonly string[]): ParsedServiceArguments {
   try {
     const { values } = parseArgs({ args: [...argv], options: OPTIONS });
-    const { config: file, set: overrides = [], pretty = false, version = false } = values;
-    return { ok: true, value: { file, overrides, pretty, version } };
+    const { config: file, set: overrides = [], pretty = false, version = false, help = false } = values;
+    return { ok: true, value: { file, overrides, pretty, version, help } };
   } catch (error) {
     const [reason = ''] = (error as Error).message.split('\n');
     return {
       ok: false,
-      problem: `${reason} Usage: --config <server.properties> [--set key=value ...] [--pretty] | --version`,
+      problem: `${reason} Usage: --config <server.properties> [--set key=value ...] [--pretty] | --version | --help`,
     };
   }
 }

@@ -1,3 +1,4 @@
+export { brokerModuleProblems } from './broker-module-problems';
 export { nodeDisk } from './node-disk';
 export { createNodePlatform } from './node-platform';
 export { openFilesLimit } from './open-files-limit';

@@ -36,7 +36,7 @@ const OFF: Tracing = { tracer: noTracer, stop: () => Promise.resolve() };
 /**
  * Sets up tracing for a service. Uses a preloaded SDK (`node --require ./otel.cjs main.js`) if there is one, or else a
  * private SDK if the OTEL_* variables enable trace export. Otherwise tracing is off and no SDK is loaded. If the
- * exporter cannot be created, tracing is off and a warning is logged.
+ * exporter cannot be created, tracing is off and a warning is logged. Throws if the SDK is needed but not installed.
  */
 export function createTracing(options: TracingOptions): Tracing {
   const { service, nodeId, environment, tracesPerSecond, logger, meter } = options;
@@ -54,6 +54,7 @@ export function createTracing(options: TracingOptions): Tracing {
     logger.info('trace export enabled', { protocol: variables.protocol });
     return { tracer: tracerOn({ api, tracer, admits, withTraceId }), stop: () => within(FLUSH_WITHIN_MS, shutdown()) };
   } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'MODULE_NOT_FOUND') throw error;
     // Exporters read their own variables and throw on some invalid values, which must not stop the service.
     logger.warn('failed to create the trace exporter; tracing is disabled', { error });
     return OFF;

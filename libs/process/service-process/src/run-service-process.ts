@@ -2,8 +2,10 @@ import { hostname } from 'node:os';
 import { loadConfig, serviceArguments, type NodeConfig, type NodeRoles } from '@milena/config';
 import { MILENA_VERSION, NO_NODE } from '@milena/model';
 import type { Logger } from '@milena/platform';
+import { brokerModuleProblems } from '@milena/platform-node';
 import { createLogger, createServiceTelemetry, logLevel, runService, type Service } from '@milena/telemetry';
 import { createMonitoredService, type ServiceParts } from './monitored-service';
+import { serviceHelp } from './service-help';
 import { startHeapTuning } from './start-heap-tuning';
 
 /** Shutdown timeout: one second less than the documented ten seconds. */
@@ -34,10 +36,12 @@ export interface ConfiguredService {
 
 /**
  * Runs a service until the process exits. Sets up logging, traces, metrics, the monitoring endpoint, signal handlers
- * and exit codes.
+ * and exit codes. A broker exits with code 1 if one of its native modules cannot be loaded.
  */
 export function runConfiguredService(options: ConfiguredService): void {
   const { service, config, pretty, environment, identify } = options;
+  const problems = config.roles.broker ? brokerModuleProblems() : [];
+  if (problems.length > 0) return end(service, problems, 1);
   if (config.nodeId !== NO_NODE || identify === undefined) return runIdentified(options);
   // Determine the node id first, so that all logs and traces of the service carry it.
   const logger = createLogger({ service, level: logLevel(environment['MILENA_LOG_LEVEL']), pretty });
@@ -88,6 +92,7 @@ export function runServiceProcess(options: ServiceProcessOptions): void {
   if (!parsed.ok) return end(service, [parsed.problem], 2);
   const { file, overrides, pretty, version } = parsed.value;
   if (version) return void process.stdout.write(`${MILENA_VERSION}\n`);
+  if (parsed.value.help) return void process.stdout.write(serviceHelp(service, role));
   const loaded = loadConfig({ file, overrides, environment, hostname: hostname() });
   if (!loaded.ok) return end(service, loaded.problems, 2);
   const { config, warnings } = loaded;

@@ -1,0 +1,21 @@
+/** The text that a single-role service prints for `--help`. `role` is its value of `process.roles`. */
+export function serviceHelp(service: string, role: string): string {
+  return `Usage: milena-${service} [--config FILE] [--set key=value ...] [--pretty]
+
+Runs a Milena node with process.roles=${role} until it receives SIGTERM or SIGINT.
+
+Options:
+  --config FILE    properties file; a release archive has a sample in config/${service}.properties
+  --set key=value  override a configuration key; repeatable
+  --pretty         write human-readable log lines instead of JSON
+  --version        print the version
+  -h, --help       print this help
+
+Environment:
+  KAFKA_*           configuration keys, which override the file: KAFKA_LOG_DIRS sets log.dirs
+  MILENA_LOG_LEVEL  debug, info, warn or error
+  OTEL_*            trace export, such as OTEL_EXPORTER_OTLP_ENDPOINT
+
+Exit codes: 0 after a clean shutdown, 1 after a failure, 2 for invalid arguments or configuration.
+`;
+}

@@ -1,0 +1,88 @@
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { SERVICE_OF, startArchiveCluster } from '../harness/archive-cluster.mjs';
+import { buildArchives, buildArchivesOf, unpackArchives } from '../harness/archives.mjs';
+import { adminCallers } from '../harness/clients/admin-callers.mjs';
+import { readAll } from '../harness/clients/kcat.mjs';
+import { judge, startLoad } from '../harness/clients/load.mjs';
+import { expect, run as runCommand, until } from '../harness/process.mjs';
+
+export const title =
+  'no record is lost or fails while each node is upgraded from the archives of the previous commit, and downgraded again';
+export const needs = ['kcat', 'python'];
+export const tier = 'full';
+export const timeoutMs = 1_800_000;
+export const covers = ['proto/', 'tools/release/', 'libs/core/cluster-protocol/'];
+
+/** The case fails if this revision cannot build archives: an upgrade that was not tested must not look like a pass. */
+const PREVIOUS = process.env.MILENA_UPGRADE_FROM ?? 'HEAD~1';
+const topic = 'upgrade';
+const partitions = 6;
+const WITHIN_MS = 120_000;
+
+const gatewayOf = (cluster) => adminCallers['JSON over HTTP']({ http: cluster.monitor('gateway', 201) });
+
+/** Waits until the next node may stop: all ISRs are complete, all voters have caught up, and records are acknowledged. */
+async function untilRecovered(cluster, load) {
+  for (const id of cluster.ids('broker')) await cluster.inEveryIsr(topic, id, WITHIN_MS);
+  await until('three voters without lag', WITHIN_MS, async () => {
+    const response = await gatewayOf(cluster)('QuorumService/GetQuorum', {}).catch(() => undefined);
+    return response?.quorum.voters.filter(({ lag }) => lag !== undefined && Number(lag) < 50).length === 3;
+  });
+  const before = load.rows().length;
+  await until('more acknowledgements', WITHIN_MS, () => load.rows().length > before + 100);
+}
+
+async function createTopic(cluster, { cli }, name) {
+  const settings = ['--partitions', `${partitions}`, '--replication-factor', '3', '--config', 'min.insync.replicas=2'];
+  await runCommand(cli.command, ['topic', 'create', name, ...settings, '-b', cluster.bootstrap]);
+}
+
+export async function run(note) {
+  const folder = mkdtempSync(join(tmpdir(), 'milena-upgrade-'));
+  const at = (name) => join(folder, name);
+  let started;
+  let load;
+  try {
+    note(`previous version: ${PREVIOUS} (${await buildArchivesOf(PREVIOUS, at('previous'))})`);
+    await buildArchives(at('current'));
+    const previous = await unpackArchives(at('previous'), at('previous'));
+    const current = await unpackArchives(at('current'), at('current'));
+    mkdirSync(at('data'));
+    const counts = { controller: 3, broker: 3, gateway: 1, zookeeper: 1 };
+    started = await startArchiveCluster({ release: previous, counts, folder: at('data') });
+    const { cluster, switchTo } = started;
+    await createTopic(cluster, previous, topic);
+    load = await startLoad({ bootstrap: cluster.bootstrap, topic, partitions, rate: 200, folder });
+    await untilRecovered(cluster, load);
+    const roles = Object.keys(SERVICE_OF);
+    const directions = [
+      { name: 'upgrade', release: current, order: roles },
+      { name: 'downgrade', release: previous, order: roles.toReversed() },
+    ];
+    for (const { name, release, order } of directions) {
+      const startedMs = performance.now();
+      for (const role of order) {
+        for (const id of cluster.ids(role)) {
+          await switchTo(release, role, id);
+          await untilRecovered(cluster, load);
+        }
+        // Metadata that is written by this mix of versions must be readable by all later ones.
+        await createTopic(cluster, release, `${name}-${role}`);
+      }
+      note(`${name} of 8 nodes: ${((performance.now() - startedMs) / 1000).toFixed(0)} s`);
+    }
+    const rows = await load.stop();
+    const failed = rows.filter(({ error }) => error !== undefined);
+    expect(failed.length === 0, `${failed.length} records failed, the first with ${failed[0]?.error}`);
+    note(judge(rows, await readAll(cluster.bootstrap, topic)));
+  } catch (error) {
+    error.message += `\n${started?.cluster.recentLog() ?? ''}`;
+    throw error;
+  } finally {
+    load?.kill();
+    await started?.cluster.stop();
+    rmSync(folder, { recursive: true, force: true });
+  }
+}

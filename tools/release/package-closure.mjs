@@ -1,0 +1,33 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+
+/**
+ * Finds installed packages and everything that they need at run time, by Node's lookup rules. Optional dependencies
+ * that are not installed, such as the binaries of other platforms, and type declarations are left out. Throws if a
+ * required package is not installed.
+ * @param {string} root The directory that contains node_modules.
+ * @param {string[]} names
+ * @returns {string[]} Sorted directories relative to `root`, such as `node_modules/a/node_modules/b`.
+ */
+export function packageClosure(root, names) {
+  const found = new Set();
+  const locate = (name, from) => {
+    const folder = join(from, 'node_modules', name);
+    if (existsSync(join(root, folder, 'package.json'))) return folder;
+    return from === '.' ? undefined : locate(name, dirname(from));
+  };
+  const visit = (name, from, isOptional) => {
+    if (name.startsWith('@types/')) return;
+    const folder = locate(name, from);
+    if (folder === undefined && !isOptional) throw new Error(`package ${name}, needed in ${from}, is not installed`);
+    if (folder === undefined || found.has(folder)) return;
+    found.add(folder);
+    const manifest = JSON.parse(readFileSync(join(root, folder, 'package.json'), 'utf8'));
+    const { dependencies, optionalDependencies = {}, peerDependencies = {}, peerDependenciesMeta = {} } = manifest;
+    const peers = Object.keys(peerDependencies).filter((peer) => peerDependenciesMeta[peer]?.optional !== true);
+    for (const each of [...Object.keys({ ...dependencies, ...optionalDependencies }), ...peers])
+      visit(each, folder, each in optionalDependencies);
+  };
+  for (const name of names) visit(name, '.', false);
+  return [...found].sort();
+}

@@ -1,0 +1,78 @@
+// Lays out the directory of one release archive:
+//   bin/<command>                   the launcher
+//   config/<service>.properties     the sample configuration
+//   lib/<app>/, lib/node_modules/   the bundles, and the packages that they load at run time
+//   runtime/                        Node and its licence
+//   LICENSE, THIRD-PARTY-NOTICES.txt, sbom.cdx.json
+import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join, relative } from 'node:path';
+import { apartPackages, externalPackages } from '../build/external-packages.mjs';
+import { root } from '../build/input-hash.mjs';
+import { archiveSbom } from './archive-sbom.mjs';
+import { packageClosure } from './package-closure.mjs';
+
+const LICENCE_FILE = /^(licen[cs]e|copying|notice)/i;
+/** Paths in a package that Node never loads. Nested packages are copied on their own, if they are needed. */
+const NOT_LOADED = new RegExp(
+  [
+    String.raw`\.([cm]?ts|map|md|bare|cc)$`,
+    '^(node_modules|tests?|docs|examples?|benchmarks?|\\.github)$',
+    `^prebuilds/(?!linux-${process.arch}(/|$))`,
+  ].join('|'),
+);
+
+/** @param {string} app */
+const launcher = (app) => `#!/bin/sh
+# Runs Milena with the Node runtime of this archive. A symbolic link to this file works too.
+self=$0
+[ ! -L "$self" ] || self=$(readlink -f "$self")
+case $self in */*) home=\${self%/*}/.. ;; *) home=.. ;; esac
+# Makes glibc return freed memory after a burst. By default glibc retains up to 64 MiB.
+export MALLOC_TRIM_THRESHOLD_="\${MALLOC_TRIM_THRESHOLD_:-131072}"
+exec "$home/runtime/bin/node" "$home/lib/${app}/main.js" "$@"
+`;
+
+/** @param {string} app */
+const bundleOf = (app) => join(root, 'dist', 'apps', app);
+
+/**
+ * The unbundled packages that an app passes to `require`, `import` or a `createRequire` function. The bundle's text is
+ * searched, because esbuild does not report the last kind.
+ * @param {string} app
+ */
+function loadedPackages(app) {
+  const scripts = readdirSync(bundleOf(app)).filter((file) => file.endsWith('.js'));
+  const text = scripts.map((file) => readFileSync(join(bundleOf(app), file), 'utf8')).join('\n');
+  return [...externalPackages, ...[...apartPackages.values()].flat()].filter((name) =>
+    new RegExp(`\\("${name}(/[^"]*)?"\\)`).test(text),
+  );
+}
+
+/**
+ * Writes the content of an archive, from bundles that are up to date. The runtime is the Node that runs this function.
+ * @param {import('./archives.mjs').Archive} archive
+ * @param {string} folder A directory that does not exist yet.
+ */
+export function stageArchive({ service, command, apps, unused }, folder) {
+  mkdirSync(join(folder, 'bin'), { recursive: true });
+  writeFileSync(join(folder, 'bin', command), launcher(apps[0]), { mode: 0o755 });
+  cpSync(join(import.meta.dirname, 'config', `${service}.properties`), join(folder, 'config', `${service}.properties`));
+  cpSync(process.execPath, join(folder, 'runtime', 'bin', 'node'));
+  cpSync(join(dirname(process.execPath), '..', 'LICENSE'), join(folder, 'runtime', 'LICENSE'));
+  for (const file of ['LICENSE', 'THIRD-PARTY-NOTICES.txt']) cpSync(join(bundleOf(apps[0]), file), join(folder, file));
+  for (const app of apps) {
+    const files = readdirSync(bundleOf(app)).filter((file) => /\.(js|map|txt)$/.test(file));
+    for (const file of files) cpSync(join(bundleOf(app), file), join(folder, 'lib', app, file));
+  }
+  // Without this file, a package.json with "type": "module" above the unpacked archive would apply to the bundles.
+  writeFileSync(join(folder, 'lib', 'package.json'), '{ "type": "commonjs" }\n');
+  const loaded = apps.flatMap(loadedPackages).filter((name) => !unused.includes(name));
+  const copied = packageClosure(root, loaded);
+  for (const each of copied) {
+    const source = join(root, each);
+    const filter = (path) => LICENCE_FILE.test(basename(path)) || !NOT_LOADED.test(relative(source, path));
+    cpSync(source, join(folder, 'lib', each), { recursive: true, filter });
+  }
+  const bundled = apps.flatMap((app) => JSON.parse(readFileSync(join(bundleOf(app), '.packages'), 'utf8')));
+  writeFileSync(join(folder, 'sbom.cdx.json'), archiveSbom(service, [...bundled, ...copied]));
+}
