@@ -1,42 +1,49 @@
-# Builds the image of one service:  docker build -f docker/Dockerfile --build-arg APP=broker -t milena-broker .
-# APP is a directory in apps/. BASE is any Debian or Ubuntu image with Node 24 and glibc 2.34 or later.
-ARG BASE=node:24-bookworm-slim
+# Builds the image of one service from its release archive (docs/operate/docker.md):
+#   docker build -f docker/Dockerfile --build-arg APP=broker -t milena-broker .
+# APP is controller-quorum, broker, admin-gateway, zookeeper-shim, or cli (also called milena).
+# To use existing archives instead of building them from the sources, add --build-context archives=dist/release.
 
-# Installs the packages that are not bundled: native packages (for this platform only), and those that must be loaded once per process.
-FROM ${BASE} AS dependencies
-WORKDIR /src
-COPY package.json package-lock.json .npmrc ./
-RUN npm ci --omit=dev --ignore-scripts --workspaces=false \
- && cd node_modules/rocksdb-native/prebuilds \
- && find . -mindepth 1 -maxdepth 1 ! -name "linux-$(node -p process.arch)" -exec rm -rf {} + \
- && find . -name '*.bare' -delete
+# Debian 12, Ubuntu 22.04 or later. The archive brings its own Node.
+ARG BASE=debian:bookworm-slim
+ARG BUILDER=node:24-bookworm-slim
 
-FROM ${BASE} AS build
+FROM ${BUILDER} AS build
 WORKDIR /src
 COPY package.json package-lock.json .npmrc tsconfig.base.json LICENSE ./
 COPY libs libs
 COPY apps apps
-COPY tools/build tools/build
-RUN npm ci --ignore-scripts
-ARG APP
-RUN test -n "${APP}" && test -d "apps/${APP}" || { echo "set --build-arg APP to a folder of apps/"; exit 1; }
-RUN node tools/build/bundle.mjs $(printf 'apps/%s\n' "${APP}" milena | sort -u)
+COPY tools tools
+# Builds all archives, so that the five images share this layer.
+RUN npm run release -- --level 1
+
+FROM scratch AS archives
+COPY --from=build /src/dist/release/ /
 
 FROM ${BASE}
 # RocksDB needs libatomic1. tini runs as PID 1, forwards signals and reaps zombie processes.
-RUN apt-get update \
- && apt-get install -y --no-install-recommends libatomic1 tini \
- && rm -rf /var/lib/apt/lists/*
-WORKDIR /opt/milena
-COPY --from=dependencies /src/node_modules node_modules
-COPY --from=build --chown=10001:10001 /src/dist/apps apps
-COPY docker/entrypoint.sh docker/health-check.cjs ./
-RUN mkdir -p /etc/milena /var/lib/milena && chown 10001:10001 /var/lib/milena
+RUN dpkg --status libatomic1 tini >/dev/null 2>&1 \
+ || { apt-get update && apt-get install -y --no-install-recommends libatomic1 tini && rm -rf /var/lib/apt/lists/*; }
 ARG APP
-# MALLOC_TRIM_THRESHOLD_ makes glibc return freed memory after a burst. By default glibc retains up to 64 MiB.
-ENV MILENA_APP=${APP} NODE_ENV=production KAFKA_LOG_DIRS=/var/lib/milena MALLOC_TRIM_THRESHOLD_=131072
+# Group 0 may write to the data directory too, because OpenShift runs a container as an arbitrary user of that group.
+RUN --mount=type=bind,from=archives,target=/mnt \
+    service=${APP:?set it with --build-arg} && { [ "$service" != milena ] || service=cli; } \
+ && set -- /mnt/milena-"$service"-*-linux-"$(uname -m | sed 's/x86_64/x64/; s/aarch64/arm64/')".tar.gz \
+ && { [ $# -eq 1 ] && [ -f "$1" ] || { echo "expected exactly one archive for APP=$APP, but found: $*" >&2; exit 1; }; } \
+ && mkdir -p /opt/milena /etc/milena \
+ && tar -xzf "$1" -C /opt/milena --strip-components=1 \
+ && install -d -o 10001 -g 0 -m 0770 /var/lib/milena
+COPY docker/entrypoint.sh docker/health-check.cjs /opt/milena/
+ARG VERSION=unreleased
+ARG REVISION=unknown
+LABEL org.opencontainers.image.title="milena-${APP}" \
+      org.opencontainers.image.description="Milena, a Kafka-compatible event-streaming platform: ${APP}" \
+      org.opencontainers.image.version="${VERSION}" \
+      org.opencontainers.image.revision="${REVISION}" \
+      org.opencontainers.image.licenses="Apache-2.0"
+ENV MILENA_APP=${APP} NODE_ENV=production PATH=/opt/milena/bin:/opt/milena/runtime/bin:/usr/local/bin:/usr/bin:/bin
+WORKDIR /opt/milena
 USER 10001:10001
 VOLUME /var/lib/milena
 STOPSIGNAL SIGTERM
-HEALTHCHECK --interval=5s --timeout=4s --start-period=30s CMD ["node", "health-check.cjs"]
+HEALTHCHECK --interval=5s --timeout=4s --start-period=30s CMD ["node", "/opt/milena/health-check.cjs"]
 ENTRYPOINT ["tini", "--", "/opt/milena/entrypoint.sh"]

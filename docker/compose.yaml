@@ -8,21 +8,22 @@
 #   http://127.0.0.1:16686 shows the traces
 x-environment: &environment
   KAFKA_CONTROLLER_LISTENER_NAMES: CONTROLLER
-  KAFKA_CONTROLLER_QUORUM_VOTERS: 101@controller-101:9093,102@controller-102:9093,103@controller-103:9093
+  KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS: controller-101:9093,controller-102:9093,controller-103:9093
   # The ports are published on loopback only. Before you expose them, follow docs/security/secure-a-cluster.md.
   KAFKA_ALLOW_UNAUTHENTICATED_NETWORK_ACCESS: 'true'
   KAFKA_MONITOR_LISTENERS: HTTP://:9404
   OTEL_EXPORTER_OTLP_ENDPOINT: http://jaeger:4317
   OTEL_EXPORTER_OTLP_PROTOCOL: grpc
 
-# The cluster id must not change while the volumes exist. `milena storage random-uuid` generates a new one.
+# A node with an empty volume gets the cluster id from the quorum and formats the volume.
 x-storage: &storage
   <<: *environment
-  CLUSTER_ID: ${CLUSTER_ID:-5L6g3nShT-eMCtK--X86sw}
+  KAFKA_STORAGE_AUTO_FORMAT: 'true'
 
 x-service: &service
   restart: unless-stopped
   stop_grace_period: 15s
+  read_only: true
   cap_drop: [ALL]
   security_opt: ['no-new-privileges:true']
 
@@ -37,6 +38,8 @@ x-controller: &controller
 x-controller-environment: &controller-environment
   <<: *storage
   KAFKA_PROCESS_ROLES: controller
+  # The controllers create a new cluster only if all three volumes are empty.
+  KAFKA_CONTROLLER_QUORUM_AUTO_BOOTSTRAP: 'true'
   KAFKA_LISTENERS: CONTROLLER://:9093
 
 x-broker: &broker

@@ -1,18 +1,27 @@
-// Calls grpc.health.v1.Health/Check on this container's service, and exits with 0 only if the status is SERVING.
-// Set HEALTH_ADDRESS (host:port) if the service does not listen on its default port.
+// Requests /readyz of this container's node, and exits with 0 only if the status is 200. The address comes from the
+// KAFKA_* variables or is the default. Set HEALTH_ADDRESS (host:port) if a configuration file sets another one.
 'use strict';
-const grpc = require('@grpc/grpc-js');
 
-const PORTS = { 'controller-quorum': 9093, broker: 9094, 'admin-gateway': 9644, 'zookeeper-shim': 9095 };
-const SERVING = 1;
+const variable = (name) => process.env[`KAFKA_CFG_${name}`] ?? process.env[`KAFKA_${name}`];
 
-const { HEALTH_ADDRESS = `127.0.0.1:${PORTS[process.env.MILENA_APP] ?? PORTS.broker}` } = process.env;
-const client = new grpc.Client(HEALTH_ADDRESS, grpc.credentials.createInsecure());
-client.makeUnaryRequest(
-  '/grpc.health.v1.Health/Check',
-  () => Buffer.alloc(0), // HealthCheckRequest without a service name checks the entire server
-  (bytes) => bytes[1], // HealthCheckResponse: field 1, varint, the status
-  {},
-  { deadline: Date.now() + 3000 },
-  (error, status) => process.exit(error === null && status === SERVING ? 0 : 1),
-);
+function readinessAddress() {
+  const isGateway = process.env.MILENA_APP === 'admin-gateway' || variable('PROCESS_ROLES')?.includes('gateway');
+  const listeners = variable('MONITOR_LISTENERS') || (isGateway ? (variable('ADMIN_LISTENERS') ?? 'HTTP://:8080') : '');
+  const [, host = '', port = '9404'] = /HTTP:\/\/([^,]*):(\d+)/.exec(listeners) ?? [];
+  return `${['', '0.0.0.0', '[::]'].includes(host) ? 'localhost' : host}:${port}`;
+}
+
+/** Resolves to the HTTP status, or to undefined if the request fails. */
+function statusOver(scheme) {
+  const url = `${scheme}://${process.env.HEALTH_ADDRESS ?? readinessAddress()}/readyz`;
+  // The certificate is not verified: the request stays in the container, and carries no secret.
+  const options = { rejectUnauthorized: false, signal: AbortSignal.timeout(1500) };
+  return new Promise((resolve) => {
+    const request = require(`node:${scheme}`).get(url, options, (response) => resolve(response.statusCode));
+    request.on('error', () => resolve(undefined));
+  });
+}
+
+statusOver('http')
+  .then((status) => status ?? statusOver('https'))
+  .then((status) => process.exit(status === 200 ? 0 : 1));

@@ -10,6 +10,8 @@ python3 -c 'import ensurepip' 2>/dev/null || packages+=(python3-venv)
 command -v java >/dev/null || packages+=(openjdk-17-jdk-headless)
 command -v mvn >/dev/null || packages+=(maven)
 command -v go >/dev/null || packages+=(golang)
+command -v buildah >/dev/null || packages+=(buildah)
+command -v mmdebstrap >/dev/null || packages+=(mmdebstrap debian-archive-keyring)
 { command -v cc && [ -e /usr/include/dlfcn.h ]; } >/dev/null || packages+=(gcc libc6-dev)
 [ ${#packages[@]} -gt 0 ] || exit 0
 

@@ -1,4 +1,4 @@
-import { copyFileSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { hostname, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { findCoordinator, metadata, produce } from '@milena/kafka-protocol';
@@ -71,7 +71,8 @@ describe('a configuration in the shape of a published Kafka example', () => {
     // The layout of the image.
     dir = mkdtempSync(join(tmpdir(), 'milena-published-'));
     copyFileSync(join(ROOT, 'docker', 'entrypoint.sh'), join(dir, 'entrypoint.sh'));
-    symlinkSync(join(ROOT, 'dist', 'apps'), join(dir, 'apps'));
+    mkdirSync(join(dir, 'bin'));
+    writeFileSync(join(dir, 'bin', 'milena'), `#!/bin/sh\nexec node '${bundle('milena')}' "$@"\n`, { mode: 0o755 });
   });
   afterEach(async () => {
     for (const node of nodes.splice(0).reverse()) await node.stop();

@@ -75,6 +75,10 @@ export const failingDisk = () => join(cached('failing-disk', ...fingerprint('fai
 /** Writes and reads records by librdkafka and measures it: for benchmarks. */
 export const recordClient = () => join(cached('record-client', readFileSync(clientSource, 'utf8')), 'record-client');
 
+const baseImageOptions = ['--variant=apt', '--include=libatomic1,tini', 'bookworm'];
+/** Path of a tar file with a minimal Debian, the base of the images that harness/images.mjs builds. */
+export const baseImage = () => join(cached('base-image', ...baseImageOptions), 'rootfs.tar');
+
 const olderVersions = ['20.20.2', '22.24.0'];
 const olderFolder = cached('older-nodes', ...olderVersions);
 /** Paths of the older Node versions that milena-kafka supports. */
@@ -166,6 +170,17 @@ const providers = {
         timeoutMs: 300_000,
       });
     }),
+  async baseImage() {
+    if (process.getuid?.() !== 0) throw new Error('building images needs root');
+    await run('buildah', ['--version']);
+    await once(join(baseImage(), '..'), (into) => {
+      // The machine's own Debian sources, if it has any, because they may name a mirror.
+      const sources = ['/etc/apt/sources.list.d/debian.sources'].filter(
+        (path) => existsSync(path) && readFileSync(path, 'utf8').includes('bookworm'),
+      );
+      return run('mmdebstrap', [...baseImageOptions, join(into, 'rootfs.tar'), ...sources], { timeoutMs: slowBuildMs });
+    });
+  },
   mount: async () => (await mountSmallDisk(1)).remove(),
   failingDisk: () =>
     once(join(failingDisk(), '..'), async (into) => {
