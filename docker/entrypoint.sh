@@ -5,24 +5,15 @@ set -eu
 bin=$(dirname "$0")/bin
 default_config=/etc/milena/server.properties
 
-case $MILENA_APP in
-  cli | milena)
-    is_cli=true
-    [ "${1:-server}" = server ] || exec "$bin/milena" "$@"
-    [ $# -eq 0 ] || shift
-    ;;
-  *) is_cli=false ;;
-esac
-
 config='' previous=''
 for argument; do
   case $argument in --config=*) config=${argument#--config=} ;; esac
   [ "$previous" != --config ] || config=$argument
   previous=$argument
 done
+uses_default_config=false
 if [ -z "$config" ] && [ -e $default_config ]; then
-  config=$default_config
-  set -- --config "$config" "$@"
+  config=$default_config uses_default_config=true
 fi
 
 # A variable overrides the file, so the volume is the default only if the file names no log directory.
@@ -35,6 +26,16 @@ case $MILENA_APP in
     fi
     ;;
 esac
+
+case $MILENA_APP in
+  cli | milena)
+    is_cli=true
+    [ "${1:-server}" = server ] || exec "$bin/milena" "$@"
+    [ $# -eq 0 ] || shift
+    ;;
+  *) is_cli=false ;;
+esac
+if $uses_default_config; then set -- --config "$config" "$@"; fi
 
 # The defaults below apply only to a node that is configured by variables alone, so that they never override a file.
 if [ $# -eq 0 ] && [ -z "${KAFKA_LISTENERS:-}${KAFKA_CFG_LISTENERS:-}" ] && [ -n "${KAFKA_ADVERTISED_LISTENERS:-}" ]; then

@@ -34,9 +34,9 @@ async function untilRecovered(cluster, load) {
   await until('more acknowledgements', WITHIN_MS, () => load.rows().length > before + 100);
 }
 
-async function createTopic(cluster, { cli }, name) {
+async function createTopic(cluster, release, name) {
   const settings = ['--partitions', `${partitions}`, '--replication-factor', '3', '--config', 'min.insync.replicas=2'];
-  await runCommand(cli.command, ['topic', 'create', name, ...settings, '-b', cluster.bootstrap]);
+  await runCommand(release.cli.command, ['topic', 'create', name, ...settings, '-b', cluster.bootstrap]);
 }
 
 export async function run(note) {
