@@ -140,28 +140,22 @@ services:
     environment:
       <<: *environment
       KAFKA_PROCESS_ROLES: gateway
-      KAFKA_NODE_ID: 201
       KAFKA_ADMIN_LISTENERS: GRPC://:9644,HTTP://:8080
       KAFKA_HTTP_ALLOWED_HOSTS: gateway
     ports: ['127.0.0.1:9644:9644', '127.0.0.1:8080:8080']
-    volumes: ['gateway:/var/lib/milena']
 
   shim-301:
     <<: *shim
     environment:
       <<: *shim-environment
-      KAFKA_NODE_ID: 301
       KAFKA_HTTP_ALLOWED_HOSTS: shim-301
     ports: ['127.0.0.1:2181:2181']
-    volumes: ['shim-301:/var/lib/milena']
   shim-302:
     <<: *shim
     environment:
       <<: *shim-environment
-      KAFKA_NODE_ID: 302
       KAFKA_HTTP_ALLOWED_HOSTS: shim-302
     ports: ['127.0.0.1:2281:2181']
-    volumes: ['shim-302:/var/lib/milena']
 
   # Creates a topic and produces one record with acks=all, so that Jaeger has traces to show. Then it exits.
   first-traces:
@@ -191,6 +185,3 @@ volumes:
   broker-1:
   broker-2:
   broker-3:
-  gateway:
-  shim-301:
-  shim-302:

@@ -140,10 +140,10 @@ async function aloneAndStopped({ app, grpc, monitor, properties }, folder, note)
 
 /** An invalid, a missing and a misspelt config key each cause exit code 2 and one line that names the key. */
 async function badKeys({ app, properties }, folder, note) {
-  const { 'node.id': _nodeId, ...withoutId } = properties;
+  const { 'process.roles': _roles, ...withoutRoles } = properties;
   const bad = [
     ['node.id', { ...properties, 'node.id': 'seven' }],
-    ['node.id', withoutId],
+    ['process.roles', withoutRoles],
     ['log.segmnt.bytes', { ...properties, 'log.segmnt.bytes': '1048576' }],
   ];
   for (const [key, each] of bad) {

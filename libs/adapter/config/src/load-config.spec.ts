@@ -40,6 +40,32 @@ describe('loadConfig', () => {
     return loaded.config;
   }
 
+  it.each(['gateway', 'zookeeper', 'gateway, zookeeper'])('generates the id of a %s without node.id', (roles) => {
+    const content = GATEWAY.replace('node.id=201', '').replace('gateway', roles);
+    const [first, second] = [configOf(content), configOf(content)];
+    expect(first.isDiskless).toBe(true);
+    expect(first.nodeId).toBeGreaterThanOrEqual(1_000_000_000);
+    expect(second.nodeId).not.toBe(first.nodeId);
+  });
+
+  it('uses the log directory of a gateway only together with node.id', () => {
+    expect(configOf(GATEWAY)).toMatchObject({ nodeId: 201, isDiskless: true });
+    expect(configOf(`${GATEWAY}log.dirs=/data`)).toMatchObject({ nodeId: 201, isDiskless: false });
+    expect(load(GATEWAY.replace('node.id=201', 'log.dirs=/data'))).toMatchObject({
+      config: { isDiskless: true },
+      warnings: [expect.stringContaining('log.dirs: has no effect without node.id')],
+    });
+  });
+
+  it('requires a node.id below the generated ones from a node that is also a broker', () => {
+    const combined = GATEWAY.replace('gateway', 'broker,gateway');
+    expect(configOf(combined).isDiskless).toBe(false);
+    expect(load(combined.replace('node.id=201', ''))).toMatchObject({ problems: ['node.id: is required but not set'] });
+    expect(load(combined.replace('201', '1000000000'))).toMatchObject({
+      problems: [expect.stringContaining('must be below 1000000000')],
+    });
+  });
+
   it('listens on localhost by default', () => {
     const { listeners } = configOf(BROKER);
     expect(listeners.clients.map(({ bind }) => bind)).toEqual([

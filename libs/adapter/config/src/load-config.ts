@@ -5,7 +5,7 @@ import { environmentEntries } from './environment-entries';
 import { withInterBrokerListenerName } from './inter-broker-listener';
 import { ListenerOverrides } from './listener-overrides';
 import { protocolMap } from './listener-security';
-import { nodeConfig, type NodeConfig } from './node-config';
+import { nodeConfig, unusedDirectoryWarnings, type NodeConfig } from './node-config';
 import { readProperties } from './properties-file';
 import { resolveConfigVariables } from './resolve-config-variables';
 
@@ -55,7 +55,7 @@ export function loadConfig(sources: ConfigSources): LoadedConfig {
   problems.push(...overrides.unknownListenerProblems(listeners));
   if (problems.length === 0) problems.push(...securityProblems(config));
   if (problems.length > 0) return { ok: false, problems: problems.map(problemText) };
-  return { ok: true, config, warnings: resolved.warnings.map(problemText) };
+  return { ok: true, config, warnings: [...resolved.warnings, ...unusedDirectoryWarnings(config)].map(problemText) };
 }
 
 function fileContent(path: string): { ok: true; value: string } | { ok: false; message: string } {

@@ -1,13 +1,16 @@
 import { resolve } from 'node:path';
-import type { ConfigProblem, ServerConfig } from '@milena/config-schema';
+import { isStatelessRoleSet, type ConfigProblem, type ServerConfig } from '@milena/config-schema';
+import { NO_NODE } from '@milena/model';
 import { listenerConfig, type ListenerConfig } from './listener-config';
 import type { ListenerOverrides } from './listener-overrides';
 import { listenerSecurity, type ListenerSecurity } from './listener-security';
-import { checkNodeId } from './node-id';
+import { resolveNodeId } from './node-id';
 import { quorumConfig, type QuorumConfig } from './quorum-config';
 import { serviceEndpoints, type ServiceEndpoints } from './service-endpoints';
 import { withServiceClientAuth } from './service-security';
 import { zookeeperConfig, type ZookeeperConfig } from './zookeeper-config';
+
+const DIRECTORY_KEYS = ['log.dirs', 'log.dir', 'metadata.log.dir'] as const;
 
 /** The roles of a process (`process.roles`). At least one is true. */
 export interface NodeRoles {
@@ -23,7 +26,10 @@ export interface NodeRoles {
 export interface NodeConfig {
   /** Path of the properties file as given; undefined if there is none. */
   readonly file: string | undefined;
-  /** -1 for a broker in ZooKeeper mode that has not generated its ID yet; see `withNodeId`. */
+  /**
+   * Random for a gateway or shim without `node.id`. -1 for a broker in ZooKeeper mode that has not generated its ID yet;
+   * see `withNodeId`.
+   */
   readonly nodeId: number;
   readonly roles: NodeRoles;
   /** The log directories as absolute paths; at least one, without duplicates. */
@@ -33,6 +39,8 @@ export interface NodeConfig {
    * `dataDirs`.
    */
   readonly metadataDir: string;
+  /** Whether the node is a gateway or shim that holds the metadata log in memory, and uses none of the directories. */
+  readonly isDiskless: boolean;
   readonly rack: string | undefined;
   /** Kafka's `listeners`. The listeners of the gateway, the ZooKeeper shim and monitoring are in `endpoints`. */
   readonly listeners: ListenerConfig;
@@ -56,6 +64,13 @@ export function withNodeId(config: NodeConfig, nodeId: number): NodeConfig {
   return { ...config, nodeId, server: config.server.with(new Map([['node.id', value]])) };
 }
 
+/** Returns a warning for each log directory config that a diskless node ignores. */
+export function unusedDirectoryWarnings({ server, isDiskless }: NodeConfig): readonly ConfigProblem[] {
+  const message = 'has no effect without node.id: this node holds the metadata log in memory';
+  const unused = DIRECTORY_KEYS.filter((key) => isDiskless && server.isGiven(key));
+  return unused.map((key) => ({ origin: server.origin(key), key, message }));
+}
+
 /** Builds a node's configuration from its resolved configs, and adds any errors to `problems`. */
 export function nodeConfig(
   server: ServerConfig,
@@ -74,13 +89,15 @@ export function nodeConfig(
       firstDir === '' ? 'must list at least one log directory' : 'lists the same log directory more than once';
     problems.push({ origin: server.origin('log.dirs'), key: 'log.dirs', message });
   }
-  checkNodeId(server, problems);
+  const nodeId = resolveNodeId(server, problems);
+  // A log directory belongs to one node ID, so a node with a random ID cannot use one.
+  const hasOwnDirectory = server.number('node.id') !== NO_NODE && DIRECTORY_KEYS.some((key) => server.isGiven(key));
   const zookeeper = zookeeperConfig(server, problems);
   const ofControllers = zookeeper === undefined ? server.list('controller.listener.names').slice(0, 1) : [];
   const listeners = listenerConfig(server, hostname, problems);
   return {
     file,
-    nodeId: server.number('node.id'),
+    nodeId,
     roles: {
       broker: roles.includes('broker'),
       controller: roles.includes('controller'),
@@ -89,6 +106,7 @@ export function nodeConfig(
     },
     dataDirs,
     metadataDir: resolve(server.string('metadata.log.dir') ?? firstDir),
+    isDiskless: isStatelessRoleSet(roles) && !hasOwnDirectory,
     rack: server.string('broker.rack'),
     listeners,
     endpoints: serviceEndpoints(server, problems),

@@ -24,3 +24,4 @@ export {
 export { DEVELOPMENT_DEFAULTS } from './development-defaults';
 export { replicationConfig } from './replication-config';
 export { unsupportedSecurity } from './security/unsupported-security';
+export { isStatelessRoleSet } from './stateless-roles';

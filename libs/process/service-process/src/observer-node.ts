@@ -1,7 +1,8 @@
 import { metadataLogConfig, type NodeConfig } from '@milena/config';
-import { MILENA_VERSION } from '@milena/model';
+import { MILENA_VERSION, randomUuid } from '@milena/model';
 import { NodeSecurity } from '@milena/node-security';
 import type { Connector, Platform } from '@milena/platform';
+import { createMemoryDisk } from '@milena/platform/memory';
 import {
   checkMetaProperties,
   createRaftDriver,
@@ -16,6 +17,16 @@ import { requestClusterId, type ClusterIdRequest } from './request-cluster-id';
 import { DeferredMetadataLog } from './deferred-metadata-log';
 import type { ServiceNode } from './service-node';
 
+/**
+ * Storage settings of a metadata log in memory. Retention leaves the latest snapshot and the segments after it, whose
+ * size `metadata.log.max.record.bytes.between.snapshots` limits.
+ */
+const IN_MEMORY_LOG = {
+  reserveBytes: 0,
+  logConfig: { segmentBytes: 4 * 1024 * 1024 },
+  retention: { bytes: 0, periodMs: 5_000 },
+} as const;
+
 /** Options of `createObserverNode`. */
 export interface ObserverNodeOptions {
   readonly config: NodeConfig;
@@ -28,13 +39,13 @@ export interface ObserverNodeOptions {
 /**
  * Creates the shared parts of a node without the controller role, which follows the metadata log as a Raft observer. A
  * broker's directory must already be formatted. The directory of a gateway or ZooKeeper shim holds only data that can
- * be fetched again, so it is formatted here; `metadataLog.start` stays pending until the quorum has reported the
- * cluster id. Throws `UnusableLogDirectory` if the directory belongs to another node.
+ * be fetched again, so it is formatted here, and a diskless node has none; `metadataLog.start` stays pending until the
+ * quorum has reported the cluster id. Throws `UnusableLogDirectory` if the directory belongs to another node.
  */
 export function createObserverNode(options: ObserverNodeOptions): ServiceNode {
   const { config, platform, security = new NodeSecurity(config, platform.logger) } = options;
   const connector = createGrpcConnector({ ...platform, ...security.connectorOptions() });
-  const found = readOwnMetaProperties(options);
+  const found = config.isDiskless ? undefined : readOwnMetaProperties(options);
   if (found !== undefined) {
     const metadataLog = createObserver(options, connector, found);
     return { platform, connector, metadataLog, clusterId: () => Promise.resolve(found.clusterId) };
@@ -50,7 +61,9 @@ export function createObserverNode(options: ObserverNodeOptions): ServiceNode {
       request = requestClusterId({ platform, connector, bootstrap: config.quorum.bootstrap });
       const response = await request.response;
       if (response === undefined) return undefined;
-      const properties = await formatMetadataDirectory(options, response);
+      const properties = config.isDiskless
+        ? newIdentity(options, response)
+        : await formatMetadataDirectory(options, response);
       resolveClusterId(response);
       return createObserver(options, connector, properties);
     },
@@ -70,6 +83,10 @@ function readOwnMetaProperties({ config, platform }: ObserverNodeOptions): MetaP
   return found;
 }
 
+function newIdentity({ config, platform }: ObserverNodeOptions, clusterId: string): MetaProperties {
+  return { clusterId, nodeId: config.nodeId, directoryId: randomUuid((count) => platform.random.bytes(count)) };
+}
+
 async function formatMetadataDirectory(
   { config, platform }: ObserverNodeOptions,
   clusterId: string,
@@ -87,20 +104,20 @@ function createObserver(
 ): RaftDriver {
   return createRaftDriver({
     ...properties,
-    platform,
+    platform: config.isDiskless ? { ...platform, disk: createMemoryDisk({ clock: platform.clock }) } : platform,
     role: 'observer',
     observerKind: config.roles.broker ? 'broker' : config.endpoints.zookeeper === undefined ? 'gateway' : 'shim',
     logDir: config.metadataDir,
     // A broker already locks each of its log directories.
     locksLogDir: !config.roles.broker || !config.dataDirs.includes(config.metadataDir),
     // A shim that restarts without a quorum serves read-only sessions from its disk.
-    persistsCommittedOffset: config.endpoints.zookeeper !== undefined,
+    persistsCommittedOffset: config.endpoints.zookeeper !== undefined && !config.isDiskless,
     connector,
     staticVoters: config.quorum.voters,
     bootstrapServers: config.quorum.bootstrap,
     settings: config.quorum.settings,
     softwareVersion: MILENA_VERSION,
-    ...metadataLogConfig(config.server),
+    ...(config.isDiskless ? IN_MEMORY_LOG : metadataLogConfig(config.server)),
     onFatal,
   });
 }

@@ -48,7 +48,7 @@ export function requestClusterId(options: ClusterIdRequestOptions): ClusterIdReq
 
   async function retryUntilResponse(): Promise<string | undefined> {
     const controllers = bootstrap.map(endpointText);
-    platform.logger.info('metadata log directory is not formatted: requesting the cluster id from the quorum', {
+    platform.logger.info('requesting the cluster id from the quorum', {
       controllers,
     });
     for (;;) {

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describeQuorumRpc } from '@milena/cluster-protocol';
@@ -77,6 +77,14 @@ describe('createObserverNode', () => {
     const again = create(config);
     await again.metadataLog.start();
     expect(await again.clusterId()).toBe(CLUSTER_ID);
+  });
+
+  it('writes no file for a gateway without node.id', async () => {
+    await startQuorum();
+    const node = create(configOf('gateway', -1));
+    await node.metadataLog.start();
+    expect(await node.clusterId()).toBe(CLUSTER_ID);
+    expect(readdirSync(dir)).toEqual([]);
   });
 
   it('stops while it is still requesting the cluster id', async () => {

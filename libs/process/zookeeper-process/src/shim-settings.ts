@@ -9,7 +9,8 @@ import type { ZookeeperSettings } from '@milena/zookeeper-server';
 const VERSION = '3.8.4-milena, built on 2026-11-22 00:00 UTC';
 
 /** Derives the settings of the ZooKeeper server from the node configuration. */
-export function shimSettings({ server, nodeId, endpoints, metadataDir }: NodeConfig): ZookeeperSettings {
+export function shimSettings({ server, nodeId, endpoints, metadataDir, isDiskless }: NodeConfig): ZookeeperSettings {
+  const dataDir = isDiskless ? '' : metadataDir;
   const tickTimeMs = server.number('zookeeper.tick.time.ms');
   const minMs = ifPositive(server.number('zookeeper.min.session.timeout.ms')) ?? 2 * tickTimeMs;
   const maxMs = Math.max(minMs, ifPositive(server.number('zookeeper.max.session.timeout.ms')) ?? 20 * tickTimeMs);
@@ -29,8 +30,8 @@ export function shimSettings({ server, nodeId, endpoints, metadataDir }: NodeCon
     configuration: {
       clientPort: endpoints.zookeeper?.client.port ?? 0,
       secureClientPort: endpoints.zookeeper?.secureClient?.port ?? -1,
-      dataDir: metadataDir,
-      dataLogDir: metadataDir,
+      dataDir,
+      dataLogDir: dataDir,
       tickTime: tickTimeMs,
       maxClientCnxns: server.number('zookeeper.max.client.cnxns'),
       minSessionTimeout: minMs,

@@ -36,6 +36,9 @@ export interface FormatOptions {
 /** `milena storage format`: formats the log directories of one node. */
 export async function formatStorageCommand(options: FormatOptions, environment: NodeJS.ProcessEnv): Promise<void> {
   const { config } = loadNodeConfig(options.config, environment, options.set);
+  if (config.isDiskless) {
+    throw new CommandFailure(2, 'this gateway or shim holds the metadata log in memory and has nothing to format');
+  }
   if (!isClusterId(options.clusterId)) {
     throw new CommandFailure(
       2,

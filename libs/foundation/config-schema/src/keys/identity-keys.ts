@@ -18,7 +18,7 @@ export const IDENTITY_KEYS = {
     also: -1,
     scope: 'all',
     update: 'read-only',
-    doc: 'ID of this node. It must be unique among all nodes of the cluster, whatever their roles. -1 is allowed only in ZooKeeper mode, where it requests a generated broker ID.',
+    doc: 'ID of this node. It must be unique among all nodes of the cluster, whatever their roles, and below 1000000000. A gateway or shim needs none: it then generates a higher ID at each start and holds its copy of the metadata log in memory. In ZooKeeper mode, -1 requests a generated broker ID.',
   },
   'broker.rack': {
     type: 'string',
@@ -37,7 +37,7 @@ export const IDENTITY_KEYS = {
     type: 'list',
     scope: 'all',
     update: 'read-only',
-    doc: 'Comma-separated log directories in which the node stores its data, usually one per disk (JBOD). Takes precedence over log.dir.',
+    doc: 'Comma-separated log directories in which the node stores its data, usually one per disk (JBOD). Takes precedence over log.dir. A gateway or shim stores its copy of the metadata log on disk only if both node.id and a directory are set.',
   },
   'metadata.log.dir': {
     type: 'string',

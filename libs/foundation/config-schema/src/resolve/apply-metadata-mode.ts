@@ -1,12 +1,14 @@
 import type { ConfigEntry, ConfigProblem } from '../config-value';
 import { ZOOKEEPER_MODE_KEYS } from '../keys/zookeeper-mode-keys';
+import { isStatelessRoleSet } from '../stateless-roles';
 
-/** The ID of a broker in ZooKeeper mode that will generate its ID. */
+/** The ID of a node that will generate its ID: a gateway, a shim, or a broker in ZooKeeper mode. */
 const NO_ID = -1;
 
 /**
  * Adds the configs that ZooKeeper mode implies: the broker role and `node.id`. In KRaft mode, `broker.id` is used if
- * `node.id` is missing, and the other ZooKeeper mode configs are removed with one warning each.
+ * `node.id` is missing, a gateway or shim needs neither, and the other ZooKeeper mode configs are removed with one
+ * warning each.
  */
 export function applyMetadataMode(written: Map<string, ConfigEntry>): readonly ConfigProblem[] {
   const zookeeper = written.get('zookeeper.connect');
@@ -23,6 +25,10 @@ export function applyMetadataMode(written: Map<string, ConfigEntry>): readonly C
   if (id !== undefined && !written.has('node.id')) {
     imply('node.id', id.text, id);
     written.delete('broker.id');
+  }
+  const roles = written.get('process.roles');
+  if (roles !== undefined && isStatelessRoleSet(roles.text.split(',').map((role) => role.trim()))) {
+    imply('node.id', `${NO_ID}`, roles);
   }
   const message = 'has no effect, because it applies only to ZooKeeper mode and process.roles is set';
   return Object.keys(ZOOKEEPER_MODE_KEYS).flatMap((key) => {
