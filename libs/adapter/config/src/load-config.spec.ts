@@ -66,6 +66,18 @@ describe('loadConfig', () => {
     });
   });
 
+  it('formats a controller automatically only in a dynamic quorum, which it then joins', () => {
+    const auto = 'storage.auto.format=true\n';
+    const dynamic = CONTROLLER.replace('voters=101@', 'bootstrap.servers=');
+    expect(configOf(dynamic + auto).quorum).toMatchObject({ autoFormat: true, autoJoin: true, autoBootstrap: false });
+    expect(configOf(`${dynamic}${auto}controller.quorum.auto.join.enable=false`).quorum.autoJoin).toBe(false);
+    expect(configOf(GATEWAY + auto).quorum.autoFormat).toBe(false);
+    expect(load(CONTROLLER + auto)).toMatchObject({ problems: [expect.stringContaining('a static voter')] });
+    expect(load(`${dynamic}controller.quorum.auto.bootstrap=true`)).toMatchObject({
+      problems: [expect.stringContaining('requires storage.auto.format=true')],
+    });
+  });
+
   it('listens on localhost by default', () => {
     const { listeners } = configOf(BROKER);
     expect(listeners.clients.map(({ bind }) => bind)).toEqual([

@@ -20,6 +20,10 @@ export interface QuorumConfig {
   readonly bootstrap: readonly Endpoint[];
   /** `controller.quorum.auto.join.enable`: a controller that is not a voter adds itself to the voter set. */
   readonly autoJoin: boolean;
+  /** `storage.auto.format`; always false for a node that is neither a broker nor a controller. */
+  readonly autoFormat: boolean;
+  /** `controller.quorum.auto.bootstrap`; always false for a node that is not a controller. */
+  readonly autoBootstrap: boolean;
   /** The `controller.quorum.*` timeouts and size limits. */
   readonly settings: QuorumSettings;
 }
@@ -56,9 +60,34 @@ export function quorumConfig(server: ServerConfig, problems: ConfigProblem[]): Q
   return {
     voters,
     bootstrap: bootstrap.length > 0 ? bootstrap : voters.map(({ endpoint }) => endpoint),
-    autoJoin: server.boolean('controller.quorum.auto.join.enable'),
+    ...automation(server, problems),
     settings: quorumSettings(server),
   };
+}
+
+function automation(
+  server: ServerConfig,
+  problems: ConfigProblem[],
+): Pick<QuorumConfig, 'autoJoin' | 'autoFormat' | 'autoBootstrap'> {
+  const roles = server.list('process.roles');
+  const isController = roles.includes('controller');
+  const autoFormat = server.boolean('storage.auto.format') && (isController || roles.includes('broker'));
+  const autoBootstrap = server.boolean('controller.quorum.auto.bootstrap') && isController;
+  const report = (key: 'storage.auto.format' | 'controller.quorum.auto.bootstrap', message: string): void =>
+    void problems.push({ origin: server.origin(key), key, message });
+  if (autoBootstrap && !autoFormat) report('controller.quorum.auto.bootstrap', 'requires storage.auto.format=true');
+  if (autoFormat && server.string('zookeeper.connect') !== undefined) {
+    report('storage.auto.format', 'applies only to KRaft mode; in ZooKeeper mode a broker always formats itself');
+  }
+  if (autoFormat && isController && server.list('controller.quorum.voters').length > 0) {
+    report(
+      'storage.auto.format',
+      'cannot be combined with controller.quorum.voters on a controller, because a static voter that lost its disk would vote again; use controller.quorum.bootstrap.servers',
+    );
+  }
+  const joinKey = 'controller.quorum.auto.join.enable';
+  const autoJoin = server.isGiven(joinKey) ? server.boolean(joinKey) : autoFormat;
+  return { autoJoin, autoFormat, autoBootstrap };
 }
 
 function quorumSettings(server: ServerConfig): QuorumSettings {

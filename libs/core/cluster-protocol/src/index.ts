@@ -8,6 +8,7 @@ export { fetchSnapshotRpc } from './raft/fetch-snapshot-rpc';
 export { describeQuorumRpc } from './raft/describe-quorum-rpc';
 export { readIndexRpc } from './raft/read-index-rpc';
 export { describeReplicaRpc } from './raft/describe-replica-rpc';
+export { confirmUnformattedRpc, type UnformattedController } from './raft/confirm-unformatted-rpc';
 export { addVoterRpc } from './raft/add-voter-rpc';
 export { removeVoterRpc } from './raft/remove-voter-rpc';
 export { updateVoterRpc } from './raft/update-voter-rpc';

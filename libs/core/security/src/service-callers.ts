@@ -27,7 +27,7 @@ const [RAFT, CONTROLLER, BROKER] = [
 
 /** The roles that may call each internal RPC, by method path. */
 export const SERVICE_CALLERS: ReadonlyMap<string, readonly ServiceRole[]> = new Map([
-  ...rows(RAFT, 'Vote BeginQuorumEpoch EndQuorumEpoch UpdateVoter DescribeReplica', ['controller']),
+  ...rows(RAFT, 'Vote BeginQuorumEpoch EndQuorumEpoch UpdateVoter DescribeReplica ConfirmUnformatted', ['controller']),
   // A fetch with a voter's replica key also needs the controller role, which the Raft service checks (VoterAccess).
   ...rows(RAFT, 'Fetch FetchSnapshot ReadIndex', PROCESS_ROLES),
   ...rows(RAFT, 'DescribeQuorum', SERVICE_ROLES),

@@ -20,6 +20,8 @@ export {
   type KraftVersionRange,
   ReadIndexRequestSchema,
   ReadIndexResponseSchema,
+  ConfirmUnformattedRequestSchema,
+  ConfirmUnformattedResponseSchema,
   DescribeReplicaRequestSchema,
   DescribeReplicaResponseSchema,
   AddVoterRequestSchema,

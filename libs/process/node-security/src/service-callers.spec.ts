@@ -71,7 +71,7 @@ const CLAIMS: readonly Claim[] = [
     ['zookeeper'],
     { ControllerService: 'AttachZookeeperSession RenewZookeeperSessions WriteZnodes StreamZnodeWrites' },
   ],
-  ['no identity', SERVICE_ROLES, { RaftService: 'DescribeQuorum DescribeReplica ReadIndex' }],
+  ['no identity', SERVICE_ROLES, { RaftService: 'DescribeQuorum DescribeReplica ReadIndex ConfirmUnformatted' }],
 ];
 
 const pathsOf = (rpcs: Claim[2]): string[] =>

@@ -10,6 +10,7 @@ import {
   type Service,
   type ServiceTelemetry,
 } from '@milena/telemetry';
+import { createAutoFormatter } from './auto-format/auto-formatter';
 
 /** The components from which every service is created. */
 export interface ServiceParts {
@@ -50,7 +51,10 @@ export function createMonitoredService({ config, telemetry, create, onFatal }: M
     'Audit events suppressed, and administrative changes rejected, because an audit budget was used up.',
     () => security.auditLog.overBudgetCount,
   );
-  const service = create({ config, security, outputs, onFatal, monitor });
+  const createService = (): Service => create({ config, security, outputs, onFatal, monitor });
+  // A broker or controller can be created only from formatted storage. Until then, the formatter takes its place.
+  const formatter = createAutoFormatter(config, security, outputs.logger);
+  let service = formatter ?? createService();
   const hosts = new AllowedHosts(config, 'MONITOR');
   const checked: MonitorHandler = (request, response) => hosts.reject(request, response) || monitor(request, response);
   const { monitor: endpoint } = config.endpoints;
@@ -65,7 +69,10 @@ export function createMonitoredService({ config, telemetry, create, onFatal }: M
     async start() {
       outputs.logger.info('starting', { version: MILENA_VERSION });
       if (server !== undefined && endpoint !== undefined) await open(server, endpoint, isDefault, outputs.logger);
-      if (!isStopping) await service.start();
+      if (!isStopping) await formatter?.start();
+      if (isStopping) return;
+      if (formatter !== undefined) service = createService();
+      await service.start();
     },
     async stop() {
       isStopping = true;

@@ -46,6 +46,7 @@ export {
   type MetaProperties,
 } from './storage/meta-properties';
 export {
+  BOOTSTRAP_CHECKPOINT_FILE,
   readBootstrapCheckpoint,
   UnusableBootstrapCheckpoint,
   type BootstrapCheckpoint,

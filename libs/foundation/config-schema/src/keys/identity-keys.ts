@@ -45,6 +45,14 @@ export const IDENTITY_KEYS = {
     update: 'read-only',
     doc: 'Directory that holds the KRaft metadata log. Defaults to the first entry of log.dirs. The node cannot keep running if this directory fails.',
   },
+  'storage.auto.format': {
+    type: 'boolean',
+    default: 'false',
+    scope: 'all',
+    update: 'read-only',
+    doc: 'Whether a broker or controller whose log directories are all empty requests the cluster ID from the controller quorum and formats itself. A controller then joins the quorum as a voter, in place of its former entry. A disk that is not mounted looks empty too.',
+    differs: 'Exists only in Milena.',
+  },
   'controller.listener.names': {
     type: 'list',
     required: true,
@@ -66,12 +74,20 @@ export const IDENTITY_KEYS = {
     update: 'read-only',
     doc: 'Comma-separated host:port addresses of controllers that this node contacts to discover the KRaft quorum leader. If empty, the addresses in controller.quorum.voters are used.',
   },
+  'controller.quorum.auto.bootstrap': {
+    type: 'boolean',
+    default: 'false',
+    scope: 'controller',
+    update: 'read-only',
+    doc: 'Whether the controllers found a new cluster with a random ID when every server in controller.quorum.bootstrap.servers confirms that it is unformatted. Requires storage.auto.format, and must be set on all of these controllers.',
+    differs: 'Exists only in Milena.',
+  },
   'controller.quorum.auto.join.enable': {
     type: 'boolean',
     default: 'false',
     scope: 'controller',
     update: 'read-only',
-    doc: 'Whether a controller that is not a voter adds itself to the KRaft voter set. A controller whose disk was replaced first removes its old voter entry.',
+    doc: 'Whether a controller that is not a voter adds itself to the KRaft voter set. A controller whose disk was replaced first removes its old voter entry. If not set, it follows storage.auto.format.',
   },
   'controller.quorum.election.timeout.ms': {
     type: 'int',
