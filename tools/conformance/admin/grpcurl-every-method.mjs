@@ -96,6 +96,11 @@ async function brokers(call, cluster) {
     logs.some(({ topic }) => /warm/.test(topic)),
     `ListReplicaLogs: ${JSON.stringify(logs.slice(0, 3))}`,
   );
+  await until('GetRestartCheck to let broker 1 stop', 30_000, async () => {
+    const { restartCheck } = await call('ClusterService/GetRestartCheck', { nodeId: 1 });
+    return restartCheck.safe;
+  });
+  await refused(call('ClusterService/GetRestartCheck', { nodeId: 77 }), 'NOT_FOUND', 'BROKER_ID_NOT_REGISTERED');
   await refused(call('BrokerService/GetBroker', { name: 'brokers/77' }), 'NOT_FOUND', 'BROKER_ID_NOT_REGISTERED');
   await refused(call('BrokerService/ListBrokers', { pageSize: -1 }), 'INVALID_ARGUMENT', 'INVALID_REQUEST');
 }

@@ -30,10 +30,17 @@ export function createNodeService(parts: ServiceParts): Service {
     ...(roles.zookeeper ? [new ZookeeperProcess(shared)] : []),
   ];
   const services: readonly Service[] = [base.controller, broker, ...askers].filter((each) => each !== undefined);
+  // The restart check of a broker includes the quorum if the node is also a voter.
+  const replica: Service | undefined = broker ?? base.controller;
   let isStopping = false;
   return {
     isReady: () => services.every((service) => service.isReady()),
     whyNotReady: () => services.find((service) => !service.isReady())?.whyNotReady?.(),
+    ...(replica?.checkRestart && {
+      checkRestart: replica.checkRestart.bind(replica),
+      whyNotInSync: () =>
+        isStopping ? 'the node is stopping' : (base.controller?.whyNotInSync?.() ?? broker?.whyNotInSync()),
+    }),
     async start() {
       // The broker's lock on the log directory also protects the metadata log in it.
       await broker?.open();

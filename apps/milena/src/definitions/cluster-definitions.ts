@@ -5,8 +5,17 @@ import type { ElectLeaderOptions } from '../commands/elect-leader';
 import type { FeatureChangeOptions } from '../commands/feature-commands';
 import type { ResetOffsetsOptions } from '../commands/group-offsets';
 import type { ReassignOptions } from '../commands/reassign-commands';
+import type { RestartCheckOptions } from '../commands/restart-check';
 import type { CreateOptions } from '../commands/topic-commands';
-import { bootstrapServerOption, commandConfigOption, count, outputOption, repeated } from './option-kinds';
+import {
+  bootstrapServerOption,
+  commandConfigOption,
+  count,
+  nodeId,
+  nonNegativeInteger,
+  outputOption,
+  repeated,
+} from './option-kinds';
 
 /** Adds a subcommand with the options for connecting to brokers and for the output format. */
 export function clusterCommand(parent: Command, name: string, description: string): Command {
@@ -137,7 +146,7 @@ export function addGroup(program: Command): void {
 
 /** `milena broker`. */
 export function addBroker(program: Command): void {
-  const broker = program.command('broker').description('List and describe brokers');
+  const broker = program.command('broker').description('List and describe brokers, and check whether a node may stop');
   const commands = () => import('../commands/broker-commands.js');
   clusterCommand(broker, 'list', 'List brokers with their state, replica counts and disk state').action(
     async (options: ClusterOptions) => (await commands()).listBrokers(options),
@@ -145,6 +154,14 @@ export function addBroker(program: Command): void {
   clusterCommand(broker, 'describe', 'Show the details of brokers')
     .argument('<broker...>', 'Broker ids')
     .action(async (ids: string[], options: ClusterOptions) => (await commands()).describeBrokers(ids, options));
+  clusterCommand(broker, 'restart-check', 'Check whether a broker or controller may stop now; exit code 0 if it may')
+    .argument('<node>', 'Node id of a broker or controller', nodeId)
+    .option('--wait', 'Repeat the check until the node may stop')
+    .option('--timeout <seconds>', 'How long --wait repeats the check', nonNegativeInteger, 300)
+    .option('--strict', 'Also fail if a partition or the quorum can never spare the node')
+    .action(async (id: number, options: RestartCheckOptions) =>
+      (await import('../commands/restart-check.js')).checkRestart(id, options),
+    );
 }
 
 /** `milena config`. */

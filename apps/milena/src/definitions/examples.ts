@@ -53,6 +53,10 @@ const EXAMPLES: Readonly<Record<string, readonly Example[]>> = {
   'group delete-offsets': [["Delete a group's offsets for one topic", 'milena group delete-offsets billing orders']],
   'broker list': [['List all brokers, including fenced ones', 'milena broker list']],
   'broker describe': [['Show broker 1, including its free disk space', 'milena broker describe 1']],
+  'broker restart-check': [
+    ['List the partitions that depend on broker 1', 'milena broker restart-check 1'],
+    ['Wait up to ten minutes until controller 101 may stop', 'milena broker restart-check 101 --wait --timeout 600'],
+  ],
   'config get': [
     ['Show the overridden keys of a topic', 'milena config get topic orders --changed'],
     ['Show one key of broker 1', 'milena config get broker 1 log.dirs'],

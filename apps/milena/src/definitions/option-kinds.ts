@@ -20,6 +20,13 @@ export function nonNegativeInteger(text: string): number {
   return Number(text);
 }
 
+/** Parses a node id. */
+export function nodeId(text: string): number {
+  const value = nonNegativeInteger(text);
+  if (value >= 2 ** 31) throw new InvalidArgumentError('It must be from 0 to 2147483647.');
+  return value;
+}
+
 /** Parses a count from 1 to 32767. */
 export function count(text: string): number {
   const value = nonNegativeInteger(text);

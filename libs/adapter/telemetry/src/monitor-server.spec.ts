@@ -36,11 +36,13 @@ describe('the monitor endpoint', () => {
     });
   }
 
-  it('serves its three paths and nothing else', async () => {
+  it('serves its four paths and nothing else', async () => {
     expect(await get('/metrics')).toEqual([200, 'up 1\n']);
     expect(await get('/metrics?name[]=up&name%5B%5D=down')).toEqual([200, 'up 1\nup,down']);
     expect(await get('/healthz')).toEqual([200, 'alive\n']);
     expect(await get('/readyz?verbose')).toEqual([200, 'ready\n']);
+    expect(await get('/readyz?isr=yes')).toEqual([400, 'isr must be true or false\n']);
+    expect(await get('/restart-check')).toEqual([200, '{"safe":true,"reasons":[],"warnings":[]}\n']);
     expect(await get('/metrics', 'HEAD')).toEqual([200, '']);
     expect(await get('/')).toEqual([404, '']);
     expect(await get('/metrics/../etc')).toEqual([404, '']);
@@ -49,6 +51,7 @@ describe('the monitor endpoint', () => {
   it('reports in one line why a live service is not ready', async () => {
     waitsFor = 'the quorum has no leader\nin epoch 3';
     expect(await get('/readyz')).toEqual([503, 'the quorum has no leader in epoch 3\n']);
+    expect((await get('/readyz?isr=true'))[0]).toBe(503);
     expect(await get('/healthz')).toEqual([200, 'alive\n']);
   });
 

@@ -10,6 +10,13 @@ export interface Service {
   isReady(): boolean;
   /** Returns a human-readable line about what the service is waiting for while it is not ready. */
   whyNotReady?(): string | undefined;
+  /**
+   * Returns what the service is waiting for until it has been in sync once since its start, and undefined from then
+   * on. Absent if the service has no replicas.
+   */
+  whyNotInSync?(): string | undefined;
+  /** Checks whether the service may stop now; the result is served as JSON. Absent if the service may always stop. */
+  checkRestart?(): Promise<{ readonly safe: boolean }>;
 }
 
 /** Options of `runService`. */

@@ -24,7 +24,7 @@ export interface ServiceTelemetry {
   /** The logger, tracer and meter ports of the process's `Platform`. */
   readonly outputs: { readonly logger: Logger; readonly tracer: Tracer; readonly meter: Meter };
   /** Creates the handler of the monitoring endpoints for this node's metrics and the readiness of `service`. */
-  monitor(service: Pick<Service, 'isReady' | 'whyNotReady'>): MonitorHandler;
+  monitor(service: Omit<Service, 'start' | 'stop'>): MonitorHandler;
   /** Flushes the remaining spans, with a timeout. Never rejects. */
   stop(): Promise<void>;
 }

@@ -107,3 +107,11 @@ export {
 export type { AlterConfigsResponse } from './configs/decide-configs';
 export { alterAcls, type AlterAclsRequest, type AlterAclsResponse } from './security/alter-acls';
 export { isReassigning } from './partitions/reassignment';
+export { missingIsr } from './balancing/missing-isr';
+export type { PartitionAtRisk, PartitionsAtRisk, ReadyBrokers } from './balancing/partitions-at-risk';
+export {
+  controllerRestartCheck,
+  inconclusiveRestartCheck,
+  restartCheck,
+  type RestartCheck,
+} from './balancing/restart-check';

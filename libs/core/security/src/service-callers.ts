@@ -45,7 +45,8 @@ export const SERVICE_CALLERS: ReadonlyMap<string, readonly ServiceRole[]> = new 
   ...rows(CONTROLLER, 'AttachZookeeperSession RenewZookeeperSessions WriteZnodes StreamZnodeWrites', ['zookeeper']),
   ...rows(BROKER, 'ListGroups DescribeGroup DeleteGroup ListGroupOffsets', ['gateway']),
   ...rows(BROKER, 'CommitGroupOffsets DeleteGroupOffsets FindOffsets', ['gateway']),
-  ...rows(BROKER, 'ListReplicaLogs ListTopicConfigs GetReplicationConfig', ['gateway']),
+  ...rows(BROKER, 'ListReplicaLogs ListTopicConfigs', ['gateway']),
+  ...rows(BROKER, 'GetReplicationConfig', ['gateway', 'broker']),
   // In ZooKeeper mode the controller is a broker.
   ...rows(BROKER, 'DescribeReplicaLogs', ['gateway', 'controller', 'broker']),
   ...rows('replica.v1.ReplicaControlService', 'LeaderAndIsr UpdateMetadata StopReplica', ['broker']),

@@ -1,7 +1,8 @@
 import type { NodeConfig } from '@milena/config';
+import { inconclusiveRestartCheck, missingIsr, type RestartCheck } from '@milena/controller';
 import { NodeSecurity } from '@milena/node-security';
 import { OVERALL_HEALTH } from '@milena/rpc';
-import type { RoleOptions } from '@milena/service-process';
+import { InSyncLatch, type RoleOptions } from '@milena/service-process';
 import { createBrokerServers, listen, type BrokerServers } from './broker-servers';
 import { quorumMetadata, type MetadataSource, type MetadataSourceOptions } from './metadata-source';
 import { closeLogs, openLogs, type OpenedLogs } from './open-logs';
@@ -28,6 +29,7 @@ export class BrokerProcess {
   readonly #config: NodeConfig;
   readonly #metadata: MetadataSource;
   readonly #gate: RequestGate;
+  readonly #inSync: InSyncLatch;
   #opening: Promise<OpenedLogs> | undefined;
   #servers: BrokerServers | undefined;
   #isStopping = false;
@@ -37,6 +39,7 @@ export class BrokerProcess {
     this.#config = config;
     this.#metadata = config.zookeeper === undefined ? quorumMetadata(options) : new ZookeeperMetadata(options);
     this.#gate = createRequestGate(this.#metadata.platform.timers);
+    this.#inSync = new InSyncLatch(this.#metadata.platform, () => this.#whyNotInEveryIsr());
   }
 
   /**
@@ -72,6 +75,7 @@ export class BrokerProcess {
     if (this.#isStopping) return;
     await servers.broker.start();
     this.#gate.open();
+    this.#inSync.start();
     servers.health.setServing(OVERALL_HEALTH, () => this.isReady());
     servers.health.setServing(PRODUCERS, () => this.isReady() && servers.broker.acceptsProduce);
     metadata.platform.logger.info('broker started', { clusterId: storage.clusterId });
@@ -95,11 +99,38 @@ export class BrokerProcess {
   }
 
   /**
+   * What the broker is waiting for until it has been ready and in all its ISRs once. After that the result is undefined,
+   * also without a controller, unless the broker is stopping or has lost all its log directories.
+   */
+  whyNotInSync(): string | undefined {
+    const { waitsFor } = this.#inSync;
+    if (waitsFor === undefined && this.#servers?.broker.directoryFailure === undefined) return undefined;
+    return this.isReady() && waitsFor !== undefined ? waitsFor : this.whyNotReady();
+  }
+
+  /** Checks whether this node may stop now: its partitions and, if it is also a voter, the quorum. */
+  async checkRestart(): Promise<RestartCheck> {
+    const context = this.#servers?.broker.context;
+    if (context === undefined) return inconclusiveRestartCheck(this.#config.nodeId, this.whyNotReady());
+    const check = await context.checkRestart(context.nodeId);
+    return check.ok ? check.value : inconclusiveRestartCheck(context.nodeId, check.error.message);
+  }
+
+  #whyNotInEveryIsr(): string | undefined {
+    const context = this.#servers?.broker.context;
+    // Only the image of a ready broker has its own registration; an earlier one may list its previous incarnation.
+    if (context === undefined || !this.isReady()) return this.whyNotReady();
+    const missing = missingIsr(context.image(), context.nodeId);
+    return missing && `the broker has not rejoined the ISR of ${missing.topic}-${missing.partition}`;
+  }
+
+  /**
    * Performs a time-limited controlled shutdown, then closes listeners and logs. May be called while `start` is in
    * progress.
    */
   async stop(): Promise<void> {
     this.#isStopping = true;
+    this.#inSync.stop();
     const logs = await this.#opening?.catch(() => undefined);
     const servers = this.#servers;
     if (servers === undefined) {

@@ -1,4 +1,5 @@
-import { metadataLogConfig } from '@milena/config';
+import { metadataLogConfig, type NodeConfig } from '@milena/config';
+import type { RestartCheck } from '@milena/controller';
 import { createControllerServer, znodeWriteLimits, type ControllerServer } from '@milena/controller-server';
 import { invariant, MILENA_VERSION, type Endpoint } from '@milena/model';
 import { NodeSecurity } from '@milena/node-security';
@@ -13,7 +14,8 @@ import {
   type GrpcServer,
   type HealthService,
 } from '@milena/rpc';
-import type { ServiceNode, RoleOptions } from '@milena/service-process';
+import { InSyncLatch, type RoleOptions, type ServiceNode } from '@milena/service-process';
+import { createQuorumChecks, type QuorumChecks } from './quorum-checks';
 import { serveAdminClients, type AdminClients } from './serve-admin-clients';
 /** How long in-flight calls may take to complete when the server stops. */
 const DRAIN_MS = 200;
@@ -86,7 +88,7 @@ export function createControllerProcess(options: ControllerProcessOptions): Cont
   const { clusterId } = storage;
   const node = { platform, connector, metadataLog, clusterId: () => Promise.resolve(clusterId) };
   const adminClients = serveAdminClients({ config, security, clusterId, node, controller, server });
-  return new ControllerProcess(node, { server, health, controller, adminClients, bind: listener.bind });
+  return new ControllerProcess(config, node, { server, health, controller, adminClients, bind: listener.bind });
 }
 
 interface Parts {
@@ -99,16 +101,24 @@ interface Parts {
 
 /** A KRaft controller wired to real sockets and disks. */
 export class ControllerProcess {
+  readonly #checks: QuorumChecks;
+  readonly #inSync: InSyncLatch;
   #isStopping = false;
 
   constructor(
+    config: NodeConfig,
     /**
      * The platform, connector and metadata log shared with the other roles of this process. `start` and `stop` also start
      * and stop that metadata log.
      */
     readonly node: ServiceNode,
     private readonly parts: Parts,
-  ) {}
+  ) {
+    this.#checks = createQuorumChecks(config, node);
+    this.#inSync = new InSyncLatch(node.platform, () =>
+      this.isReady() ? this.#checks.whyNotCaughtUp() : this.whyNotReady(),
+    );
+  }
 
   /**
    * Resolves when the controller listens and its Raft node has started. The health service reports when the quorum is
@@ -122,6 +132,7 @@ export class ControllerProcess {
     controller.start();
     if (this.#isStopping) return;
     await this.node.metadataLog.start();
+    this.#inSync.start();
     this.parts.health.setServing(OVERALL_HEALTH, () => this.isReady());
   }
 
@@ -137,9 +148,21 @@ export class ControllerProcess {
     return `the controller is out of contact with leader ${leaderId} of epoch ${epoch}, or has not caught up with it`;
   }
 
+  /** What the controller is waiting for until it has been a caught-up voter once; then undefined until it stops. */
+  whyNotInSync(): string | undefined {
+    return this.#inSync.waitsFor;
+  }
+
+  /** Checks whether the quorum keeps a majority of caught-up voters if this controller stops now. */
+  checkRestart(): Promise<RestartCheck> {
+    return this.#checks.checkRestart();
+  }
+
   /** Resigns leadership, then closes the metadata log and the sockets. */
   async stop(): Promise<void> {
     this.#isStopping = true;
+    this.#inSync.stop();
+    this.#checks.close();
     this.parts.health.setServing(OVERALL_HEALTH, false);
     this.parts.controller.stop();
     await this.node.metadataLog.stop();

@@ -1,5 +1,6 @@
 export { clientConnectionsMax } from './client-connections-max';
 export { createObserverNode, formatObserverStorage } from './observer-node';
-export type { ServiceNode, RoleOptions } from './service-node';
+export type { RoleOptions, ServiceNode } from './service-node';
 export { runConfiguredService, runServiceProcess, type CreateService } from './run-service-process';
 export { createMonitoredService, type ServiceParts } from './monitored-service';
+export { InSyncLatch } from './in-sync-latch';

@@ -40,11 +40,8 @@ export function createMonitoredService({ config, telemetry, create, onFatal }: M
   outputs.meter.gauge('milena_build_info', 'Always 1; the label is the version that this process runs.', () => [
     { labels: { version: MILENA_VERSION }, value: 1 },
   ]);
-  const readiness = {
-    isReady: (): boolean => service.isReady(),
-    whyNotReady: (): string | undefined => service.whyNotReady?.(),
-  };
-  const monitor = telemetry.monitor(readiness);
+  // The service needs the handler and the handler needs the service, so the handler is looked up per request.
+  const monitor: MonitorHandler = (request, response) => handler(request, response);
   const security = new NodeSecurity(config, outputs.logger);
   outputs.meter.total(
     'milena_audit_budget_exceeded_total',
@@ -55,6 +52,7 @@ export function createMonitoredService({ config, telemetry, create, onFatal }: M
   // A broker or controller can be created only from formatted storage. Until then, the formatter takes its place.
   const formatter = createAutoFormatter(config, security, outputs.logger);
   let service = formatter ?? createService();
+  let handler = telemetry.monitor(service);
   const hosts = new AllowedHosts(config, 'MONITOR');
   const checked: MonitorHandler = (request, response) => hosts.reject(request, response) || monitor(request, response);
   const { monitor: endpoint } = config.endpoints;
@@ -65,7 +63,8 @@ export function createMonitoredService({ config, telemetry, create, onFatal }: M
   const isDefault = !config.server.isGiven('monitor.listeners');
   let isStopping = false;
   return {
-    ...readiness,
+    isReady: () => service.isReady(),
+    whyNotReady: () => service.whyNotReady?.(),
     async start() {
       outputs.logger.info('starting', { version: MILENA_VERSION });
       if (server !== undefined && endpoint !== undefined) await open(server, endpoint, isDefault, outputs.logger);

@@ -24,7 +24,7 @@ export class BrokerPeers {
 
   constructor(
     private readonly options: BrokerPeersOptions,
-    purpose: 'transactions' | 'share groups',
+    purpose: 'transactions' | 'share groups' | 'restart check',
   ) {
     const { connector } = options;
     this.#channels = createChannelCache({ connector, purpose, maxConnections: CONNECTIONS_MAX });

@@ -32,6 +32,7 @@ import {
 import { createBrokerShares, serveDeadLetters, serveShareStates, type HostedShares } from '@milena/share-coordinator';
 import { addOrVerifyPartitions, serveTransactions, TransactionCoordinators } from '@milena/transaction-coordinator';
 import { serveBrokerAdmin } from './admin/broker-admin-service';
+import { RestartChecker } from './restart-checker';
 
 /** Dependencies and settings of `BrokerServer`. */
 export interface BrokerServerOptions {
@@ -87,6 +88,7 @@ export class BrokerServer {
   readonly #groups: GroupCoordinators;
   readonly #transactions: TransactionCoordinators;
   readonly #shares: HostedShares;
+  readonly #restartChecker: RestartChecker;
   #started: { readonly resolve: () => void; readonly reject: (error: Error) => void } | undefined;
   #hasFailed = false;
   #directoryFailure: Error | undefined;
@@ -151,15 +153,10 @@ export class BrokerServer {
       quorum: createQuorumLeaderChannel({ ...options, bootstrap: options.controllers ?? [] }),
       image,
       waitForMetadata,
+      checkRestart: (id) => this.#restartChecker.check(id),
     };
-    serveTransactions(options.serviceHost, this.#transactions);
-    serveShareStates(options.serviceHost, this.#shares.states.here);
-    serveDeadLetters(options.serviceHost, () => this.#replicas);
-    serveBrokerAdmin(options.serviceHost, {
-      broker: this.context,
-      replicaLogs: this.#replicas.logs,
-      waitForMetadataEnd: (end, timeoutMs) => this.#follower.waitForEnd(end, timeoutMs),
-    });
+    this.#restartChecker = this.#createRestartChecker();
+    this.#serveRpcs();
     this.handleRequest = options.requestHandler(this.context);
   }
 
@@ -225,6 +222,7 @@ export class BrokerServer {
     const { brokerEpoch } = this.#lifecycle;
     const isGone = this.#lifecycle.close();
     this.context.quorum.close();
+    this.#restartChecker.close();
     this.#follower.close();
     await isGone;
     await this.#replicas.stop();
@@ -242,6 +240,24 @@ export class BrokerServer {
     for (const [index, outcome] of outcomes.entries()) {
       if (outcome.status === 'rejected' && all[index]?.failure === undefined) throw outcome.reason;
     }
+  }
+
+  #serveRpcs(): void {
+    const { serviceHost } = this.options;
+    serveTransactions(serviceHost, this.#transactions);
+    serveShareStates(serviceHost, this.#shares.states.here);
+    serveDeadLetters(serviceHost, () => this.#replicas);
+    serveBrokerAdmin(serviceHost, {
+      broker: this.context,
+      replicaLogs: this.#replicas.logs,
+      isReady: () => this.ready,
+      waitForMetadataEnd: (end, timeoutMs) => this.#follower.waitForEnd(end, timeoutMs),
+    });
+  }
+
+  #createRestartChecker(): RestartChecker {
+    const quorum = this.options.registrar === undefined ? this.context.quorum : undefined;
+    return new RestartChecker({ ...this.options, follower: this.#follower, quorum, isReady: () => this.ready });
   }
 
   #createLifecycle(principal: string): BrokerLifecycle {

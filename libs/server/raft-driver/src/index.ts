@@ -19,6 +19,7 @@ export {
 export { COMMITTED_MARK_FILE, decodeCommittedMark } from './log/committed-mark';
 export { UnusableMetadataLog } from './log/unusable-metadata-log';
 export { UnusableSnapshot } from './snapshots/unusable-snapshot';
+export { observeQuorum } from './peers/observe-quorum';
 export { createChannelCache, type ChannelCache } from './peers/channel-cache';
 export {
   createActiveControllerChannel,

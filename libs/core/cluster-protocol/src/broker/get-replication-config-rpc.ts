@@ -7,9 +7,11 @@ export interface ReplicationConfig {
   readonly offsetsReplicationFactor: number;
   readonly transactionStateReplicationFactor: number;
   readonly shareStateReplicationFactor: number;
+  /** Whether the responding broker is ready to serve its replicas. Absent if the broker is too old to report it. */
+  readonly isReady?: boolean;
 }
 
-/** Returns the replication settings of a broker, for cluster health. */
+/** Returns the replication settings of a broker, for cluster health and restart checks. */
 export const getReplicationConfigRpc = defineRpc(
   'broker.v1.BrokerAdminService/GetReplicationConfig',
   { schema: BrokerGetReplicationConfigRequestSchema, toWire: (): object => ({}), fromWire: (): object => ({}) },
@@ -21,6 +23,7 @@ export const getReplicationConfigRpc = defineRpc(
       offsetsReplicationFactor: message.offsetsReplicationFactor,
       transactionStateReplicationFactor: message.transactionStateReplicationFactor,
       shareStateReplicationFactor: message.shareStateReplicationFactor,
+      ...(message.isReady === undefined ? {} : { isReady: message.isReady }),
     }),
   },
 );

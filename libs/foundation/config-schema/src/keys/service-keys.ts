@@ -49,7 +49,7 @@ export const SERVICE_KEYS = {
     default: 'HTTP://localhost:9404',
     scope: 'all',
     update: 'read-only',
-    doc: 'Monitoring listener, as HTTP://host:port, which serves /metrics, /healthz and /readyz. Empty disables it. The default listener is skipped if its port is in use (with a warning), or if a gateway in the same process serves these paths.',
+    doc: 'Monitoring listener, as HTTP://host:port, which serves /metrics, /healthz, /readyz and /restart-check. Empty disables it. The default listener is skipped if its port is in use (with a warning), or if a gateway in the same process serves these paths.',
     differs: 'Not a Kafka config. It replaces JMX.',
   },
 } as const satisfies KeyTable;

@@ -60,6 +60,7 @@ function administered(scripted: Partial<GroupCoordinators>) {
       groups: fakeGroups(scripted),
     },
     replicaLogs: { list: unused, find: unused },
+    isReady: () => true,
     waitForMetadataEnd: unused,
   });
   return async <Request, Response>(rpc: Rpc<Request, Response>, request: Request): Promise<Response | string> => {
@@ -156,6 +157,7 @@ describe('BrokerAdminService: logs and configs', () => {
       offsetsReplicationFactor: 4,
       transactionStateReplicationFactor: 5,
       shareStateReplicationFactor: 3,
+      isReady: true,
     });
   });
 

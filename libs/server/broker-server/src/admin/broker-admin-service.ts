@@ -40,6 +40,7 @@ const METADATA_TIMEOUT_MS = 2_000;
 export interface BrokerAdminOptions {
   readonly broker: Pick<BrokerContext, 'image' | 'config' | 'groups' | 'replicaManager'>;
   readonly replicaLogs: ReplicaLogs;
+  readonly isReady: () => boolean;
   /** Waits until the broker has applied the metadata log up to `end` (exclusive). Resolves to false on timeout. */
   readonly waitForMetadataEnd: (end: number, timeoutMs: number) => Promise<boolean>;
 }
@@ -50,7 +51,7 @@ export interface BrokerAdminOptions {
  */
 export function serveBrokerAdmin(
   host: ServiceHost,
-  { broker, replicaLogs, waitForMetadataEnd }: BrokerAdminOptions,
+  { broker, replicaLogs, isReady, waitForMetadataEnd }: BrokerAdminOptions,
 ): void {
   serve(host, listGroupsRpc, (request) => listGroups(broker.groups, bounded(request)));
   serve(host, describeGroupRpc, ({ groupId }) => describeGroup(broker.groups, groupId, () => broker.image()));
@@ -69,7 +70,9 @@ export function serveBrokerAdmin(
     const found = partitions.slice(0, PARTITIONS_MAX).map((topicPartition) => replicaLogs.find(topicPartition));
     return success({ logs: found.filter((log) => log !== undefined) });
   });
-  serve(host, getReplicationConfigRpc, () => success(replicationConfig(broker.config.server)));
+  serve(host, getReplicationConfigRpc, () =>
+    success({ ...replicationConfig(broker.config.server), isReady: isReady() }),
+  );
   serve(host, listTopicConfigsRpc, async ({ topic, metadataEnd }) => {
     if (await waitForMetadataEnd(metadataEnd, METADATA_TIMEOUT_MS)) return topicConfigs(broker, topic);
     return failure(

@@ -5,6 +5,7 @@ import { adminMethods, type AdminResponse, type AdminCall, type AdminMethod } fr
 import { brokersReplicationConfig } from './brokers-replication-config';
 import { clusterHealth } from './cluster-health';
 import { getFeature, listFeatures, updateFeature } from './features';
+import { getRestartCheck } from './restart-check';
 import type { GatewayContext } from '../gateway-context';
 import type { ReadFields } from '../read-metadata';
 import { timestampMessage } from '../timestamp';
@@ -16,6 +17,7 @@ export function clusterService(context: GatewayContext): readonly AdminMethod[] 
   return adminMethods(ClusterService, {
     getCluster: (request, call) => getCluster(context, request, call),
     getClusterHealth: (_request, call) => getClusterHealth(context, call),
+    getRestartCheck: (request, call) => getRestartCheck(context, request, call),
     listFeatures: (request, call) => listFeatures(context, request, call),
     getFeature: (request, call) => getFeature(context, request, call),
     updateFeature: (request, call) => updateFeature(context, request, call),

@@ -322,6 +322,7 @@ export class FakeBroker {
         close() {},
       },
       image: () => this.image,
+      checkRestart: (nodeId) => Promise.resolve(success({ nodeId, safe: true, reasons: [], warnings: [] })),
       waitForMetadata: (awaited) => {
         this.awaited.push(awaited);
         return Promise.resolve(this.image.provenance.offset >= awaited);

@@ -1,0 +1,27 @@
+/** The node ids of the metadata quorum, as its leader reports them. */
+export interface QuorumMembers {
+  readonly voters: readonly number[];
+  /** The voters that have just been caught up with the leader, and the leader itself. */
+  readonly caughtUpVoters: readonly number[];
+  readonly observers: readonly number[];
+}
+
+/** The state of the metadata quorum if one of its voters stopped. */
+export interface QuorumRisk {
+  readonly voters: readonly number[];
+  /** The voters that are caught up, without the one that would stop. */
+  readonly remainingVoters: readonly number[];
+  /** The number of voters that the quorum needs. */
+  readonly majority: number;
+  /** Whether the majority would be lost although all other voters are caught up: there are fewer than three voters. */
+  readonly neverSafe: boolean;
+}
+
+/** Returns what would remain of the quorum if `nodeId` stopped now, or undefined if that node is not a voter. */
+export function quorumRisk({ voters, caughtUpVoters }: QuorumMembers, nodeId: number): QuorumRisk | undefined {
+  if (!voters.includes(nodeId)) return undefined;
+  const remainingVoters = caughtUpVoters.filter((id) => id !== nodeId);
+  const majority = Math.floor(voters.length / 2) + 1;
+  const neverSafe = remainingVoters.length < majority && remainingVoters.length === voters.length - 1;
+  return { voters, remainingVoters, majority, neverSafe };
+}

@@ -1,0 +1,74 @@
+import { BrokerPeers, type BrokerConfig } from '@milena/broker-lifecycle';
+import { getReplicationConfigRpc, readIndexRpc, readyBrokers } from '@milena/cluster-protocol';
+import { inconclusiveRestartCheck, restartCheck, type RestartCheck } from '@milena/controller';
+import type { MetadataFollower } from '@milena/metadata-follower';
+import { errorInfo, success, type Result } from '@milena/model';
+import type { Connector, Platform } from '@milena/platform';
+import { observeQuorum, type MetadataLog, type QuorumLeaderChannel } from '@milena/raft-driver';
+
+/** Timeout of each step: the responses of the brokers, the read index, and catching up with it. */
+const STEP_TIMEOUT_MS = 2_000;
+
+/** Dependencies of `RestartChecker`. */
+export interface RestartCheckerOptions {
+  readonly platform: Platform;
+  readonly config: BrokerConfig;
+  readonly connector: Connector;
+  readonly metadataLog: Pick<MetadataLog, 'leader'>;
+  readonly follower: Pick<MetadataFollower, 'image' | 'waitForEnd'>;
+  /** Undefined in ZooKeeper mode. */
+  readonly quorum: QuorumLeaderChannel | undefined;
+  /** Whether this broker is registered, unfenced and in contact with the controller. */
+  readonly isReady: () => boolean;
+}
+
+/** Collects the current state of the cluster on a broker, and checks whether a node may stop. */
+export class RestartChecker {
+  readonly #peers: BrokerPeers;
+
+  constructor(private readonly options: RestartCheckerOptions) {
+    this.#peers = new BrokerPeers({ ...options, image: () => options.follower.image }, 'restart check');
+  }
+
+  /** Checks this broker or any other node. Fails with BROKER_ID_NOT_REGISTERED if the cluster does not know the node. */
+  async check(nodeId: number): Promise<Result<RestartCheck>> {
+    const { platform, config, follower, quorum } = this.options;
+    const fetchTimeoutMs = config.server.number('controller.quorum.fetch.timeout.ms');
+    const [ready, members] = await Promise.all([
+      readyBrokers(follower.image, (id) =>
+        this.#peers.call(id, getReplicationConfigRpc, {}, { timeoutMs: STEP_TIMEOUT_MS }),
+      ),
+      quorum && observeQuorum({ platform, quorum, nodeId, fetchTimeoutMs }),
+    ]);
+    if (members?.ok === false) return success(inconclusiveRestartCheck(nodeId, members.error.message));
+    // The image is read last, so that it has the registration of each broker that responded, and with it the removal
+    // of that broker's previous incarnation from the ISRs.
+    const stale = quorum === undefined ? this.#whyNoController(ready) : await this.#catchUp(quorum);
+    if (stale !== undefined) return success(inconclusiveRestartCheck(nodeId, stale));
+    return restartCheck(nodeId, { image: follower.image, readyBrokers: ready, quorum: members?.value });
+  }
+
+  close(): void {
+    this.#peers.close();
+  }
+
+  /** Waits until the image has everything that is committed. Resolves to the reason if that fails. */
+  async #catchUp(quorum: QuorumLeaderChannel): Promise<string | undefined> {
+    const { config, follower } = this.options;
+    const request = { type: 'readIndex', clusterId: config.clusterId, timeoutMs: STEP_TIMEOUT_MS } as const;
+    const response = await quorum.send(readIndexRpc, request, { kind: 'read', timeoutMs: STEP_TIMEOUT_MS });
+    if (!response.ok) return response.error.message;
+    const { error, readIndex } = response.value;
+    if (error !== 'NONE' || readIndex === undefined) return errorInfo(error).text;
+    if (await follower.waitForEnd(readIndex, STEP_TIMEOUT_MS)) return undefined;
+    return `broker ${config.nodeId} has not caught up with the metadata log`;
+  }
+
+  /** ZooKeeper mode has no read index. The image counts as current while the controller that pushes it is alive. */
+  #whyNoController(ready: ReadonlyMap<number, number>): string | undefined {
+    const { config, metadataLog, isReady } = this.options;
+    const { leaderId } = metadataLog.leader();
+    if (isReady() && leaderId !== undefined && ready.has(leaderId)) return undefined;
+    return `broker ${config.nodeId} is not in contact with an active controller`;
+  }
+}

@@ -1,0 +1,51 @@
+import { describeQuorumRpc, getReplicationConfigRpc } from '@milena/cluster-protocol';
+import { success } from '@milena/model';
+import { broker, GatewayFixture, served, topic } from '../testing/gateway-fixture';
+
+const METHOD = 'ClusterService/GetRestartCheck';
+
+/** A partition on brokers 1 and 2. Only broker 2 responds, with `response`. */
+async function clusterWith(response: { readonly minInsyncReplicas: number; readonly isReady?: boolean }) {
+  const fixture = await GatewayFixture.with([broker(1), broker(2), ...topic('t', 1, [1])]);
+  const quorum = { type: 'describeQuorum', error: 'NONE', clusterId: 'cluster', leaderId: 101, epoch: 1 } as const;
+  fixture.server(
+    'controller',
+    9093,
+    served(describeQuorumRpc, () => success({ ...quorum, voters: [], observers: [] })),
+  );
+  const factors = { offsetsReplicationFactor: 3, transactionStateReplicationFactor: 3, shareStateReplicationFactor: 3 };
+  fixture.server(
+    'broker2',
+    9094,
+    served(getReplicationConfigRpc, () => success({ ...factors, ...response })),
+  );
+  return fixture;
+}
+
+describe('GetRestartCheck', () => {
+  it("uses the brokers' min.insync.replicas, not the gateway's, also that of an older broker", async () => {
+    const fixture = await clusterWith({ minInsyncReplicas: 2 });
+    expect((await fixture.call(METHOD, { nodeId: 1 }))['restartCheck']).toMatchObject({
+      safe: true,
+      neverSafe: { count: 1, partitions: [{ name: 'topics/t/partitions/0', minInsyncReplicas: 2 }] },
+    });
+  });
+
+  it('does not count a restarted broker whose previous incarnation is still in the ISR', async () => {
+    const fixture = await clusterWith({ minInsyncReplicas: 1, isReady: false });
+    expect((await fixture.call(METHOD, { nodeId: 1 }))['restartCheck']).toMatchObject({ offline: { count: 1 } });
+  });
+
+  it('is not safe without a controller', async () => {
+    const fixture = await GatewayFixture.with([broker(1)]);
+    fixture.isControllerUp = false;
+    const { restartCheck } = await fixture.call(METHOD, { nodeId: 1 });
+    expect(restartCheck).toEqual({ nodeId: 1, safe: false, reasons: [expect.stringContaining('unknown')] });
+  });
+
+  it('rejects a missing and an unknown node id', async () => {
+    const fixture = await clusterWith({ minInsyncReplicas: 1 });
+    expect((await fixture.call(METHOD)).failure?.code).toBe('INVALID_REQUEST');
+    expect((await fixture.call(METHOD, { nodeId: 7 })).failure?.code).toBe('BROKER_ID_NOT_REGISTERED');
+  });
+});
