@@ -31,8 +31,12 @@ const rolesOf = {
 const everyProcess = 'Every process';
 /** The section that does not apply, because this cluster runs in KRaft mode. */
 const notHere = 'Broker in ZooKeeper mode';
-/** Shown once a client pushes its own metrics, which none does here. */
-const pushed = 'milena_client_metric';
+/** Metrics that need what this cluster lacks: a client that pushes its own metrics, TLS, or tracing. */
+const conditional = new Set([
+  'milena_client_metric',
+  'milena_certificate_expiry_timestamp_seconds',
+  'milena_tracing_skipped_requests_total',
+]);
 
 /** Names of the document's tables, by heading. */
 function documented() {
@@ -92,8 +96,9 @@ async function scrapeAll(cluster) {
 
 function namesExist(pages) {
   const missing = [];
-  for (const [heading, names] of documented()) {
+  for (const [heading, all] of documented()) {
     if (heading === notHere) continue;
+    const names = all.filter((each) => !conditional.has(each));
     if (heading === everyProcess)
       for (const { name, families } of pages)
         missing.push(...names.filter((each) => !families.has(each)).map((each) => `${each} (${name})`));
@@ -102,7 +107,7 @@ function namesExist(pages) {
       expect(roles !== undefined, `docs/reference/metrics.md has a heading this case does not know: ${heading}`);
       const told = pages.filter(({ role }) => roles.includes(role));
       const shown = (each) => told.some(({ families }) => families.has(each));
-      const unseen = names.filter((each) => each !== pushed && !shown(each));
+      const unseen = names.filter((each) => !shown(each));
       missing.push(...unseen.map((each) => `${each} (${heading})`));
     }
   }

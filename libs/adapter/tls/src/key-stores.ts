@@ -3,6 +3,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls';
 import { SERVER_KEYS } from '@milena/config-schema';
 import type { Logger } from '@milena/platform';
+import { earliestExpiryMs } from './earliest-expiry';
 import { isJks, jksKeystore, jksTruststore } from './jks-content';
 import { peerCertificate } from './peer-certificate';
 import { pemContent, pkcs12Content, type StoreContent } from './store-content';
@@ -14,6 +15,13 @@ export type SslKeys = (key: Extract<keyof typeof SERVER_KEYS, `ssl.${string}`>) 
 export interface LoadedStores {
   readonly options: SecureContextOptions;
   readonly context: SecureContext;
+}
+
+/** When the first certificate of a store expires. */
+export interface StoreExpiry {
+  readonly store: 'keystore' | 'truststore';
+  /** Milliseconds since the epoch. */
+  readonly expiresMs: number;
 }
 
 const CHECK_INTERVAL_MS = 1_000;
@@ -95,6 +103,8 @@ export interface KeyStoresOptions {
 export class KeyStores {
   #loaded: LoadedStores;
   #stamp: string;
+  /** Computed on first use after each load, because a truststore can have hundreds of certificates. */
+  #expiries: readonly StoreExpiry[] | undefined;
   #checkedAtMs = -Infinity;
 
   /** Throws an error that names the store if one cannot be loaded. */
@@ -120,6 +130,7 @@ export class KeyStores {
     this.#stamp = stamp;
     try {
       this.#loaded = this.#load();
+      this.#expiries = undefined;
       this.logger.info('reloaded TLS certificates');
     } catch (error) {
       this.logger.error('failed to reload TLS certificates; the previous ones stay in use', {
@@ -127,6 +138,16 @@ export class KeyStores {
       });
     }
     return this.#loaded;
+  }
+
+  /** Returns the expiry of each configured store, for the certificates that a new connection would use. */
+  expiries(): readonly StoreExpiry[] {
+    const { cert, ca } = this.current().options;
+    const expiryOf = (store: StoreExpiry['store'], pem: typeof ca): StoreExpiry[] => {
+      const expiresMs = earliestExpiryMs([pem].flat().join(''));
+      return expiresMs === undefined ? [] : [{ store, expiresMs }];
+    };
+    return (this.#expiries ??= [...expiryOf('keystore', cert), ...expiryOf('truststore', ca)]);
   }
 
   #load(): LoadedStores {

@@ -4,7 +4,7 @@ import { AuditLog } from '@milena/audit-log';
 import { SaslAuthenticator, PasswordVerifier } from '@milena/authentication';
 import { servicesUseTls, type NodeConfig } from '@milena/config';
 import type { SharedPort } from '@milena/connection-admission';
-import type { CallContext, Logger } from '@milena/platform';
+import type { CallContext, Logger, MetricSample } from '@milena/platform';
 import type { GrpcConnectorOptions, GrpcServerOptions } from '@milena/rpc';
 import { mayCall, principalMapper, roleUri, serverRole, type Audit } from '@milena/security';
 import { clientOptions, createHandshake, KeyStores, type Handshake, type SslKeys } from '@milena/tls';
@@ -20,6 +20,8 @@ export class NodeSecurity {
   readonly auditLog: AuditLog;
   readonly audit: Audit;
   readonly #passwords = new PasswordVerifier();
+  /** The stores of each TLS listener in use. Several instances for one listener read the same files. */
+  readonly #storesByListener = new Map<string, KeyStores>();
 
   constructor(
     readonly config: NodeConfig,
@@ -40,6 +42,7 @@ export class NodeSecurity {
     return withListenerInErrors(listener, () => {
       const principalOf = this.#principalMapper(listener);
       const stores = new KeyStores((key) => keys().text(key), this.logger.child({ listener }));
+      this.#storesByListener.set(listener, stores);
       return createHandshake({
         stores,
         clientAuth,
@@ -48,6 +51,13 @@ export class NodeSecurity {
         onRejected: this.#onHandshakeFailure(listener),
       });
     });
+  }
+
+  /** When the first certificate of each store expires, in seconds since the epoch, labelled `listener` and `store`. */
+  certificateExpiries(): readonly MetricSample[] {
+    return [...this.#storesByListener].flatMap(([listener, stores]) =>
+      stores.expiries().map(({ store, expiresMs }) => ({ labels: { listener, store }, value: expiresMs / 1000 })),
+    );
   }
 
   /** The SASL authenticator of a listener; undefined if the listener has no SASL. */
@@ -180,7 +190,9 @@ export class NodeSecurity {
     const keys = this.config.security(listener).keys();
     const text: SslKeys = (key) => (key === 'ssl.enabled.protocols' ? versions : keys.text(key));
     const checkUris = (uris: readonly string[]): void => checkOwnRoles(this.config, listener, uris);
-    return new KeyStores(text, this.logger.child({ listener }), { checkUris });
+    const stores = new KeyStores(text, this.logger.child({ listener }), { checkUris });
+    this.#storesByListener.set(listener, stores);
+    return stores;
   }
 
   #onHandshakeFailure(listener: string): (facts: object) => void {

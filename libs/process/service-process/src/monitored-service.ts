@@ -48,6 +48,11 @@ export function createMonitoredService({ config, telemetry, create, onFatal }: M
     'Audit events suppressed, and administrative changes rejected, because an audit budget was used up.',
     () => security.auditLog.overBudgetCount,
   );
+  outputs.meter.gauge(
+    'milena_certificate_expiry_timestamp_seconds',
+    'Time at which the first certificate of a keystore or truststore expires.',
+    () => security.certificateExpiries(),
+  );
   const createService = (): Service => create({ config, security, outputs, onFatal, monitor });
   // A broker or controller can be created only from formatted storage. Until then, the formatter takes its place.
   const formatter = createAutoFormatter(config, security, outputs.logger);
@@ -70,7 +75,10 @@ export function createMonitoredService({ config, telemetry, create, onFatal }: M
       if (server !== undefined && endpoint !== undefined) await open(server, endpoint, isDefault, outputs.logger);
       if (!isStopping) await formatter?.start();
       if (isStopping) return;
-      if (formatter !== undefined) service = createService();
+      if (formatter !== undefined) {
+        service = createService();
+        handler = telemetry.monitor(service);
+      }
       await service.start();
     },
     async stop() {

@@ -14,7 +14,7 @@ import { unknownVersionResponse } from './cluster/api-versions';
 import { CloseConnection } from './close-connection';
 import { errorsIn } from './errors-in';
 import { guarded } from './permissions/guarded';
-import { createRequestMetrics } from './request-metrics';
+import { createRequestMetrics, type RequestMetrics } from './request-metrics';
 import { requestSpan } from './request-span';
 import { createSaslSessions } from './security/sasl-session';
 import { mapInSlices } from './map-in-slices';
@@ -48,7 +48,7 @@ export function createApiDispatcher<Parts extends Omit<Shared, 'advertisedApis'>
     maxVersion: versions.max,
   }));
   const shared = { ...parts, advertisedApis };
-  const measure = createRequestMetrics(meter);
+  const metricsOf = createRequestMetrics(meter);
   const authorizer = new Authorizer(broker.config.server, (event) => ports.audit?.(event));
   const sessionOf = createSaslSessions(broker, ports);
 
@@ -69,17 +69,23 @@ export function createApiDispatcher<Parts extends Omit<Shared, 'advertisedApis'>
     if (pause !== undefined) await pause;
     const startedMs = clock.monotonicMs();
     const access = authorizer.access(broker.image(), connection, handler.api.name);
+    const metrics = metricsOf(handler.api.name);
     try {
-      return await invokeHandler<Parts>(handler, { header, reader }, shared, { connection, turn, access, sasl });
+      return await invokeHandler<Parts>(handler, { header, reader, metrics }, shared, {
+        connection,
+        turn,
+        access,
+        sasl,
+      });
     } finally {
-      measure(handler.api, header.apiVersion, clock.monotonicMs() - startedMs);
+      metrics.recordRequest(header.apiVersion, clock.monotonicMs() - startedMs);
     }
   };
 }
 
 async function invokeHandler<Parts>(
   handler: ApiHandler<Api, Parts & NodeRequestContext>,
-  { header, reader }: { readonly header: RequestHeader; readonly reader: ByteReader },
+  { header, reader, metrics }: Readonly<{ header: RequestHeader; reader: ByteReader; metrics: RequestMetrics }>,
   shared: NoInfer<Parts> & Shared,
   { connection, turn, access, sasl }: Pick<NodeRequestContext, OfConnection>,
 ): Promise<Frame | undefined> {
@@ -118,7 +124,9 @@ async function invokeHandler<Parts>(
     const throttleTimeMs = isCounted
       ? throttle.after(api, { connection, clientId, requestBytes, response, workMs })
       : 0;
+    metrics.recordPhases(workMs, decodeMs + clock.monotonicMs() - decodedMs - workMs, throttleTimeMs);
     if (response === undefined) return undefined;
+    metrics.recordErrors(response);
     const body = throttleTimeMs > 0 ? { ...response, throttleTimeMs } : response;
     const parts = api.encodeResponseInParts(apiVersion, correlationId, body);
     if (parts === undefined) return api.encodeResponse(apiVersion, correlationId, body);

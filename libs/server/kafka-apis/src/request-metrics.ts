@@ -1,39 +1,85 @@
+import { errorName } from '@milena/model';
 import type { Counter, Distribution, Meter } from '@milena/platform';
-
-/** Records the metrics of one completed request. */
-export type MeasureRequest = (api: { readonly name: string }, version: number, totalMs: number) => void;
-
-interface ApiMetrics {
-  readonly totalTime: Distribution;
-  /** Request counters indexed by API version. Only versions that have been used have a series. */
-  readonly requests: (Counter | undefined)[];
-}
 
 const PREFIX = 'kafka_network_requestmetrics';
 
-/** Kafka's RequestMetrics (kafka.network:type=RequestMetrics), by API. */
-export function createRequestMetrics(meter: Meter): MeasureRequest {
-  const apis = new Map<string, ApiMetrics>();
+/**
+ * Kafka's RequestMetrics (kafka.network:type=RequestMetrics) of one API. Recording allocates only for the first use of
+ * a version or an error code, which creates its series.
+ */
+export class RequestMetrics {
+  readonly #totalTime: Distribution;
+  readonly #localTime: Distribution;
+  readonly #remoteTime: Distribution;
+  readonly #throttleTime: Distribution;
+  readonly #requestsByVersion: (Counter | undefined)[] = [];
+  readonly #errorsByCode = new Map<number, Counter>();
 
-  function metricsOf(request: string): ApiMetrics {
-    let metrics = apis.get(request);
-    if (metrics === undefined) {
-      const help = 'Total time from request to response in milliseconds, by API.';
-      metrics = { totalTime: meter.quantiles(`${PREFIX}_totaltimems`, help, { request }), requests: [] };
-      apis.set(request, metrics);
-    }
-    return metrics;
+  constructor(
+    private readonly meter: Meter,
+    private readonly request: string,
+  ) {
+    const time = (phase: string, what: string): Distribution =>
+      meter.quantiles(`${PREFIX}_${phase}timems`, `${what} in milliseconds, by API.`, { request });
+    this.#totalTime = time('total', 'Total time from request to response');
+    this.#localTime = time('local', 'Time to decode a request and run its handler until the handler first waits');
+    this.#remoteTime = time('remote', 'Time from the first wait of a handler to its result');
+    this.#throttleTime = time('throttle', 'Throttle time that a response imposed on the client');
   }
 
-  function requestsOf(request: string, version: number): Counter {
-    const labels = { request, version: `${version}` };
-    return meter.counter(`${PREFIX}_requests_total`, 'Requests by API and version.', labels);
-  }
-
-  return ({ name }, version, totalMs) => {
-    const { requests, totalTime } = metricsOf(name);
-    totalTime.record(totalMs);
-    const counter = (requests[version] ??= requestsOf(name, version));
+  /** Records a request that has ended, with or without a response. */
+  recordRequest(version: number, totalMs: number): void {
+    this.#totalTime.record(totalMs);
+    const counter = (this.#requestsByVersion[version] ??= this.meter.counter(
+      `${PREFIX}_requests_total`,
+      'Requests by API and version.',
+      { request: this.request, version: `${version}` },
+    ));
     counter.add(1);
+  }
+
+  /** Records the phases of a request whose handler has returned. */
+  recordPhases(localMs: number, remoteMs: number, throttleMs: number): void {
+    this.#localTime.record(localMs);
+    this.#remoteTime.record(Math.max(0, remoteMs));
+    this.#throttleTime.record(throttleMs);
+  }
+
+  /** Counts every error code in a response and in its nested arrays. NONE counts too, as in Kafka. */
+  recordErrors(struct: object): void {
+    for (const field in struct) {
+      const value = (struct as Record<string, unknown>)[field];
+      if (typeof value === 'number') {
+        if (field === 'errorCode' || field === 'partitionErrorCode' || field === 'acknowledgeErrorCode')
+          this.#errorsOf(value).add(1);
+      } else if (Array.isArray(value)) {
+        // All elements have one type, so an array of numbers, strings or buffers ends at its first element.
+        for (let index = 0; isStruct(value[index]); index++) this.recordErrors(value[index] as object);
+      }
+    }
+  }
+
+  #errorsOf(code: number): Counter {
+    let counter = this.#errorsByCode.get(code);
+    if (counter === undefined) {
+      const labels = { request: this.request, error: errorName(code) };
+      counter = this.meter.counter(`${PREFIX}_errors_total`, 'Error codes in responses, by API and error.', labels);
+      this.#errorsByCode.set(code, counter);
+    }
+    return counter;
+  }
+}
+
+function isStruct(value: unknown): boolean {
+  return typeof value === 'object' && value !== null && !ArrayBuffer.isView(value);
+}
+
+/** Returns a function that gives the metrics of an API by its name. An API has series only once it has been used. */
+export function createRequestMetrics(meter: Meter): (request: string) => RequestMetrics {
+  const apis = new Map<string, RequestMetrics>();
+  return (request) => {
+    let metrics = apis.get(request);
+    if (metrics === undefined) apis.set(request, (metrics = new RequestMetrics(meter, request)));
+    return metrics;
   };
 }

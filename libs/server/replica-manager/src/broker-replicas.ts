@@ -37,6 +37,7 @@ import { ProducePurgatory } from './produce/produce-purgatory';
 import { prepareEntries } from './produce/prepare-entries';
 import { writeMarkers } from './produce/write-markers';
 import { createReplicaFetchers } from './replication/create-replica-fetchers';
+import { registerFetcherMetrics } from './replication/fetcher-metrics';
 import type { ReplicaFetchers } from './replication/replica-fetchers';
 import type { ReplicaManager } from './replica-manager';
 import { registerReplicaMetrics, type IsrChangeCounters } from './replication/replica-metrics';
@@ -146,6 +147,10 @@ export class BrokerReplicas implements ReplicaManager {
     const served = { clusterId, hosted: this.#hosted, followers: this.#followers, image, logger, together };
     serveReplicas(options.serviceHost, {
       ...served,
+      bytesOut: platform.meter.counter(
+        'kafka_server_brokertopicmetrics_replicationbytesout_total',
+        'Bytes of record batches sent to followers.',
+      ),
       clock: platform.clock,
       tracer: platform.tracer,
       tracedAppends: this.#tracedAppends,
@@ -272,6 +277,7 @@ export class BrokerReplicas implements ReplicaManager {
     const { platform, image } = this.options;
     const { meter } = platform;
     registerTrafficMetrics(meter, this.#traffic, this.#hosted);
+    registerFetcherMetrics(meter, this.#fetchers);
     registerDiskMetrics(meter, this.directories);
     registerCleanerMetrics(meter, this.#cleaner, this.directories);
     registerPartitionMetrics(meter, { hosted: this.#hosted, image });

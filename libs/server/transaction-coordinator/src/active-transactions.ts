@@ -44,6 +44,8 @@ export interface TransactionParts extends CoordinatorDependencies {
    * `isOver`).
    */
   readonly finish: (decided: DecidedTransaction, isOver: () => boolean) => Promise<boolean>;
+  /** Counts a prepared transaction whose markers have all been written. */
+  readonly countCompleted: (prepared: Transaction) => void;
 }
 
 /** A function that decides a transaction request on the given image. */
@@ -189,6 +191,7 @@ export class ActiveTransactions extends ReplicatedCoordinator<TransactionsImage,
     const trace = this.#traces?.find(transactionalId);
     const decided = { transactionalId, transaction, coordinatorEpoch, decision: (this.#decisions += 1), trace };
     const isDone = await this.parts.finish(decided, () => this.#isClosed);
+    if (isDone) this.parts.countCompleted(transaction);
     // Until this is written the producer cannot begin its next transaction.
     for (let isKnown = !isDone; !isKnown && !this.#isClosed;) {
       const completed = await this.#submit('transaction completion', (image, { wallMs }) =>

@@ -29,6 +29,7 @@ import { ActiveTransactions, type Decide, type TransactionParts } from './active
 import { spanOfMarkerAppend } from './marker-spans';
 import { MarkerWriter } from './marker-writer';
 import { writeTransactionEnds, type OffsetsMarkerWriter } from './write-transaction-ends';
+import { registerTransactionMetrics } from './transaction-metrics';
 import { WrittenDecisions } from './written-decisions';
 
 /** Timeout for a request to a transaction coordinator on another broker. */
@@ -119,6 +120,9 @@ export class TransactionCoordinators {
       append: (partition, leaderEpoch, batches) => replicas().appendForBroker(partition, { leaderEpoch, batches }),
       newProducerId: () => producerIds.next(),
       finish: (decided, isOver) => markers.finish(decided, () => isOver() || this.#isStopped),
+      countCompleted: registerTransactionMetrics(platform, () =>
+        Array.from(this.#partitions.active(), ({ committed }) => committed),
+      ),
     };
   }
 

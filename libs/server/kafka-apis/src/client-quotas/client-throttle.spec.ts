@@ -10,6 +10,7 @@ import {
 } from '@milena/kafka-protocol';
 import { errorCode, NO_EPOCH, timestampMs, ZERO_OFFSET } from '@milena/model';
 import type { QuotaEntity } from '@milena/metadata';
+import { noMeter, type Meter } from '@milena/platform';
 import { encodeBatch } from '@milena/record-batch';
 import { QuotaBuckets, clientLimit } from '@milena/security';
 import { appended, CLIENT, EVENTS, FakeBroker, fetched } from '../testing/fake-broker';
@@ -146,6 +147,18 @@ it('a client that exceeds request_percentage is throttled', () => {
   const exchange = { connection: CLIENT, clientId: 'app', requestBytes: 10, response: {} };
   expect(throttle.after(listGroups, { ...exchange, workMs: 100 })).toBe(0);
   expect(throttle.after(listGroups, { ...exchange, workMs: 20 })).toBe(200);
+});
+
+it('counts a violation for the request that exceeds a quota, but not for the check before the next request', () => {
+  const broker = new FakeBroker({ 'quota.window.num': '1' });
+  broker.commit([{ type: 'ClientQuotaRecord', entity: { 'client-id': null }, key: 'request_percentage', value: 10 }]);
+  const violations: unknown[] = [];
+  const meter: Meter = { ...noMeter, counter: (_name, _help, labels) => ({ add: () => void violations.push(labels) }) };
+  const throttle = new ClientThrottle({ ...broker.context, platform: { ...broker.context.platform, meter } });
+  const exchange = { connection: CLIENT, clientId: 'app', requestBytes: 10, response: {} };
+  for (const workMs of [100, 20]) throttle.after(produce, { ...exchange, workMs });
+  void throttle.before(produce, exchange);
+  expect(violations).toEqual([{ quota: 'request_percentage' }]);
 });
 
 it.each([fetch, shareFetch])('the throttle time caused by $name also applies to a new connection', (api) => {

@@ -1,5 +1,6 @@
 import { fetch, produce, shareFetch, type ResponseInputOf } from '@milena/kafka-protocol';
 import { failure, success, type Result } from '@milena/model';
+import type { Counter } from '@milena/platform';
 import { clientLimit, createQuotaBuckets, type QuotaBuckets, type ClientQuotaKey } from '@milena/security';
 import type { NodeContext } from '../broker-context';
 import type { ClientConnection } from '../client-connection';
@@ -33,10 +34,21 @@ export class ClientThrottle {
   /** Separate from `#budgets`, so that many connections cannot evict the state of quotas. */
   readonly #wasted: QuotaBuckets;
   readonly #pausedUntilMs = new WeakMap<ClientConnection, number>();
+  readonly #violations: Readonly<Record<ClientQuotaKey, Counter>>;
 
   constructor(private readonly broker: Pick<NodeContext, 'config' | 'platform' | 'image'>) {
     this.#budgets = createQuotaBuckets(broker.config.server);
     this.#wasted = createQuotaBuckets(broker.config.server);
+    const violations = (quota: ClientQuotaKey): Counter =>
+      broker.platform.meter.counter('milena_quota_violations_total', 'Charges that exceeded a client quota.', {
+        quota,
+      });
+    this.#violations = {
+      producer_byte_rate: violations('producer_byte_rate'),
+      consumer_byte_rate: violations('consumer_byte_rate'),
+      request_percentage: violations('request_percentage'),
+      controller_mutation_rate: violations('controller_mutation_rate'),
+    };
   }
 
   /**
@@ -103,6 +115,7 @@ export class ClientThrottle {
     const limit = clientLimit(this.broker.image(), { user, clientId: clientId ?? '' }, key);
     if (limit === undefined) return 0;
     const pauseMs = this.#budgets.spend(limit, amount, this.broker.platform.clock.monotonicMs());
+    if (amount > 0 && pauseMs > 0) this.#violations[key].add(1);
     if (pauses) this.#pause(connection, pauseMs);
     return pauseMs;
   }

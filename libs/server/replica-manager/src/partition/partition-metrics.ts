@@ -48,6 +48,11 @@ export function registerPartitionMetrics(meter: Meter, { hosted, image }: Partit
     '1 if the ISR size equals min.insync.replicas, otherwise 0.',
     (state) => state.isr.length === state.effectiveMinIsr,
   );
+  perPartition(
+    'kafka_cluster_partition_laststableoffsetlag',
+    'Records between the last stable offset and the high watermark, which read_committed consumers cannot read yet.',
+    (partition) => partition.leaderState && partition.highWatermark - partition.readableEnd('committed'),
+  );
 
   const exported = (name: string, help: string, read: (led: LedPartition) => number | boolean): void =>
     perPartition(`kafka_topic_partition_${name}`, help, (partition) => {

@@ -32,6 +32,10 @@ export function createReplicaFetchers(options: BrokerFetchersOptions): ReplicaFe
       backoffMaxMs: server.number('replica.fetch.backoff.ms'),
       isFramed: server.string('replica.fetch.transport') === 'framed',
     },
+    bytesIn: platform.meter.counter(
+      'kafka_server_brokertopicmetrics_replicationbytesin_total',
+      'Bytes of record batches received from partition leaders.',
+    ),
     together,
   });
 }

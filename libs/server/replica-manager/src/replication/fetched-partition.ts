@@ -19,6 +19,7 @@ export class FetchedPartition {
   /** The fetch position last sent to the leader, and the number of the first request that contained it. */
   #sentPosition = { since: Infinity, fetchOffset: -1, lastFetchedEpoch: -1 };
   #failures = 0;
+  #leaderHighWatermark = -1;
   #readyAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(
@@ -31,6 +32,11 @@ export class FetchedPartition {
   /** Monotonic time at which the partition's backoff ends. */
   get readyAtMs(): number {
     return this.#readyAtMs;
+  }
+
+  /** Records between this replica's log end offset and the high watermark that the leader last reported. */
+  get lag(): number {
+    return Math.max(0, this.#leaderHighWatermark - this.partition.log.logEndOffset);
   }
 
   /** Builds this partition's entry for the fetch request with number `request`. */
@@ -64,6 +70,7 @@ export class FetchedPartition {
     const outcome = this.#apply(result);
     if (outcome.ok) {
       this.#failures = 0;
+      this.#leaderHighWatermark = Math.max(this.#leaderHighWatermark, result.highWatermark);
       return 'again';
     }
     const backoff = { initialMs: FIRST_BACKOFF_MS, maxMs: this.backoffMaxMs };

@@ -35,6 +35,17 @@ function following() {
   return { fetched, partitions, send, take };
 }
 
+test("a follower's lag is the distance to the leader's high watermark, and survives a failed fetch", () => {
+  const { fetched, send, take } = following();
+  const lags = () =>
+    Object.fromEntries(fetched.all.map(({ partition, lag }) => [partition.topicPartition.partition, lag]));
+  take(1, { ...RECORD, highWatermark: 10 }, { ...RECORD, highWatermark: 0 });
+  expect(lags()).toEqual({ 0: 9, 1: 0, 2: 0 });
+  send(2);
+  take(2, { error: 'UNKNOWN_LEADER_EPOCH' });
+  expect(lags()).toEqual({ 0: 9, 1: 0, 2: 0 });
+});
+
 describe("a follower's next request lists", () => {
   test('only the partitions in the last response, with those that got records last', () => {
     const { send, take } = following();

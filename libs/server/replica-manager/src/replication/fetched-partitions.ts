@@ -25,6 +25,10 @@ export class FetchedPartitions {
     return this.#all.size === 0;
   }
 
+  get all(): readonly FetchedPartition[] {
+    return [...this.#all.values()];
+  }
+
   /** The partitions that the next request must list, once their backoff has expired. */
   get due(): readonly FetchedPartition[] {
     return [...(this.#isIncremental ? this.#due : this.#all.values())];

@@ -6,6 +6,7 @@ import type {
   ChannelStream,
   Clock,
   Connector,
+  Counter,
   Logger,
   Timer,
   Timers,
@@ -48,6 +49,8 @@ export interface ReplicaFetcherOptions {
   readonly timers: Timers;
   readonly logger: Logger;
   readonly tracer: Tracer;
+  /** Counts the bytes of record batches received from the leader. */
+  readonly bytesIn: Counter;
   /** Runs the handling of one response, deferring the completion of delayed fetches until it has finished. */
   readonly together: (work: () => void) => void;
 }
@@ -201,7 +204,8 @@ export class ReplicaFetcher {
       return;
     }
     this.#failures = 0;
-    const { together, clock } = this.options;
+    const { together, clock, bytesIn } = this.options;
+    for (const { records } of response.partitions) bytesIn.add(records.length);
     together(() => this.partitions.handleResponse(request, response.partitions, clock.monotonicMs()));
     onAppended?.();
     this.#fetch(0);

@@ -1,6 +1,7 @@
 import type { MetadataImage } from '@milena/metadata';
 import { endpointText, type Endpoint } from '@milena/model';
 import type { Partition } from '../partition/partition';
+import type { FetchedPartition } from './fetched-partition';
 import { ReplicaFetcher, type ReplicaFetcherOptions } from './replica-fetcher';
 
 /** The options that all replica fetchers of a broker share. */
@@ -39,6 +40,11 @@ export class ReplicaFetchers {
     if (leaderId === undefined) return;
     this.#leaderOf.delete(partition);
     this.#byLeader.get(leaderId)?.fetcher.partitions.remove(partition);
+  }
+
+  /** Returns the fetch state of every partition that this broker follows. */
+  fetchedPartitions(): readonly FetchedPartition[] {
+    return [...this.#byLeader.values()].flatMap(({ fetcher }) => fetcher.partitions.all);
   }
 
   close(): void {

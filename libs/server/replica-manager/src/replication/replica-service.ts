@@ -2,7 +2,7 @@ import type { MetadataImage } from '@milena/metadata';
 import { offsetForLeaderEpochRpc, replicaFetchRpc } from '@milena/cluster-protocol';
 import { MalformedInput } from '@milena/bytes';
 import { failure, success, type ErrorName, type Offset, type Result, type Uuid } from '@milena/model';
-import type { ChannelStream, Clock, Logger, ServiceHost, StreamHandlers, Tracer } from '@milena/platform';
+import type { ChannelStream, Clock, Counter, Logger, ServiceHost, StreamHandlers, Tracer } from '@milena/platform';
 import type {
   ReplicaEpochEndRequest,
   ReplicaEpochEndResponse,
@@ -32,6 +32,8 @@ export interface ReplicaServiceOptions {
   readonly logger: Logger;
   readonly tracer: Tracer;
   readonly tracedAppends: TracedAppends;
+  /** Counts the bytes of record batches sent to followers. */
+  readonly bytesOut: Counter;
   /** Runs `work`, deferring the completion of delayed fetches until it has finished. */
   readonly together: (work: () => void) => void;
 }
@@ -142,6 +144,7 @@ class FollowerStream implements StreamHandlers {
     if (error !== 'NONE')
       this.options.logger.warn('rejected replica fetch request from follower', { replicaId, error, errorMessage });
     const tracedBatches = this.#spans?.responding(replicaId, partitions);
+    for (const { records } of partitions) this.options.bytesOut.add(records.length);
     this.stream.send(
       replicaFetchRpc.encodeResponse(
         { error, errorMessage, partitions, keepsPositions: error === 'NONE', tracedBatches },
