@@ -178,6 +178,29 @@ services:
     restart: unless-stopped
     ports: ['127.0.0.1:16686:16686']
 
+  # `--profile monitoring` adds Prometheus (http://127.0.0.1:9090) and Grafana (http://127.0.0.1:3000).
+  prometheus:
+    profiles: [monitoring]
+    image: prom/prometheus:${PROMETHEUS_VERSION:-v3.5.0}
+    restart: unless-stopped
+    command: [--config.file=/etc/prometheus/prometheus.yaml, --storage.tsdb.path=/prometheus]
+    ports: ['127.0.0.1:9090:9090']
+    volumes: ['./monitoring/prometheus:/etc/prometheus:ro']
+  grafana:
+    profiles: [monitoring]
+    image: grafana/grafana:${GRAFANA_VERSION:-12.1.0}
+    restart: unless-stopped
+    # Anyone can view the dashboards. Password authentication is off, because the administrator has a default password.
+    environment:
+      GF_AUTH_ANONYMOUS_ENABLED: 'true'
+      GF_AUTH_BASIC_ENABLED: 'false'
+      GF_AUTH_DISABLE_LOGIN_FORM: 'true'
+      GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH: /etc/grafana/dashboards/cluster.json
+    ports: ['127.0.0.1:3000:3000']
+    volumes:
+      - ./monitoring/grafana/provisioning:/etc/grafana/provisioning:ro
+      - ./monitoring/grafana/dashboards:/etc/grafana/dashboards:ro
+
 volumes:
   controller-101:
   controller-102:

@@ -8,6 +8,7 @@ import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { cliPage, renderCliPage } from './cli.mjs';
 import { configurationPage, renderConfigurationPage } from './configuration.mjs';
+import { renderDashboards } from './dashboards.mjs';
 import { licencesPage, renderLicencesPage } from './licences.mjs';
 import { packageNamesModule, renderPackageNames } from './package-names.mjs';
 import { renderCoveragePages } from './protocol-coverage.mjs';
@@ -53,6 +54,7 @@ async function renderPages() {
     [licencesPage, renderLicencesPage()],
     [packageNamesModule, await renderPackageNames()],
     ...(await renderCoveragePages()),
+    ...renderDashboards(),
   ]);
 }
 

@@ -63,6 +63,8 @@ export const jaegerUi = () => cached('ui-of-jaeger', jaegerUiPackage);
  * Path of a program that checks metrics on stdin with Prometheus' parser and linter, and prints one problem per line.
  */
 export const metricsLinter = () => goProgram('metrics-linter');
+/** Path of `prometheus` or `promtool`, in the version that the machine's Debian release has. */
+export const prometheusProgram = (name) => join(cache, 'prometheus', 'usr', 'bin', name);
 /** Path of a program that sends single Kafka requests, given as JSON, in any version. */
 export const rawClient = () => goProgram('raw-client');
 
@@ -123,6 +125,24 @@ function goBuild(folder, program) {
   });
 }
 
+/** Unpacks Debian's Prometheus. Installing the package would need root and start a service. */
+async function unpackPrometheus(into) {
+  const download = (name) => run('apt-get', ['download', name], { cwd: into, timeoutMs: 300_000 });
+  await download('prometheus').catch(async () => {
+    await run('apt-get', ['update', '-qq'], { timeoutMs: 300_000 });
+    await download('prometheus');
+  });
+  const unpack = async () => {
+    for (const name of readdirSync(into).filter((each) => each.endsWith('.deb'))) {
+      await run('dpkg-deb', ['--extract', name, '.'], { cwd: into });
+      rmSync(join(into, name));
+    }
+  };
+  await unpack();
+  // Releases after Debian 12 have promtool in a package of its own.
+  if (!existsSync(join(into, 'usr', 'bin', 'promtool'))) await download('promtool').then(unpack);
+}
+
 const providers = {
   kcat: () => run('kcat', ['-V']),
   async python() {
@@ -154,6 +174,7 @@ const providers = {
       await extractJaegerUi(jaegerUiPackage, into);
     }),
   metricsLinter: () => goBuild('metrics-linter', '.'),
+  prometheus: () => once(join(cache, 'prometheus'), unpackPrometheus),
   rawClient: () => goBuild('raw-client', '.'),
   goClients: () =>
     once(goClients(), async (into) => {

@@ -1,0 +1,316 @@
+# Run with `promtool test rules alerts.test.yaml`. Each test gives one alert two clusters: the alert must fire for the
+# job milena-bad and stay quiet for the job milena-good. The conformance case requires such a test for every alert.
+rule_files: [alerts.yaml]
+evaluation_interval: 1m
+tests:
+  - name: MilenaNoActiveController
+    interval: 1m
+    input_series:
+      - series: kafka_controller_kafkacontroller_activecontrollercount{job="milena-bad"}
+        values: 0x60
+      - series: kafka_controller_kafkacontroller_activecontrollercount{job="milena-good"}
+        values: 1x60
+    promql_expr_test:
+      - expr: group by (job) (ALERTS{alertname="MilenaNoActiveController",alertstate="firing"})
+        eval_time: 30m
+        exp_samples: &only-bad [{ labels: '{job="milena-bad"}', value: 1 }]
+
+  - name: MilenaOfflinePartitions
+    interval: 1m
+    input_series:
+      - series: kafka_controller_kafkacontroller_offlinepartitionscount{job="milena-bad"}
+        values: 1x60
+      - series: kafka_controller_kafkacontroller_offlinepartitionscount{job="milena-good"}
+        values: 0x60
+    promql_expr_test:
+      - expr: group by (job) (ALERTS{alertname="MilenaOfflinePartitions",alertstate="firing"})
+        eval_time: 30m
+        exp_samples: *only-bad
+
+  - name: MilenaUnderMinIsr
+    interval: 1m
+    input_series:
+      - series: kafka_server_replicamanager_underminisrpartitioncount{job="milena-bad"}
+        values: 1x60
+      - series: kafka_server_replicamanager_underminisrpartitioncount{job="milena-good"}
+        values: 0x60
+    promql_expr_test:
+      - expr: group by (job) (ALERTS{alertname="MilenaUnderMinIsr",alertstate="firing"})
+        eval_time: 30m
+        exp_samples: *only-bad
+
+  - name: MilenaUncleanLeaderElection
+    interval: 1m
+    input_series:
+      - series: kafka_controller_controllerstats_uncleanleaderelections_total{job="milena-bad"}
+        values: 0x15 1x44
+      - series: kafka_controller_controllerstats_uncleanleaderelections_total{job="milena-good"}
+        values: 3x60
+    promql_expr_test:
+      - expr: group by (job) (ALERTS{alertname="MilenaUncleanLeaderElection",alertstate="firing"})
+        eval_time: 30m
+        exp_samples: *only-bad
+
+  - name: MilenaDiskFull
+    interval: 1m
+    input_series:
+      - series: milena_disk_full{job="milena-bad"}
+        values: 1x60
+      - series: milena_disk_full{job="milena-good"}
+        values: 0x60
+    promql_expr_test:
+      - expr: group by (job) (ALERTS{alertname="MilenaDiskFull",alertstate="firing"})
+        eval_time: 30m
+        exp_samples: *only-bad
+
+  - name: MilenaLogDirectoryOffline
+    interval: 1m
+    input_series:
+      - series: kafka_log_logmanager_offlinelogdirectorycount{job="milena-bad"}
+        values: 1x60
+      - series: kafka_log_logmanager_offlinelogdirectorycount{job="milena-good"}
+        values: 0x60
+    promql_expr_test:
+      - expr: group by (job) (ALERTS{alertname="MilenaLogDirectoryOffline",alertstate="firing"})
+        eval_time: 30m
+        exp_samples: *only-bad
+
+  - name: MilenaCertificateExpiresSoon
+    interval: 1m
+    input_series:
+      - series: milena_certificate_expiry_timestamp_seconds{job="milena-bad",store="keystore"}
+        values: 86400x60
+      - series: milena_certificate_expiry_timestamp_seconds{job="milena-good",store="keystore"}
+        values: 432000x60
+    promql_expr_test:
+      - expr: group by (job) (ALERTS{alertname="MilenaCertificateExpiresSoon",alertstate="firing"})
+        eval_time: 30m
+        exp_samples: *only-bad
+
+  - name: MilenaNodeDown
+    interval: 1m
+    input_series:
+      - series: up{job="milena-bad"}
+        values: 0x60
+      - series: up{job="milena-good"}
+        values: 1x27 0x2 1x29
+    promql_expr_test:
+      - expr: group by (job) (ALERTS{alertname="MilenaNodeDown",alertstate="firing"})
+        eval_time: 30m
+        exp_samples: *only-bad
+
+  - name: MilenaBrokerFenced
+    interval: 1m
+    input_series:
+      - series: kafka_controller_kafkacontroller_fencedbrokercount{job="milena-bad"}
+        values: 1x60
+      - series: kafka_controller_kafkacontroller_fencedbrokercount{job="milena-good"}
+        values: 0x25 1x6 0x27
+    promql_expr_test:
+      - expr: group by (job) (ALERTS{alertname="MilenaBrokerFenced",alertstate="firing"})
+        eval_time: 30m
+        exp_samples: *only-bad
+
+  - name: MilenaFrequentControllerElections
+    interval: 1m
+    input_series:
+      - series: kafka_server_raftmetrics_current_epoch{job="milena-bad"}
+        values: 1+1x60
+      - series: kafka_server_raftmetrics_current_epoch{job="milena-good"}
+        values: 1x20 2 3 4x37
+    promql_expr_test:
+      - expr: group by (job) (ALERTS{alertname="MilenaFrequentControllerElections",alertstate="firing"})
+        eval_time: 30m
+        exp_samples: *only-bad
+
+  - name: MilenaUnderReplicatedPartitions
+    interval: 1m
+    input_series:
+      - series: kafka_server_replicamanager_underreplicatedpartitions{job="milena-bad"}
+        values: 1x60
+      - series: kafka_server_replicamanager_underreplicatedpartitions{job="milena-good"}
+        values: 0x25 1x6 0x27
+    promql_expr_test:
+      - expr: group by (job) (ALERTS{alertname="MilenaUnderReplicatedPartitions",alertstate="firing"})
+        eval_time: 30m
+        exp_samples: *only-bad
+
+  - name: MilenaDiskFillingUp
+    interval: 1m
+    input_series:
+      - series: milena_disk_free_bytes{job="milena-bad"}
+        values: 19x60
+      - series: milena_disk_free_bytes{job="milena-good"}
+        values: 21x60
+      - series: milena_disk_total_bytes{job="milena-bad"}
+        values: 100x60
+      - series: milena_disk_total_bytes{job="milena-good"}
+        values: 100x60
+    promql_expr_test:
+      - expr: group by (job) (ALERTS{alertname="MilenaDiskFillingUp",alertstate="firing"})
+        eval_time: 30m
+        exp_samples: *only-bad
+
+  - name: MilenaBrokerSaturated
+    interval: 1m
+    input_series:
+      - series: kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent{job="milena-bad"}
+        values: 0.2x60
+      - series: kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent{job="milena-good"}
+        values: 0.4x60
+    promql_expr_test:
+      - expr: group by (job) (ALERTS{alertname="MilenaBrokerSaturated",alertstate="firing"})
+        eval_time: 30m
+        exp_samples: *only-bad
+
+  - name: MilenaEventLoopDelay
+    interval: 1m
+    input_series:
+      - series: nodejs_eventloop_lag_p99_seconds{job="milena-bad"}
+        values: 0.5x60
+      - series: nodejs_eventloop_lag_p99_seconds{job="milena-good"}
+        values: 0.02x60
+      - series: milena_build_info{job="milena-bad"}
+        values: 1x60
+      - series: milena_build_info{job="milena-good"}
+        values: 1x60
+    promql_expr_test:
+      - expr: group by (job) (ALERTS{alertname="MilenaEventLoopDelay",alertstate="firing"})
+        eval_time: 30m
+        exp_samples: *only-bad
+
+  - name: MilenaServerErrors
+    interval: 1m
+    input_series:
+      - series: kafka_network_requestmetrics_errors_total{job="milena-bad",error="KAFKA_STORAGE_ERROR"}
+        values: 0+5x60
+      - series: kafka_network_requestmetrics_errors_total{job="milena-good",error="KAFKA_STORAGE_ERROR"}
+        values: 9x60
+      - series: kafka_network_requestmetrics_errors_total{job="milena-bad",error="NOT_LEADER_OR_FOLLOWER"}
+        values: 0x60
+      - series: kafka_network_requestmetrics_errors_total{job="milena-good",error="NOT_LEADER_OR_FOLLOWER"}
+        values: 0+5x60
+    promql_expr_test:
+      - expr: group by (job) (ALERTS{alertname="MilenaServerErrors",alertstate="firing"})
+        eval_time: 30m
+        exp_samples: *only-bad
+
+  - name: MilenaConsumerLag
+    interval: 1m
+    input_series:
+      - series: kafka_topic_partition_current_offset{job="milena-bad",topic="t",partition="0"}
+        values: 20000+1000x60
+      - series: kafka_topic_partition_current_offset{job="milena-good",topic="t",partition="0"}
+        values: 20000+1000x60
+      - series: kafka_consumergroup_current_offset{job="milena-bad",consumergroup="g",topic="t",partition="0"}
+        values: 0x60
+      - series: kafka_consumergroup_current_offset{job="milena-good",consumergroup="g",topic="t",partition="0"}
+        values: 19000+1000x60
+    promql_expr_test:
+      - expr: group by (job) (ALERTS{alertname="MilenaConsumerLag",alertstate="firing"})
+        eval_time: 30m
+        exp_samples: *only-bad
+
+  - name: MilenaTransactionStuck
+    interval: 1m
+    input_series:
+      - series: milena_transaction_oldest_age_seconds{job="milena-bad"}
+        values: 0+60x60
+      - series: milena_transaction_oldest_age_seconds{job="milena-good"}
+        values: 900x60
+    promql_expr_test:
+      - expr: group by (job) (ALERTS{alertname="MilenaTransactionStuck",alertstate="firing"})
+        eval_time: 30m
+        exp_samples: *only-bad
+
+  - name: MilenaCertificateExpires
+    interval: 1m
+    input_series:
+      - series: milena_certificate_expiry_timestamp_seconds{job="milena-bad",store="truststore"}
+        values: 864000x60
+      - series: milena_certificate_expiry_timestamp_seconds{job="milena-good",store="truststore"}
+        values: 1728000x60
+    promql_expr_test:
+      - expr: group by (job) (ALERTS{alertname="MilenaCertificateExpires",alertstate="firing"})
+        eval_time: 30m
+        exp_samples: *only-bad
+
+  - name: MilenaCompactionFailed
+    interval: 1m
+    input_series:
+      - series: kafka_log_logcleanermanager_uncleanable_partitions_count{job="milena-bad"}
+        values: 1x60
+      - series: kafka_log_logcleanermanager_uncleanable_partitions_count{job="milena-good"}
+        values: 0x60
+    promql_expr_test:
+      - expr: group by (job) (ALERTS{alertname="MilenaCompactionFailed",alertstate="firing"})
+        eval_time: 30m
+        exp_samples: *only-bad
+
+  - name: MilenaConnectionsRejected
+    interval: 1m
+    input_series:
+      - series: milena_connections_rejected_total{job="milena-bad"}
+        values: 0+1x60
+      - series: milena_connections_rejected_total{job="milena-good"}
+        values: 7x60
+    promql_expr_test:
+      - expr: group by (job) (ALERTS{alertname="MilenaConnectionsRejected",alertstate="firing"})
+        eval_time: 30m
+        exp_samples: *only-bad
+
+  - name: MilenaAuditBudgetExceeded
+    interval: 1m
+    input_series:
+      - series: milena_audit_budget_exceeded_total{job="milena-bad"}
+        values: 0x25 1x34
+      - series: milena_audit_budget_exceeded_total{job="milena-good"}
+        values: 7x60
+    promql_expr_test:
+      - expr: group by (job) (ALERTS{alertname="MilenaAuditBudgetExceeded",alertstate="firing"})
+        eval_time: 30m
+        exp_samples: *only-bad
+
+  - name: MilenaZnodesNearLimit
+    interval: 1m
+    input_series:
+      - series: milena_zookeeper_tree_bytes{job="milena-bad"}
+        values: 81x60
+      - series: milena_zookeeper_tree_bytes{job="milena-good"}
+        values: 79x60
+      - series: milena_zookeeper_tree_bytes_max{job="milena-bad"}
+        values: 100x60
+      - series: milena_zookeeper_tree_bytes_max{job="milena-good"}
+        values: 100x60
+    promql_expr_test:
+      - expr: group by (job) (ALERTS{alertname="MilenaZnodesNearLimit",alertstate="firing"})
+        eval_time: 30m
+        exp_samples: *only-bad
+
+  - name: MilenaNoActiveController when no controller can be scraped
+    interval: 1m
+    input_series:
+      - series: kafka_controller_kafkacontroller_activecontrollercount{job="milena-bad"}
+        values: 1x5 stale
+      - series: kafka_controller_kafkacontroller_activecontrollercount{job="milena-good"}
+        values: 1x60
+    promql_expr_test:
+      - expr: group by (job) (ALERTS{alertname="MilenaNoActiveController",alertstate="firing"})
+        eval_time: 30m
+        exp_samples: *only-bad
+
+  - name: MilenaCertificateExpiresSoon after the expiry
+    interval: 1m
+    input_series:
+      - series: milena_certificate_expiry_timestamp_seconds{job="milena-bad",store="keystore"}
+        values: 60x60
+      - series: milena_certificate_expiry_timestamp_seconds{job="milena-good",store="keystore"}
+        values: 432000x60
+      - series: milena_certificate_expiry_timestamp_seconds{job="milena-bad",store="truststore"}
+        values: 432000x60
+      - series: milena_certificate_expiry_timestamp_seconds{job="milena-good",store="truststore"}
+        values: 60x60
+    promql_expr_test:
+      - expr: group by (job) (ALERTS{alertname="MilenaCertificateExpiresSoon",alertstate="firing"})
+        eval_time: 30m
+        exp_samples: *only-bad

@@ -1,0 +1,186 @@
+# Alert rules for Milena. They assume one Prometheus job per cluster, with `milena` in its name.
+# runbook_url is relative to the root of Milena's repository; prefix it with the address of your copy.
+groups:
+  - name: milena
+    rules:
+      # last_over_time keeps the alert firing when no controller can be scraped.
+      - alert: MilenaNoActiveController
+        expr: |
+          group by (job) (last_over_time(kafka_controller_kafkacontroller_activecontrollercount[1d]))
+          unless sum by (job) (kafka_controller_kafkacontroller_activecontrollercount) == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: 'The cluster does not have exactly one active controller.'
+          runbook_url: docs/operate/troubleshooting.md#no-active-controller
+
+      - alert: MilenaOfflinePartitions
+        expr: max by (job) (kafka_controller_kafkacontroller_offlinepartitionscount) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $value }} partitions have no leader.'
+          runbook_url: docs/operate/troubleshooting.md#offline-partitions
+
+      - alert: MilenaUnderMinIsr
+        expr: kafka_server_replicamanager_underminisrpartitioncount > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $value }} partitions led by {{ $labels.instance }} reject acks=all writes.'
+          runbook_url: docs/operate/troubleshooting.md#under-replicated-partitions
+
+      - alert: MilenaUncleanLeaderElection
+        expr: increase(kafka_controller_controllerstats_uncleanleaderelections_total[30m]) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: 'An unclean leader election may have lost records.'
+          runbook_url: docs/operate/troubleshooting.md#offline-partitions
+
+      - alert: MilenaDiskFull
+        expr: milena_disk_full == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.instance }} rejects writes, because {{ $labels.logDirectory }} is full.'
+          runbook_url: docs/operate/troubleshooting.md#a-disk-is-full-or-has-failed
+
+      - alert: MilenaLogDirectoryOffline
+        expr: kafka_log_logmanager_offlinelogdirectorycount > 0
+        labels: { severity: critical }
+        annotations:
+          summary: 'A log directory of {{ $labels.instance }} has failed.'
+          runbook_url: docs/operate/troubleshooting.md#a-disk-is-full-or-has-failed
+
+      - alert: MilenaCertificateExpiresSoon
+        expr: milena_certificate_expiry_timestamp_seconds{store="keystore"} - time() < 3 * 86400
+        labels: { severity: critical }
+        annotations:
+          summary: 'The certificate of listener {{ $labels.listener }} on {{ $labels.instance }} expires within 3 days, or has expired.'
+          runbook_url: docs/operate/troubleshooting.md#a-certificate-expires
+
+      - alert: MilenaNodeDown
+        expr: up{job=~".*milena.*"} == 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Prometheus cannot scrape {{ $labels.instance }}.'
+          runbook_url: docs/operate/troubleshooting.md#a-node-is-down
+
+      - alert: MilenaBrokerFenced
+        expr: max by (job) (kafka_controller_kafkacontroller_fencedbrokercount) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $value }} brokers are down or cannot reach the controller.'
+          runbook_url: docs/operate/troubleshooting.md#a-node-is-down
+
+      - alert: MilenaFrequentControllerElections
+        expr: max by (job) (changes(kafka_server_raftmetrics_current_epoch[15m])) > 5
+        labels: { severity: warning }
+        annotations:
+          summary: 'The quorum changed its epoch {{ $value }} times in 15 minutes.'
+          runbook_url: docs/operate/troubleshooting.md#frequent-controller-elections
+
+      - alert: MilenaUnderReplicatedPartitions
+        expr: kafka_server_replicamanager_underreplicatedpartitions > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $value }} partitions led by {{ $labels.instance }} have a replica outside the ISR.'
+          runbook_url: docs/operate/troubleshooting.md#under-replicated-partitions
+
+      - alert: MilenaDiskFillingUp
+        expr: milena_disk_free_bytes / milena_disk_total_bytes < 0.2
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.logDirectory }} on {{ $labels.instance }} has {{ $value | humanizePercentage }} free space.'
+          runbook_url: docs/operate/troubleshooting.md#a-disk-is-full-or-has-failed
+
+      - alert: MilenaBrokerSaturated
+        expr: avg_over_time(kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent[5m]) < 0.3
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The event loop of {{ $labels.instance }} is idle only {{ $value | humanizePercentage }} of the time.'
+          runbook_url: docs/operate/troubleshooting.md#high-latency
+
+      # milena_build_info excludes other Node.js applications.
+      - alert: MilenaEventLoopDelay
+        expr: nodejs_eventloop_lag_p99_seconds > 0.25 and on (job, instance) milena_build_info
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The event loop of {{ $labels.instance }} is delayed by {{ $value | humanizeDuration }}.'
+          runbook_url: docs/operate/troubleshooting.md#high-latency
+
+      - alert: MilenaServerErrors
+        expr: rate(kafka_network_requestmetrics_errors_total{error=~"UNKNOWN_SERVER_ERROR|KAFKA_STORAGE_ERROR|REQUEST_TIMED_OUT"}[5m]) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} responds to {{ $labels.request }} with {{ $labels.error }}.'
+          runbook_url: docs/operate/troubleshooting.md#kafka-client-errors
+
+      # kafka_consumergroup_lag lacks the partitions of which the coordinator has no replica.
+      - alert: MilenaConsumerLag
+        expr: |
+          sum by (job, consumergroup, topic) (
+            max by (job, topic, partition) (kafka_topic_partition_current_offset)
+            - on (job, topic, partition) group_right ()
+            max by (job, consumergroup, topic, partition) (kafka_consumergroup_current_offset >= 0)
+          ) > 10000
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Group {{ $labels.consumergroup }} is {{ $value }} records behind on {{ $labels.topic }}.'
+          runbook_url: docs/operate/troubleshooting.md#consumer-lag-grows
+
+      # The default transaction.max.timeout.ms plus five minutes.
+      - alert: MilenaTransactionStuck
+        expr: milena_transaction_oldest_age_seconds > 1200
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'A transaction coordinated by {{ $labels.instance }} has been open for {{ $value | humanizeDuration }}.'
+          runbook_url: docs/operate/troubleshooting.md#a-transaction-stays-open
+
+      # A CA that has already expired may be an unused entry of the truststore, so it does not alert.
+      - alert: MilenaCertificateExpires
+        expr: milena_certificate_expiry_timestamp_seconds - time() < 14 * 86400 > 0
+        labels: { severity: warning }
+        annotations:
+          summary: 'A certificate in the {{ $labels.store }} of listener {{ $labels.listener }} on {{ $labels.instance }} expires in {{ $value | humanizeDuration }}.'
+          runbook_url: docs/operate/troubleshooting.md#a-certificate-expires
+
+      - alert: MilenaCompactionFailed
+        expr: kafka_log_logcleanermanager_uncleanable_partitions_count > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} cannot compact {{ $value }} partitions.'
+          runbook_url: docs/operate/troubleshooting.md#compaction-has-failed
+
+      - alert: MilenaConnectionsRejected
+        expr: rate(milena_connections_rejected_total[5m]) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} rejects connections on {{ $labels.listener }} ({{ $labels.reason }}).'
+          runbook_url: docs/operate/troubleshooting.md#connections-are-closed-without-an-error
+
+      - alert: MilenaAuditBudgetExceeded
+        expr: increase(milena_audit_budget_exceeded_total[10m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: 'A principal has used up its audit budget on {{ $labels.instance }}.'
+          runbook_url: docs/operate/troubleshooting.md#an-audit-budget-is-used-up
+
+      - alert: MilenaZnodesNearLimit
+        expr: max by (job) (milena_zookeeper_tree_bytes / milena_zookeeper_tree_bytes_max) > 0.8
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The znodes use {{ $value | humanizePercentage }} of zookeeper.tree.bytes.max.'
+          runbook_url: docs/operate/troubleshooting.md#zookeeper-client-errors

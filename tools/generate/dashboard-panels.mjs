@@ -1,0 +1,200 @@
+// The content of the Grafana dashboards. A panel is [title, Grafana unit, { legend: PromQL }].
+
+const JOB = 'job=~"$job"';
+const TOPIC = 'topic=~"$topic"';
+const GROUP = 'consumergroup=~"$group"';
+
+/** A selector of `metric` in the chosen Prometheus jobs. */
+const select = (metric, ...matchers) => `${metric}{${[JOB, ...matchers].join(',')}}`;
+const rate = (metric, ...matchers) => `rate(${select(metric, ...matchers)}[$__rate_interval])`;
+const replicas = (name) => select(`kafka_server_replicamanager_${name}`);
+const controller = (name) => select(`kafka_controller_kafkacontroller_${name}`);
+const raft = (name, ...matchers) => select(`kafka_server_raftmetrics_${name}`, ...matchers);
+const traffic = (name, matcher) => rate(`kafka_server_brokertopicmetrics_${name}_total`, matcher);
+/** The series without a topic label is the total of a broker. */
+const brokerTraffic = (name) => ({ '{{instance}}': traffic(name, 'topic=""') });
+const topicTraffic = (name) => ({ '{{topic}}': `topk(20, sum by (topic) (${traffic(name, `topic!="",${TOPIC}`)}))` });
+const perNode = (query) => ({ '{{instance}}': query });
+const perTopic = (metric, how = 'sum') => ({ '{{topic}}': `topk(20, ${how} by (topic) (${select(metric, TOPIC)}))` });
+const phases = (request) =>
+  Object.fromEntries(
+    ['total', 'local', 'remote', 'throttle'].map((phase) => [
+      phase,
+      `max(${select(`kafka_network_requestmetrics_${phase}timems`, `request="${request}"`, 'quantile="0.99"')})`,
+    ]),
+  );
+
+// kafka_consumergroup_lag lacks the partitions of which the coordinator has no replica, so the lag is computed here.
+// `max` removes the duplicate series that exist for one scrape after a leader or a coordinator has moved.
+const highWatermark = `max by (job, topic, partition) (${select('kafka_topic_partition_current_offset', TOPIC)})`;
+const committed = select('kafka_consumergroup_current_offset', GROUP, TOPIC);
+const lag = `clamp_min(${highWatermark} - on (job, topic, partition) group_right () max by (job, consumergroup, topic, partition) (${committed}), 0)`;
+
+const topicVariable = { name: 'topic', metric: 'kafka_topic_partitions', label: 'topic' };
+
+const cluster = {
+  title: 'Cluster',
+  variables: [],
+  stats: [
+    ['Active brokers', `max(${controller('activebrokercount')})`],
+    ['Active controllers', `sum(${controller('activecontrollercount')})`],
+    ['Partitions', `max(${controller('globalpartitioncount')})`],
+    ['Offline partitions', `max(${controller('offlinepartitionscount')})`],
+    ['Under min ISR', `sum(${replicas('underminisrpartitioncount')})`],
+    ['Under-replicated', `sum(${replicas('underreplicatedpartitions')})`],
+  ],
+  graphs: [
+    ['Bytes in', 'Bps', brokerTraffic('bytesin')],
+    ['Bytes out', 'Bps', brokerTraffic('bytesout')],
+    ['Records in', 'cps', brokerTraffic('messagesin')],
+    ['Replication bytes in', 'Bps', brokerTraffic('replicationbytesin')],
+    ['Replication bytes out', 'Bps', brokerTraffic('replicationbytesout')],
+    ['Largest follower lag, in records', 'short', perNode(select('kafka_server_replicafetchermanager_maxlag'))],
+    [
+      'Requests',
+      'reqps',
+      { '{{request}}': `sum by (request) (${rate('kafka_network_requestmetrics_requests_total')})` },
+    ],
+    [
+      'Request errors',
+      'cps',
+      {
+        '{{request}} {{error}}': `sum by (request, error) (${rate('kafka_network_requestmetrics_errors_total', 'error!="NONE"')})`,
+      },
+    ],
+    ['Quota violations', 'cps', { '{{quota}}': `sum by (quota) (${rate('milena_quota_violations_total')})` }],
+    ['Produce time by phase, p99 of the slowest broker', 'ms', phases('Produce')],
+    ['Fetch time by phase, p99 of the slowest broker', 'ms', phases('Fetch')],
+    ['Partition leaders', 'short', perNode(replicas('leadercount'))],
+    [
+      'Completed transactions',
+      'cps',
+      { '{{outcome}}': `sum by (outcome) (${rate('milena_transactions_completed_total')})` },
+    ],
+    ['Open transactions', 'short', { '{{state}}': `sum by (state) (${select('milena_transactions_open')})` }],
+    ['Oldest open transaction', 's', perNode(select('milena_transaction_oldest_age_seconds'))],
+    [
+      'Event loop idle',
+      'percentunit',
+      perNode(select('kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent')),
+    ],
+    ['Event loop delay, p99 (20 ms when idle)', 's', perNode(select('nodejs_eventloop_lag_p99_seconds'))],
+    ['Resident memory', 'bytes', perNode(select('process_resident_memory_bytes'))],
+    [
+      'Free disk space',
+      'percentunit',
+      { '{{instance}} {{logDirectory}}': `${select('milena_disk_free_bytes')} / ${select('milena_disk_total_bytes')}` },
+    ],
+    [
+      'Client connections',
+      'short',
+      perNode(`sum by (instance) (${select('kafka_server_socket_server_metrics_connection_count')})`),
+    ],
+    [
+      'Time until a certificate expires',
+      's',
+      {
+        '{{instance}} {{store}}': `min by (instance, store) (${select('milena_certificate_expiry_timestamp_seconds')}) - time()`,
+      },
+    ],
+  ],
+};
+
+const quorum = {
+  title: 'Quorum',
+  variables: [],
+  stats: [
+    [
+      'Leader',
+      `max(${raft('current_leader')} and on (job, instance) ${raft('current_state', 'current_state="leader"')})`,
+    ],
+    ['Epoch', `max(${raft('current_epoch')})`],
+    ['Voters', `max(${raft('number_of_voters')})`],
+    ['Fenced brokers', `max(${controller('fencedbrokercount')})`],
+  ],
+  graphs: [
+    ['Nodes by state', 'short', { '{{current_state}}': `sum by (current_state) (${raft('current_state')})` }],
+    ['Epoch', 'none', perNode(raft('current_epoch'))],
+    [
+      'Metadata lag, in records',
+      'short',
+      perNode(
+        `clamp_min(max by (job) (${raft('high_watermark')}) - on (job) group_right () ${raft('log_end_offset')}, 0)`,
+      ),
+    ],
+    ['Metadata records appended', 'cps', { appended: `sum(${raft('append_records_rate')})` }],
+    [
+      'Commit latency',
+      'ms',
+      { average: `max(${raft('commit_latency_avg')})`, maximum: `max(${raft('commit_latency_max')})` },
+    ],
+    ['Election latency', 'ms', { maximum: `max(${raft('election_latency_max')})` }],
+    [
+      'Partitions without their preferred leader',
+      'short',
+      { partitions: `max(${controller('preferredreplicaimbalancecount')})` },
+    ],
+    [
+      'Unclean leader elections',
+      'short',
+      perNode(select('kafka_controller_controllerstats_uncleanleaderelections_total')),
+    ],
+    ['Nodes by version', 'short', { '{{version}}': `sum by (version) (${select('milena_build_info')})` }],
+  ],
+};
+
+const topics = {
+  title: 'Topics',
+  variables: [topicVariable],
+  stats: [
+    ['Topics', `count(${select('kafka_topic_partitions', TOPIC)})`],
+    ['Partitions', `sum(${select('kafka_topic_partitions', TOPIC)})`],
+    ['Under min ISR', `sum(${select('kafka_cluster_partition_underminisr', TOPIC)})`],
+  ],
+  graphs: [
+    ['Records in, top 20', 'cps', topicTraffic('messagesin')],
+    ['Bytes in, top 20', 'Bps', topicTraffic('bytesin')],
+    ['Bytes out, top 20', 'Bps', topicTraffic('bytesout')],
+    ['Failed produce requests, top 20', 'reqps', topicTraffic('failedproducerequests')],
+    ['Failed fetch requests, top 20', 'reqps', topicTraffic('failedfetchrequests')],
+    ['Size of all replicas, top 20', 'bytes', perTopic('kafka_log_log_size')],
+    ['Under-replicated partitions, top 20', 'short', perTopic('kafka_cluster_partition_underreplicated')],
+    ['Largest follower lag, top 20', 'short', perTopic('kafka_server_fetcherlagmetrics_consumerlag', 'max')],
+    ['Records behind open transactions, top 20', 'short', perTopic('kafka_cluster_partition_laststableoffsetlag')],
+  ],
+};
+
+const consumerLag = {
+  title: 'Consumer lag',
+  variables: [{ name: 'group', metric: 'kafka_consumergroup_members', label: 'consumergroup' }, topicVariable],
+  stats: [
+    ['Groups', `count(${select('kafka_consumergroup_members', GROUP)})`],
+    ['Members', `sum(${select('kafka_consumergroup_members', GROUP)})`],
+    ['Lag, in records', `sum(${lag})`],
+  ],
+  graphs: [
+    [
+      'Lag by group, top 20',
+      'short',
+      { '{{consumergroup}} {{topic}}': `topk(20, sum by (consumergroup, topic) (${lag}))` },
+    ],
+    ['Lag by partition, top 20', 'short', { '{{consumergroup}} {{topic}}-{{partition}}': `topk(20, ${lag})` }],
+    [
+      'Records consumed, top 20',
+      'cps',
+      {
+        '{{consumergroup}} {{topic}}': `topk(20, sum by (consumergroup, topic) (clamp_min(deriv(${committed}[$__rate_interval]), 0)))`,
+      },
+    ],
+    ['Records produced, top 20', 'cps', topicTraffic('messagesin')],
+    ['Members, top 20', 'short', { '{{consumergroup}}': `topk(20, ${select('kafka_consumergroup_members', GROUP)})` }],
+    [
+      'Rebalances of all groups',
+      'cps',
+      { rebalances: `sum(${rate('kafka_server_group_coordinator_metrics_group_completed_rebalance_count_total')})` },
+    ],
+  ],
+};
+
+/** The dashboards by file name. `stats` are the single numbers in the top row, as [title, PromQL]. */
+export const DASHBOARDS = { cluster, quorum, topics, 'consumer-lag': consumerLag };
