@@ -216,9 +216,11 @@ function checkDecisionIndex() {
 function checkVersion() {
   const { version } = JSON.parse(read('package.json'));
   const constantFile = 'libs/foundation/model/src/version.ts';
+  const chartFile = 'docker/helm/milena/Chart.yaml';
   const copies = {
     [constantFile]: /MILENA_VERSION = '(.*)'/.exec(read(constantFile))?.[1],
     'package-lock.json': JSON.parse(read('package-lock.json')).version,
+    [chartFile]: /^version: (.*)\nappVersion: \1$/m.exec(read(chartFile))?.[1],
   };
   for (const [path, copy] of Object.entries(copies))
     if (copy !== version) report(path, `has version ${copy}, but package.json has ${version}`);

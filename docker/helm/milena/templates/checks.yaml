@@ -1,0 +1,41 @@
+{{- /* Rejects the combinations of values that values.schema.json cannot describe with a clear message. */ -}}
+{{- $controller := .Values.controller }}
+{{- $broker := .Values.broker }}
+{{- $security := .Values.security }}
+{{- if gt (len .Release.Name) 41 }}
+{{- fail "the release name must have at most 41 characters, because the name of a StatefulSet is limited to 52" }}
+{{- end }}
+{{- if not (or $controller.enabled .Values.quorum.bootstrapServers) }}
+{{- fail "quorum.bootstrapServers is required when controller.enabled is false" }}
+{{- end }}
+{{- if and $controller.enabled $broker.enabled (lt (int $broker.firstId) (add $controller.firstId $controller.replicas)) (lt (int $controller.firstId) (add $broker.firstId $broker.replicas)) }}
+{{- fail "the node ids of brokers and controllers overlap; check broker.firstId, controller.firstId and the replicas" }}
+{{- end }}
+{{- if and $security.certManager.enabled (not (and $security.enabled $security.certManager.issuerRef.name)) }}
+{{- fail "security.certManager.enabled requires security.enabled and security.certManager.issuerRef.name" }}
+{{- end }}
+{{- if and .Values.cli.enabled (not $broker.enabled) }}
+{{- fail "cli.enabled requires broker.enabled" }}
+{{- end }}
+{{- if and $broker.enabled $broker.external.enabled }}
+{{- if not $security.enabled }}
+{{- fail "broker.external.enabled requires security.enabled" }}
+{{- end }}
+{{- if not $broker.external.host }}
+{{- fail "broker.external.host is required when broker.external.enabled is true" }}
+{{- end }}
+{{- if and (eq $broker.external.type "LoadBalancer") (not (contains "{id}" $broker.external.host)) }}
+{{- fail "broker.external.host must contain {id}, because each broker has a load balancer of its own" }}
+{{- end }}
+{{- end }}
+{{- range $service := include "milena.services" . | fromJsonArray }}
+{{- $values := index $.Values $service }}
+{{- if and $values.service (ne $values.service.type "ClusterIP") (not $security.enabled) }}
+{{- fail (printf "%s.service.type %s requires security.enabled" $service $values.service.type) }}
+{{- end }}
+{{- range list "process.roles" "node.id" "broker.id" "log.dir" "log.dirs" "listeners" "advertised.listeners" "admin.listeners" "zookeeper.listeners" "monitor.listeners" "controller.quorum.voters" "controller.quorum.bootstrap.servers" }}
+{{- if or (hasKey $.Values.config .) (hasKey $values.config .) }}
+{{- fail (printf "the chart manages %s; remove it from config and %s.config" . $service) }}
+{{- end }}
+{{- end }}
+{{- end }}

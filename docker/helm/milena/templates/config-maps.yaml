@@ -1,0 +1,19 @@
+{{- range $service := include "milena.services" . | fromJsonArray }}
+{{- $context := dict "root" $ "service" $service }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata: {{- include "milena.metadata" $context | nindent 2 }}
+data:
+  server.properties: |
+    {{- include "milena.properties" $context | trim | nindent 4 }}
+    {{- if not $.Values.quorum.bootstrapServers }}
+    controller.quorum.bootstrap.servers={{ include "milena.ownControllers" $ }}
+    {{- end }}
+  {{- if and (eq $service "broker") $.Values.broker.external.enabled }}
+  external-ports.properties: |
+    {{- range splitList " " (include "milena.ids" $context) }}
+    {{ . }}={{ include "milena.externalPort" (dict "root" $ "id" .) }}
+    {{- end }}
+  {{- end }}
+{{- end }}

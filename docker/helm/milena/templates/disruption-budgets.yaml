@@ -1,0 +1,11 @@
+{{- range $service := include "milena.services" . | fromJsonArray }}
+{{- $context := dict "root" $ "service" $service }}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: {{- include "milena.metadata" $context | nindent 2 }}
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {{- include "milena.selector" $context | nindent 6 }}
+{{- end }}

@@ -1,0 +1,127 @@
+# docs/operate/kubernetes.md explains the installation. values.schema.json rejects unknown keys.
+
+# Prefix of every image.repository, such as registry.example.com/milena.
+imageRegistry: ''
+imagePullPolicy: IfNotPresent
+# A list of { name: SECRET }.
+imagePullSecrets: []
+clusterDomain: cluster.local
+# How long the cluster's DNS may return the old address of a pod. A new controller or broker pod is not ready before
+# this time has passed, so that its peers can reach it when the next pod stops.
+dnsCacheSeconds: 30
+
+quorum:
+  # The controllers of another release or outside Kubernetes, as host:port. Empty: the controllers of this release.
+  bootstrapServers: []
+
+security:
+  # TLS, authentication and ACLs on every listener. With false, every pod of the Kubernetes cluster has full access.
+  enabled: true
+  # Secret whose key `password` is the SASL/PLAIN password of the super user `admin`. Default: RELEASE-admin.
+  adminSecret: ''
+  certManager:
+    # Whether cert-manager creates the TLS secrets. With false, the secrets must exist.
+    enabled: false
+    # An issuer that signs for this Milena cluster only, and that writes ca.crt.
+    issuerRef: { name: '', kind: Issuer, group: cert-manager.io }
+
+# Keys of server.properties for all services. A change restarts all services; prefer the `config` of one service.
+config: {}
+
+# On OpenShift, set runAsUser, runAsGroup and fsGroup to null.
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 10001
+  runAsGroup: 10001
+  fsGroup: 10001
+  # Otherwise the kubelet changes the owner of every log segment at every start.
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: { type: RuntimeDefault }
+
+podMonitor:
+  # Whether to create a PodMonitor of the Prometheus Operator for each service.
+  enabled: false
+  labels: {}
+
+# Besides the keys below, each of the four services accepts:
+#   tlsSecret: secret with tls-combined.pem (key and certificate) and ca.crt. Default: RELEASE-SERVICE-tls.
+#   extraDnsNames: more names for the certificate that cert-manager issues.
+#   env, podAnnotations, nodeSelector, tolerations, affinity, priorityClassName: as in a pod.
+#   topologySpreadConstraints: replaces the default, which prefers different zones and nodes.
+# An empty image.tag stands for the chart's appVersion.
+# No service has a CPU limit, because a throttled process misses heartbeats.
+
+controller:
+  enabled: true
+  image: { repository: milena-controller-quorum, tag: '' }
+  replicas: 3
+  # Node id and ordinal of the first pod. Do not change it after the installation.
+  firstId: 1001
+  # Whether the controllers create a new cluster when ALL their volumes are empty. Ignored with quorum.bootstrapServers.
+  autoBootstrap: true
+  storage: { size: 10Gi, className: '' }
+  resources:
+    requests: { cpu: 250m, memory: 1Gi }
+    limits: { memory: 1Gi }
+  config:
+    default.replication.factor: 3
+    min.insync.replicas: 2
+
+broker:
+  enabled: true
+  image: { repository: milena-broker, tag: '' }
+  replicas: 3
+  # Node id and ordinal of the first pod. Do not change it after the installation.
+  firstId: 1
+  storage: { size: 100Gi, className: '' }
+  resources:
+    requests: { cpu: 1, memory: 4Gi }
+    limits: { memory: 4Gi }
+  # Without broker.rack here, the rack is the pod's zone (Kubernetes 1.35 or later).
+  config:
+    default.replication.factor: 3
+    min.insync.replicas: 2
+    offsets.topic.replication.factor: 3
+    transaction.state.log.replication.factor: 3
+    share.coordinator.state.topic.replication.factor: 3
+  # A listener for clients outside Kubernetes, with one Service for each broker. {id} stands for the node id.
+  external:
+    enabled: false
+    # LoadBalancer or NodePort.
+    type: LoadBalancer
+    # The host name that a broker advertises, such as broker-{id}.kafka.example.com.
+    host: ''
+    # The port of each load balancer.
+    port: 9092
+    # The node port of the first broker. Each further broker has the next port.
+    firstNodePort: 30092
+    annotations: {}
+    loadBalancerSourceRanges: []
+
+gateway:
+  enabled: true
+  image: { repository: milena-admin-gateway, tag: '' }
+  replicas: 2
+  service: { type: ClusterIP, annotations: {} }
+  resources:
+    requests: { cpu: 100m, memory: 512Mi }
+    limits: { memory: 512Mi }
+  config: {}
+
+shim:
+  enabled: true
+  image: { repository: milena-zookeeper-shim, tag: '' }
+  replicas: 2
+  service: { type: ClusterIP, annotations: {} }
+  resources:
+    requests: { cpu: 100m, memory: 512Mi }
+    limits: { memory: 512Mi }
+  config: {}
+
+# An idle pod for `kubectl exec`, in which the `milena` command connects to this release's brokers as `admin`.
+cli:
+  enabled: false
+  image: { repository: milena-cli, tag: '' }
+  resources:
+    requests: { cpu: 10m, memory: 64Mi }
+    limits: { memory: 512Mi }
