@@ -13,6 +13,10 @@ command -v go >/dev/null || packages+=(golang)
 command -v buildah >/dev/null || packages+=(buildah)
 command -v mmdebstrap >/dev/null || packages+=(mmdebstrap debian-archive-keyring)
 { command -v cc && [ -e /usr/include/dlfcn.h ]; } >/dev/null || packages+=(gcc libc6-dev)
+command -v containerd >/dev/null || packages+=(containerd runc)
+[ -e /usr/lib/cni/bridge ] || packages+=(containernetworking-plugins)
+{ command -v ip && command -v iptables; } >/dev/null || packages+=(iproute2 iptables)
+{ command -v busybox && command -v buildah; } >/dev/null || packages+=(busybox-static buildah)
 [ ${#packages[@]} -gt 0 ] || exit 0
 
 if command -v apt-get >/dev/null && [ "$(id -u)" = 0 ]; then

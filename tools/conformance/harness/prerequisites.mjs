@@ -4,6 +4,8 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from './cluster.mjs';
+import { installCondaPackages } from './conda.mjs';
+import { checkMachine, installKubernetes, kubernetesPackages } from './kubernetes/install.mjs';
 import { run } from './process.mjs';
 import { mountSmallDisk } from './small-disk.mjs';
 
@@ -80,6 +82,10 @@ export const recordClient = () => join(cached('record-client', readFileSync(clie
 const baseImageOptions = ['--variant=apt', '--include=libatomic1,tini', 'bookworm'];
 /** Path of a tar file with a minimal Debian, the base of the images that harness/images.mjs builds. */
 export const baseImage = () => join(cached('base-image', ...baseImageOptions), 'rootfs.tar');
+const helmPackage = 'kubernetes-helm=4.2.0';
+export const helm = () => join(cached('helm', helmPackage), 'conda', 'bin', 'helm');
+/** Directory that kubernetes/install.mjs fills. */
+export const kubernetesDirectory = () => cached('kubernetes', ...Object.values(kubernetesPackages).flat());
 
 const olderVersions = ['20.20.2', '22.24.0'];
 const olderFolder = cached('older-nodes', ...olderVersions);
@@ -182,6 +188,8 @@ const providers = {
       const args = ['build', ...goFlags, '-o', `${into}/`, './franz-go', './sarama'];
       await run('go', args, { cwd: ours('client-matrix'), timeoutMs: slowBuildMs });
     }),
+  helm: () => once(cached('helm', helmPackage), (into) => installCondaPackages(join(into, 'conda'), [helmPackage])),
+  kubernetes: () => checkMachine().then(() => once(kubernetesDirectory(), installKubernetes)),
   olderNodes: () =>
     once(olderFolder, (into) => {
       const wanted = olderVersions.map(

@@ -45,7 +45,11 @@ export async function produceLines(
 export async function readAll(
   bootstrap,
   topic,
-  /** @type {{ timeoutMs?: number, configFile?: string }} */ { timeoutMs = 300_000, configFile } = {},
+  /** @type {{ timeoutMs?: number, configFile?: string, launcher?: string[] }} */ {
+    timeoutMs = 300_000,
+    configFile,
+    launcher = [],
+  } = {},
 ) {
   const args = [
     ...(configFile === undefined ? [] : ['-F', configFile]),
@@ -63,7 +67,8 @@ export async function readAll(
     '-X',
     'check.crcs=true',
   ];
-  const { stdout } = await run('kcat', args, { timeoutMs });
+  const [command, ...leading] = [...launcher, 'kcat'];
+  const { stdout } = await run(command, [...leading, ...args], { timeoutMs });
   return stdout
     .split('\n')
     .filter((line) => line !== '')

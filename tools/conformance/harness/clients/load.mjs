@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, until } from '../process.mjs';
 import { python } from '../prerequisites.mjs';
 
-/** Starts the load; `stop()` ends it, waits for every outcome and returns the rows. */
+/** Starts the load; `stop()` ends it, waits for every outcome and returns the rows. `launcher` is a command line that runs the load, such as nsenter. */
 export async function startLoad({
   bootstrap,
   topic,
@@ -15,6 +15,7 @@ export async function startLoad({
   keyBytes = 0,
   set = {},
   folder,
+  launcher = /** @type {string[]} */ ([]),
 }) {
   const acks = join(folder, `acks-${producer}.jsonl`);
   const script = join(import.meta.dirname, 'load.py');
@@ -33,7 +34,10 @@ export async function startLoad({
     '--set',
     JSON.stringify(set),
   ];
-  const child = spawn(python(), [...args, '--rate', `${rate}`, '--acks', acks], { stdio: ['ignore', 'pipe', 'pipe'] });
+  const [command, ...leading] = [...launcher, python()];
+  const child = spawn(command, [...leading, ...args, '--rate', `${rate}`, '--acks', acks], {
+    stdio: ['ignore', 'pipe', 'pipe'],
+  });
   let output = '';
   child.stdout.on('data', (chunk) => (output += chunk));
   child.stderr.on('data', (chunk) => (output += chunk));

@@ -2,23 +2,17 @@
 import { spawn } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { expect, run, until } from '../process.mjs';
+import { installCondaPackages } from '../conda.mjs';
+import { expect, until } from '../process.mjs';
 import { reservePort } from '../properties.mjs';
 
 /** The names of the embedded files, as they appear in the binary. */
 const assetNames = /static\/(?:js|css|media)\/[\w~-]+\.[0-9a-f]{8}(?:\.chunk)?\.(?:js|css|svg|png)(?=\.gz)/g;
 
-async function findConda() {
-  for (const program of ['micromamba', 'conda'])
-    if (await run(program, ['--version']).catch(() => undefined)) return program;
-  throw new Error('neither micromamba nor conda is installed');
-}
-
 /** Copies the UI of `condaPackage` (`jaeger-query=VERSION`) to the directory `into`, for `--query.static-files`. */
 export async function extractJaegerUi(condaPackage, into) {
   const prefix = join(into, 'conda');
-  const create = ['create', '-y', '-q', '-p', prefix, '--override-channels', '-c', 'conda-forge', condaPackage];
-  await run(await findConda(), create, { timeoutMs: 300_000 });
+  await installCondaPackages(prefix, [condaPackage]);
   const binary = join(prefix, 'bin', 'jaeger-query');
   const names = new Set(readFileSync(binary, 'latin1').match(assetNames));
   const address = `127.0.0.1:${await reservePort()}`;

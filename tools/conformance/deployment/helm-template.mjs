@@ -1,0 +1,148 @@
+import { deepStrictEqual, match, rejects } from 'node:assert/strict';
+import { cpSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { parseAllDocuments } from 'yaml';
+import { chart, imageOfService, renderChart, variants } from '../harness/kubernetes/chart.mjs';
+import { helm } from '../harness/prerequisites.mjs';
+import { expect, run as runCommand } from '../harness/process.mjs';
+
+export const title =
+  'the Helm chart is secure by default, rejects bad values, and restarts only the service that changed';
+export const needs = ['helm'];
+export const tier = 'rotation';
+export const timeoutMs = 120_000;
+export const covers = ['docker/helm/'];
+
+const services = Object.keys(imageOfService);
+const external = { enabled: true, host: 'broker-{id}.example.com' };
+
+/** Values that the chart must reject, each with a pattern of the error. */
+const rejections = [
+  [{ brokers: {} }, /'brokers' not allowed/],
+  [{ broker: { replica: 3 } }, /'replica' not allowed/],
+  [{ controller: { replicas: 0 } }, /controller\/replicas/],
+  [{ gateway: { image: { tag: 1.1 } } }, /gateway\/image\/tag/],
+  [{ security: { enabled: 'no' } }, /security\/enabled/],
+  [{ security: { enabled: null } }, /missing property 'enabled'/],
+  [{ broker: { config: { num: { partitions: 3 } } } }, /broker\/config\/num/],
+  [{ config: { 'super.users': 'User:a\nlisteners=' } }, /config\/super.users/],
+  [{ quorum: { bootstrapServers: ['1@host:9093'] } }, /quorum\/bootstrapServers/],
+  [{ controller: { enabled: false } }, /quorum.bootstrapServers is required/],
+  [{ broker: { firstId: 999 } }, /node ids of brokers and controllers overlap/],
+  [{ broker: { config: { 'log.dirs': '/tmp' } } }, /the chart manages log.dirs/],
+  [{ broker: { external: { enabled: true } } }, /external.host is required/],
+  [{ broker: { external: { enabled: true, host: 'example.com' } } }, /must contain \{id\}/],
+  [{ security: { enabled: false }, broker: { external } }, /external.enabled requires security.enabled/],
+  [{ security: { enabled: false }, shim: { service: { type: 'NodePort' } } }, /NodePort requires security.enabled/],
+  [{ security: { certManager: { enabled: true } } }, /issuerRef.name/],
+  [{ broker: { enabled: false }, cli: { enabled: true } }, /cli.enabled requires broker.enabled/],
+];
+
+/** The rendered objects, by `KIND/NAME`. */
+async function render(values, directory) {
+  const objects = parseAllDocuments(await renderChart(values, directory)).flatMap((document) => {
+    expect(document.errors.length === 0, `invalid YAML for ${JSON.stringify(values)}: ${document.errors[0]}`);
+    return document.toJS() ?? [];
+  });
+  return Object.fromEntries(objects.map((object) => [`${object.kind}/${object.metadata.name}`, object]));
+}
+
+const podOf = (objects, service) =>
+  (objects[`StatefulSet/milena-${service}`] ?? objects[`Deployment/milena-${service}`])?.spec.template;
+const propertiesOf = (objects, service) => objects[`ConfigMap/milena-${service}`].data['server.properties'];
+
+function checkDefaults(objects) {
+  for (const service of services) {
+    const properties = propertiesOf(objects, service);
+    expect(!/PLAINTEXT|allow\.unauthenticated/.test(properties), `${service} is not secured:\n${properties}`);
+    match(properties, /^authorizer.class.name=.+/m);
+    deepStrictEqual(objects[`PodDisruptionBudget/milena-${service}`].spec.maxUnavailable, 1);
+  }
+  for (const service of ['controller', 'broker'])
+    deepStrictEqual(podOf(objects, service).spec.containers[0].readinessProbe.httpGet.path, '/readyz?isr=true');
+  for (const name of ['controller', 'broker', 'bootstrap'])
+    expect(objects[`Service/milena-${name}`].spec.publishNotReadyAddresses, `milena-${name} hides unready pods`);
+}
+
+function checkVariants(rendered) {
+  for (const service of services) {
+    const objects = Object.values(rendered[`only ${service}`]);
+    deepStrictEqual(
+      [...new Set(objects.map(({ metadata }) => metadata.labels['app.kubernetes.io/component']))],
+      [service],
+    );
+  }
+  match(propertiesOf(rendered['only shim'], 'shim'), /^controller.quorum.bootstrap.servers=quorum.example.com:9093$/m);
+  expect(!JSON.stringify(rendered.insecure).includes('"secret'), 'the insecure variant needs a secret');
+  deepStrictEqual(rendered['node ports']['Service/milena-broker-3-external'].spec.ports[0].nodePort, 30094);
+  match(rendered['node ports']['ConfigMap/milena-broker'].data['external-ports.properties'], /^3=30094$/m);
+  const { annotations } = rendered['load balancers']['Service/milena-broker-2-external'].metadata;
+  deepStrictEqual(annotations, { hostname: 'broker-2.example.com' });
+  match(propertiesOf(rendered.customized, 'broker'), /^log.segment.bytes=1073741824$/m);
+  match(propertiesOf(rendered.customized, 'broker'), /^ssl.principal.mapping.rules=RULE:\(\\\\w\+\)/m);
+  const hasZoneAsRack = (objects) => JSON.stringify(podOf(objects, 'broker')).includes('KAFKA_BROKER_RACK');
+  deepStrictEqual([rendered.default, rendered.customized].map(hasZoneAsRack), [true, false]);
+}
+
+/** Controllers that join a quorum elsewhere never create a cluster. */
+async function checkJoiningControllers(defaults) {
+  const joining = await render({ quorum: { bootstrapServers: ['quorum.example.com:9093'] } });
+  match(propertiesOf(defaults, 'controller'), /^controller.quorum.auto.bootstrap=true$/m);
+  match(propertiesOf(joining, 'controller'), /^controller.quorum.auto.bootstrap=false$/m);
+}
+
+async function checkCustomResources() {
+  const objects = await render({
+    security: { certManager: { enabled: true, issuerRef: { name: 'ca' } } },
+    podMonitor: { enabled: true, labels: { release: 'prometheus' } },
+    broker: { external },
+  });
+  for (const service of services) {
+    const { secretName, uris, dnsNames } = objects[`Certificate/milena-${service}`].spec;
+    deepStrictEqual(podOf(objects, service).spec.volumes.at(-1).secret.secretName, secretName);
+    match(
+      propertiesOf(objects, service),
+      new RegExp(`^process.roles=${uris[0].replace('spiffe://milena/', '')}$`, 'm'),
+    );
+    const { serverName } = objects[`PodMonitor/milena-${service}`].spec.podMetricsEndpoints[0].tlsConfig;
+    expect(dnsNames.includes(serverName), `the certificate of ${service} lacks ${serverName}`);
+  }
+  const { dnsNames } = objects['Certificate/milena-broker'].spec;
+  for (const name of ['*.milena-broker.kafka.svc.cluster.local', 'milena-bootstrap', 'broker-3.example.com'])
+    expect(dnsNames.includes(name), `the certificate of the brokers lacks ${name}`);
+}
+
+/** Kubernetes restarts the pods of a workload exactly when its pod template changes. */
+async function checkRestarts(defaults) {
+  async function expectRestarts(expected, values, directory = chart) {
+    const changed = await render(values, directory);
+    const restarted = services.filter((each) => !isDeepStrictEqual(podOf(defaults, each), podOf(changed, each)));
+    deepStrictEqual(restarted, expected, `${JSON.stringify(values)} restarts [${restarted}]`);
+  }
+  for (const service of services) {
+    await expectRestarts([service], { [service]: { image: { tag: 'next' } } });
+    await expectRestarts([service], { [service]: { config: { 'ssl.enabled.protocols': 'TLSv1.3' } } });
+    await expectRestarts([], { [service]: { replicas: 5 } });
+  }
+  const copy = mkdtempSync(join(tmpdir(), 'milena-chart-'));
+  cpSync(chart, copy, { recursive: true });
+  const manifest = readFileSync(join(chart, 'Chart.yaml'), 'utf8');
+  writeFileSync(join(copy, 'Chart.yaml'), manifest.replace(/^version: .*/m, 'version: 99.0.0'));
+  await expectRestarts([], {}, copy);
+}
+
+export async function run(note) {
+  await runCommand(helm(), ['lint', '--strict', chart]);
+  const rendered = {};
+  for (const [name, values] of Object.entries(variants)) rendered[name] = await render(values);
+  checkDefaults(rendered.default);
+  checkVariants(rendered);
+  await checkJoiningControllers(rendered.default);
+  await checkCustomResources();
+  await checkRestarts(rendered.default);
+  for (const [values, error] of rejections)
+    await rejects(renderChart(values), error, `no error like ${error} for ${JSON.stringify(values)}`);
+  note(`${Object.keys(variants).length} variants rendered, ${rejections.length} bad values rejected`);
+}

@@ -1,0 +1,229 @@
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { isrHistory } from '../harness/clients/isr-history.mjs';
+import { readAll } from '../harness/clients/kcat.mjs';
+import { judge, startLoad } from '../harness/clients/load.mjs';
+import { buildImages } from '../harness/images.mjs';
+import { imageOfService, onlyService, renderChart, variants } from '../harness/kubernetes/chart.mjs';
+import { nodeAddress, startKubernetes, untilSlowly } from '../harness/kubernetes/kubernetes.mjs';
+import { releaseOf } from '../harness/kubernetes/release.mjs';
+import { createSecrets } from '../harness/kubernetes/secrets.mjs';
+import { expect, spread } from '../harness/process.mjs';
+import { writeProperties } from '../harness/properties.mjs';
+
+export const title =
+  'in Kubernetes, upgrades and lost pods and volumes fail no record and take no partition below min.insync.replicas';
+export const needs = ['kcat', 'python', 'helm', 'kubernetes', 'baseImage'];
+export const tier = 'full';
+export const isAlone = true;
+export const timeoutMs = 2_700_000;
+export const covers = ['docker/helm/', 'docker/Dockerfile', 'tools/conformance/harness/kubernetes/'];
+
+const namespace = 'kafka';
+const domain = `${namespace}.svc.cluster.local`;
+const bootstrap = `milena-bootstrap.${domain}:9092`;
+const topic = 'orders';
+const partitions = 6;
+const minInsyncReplicas = 2;
+const upgradeTag = 'upgraded';
+
+/** The chart's defaults, but for the CPU requests and the replicas, which must fit on one small node. */
+const small = { resources: { requests: { cpu: '10m', memory: '256Mi' } } };
+const values = {
+  imageRegistry: 'localhost',
+  controller: small,
+  broker: { ...small, external: { enabled: true, type: 'NodePort', host: nodeAddress } },
+  gateway: { ...small, replicas: 1 },
+  shim: { ...small, replicas: 1 },
+  cli: { enabled: true },
+};
+
+/** The API server accepts every variant of the chart, without a warning of the restricted Pod Security level. */
+async function checkAdmission(kubernetes) {
+  const labels = {
+    'pod-security.kubernetes.io/enforce': 'restricted',
+    'pod-security.kubernetes.io/warn': 'restricted',
+  };
+  await kubernetes.apply([{ apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace, labels } }]);
+  const dryRun = ['apply', '--server-side', '--dry-run=server', '--warnings-as-errors', '-f', '-'];
+  for (const variant of Object.values(variants))
+    await kubernetes.kubectl(dryRun, { input: await renderChart(variant) });
+}
+
+async function importImages(kubernetes, images) {
+  for (const { image, file } of Object.values(images)) {
+    await kubernetes.importImage(file);
+    await kubernetes.tagImage(image, image.replace(/[^:]+$/, upgradeTag));
+    rmSync(file);
+  }
+}
+
+/** The clients of the gateway and the shim, and the configuration of librdkafka, all as `admin`. */
+function adminClients(kubernetes, { directory, password }) {
+  const [ca, certificate] = [join(directory, 'ca.crt'), join(directory, 'admin.pem')];
+  const curl = ['-sS', '--fail-with-body', '--cacert', ca, '--json', '{}'];
+  return {
+    librdkafka: {
+      'security.protocol': 'SASL_SSL',
+      'ssl.ca.location': ca,
+      'sasl.mechanism': 'PLAIN',
+      'sasl.username': 'admin',
+      'sasl.password': password,
+    },
+    async quorum({ release = 'milena', user = ['-u', `admin:${password}`] } = {}) {
+      const url = `https://${release}-gateway.${domain}:8080/milena.admin.v1.QuorumService/GetQuorum`;
+      return JSON.parse((await kubernetes.run('curl', [...curl, ...user, url])).stdout).quorum;
+    },
+    async shimStatus() {
+      const args = [
+        's_client',
+        '-quiet',
+        '-connect',
+        `milena-shim.${domain}:2181`,
+        '-CAfile',
+        ca,
+        '-cert',
+        certificate,
+      ];
+      return (await kubernetes.run('openssl', args, { input: 'ruok', anyExit: true })).stdout;
+    },
+  };
+}
+
+/** Waits until the gateway and the shim respond through their Services, and returns the quorum's three voters. */
+async function checkServices(admin) {
+  await untilSlowly('the shim to respond', 60_000, async () => (await admin.shimStatus()) === 'imok');
+  const { voters } = await untilSlowly('the gateway to respond', 60_000, () => admin.quorum().catch(() => undefined));
+  const ids = voters.map(({ nodeId }) => nodeId).sort();
+  expect(ids.join() === '1001,1002,1003', `the voters are ${ids}`);
+  return voters;
+}
+
+async function checkInstallation({ kubernetes, release, admin }) {
+  await checkServices(admin);
+  const brokers = await release.cli('broker', 'list');
+  expect(brokers.match(/zone-a/g)?.length === 3, `the racks of the brokers are not the node's zone:\n${brokers}`);
+  const anonymous = await admin.quorum({ user: [] }).catch(({ message }) => message);
+  expect(/unauthenticated/.test(anonymous), `the gateway did not require authentication: ${JSON.stringify(anonymous)}`);
+  const plaintext = await kubernetes.run('kcat', ['-b', bootstrap, '-L', '-m', '3'], { anyExit: true });
+  expect(plaintext.code !== 0, 'a broker served a client without TLS and SASL');
+}
+
+/** Gives one service a new image tag. All its pods must be replaced, and no other pod. */
+async function upgradeAlone(release, service) {
+  const before = new Set((await release.pods()).map(({ metadata }) => metadata.uid));
+  await release.apply({ [service]: { image: { tag: upgradeTag } } });
+  for (const { metadata } of await release.pods()) {
+    const isReplaced = !before.has(metadata.uid);
+    const isUpgraded = metadata.labels['app.kubernetes.io/component'] === service;
+    expect(
+      isReplaced === isUpgraded,
+      `the upgrade of ${service} ${isReplaced ? 'replaced' : 'skipped'} ${metadata.name}`,
+    );
+  }
+}
+
+async function replaceVolume(release, pod) {
+  const identity = async () => readFileSync(join(await release.logDirectory(pod), 'meta.properties'), 'utf8');
+  const before = await identity();
+  await release.replaceVolume(pod);
+  const after = await identity();
+  const isSame = (key) => after.split('\n').some((line) => line.startsWith(`${key}=`) && before.includes(line));
+  expect(isSame('cluster.id') && !isSame('directory.id'), `${pod} had\n${before}\nand now has\n${after}`);
+}
+
+/** The steps that run under load, by name. Controller 1001 keeps its volume, and so the whole metadata log. */
+function disruptions({ kubernetes, release, admin }) {
+  const deletePods = (...args) => release.kubectl(['delete', 'pod', ...args]).then(release.settled);
+  const upgrades = Object.keys(imageOfService).map((each) => [`upgrade ${each}`, () => upgradeAlone(release, each)]);
+  return {
+    ...Object.fromEntries(upgrades),
+    'delete the active controller': async () => deletePods(`milena-controller-${(await admin.quorum()).leaderId}`),
+    'delete a broker with a grace period of 1 s': () => deletePods('milena-broker-1', '--now'),
+    'delete the gateway and the shim': () => deletePods('--selector', 'app.kubernetes.io/component in (gateway,shim)'),
+    'replace the volume of a controller': () => replaceVolume(release, 'milena-controller-1002'),
+    'replace the volume of a broker': () => replaceVolume(release, 'milena-broker-2'),
+    'install a gateway as a release of its own': async () => {
+      const quorum = [1001, 1002, 1003].map((id) => `milena-controller-${id}.milena-controller.${domain}:9093`);
+      await releaseOf(kubernetes, { name: 'edge', namespace }).apply({
+        ...onlyService('gateway', quorum),
+        imageRegistry: values.imageRegistry,
+        security: { adminSecret: 'milena-admin' },
+        gateway: { ...values.gateway, tlsSecret: 'milena-gateway-tls' },
+      });
+      await untilSlowly('that gateway to respond', 60_000, () => admin.quorum({ release: 'edge' }).catch(() => false));
+    },
+  };
+}
+
+/** Runs the disruptions under a producer inside the cluster, and reads the records back through the node ports. */
+async function disruptUnderLoad(context, note) {
+  const { kubernetes, release, admin, folder } = context;
+  const { launcher } = kubernetes;
+  await release.cli('topic', 'create', topic, '--partitions', `${partitions}`);
+  const load = await startLoad({ bootstrap, topic, partitions, rate: 50, set: admin.librdkafka, folder, launcher });
+  try {
+    for (const [name, disrupt] of Object.entries(disruptions(context))) {
+      const [started, before] = [performance.now(), load.rows().length];
+      await disrupt();
+      await checkServices(admin);
+      const records = load.rows().length - before;
+      expect(records > 0 && load.isRunning(), `${name}: the producer made no progress; it ${load.describe()}`);
+      note(`${name}: ${Math.round((performance.now() - started) / 1000)} s, ${records} records`);
+    }
+    const rows = await load.stop();
+    const failed = rows.filter(({ error }) => error !== undefined);
+    expect(failed.length === 0, `${failed.length} records failed, first: ${JSON.stringify(failed[0])}`);
+    const configFile = join(folder, 'kcat.conf');
+    writeProperties(configFile, admin.librdkafka);
+    note(judge(rows, await readAll(`${nodeAddress}:30092`, topic, { configFile, launcher })));
+    note(`acknowledgements: ${spread(rows.map(({ sent, done }) => done - sent))}`);
+  } finally {
+    load.kill();
+  }
+}
+
+async function checkIsrHistory(release, note) {
+  const logDirectory = await release.logDirectory('milena-controller-1001');
+  const isTooSmall = ({ isr }) => isr.length < minInsyncReplicas;
+  const history = await isrHistory(logDirectory);
+  const below = history.filter(isTooSmall);
+  expect(
+    below.length === 0,
+    `${below.length} ISRs were below min.insync.replicas: ${JSON.stringify(below.slice(0, 6))}`,
+  );
+  note(
+    `${history.length} ISRs in the metadata log, the smallest of ${Math.min(...history.map(({ isr }) => isr.length))}`,
+  );
+  // Proves that the check above can fail.
+  await release.kubectl(['delete', 'pod', 'milena-broker-1', 'milena-broker-2', '--wait=false']);
+  await untilSlowly('the history to show that two brokers stopped together', 60_000, async () =>
+    (await isrHistory(logDirectory)).some(isTooSmall),
+  );
+}
+
+export async function run(note) {
+  const folder = mkdtempSync(join(tmpdir(), 'milena-chart-'));
+  const images = await buildImages(folder);
+  const kubernetes = await startKubernetes({ lifetimeMs: timeoutMs, volumes: 8 });
+  const release = releaseOf(kubernetes, { name: 'milena', namespace });
+  try {
+    await checkAdmission(kubernetes);
+    await importImages(kubernetes, images);
+    const directory = join(folder, 'ca');
+    const password = await createSecrets(kubernetes, { namespace, directory });
+    const context = { kubernetes, release, folder, admin: adminClients(kubernetes, { directory, password }) };
+    const started = performance.now();
+    await release.apply(values);
+    note(`install: ${Math.round((performance.now() - started) / 1000)} s`);
+    await checkInstallation(context);
+    await disruptUnderLoad(context, note);
+    await checkIsrHistory(release, note);
+  } catch (error) {
+    console.error(await release.describe());
+    throw error;
+  } finally {
+    await kubernetes.stop();
+  }
+}

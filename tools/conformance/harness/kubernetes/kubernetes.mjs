@@ -1,0 +1,114 @@
+// A real one-node Kubernetes in namespaces of its own. README.md describes the isolation and how to debug.
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, readdirSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { helm, kubernetesDirectory } from '../prerequisites.mjs';
+import { expect, run, until } from '../process.mjs';
+
+/** The node's IP address, as in node.sh. Only programs in the node's network namespace can reach it. */
+export const nodeAddress = '10.99.0.1';
+
+/** Like `until`, with a second between attempts, because each attempt starts kubectl. */
+export const untilSlowly = (what, timeoutMs, condition) =>
+  until(what, timeoutMs, async () => (await condition()) || delay(1_000, false));
+
+/** The last lines of the logs of the node's components. */
+function recentLogs(state) {
+  const names = existsSync(state) ? readdirSync(state).filter((name) => name.endsWith('.log')) : [];
+  const tail = (name) => readFileSync(join(state, name), 'utf8').trim().split('\n').slice(-5).join('\n');
+  return names.map((name) => `--- ${name}\n${tail(name)}`).join('\n');
+}
+
+function clientsOf(state) {
+  const pid = readFileSync(join(state, 'pid'), 'utf8').trim();
+  // Not the PID namespace: nsenter would fork, and a signal would not reach the program.
+  const launcher = ['nsenter', '--target', pid, '--net', '--mount'];
+  const env = { KUBECONFIG: join(state, 'kubeconfig'), HOME: state };
+  /** @type {typeof run} */
+  const inside = (command, args, options) =>
+    run(launcher[0], [...launcher.slice(1), command, ...args], { env, ...options });
+  const kubectl = (args, options) => inside(join(kubernetesDirectory(), 'kubernetes', 'bin', 'kubectl'), args, options);
+  const ctr = (args) => inside('ctr', ['--namespace', 'k8s.io', ...args], { timeoutMs: 300_000 });
+  return {
+    /** The command line that runs the program after it in the node's network, with the cluster's DNS. */
+    launcher,
+    /** Like `run`, in the node's network. Paths must be absolute. */
+    run: inside,
+    kubectl,
+    helm: (args, options) => inside(helm(), args, options),
+    /** The parsed output of `kubectl get`. */
+    get: async (...args) => JSON.parse((await kubectl(['get', ...args, '-o', 'json'])).stdout),
+    apply: (items) =>
+      kubectl(['apply', '-f', '-'], { input: JSON.stringify({ apiVersion: 'v1', kind: 'List', items }) }),
+    /** Imports a docker-archive or an OCI archive. */
+    importImage: (file) => ctr(['images', 'import', file]),
+    tagImage: (name, newName) => ctr(['images', 'tag', name, newName]),
+  };
+}
+
+/** A default storage class with `count` empty volumes in `directory`. A released volume is never bound again. */
+function localVolumes(directory, count) {
+  const storageClass = {
+    apiVersion: 'storage.k8s.io/v1',
+    kind: 'StorageClass',
+    metadata: { name: 'local', annotations: { 'storageclass.kubernetes.io/is-default-class': 'true' } },
+    provisioner: 'kubernetes.io/no-provisioner',
+    volumeBindingMode: 'WaitForFirstConsumer',
+  };
+  const onNode = { matchExpressions: [{ key: 'kubernetes.io/hostname', operator: 'Exists' }] };
+  const volumes = Array.from({ length: count }, (_, index) => {
+    const path = join(directory, `${index}`);
+    // As on a new ext4 file system.
+    mkdirSync(join(path, 'lost+found'), { recursive: true });
+    const spec = {
+      storageClassName: 'local',
+      capacity: { storage: '1Ti' },
+      accessModes: ['ReadWriteOnce'],
+      local: { path },
+      nodeAffinity: { required: { nodeSelectorTerms: [onNode] } },
+    };
+    return { apiVersion: 'v1', kind: 'PersistentVolume', metadata: { name: `volume-${index}` }, spec };
+  });
+  return [storageClass, ...volumes];
+}
+
+/**
+ * Starts the node with `volumes` persistent volumes, and resolves when it is Ready. The node ends and its files are
+ * removed on `stop()`, when this process ends, or after `lifetimeMs`.
+ * @param {{ lifetimeMs: number, volumes: number }} options
+ */
+export async function startKubernetes({ lifetimeMs, volumes }) {
+  const state = mkdtempSync(join(tmpdir(), 'milena-kubernetes-'));
+  const path = ['kubernetes', 'dns'].map((name) => join(kubernetesDirectory(), name, 'bin'));
+  const script = [join(import.meta.dirname, 'supervise.sh'), state, `${Math.ceil(lifetimeMs / 1000)}`];
+  // The supervisor does not inherit the case's environment, so the runner does not kill it before it has cleaned up.
+  const env = { PATH: [...path, process.env.PATH].join(':'), HOME: state };
+  const supervisor = spawn('bash', script, { env, detached: true, stdio: ['pipe', 'ignore', 'inherit'] });
+  const exited = once(supervisor, 'exit');
+  async function stop() {
+    supervisor.stdin.destroy();
+    const [code] = await exited;
+    expect(code === 0, 'failed to clean up after the Kubernetes node');
+  }
+  try {
+    await until('the components of Kubernetes to start', 180_000, () => {
+      expect(supervisor.exitCode === null, 'supervise.sh has exited');
+      return existsSync(join(state, 'started'));
+    });
+    const clients = clientsOf(state);
+    await clients.importImage(join(kubernetesDirectory(), 'pause.tar'));
+    await clients.apply(localVolumes(join(state, 'volumes'), volumes));
+    await untilSlowly('the node to be Ready', 180_000, async () => {
+      const [node] = (await clients.get('nodes')).items;
+      return node?.status.conditions.some(({ type, status }) => type === 'Ready' && status === 'True');
+    });
+    return { ...clients, stop };
+  } catch (error) {
+    error.message += `\n${recentLogs(state)}`;
+    await stop();
+    throw error;
+  }
+}
