@@ -3,6 +3,8 @@
 import { spawn } from 'node:child_process';
 import { performance } from 'node:perf_hooks';
 
+const lowerLayers = ['foundation', 'format', 'core', 'engine', 'adapter'].map((layer) => `libs/${layer}`);
+
 const steps = Object.entries({
   types: 'tsc -b --stopBuildOnErrors',
   tidy: 'node tools/tidy/tidy.mjs',
@@ -14,7 +16,13 @@ const steps = Object.entries({
   'types of tools': 'tsc -p tools',
   format: 'prettier --check --log-level warn .',
   // The rule for layer boundaries reads the project graph that Nx has cached.
-  lint: 'nx show projects > /dev/null && eslint libs apps --max-warnings 0 && node tools/lint/planted.mjs',
+  // One process for all libs would need the entire 4 GB heap for the type information of their projects.
+  lint: [
+    'nx show projects > /dev/null',
+    `eslint ${lowerLayers.join(' ')} --max-warnings 0`,
+    `eslint libs apps ${lowerLayers.map((layer) => `--ignore-pattern '${layer}/**'`).join(' ')} --max-warnings 0`,
+    'node tools/lint/planted.mjs',
+  ].join(' && '),
   'lint of tools': 'eslint tools --max-warnings 0',
 });
 
