@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Installs the Debian packages that conformance needs and that are missing. Without root or apt-get it only names them;
-# the cases that need them then fail.
+# the cases that need them then fail. --containers adds the packages for images and Kubernetes, which only the full run tests.
 set -euo pipefail
 
 packages=()
@@ -10,13 +10,15 @@ python3 -c 'import ensurepip' 2>/dev/null || packages+=(python3-venv)
 command -v java >/dev/null || packages+=(openjdk-17-jdk-headless)
 command -v mvn >/dev/null || packages+=(maven)
 command -v go >/dev/null || packages+=(golang)
-command -v buildah >/dev/null || packages+=(buildah)
-command -v mmdebstrap >/dev/null || packages+=(mmdebstrap debian-archive-keyring)
 { command -v cc && [ -e /usr/include/dlfcn.h ]; } >/dev/null || packages+=(gcc libc6-dev)
-command -v containerd >/dev/null || packages+=(containerd runc)
-[ -e /usr/lib/cni/bridge ] || packages+=(containernetworking-plugins)
-{ command -v ip && command -v iptables; } >/dev/null || packages+=(iproute2 iptables)
-{ command -v busybox && command -v buildah; } >/dev/null || packages+=(busybox-static buildah)
+if [ "${1:-}" = --containers ]; then
+  command -v buildah >/dev/null || packages+=(buildah)
+  command -v mmdebstrap >/dev/null || packages+=(mmdebstrap debian-archive-keyring)
+  command -v containerd >/dev/null || packages+=(containerd runc)
+  [ -e /usr/lib/cni/bridge ] || packages+=(containernetworking-plugins)
+  { command -v ip && command -v iptables; } >/dev/null || packages+=(iproute2 iptables)
+  command -v busybox >/dev/null || packages+=(busybox-static)
+fi
 [ ${#packages[@]} -gt 0 ] || exit 0
 
 if command -v apt-get >/dev/null && [ "$(id -u)" = 0 ]; then

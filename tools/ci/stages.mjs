@@ -16,6 +16,7 @@ const CLUSTER_SEEDS_PER_PART = 5_000;
 
 const sim = (options) => ({ command: `npm run -s sim -- ${options}` });
 const systemPackages = { command: 'bash tools/ci/install-system-packages.sh' };
+const containerPackages = { command: `${systemPackages.command} --containers` };
 
 /** @param {(elapsedSeconds: number) => string} options */
 function conformance(name, options) {
@@ -95,7 +96,7 @@ export function fullStages() {
     { name: 'mutation', steps: [{ command: 'npm run -s mutate' }] },
     ...Array.from({ length: shards }, (_, index) => ({
       name: `conformance-${index + 1}`,
-      steps: [systemPackages, conformance(index + 1, () => `--shard ${index + 1}/${shards}`)],
+      steps: [containerPackages, conformance(index + 1, () => `--shard ${index + 1}/${shards}`)],
     })),
   ];
 }

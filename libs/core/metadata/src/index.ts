@@ -31,7 +31,7 @@ export type {
 } from './metadata-record';
 export { isInternalTopic, OFFSETS_TOPIC, SHARE_STATE_TOPIC, TRANSACTION_TOPIC } from './internal-topics';
 export type { TopicImage } from './topic-image';
-export type { PartitionRole } from './topics-image';
+export type { PartitionRole, HostedPartition } from './topics-image';
 export { emptyImage, type MetadataImage, type Provenance, type ResourceConfig } from './metadata-image';
 export { createDelta, createSnapshotDelta, type MetadataDelta } from './metadata-delta';
 export { TransactionBuffer } from './transaction-buffer';

@@ -14,6 +14,7 @@ export {
   type TransactionDecision,
   type TransactionDecisionContext,
   type TransactionRecord,
+  type TransactionStatus,
 } from './transaction';
 export { decodeTransactionRecord, encodeTransactionRecord, TRANSACTION_STATUSES } from './transaction-record-codec';
 export { TransactionsImage } from './transactions-image';
