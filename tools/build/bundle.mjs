@@ -15,6 +15,9 @@ import { writeLicenseFiles } from './license-files.mjs';
 
 const FORBIDDEN = [/\.spec\.ts$/, /\/testing\//, /^node_modules\/(?:@swc|jest|fast-check|typescript)\b/, /\.node$/];
 
+/** Apps that SIGHUP must not stop, even while they load. Node resets a disposition that nohup or a shell has set. */
+const SERVICES = ['controller-quorum', 'broker', 'admin-gateway', 'zookeeper-shim'];
+
 /** The text of main.js. Old versions of Node must be able to parse it. */
 const mainScript = (name) => `'use strict';
 function fail(problem) {
@@ -23,6 +26,7 @@ function fail(problem) {
 }
 if (parseInt(process.versions.node, 10) < 24)
   fail('Node 24 or later is required, but this is Node ' + process.versions.node + '. The release archives include Node.');
+${SERVICES.includes(name) ? "process.on('SIGHUP', () => {});" : ''}
 const { setFlagsFromString } = require('node:v8');
 setFlagsFromString('--semi-space-growth-factor=1');
 setFlagsFromString('--heap-growing-percent=100');

@@ -151,6 +151,10 @@ async function unpackPrometheus(into) {
 
 const providers = {
   kcat: () => run('kcat', ['-V']),
+  // Version 250 added --offline.
+  systemd: () => run('systemd-analyze', ['--offline=true', 'security', '--help']),
+  strace: () => run('strace', ['-qq', '-e', 'trace=none', 'true']),
+  script: () => run('script', ['-qec', 'true', '/dev/null']),
   async python() {
     const stamp = join(venv, 'complete');
     if (existsSync(stamp)) return;

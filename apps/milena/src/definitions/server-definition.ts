@@ -11,7 +11,11 @@ export function addServer(program: Command, { environment }: ProgramContext): vo
     .option('--config <file>', 'Path of server.properties (default: only KAFKA_* variables)')
     .option('--set <key=value>', 'Override a config key of the file and the environment; repeatable', repeated, [])
     .option('--pretty', 'Write human-readable logs even if stderr is not a terminal', false)
-    .action(async (options: ServerOptions) => (await import('../commands/server.js')).runServer(options, environment));
+    .action(async (options: ServerOptions) => {
+      // SIGHUP must not stop a node, even before runService has installed its handler.
+      process.on('SIGHUP', () => undefined);
+      (await import('../commands/server.js')).runServer(options, environment);
+    });
   const storage = program.command('storage').description('Format and inspect log directories');
   storage
     .command('format')

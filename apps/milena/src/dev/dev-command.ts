@@ -68,7 +68,12 @@ export function runDev(options: DevOptions, environment: NodeJS.ProcessEnv): voi
         throw error;
       }),
   };
-  runService(() => service, { name: 'milena', logger: silentLogger, stopWithinMs: STOP_WITHIN_MS });
+  runService(() => service, {
+    name: 'milena',
+    logger: silentLogger,
+    stopWithinMs: STOP_WITHIN_MS,
+    stopsOnHangup: true,
+  });
 }
 
 /** Returns the shell command that runs this CLI in the way it was started: through npm or directly. */

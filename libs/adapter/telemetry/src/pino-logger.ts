@@ -18,21 +18,23 @@ export interface LoggerOptions {
   readonly service: string;
   readonly nodeId?: number;
   readonly level: LogLevel;
-  /** Whether to write human-readable lines instead of JSON. On a terminal, lines are always human-readable. */
+  /** `--pretty`: write human-readable lines, whatever `format` is. */
   readonly pretty: boolean;
+  /** MILENA_LOG_FORMAT: `json` or `pretty`. Default: `pretty` if stderr is a terminal, otherwise `json`. */
+  readonly format?: string | undefined;
 }
 
 /**
  * Creates a logger that writes to stderr: one JSON object per line (time, level, service, node_id, msg, then the
- * fields), or human-readable lines. Writes are synchronous, so the last line before a crash is not lost.
+ * fields), or human-readable lines. Writes are synchronous, so the last line before a crash is not lost. A line that
+ * cannot be written is dropped.
  */
-export function createLogger({ service, nodeId, level, pretty }: LoggerOptions): Logger {
-  const stderr = destination({ fd: 2, sync: true });
-  const coloured = process.stderr.isTTY === true && process.stderr.hasColors();
-  const target =
-    pretty || process.stderr.isTTY === true
-      ? { write: (line: string) => void stderr.write(prettyLine(line, coloured)) }
-      : stderr;
+export function createLogger({ service, nodeId, level, pretty, format }: LoggerOptions): Logger {
+  const write = createStderrWriter();
+  const isTerminal = process.stderr.isTTY === true;
+  const coloured = isTerminal && process.stderr.hasColors();
+  const isPretty = pretty || format === 'pretty' || (isTerminal && format !== 'json');
+  const target = { write: isPretty ? (line: string) => write(prettyLine(line, coloured)) : write };
   const options = {
     level,
     base: nodeId === undefined ? { service } : { service, node_id: nodeId },
@@ -40,7 +42,24 @@ export function createLogger({ service, nodeId, level, pretty }: LoggerOptions):
     formatters: { level: (label: string) => ({ level: label }) },
     serializers: { err: stdSerializers.err, error: stdSerializers.err, cause: stdSerializers.err },
   };
-  return adapt(pino(options, target));
+  const logger = adapt(pino(options, target));
+  if (format && format !== 'json' && format !== 'pretty')
+    logger.warn('ignoring MILENA_LOG_FORMAT, which must be json or pretty', { format });
+  return logger;
+}
+
+/** A closed terminal (EIO), a closed pipe (EPIPE) or a full disk (ENOSPC) under the log must not stop a service. */
+function createStderrWriter(): (line: string) => void {
+  const open = () => destination({ fd: 2, sync: true });
+  let stderr = open();
+  return (line) => {
+    try {
+      stderr.write(line);
+    } catch {
+      // A destination retains what it failed to write, without a limit. A new one starts empty.
+      stderr = open();
+    }
+  };
 }
 
 function adapt(log: PinoLogger): Logger {

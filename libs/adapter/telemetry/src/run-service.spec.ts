@@ -5,12 +5,12 @@ import { buildSync } from 'esbuild';
 
 const root = join(__dirname, '..', '..', '..', '..');
 
-function program(service: string): string {
+function program(service: string, options: string): string {
   const contents = `
     import { silentLogger } from '@milena/platform';
     import { runService } from './run-service';
     const alive = setInterval(() => {}, 1000);
-    runService((onFatal) => (${service}), { name: 'test', logger: silentLogger, stopWithinMs: 300 });
+    runService((onFatal) => (${service}), { name: 'test', logger: silentLogger, stopWithinMs: 300, ${options} });
     process.stdout.write('up');`;
   const built = buildSync({
     stdin: { contents, resolveDir: __dirname, loader: 'ts' },
@@ -22,8 +22,11 @@ function program(service: string): string {
   return built.outputFiles[0]?.text ?? '';
 }
 
-async function started(service: string): Promise<{ child: ChildProcess; ended: Promise<[number | null, string]> }> {
-  const child = spawn(process.execPath, ['-e', program(service)], {
+async function started(
+  service: string,
+  options = '',
+): Promise<{ child: ChildProcess; ended: Promise<[number | null, string]> }> {
+  const child = spawn(process.execPath, ['-e', program(service, options)], {
     cwd: root,
     stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
   });
@@ -40,6 +43,21 @@ describe('runService', () => {
   it('stops on SIGTERM with exit code 0, even while the start is pending', async () => {
     const { child, ended } = await started('{ start: () => new Promise(() => {}), stop: async () => {} }');
     child.kill('SIGTERM');
+    expect(await ended).toEqual([0, '']);
+  });
+
+  it('ignores SIGHUP, even while the start is pending', async () => {
+    const { child, ended } = await started(`{
+      start: () => new Promise(() => process.on('SIGHUP', () => setImmediate(() => process.exit(7)))),
+      stop: () => process.exit(8),
+    }`);
+    child.kill('SIGHUP');
+    expect(await ended).toEqual([7, '']);
+  });
+
+  it('stops on SIGHUP with stopsOnHangup', async () => {
+    const { child, ended } = await started('{ start: async () => {}, stop: async () => {} }', 'stopsOnHangup: true');
+    child.kill('SIGHUP');
     expect(await ended).toEqual([0, '']);
   });
 

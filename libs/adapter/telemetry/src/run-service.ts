@@ -26,21 +26,23 @@ export interface RunServiceOptions {
   readonly logger: Logger;
   /** If `stop` takes longer than this, the process exits with code 1. */
   readonly stopWithinMs: number;
+  /** Whether SIGHUP stops the service, as it should a command that belongs to a terminal. Default: it is only logged. */
+  readonly stopsOnHangup?: boolean;
 }
 
-const SIGNALS = ['SIGTERM', 'SIGINT', 'SIGHUP'] as const;
+const SIGNALS = ['SIGTERM', 'SIGINT'] as const;
 /** Signals within this time count as one, because a terminal's Ctrl-C also reaches the process through its parents. */
 const SAME_SIGNAL_MS = 500;
 
 /**
- * Runs a service for the lifetime of the process. SIGTERM, SIGINT, SIGHUP, or the exit of a parent with an IPC channel
+ * Runs a service for the lifetime of the process. SIGTERM, SIGINT, or the exit of a parent with an IPC channel
  * stops the service; the exit code is 0 after a clean shutdown. A second signal exits immediately. A failed start
  * prints one line and exits with the error's `exitCode`, or with 1. A fatal error, whether reported or uncaught, exits
  * with 1, because the state can no longer be trusted.
  */
 export function runService(
   create: (onFatal: (error: unknown) => void) => Pick<Service, 'start' | 'stop'>,
-  { name, logger, stopWithinMs }: RunServiceOptions,
+  { name, logger, stopWithinMs, stopsOnHangup = false }: RunServiceOptions,
 ): void {
   let stoppingSince: number | undefined;
 
@@ -83,6 +85,9 @@ export function runService(
 
   const service = created();
   for (const signal of SIGNALS) process.on(signal, () => stop(signal));
+  process.on('SIGHUP', () =>
+    stopsOnHangup ? stop('SIGHUP') : logger.info('ignoring SIGHUP; SIGTERM stops the service'),
+  );
   process.on('disconnect', () => stop('parent process exited'));
   process.channel?.unref();
   process.on('uncaughtException', fatal);

@@ -15,7 +15,7 @@ export interface ServiceTelemetryOptions {
   readonly pretty: boolean;
   /** The value of `tracing.requests.per.second`. */
   readonly tracesPerSecond: number;
-  /** The environment variables; MILENA_LOG_LEVEL and OTEL_* are read. */
+  /** The environment variables; MILENA_LOG_LEVEL, MILENA_LOG_FORMAT and OTEL_* are read. */
   readonly environment: Readonly<Record<string, string | undefined>>;
 }
 
@@ -32,7 +32,8 @@ export interface ServiceTelemetry {
 /** Creates the logger, metrics and tracer of one node. */
 export function createServiceTelemetry(options: ServiceTelemetryOptions): ServiceTelemetry {
   const { service, nodeId, pretty, tracesPerSecond, environment } = options;
-  const logger = createLogger({ service, nodeId, level: logLevel(environment['MILENA_LOG_LEVEL']), pretty });
+  const format = environment['MILENA_LOG_FORMAT'];
+  const logger = createLogger({ service, nodeId, level: logLevel(environment['MILENA_LOG_LEVEL']), pretty, format });
   const registry = new MetricRegistry(() => performance.now());
   const metricsPage = createMetricsPage(registry);
   const tracing = createTracing({ service, nodeId, environment, tracesPerSecond, logger, meter: registry });

@@ -44,7 +44,8 @@ export function runConfiguredService(options: ConfiguredService): void {
   if (problems.length > 0) return end(service, problems, 1);
   if (config.nodeId !== NO_NODE || identify === undefined) return runIdentified(options);
   // Determine the node id first, so that all logs and traces of the service carry it.
-  const logger = createLogger({ service, level: logLevel(environment['MILENA_LOG_LEVEL']), pretty });
+  const format = environment['MILENA_LOG_FORMAT'];
+  const logger = createLogger({ service, level: logLevel(environment['MILENA_LOG_LEVEL']), pretty, format });
   // PID 1 in a container ignores signals for which it has no handler.
   const leave = (): never => process.exit(0);
   process.on('SIGTERM', leave);
