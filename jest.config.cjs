@@ -1,3 +1,6 @@
+// A developer's own cluster must never be the target of a spec. Workers and their children inherit these variables.
+Object.assign(process.env, { MILENA_PROFILE: 'none', MILENA_BOOTSTRAP_SERVER: '', MILENA_COMMAND_CONFIG: '' });
+
 /**
  * One Jest project for all libs, apps and tools. Jest keeps a transform cache per project, so a project per lib would
  * compile every shared source once for each lib that imports it. To run one lib: `npx nx test <name>`.
@@ -26,6 +29,8 @@ module.exports = {
   },
   // Packages that are published only as ES modules are transformed too.
   transformIgnorePatterns: ['/node_modules/(?!(@milena|jose|commander|d3-[a-z-]+|internmap)/)'],
+  // TypeScript requires `.js` in the path of an import(). The CLI loads this directory so, before every command.
+  moduleNameMapper: { '^(\\.\\./connection/.*)\\.js$': '$1' },
   moduleFileExtensions: ['ts', 'js', 'json', 'node', 'mjs'],
   coverageProvider: 'v8',
   // By default Jest leaves one core free; on two cores that would run everything in one process.

@@ -44,7 +44,7 @@ export async function renderCliPage() {
 
 <!-- Written by \`npm run generate\` from apps/milena/src/definitions. Do not edit. -->
 
-This page is the \`--help\` output of every \`milena\` command. In a clone of the repository, use \`npm run --silent milena --\` in place of \`milena\`.
+This page is the \`--help\` output of every \`milena\` command. In a clone of the repository, use \`npm run --silent milena --\` in place of \`milena\`. [Profiles and environment variables](../operate/cli-profiles.md) explains how a command selects its cluster.
 
 | Command | Description |
 | --- | --- |

@@ -2,6 +2,7 @@ import { MILENA_VERSION } from '@milena/model';
 import { Command, Help } from 'commander';
 import { addBroker, addConfig, addFeatures, addGroup, addTopic } from './definitions/cluster-definitions';
 import { addCompletion } from './definitions/completion-definition';
+import { prepareConnections } from './definitions/connection-options';
 import { addDev } from './definitions/dev-definition';
 import { addExamples } from './definitions/examples';
 import { addLab } from './definitions/lab-definition';
@@ -37,7 +38,8 @@ export function createProgram(context: ProgramContext): Command {
   addQuorum(program, context);
   addMetadata(program);
   addServer(program, context);
-  addCompletion(program);
+  addCompletion(program, context);
+  prepareConnections(program, context);
   addExamples(program);
   return program;
 }

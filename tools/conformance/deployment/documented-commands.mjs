@@ -81,10 +81,7 @@ async function withDevCluster(command, env, use) {
 
 /** Points commands at the cluster of this case instead of the default ports. Nothing else in them changes. */
 function redirect(commands, { bootstrap, http }) {
-  return commands
-    .replaceAll('127.0.0.1:9092', bootstrap)
-    .replaceAll('127.0.0.1:8080', http)
-    .replaceAll(/(?:^|\| )milena .*$/gm, `$& --bootstrap-server ${bootstrap}`);
+  return commands.replaceAll('127.0.0.1:9092', bootstrap).replaceAll('127.0.0.1:8080', http);
 }
 
 async function checkQuickstart() {

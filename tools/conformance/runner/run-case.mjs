@@ -6,6 +6,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 
+/** Keeps the `milena` commands of a case away from the developer's own cluster and credentials. */
+const NO_CLUSTER_SELECTED = { MILENA_PROFILE: 'none', MILENA_BOOTSTRAP_SERVER: '', MILENA_COMMAND_CONFIG: '' };
+
 /** Temporary directories of the cases in progress. */
 const inProgress = new Set();
 
@@ -26,7 +29,7 @@ export async function runCase({ file, kind, timeoutMs }, rounds) {
   const args = [join(import.meta.dirname, 'case-process.mjs'), file, kind, ...(rounds ? [`${rounds}`] : [])];
   const child = spawn(process.execPath, args, {
     stdio: ['ignore', ...outputs],
-    env: { ...process.env, TMPDIR: folder, CONFORMANCE_CASE: folder },
+    env: { ...process.env, ...NO_CLUSTER_SELECTED, TMPDIR: folder, CONFORMANCE_CASE: folder },
     timeout: rounds ? undefined : timeoutMs,
     killSignal: 'SIGKILL',
   });

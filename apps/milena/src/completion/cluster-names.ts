@@ -1,5 +1,7 @@
 import { metadata } from '@milena/kafka-protocol';
 import { allGroups } from '../commands/group-list';
+import type { ConnectionFlags } from '../connection/connection-flags';
+import { resolveConnection } from '../connection/resolve-connection';
 import { withCluster, type ClusterClient } from '../kafka/cluster-client';
 import type { NameKind, NameSource } from './completions';
 
@@ -7,15 +9,19 @@ import type { NameKind, NameSource } from './completions';
 const WITHIN_MS = 1_000;
 
 /** Looks up names in a running cluster. Returns none if the cluster does not respond within a second. */
-export const clusterNames: NameSource = {
-  names: (kind, bootstrapServer) =>
-    Promise.race([
-      withCluster({ bootstrapServer, commandConfig: process.env['MILENA_COMMAND_CONFIG'] }, (cluster) =>
-        namesOf(kind, cluster),
-      ).catch(() => []),
-      new Promise<readonly string[]>((resolve) => setTimeout(() => resolve([]), WITHIN_MS).unref()),
-    ]),
-};
+export function clusterNames(environment: NodeJS.ProcessEnv): NameSource {
+  async function lookUp(kind: NameKind, flags: ConnectionFlags): Promise<readonly string[]> {
+    const { bootstrap, commandConfig } = resolveConnection(flags, environment, { acceptsControllers: false });
+    return withCluster({ bootstrapServer: bootstrap, commandConfig }, (cluster) => namesOf(kind, cluster));
+  }
+  return {
+    names: (kind, flags) =>
+      Promise.race([
+        lookUp(kind, flags).catch(() => []),
+        new Promise<readonly string[]>((resolve) => setTimeout(() => resolve([]), WITHIN_MS).unref()),
+      ]),
+  };
+}
 
 async function namesOf(kind: NameKind, cluster: ClusterClient): Promise<readonly string[]> {
   if (kind === 'broker') return (await cluster.brokers()).map(({ brokerId }) => `${brokerId}`);

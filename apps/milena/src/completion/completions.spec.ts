@@ -1,3 +1,4 @@
+import type { ConnectionFlags } from '../connection/connection-flags';
 import { createProgram } from '../program';
 import { completions, type NameKind } from './completions';
 
@@ -7,8 +8,8 @@ const program = createProgram({ environment: {} });
 async function complete(...words: readonly string[]): Promise<{ words: string[]; requested: string[] }> {
   const requested: string[] = [];
   const source = {
-    names(kind: NameKind, bootstrap: string) {
-      requested.push(`${kind}@${bootstrap}`);
+    names(kind: NameKind, { bootstrapServer, profile }: ConnectionFlags) {
+      requested.push(`${kind}@${bootstrapServer ?? profile ?? 'default'}`);
       return Promise.resolve([`${kind}-a`, `${kind}-b`]);
     },
   };
@@ -30,6 +31,7 @@ describe('completion', () => {
     expect((await complete('group', 'list', '--')).words).toEqual([
       '--bootstrap-server',
       '--command-config',
+      '--profile',
       '--output',
       '--help',
     ]);
@@ -41,16 +43,17 @@ describe('completion', () => {
   it('looks up names in the cluster given on the command line', async () => {
     expect(await complete('consume', 'topic-a', '-n', '1', '')).toEqual({
       words: ['topic-a', 'topic-b'],
-      requested: ['topic@127.0.0.1:9092'],
+      requested: ['topic@default'],
     });
     expect(await complete('group', 'describe', '-b', 'a:1', 'group-b')).toEqual({
       words: ['group-b'],
       requested: ['group@a:1'],
     });
-    expect((await complete('consume', '-g', '')).requested).toEqual(['group@127.0.0.1:9092']);
+    expect((await complete('consume', '--profile', 'prod', '')).requested).toEqual(['topic@prod']);
+    expect((await complete('consume', '-g', '')).requested).toEqual(['group@default']);
     expect((await complete('broker', 'describe', '--bootstrap-server=b:2', '')).requested).toEqual(['broker@b:2']);
-    expect((await complete('config', 'get', 'topic', '')).requested).toEqual(['topic@127.0.0.1:9092']);
-    expect((await complete('config', 'get', 'broker', '')).requested).toEqual(['broker@127.0.0.1:9092']);
+    expect((await complete('config', 'get', 'topic', '')).requested).toEqual(['topic@default']);
+    expect((await complete('config', 'get', 'broker', '')).requested).toEqual(['broker@default']);
     expect(await complete('config', 'get', '')).toEqual({ words: ['topic', 'broker'], requested: [] });
     expect(await complete('topic', 'create', '')).toEqual({ words: [], requested: [] });
   });

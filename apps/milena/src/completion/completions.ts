@@ -1,4 +1,6 @@
 import type { Argument, Command, Option } from 'commander';
+import type { ConnectionFlags } from '../connection/connection-flags';
+import { connectsToCluster } from '../definitions/connection-options';
 
 /** A completion candidate for the word at the cursor. */
 export interface Candidate {
@@ -8,14 +10,13 @@ export interface Candidate {
 
 /** Looks up topic, group or broker names in a cluster. Never rejects, and has a short timeout. */
 export interface NameSource {
-  names(kind: NameKind, bootstrapServer: string): Promise<readonly string[]>;
+  names(kind: NameKind, flags: ConnectionFlags): Promise<readonly string[]>;
 }
 
 /** A kind of cluster resource. Arguments and options with one of these names are completed from the cluster. */
 export type NameKind = 'topic' | 'group' | 'broker';
 
 const NAME_KINDS: readonly NameKind[] = ['topic', 'group', 'broker'];
-const BOOTSTRAP = '--bootstrap-server';
 
 /**
  * The parsed words typed so far: the command, the option that is waiting for its value, and the positional arguments.
@@ -24,7 +25,8 @@ interface Typed {
   readonly command: Command;
   readonly waiting: Option | undefined;
   readonly given: readonly string[];
-  readonly bootstrapServer: string | undefined;
+  /** The option values, by commander's attribute name. */
+  readonly values: Readonly<Record<string, string>>;
 }
 
 /** Returns the completions of the last of `words`, which may be empty. `words` excludes the program name. */
@@ -60,16 +62,16 @@ function argumentAt({ registeredArguments }: Command, index: number): Argument |
 async function valuesOf(
   name: string,
   choices: readonly string[] | undefined,
-  { command, given, bootstrapServer }: Typed,
+  { command, given, values }: Typed,
   source: NameSource,
 ): Promise<readonly Candidate[]> {
   if (choices !== undefined) return choices.map((choice) => plain(choice, ''));
   // In `config get <resource> <name>`, the first argument determines what kind of name the second is.
   const meant = name === 'name' ? given[0] : name;
   const kind = NAME_KINDS.find((each) => each === meant);
-  const option = command.options.find(({ long }) => long === BOOTSTRAP);
-  if (kind === undefined || option === undefined) return [];
-  const names = await source.names(kind, bootstrapServer ?? String(option.defaultValue));
+  if (kind === undefined || !connectsToCluster(command)) return [];
+  const { bootstrapServer, commandConfig, profile } = values;
+  const names = await source.names(kind, { bootstrapServer, commandConfig, profile });
   return names.map((each) => plain(each, kind));
 }
 
@@ -77,15 +79,15 @@ function parseTypedWords(program: Command, words: readonly string[]): Typed {
   let command = program;
   let waiting: Option | undefined;
   let given: string[] = [];
-  let bootstrapServer: string | undefined;
+  const values: Record<string, string> = {};
   for (const word of words) {
     if (waiting !== undefined) {
-      if (waiting.long === BOOTSTRAP) bootstrapServer = word;
+      values[waiting.attributeName()] = word;
       waiting = undefined;
     } else if (word.startsWith('-')) {
       const [flag = '', value] = word.split('=', 2);
       const option = command.options.find(({ long, short }) => long === flag || short === flag);
-      if (value !== undefined && option?.long === BOOTSTRAP) bootstrapServer = value;
+      if (value !== undefined && option !== undefined) values[option.attributeName()] = value;
       if (value === undefined && option?.required === true) waiting = option;
     } else {
       const next = command.commands.find((each) => each.name() === word);
@@ -93,7 +95,7 @@ function parseTypedWords(program: Command, words: readonly string[]): Typed {
       else [command, given] = [next, []];
     }
   }
-  return { command, waiting, given, bootstrapServer };
+  return { command, waiting, given, values };
 }
 
 function plain(word: string, description: string): Candidate {

@@ -7,24 +7,12 @@ import type { ResetOffsetsOptions } from '../commands/group-offsets';
 import type { ReassignOptions } from '../commands/reassign-commands';
 import type { RestartCheckOptions } from '../commands/restart-check';
 import type { CreateOptions } from '../commands/topic-commands';
-import {
-  bootstrapServerOption,
-  commandConfigOption,
-  count,
-  nodeId,
-  nonNegativeInteger,
-  outputOption,
-  repeated,
-} from './option-kinds';
+import { count, nodeId, nonNegativeInteger, outputOption, repeated } from './option-kinds';
+import { addConnectionOptions } from './connection-options';
 
 /** Adds a subcommand with the options for connecting to brokers and for the output format. */
 export function clusterCommand(parent: Command, name: string, description: string): Command {
-  return parent
-    .command(name)
-    .description(description)
-    .addOption(bootstrapServerOption())
-    .addOption(commandConfigOption())
-    .addOption(outputOption());
+  return addConnectionOptions(parent.command(name).description(description)).addOption(outputOption());
 }
 
 /** `milena topic`. */

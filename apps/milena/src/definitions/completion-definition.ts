@@ -1,8 +1,9 @@
 import { Argument, type Command } from 'commander';
 import { COMPLETION_SHELLS, type CompletionShell } from '../completion/completion-script';
+import type { ProgramContext } from './program-context';
 
 /** Adds `milena completion`, and the hidden `__complete` command that the shell runs when Tab is pressed. */
-export function addCompletion(program: Command): void {
+export function addCompletion(program: Command, { environment }: ProgramContext): void {
   program
     .command('completion')
     .description('Print a shell completion script')
@@ -17,7 +18,7 @@ export function addCompletion(program: Command): void {
     .action(async (words: string[]) => {
       const { completions } = await import('../completion/completions.js');
       const { clusterNames } = await import('../completion/cluster-names.js');
-      const candidates = await completions(program, words, clusterNames);
+      const candidates = await completions(program, words, clusterNames(environment));
       const text = candidates.map(({ word, description }) => `${word}\t${description}\n`).join('');
       // Exit explicitly: a lookup that timed out may still have an open socket.
       process.stdout.write(text, () => process.exit(0));

@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import { Option, type Command } from 'commander';
 import { DEV_DATA } from '../dev/dev-directories';
 import type { DevOptions } from '../dev/dev-options';
-import { bootstrapServerOption, count, countOrNone, repeated } from './option-kinds';
+import { count, countOrNone, repeated } from './option-kinds';
 import type { ProgramContext } from './program-context';
 
 /** `milena dev`. */
@@ -34,7 +34,7 @@ export function addDev(program: Command, { environment }: ProgramContext): void 
     });
   program
     .command('demo-traffic', { hidden: true })
-    .addOption(bootstrapServerOption())
+    .requiredOption('--bootstrap-server <host:port>', 'Brokers of the development cluster')
     .action(async ({ bootstrapServer }: { bootstrapServer: string }) =>
       (await import('../demo/demo-traffic.js')).runDemoTraffic(bootstrapServer),
     );

@@ -19,11 +19,15 @@ function examplesOf(command: Command): string[] {
 function parse(line: string): string | undefined {
   const program = createProgram({ environment: {} });
   let selected: string | undefined;
-  for (const [name, command] of commandsOf(program))
-    if (command.commands.length === 0) command.action(() => void (selected = name));
+  const stop = new Error('parsed');
+  // The program's hook runs before the command's own, which would read the files that the example names.
+  program.hook('preAction', (_, action) => {
+    selected = commandsOf(program).find(([, command]) => command === action)?.[0];
+    throw stop;
+  });
   const words = /\bmilena ([^|)]*)/.exec(line)?.[1]?.match(/'[^']*'|\S+/g) ?? [];
   const args = words.map((word) => word.replaceAll("'", ''));
-  program.parse(args, { from: 'user' });
+  expect(() => program.parse(args, { from: 'user' })).toThrow(stop);
   return selected;
 }
 

@@ -30,7 +30,10 @@ const EXAMPLES: Readonly<Record<string, readonly Example[]>> = {
     ['Create a replicated topic', 'milena topic create orders --partitions 6 --replication-factor 3'],
     ['Create a compacted topic', 'milena topic create customers --config cleanup.policy=compact'],
   ],
-  'topic list': [['List the topics of a remote cluster', 'milena topic list --bootstrap-server kafka-1:9092']],
+  'topic list': [
+    ['List the topics of a remote cluster', 'milena topic list --bootstrap-server kafka-1:9092'],
+    ['List the topics of the cluster in a profile', 'milena topic list --profile production'],
+  ],
   'topic describe': [['Show the partitions of a topic', 'milena topic describe orders']],
   'topic add-partitions': [['Grow a topic to 12 partitions', 'milena topic add-partitions orders --total 12']],
   'topic reassign': [
@@ -93,7 +96,10 @@ const EXAMPLES: Readonly<Record<string, readonly Example[]>> = {
   'acl why': [['Check whether a user may read a topic', 'milena acl why alice READ topic shop.orders']],
   'acl list': [['List all ACLs', 'milena acl list']],
   'audit verify': [['Verify a rotated file and the current one', 'milena audit verify node-1.audit.1 node-1.audit']],
-  'quorum describe': [['Show the lag of each node', 'milena quorum describe --replication']],
+  'quorum describe': [
+    ['Show the lag of each node', 'milena quorum describe --replication'],
+    ['Describe the quorum through a broker', 'milena quorum describe -b kafka-1:9092'],
+  ],
   'quorum add-controller': [
     ['Add this controller', `milena quorum add-controller ${CONFIG} --bootstrap-controller kafka-1:9093`],
   ],

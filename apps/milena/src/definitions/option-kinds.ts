@@ -7,13 +7,6 @@ export function outputOption(): Option {
   return new Option('-o, --output <format>', 'Output format').choices(OUTPUT_FORMATS).default(byDefault);
 }
 
-/** `--bootstrap-server`: the brokers to connect to. */
-export function bootstrapServerOption(): Option {
-  return new Option('-b, --bootstrap-server <host:port>', 'Brokers to connect to, comma-separated').default(
-    '127.0.0.1:9092',
-  );
-}
-
 /** Parses a non-negative integer. */
 export function nonNegativeInteger(text: string): number {
   if (!/^\d{1,15}$/.test(text)) throw new InvalidArgumentError('It must be a non-negative integer.');
@@ -44,11 +37,4 @@ export function countOrNone(text: string): number {
 /** Collects an option that may be given several times. */
 export function repeated(text: string, before: readonly string[]): readonly string[] {
   return [...before, text];
-}
-
-/** `--command-config`: the client's TLS and SASL settings. */
-export function commandConfigOption(): Option {
-  return new Option('--command-config <file>', 'Client properties file with TLS and SASL settings').env(
-    'MILENA_COMMAND_CONFIG',
-  );
 }

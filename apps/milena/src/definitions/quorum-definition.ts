@@ -2,7 +2,9 @@ import { Option, type Command } from 'commander';
 import type { DescribeOptions } from '../commands/quorum/quorum-describe';
 import type { RecoverOptions } from '../commands/quorum/quorum-recover';
 import type { AddControllerOptions, RemoveControllerOptions } from '../commands/quorum/quorum-voters';
-import { commandConfigOption, outputOption, nonNegativeInteger } from './option-kinds';
+import { DEFAULT_CONTROLLER } from '../connection/connection-flags';
+import { addConnectionOptions } from './connection-options';
+import { outputOption, nonNegativeInteger } from './option-kinds';
 import type { ProgramContext } from './program-context';
 
 const TIMEOUT_MS = 30_000;
@@ -40,18 +42,14 @@ export function addQuorum(program: Command, { environment }: ProgramContext): vo
     );
 }
 
-/** Adds a subcommand with the options for connecting to controllers and for the output format. */
+/** Adds a subcommand with the options for connecting to controllers or brokers and for the output format. */
 function quorumCommand(parent: Command, name: string, description: string): Command {
-  return parent
-    .command(name)
-    .description(description)
-    .addOption(
-      new Option('--bootstrap-controller <host:port>', 'Controllers to connect to, comma-separated').default(
-        '127.0.0.1:9093',
-      ),
-    )
-    .addOption(commandConfigOption())
-    .addOption(outputOption());
+  const controllers = new Option(
+    '--bootstrap-controller <host:port>',
+    `Controllers to connect to instead of brokers, comma-separated (default if no cluster is named: ${DEFAULT_CONTROLLER})`,
+  ).conflicts('bootstrapServer');
+  const command = parent.command(name).description(description).addOption(controllers);
+  return addConnectionOptions(command).addOption(outputOption());
 }
 
 function timeoutOption(): Option {

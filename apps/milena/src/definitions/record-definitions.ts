@@ -1,12 +1,12 @@
 import { Option, type Command } from 'commander';
 import type { ConsumeOptions } from '../commands/consume';
 import type { ProduceOptions } from '../commands/produce';
-import { bootstrapServerOption, commandConfigOption, outputOption, repeated, nonNegativeInteger } from './option-kinds';
+import { addConnectionOptions } from './connection-options';
+import { outputOption, repeated, nonNegativeInteger } from './option-kinds';
 
 /** `milena produce` and `milena consume`. */
 export function addRecords(program: Command): void {
-  program
-    .command('produce')
+  addConnectionOptions(program.command('produce'))
     .description('Produce one record per line of standard input')
     .argument('<topic>', 'Topic name')
     .option('-k, --key-separator <text>', 'Split each line into key and value at the first occurrence of this text')
@@ -22,14 +22,11 @@ export function addRecords(program: Command): void {
         .choices(['none', 'gzip', 'snappy', 'lz4', 'zstd'])
         .default('none'),
     )
-    .addOption(bootstrapServerOption())
-    .addOption(commandConfigOption())
     .addOption(outputOption())
     .action(async (topic: string, options: ProduceOptions) =>
       (await import('../commands/produce.js')).produceLines(topic, options, process.stdin),
     );
-  program
-    .command('consume')
+  addConnectionOptions(program.command('consume'))
     .description('Consume records and print them to standard output')
     .argument('<topic...>', 'Topic names')
     .option(
@@ -47,8 +44,6 @@ export function addRecords(program: Command): void {
     )
     .option('-e, --exit', 'Exit at the current end of the partitions', false)
     .option('--timeout <ms>', 'Fail with exit code 124 after this time', nonNegativeInteger)
-    .addOption(bootstrapServerOption())
-    .addOption(commandConfigOption())
     .action(async (topics: string[], options: ConsumeOptions) =>
       (await import('../commands/consume.js')).consumeRecords(topics, options),
     );

@@ -35,15 +35,16 @@ describe('the ready line', () => {
 });
 
 describe('the banner', () => {
-  it('suggests commands that specify an address only if it is not the default', () => {
+  it('suggests commands that always name the broker, so that a profile cannot redirect them', () => {
     const text = banner(PROCESSES, FACTS);
     expect(text).toContain('ready after 500 ms');
-    expect(text).toContain('\n  milena topic create quickstart-events --partitions 3\n');
+    expect(text).toContain('\n  milena topic create quickstart-events --partitions 3 -b 127.0.0.1:9092\n');
+    expect(text.match(/milena [a-z].*/g)?.filter((line) => !line.endsWith(' -b 127.0.0.1:9092'))).toEqual([]);
     expect(text).toContain('\n  grpcurl -plaintext 127.0.0.1:9644 list\n');
     expect(text).toContain('\n  zkCli.sh -server 127.0.0.1:2181 ls /brokers/ids\n');
     expect(text).toContain(' http://127.0.0.1:8080/milena.admin.v1.TopicService/ListTopics\n');
     const elsewhere = [processOf('broker', 1, { PLAINTEXT: '127.0.0.1:1234' }), ...PROCESSES.slice(3)];
-    expect(banner(elsewhere, FACTS)).toContain('--partitions 3 --bootstrap-server 127.0.0.1:1234\n');
+    expect(banner(elsewhere, FACTS)).toContain('--partitions 3 -b 127.0.0.1:1234\n');
   });
 
   it('omits services that are not running, and describes the demo', () => {

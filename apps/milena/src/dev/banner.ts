@@ -2,8 +2,6 @@ import { DEVELOPMENT_DEFAULTS } from '@milena/config-schema';
 import { DEMO_GROUPS, DEMO_TOPICS } from '../demo/demo-plan';
 import { addressesOf, monitorOf, type DevAddresses, type DevProcess } from './ready-line';
 
-/** The CLI's default addresses, which the suggested commands can omit. */
-const BY_DEFAULT = { broker: '127.0.0.1:9092', controller: '127.0.0.1:9093' };
 /** Maximum number of metrics URLs in the banner. The `--json` ready line lists all of them. */
 const MONITORS_SHOWN = 3;
 
@@ -51,11 +49,11 @@ function demoText(): string {
 }
 
 function whatToType(addresses: DevAddresses, { milena, demo, security }: BannerFacts): string[] {
-  const { bootstrap, controllers, admin, http, zookeeper } = addresses;
+  const { bootstrap, admin, http, zookeeper } = addresses;
   const first = (addresses: string) => addresses.split(',')[0] ?? '';
   const broker = first(bootstrap);
-  const atBroker = broker === BY_DEFAULT.broker ? '' : ` --bootstrap-server ${broker}`;
-  const atController = controllers === BY_DEFAULT.controller ? '' : ` --bootstrap-controller ${controllers}`;
+  // Even the default address is spelled out: without it, the user's profile or environment would select the cluster.
+  const atBroker = ` -b ${broker}`;
   if (security !== undefined) {
     return [
       `export MILENA_COMMAND_CONFIG=${security}/admin.properties`,
@@ -75,7 +73,7 @@ function whatToType(addresses: DevAddresses, { milena, demo, security }: BannerF
     ...(admin === '' ? [] : [`grpcurl -plaintext ${first(admin)} list`]),
     ...(http === '' ? [] : [curlLine(first(http))]),
     ...(zookeeper === '' ? [] : [`zkCli.sh -server ${first(zookeeper)} ls /brokers/ids`]),
-    `${milena} quorum describe${atController}`,
+    `${milena} quorum describe${atBroker}`,
   ];
 }
 

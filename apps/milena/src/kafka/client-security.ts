@@ -68,14 +68,25 @@ function securityOf(keys: ReadonlyMap<string, string>): ClientSecurity {
   return { ...tls, sasl: { mechanism, username, password } };
 }
 
+/** Runs `read`, and converts its error to a CommandFailure that names the file. */
+function reading<Value>(file: string, read: () => Value): Value {
+  try {
+    return read();
+  } catch (error) {
+    throw new CommandFailure(2, `client properties ${file}: ${(error as Error).message}`);
+  }
+}
+
+/** Reads the keys of a `--command-config` file or a profile. Throws a CommandFailure if it is unreadable or invalid. */
+export function clientProperties(file: string): ReadonlyMap<string, string> {
+  return reading(file, () => clientKeys(readProperties(file, readFileSync(file, 'utf8'))));
+}
+
 /** Reads the `--command-config` file. Throws a CommandFailure if it is unreadable or invalid. */
 export function clientSecurity({ commandConfig: file }: CommandConfig): ClientSecurity {
   if (!file) return {};
-  try {
-    return securityOf(clientKeys(readProperties(file, readFileSync(file, 'utf8'))));
-  } catch (error) {
-    throw new CommandFailure(2, `--command-config ${file}: ${(error as Error).message}`);
-  }
+  const keys = clientProperties(file);
+  return reading(file, () => securityOf(keys));
 }
 
 /** Reads the `--command-config` file as options for @platformatic/kafka, which `produce` and `consume` use. */

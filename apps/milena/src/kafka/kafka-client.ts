@@ -172,7 +172,9 @@ function createExchange(socket: Socket, broker: string): Exchange {
     waiting = undefined;
   });
   socket.on('error', (error: NodeJS.ErrnoException) => fail(error.code ?? error.message));
-  socket.on('close', () => fail('closed the connection; if it requires TLS or SASL, use --command-config'));
+  socket.on('close', () =>
+    fail('closed the connection; if it requires TLS or SASL, use --command-config or --profile'),
+  );
 
   return {
     send: (request, timeoutMs) =>

@@ -2,13 +2,14 @@ import { errorInfo, errorName, type ErrorName } from '@milena/model';
 import { CommandFailure, type FailureExitCode } from '../command-failure';
 
 /** The hint that is appended to connection errors. */
-export const NO_BROKER_HINT = 'check --bootstrap-server, or start a local cluster with milena dev';
+export const NO_BROKER_HINT = 'check --bootstrap-server or the profile, or start a local cluster with milena dev';
 
 const NOT_FOUND: readonly ErrorName[] = [
   'UNKNOWN_TOPIC_OR_PARTITION',
   'UNKNOWN_TOPIC_ID',
   'GROUP_ID_NOT_FOUND',
   'RESOURCE_NOT_FOUND',
+  'VOTER_NOT_FOUND',
 ];
 
 /** The next step to suggest for errors whose message does not make it obvious. */

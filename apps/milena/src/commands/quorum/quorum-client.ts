@@ -1,59 +1,15 @@
-import { errorInfo, parseEndpoint, type Endpoint, type Result } from '@milena/model';
-import { createQuorumLeaderChannel, type QuorumLeaderChannel } from '@milena/raft-driver';
-import type { RaftResponseBase } from '@milena/raft';
-import { createGrpcConnector } from '@milena/rpc';
-import { roleUri } from '@milena/security';
-import { CommandFailure } from '../../command-failure';
-import { clientSecurity, type CommandConfig } from '../../kafka/client-security';
+import type { CommandConfig } from '../../kafka/client-security';
 import type { OutputFormat } from '../../output/printer';
-import { storagePlatform } from '../storage/storage-platform';
+import type { QuorumAdmin } from './quorum-admin';
+import { quorumThroughBroker } from './quorum-through-broker';
+import { quorumThroughController } from './quorum-through-controller';
 
-/** Options of every command that connects to controllers. */
-export interface QuorumOptions extends CommandConfig {
-  /** Bootstrap controllers, as `host:port,...`. */
-  readonly bootstrapController: string;
-  readonly output: OutputFormat;
-}
+/** Options of every command that connects to the quorum. The addresses are `host:port,...`. */
+export type QuorumOptions = CommandConfig & { readonly output: OutputFormat } & (
+    { readonly bootstrapServer: string } | { readonly bootstrapController: string }
+  );
 
-/** Sends a request to the quorum leader. Throws a CommandFailure if the request fails or the response has an error. */
-export async function callQuorumLeader<Response extends RaftResponseBase & { readonly message?: string }>(
-  { bootstrapController, commandConfig }: Omit<QuorumOptions, 'output'>,
-  send: (quorum: QuorumLeaderChannel) => Promise<Result<Response>>,
-): Promise<Response> {
-  const { tls } = clientSecurity({ commandConfig });
-  const quorum = createQuorumLeaderChannel({
-    platform: storagePlatform(),
-    connector: createGrpcConnector({ ...(tls && { tls: { ...tls, serverUri: () => roleUri('controller') } }) }),
-    bootstrap: controllers(bootstrapController),
-  });
-  try {
-    const response = await send(quorum);
-    if (!response.ok)
-      throw new CommandFailure(
-        isTimeoutError(response.error.code) ? 124 : 1,
-        `${response.error.code}: ${response.error.message}`,
-      );
-    const { error, message } = response.value;
-    if (error === 'NONE') return response.value;
-    throw new CommandFailure(exitCodeOf(error), `${error}: ${message ?? errorInfo(error).text}`);
-  } finally {
-    quorum.close();
-  }
-}
-
-function exitCodeOf(error: RaftResponseBase['error']): 1 | 3 | 124 {
-  if (error === 'VOTER_NOT_FOUND') return 3;
-  return isTimeoutError(error) ? 124 : 1;
-}
-
-function isTimeoutError(error: string): boolean {
-  return error === 'REQUEST_TIMED_OUT';
-}
-
-function controllers(text: string): readonly Endpoint[] {
-  return text.split(',').map((item) => {
-    const endpoint = parseEndpoint(item.trim());
-    if (endpoint !== undefined) return endpoint;
-    throw new CommandFailure(2, `--bootstrap-controller ${text}: must be host:port,...`);
-  });
+/** Returns a client that reaches the quorum leader through the brokers or the controllers that the options name. */
+export function quorumClient(options: QuorumOptions): QuorumAdmin {
+  return 'bootstrapController' in options ? quorumThroughController(options) : quorumThroughBroker(options);
 }

@@ -1,18 +1,15 @@
-import { describeQuorumRpc } from '@milena/cluster-protocol';
 import { endpointText } from '@milena/model';
-import type { ReplicaProgress } from '@milena/raft';
 import { printObject, printRows, type Column } from '../../output/printer';
-import { callQuorumLeader, type QuorumOptions } from './quorum-client';
-
-const TIMEOUT_MS = 3_000;
+import type { ReplicaState } from './quorum-admin';
+import { quorumClient, type QuorumOptions } from './quorum-client';
 
 /** Options of `quorum describe`. Without `status` or `replication`, both are printed. */
-export interface DescribeOptions extends QuorumOptions {
+export type DescribeOptions = QuorumOptions & {
   /** Print only the leader, epoch, high watermark, voters and observers. */
   readonly status?: true;
   /** Print only the replication progress of each replica. */
   readonly replication?: true;
-}
+};
 
 interface ReplicaRow {
   readonly role: 'leader' | 'voter' | 'observer';
@@ -40,10 +37,7 @@ const COLUMNS: readonly Column<ReplicaRow>[] = [
 
 /** `milena quorum describe`: prints the state of the metadata quorum as reported by its leader. */
 export async function describeQuorum(options: DescribeOptions): Promise<void> {
-  const request = { kind: 'question', timeoutMs: TIMEOUT_MS } as const;
-  const response = await callQuorumLeader(options, (quorum) =>
-    quorum.send(describeQuorumRpc, { type: 'describeQuorum' }, request),
-  );
+  const response = await quorumClient(options).describe();
   const { leaderId, epoch: leaderEpoch, highWatermark = -1, clusterId } = response;
   const end = response.voters.find(({ replica }) => replica.id === leaderId)?.logEndOffset ?? -1;
   const voters = response.voters.map((voter) => row(voter, voter.replica.id === leaderId ? 'leader' : 'voter', end));
@@ -64,7 +58,7 @@ export async function describeQuorum(options: DescribeOptions): Promise<void> {
   if (isReplication) await printRows('table', [...voters, ...observers], COLUMNS);
 }
 
-function row(progress: ReplicaProgress, role: ReplicaRow['role'], end: number): ReplicaRow {
+function row(progress: ReplicaState, role: ReplicaRow['role'], end: number): ReplicaRow {
   const { replica, endpoint, logEndOffset, lastFetchTimestamp, lastCaughtUpTimestamp } = progress;
   const lag = logEndOffset < 0 || end < 0 ? -1 : Math.max(0, end - logEndOffset);
   return {

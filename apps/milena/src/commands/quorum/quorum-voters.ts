@@ -1,24 +1,20 @@
-import { addVoterRpc, removeVoterRpc } from '@milena/cluster-protocol';
 import { endpointText, isUuid } from '@milena/model';
 import { ownMetaProperties, UnusableLogDirectory } from '@milena/raft-driver';
 import { CommandFailure } from '../../command-failure';
 import { printObject } from '../../output/printer';
 import { loadNodeConfig } from '../load-node-config';
-import { callQuorumLeader, type QuorumOptions } from './quorum-client';
+import { quorumClient, type QuorumOptions } from './quorum-client';
 import { storagePlatform } from '../storage/storage-platform';
 
-/** Added to the request's timeout to allow for the network round trip. */
-const GRACE_MS = 2_000;
-
 /** Options of `quorum add-controller`. */
-export interface AddControllerOptions extends QuorumOptions {
+export type AddControllerOptions = QuorumOptions & {
   /**
    * Path of the new controller's `server.properties`, which gives its node id, listener and formatted metadata
    * directory.
    */
   readonly config?: string;
   readonly timeout: number;
-}
+};
 
 /**
  * `milena quorum add-controller`: promotes a running observer controller to a voter. Must run on that controller's
@@ -29,25 +25,18 @@ export async function addController(options: AddControllerOptions, environment: 
   const endpoint = config.listeners.controller?.advertised;
   if (endpoint === undefined) throw new CommandFailure(2, `node ${config.nodeId} is not a controller`);
   const { clusterId, directoryId } = ownProperties(config);
-  const request = {
-    type: 'addVoter',
-    clusterId,
-    voter: { id: config.nodeId, directoryId },
-    endpoint,
-    timeoutMs: options.timeout,
-    ackWhenCommitted: true,
-  } as const;
-  const call = { kind: 'change', timeoutMs: options.timeout + GRACE_MS, alreadyMade: 'DUPLICATE_VOTER' } as const;
-  await callQuorumLeader(options, (quorum) => quorum.send(addVoterRpc, request, call));
+  const [listenerName = 'CONTROLLER'] = config.server.list('controller.listener.names');
+  const voter = { id: config.nodeId, directoryId };
+  await quorumClient(options).addVoter({ clusterId, voter, listenerName, endpoint, timeoutMs: options.timeout });
   await printObject(options.output, { added: config.nodeId, directoryId, endpoint: endpointText(endpoint) });
 }
 
 /** Options of `quorum remove-controller`. */
-export interface RemoveControllerOptions extends QuorumOptions {
+export type RemoveControllerOptions = QuorumOptions & {
   readonly controllerId: number;
   readonly controllerDirectoryId: string;
   readonly timeout: number;
-}
+};
 
 /** `milena quorum remove-controller`: removes a voter from the quorum, whether or not it is running. */
 export async function removeController(options: RemoveControllerOptions): Promise<void> {
@@ -58,9 +47,7 @@ export async function removeController(options: RemoveControllerOptions): Promis
       `--controller-directory-id ${directoryId}: must be a directory id as shown by milena quorum describe`,
     );
   }
-  const request = { type: 'removeVoter', voter: { id, directoryId } } as const;
-  const call = { kind: 'change', timeoutMs: timeout + GRACE_MS, alreadyMade: 'VOTER_NOT_FOUND' } as const;
-  await callQuorumLeader(options, (quorum) => quorum.send(removeVoterRpc, request, call));
+  await quorumClient(options).removeVoter({ id, directoryId }, timeout);
   await printObject(options.output, { removed: id, directoryId });
 }
 

@@ -1,0 +1,76 @@
+import { addVoterRpc, describeQuorumRpc, removeVoterRpc } from '@milena/cluster-protocol';
+import { errorInfo, parseEndpoint, type Endpoint, type Result } from '@milena/model';
+import { createQuorumLeaderChannel, type QuorumLeaderChannel } from '@milena/raft-driver';
+import type { RaftResponseBase } from '@milena/raft';
+import { createGrpcConnector } from '@milena/rpc';
+import { roleUri } from '@milena/security';
+import { CommandFailure } from '../../command-failure';
+import { clientSecurity, type CommandConfig } from '../../kafka/client-security';
+import { storagePlatform } from '../storage/storage-platform';
+import { GRACE_MS, type QuorumAdmin } from './quorum-admin';
+
+const DESCRIBE_TIMEOUT_MS = 3_000;
+
+type Options = CommandConfig & { readonly bootstrapController: string };
+
+/** Manages the quorum over gRPC, directly on its leader. This needs no broker, but with TLS the operator role. */
+export function quorumThroughController(options: Options): QuorumAdmin {
+  return {
+    describe() {
+      const call = { kind: 'question', timeoutMs: DESCRIBE_TIMEOUT_MS } as const;
+      return callQuorumLeader(options, (quorum) => quorum.send(describeQuorumRpc, { type: 'describeQuorum' }, call));
+    },
+    async addVoter({ clusterId, voter, endpoint, timeoutMs }) {
+      const request = { type: 'addVoter', clusterId, voter, endpoint, timeoutMs, ackWhenCommitted: true } as const;
+      const call = { kind: 'change', timeoutMs: timeoutMs + GRACE_MS, alreadyMade: 'DUPLICATE_VOTER' } as const;
+      await callQuorumLeader(options, (quorum) => quorum.send(addVoterRpc, request, call));
+    },
+    async removeVoter(voter, timeoutMs) {
+      const call = { kind: 'change', timeoutMs: timeoutMs + GRACE_MS, alreadyMade: 'VOTER_NOT_FOUND' } as const;
+      await callQuorumLeader(options, (quorum) => quorum.send(removeVoterRpc, { type: 'removeVoter', voter }, call));
+    },
+  };
+}
+
+/** Sends a request to the quorum leader. Throws a CommandFailure if the request fails or the response has an error. */
+async function callQuorumLeader<Response extends RaftResponseBase & { readonly message?: string }>(
+  { bootstrapController, commandConfig }: Options,
+  send: (quorum: QuorumLeaderChannel) => Promise<Result<Response>>,
+): Promise<Response> {
+  const { tls } = clientSecurity({ commandConfig });
+  const quorum = createQuorumLeaderChannel({
+    platform: storagePlatform(),
+    connector: createGrpcConnector({ ...(tls && { tls: { ...tls, serverUri: () => roleUri('controller') } }) }),
+    bootstrap: controllers(bootstrapController),
+  });
+  try {
+    const response = await send(quorum);
+    if (!response.ok)
+      throw new CommandFailure(
+        isTimeoutError(response.error.code) ? 124 : 1,
+        `${response.error.code}: ${response.error.message}`,
+      );
+    const { error, message } = response.value;
+    if (error === 'NONE') return response.value;
+    throw new CommandFailure(exitCodeOf(error), `${error}: ${message ?? errorInfo(error).text}`);
+  } finally {
+    quorum.close();
+  }
+}
+
+function exitCodeOf(error: RaftResponseBase['error']): 1 | 3 | 124 {
+  if (error === 'VOTER_NOT_FOUND') return 3;
+  return isTimeoutError(error) ? 124 : 1;
+}
+
+function isTimeoutError(error: string): boolean {
+  return error === 'REQUEST_TIMED_OUT';
+}
+
+function controllers(text: string): readonly Endpoint[] {
+  return text.split(',').map((item) => {
+    const endpoint = parseEndpoint(item.trim());
+    if (endpoint !== undefined) return endpoint;
+    throw new CommandFailure(2, `--bootstrap-controller ${text}: must be host:port,...`);
+  });
+}

@@ -1,0 +1,77 @@
+import { Option, type Command } from 'commander';
+import { CommandFailure } from '../command-failure';
+import { DEFAULT_BROKER, type ConnectionFlags } from '../connection/connection-flags';
+import type { ProgramContext } from './program-context';
+
+const BOOTSTRAP_SERVER = '-b, --bootstrap-server <host:port>';
+
+const READS_METADATA_LOG =
+  'reads the metadata log from disk, and brokers do not serve that log to clients; ' +
+  'run it on the host of a controller or broker, with the log directory as its path';
+
+/** Why a command cannot use `-b`, and what to use instead, by the name of the command or of its group. */
+const LOCAL_COMMANDS: Readonly<Record<string, string>> = {
+  dev: 'starts a cluster of its own; use --any-port if the default ports are taken',
+  lab: 'starts clusters of its own',
+  server: 'runs a node; set listeners and controller.quorum.bootstrap.servers in its configuration',
+  init: 'only writes local files; use --host for the address of the new node',
+  certificate: 'only writes local files; run it where the directory of milena init is',
+  audit: 'reads audit log files; run it on the host of the node, or on copies of the files',
+  storage: 'works on local log directories; for a running cluster use milena broker describe or quorum describe',
+  'quorum recover': 'rewrites the files of a stopped controller; run it on the host of that controller, with --config',
+  metadata: READS_METADATA_LOG,
+  why: READS_METADATA_LOG,
+  completion: 'only prints a script; completion uses the -b of the command line that you are typing',
+};
+
+/** Adds the options that select a cluster and credentials. Every command that connects to a cluster has them. */
+export function addConnectionOptions(command: Command): Command {
+  const sources = hasOption(command, '--bootstrap-controller') ? '' : `, ${DEFAULT_BROKER}`;
+  return command
+    .option(
+      BOOTSTRAP_SERVER,
+      `Brokers to connect to, comma-separated (default: MILENA_BOOTSTRAP_SERVER, the profile${sources})`,
+    )
+    .option('--command-config <file>', 'Client properties file with TLS and SASL settings (env: MILENA_COMMAND_CONFIG)')
+    .addOption(
+      new Option(
+        '--profile <name>',
+        'Use ~/.config/milena/profiles/<name>.properties, or none (env: MILENA_PROFILE)',
+      ).conflicts('commandConfig'),
+    );
+}
+
+/** Whether `command` has the options of `addConnectionOptions`. */
+export function connectsToCluster(command: Command): boolean {
+  return hasOption(command, '--profile');
+}
+
+function hasOption({ options }: Command, flag: string): boolean {
+  return options.some(({ long }) => long === flag);
+}
+
+/**
+ * Prepares `command` and all its subcommands. The action of a command that connects to a cluster receives the selected
+ * addresses and file as `bootstrapServer` (or `bootstrapController`) and `commandConfig`. A command that works locally
+ * rejects `-b` with the reason.
+ */
+export function prepareConnections(command: Command, context: ProgramContext, path: readonly string[] = []): void {
+  for (const each of command.commands) prepareConnections(each, context, [...path, each.name()]);
+  if (command.commands.length > 0) return;
+  if (connectsToCluster(command)) return void command.hook('preAction', () => setConnection(command, context));
+  const name = path.join(' ');
+  const reason = LOCAL_COMMANDS[name] ?? LOCAL_COMMANDS[path[0] ?? ''];
+  if (reason === undefined) return;
+  command.addOption(new Option(BOOTSTRAP_SERVER, 'Not supported').hideHelp()).on('option:bootstrap-server', () => {
+    throw new CommandFailure(2, `--bootstrap-server does not apply: milena ${name} ${reason}`);
+  });
+}
+
+async function setConnection(command: Command, { environment }: ProgramContext): Promise<void> {
+  const { resolveConnection } = await import('../connection/resolve-connection.js');
+  const acceptsControllers = hasOption(command, '--bootstrap-controller');
+  const connection = resolveConnection(command.opts<ConnectionFlags>(), environment, { acceptsControllers });
+  if (connection.warning !== undefined) process.stderr.write(`milena: ${connection.warning}\n`);
+  command.setOptionValue(connection.to === 'brokers' ? 'bootstrapServer' : 'bootstrapController', connection.bootstrap);
+  command.setOptionValue('commandConfig', connection.commandConfig);
+}
