@@ -5,7 +5,11 @@ import type { ReplicaProgress } from '@milena/raft';
 export const GRACE_MS = 2_000;
 
 /** The replication progress of a voter or observer. Offsets and timestamps are -1 if they are unknown. */
-export type ReplicaState = Omit<ReplicaProgress, 'logEndOffset'> & { readonly logEndOffset: number };
+export interface ReplicaState extends Pick<ReplicaProgress, 'replica' | 'endpoint' | 'softwareVersion'> {
+  readonly logEndOffset: number;
+  readonly lastFetchTimestamp: number;
+  readonly lastCaughtUpTimestamp: number;
+}
 
 /** The state of the quorum as reported by its leader. */
 export interface QuorumState {
