@@ -1,6 +1,6 @@
 import { topicPartitionName, type ProducerId, type TopicPartition } from '@milena/model';
 
-/** Maximum number of producer entries remembered, across all partitions. */
+/** Maximum number of (partition, producer) pairs whose last transaction marker is remembered, to ignore duplicates. */
 const PRODUCERS_MAX = 100_000;
 
 /** Identifies a coordinator's decision to end one transaction of a producer. */

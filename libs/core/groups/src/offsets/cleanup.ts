@@ -119,7 +119,10 @@ function deleteExpiredGroup(context: GroupContext, groups: Groups, group: Classi
 function writeTombstones(context: GroupContext, operation: string, records: readonly CoordinatorRecord[]): void {
   const settled = (error: string | undefined): void => {
     if (error !== undefined)
-      context.logger.warn('failed to write offset tombstones; the offsets are not deleted yet', { operation, error });
+      context.logger.warn('failed to write offset tombstones; the offsets remain until they expire', {
+        operation,
+        error,
+      });
   };
   for (let from = 0; from < records.length; from += BATCH_RECORDS_MAX) {
     context.outbox.write({ operation, records: records.slice(from, from + BATCH_RECORDS_MAX), settled });

@@ -70,7 +70,10 @@ export class SessionExpiry {
         if (timer !== this.#timer) return;
         // The next check retries the sessions that were not expired.
         if (!outcome.ok)
-          logger.warn('failed to expire ZooKeeper sessions; retrying at the next check', { code: outcome.error.code });
+          logger.warn(
+            'controller failed to commit the expiry of ZooKeeper client sessions; retrying at the next check',
+            { code: outcome.error.code },
+          );
         this.#isEnding = false;
         timer?.schedule();
       })

@@ -63,9 +63,12 @@ export class ControllerElection {
         await session.changed(CONTROLLER_PATH, RESIGN_DELAY_MS);
         const released = await session.request(callTo.delete(CONTROLLER_PATH));
         if (!released.ok)
-          this.options.platform.logger.debug('failed to delete /controller after resigning; retrying', {
-            why: released.error,
-          });
+          this.options.platform.logger.debug(
+            'failed to delete /controller, which this broker owns without being the controller; retrying',
+            {
+              why: released.error,
+            },
+          );
       } else {
         if (seen?.holder !== undefined) await this.#follow(session, seen.holder.id, seen.former.epoch);
         await (leadership?.isOver === false ? Promise.race([changed, leadership.over]) : changed);
@@ -80,7 +83,7 @@ export class ControllerElection {
     const claimed = await session.request(callTo.transaction(controllerClaim(former, claimant)));
     if (!claimed.ok) {
       if (isPermanentError(claimed.error))
-        platform.logger.warn('failed to become the controller; retrying', { zookeeper: claimed.error });
+        platform.logger.warn('failed to become the controller; retrying', { error: claimed.error });
       return undefined;
     }
     const won = { epoch: former.epoch + 1, version: former.version + 1 };
