@@ -12,9 +12,10 @@ Options:
   -h, --help       print this help
 
 Environment:
-  KAFKA_*           configuration keys, which override the file: KAFKA_LOG_DIRS sets log.dirs
-  MILENA_LOG_LEVEL  debug, info, warn or error
-  OTEL_*            trace export, such as OTEL_EXPORTER_OTLP_ENDPOINT
+  KAFKA_*            configuration keys, which override the file: KAFKA_LOG_DIRS sets log.dirs
+  MILENA_LOG_LEVEL   debug, info, warn or error
+  MILENA_LOG_FORMAT  json or pretty; the default is pretty on a terminal, otherwise json
+  OTEL_*             trace export, such as OTEL_EXPORTER_OTLP_ENDPOINT
 
 Exit codes: 0 after a clean shutdown, 1 after a failure, 2 for invalid arguments or configuration.
 `;
