@@ -10,11 +10,12 @@ export const kubernetesPackages = {
   dns: ['coredns=1.8.4'],
 };
 
+export const hasCgroupsV1 = () => /^\d+:cpuacct:/m.test(readFileSync('/proc/self/cgroup', 'utf8'));
+
 /** Throws an error that says what is missing, unless this machine can run the node. */
 export async function checkMachine() {
   expect(process.getuid?.() === 0, 'a Kubernetes node needs root');
-  const hasCgroupsV1 = /^\d+:cpuacct:/m.test(readFileSync('/proc/self/cgroup', 'utf8'));
-  expect(hasCgroupsV1, 'the Kubernetes harness needs cgroups v1, with one hierarchy for each controller');
+  expect(hasCgroupsV1(), 'the Kubernetes harness needs cgroups v1, with one hierarchy for each controller');
   for (const program of ['containerd', 'runc', 'ip', 'iptables', 'buildah', 'busybox', 'openssl', 'curl']) {
     const { code } = await run('sh', ['-c', `command -v ${program}`], { anyExit: true });
     expect(code === 0, `${program} is not installed; tools/ci/install-system-packages.sh installs it`);
