@@ -185,14 +185,18 @@ function exportedDeclarations(path, names) {
   return [...own, ...reexported];
 }
 
-/** Every symbol that a lib's entry points or the `milena-kafka` package export has a docstring on the line above it. */
+/**
+ * Every symbol that a lib's entry points or the `milena-kafka` package export has a docstring on the line above it. A
+ * lib's `*Options` types are exempt: their fields hold the information.
+ */
 function checkDocstrings() {
   const entryPoints = [...packages].flatMap(([folder, { exports = {} }]) =>
     Object.values(exports).map((entry) => join(folder, entry['@milena/source'] ?? '')),
   );
   for (const entryPoint of [...entryPoints, 'apps/milena-kafka/src/index.ts'].filter((each) => isLibSource.has(each))) {
     for (const { path, name, textBefore } of exportedDeclarations(entryPoint)) {
-      if (!textBefore.endsWith('*/\n'))
+      const isExempt = /^[A-Z]\w*Options$/.test(name) && !entryPoint.startsWith('apps/milena-kafka/');
+      if (!isExempt && !textBefore.endsWith('*/\n'))
         report(`${path}:${textBefore.split('\n').length}`, `${name} has no docstring, but ${entryPoint} exports it`);
     }
   }

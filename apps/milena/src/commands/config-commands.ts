@@ -23,16 +23,13 @@ const DEFAULT_SOURCE = 5;
 /** Timeout of a config change, which the broker forwards to the controller. */
 const CHANGE_TIMEOUT_MS = 20_000;
 
-/** A type of resource that has a configuration. */
 export type ConfigResource = keyof typeof RESOURCE_TYPES;
 
-/** Options of `config get`. */
 export interface ConfigGetOptions extends ClusterOptions {
   /** Show only the keys whose source is not the built-in default. */
   readonly changed?: true;
 }
 
-/** Options of `config set`. */
 export interface ConfigSetOptions extends ClusterOptions {
   /** Keys to reset to their defaults. */
   readonly delete: readonly string[];

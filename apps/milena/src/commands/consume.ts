@@ -11,7 +11,6 @@ import { parseStartOffset } from '../records/start-offset';
 /** Placeholder group id: the client library requires one even if the consumer joins no group. */
 const NO_GROUP = 'milena-cli';
 
-/** Options of `consume`. */
 export interface ConsumeOptions extends CommandConfig {
   readonly bootstrapServer: string;
   /** Start position: `start`, `end`, `N`, `-N` or `+N`. */

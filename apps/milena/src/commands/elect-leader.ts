@@ -11,7 +11,6 @@ import { partitionNumber } from './partition-numbers';
 const TIMEOUT_MS = 15_000;
 const BOUNDS = { timeoutMs: TIMEOUT_MS + 5_000 };
 
-/** Options of `topic elect-leader`. */
 export interface ElectLeaderOptions extends ClusterOptions {
   readonly partition: readonly string[];
   readonly unclean?: true;

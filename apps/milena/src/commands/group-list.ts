@@ -4,7 +4,6 @@ import { retryOnRetriableError } from '../kafka/retry-on-retriable-error';
 import { printRows, type Column } from '../output/printer';
 import type { ClusterOptions } from './cluster-options';
 
-/** A group as listed by its coordinator. */
 export interface ListedGroup {
   readonly groupId: string;
   readonly state: string;

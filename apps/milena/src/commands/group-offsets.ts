@@ -18,7 +18,6 @@ export interface OffsetsOf {
   readonly partitions: readonly string[];
 }
 
-/** Options of `milena group reset-offsets`. */
 export interface ResetOffsetsOptions extends ClusterOptions {
   /** The new position: `start`, `end`, an offset, or an ISO 8601 time. */
   readonly to: string;

@@ -14,7 +14,6 @@ const ACKS = { '0': 0, '1': 1, all: -1 } as const;
 /** Compression codec of produced batches. */
 export type Compression = 'none' | 'gzip' | 'snappy' | 'lz4' | 'zstd';
 
-/** Options of `produce`. */
 export interface ProduceOptions extends ClusterOptions {
   /** Separator between the key and the value in each line. */
   readonly keySeparator?: string;

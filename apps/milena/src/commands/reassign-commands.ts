@@ -14,7 +14,6 @@ const CHANGE_BOUNDS = { timeoutMs: CHANGE_TIMEOUT_MS + 5_000 };
 /** Poll interval of `--wait`. */
 const POLL_INTERVAL_MS = 500;
 
-/** Options of `topic reassign`. */
 export interface ReassignOptions extends ClusterOptions {
   readonly cancel?: true;
   readonly keepReplicationFactor?: true;

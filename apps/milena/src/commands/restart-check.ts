@@ -12,7 +12,6 @@ const POLL_MS = 1_000;
 /** Longer than the steps of a check on the broker take if each of them times out. */
 const REQUEST_TIMEOUT_MS = 15_000;
 
-/** Options of `broker restart-check`. */
 export interface RestartCheckOptions extends ClusterOptions {
   /** Repeat the check until the node may stop. */
   readonly wait?: true;

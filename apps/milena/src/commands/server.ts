@@ -3,7 +3,6 @@ import { runConfiguredService } from '@milena/service-process';
 import { loadNodeConfig } from './load-node-config';
 import { createNodeService } from './node-service';
 
-/** Options of `milena server`. */
 export interface ServerOptions {
   /** Path of a properties file. */
   readonly config?: string;

@@ -21,7 +21,6 @@ const CHANGE_TIMEOUT_MS = 15_000;
 const GRACE_MS = 5_000;
 const CHANGE_BOUNDS = { timeoutMs: CHANGE_TIMEOUT_MS + GRACE_MS };
 
-/** Options of `topic create`. */
 export interface CreateOptions extends ClusterOptions {
   readonly partitions?: number;
   readonly replicationFactor?: number;

@@ -1,9 +1,7 @@
 import { commandLine } from '../dev/command-line';
 
-/** A shell for which a completion script is available. */
 export type CompletionShell = 'bash' | 'zsh' | 'fish';
 
-/** The supported shells. */
 export const COMPLETION_SHELLS: readonly CompletionShell[] = ['bash', 'zsh', 'fish'];
 
 /**

@@ -7,13 +7,11 @@ export function outputOption(): Option {
   return new Option('-o, --output <format>', 'Output format').choices(OUTPUT_FORMATS).default(byDefault);
 }
 
-/** Parses a non-negative integer. */
 export function nonNegativeInteger(text: string): number {
   if (!/^\d{1,15}$/.test(text)) throw new InvalidArgumentError('It must be a non-negative integer.');
   return Number(text);
 }
 
-/** Parses a node id. */
 export function nodeId(text: string): number {
   const value = nonNegativeInteger(text);
   if (value >= 2 ** 31) throw new InvalidArgumentError('It must be from 0 to 2147483647.');

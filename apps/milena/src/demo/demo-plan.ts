@@ -7,7 +7,6 @@ export interface DemoTopic {
   readonly record: (number: number) => { readonly key: string; readonly value: Readonly<Record<string, unknown>> };
 }
 
-/** A consumer group of the demo. */
 export interface DemoGroup {
   readonly groupId: string;
   readonly topic: string;

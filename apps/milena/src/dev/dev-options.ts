@@ -1,6 +1,5 @@
 import type { DevCounts } from './dev-kinds';
 
-/** Options of `milena dev`. */
 export interface DevOptions extends DevCounts {
   /** Absolute path of the data directory. */
   readonly data: string;

@@ -9,7 +9,6 @@ import { throwOnError } from './kafka-failure';
 const WITHIN_MS = 15_000;
 const PAUSE_MS = 100;
 
-/** A response with a Kafka error code. */
 export interface ResponseWithErrorCode {
   readonly errorCode: number;
   readonly errorMessage?: string | null;

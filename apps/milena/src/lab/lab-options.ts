@@ -7,10 +7,8 @@ export type LabMode = (typeof LAB_MODES)[number];
 
 /** The experiments, in the order in which they run. */
 export const EXPERIMENTS = ['topic-created', 'controlled-shutdown', 'controller-dies'] as const;
-/** The name of a lab experiment. */
 export type Experiment = (typeof EXPERIMENTS)[number];
 
-/** Options of `milena lab`. */
 export interface LabOptions {
   /** Cluster sizes in partitions, in ascending order. */
   readonly partitions: readonly number[];

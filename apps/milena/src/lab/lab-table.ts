@@ -1,7 +1,6 @@
 import type { Column } from '../output/printer';
 import type { Measurement } from './measurement';
 
-/** Columns of the results table. */
 export const LAB_COLUMNS: readonly Column<Measurement>[] = [
   { heading: 'EXPERIMENT', cell: ({ experiment }) => experiment },
   { heading: 'PARTITIONS', cell: ({ partitions }) => partitions },

@@ -23,7 +23,6 @@ export async function createTopic(broker: LabNode, name: string, numPartitions: 
   });
 }
 
-/** Deletes a topic. */
 export async function deleteTopic(broker: LabNode, name: string): Promise<void> {
   const body = { topics: [{ name, topicId: ZERO_UUID }], topicNames: [name], timeoutMs: TIMEOUT_MS };
   await withClient(broker, async (client) => {

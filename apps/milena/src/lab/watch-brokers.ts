@@ -6,7 +6,6 @@ import { until, type WaitLimits } from '../dev/until';
 /** Timeout of a Metadata request; a large, busy cluster responds slowly. */
 const METADATA_TIMEOUT_MS = 60_000;
 
-/** A topic in a Metadata response. */
 export type ReportedTopic = ResponseOf<typeof metadata>['topics'][number];
 
 /** A condition on the metadata of a set of topics. */

@@ -41,7 +41,6 @@ function sourceOf({ principal, remoteAddress }: AuditEvent): string {
   return typeof remoteAddress === 'string' ? remoteAddress.replace(/:\d+$/, '') : 'unknown';
 }
 
-/** Options of an AuditLog. */
 export interface AuditLogOptions {
   /** `audit.log.file`. Without a file there are no budgets, and denials and failed authentications go only to `logger`. */
   readonly file: string | undefined;

@@ -1,6 +1,5 @@
 const WAITING_MAX = { hosts: 1_024, ofHost: 32 } as const;
 
-/** The queued tasks of one host. */
 interface HostQueue {
   count: number;
   last: Promise<unknown>;

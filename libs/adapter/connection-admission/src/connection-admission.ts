@@ -20,7 +20,6 @@ const RATE_WAIT_MS_MAX = 10_000;
 const REASONS = ['max_connections', 'max_connections_per_ip', 'creation_rate', 'ip_quota', 'evicted'] as const;
 type Reason = (typeof REASONS)[number];
 
-/** Options of `ConnectionAdmission`. */
 export interface ConnectionAdmissionOptions {
   /** Name of the listener, for the metric and the log. */
   readonly listener: string;
@@ -80,7 +79,6 @@ export class ConnectionAdmission {
     this.#rejected = new Map(REASONS.map((reason) => [reason, counter(reason)]));
   }
 
-  /** Number of open connections of all kinds. */
   get openCount(): number {
     return this.#counts.unauthenticated + this.#counts.client + this.#counts.service;
   }

@@ -43,7 +43,6 @@ export interface ConnectionLimits {
   readonly beforeLogin?: { readonly requestBytesMax: number; readonly timeoutMs: number };
 }
 
-/** The default limits of a listener. */
 export const DEFAULT_CONNECTION_LIMITS: ConnectionLimits = {
   requestBytesMax: 100 * 1024 * 1024,
   idleTimeoutMs: 600_000,

@@ -5,7 +5,6 @@ import type { Turn } from '@milena/platform';
 export interface ConnectionInfo {
   /** Connection id, unique for the lifetime of the process. */
   readonly id: number;
-  /** Name of the listener that accepted the connection. */
   readonly listenerName: string;
   /** `host:port` of the client. */
   readonly remoteAddress: string;

@@ -25,7 +25,6 @@ const ANONYMOUS = 'User:ANONYMOUS';
 /** How long unused buffers stay in the pool. */
 const TRIM_INTERVAL_MS = 3_000;
 
-/** Options of `KafkaListener`. */
 export interface KafkaListenerOptions {
   /** Listener name, e.g. `PLAINTEXT`. */
   readonly name: string;

@@ -17,7 +17,6 @@ const FRAME_RATE_MIN = 1024;
  */
 const FULL_READS_MAX = 4;
 
-/** Options of `ServedConnection`. */
 export interface ServedConnectionOptions {
   readonly info: ConnectionInfo;
   readonly handle: FrameHandler;
@@ -165,7 +164,6 @@ export class ServedConnection {
     this.#socket?.destroy();
   }
 
-  /** Closes the connection and logs the reason. */
   closeWithReason(reason: string): void {
     this.options.logger.debug('closing a connection', { ...this.info, reason });
     this.destroy();

@@ -33,7 +33,6 @@ export interface CallStart {
 /** Starts measuring and tracing one call. */
 export type ObserveCall = (start: CallStart) => ObservedCall;
 
-/** Options of `createCallInstruments`. */
 export interface CallInstrumentsOptions {
   readonly side: 'client' | 'server';
   /** The RPC protocol. Default: `grpc`. */

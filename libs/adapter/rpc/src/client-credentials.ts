@@ -5,7 +5,6 @@ import { CallCredentials, ChannelCredentials } from '@grpc/grpc-js';
 import { endpointText, type Endpoint } from '@milena/model';
 import { requireServerUri } from '@milena/tls';
 
-/** TLS settings of an RPC client. */
 export interface ClientTls {
   /** Returns the TLS options. Called for each connection, so that rotated certificates take effect. */
   readonly options: (host: string) => ConnectionOptions;

@@ -5,7 +5,6 @@ import { CANCELLED, channelFailure } from './channel-failure';
 import { rethrowOutside } from './pass-through';
 import { SendQueue } from './send-queue';
 
-/** Limits of one stream. */
 export interface ClientStreamSettings {
   readonly connectTimeoutMs: number;
   readonly maxQueuedBytes: number;

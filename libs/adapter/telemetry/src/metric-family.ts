@@ -1,6 +1,5 @@
 import type { MetricLabels, MetricSample, ReadMetric } from '@milena/platform';
 
-/** A Prometheus metric type. */
 export type MetricType = 'counter' | 'gauge' | 'histogram' | 'summary';
 
 /** One line of a scrape: a sample of one series. */

@@ -7,7 +7,6 @@ export type OpenTelemetryApi = typeof OpenTelemetry;
 /** Runs `start`, which starts one span without a parent, so that the span gets this trace id. */
 export type WithTraceId = (traceId: string, start: () => OpenTelemetry.Span) => OpenTelemetry.Span;
 
-/** Options of `tracerOn`. */
 export interface OpenTelemetryTracerOptions extends Pick<Tracer, 'admits'> {
   readonly api: OpenTelemetryApi;
   readonly tracer: OpenTelemetry.Tracer;

@@ -19,7 +19,6 @@ export interface Service {
   checkRestart?(): Promise<{ readonly safe: boolean }>;
 }
 
-/** Options of `runService`. */
 export interface RunServiceOptions {
   /** Prefix of the line on stderr that explains why the process exits. */
   readonly name: string;

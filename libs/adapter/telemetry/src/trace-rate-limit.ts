@@ -3,7 +3,6 @@ import type { Meter, Tracer } from '@milena/platform';
 /** After a quiet period, an operation may start the traces of this many seconds at once. */
 const BURST_SECONDS = 10;
 
-/** Options of `createTraceRateLimit`. */
 export interface TraceRateLimitOptions {
   /** Traces per second that each operation may start (`tracing.requests.per.second`). */
   readonly tracesPerSecond: number;

@@ -12,7 +12,6 @@ const REGISTRY = Symbol.for('opentelemetry.js.api.1');
 /** Timeout for flushing the remaining spans at shutdown. */
 const FLUSH_WITHIN_MS = 1_500;
 
-/** Options of `createTracing`. */
 export interface TracingOptions {
   readonly service: string;
   readonly nodeId: number;

@@ -85,7 +85,6 @@ function load(keys: SslKeys): LoadedStores {
   }
 }
 
-/** Optional settings of KeyStores. */
 export interface KeyStoresOptions {
   /**
    * Called at every load with the URIs in the keystore's certificate, or none without a keystore. Throws to reject the

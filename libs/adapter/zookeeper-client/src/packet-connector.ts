@@ -25,7 +25,6 @@ export interface ConnectorTls {
   readonly checksHost: boolean;
 }
 
-/** Options of `createPacketConnector`. */
 export interface PacketConnectorOptions {
   /** Largest packet accepted from a server (the client's `jute.maxbuffer`). Default: 64 MiB. */
   readonly packetBytesMax?: number;

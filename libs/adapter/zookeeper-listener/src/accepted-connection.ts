@@ -12,7 +12,6 @@ const PACKETS_PER_TURN = 64;
 const PACKET_RATE_MIN = 1024;
 const FIRST_BYTES = 4;
 
-/** Options of `AcceptedConnection`. */
 export interface AcceptedConnectionOptions {
   readonly remoteAddress: string;
   readonly principal?: string | undefined;

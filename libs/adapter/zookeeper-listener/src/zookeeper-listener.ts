@@ -8,7 +8,6 @@ import { AcceptedConnection } from './accepted-connection';
 import { DEFAULT_LISTENER_LIMITS, type ListenerLimits } from './listener-limits';
 import type { ZookeeperHandler } from './zookeeper-handler';
 
-/** Options of `ZookeeperListener`. */
 export interface ZookeeperListenerOptions {
   readonly host: string;
   /** Port to bind; 0 selects a free port. */

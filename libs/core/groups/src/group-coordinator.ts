@@ -55,7 +55,6 @@ const NEXT_PASS_MS = 1_000;
 /** Maximum number of deleted topics remembered for the next cleanup pass. */
 const DELETED_TOPICS_MAX = 10_000;
 
-/** The dependencies of a `GroupCoordinator`. */
 export interface GroupCoordinatorOptions {
   readonly settings: GroupSettings;
   /** Returns the current timing configuration of a consumer group (KIP-848). */

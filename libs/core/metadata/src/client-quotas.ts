@@ -7,7 +7,6 @@ export type QuotaEntityType = 'user' | 'client-id' | 'ip';
  */
 export type QuotaEntity = Readonly<Partial<Record<QuotaEntityType, string | null>>>;
 
-/** The quotas of one entity. */
 export interface ClientQuota {
   readonly entity: QuotaEntity;
   /** Quota values by Kafka's key, such as `producer_byte_rate` in bytes per second. */

@@ -120,7 +120,6 @@ export class MetadataImage {
     return this.#contents.topics.size;
   }
 
-  /** The total number of partitions. */
   get partitionCount(): number {
     return this.#contents.topics.contents.partitionCount;
   }
@@ -175,7 +174,6 @@ export class MetadataImage {
     return [...this.#contents.features].sort(([left], [right]) => (left < right ? -1 : 1));
   }
 
-  /** Whether any client has a quota. */
   get hasClientQuotas(): boolean {
     return !this.#contents.clientQuotas.isEmpty();
   }
@@ -192,13 +190,11 @@ export class MetadataImage {
     return this.#contents.clientQuotas.get(quotaEntityKey(entity))?.limits.get(key);
   }
 
-  /** The SCRAM credentials of all users. */
   *scramCredentials(): Iterable<ScramCredential> {
     for (const credential of this.#contents.scramCredentials.values())
       if (credential.user !== SCRAM_SECRET_KEY.user) yield credential;
   }
 
-  /** The SCRAM credential of one user for one mechanism. */
   scramCredential(wanted: Pick<ScramCredential, 'user' | 'mechanism'>): ScramCredential | undefined {
     if (wanted.user === SCRAM_SECRET_KEY.user) return undefined;
     return this.#contents.scramCredentials.get(scramCredentialKey(wanted));

@@ -90,14 +90,12 @@ export interface PartitionChangeRecord {
   readonly lastKnownElr?: readonly number[];
 }
 
-/** A broker is fenced. */
 export interface FenceBrokerRecord {
   readonly type: 'FenceBrokerRecord';
   readonly brokerId: number;
   readonly brokerEpoch: Offset;
 }
 
-/** A broker is unfenced. */
 export interface UnfenceBrokerRecord {
   readonly type: 'UnfenceBrokerRecord';
   readonly brokerId: number;
@@ -207,12 +205,10 @@ export interface RemoveUserScramCredentialRecord extends Pick<ScramCredential, '
   readonly type: 'RemoveUserScramCredentialRecord';
 }
 
-/** Adds an ACL. */
 export interface AccessControlEntryRecord extends Acl {
   readonly type: 'AccessControlEntryRecord';
 }
 
-/** Removes an ACL. */
 export interface RemoveAccessControlEntryRecord extends Acl {
   readonly type: 'RemoveAccessControlEntryRecord';
 }
@@ -251,7 +247,6 @@ export type MetadataRecord =
   | ZnodeTransactionRecord
   | ZnodeRecord;
 
-/** The name of a metadata record type. */
 export type MetadataRecordType = MetadataRecord['type'];
 
 /** The record type ids used in the record frame. Ids below 100 are Kafka's; the others are Milena's own. */

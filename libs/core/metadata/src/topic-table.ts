@@ -9,7 +9,6 @@ export interface TopicRows {
   readonly count: number;
 }
 
-/** One topic in the topic table. */
 export interface TopicEntry extends TopicRows {
   readonly id: Uuid;
   readonly name: string;

@@ -27,7 +27,6 @@ export interface TopicsContents {
   readonly listsInUse: number;
   /** By how many the unused rows, slots or list values may outnumber the used ones before a compaction. */
   readonly spareMax: number;
-  /** The total number of partitions. */
   readonly partitionCount: number;
   /** The number of replicas on each broker, by broker id. */
   readonly replicaCounts: Map<number, number>;

@@ -28,7 +28,6 @@ export class TransactionBuffer<Batch extends TransactionalBatch> {
   #held: Batch[] = [];
   #heldRecords = 0;
 
-  /** Whether a transaction is open. */
   get isOpen(): boolean {
     return this.#held.length > 0;
   }

@@ -25,7 +25,6 @@ export function describeQuorum(context: RaftContext): DescribeQuorumResponse {
   };
 }
 
-/** Handles a DescribeQuorum request. */
 export function handleDescribeQuorumRequest(
   context: RaftContext,
   request: DescribeQuorumRequest,

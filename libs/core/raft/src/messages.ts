@@ -287,7 +287,6 @@ export interface UpdateVoterResponse extends VoterChangeOutcome {
   readonly type: 'updateVoter';
 }
 
-/** A request to change the voter set. */
 export type VoterChangeRequest = AddVoterRequest | RemoveVoterRequest | UpdateVoterRequest;
 
 /** The response to a request to change the voter set. */

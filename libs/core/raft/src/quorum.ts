@@ -89,7 +89,6 @@ export class Quorum {
     );
   }
 
-  /** Whether this replica is the only voter. */
   get isOnlyVoter(): boolean {
     return this.history.latest.isOnly(this.self);
   }

@@ -69,7 +69,6 @@ export interface BootstrapVoters {
   readonly source: 'static' | 'checkpoint';
 }
 
-/** Options of `createRaft`. */
 export interface RaftOptions {
   readonly clusterId: Uuid;
   /** The key of this replica. It is a voter exactly while the latest voter set contains this key. */

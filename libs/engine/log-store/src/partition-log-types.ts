@@ -5,7 +5,6 @@ import type { LogConfig } from './log-config';
 import type { RecoveryRules } from './recovery-rules';
 import type { FoundRecord } from './find-by-timestamp';
 
-/** The options of `openPartitionLog`. */
 export interface PartitionLogOptions {
   readonly disk: Disk;
   readonly clock: Clock;

@@ -5,7 +5,6 @@ import { ParkedResponses } from './parked-responses';
 import { RecentCalls, type ExecutedCall } from './recent-calls';
 import type { CommittedValues, Decide, Decision, ReplicatedLog, StateMachine } from './state-machine';
 
-/** The options of `ReplicatedState`. */
 export interface ReplicatedStateOptions<State, R, Written = Uint8Array, Read = Buffer> {
   readonly machine: StateMachine<State, R, Written, Read>;
   readonly log: ReplicatedLog<Written>;

@@ -40,7 +40,6 @@ export interface Api<Q extends Fields = Fields, S extends Fields = Fields> {
   readonly response: S;
   /** Decodes a request body after the fixed part of its header has been read. Throws MalformedInput. */
   decodeRequest(reader: ByteReader, version: number): Message<Q>;
-  /** Encodes a request, including its header. */
   encodeRequest(header: Omit<RequestHeader, 'apiKey'>, body: MessageInput<Q>): Buffer;
   /** Encodes a response, including its header. */
   encodeResponse(version: number, correlationId: number, body: MessageInput<S>): Frame;

@@ -6,7 +6,6 @@ export interface VersionRange {
   readonly max: number;
 }
 
-/** The empty version range. */
 export const NO_VERSIONS: VersionRange = { min: 0, max: -1 };
 
 /** Parses Kafka's notation for ranges: `3+` (from 3 on), `0-12` (both included), `7` (only that one). */

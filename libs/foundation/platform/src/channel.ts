@@ -37,7 +37,6 @@ export interface CallOrigin {
   readonly callId?: string;
 }
 
-/** Settings of one unary call. */
 export interface CallOptions extends CallOrigin {
   /** Timeout in milliseconds from now. It is required, because an unbounded wait is a bug. */
   readonly timeoutMs: number;

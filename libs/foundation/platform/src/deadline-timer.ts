@@ -8,7 +8,6 @@ const PAUSE_THRESHOLD_MS = 500;
 /** Grace period after a pause, in which queued requests are processed before deadlines are enforced again. */
 const CATCH_UP_MS = 1_000;
 
-/** Dependencies and callbacks of a `DeadlineTimer`. */
 export interface DeadlineTimerOptions {
   readonly clock: Pick<Clock, 'monotonicMs'>;
   readonly timers: Timers;

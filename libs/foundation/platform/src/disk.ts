@@ -49,7 +49,6 @@ export interface DiskSpace {
   readonly freeBytes: number;
 }
 
-/** Options of `Disk.open`. */
 export interface OpenOptions {
   /** Creates the file if it does not exist. */
   readonly create?: boolean;

@@ -11,7 +11,6 @@ export function incomingTrace(traceparent: unknown): TraceContext | undefined {
   return typeof traceparent === 'string' && TRACEPARENT.test(traceparent) ? { traceparent } : undefined;
 }
 
-/** Options of `startRpcSpan`. */
 export interface RpcSpanOptions extends SpanOptions {
   readonly kind: 'client' | 'server';
   /** The RPC protocol, recorded as `rpc.system.name`. Default: `grpc`. */

@@ -41,7 +41,6 @@ export interface BrokerServers {
   readonly channels: readonly ActiveControllerChannel[];
 }
 
-/** Options of `createBrokerServers`. */
 export interface BrokerServersOptions {
   readonly config: NodeConfig;
   readonly security: NodeSecurity;

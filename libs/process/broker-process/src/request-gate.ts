@@ -10,7 +10,6 @@ export interface RequestGate {
   open(): void;
 }
 
-/** Creates a closed `RequestGate`. */
 export function createRequestGate(timers: Timers): RequestGate {
   let isOpen = false;
   const waiting = new Set<() => void>();

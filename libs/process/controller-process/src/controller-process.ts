@@ -20,7 +20,6 @@ import { serveAdminClients, type AdminClients } from './serve-admin-clients';
 /** How long in-flight calls may take to complete when the server stops. */
 const DRAIN_MS = 200;
 
-/** Options of `createControllerProcess`. */
 export interface ControllerProcessOptions extends Omit<RoleOptions, 'node'> {
   /** Set if a broker in this process already holds the lock on the metadata log directory. */
   readonly isDirLocked?: boolean;

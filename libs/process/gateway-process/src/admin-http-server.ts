@@ -15,7 +15,6 @@ const REQUEST_WITHIN_MS = 30_000;
 const IDLE_MS = 65_000;
 const CHECK_INTERVAL_MS = 1_000;
 
-/** Options of `createAdminHttpServer`. */
 export interface AdminHttpServerOptions extends Endpoint {
   /** Called first for every request. Returns true if it has rejected the request and sent the response. */
   readonly reject: (request: IncomingMessage, response: ServerResponse) => boolean;

@@ -27,7 +27,6 @@ const DRAIN_MS = 300;
 /** Upper limit on the connections of each listener, even if `max.connections` is higher. */
 const CONNECTIONS_MAX = { GRPC: 10_000, HTTP: 1_000 };
 
-/** Options of `GatewayProcess`. */
 export interface GatewayProcessOptions extends RoleOptions {
   /** Serves the metrics, health and readiness paths on the HTTP listener. */
   readonly monitor?: (request: IncomingMessage, response: ServerResponse) => boolean;

@@ -2,7 +2,6 @@ import { failure, invariant, ZERO_OFFSET, type Offset, type OffsetAndEpoch, type
 import type { CallOrigin } from '@milena/platform';
 import type { LeaderInfo, MetadataLogListener, QuorumDescription, RaftDriver } from '@milena/raft-driver';
 
-/** Options of `DeferredMetadataLog`. */
 export interface DeferredMetadataLogOptions {
   readonly nodeId: number;
   /**

@@ -23,7 +23,6 @@ export interface ServiceParts {
   readonly monitor: MonitorHandler;
 }
 
-/** Options of `createMonitoredService`. */
 export interface MonitoredServiceOptions {
   readonly config: NodeConfig;
   readonly telemetry: ServiceTelemetry;

@@ -27,7 +27,6 @@ const IN_MEMORY_LOG = {
   retention: { bytes: 0, periodMs: 5_000 },
 } as const;
 
-/** Options of `createObserverNode`. */
 export interface ObserverNodeOptions {
   readonly config: NodeConfig;
   /** The security components shared by all roles of the process. Default: created from `config`. */

@@ -11,11 +11,9 @@ const RETRY_BACKOFF_MS = 250;
 export interface ClusterIdRequest {
   /** Resolves to the cluster id, or to undefined if the request was cancelled. Never rejects. */
   readonly response: Promise<string | undefined>;
-  /** Cancels the request. */
   cancelRequest(): void;
 }
 
-/** Options of `requestClusterId`. */
 export interface ClusterIdRequestOptions {
   readonly platform: Pick<Platform, 'timers' | 'logger'>;
   readonly connector: Connector;

@@ -15,7 +15,6 @@ const NOT_REGISTERED = -1;
 /** The broker's registration state. `leaving`: in controlled shutdown. `closed`: sends no more requests. */
 export type LifecycleState = 'idle' | 'registering' | 'registered' | 'leaving' | 'closed';
 
-/** Dependencies and settings of `BrokerLifecycle`. */
 export interface BrokerLifecycleOptions {
   readonly nodeId: number;
   readonly principal: string;

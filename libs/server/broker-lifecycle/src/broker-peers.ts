@@ -8,7 +8,6 @@ import type { BrokerConfig } from './broker-config';
 
 const CONNECTIONS_MAX = 256;
 
-/** Dependencies of `BrokerPeers`. */
 export interface BrokerPeersOptions {
   readonly connector: Connector;
   readonly config: BrokerConfig;

@@ -17,7 +17,6 @@ const NON_RETRIABLE_ERRORS: ReadonlySet<ErrorName> = new Set<ErrorName>([
   'CLUSTER_AUTHORIZATION_FAILED',
 ]);
 
-/** Dependencies and settings of `BrokerRegistrar`. */
 export interface BrokerRegistrarOptions {
   readonly request: RegisterBrokerRequest;
   readonly channel: ActiveControllerChannel;

@@ -15,7 +15,6 @@ export class LifecycleTrace {
     private readonly nodeId: number,
   ) {}
 
-  /** Whether a trace is in progress. */
   get isOpen(): boolean {
     return this.#root !== undefined;
   }

@@ -6,7 +6,6 @@ import type { ProducerIds } from './producer-ids';
 
 const CALL_TIMEOUT_MS = 5_000;
 
-/** Dependencies of `ProducerIdBlocks`. */
 export interface ProducerIdManagerOptions {
   readonly nodeId: number;
   readonly principal: string;

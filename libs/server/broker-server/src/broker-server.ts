@@ -34,7 +34,6 @@ import { addOrVerifyPartitions, serveTransactions, TransactionCoordinators } fro
 import { serveBrokerAdmin } from './admin/broker-admin-service';
 import { RestartChecker } from './restart-checker';
 
-/** Dependencies and settings of `BrokerServer`. */
 export interface BrokerServerOptions {
   readonly platform: Platform;
   readonly config: BrokerConfig;

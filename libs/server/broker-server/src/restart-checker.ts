@@ -9,7 +9,6 @@ import { observeQuorum, type MetadataLog, type QuorumLeaderChannel } from '@mile
 /** Timeout of each step: the responses of the brokers, the read index, and catching up with it. */
 const STEP_TIMEOUT_MS = 2_000;
 
-/** Dependencies of `RestartChecker`. */
 export interface RestartCheckerOptions {
   readonly platform: Platform;
   readonly config: BrokerConfig;

@@ -37,7 +37,6 @@ export interface ControllerServer {
   start(): void;
   /** Fails the requests that wait for a commit. Later requests get NOT_CONTROLLER, after any election in progress. */
   stop(): void;
-  /** Whether this is the active controller. */
   isActive(): boolean;
   /** Whether this controller takes part in a working quorum: it knows a leader and has caught up with what is committed. */
   isReady(): boolean;

@@ -15,7 +15,6 @@ import { encodeBatch, encodeTransactionMarker } from '@milena/record-batch';
 import type { AppendedRange, CommittedValues, ReplicatedLog } from '@milena/replicated-state';
 import type { LogPosition } from './log-position';
 
-/** The dependencies of a `CoordinatorLog`. */
 export interface CoordinatorLogOptions {
   readonly clock: Clock;
   /** Appends to the partition if this broker leads it in the given epoch. */

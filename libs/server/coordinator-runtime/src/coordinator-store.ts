@@ -24,7 +24,6 @@ export interface AppliedUpTo extends LogPosition {
   readonly topicId: Uuid;
 }
 
-/** The dependencies of a `CoordinatorStore`. */
 export interface CoordinatorStoreOptions {
   readonly stateStores: StateStores;
   readonly dir: string;

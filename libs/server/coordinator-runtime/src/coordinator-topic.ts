@@ -19,7 +19,6 @@ export interface CoordinatorLocation {
 /** How long a coordinator lookup waits for the topic to be created. After that, the client retries. */
 const CREATION_WAIT_MS = 5_000;
 
-/** The dependencies of a `CoordinatorTopic`. */
 export interface CoordinatorTopicOptions extends ControllerCaller {
   readonly config: BrokerConfig;
   readonly image: () => MetadataImage;

@@ -10,7 +10,6 @@ const REPLAY_DELAY_MS = 50;
 /** Pause between chunks, so that a follower that is catching up does not block other work. */
 const FOLLOWER_PAUSE_MS = 10;
 
-/** The dependencies of a `StandbyImage`. */
 export interface StandbyImageOptions<Image> {
   readonly partition: Pick<Partition, 'topicPartition' | 'log' | 'highWatermark' | 'readableEnd'>;
   readonly replay: (image: Image, entries: readonly LogEntry[]) => Image;

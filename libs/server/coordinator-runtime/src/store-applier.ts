@@ -9,7 +9,6 @@ import { readRecordChunk } from './record-chunk';
 /** Delay for batching committed records before they are stored. A restart replays that much of the log very quickly. */
 const APPLY_DELAY_MS = 1000;
 
-/** The dependencies of a `StoreApplier`. */
 export interface StoreApplierOptions<Image> {
   readonly emptyImage: Image;
   readonly replay: (image: Image, entries: readonly KeyedBytes[]) => Image;

@@ -34,7 +34,6 @@ export type AdminServiceDescriptor = Omit<DescService, 'method'> & {
   readonly method: Readonly<Record<string, DescMethod>>;
 };
 
-/** The request type of an admin API method. */
 export type AdminRequest<S extends AdminServiceDescriptor, Name extends keyof S['method']> = MessageShape<
   S['method'][Name]['input']
 >;

@@ -7,11 +7,9 @@ import type { AdminCall } from './admin-method';
 import { callFailure, decodePeerResponse } from './call-failure';
 import { brokerName } from './resource-name';
 
-/** Timeout of a request to a broker. */
 const TIMEOUT_MS = 3_000;
 const CONNECTIONS_MAX = 256;
 
-/** Options of `BrokerCalls`. */
 export interface BrokerCallsOptions {
   readonly connector: Connector;
   /** Name of the inter-broker listener (`inter.broker.listener.name`). */

@@ -9,7 +9,6 @@ import type { ChangeRequest, MetadataChange } from './gateway-context';
 /** Total timeout of a write: the controller's processing plus the wait until the gateway's image has the change. */
 const TIMEOUT_MS = 15_000;
 
-/** The dependencies of `callController`. */
 export interface ControllerCallsOptions {
   readonly clock: Clock;
   readonly channel: ActiveControllerChannel;

@@ -28,7 +28,6 @@ import { guarded } from './security/permissions';
 import { createMutationQuota } from './topics/mutation-quota';
 import { topicService } from './topics/topic-service';
 
-/** Options of `GatewayServer`. */
 export interface GatewayServerOptions {
   readonly platform: Platform;
   /** The process's configuration. */

@@ -20,7 +20,6 @@ export interface ReadFields {
   readonly readConsistency: ReadConsistency;
 }
 
-/** The dependencies of `readMetadata`. */
 export interface ReadMetadataOptions {
   readonly clock: Clock;
   readonly quorum: QuorumLeaderChannel;

@@ -5,32 +5,26 @@ import { invalidField } from './invalid-field';
 const NAME_CHARACTERS_MAX = 4096;
 const BROKER_ID_MAX = 2 ** 31 - 1;
 
-/** Resource name of a topic. */
 export function topicName(topic: string): string {
   return `topics/${topic}`;
 }
 
-/** Resource name of a partition. */
 export function partitionName({ topic, partition }: TopicPartition): string {
   return `topics/${topic}/partitions/${partition}`;
 }
 
-/** Resource name of a config key of a topic. */
 export function topicConfigName(topic: string, key: string): string {
   return `topics/${topic}/configs/${key}`;
 }
 
-/** Resource name of a broker. */
 export function brokerName(id: number): string {
   return `brokers/${id}`;
 }
 
-/** Resource name of a group. */
 export function groupName(groupId: string): string {
   return `groups/${groupId}`;
 }
 
-/** Resource name of a feature. */
 export function featureName(feature: string): string {
   return `features/${feature}`;
 }

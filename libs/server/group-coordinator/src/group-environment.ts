@@ -38,7 +38,6 @@ export class GroupEnvironment {
     };
   }
 
-  /** Returns the configuration of a share group. */
   shareSettings(groupId: string): ShareGroupSettings {
     return {
       membersMax: this.config.server.number('group.share.max.size'),
@@ -48,7 +47,6 @@ export class GroupEnvironment {
     };
   }
 
-  /** Returns the configuration of a streams group. */
   streamsTimes(groupId: string): StreamsGroupTimes {
     const tags = this.#configs.text(groupId, 'streams.rack.aware.assignment.tags');
     return {

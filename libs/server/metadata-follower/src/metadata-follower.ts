@@ -40,14 +40,12 @@ export type MetadataPublisher = (
   trace?: TraceContext,
 ) => void;
 
-/** The settings with which a metadata follower writes snapshots. */
 export interface SnapshotSettings {
   readonly metadataLog: Pick<MetadataLog, 'createSnapshot'>;
   readonly triggers: SnapshotTriggers;
   readonly logger: Logger;
 }
 
-/** The dependencies and settings of a MetadataFollower. */
 export interface MetadataFollowerOptions {
   readonly platform: Pick<Platform, 'clock' | 'timers' | 'tracer'>;
   readonly metadataLog: Pick<MetadataLog, 'subscribe'>;
@@ -69,7 +67,6 @@ export interface MetadataFollowerOptions {
   readonly onLocalReplayDone?: () => void;
 }
 
-/** A committed batch with its records decoded. */
 interface DecodedBatch extends Omit<CommittedBatch, 'records'> {
   readonly records: readonly MetadataRecord[];
 }

@@ -11,7 +11,6 @@ import { UnusableMetadataLog } from './log/unusable-metadata-log';
 /** Describes the committed records that are missing from the local metadata log. */
 export type LostRecords = NonNullable<OpenedMetadataLog['lost']>;
 
-/** Options of a LogRepair. */
 export interface LogRepairOptions {
   /** The pump options that this node uses in normal operation. */
   readonly pump: RaftPumpOptions;

@@ -18,7 +18,6 @@ export interface VoterAccess {
   onDenied(method: string, caller: CallContext): void;
 }
 
-/** Options of `createRaftDriver`. */
 export interface RaftDriverOptions {
   readonly platform: Platform;
   readonly nodeId: number;

@@ -5,7 +5,6 @@ import type { RaftDriverOptions } from './raft-driver-options';
 import type { RaftService } from './peers/raft-service';
 import type { SnapshotStore } from './snapshots/snapshot-store';
 
-/** Options of `createRaftPump`. */
 export interface RaftPumpOptions {
   readonly driver: RaftDriverOptions;
   readonly log: PartitionLog;

@@ -47,7 +47,6 @@ import { TracedAppends } from './tracing/traced-appends';
 import { topicSettings } from './partition/topic-settings';
 import { registerTrafficMetrics } from './traffic/traffic-metrics';
 
-/** Dependencies of `BrokerReplicas`. */
 export interface ReplicaManagerOptions {
   readonly platform: Platform;
   readonly config: BrokerConfig;
@@ -181,7 +180,6 @@ export class BrokerReplicas implements ReplicaManager {
     this.#deferFetchCompletion(() => this.#assignment.goOffline(directory));
   }
 
-  /** Applies a metadata change to the replicas. */
   apply(delta: MetadataDelta, image: MetadataImage): void {
     this.#deferFetchCompletion(() => this.#assignment.apply(delta, image));
     if (!this.#hasResumedMoves) this.#moves.resume(this.directories);

@@ -7,7 +7,6 @@ import type { Partition } from './partition/partition';
 /** Interval between `flush.ms` checks: `needed` if any partition sets `flush.ms`, otherwise `needless`. */
 const FLUSH_SWEEP_MS = { needed: 250, needless: 2_000 } as const;
 
-/** Dependencies and settings of `LogMaintenance`. */
 export interface LogMaintenanceOptions {
   readonly hosted: HostedPartitions;
   readonly directories: BrokerDirectories;

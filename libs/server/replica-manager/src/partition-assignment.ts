@@ -19,7 +19,6 @@ import type { TopicSettings } from './partition/topic-settings';
  */
 const LOGGED_ONE_BY_ONE_MAX = 50;
 
-/** Dependencies of `PartitionAssignment`. */
 export interface PartitionAssignmentOptions {
   readonly nodeId: number;
   readonly hosted: HostedPartitions;

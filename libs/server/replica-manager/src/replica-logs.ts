@@ -13,7 +13,6 @@ export interface ReplicaLogs {
   find(topicPartition: TopicPartition): ReplicaLogState | undefined;
 }
 
-/** Creates the `ReplicaLogs` view of the hosted partitions. */
 export function createReplicaLogs(hosted: HostedPartitions): ReplicaLogs {
   const stateOf = (partition: Partition): ReplicaLogState => ({
     ...logOf(partition),

@@ -60,7 +60,6 @@ export class ActiveShareStates extends ReplicatedCoordinator<ShareStatesImage, S
     return outcome;
   }
 
-  /** Deletes the share states of deleted topics. */
   async topicsDeleted(topicIds: ReadonlySet<Uuid>): Promise<void> {
     const gone = [...this.committed.all()].filter(({ key }) => topicIds.has(key.topicId));
     await this.#writeAll(

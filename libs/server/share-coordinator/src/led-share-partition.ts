@@ -14,7 +14,6 @@ import { readForShareFetch, recordsBetween, type ShareRead } from './read-for-sh
 import type { ShareRecordSettings } from './share-record-settings';
 import type { Persister } from './persister';
 
-/** The dependencies of a `LedSharePartition`. */
 export interface LedSharePartitionOptions {
   readonly platform: Pick<Platform, 'clock' | 'timers' | 'logger'>;
   readonly key: SharePartitionId;

@@ -17,7 +17,6 @@ import type { Persister } from './persister';
 /** Backoff between attempts to reach a share coordinator. */
 const RETRY_MS = 100;
 
-/** The dependencies of `RoutingPersister`. */
 export interface RoutingPersisterOptions {
   readonly nodeId: number;
   readonly locate: (key: string) => Promise<Result<CoordinatorLocation>>;

@@ -6,7 +6,6 @@ import type { SessionPartition } from './share-sessions';
 import type { ShareRead } from './read-for-share-fetch';
 import type { AcquireLimits } from './led-share-partition';
 
-/** The parameters of a share fetch. */
 export interface ShareFetch extends AcquireLimits {
   readonly groupId: string;
   readonly partitions: readonly SessionPartition[];

@@ -19,7 +19,6 @@ export interface ShareGroupOffset {
   readonly lag: number;
 }
 
-/** The dependencies of `ShareGroupOffsets`. */
 export interface ShareGroupOffsetsOptions {
   readonly nodeId: number;
   readonly clusterId: Uuid;

@@ -36,7 +36,6 @@ export interface ShareMemberFetch extends ShareMemberRequest, Omit<ShareFetch, '
   readonly mayRead: (place: SessionPartition) => boolean;
 }
 
-/** The result of the acknowledgements for one partition. */
 export interface AcknowledgeResult extends SessionPartition {
   readonly error: ErrorName;
 }
@@ -49,7 +48,6 @@ export interface ShareMemberResponse {
   readonly fetched: readonly SharedRecordsFetched[];
 }
 
-/** The dependencies of `ShareMembers`. */
 export interface ShareMembersParts {
   readonly configs: GroupConfigs;
   readonly sessions: ShareSessions;

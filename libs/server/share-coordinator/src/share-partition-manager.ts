@@ -15,7 +15,6 @@ import { WaitingMembers } from './waiting-members';
  */
 const LOAD_RETRY_MS = 100;
 
-/** The dependencies of `SharePartitionManager`. */
 export interface SharePartitionManagerOptions {
   readonly platform: Platform;
   readonly image: () => MetadataImage;

@@ -10,13 +10,11 @@ const EPOCH_MAX = 2 ** 31 - 1;
 /** A session that is idle for this long can be evicted when the session limit is reached. */
 const IDLE_MS = 300_000;
 
-/** A partition in a share session. */
 export interface SessionPartition {
   readonly topicId: Uuid;
   readonly partition: number;
 }
 
-/** The share session fields of a request. */
 export interface SessionRequest {
   readonly groupId: string;
   readonly memberId: string;
@@ -71,7 +69,6 @@ export class ShareSessions {
     return session;
   }
 
-  /** Closes a session. */
   end(step: SessionRequest): Result<ShareSession> {
     const name = sessionName(step);
     const session = this.#sessions.get(name);

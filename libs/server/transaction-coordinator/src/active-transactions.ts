@@ -119,12 +119,10 @@ export class ActiveTransactions extends ReplicatedCoordinator<TransactionsImage,
     return { ok: true, value: second.value };
   }
 
-  /** Aborts the transactions that have timed out. */
   abortTimedOut(): void {
     void this.#cleanUp('transaction timeout', (image, { wallMs }) => abortTimedOut(image, wallMs));
   }
 
-  /** Expires unused transactional ids. */
   expireTransactionalIds(): void {
     const { expirationMs } = this.parts;
     void this.#cleanUp('transactional id expiration', (image, { wallMs }) =>

@@ -13,7 +13,6 @@ const RETRY_MS = 50;
 const TIMEOUT_MS = 3_000;
 const MARKERS_PER_REQUEST_MAX = 1_000;
 
-/** The dependencies of a `MarkerWriter`. */
 export interface MarkerWriterOptions {
   readonly nodeId: number;
   readonly image: () => MetadataImage;

@@ -31,7 +31,6 @@ export interface ZookeeperAccess extends Omit<ZookeeperSessionOptions, 'platform
   readonly acl?: ZnodeAcl;
 }
 
-/** Options of `createZookeeperNode`. */
 export interface ZookeeperNodeOptions {
   readonly platform: Pick<Platform, 'clock' | 'timers' | 'random' | 'logger' | 'tracer' | 'meter'>;
   readonly nodeId: number;

@@ -28,7 +28,6 @@ const REQUEST_BYTES_MAX = 0xfffff;
 /** Default of Kafka's `zookeeper.max.in.flight.requests`. */
 const IN_FLIGHT_MAX = 10;
 
-/** Options of `openZookeeperSession`. */
 export interface ZookeeperSessionOptions {
   readonly platform: Pick<Platform, 'clock' | 'timers' | 'random' | 'logger'>;
   readonly connector: PacketConnector;

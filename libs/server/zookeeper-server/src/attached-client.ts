@@ -23,7 +23,6 @@ export interface AttachedClient {
   readonly logins: SaslAuthentication | undefined;
   /** Whether the connection is closing, so that nothing more is sent. */
   readonly isClosing: boolean;
-  /** Sends a reply. */
   send(packet: Buffer): void;
   /** Sends the deferred packets if the session's lease now allows it. */
   sendDeferred(): void;

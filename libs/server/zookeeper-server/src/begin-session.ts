@@ -11,7 +11,6 @@ export type BegunSession = Pick<Session, 'id' | 'attached' | 'requestedMs'> & { 
 /** The reason why a connection gets no session. */
 export type NoSession = 'expired' | 'moved' | 'no response from the active controller';
 
-/** Options of `beginSession`. */
 export interface BeginSessionOptions {
   readonly parts: ServerParts;
   /** Whether the session is recorded in the metadata log. Otherwise it is local to this shim and read-only. */

@@ -5,7 +5,6 @@ import type { Platform, TraceContext } from '@milena/platform';
 import type { CommittedLeaderChange, MetadataLog, SnapshotTriggers } from '@milena/raft-driver';
 import { ClientTree, type LogChange, type OnZnodeEvent } from '@milena/zookeeper';
 
-/** Options of `FollowedTree`. */
 export interface FollowedTreeOptions {
   readonly platform: Pick<Platform, 'clock' | 'timers' | 'tracer' | 'logger'>;
   readonly metadataLog: Pick<MetadataLog, 'subscribe' | 'createSnapshot'>;

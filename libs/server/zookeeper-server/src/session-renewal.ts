@@ -11,7 +11,6 @@ const RENEWALS_PER_GRACE = 4;
 /** Maximum number of sessions per renewal call. */
 const SESSIONS_PER_CALL = 1_000;
 
-/** Options of `SessionRenewal`. */
 export interface SessionRenewalOptions {
   readonly platform: Pick<Platform, 'clock' | 'timers'>;
   readonly clients: ServedClients;

@@ -35,7 +35,6 @@ const HANDSHAKE_MS = 10_000;
 /** Time after the handshake within which a client must authenticate, if SASL is required. */
 const AUTHENTICATION_MS = 10_000;
 
-/** Options of `ZookeeperServer`. */
 export interface ZookeeperServerOptions {
   readonly platform: Pick<Platform, 'clock' | 'timers' | 'random' | 'logger' | 'tracer' | 'meter'>;
   readonly settings: ZookeeperSettings;

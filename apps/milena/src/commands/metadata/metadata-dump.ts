@@ -3,7 +3,6 @@ import type { OutputFormat } from '../../output/printer';
 import { logFailure, printRecord } from './metadata-records';
 import { storagePlatform } from '../storage/storage-platform';
 
-/** Options of `metadata dump`. */
 export interface DumpOptions {
   /** First offset to print. */
   readonly from: number;

@@ -8,7 +8,6 @@ import { storagePlatform } from '../storage/storage-platform';
 /** Poll interval of `--follow`. */
 const POLL_INTERVAL_MS = 200;
 
-/** Options of `metadata tail`. */
 export interface TailOptions {
   /** Number of records to print from the end of the log. */
   readonly lines: number;

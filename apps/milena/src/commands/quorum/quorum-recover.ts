@@ -17,7 +17,6 @@ import { printObject, type OutputFormat } from '../../output/printer';
 import { loadNodeConfig } from '../load-node-config';
 import { storagePlatform } from '../storage/storage-platform';
 
-/** Options of `quorum recover`. */
 export interface RecoverOptions {
   /** Path of the surviving controller's `server.properties`. */
   readonly config?: string;

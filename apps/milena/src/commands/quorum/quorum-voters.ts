@@ -6,7 +6,6 @@ import { loadNodeConfig } from '../load-node-config';
 import { quorumClient, type QuorumOptions } from './quorum-client';
 import { storagePlatform } from '../storage/storage-platform';
 
-/** Options of `quorum add-controller`. */
 export type AddControllerOptions = QuorumOptions & {
   /**
    * Path of the new controller's `server.properties`, which gives its node id, listener and formatted metadata
@@ -31,7 +30,6 @@ export async function addController(options: AddControllerOptions, environment: 
   await printObject(options.output, { added: config.nodeId, directoryId, endpoint: endpointText(endpoint) });
 }
 
-/** Options of `quorum remove-controller`. */
 export type RemoveControllerOptions = QuorumOptions & {
   readonly controllerId: number;
   readonly controllerDirectoryId: string;

@@ -11,7 +11,6 @@ const ROLES = ['broker', 'controller', 'gateway', 'zookeeper'] as const;
 
 const INTERNAL_TOPIC_KEYS = ['offsets.topic', 'transaction.state.log', 'share.coordinator.state.topic'];
 
-/** Options of `milena init`. */
 export interface InitOptions {
   readonly host: readonly string[];
   /** Replication factor of the internal topics. Unset, a broker lowers the default to the number of registered brokers. */
@@ -20,7 +19,6 @@ export interface InitOptions {
   readonly server?: boolean;
 }
 
-/** Options of `milena certificate`. */
 export interface CertificateOptions {
   readonly host: readonly string[];
   readonly role: readonly string[];

@@ -16,7 +16,6 @@ import { bootstrapFeatureRecords } from './bootstrap-feature-records';
 import { loadNodeConfig } from '../load-node-config';
 import { storagePlatform } from './storage-platform';
 
-/** Options of `storage format`. */
 export interface FormatOptions {
   /** Path of a properties file. */
   readonly config?: string;

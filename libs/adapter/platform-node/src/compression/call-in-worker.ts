@@ -17,7 +17,6 @@ export interface ZlibResult {
   readonly engine: { readonly bytesWritten: number };
 }
 
-/** An error thrown by zlib. */
 export interface ZlibError {
   readonly code?: string;
 }

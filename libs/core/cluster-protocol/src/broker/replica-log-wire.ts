@@ -41,7 +41,6 @@ export function replicaLogToWire(state: ReplicaLogState) {
   };
 }
 
-/** Reads a ReplicaLogState from a message. */
 export function replicaLogFromWire(message: WireReplicaLog): ReplicaLogState {
   const epochStarts = message.epochStarts.map(({ epoch, startOffset }) => ({
     epoch,

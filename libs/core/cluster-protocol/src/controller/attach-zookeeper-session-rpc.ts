@@ -37,7 +37,6 @@ export function attachedToWire({ sessionId, attachment }: AttachedSession) {
   return { sessionId: BigInt(sessionId), attachment };
 }
 
-/** Reads an AttachedSession from a message. */
 export function attachedFromWire(message: {
   readonly sessionId: bigint;
   readonly attachment: number;

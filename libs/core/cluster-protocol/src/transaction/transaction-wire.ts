@@ -3,7 +3,6 @@ import { isSafeLong, producerId, type ProducerId } from '@milena/model';
 import type { TransactionTopic } from '@milena/proto';
 import { naturalFromWire } from '../wire-values';
 
-/** Partitions of one topic. */
 export interface TransactionTopicPartitions {
   readonly topic: string;
   readonly partitions: readonly number[];

@@ -21,7 +21,6 @@ export interface AlterClientQuotasRequest {
   readonly principal: string;
   readonly entries: readonly ClientQuotaAlteration[];
   readonly validateOnly: boolean;
-  /** Request timeout. */
   readonly timeoutMs: number;
 }
 

@@ -8,7 +8,6 @@ import { brokerChange } from '../partitions/broker-change';
 export interface UnregisterBrokerRequest {
   readonly principal: string;
   readonly brokerId: number;
-  /** Request timeout. */
   readonly timeoutMs: number;
 }
 

@@ -6,7 +6,6 @@ import { decide, type Decision } from '../decision';
 export interface UnregisterControllerRequest {
   readonly principal: string;
   readonly controllerId: number;
-  /** Request timeout. */
   readonly timeoutMs: number;
 }
 

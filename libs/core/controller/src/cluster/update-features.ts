@@ -30,7 +30,6 @@ export interface UpdateFeaturesRequest {
   readonly principal: string;
   readonly updates: readonly FeatureUpdate[];
   readonly validateOnly: boolean;
-  /** Request timeout. */
   readonly timeoutMs: number;
 }
 

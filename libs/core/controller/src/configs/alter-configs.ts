@@ -21,7 +21,6 @@ export interface AlterConfigsRequest {
   readonly principal: string;
   readonly resources: readonly ConfigReplacement[];
   readonly validateOnly: boolean;
-  /** Request timeout. */
   readonly timeoutMs: number;
 }
 

@@ -31,7 +31,6 @@ export interface IncrementalAlterConfigsRequest {
   readonly principal: string;
   readonly resources: readonly ConfigChanges[];
   readonly validateOnly: boolean;
-  /** Request timeout. */
   readonly timeoutMs: number;
 }
 

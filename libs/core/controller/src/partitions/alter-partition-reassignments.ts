@@ -24,7 +24,6 @@ export interface AlterPartitionReassignmentsRequest {
   /** Whether a reassignment may change the replication factor (KIP-860). */
   readonly allowReplicationFactorChange: boolean;
   readonly validateOnly: boolean;
-  /** Request timeout. */
   readonly timeoutMs: number;
 }
 

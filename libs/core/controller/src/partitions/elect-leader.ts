@@ -17,7 +17,6 @@ export interface Elected {
   readonly unclean: boolean;
 }
 
-/** The inputs of a partition leader election. */
 export interface ElectionInput {
   readonly kind: ElectionKind;
   readonly before: PartitionState;

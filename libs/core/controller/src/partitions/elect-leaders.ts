@@ -18,7 +18,6 @@ export interface ElectLeadersRequest {
   /** The partitions to elect leaders for; undefined means all partitions that need an election of this type. */
   readonly topics: readonly { readonly name: string; readonly partitions: readonly number[] }[] | undefined;
   readonly validateOnly: boolean;
-  /** Request timeout. */
   readonly timeoutMs: number;
 }
 

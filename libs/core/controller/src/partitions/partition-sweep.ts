@@ -18,7 +18,6 @@ export interface SweptPartition {
   readonly partition: number;
 }
 
-/** The inputs of one sweep step. */
 export interface SweepContext {
   readonly rulesOf: (topic: string) => PartitionRules;
   /** A broker that shut down uncleanly and may have lost records; see `settlePartition`. */

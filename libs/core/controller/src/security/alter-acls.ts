@@ -15,7 +15,6 @@ export interface AlterAclsRequest {
   readonly principal: string;
   readonly deletions: readonly AclFilter[];
   readonly creations: readonly Acl[];
-  /** Request timeout. */
   readonly timeoutMs: number;
 }
 

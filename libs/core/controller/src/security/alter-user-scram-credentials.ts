@@ -8,7 +8,6 @@ export interface AlterUserScramCredentialsRequest {
   readonly principal: string;
   readonly deletions: readonly Pick<ScramCredential, 'user' | 'mechanism'>[];
   readonly upsertions: readonly ScramCredential[];
-  /** Request timeout. */
   readonly timeoutMs: number;
 }
 

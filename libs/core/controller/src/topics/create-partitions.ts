@@ -22,7 +22,6 @@ export interface CreatePartitionsRequest {
   readonly principal: string;
   readonly topics: readonly PartitionsToCreate[];
   readonly validateOnly: boolean;
-  /** Request timeout. */
   readonly timeoutMs: number;
 }
 

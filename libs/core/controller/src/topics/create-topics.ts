@@ -27,7 +27,6 @@ export interface CreateTopicsRequest {
   readonly principal: string;
   readonly topics: readonly CreatableTopic[];
   readonly validateOnly: boolean;
-  /** Request timeout. */
   readonly timeoutMs: number;
 }
 

@@ -13,7 +13,6 @@ export interface TopicReference {
 export interface DeleteTopicsRequest {
   readonly principal: string;
   readonly topics: readonly TopicReference[];
-  /** Request timeout. */
   readonly timeoutMs: number;
 }
 

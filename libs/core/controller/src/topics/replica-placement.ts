@@ -10,7 +10,6 @@ export interface PlacementBroker {
   readonly usable: boolean;
 }
 
-/** The input of `placeReplicas`. */
 export interface PlacementRequest {
   readonly partitions: number;
   /** Must not exceed the number of brokers. At least one broker must be usable. */

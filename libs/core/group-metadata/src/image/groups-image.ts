@@ -83,7 +83,6 @@ export class GroupsImage {
     return this.groups.entries();
   }
 
-  /** The committed offset of one partition. */
   offset(groupId: string, topic: string, partition: number): CommittedOffset | undefined {
     return this.groups.get(groupId)?.offsets.get(topic)?.get(partition);
   }

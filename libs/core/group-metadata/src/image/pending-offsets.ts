@@ -16,7 +16,6 @@ export interface PendingOffset {
  */
 export type PendingOffsets = OrderedMap<string, List<PendingOffset>>;
 
-/** No pending offsets. */
 export const NOTHING_PENDING: PendingOffsets = OrderedMap();
 
 /** Adds the newest offset of a partition. */
@@ -25,7 +24,6 @@ export function withPending(pending: PendingOffsets, offset: PendingOffset): Pen
   return pending.set(key, (pending.get(key) ?? List<PendingOffset>()).push(offset));
 }
 
-/** Whether a partition has a pending offset. */
 export function hasPending(pending: PendingOffsets, topic: string, partition: number): boolean {
   return !pending.isEmpty() && pending.has(keyOf(topic, partition));
 }

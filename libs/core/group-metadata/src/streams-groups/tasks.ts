@@ -16,7 +16,6 @@ import {
  */
 export type TaskRole = 'active' | 'standby' | 'warmup';
 
-/** All task roles. */
 const TASK_ROLES: readonly TaskRole[] = ['active', 'standby', 'warmup'];
 
 /** Tasks by role. A task is one partition of one subtopology. */
@@ -35,7 +34,6 @@ export function* eachTask(
   for (const role of TASK_ROLES) for (const task of eachPartition(tasks[role])) yield [role, ...task];
 }
 
-/** Whether `tasks` contains the given task in the given role. */
 function includesTask(tasks: AnyTasks, role: TaskRole, subtopologyId: string, partition: number): boolean {
   return includesPartition(tasks[role], subtopologyId, partition);
 }

@@ -7,7 +7,6 @@ import { completeSyncRequest, failedSync } from './membership';
 
 const NO_ASSIGNMENT = Buffer.alloc(0);
 
-/** Builds the SyncGroup response for a member of a stable group. */
 export function assignmentOf({ protocolType, protocolName }: ClassicGroup, member: GroupMember): SyncGroupResponse {
   return {
     error: 'NONE',

@@ -15,7 +15,6 @@ export interface MemberAttributes {
   readonly protocols: readonly GroupProtocol[];
 }
 
-/** A member of a classic group. */
 export class GroupMember {
   traits: MemberAttributes;
   assignment: Buffer = NOTHING;

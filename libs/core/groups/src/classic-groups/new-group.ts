@@ -6,7 +6,6 @@ import { keepAlive } from './membership';
 import { newMember } from './new-member';
 import { onJoinTimeout, prepareRebalance, onSyncTimeout } from './rebalance';
 
-/** Creates an empty classic group. */
 export function newGroup(context: GroupContext, groupId: string): ClassicGroup {
   const group: ClassicGroup = new ClassicGroup(groupId, {
     join: new Deadline(() => onJoinTimeout(context, group)),

@@ -6,7 +6,6 @@ const RETRY_MS = 500;
 
 /** The session and rebalance timeouts of one member. */
 interface Deadlines {
-  /** The session timeout. */
   readonly session: Deadline;
   /** The rebalance timeout, within which the member must revoke partitions, rejoin or send SyncGroup. */
   readonly step: Deadline;
@@ -28,7 +27,6 @@ export class MemberDeadlines {
     return this.#groups.size;
   }
 
-  /** Resets the member's session timeout. */
   resetSessionTimeout(groupId: string, memberId: string, timeoutMs: number): void {
     this.#set(this.#of(groupId, memberId).session, timeoutMs);
   }
@@ -43,7 +41,6 @@ export class MemberDeadlines {
     if (isNewStep || !step.isSet) this.#set(step, timeoutMs);
   }
 
-  /** Cancels the member's rebalance timeout. */
   cancelRebalanceTimeout(groupId: string, memberId: string): void {
     const step = this.#groups.get(groupId)?.get(memberId)?.step;
     if (step !== undefined) this.context.deadlines.clear(step);

@@ -7,7 +7,6 @@ import type { GroupContext } from '../group-context';
 import type { DeleteOffsetsRequest, DeleteOffsetsResponse } from '../offset-requests';
 import type { Respond } from '../outbox';
 
-/** Builds the tombstone of a committed offset. */
 export function offsetTombstone(groupId: string, topic: string, partition: number): CoordinatorRecord {
   return { type: 'OffsetCommit', groupId, topic, partition, value: undefined };
 }

@@ -40,7 +40,6 @@ export class StreamsTransientStates {
     return this.#known.get(groupId);
   }
 
-  /** Starts the initial rebalance delay. */
   startInitialRebalanceDelay(groupId: string, delayMs: number): void {
     this.context.deadlines.set(this.of(groupId).firstSharing, this.context.now().monotonicMs + delayMs);
   }

@@ -12,7 +12,6 @@ export class IntTable {
   /** Pass only `columns` for an empty table; `IntTableEdit` supplies the other arguments. */
   constructor(
     readonly columns: number,
-    /** The number of rows. */
     readonly size: number = 0,
     private readonly pages: Pages<Int32Array> = new Pages(pageKind(columns)),
   ) {}

@@ -14,7 +14,6 @@ export class ListPool<T extends string | number> {
   /** Allocated on first use, because a cluster without partitions creates a pool for every metadata batch. */
   #recent: Int32Array | undefined;
 
-  /** The number of lists in the pool. */
   get size(): number {
     return this.#lists.length;
   }
@@ -38,7 +37,6 @@ export class ListPool<T extends string | number> {
     return number;
   }
 
-  /** The list with this number. */
   get(number: number): readonly T[] {
     return this.#lists[number] ?? [];
   }

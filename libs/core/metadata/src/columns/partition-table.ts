@@ -15,12 +15,10 @@ export const COLUMN = {
 
 const NO_PAGE: Int32Array = new Int32Array(0);
 
-/** An empty partition table. */
 export function emptyPartitionTable(): IntTable {
   return new IntTable(Object.keys(COLUMN).length);
 }
 
-/** Reads the partition state from a row. */
 export function partitionInRow(table: IntTable | IntTableEdit, lists: PartitionLists, row: number): PartitionState {
   const page = table.pageOf(row) ?? NO_PAGE;
   const at = row % PAGE_ROWS;

@@ -87,7 +87,6 @@ export class ZnodesEditor<Image> {
     return znode;
   }
 
-  /** Number of ephemeral znodes that a session owns. */
   ephemeralCountOf(sessionId: number): number {
     return this.#ephemeralsOf(sessionId)?.size ?? 0;
   }

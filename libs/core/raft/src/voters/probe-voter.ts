@@ -59,7 +59,6 @@ export function handleProbeFailure(context: RaftContext, sent: OutgoingRequest):
   context.outbox.failed(sent, context.nowMs, context.settings.fetchTimeoutMs / 2);
 }
 
-/** Handles a DescribeReplica request. */
 export function handleDescribeReplicaRequest(
   context: RaftContext,
   request: DescribeReplicaRequest,

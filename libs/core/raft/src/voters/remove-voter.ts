@@ -14,7 +14,6 @@ export function validateRemoveVoter(voters: VoterSet, { voter }: RemoveVoterRequ
   return undefined;
 }
 
-/** Returns the voter set with the request's voter removed. */
 export function withoutVoter(voters: VoterSet, { voter }: RemoveVoterRequest): VoterSet {
   return voters.without(voter.id);
 }

@@ -7,7 +7,6 @@ export interface VoterChangeError {
   readonly message: string;
 }
 
-/** Creates the error of a rejected voter change. */
 export function voterChangeError(error: ErrorName, message: string): VoterChangeError {
   return { error, message };
 }

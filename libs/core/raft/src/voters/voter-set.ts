@@ -73,7 +73,6 @@ export class VoterSet {
     return VoterSet.of(this.voters.filter((voter) => voter.key.id !== id));
   }
 
-  /** Whether `key` is the only voter. */
   isOnly(key: ReplicaKey): boolean {
     return this.size === 1 && this.includes(key);
   }

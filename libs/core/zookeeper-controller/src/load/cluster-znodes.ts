@@ -44,7 +44,6 @@ export class ClusterZnodes {
     return this.#znodes.get(path);
   }
 
-  /** Names of the children of a znode. */
   children(path: string): readonly string[] {
     return this.#children.get(path) ?? [];
   }

@@ -39,14 +39,12 @@ export function optional<T>(fields: JsonObject, name: string, read: ReadValue<T>
   return value === undefined || value === null ? undefined : read(value, name);
 }
 
-/** Validates that a JSON value is an object. */
 function object(value: unknown, what: string): JsonObject {
   if (typeof value !== 'object' || value === null || Array.isArray(value))
     throw new MalformedInput(`${what} is not an object`);
   return value as JsonObject;
 }
 
-/** Validates that a JSON value is a string. */
 export function text(value: unknown, what: string): string {
   if (typeof value !== 'string') throw new MalformedInput(`${what} is not a string`);
   return value;

@@ -23,7 +23,6 @@ export type SessionEnd = Extract<ZookeeperError, 'SessionExpired' | 'AuthFailed'
 /** Credentials that a session authenticates with. For the digest scheme they are `user:password`. */
 export type ClientCredentials = Pick<AuthRequest, 'scheme' | 'credentials'>;
 
-/** Options of `ClientSession`. */
 export interface ClientSessionOptions extends ClientSessionTimeouts, PendingCallLimits {
   /** Path prefix of all requests; empty for the root. */
   readonly chroot: string;

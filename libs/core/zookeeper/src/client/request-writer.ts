@@ -28,7 +28,6 @@ export function encodeRequest(xid: number, request: ClientRequest): Buffer {
   return writer.finish();
 }
 
-/** Writes the body of a request. */
 export function writeRequestBody(writer: ByteWriter, request: ClientRequest): void {
   switch (request.operation) {
     case 'exists':

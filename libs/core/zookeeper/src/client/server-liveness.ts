@@ -1,4 +1,3 @@
-/** Timeouts of a client session. */
 export interface ClientSessionTimeouts {
   /** Requested session timeout: how long the session survives without contact with a server. */
   readonly timeoutMs: number;

@@ -66,7 +66,6 @@ export class DataZnode implements ProjectedZnode {
     return this.#children.get(name);
   }
 
-  /** Adds a new child. */
   add(name: string, child: ProjectedZnode, { zxid }: LogChange): void {
     this.#children.set(name, child);
     this.#childrenChanged(zxid);

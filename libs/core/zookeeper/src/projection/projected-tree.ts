@@ -25,7 +25,6 @@ const EMPTY_DIRECTORIES = [
 /** Znode name of the cluster-wide default broker config. */
 const DEFAULT_ENTITY = '<default>';
 
-/** Options of `ProjectedTree`. */
 export interface ProjectedTreeOptions {
   readonly clusterId: string;
   /** Name of the inter-broker listener, which is hidden from clients. */

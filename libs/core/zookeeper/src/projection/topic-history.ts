@@ -22,7 +22,6 @@ export interface TopicHistory {
   readonly partitionModified: LogChange[];
 }
 
-/** History of a topic that `change` creates. */
 export function newTopicHistory(change: LogChange): TopicHistory {
   const unchanged: Versioned = { modified: change, version: 0 };
   return {

@@ -10,7 +10,6 @@ export interface ConnectRequest {
   readonly protocolVersion: number;
   /** Highest zxid that the client has seen from any server. */
   readonly lastZxidSeen: bigint;
-  /** Requested session timeout. */
   readonly timeoutMs: number;
   /** Id of the session to resume, or 0n for a new session. */
   readonly sessionId: bigint;

@@ -23,7 +23,6 @@ export type StepResult =
   | { readonly step: 'getChildren'; readonly children: readonly string[] }
   | { readonly step: 'error'; readonly error: ZookeeperError | 'none' };
 
-/** The body of a successful reply. */
 export type ReplyBody =
   | { readonly kind: 'nothing' }
   | { readonly kind: 'path'; readonly path: string }

@@ -60,7 +60,6 @@ export interface AddWatchRequest {
   readonly mode: 'persistent' | 'persistentRecursive';
 }
 
-/** A request that creates a znode. */
 export interface CreateRequest {
   readonly operation: 'create' | 'create2' | 'createContainer' | 'createTtl';
   readonly path: string;

@@ -9,7 +9,6 @@ export const WATCH_EVENT_IDS = {
   NodeChildrenChanged: 4,
 } as const;
 
-/** Kind of a watch event. */
 export type WatchEventType = keyof typeof WATCH_EVENT_IDS;
 
 /** A watch notification for one client. */

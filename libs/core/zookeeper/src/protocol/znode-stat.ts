@@ -24,7 +24,6 @@ export interface ZnodeStat {
   readonly pzxid: number;
 }
 
-/** Writes a Stat. */
 export function writeStat(writer: ByteWriter, stat: ZnodeStat): void {
   writer.int64(stat.czxid);
   writer.int64(stat.mzxid);

@@ -16,7 +16,6 @@ export interface OwnedZnodes {
   readonly paths: readonly string[];
 }
 
-/** Options of `ClientTree`. */
 export interface ClientTreeOptions extends ProjectedTreeOptions {
   /** `zookeeper.kafka.chroot`; `/` by default. */
   readonly kafkaChroot?: string;
@@ -109,7 +108,6 @@ export class ClientTree implements ZnodeTree {
     }
   }
 
-  /** Applies a leader change of the metadata log. */
   applyLeaderChange(leaderChange: LeaderChangeInLog, onEvent?: OnZnodeEvent): void {
     this.#sharedParents.clear();
     this.#projected.applyLeaderChange(leaderChange, this.#mounted(onEvent));

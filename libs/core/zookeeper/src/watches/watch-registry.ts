@@ -18,7 +18,6 @@ export interface WatchLimits {
   readonly totalBytesMax: number;
 }
 
-/** Delivers an event to a watcher. */
 export type DeliverEvent<Watcher> = (watcher: Watcher, event: WatchEvent) => void;
 
 /** Measured memory overhead of one watch, excluding its path. */
@@ -37,7 +36,6 @@ export class WatchRegistry<Watcher> {
 
   constructor(private readonly limits: WatchLimits) {}
 
-  /** Number of registered watches. */
   get count(): number {
     return Object.values(this.#tables).reduce((sum, table) => sum + table.count, 0);
   }
@@ -55,7 +53,6 @@ export class WatchRegistry<Watcher> {
     return count;
   }
 
-  /** Number of watchers that have a watch. */
   get watcherCount(): number {
     return this.#bytes.size;
   }

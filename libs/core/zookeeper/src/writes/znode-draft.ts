@@ -13,7 +13,6 @@ export function settledZxid(zxid: number, baseOffset: number): number {
   return zxid < PROVISIONAL ? zxid : baseOffset + (zxid - PROVISIONAL);
 }
 
-/** Size limits of a `ZnodeDraft`. */
 export interface DraftLimits {
   /** Maximum total size of all znodes. */
   readonly sizeInBytesMax: number;

@@ -1,6 +1,5 @@
 import type { Disk, SyncOptions } from '@milena/platform';
 
-/** Returns the parent directory of a path. */
 export function parentDirectory(path: string): string {
   const slash = path.lastIndexOf('/');
   return slash <= 0 ? '/' : path.slice(0, slash);

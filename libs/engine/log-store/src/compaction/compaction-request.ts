@@ -1,7 +1,6 @@
 import type { Offset, TimestampMs } from '@milena/model';
 import type { Compressor } from '@milena/platform';
 
-/** The parameters of one compaction of a log. */
 export interface CompactionRequest {
   /** The first offset that must not be compacted: records from there on may still be truncated, or are too recent. */
   readonly upTo: Offset;

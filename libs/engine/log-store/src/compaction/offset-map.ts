@@ -39,7 +39,6 @@ export class OffsetMap {
     this.#hash = new KeyHash(seed);
   }
 
-  /** Number of keys in the map. */
   get size(): number {
     return this.#size;
   }

@@ -168,7 +168,6 @@ export class LogDirectory {
     return this.#logs.get(topicPartitionName(topicPartition));
   }
 
-  /** Number of partitions in this log directory. */
   get size(): number {
     return this.#logs.size;
   }

@@ -340,7 +340,6 @@ export class LogSegment {
     return scanHeaders(this.#file, this.#indexedPosition(at), this.#size);
   }
 
-  /** Reads all bytes of a batch. */
   bytesOf({ header, position }: ScannedBatch): Buffer {
     const bytes = Buffer.allocUnsafe(header.sizeInBytes);
     return bytes.subarray(0, this.#file.pread(bytes, position));

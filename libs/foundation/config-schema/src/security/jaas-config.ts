@@ -1,6 +1,5 @@
 import { failure, invariant, success, type Result } from '@milena/model';
 
-/** The login module of a `sasl.jaas.config`. */
 export interface JaasLoginModule {
   /** The class name, as written. */
   readonly name: string;

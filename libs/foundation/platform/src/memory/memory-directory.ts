@@ -2,7 +2,6 @@ import { unreachable } from '@milena/model';
 import { MemoryFile } from './memory-file';
 import type { SeededRandom } from './seeded-random';
 
-/** An entry of an in-memory directory: a file or a subdirectory. */
 export type MemoryEntry = MemoryFile | MemoryDirectory;
 
 /** What a simulated crash does to unsynced data. */

@@ -6,7 +6,6 @@ import { MemoryFile } from './memory-file';
 import { MemoryDirectory, type CrashMode, type MemoryEntry } from './memory-directory';
 import { createSeededRandom, type SeededRandom } from './seeded-random';
 
-/** Options of `createMemoryDisk`. */
 export interface MemoryDiskOptions {
   /** Source of modification times. Without it, a write sets the modification time to 0. */
   readonly clock?: Pick<Clock, 'wallMs'>;

@@ -11,7 +11,6 @@ import type { CrashMode } from './memory-directory';
 import { MemoryStateTable } from './memory-state-table';
 import { createSeededRandom, type SeededRandom } from './seeded-random';
 
-/** Options of `createMemoryStateStores`. */
 export interface MemoryStateStoresOptions {
   /** If set, every call takes simulated time. Otherwise calls complete at once. */
   readonly timers?: Timers;

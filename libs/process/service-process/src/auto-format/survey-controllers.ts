@@ -4,7 +4,6 @@ import { endpointText, isClusterId, type Endpoint } from '@milena/model';
 import type { ChannelCache } from '@milena/raft-driver';
 import type { ControllerState, Survey } from './decide-format';
 
-/** Options of `surveyControllers`. */
 export interface SurveyOptions {
   readonly channels: ChannelCache;
   readonly bootstrap: readonly Endpoint[];

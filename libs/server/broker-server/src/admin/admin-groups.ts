@@ -97,7 +97,6 @@ async function describeStreams(
   });
 }
 
-/** Deletes an empty group. */
 export async function deleteGroup(
   groups: GroupCoordinators,
   groupId: string,

@@ -36,7 +36,6 @@ const PARTITIONS_MAX = 10_000;
 /** Maximum time for which a request waits until the broker has applied the metadata that it requires. */
 const METADATA_TIMEOUT_MS = 2_000;
 
-/** Dependencies of `serveBrokerAdmin`. */
 export interface BrokerAdminOptions {
   readonly broker: Pick<BrokerContext, 'image' | 'config' | 'groups' | 'replicaManager'>;
   readonly replicaLogs: ReplicaLogs;

@@ -34,7 +34,6 @@ export async function listFeatures(
   return success({ features: items.map((name) => featureMessage(image, name)), nextPageToken });
 }
 
-/** Describes one feature. */
 export async function getFeature(
   context: GatewayContext,
   { name, ...fields }: ReadFields & { readonly name: string },

@@ -1,6 +1,5 @@
 import type { RaftDriver } from '@milena/raft-driver';
 
-/** Options of `QuorumReadiness`. */
 export interface QuorumReadinessOptions {
   readonly metadataLog: Pick<RaftDriver, 'health' | 'leader' | 'leaderHighWatermark'>;
   /** Returns the offset below which all records, including control records, have been applied. */

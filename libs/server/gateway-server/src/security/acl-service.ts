@@ -22,7 +22,6 @@ function wanted(given: Readonly<Record<keyof Acl, string>> | undefined, { access
   return acl.ok ? acl : invalidField('acl', acl.error.message);
 }
 
-/** The handlers of AclService. */
 export function aclService(context: GatewayContext): readonly AdminMethod[] {
   async function alter(
     call: AdminCall,

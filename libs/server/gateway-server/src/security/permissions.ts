@@ -73,7 +73,6 @@ function withoutForbiddenConfigs(response: Named, request: Named, access: Access
   };
 }
 
-/** The dependencies of `guarded`. */
 export interface GuardOptions {
   readonly authorizer: Authorizer;
   readonly audit: Audit;

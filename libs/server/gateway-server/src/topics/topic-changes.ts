@@ -16,7 +16,6 @@ import { aboutTopic, findTopic, ofTopic, topicMessage, type TopicMessage } from 
 
 type Request<Name extends keyof typeof TopicService.method> = AdminRequest<typeof TopicService, Name>;
 
-/** Creates a topic. */
 export async function createTopic(
   context: GatewayContext,
   { topic: wanted, assignments, validateOnly }: Request<'createTopic'>,
@@ -90,7 +89,6 @@ const FIELD_OF_ERROR: Readonly<Partial<Record<Failure['code'], string>>> = {
   INVALID_CONFIG: 'topic.configs',
 };
 
-/** Deletes a topic. */
 export async function deleteTopic(
   context: GatewayContext,
   { name, validateOnly }: Request<'deleteTopic'>,
@@ -116,7 +114,6 @@ export async function deleteTopic(
   return outcome.ok ? success(outcome.value.offset) : outcome;
 }
 
-/** Adds partitions to a topic. */
 export async function addPartitions(
   context: GatewayContext,
   { name, partitionCount: count, assignments, validateOnly }: Request<'addPartitions'>,
@@ -148,7 +145,6 @@ function currentTopic(context: GatewayContext, name: string): Result<TopicMessag
   return topic.ok ? success(topicMessage(image, topic.value)) : topic;
 }
 
-/** Changes config keys of a topic. */
 export async function updateTopicConfigs(
   context: GatewayContext,
   { name, alterations, validateOnly }: Request<'updateTopicConfigs'>,

@@ -37,7 +37,6 @@ export async function getTopicConfig(
   return success({ config: configMessage(topic, config) });
 }
 
-/** Lists the config keys of a topic. */
 export async function listTopicConfigs(
   context: GatewayContext,
   { parent, ...fields }: PageFields & ReadFields & { readonly parent: string },

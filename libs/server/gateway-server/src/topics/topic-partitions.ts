@@ -11,7 +11,6 @@ import type { ReadFields } from '../read-metadata';
 import { brokerName, partitionName } from '../resource-name';
 import { findTopic } from './topic-message';
 
-/** The fields of a ListPartitions request. */
 export interface ListPartitionsFields extends PageFields, ReadFields {
   readonly parent: string;
   readonly includeLogs: boolean;
@@ -51,7 +50,6 @@ function* statesFrom(topic: TopicImage, first: number): Iterable<{ index: number
   }
 }
 
-/** A partition with its leader. */
 export interface PartitionWithLeader {
   readonly topicPartition: TopicPartition;
   /** The leader's broker id; NO_NODE if there is no leader, in which case no broker is queried. */

@@ -36,7 +36,6 @@ export async function changeVoters<Request, Response extends VoterChangeResponse
   return { throttleTimeMs: 0, errorCode: errorCode(error), errorMessage: error === 'NONE' ? null : (message ?? null) };
 }
 
-/** An error response to a voter change. */
 export function voterChangeError(error: ErrorName, errorMessage: string): VoterChangeApiResponse {
   return { throttleTimeMs: 0, errorCode: errorCode(error), errorMessage };
 }

@@ -20,7 +20,6 @@ export const DEFAULT_METADATA_RETENTION: MetadataRetention = {
   periodMs: 60_000,
 };
 
-/** The inputs of `cleanLog`. */
 export interface Cleaning {
   readonly log: PartitionLog;
   readonly snapshots: SnapshotStore;

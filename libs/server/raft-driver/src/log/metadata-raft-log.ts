@@ -7,7 +7,6 @@ import { voterSet } from './metadata-raft-batches';
 import type { SnapshotStore } from '../snapshots/snapshot-store';
 import { UnusableMetadataLog } from './unusable-metadata-log';
 
-/** Options of `createMetadataRaftLog`. */
 export interface MetadataRaftLogOptions {
   /** Called when a replica fetches the first chunk of a snapshot. */
   onSnapshotRequested?(id: OffsetAndEpoch): void;

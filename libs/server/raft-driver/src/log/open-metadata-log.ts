@@ -27,7 +27,6 @@ import { UnusableSnapshot } from '../snapshots/unusable-snapshot';
 const INTERRUPTED = 'a repair of lost records was interrupted, so acknowledged records may still be missing';
 const CORRUPT_MARK = 'both copies of the committed mark are corrupt, so the committed offset of this node is unknown';
 
-/** Options of `openMetadataLog`. */
 export interface OpenMetadataLogOptions {
   readonly platform: Platform;
   /** The metadata log's directory. */

@@ -2,7 +2,6 @@ import type { Offset } from '@milena/model';
 import type { Clock, Logger } from '@milena/platform';
 import type { RaftResponse } from '@milena/raft';
 
-/** Options of a LeaderContact. */
 export interface LeaderContactOptions {
   readonly clock: Clock;
   readonly logger: Logger;
@@ -29,7 +28,6 @@ export class LeaderContact {
     return clock.monotonicMs() - this.#lastFetchMs <= fetchTimeoutMs;
   }
 
-  /** Records a Raft response. */
   recordResponse(response: RaftResponse): void {
     this.#logClusterIdMismatch(response.error === 'INCONSISTENT_CLUSTER_ID');
     if (response.type !== 'fetch' || response.error !== 'NONE') return;

@@ -7,7 +7,6 @@ import type { QuorumLeaderChannel } from './quorum-leader-channel';
 const DESCRIBE_TIMEOUT_MS = 2_000;
 const POLL_MS = 100;
 
-/** Options of `observeQuorum`. */
 export interface ObserveQuorumOptions {
   readonly platform: Pick<Platform, 'clock' | 'timers'>;
   readonly quorum: Pick<QuorumLeaderChannel, 'send'>;

@@ -20,7 +20,6 @@ const GREETING_TIMEOUT_MS = 2000;
 type Response =
   { readonly ok: true; readonly value: RaftResponse } | { readonly ok: false; readonly error: ChannelFailure };
 
-/** Options of a PeerConnection. */
 export interface PeerConnectionOptions {
   readonly endpoint: Endpoint;
   readonly connector: Connector;
@@ -154,7 +153,6 @@ export class PeerConnection {
   }
 }
 
-/** Whether a failure with this reason makes the connection unusable. */
 function breaksConnection(reason: ChannelFailureReason): boolean {
   return reason === 'refused' || reason === 'reset' || reason === 'timeout';
 }

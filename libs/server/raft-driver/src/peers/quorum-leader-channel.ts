@@ -63,7 +63,6 @@ export interface QuorumLeaderChannel {
   close(): void;
 }
 
-/** Options of a QuorumLeaderChannel. */
 export interface QuorumLeaderChannelOptions {
   readonly platform: Pick<Platform, 'clock' | 'timers' | 'random'>;
   readonly connector: Connector;

@@ -10,7 +10,6 @@ export interface SnapshotTriggers {
   readonly intervalMs: number;
 }
 
-/** Options of a SnapshotGenerator. */
 export interface SnapshotGeneratorOptions {
   readonly platform: { readonly clock: Clock; readonly timers: Timers; readonly logger: Logger };
   readonly metadataLog: Pick<MetadataLog, 'createSnapshot'>;

@@ -8,7 +8,6 @@ import type { SnapshotStore } from './snapshot-store';
 import { installSnapshot, makeSnapshot } from './snapshot-work';
 import { verifySnapshot } from './verify-snapshot';
 
-/** Options of a SnapshotKeeper. */
 export interface SnapshotManagerOptions {
   readonly platform: Pick<Platform, 'clock' | 'timers' | 'logger'>;
   readonly log: PartitionLog;

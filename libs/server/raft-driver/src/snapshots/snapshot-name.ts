@@ -1,6 +1,5 @@
 import { offset, type OffsetAndEpoch } from '@milena/model';
 
-/** The parsed name of a snapshot file. */
 export interface SnapshotFileName {
   readonly id: OffsetAndEpoch;
   /**

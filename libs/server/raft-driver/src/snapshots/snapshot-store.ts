@@ -19,7 +19,6 @@ export interface SnapshotThrottle {
   shouldWait(): boolean;
 }
 
-/** Options of a SnapshotStore. */
 export interface SnapshotStoreOptions {
   readonly disk: Disk;
   readonly clock: Clock;
@@ -192,7 +191,6 @@ export class SnapshotStore {
     return this.#adopt(id, this.#pathOfMade(id));
   }
 
-  /** Removes the snapshots for which `isRemoved` is true. */
   removeWhere(isRemoved: (id: OffsetAndEpoch) => boolean): void {
     for (const id of this.#ids.filter(isRemoved)) this.options.disk.removeFile(this.pathOf(id));
     this.#ids = this.#ids.filter((id) => !isRemoved(id));

@@ -4,7 +4,6 @@ import type { Logger } from '@milena/platform';
 import type { SnapshotStore } from './snapshot-store';
 import { UnusableSnapshot } from './unusable-snapshot';
 
-/** The inputs of `verifySnapshot`. */
 export interface SnapshotVerification {
   readonly log: PartitionLog;
   readonly snapshots: SnapshotStore;

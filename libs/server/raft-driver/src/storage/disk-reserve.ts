@@ -7,7 +7,6 @@ const CHUNK_BYTES = 256 * 1024;
 /** The largest fraction of the disk that the ballast file may take. */
 const DISK_PART = 1 / 32;
 
-/** Options of a Ballast. */
 export interface DiskReserveOptions {
   readonly platform: Pick<Platform, 'disk' | 'random' | 'timers' | 'logger'>;
   /** Path of the ballast file. */

@@ -32,7 +32,6 @@ export interface FirstVoter {
   readonly endpoints: readonly VoterEndpoint[];
 }
 
-/** Options of `formatStorage`. */
 export interface FormatStorageOptions {
   readonly platform: Pick<Platform, 'disk' | 'clock' | 'random'>;
   /** All log directories of the node. */

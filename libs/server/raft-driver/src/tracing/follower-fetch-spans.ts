@@ -13,7 +13,6 @@ import type { FetchRequest, FetchResponse } from '@milena/raft';
 /** Maximum number of traced batches that are fetched but not yet applied. Further batches are not traced. */
 const BATCHES_MAX = 256;
 
-/** Options of a FollowerFetchSpans. */
 export interface FollowerFetchSpansOptions {
   readonly tracer: Tracer;
   readonly nodeId: number;

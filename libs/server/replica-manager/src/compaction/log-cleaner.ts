@@ -15,7 +15,6 @@ import type { HostedPartitions } from '../partition/hosted-partitions';
 import type { Partition } from '../partition/partition';
 import { chooseLog, cleanableLog, type CleanableLog } from './choose-log';
 
-/** Dependencies of `LogCleaner`. */
 export interface LogCleanerOptions {
   readonly hosted: HostedPartitions;
   readonly clock: Clock;

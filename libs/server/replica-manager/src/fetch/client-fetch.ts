@@ -12,7 +12,6 @@ import { failedFetch, readForClient } from './read-for-client';
  */
 const READ_NOW_BYTES_MAX = 64 * 1024;
 
-/** Dependencies of `clientFetch`. */
 export interface ClientFetchContext {
   readonly hosted: HostedPartitions;
   /** Delayed consumer fetches, by isolation level. */

@@ -11,7 +11,6 @@ const BACKOFF = { initialMs: 100, maxMs: 5_000 };
 /** Maximum number of assignments per request: as many as fit in one metadata batch. */
 const ASSIGNMENTS_MAX = 2_000;
 
-/** Dependencies of `AssignmentsManager`. */
 export interface AssignmentsManagerOptions {
   readonly nodeId: number;
   readonly principal: string;

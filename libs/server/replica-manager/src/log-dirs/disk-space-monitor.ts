@@ -6,7 +6,6 @@ const CHECK_INTERVAL_MS = 1_000;
 /** Used if the file system does not report its size. A full disk is then detected only by a failing write. */
 const UNKNOWN: DiskSpace = { totalBytes: Infinity, freeBytes: Infinity };
 
-/** Dependencies and settings of `DiskSpaceMonitor`. */
 export interface DiskSpaceMonitorOptions {
   readonly disk: Disk;
   /** Path of the log directory. */

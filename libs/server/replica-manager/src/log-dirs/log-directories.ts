@@ -35,7 +35,6 @@ export interface LogDirectories {
   alterReplicaLogDir(topicPartition: TopicPartition, path: string): ErrorName;
 }
 
-/** Creates the `LogDirectories` of a broker. */
 export function createLogDirectories(
   directories: BrokerDirectories,
   {

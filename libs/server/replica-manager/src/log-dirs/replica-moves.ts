@@ -16,7 +16,6 @@ const RUNNING_MAX = 4;
 /** Retry delay while the target directory is full or the log is being compacted. */
 const BLOCKED_RETRY_MS = 500;
 
-/** Dependencies and settings of `ReplicaMoves`. */
 export interface ReplicaMovesOptions extends ThrottlerOptions {
   readonly hosted: HostedPartitions;
   readonly logger: Logger;

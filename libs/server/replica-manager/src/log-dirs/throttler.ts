@@ -1,6 +1,5 @@
 import type { Clock, Timer, Timers } from '@milena/platform';
 
-/** Dependencies and settings of `Throttler`. */
 export interface ThrottlerOptions {
   readonly clock: Clock;
   readonly timers: Timers;

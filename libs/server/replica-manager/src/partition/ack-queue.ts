@@ -46,7 +46,6 @@ export class AckQueue {
     }
   }
 
-  /** Fails all entries with `error`. */
   fail(error: ErrorName): void {
     for (let entry = this.#first(); entry !== undefined; entry = this.#first()) {
       this.#drop();

@@ -44,7 +44,6 @@ export class HostedPartitions {
     return this.#byTopicId.get(topicId)?.get(index);
   }
 
-  /** Returns the hosted partitions of a topic. */
   ofTopic(topicId: Uuid): Iterable<Partition> {
     return this.#byTopicId.get(topicId)?.values() ?? [];
   }

@@ -2,7 +2,6 @@ import { failure, success, type Result } from '@milena/model';
 import type { Compressor, DecompressionFailure } from '@milena/platform';
 import { BATCH_HEADER_BYTES, type Compression } from '@milena/record-batch';
 
-/** Options of `openRecords`. */
 export interface OpenRecordsOptions {
   readonly compressor: Compressor;
   readonly compression: Compression;

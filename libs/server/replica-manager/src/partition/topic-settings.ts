@@ -36,7 +36,6 @@ export interface TopicSettings {
   readonly fileDeleteDelayMs: number;
 }
 
-/** The log compaction settings of a topic. */
 export interface CompactionSettings {
   /** `min.cleanable.dirty.ratio`: the fraction of uncompacted bytes above which a log is compacted. */
   readonly minDirtyRatio: number;

@@ -12,7 +12,6 @@ import type { HostedPartitions } from '../partition/hosted-partitions';
 import type { Partition } from '../partition/partition';
 import type { AckWait, ProducePurgatory } from './produce-purgatory';
 
-/** Dependencies of `appendToPartitions`. */
 export interface AppendContext {
   readonly hosted: HostedPartitions;
   readonly pendingAcks: ProducePurgatory;

@@ -12,7 +12,6 @@ import {
 import { openRecords } from '../partition/open-records';
 import type { TopicSettings } from '../partition/topic-settings';
 
-/** Dependencies and settings of `prepareBatch`. */
 export interface BatchPreparation {
   readonly settings: TopicSettings;
   readonly nowMs: number;

@@ -19,7 +19,6 @@ export interface PreparedEntries {
   readonly ready: Promise<unknown> | undefined;
 }
 
-/** Dependencies of `prepareEntries`. */
 export interface PrepareContext {
   readonly hosted: HostedPartitions;
   readonly clock: Clock;

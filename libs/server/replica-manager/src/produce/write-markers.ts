@@ -18,7 +18,6 @@ export interface MarkerEntry {
   readonly marker: Omit<NewTransactionMarker, 'timestamp'> & TransactionMarker;
 }
 
-/** Dependencies of `writeMarkers`. */
 export interface MarkerContext {
   readonly hosted: HostedPartitions;
   readonly pendingAcks: ProducePurgatory;

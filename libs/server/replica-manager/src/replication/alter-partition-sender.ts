@@ -11,7 +11,6 @@ import { startIsrChangeTrace } from './isr-change-trace';
 const CALL_TIMEOUT_MS = 5_000;
 const BACKOFF = { initialMs: 50, maxMs: 1_000 };
 
-/** Dependencies of `AlterPartitionSender`. */
 export interface AlterPartitionSenderOptions {
   readonly nodeId: number;
   readonly principal: string;

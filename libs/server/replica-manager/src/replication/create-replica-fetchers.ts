@@ -3,7 +3,6 @@ import type { Offset } from '@milena/model';
 import type { Connector, Platform } from '@milena/platform';
 import { ReplicaFetchers } from './replica-fetchers';
 
-/** Dependencies of `createReplicaFetchers`. */
 export interface BrokerFetchersOptions {
   readonly platform: Platform;
   readonly config: BrokerConfig;

@@ -34,7 +34,6 @@ export interface ReplicaFetchLimits {
   readonly isFramed: boolean;
 }
 
-/** Dependencies and settings of `ReplicaFetcher`. */
 export interface ReplicaFetcherOptions {
   readonly leaderId: number;
   /** The leader's inter-broker listener. */

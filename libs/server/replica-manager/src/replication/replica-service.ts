@@ -20,7 +20,6 @@ import type { TracedAppends } from '../tracing/traced-appends';
 
 const IDLE_RECHECK_MS_MAX = 2_000;
 
-/** Dependencies and settings of `serveReplicas`. */
 export interface ReplicaServiceOptions {
   readonly clusterId: Uuid;
   readonly hosted: HostedPartitions;

@@ -25,7 +25,6 @@ const RETRY_MS = 100;
 /** The topic config that allows a topic to be used as a dead-letter queue. */
 const DLQ_ENABLE_CONFIG = 'errors.deadletterqueue.group.enable';
 
-/** The dependencies of `DeadLetters`. */
 export interface DeadLettersOptions extends ControllerCaller {
   readonly config: BrokerConfig;
   readonly image: () => MetadataImage;

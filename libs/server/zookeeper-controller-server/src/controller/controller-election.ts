@@ -20,7 +20,6 @@ const RECHECK_MS = 2_000;
 /** Delay before a resigned controller deletes /controller, so that other brokers get a chance to be elected. */
 const RESIGN_DELAY_MS = 500;
 
-/** Options of `ControllerElection`. */
 export interface ControllerElectionOptions {
   readonly platform: { readonly clock: Clock; readonly logger: Logger };
   readonly nodeId: number;

@@ -23,7 +23,6 @@ export interface WrittenChange {
   readonly change: TracedChange;
 }
 
-/** Options of `ControllerLeadership`. */
 export interface ControllerLeadershipOptions {
   readonly platform: Pick<Platform, 'clock' | 'timers' | 'tracer'>;
   readonly session: NodeSession;

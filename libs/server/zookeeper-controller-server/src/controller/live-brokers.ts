@@ -10,7 +10,6 @@ import type { ControllerLeadership } from './controller-leadership';
 /** Maximum interval between reads of /brokers/ids, even if its watch does not fire. */
 const RECHECK_MS = 2_000;
 
-/** Options of `followLiveBrokers`. */
 export interface LiveBrokersOptions {
   readonly session: NodeSession;
   readonly leadership: ControllerLeadership;

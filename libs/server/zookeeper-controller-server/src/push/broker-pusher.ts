@@ -10,7 +10,6 @@ export interface TracedChange extends ImageChange {
   readonly trace?: TraceContext;
 }
 
-/** Options of `BrokerPusher`. */
 export interface BrokerPusherOptions {
   readonly platform: Pick<Platform, 'timers' | 'logger' | 'tracer'>;
   readonly connector: Connector;

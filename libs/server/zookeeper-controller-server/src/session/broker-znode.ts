@@ -17,7 +17,6 @@ const RECHECK_MS = 1_000;
 /** Delay before returning a broker epoch that the caller already has, to give the controller time to see it. */
 const SAME_AGAIN_MS = 50;
 
-/** Options of `BrokerZnode`. */
 export interface BrokerZnodeOptions {
   readonly platform: { readonly clock: Clock; readonly timers: Timers; readonly logger: Logger };
   readonly acl: ZnodeAcl;

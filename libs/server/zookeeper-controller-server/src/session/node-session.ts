@@ -8,7 +8,6 @@ interface Waiting {
   readonly done: () => void;
 }
 
-/** Options of `NodeSession`. */
 export type NodeSessionOptions = Omit<ZookeeperSessionOptions, 'platform' | 'onWatchEvent' | 'onEnded'> & {
   readonly platform: ZookeeperSessionOptions['platform'] & { readonly meter: Meter };
 };

@@ -11,7 +11,6 @@ const RETRY_MS = 1_000;
 /** A znode that must exist: its path, initial data and ACL policy. */
 type Wanted = readonly [path: string, data: Buffer | undefined, acl: ZnodeAcl];
 
-/** Options of `prepareCluster`. */
 export interface PrepareOptions {
   /** ACL policy for new znodes. Default: `openZnodes`. */
   readonly acl?: ZnodeAcl;

@@ -3,11 +3,9 @@ import type { Int64 } from '@milena/model';
 import type { ConfiguredSubtopology } from '../configured-topology';
 import { TaskLoad, TaskQuota, type Task, type TaskMember } from './task-load';
 
-/** The input of the sticky task assignor. */
 export interface TaskAssignorInput {
   /** The members, in an order that is stable across assignments. */
   readonly members: readonly TaskMember[];
-  /** Subtopologies by id. */
   readonly subtopologies: ReadonlyMap<string, ConfiguredSubtopology>;
   /** The number of standby replicas wanted for each stateful task. */
   readonly standbyReplicas: number;
