@@ -130,7 +130,9 @@ describe('traces and metrics of separate processes', () => {
     const wait = await receiver.span(({ name }) => name === 'wait for replication');
     const append = await receiver.span(({ name, traceId }) => name === 'append' && traceId === wait.traceId);
     expect([wait, append].map((span) => receiver.ancestors(span))).toEqual([['kafka Produce'], ['kafka Produce']]);
-    expect(receiver.spans.filter(({ name }) => /^kafka Fetch|Heartbeat/.test(name))).toEqual([]);
+    // Fetches and heartbeats appear inside the trace of an event, but never start one.
+    const roots = receiver.spans.filter(({ parentSpanId }) => !parentSpanId);
+    expect(roots.filter(({ name }) => /Fetch|Heartbeat/.test(name))).toEqual([]);
   });
 
   it('reports the version of every process in its start-up log line and in its metrics', async () => {

@@ -13,7 +13,7 @@ export interface QuorumRisk {
   readonly remainingVoters: readonly number[];
   /** The number of voters that the quorum needs. */
   readonly majority: number;
-  /** Whether the majority would be lost although all other voters are caught up: there are fewer than three voters. */
+  /** Whether the node is the only voter, so that no restart can keep a majority. */
   readonly neverSafe: boolean;
 }
 
@@ -22,6 +22,7 @@ export function quorumRisk({ voters, caughtUpVoters }: QuorumMembers, nodeId: nu
   if (!voters.includes(nodeId)) return undefined;
   const remainingVoters = caughtUpVoters.filter((id) => id !== nodeId);
   const majority = Math.floor(voters.length / 2) + 1;
-  const neverSafe = remainingVoters.length < majority && remainingVoters.length === voters.length - 1;
+  // Two voters are usually three while a controller with a new disk rejoins, so waiting can make the restart safe.
+  const neverSafe = voters.length === 1;
   return { voters, remainingVoters, majority, neverSafe };
 }

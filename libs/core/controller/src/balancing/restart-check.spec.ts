@@ -110,7 +110,7 @@ describe('the restart check of a controller', () => {
     [[1, 2, 3, 4], [1, 2, 3], false, 0],
     [[1, 2, 3, 4, 5], [1, 2, 3, 4], true, 0],
     [[1], [1], true, 1],
-    [[1, 2], [1, 2], true, 1],
+    [[1, 2], [1, 2], false, 0],
     [[1, 2], [1], false, 0],
   ])('of voters %j with %j caught up: safe is %s, with %i warnings', (voters, caughtUp, safe, warnings) => {
     const result = controllerRestartCheck(1, quorumOf(voters, caughtUp));

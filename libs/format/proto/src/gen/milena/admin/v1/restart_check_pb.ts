@@ -226,7 +226,7 @@ export type QuorumRisk = Message<"milena.admin.v1.QuorumRisk"> & {
   majority: number;
 
   /**
-   * Whether the majority would be lost although all other voters are caught up: there are fewer than three voters.
+   * Whether the node is the only voter, so that no restart can keep a majority.
    *
    * @generated from field: bool never_safe = 4;
    */
