@@ -1,7 +1,10 @@
 import type { Span, SpanOptions, TraceContext, Tracer } from './tracer';
 
-/** A W3C `traceparent` in the format of version 00, without the fields that later versions may append. */
-const TRACEPARENT = /^[\da-f]{2}-[\da-f]{32}-[\da-f]{16}-[\da-f]{2}$/;
+/**
+ * A W3C `traceparent` in the format of version 00, without the fields that later versions may append. W3C forbids
+ * version ff and ids of all zeros.
+ */
+const TRACEPARENT = /^(?!ff)[\da-f]{2}-(?!0{32})[\da-f]{32}-(?!0{16})[\da-f]{16}-[\da-f]{2}$/;
 
 /**
  * Validates the `traceparent` that a peer sent; undefined if it is missing or invalid. It is propagated to other
