@@ -1,7 +1,7 @@
 import type { ChildProcess } from 'node:child_process';
 import { parseEndpoint } from '@milena/model';
 import { CommandFailure } from '../command-failure';
-import { commandLine } from './command-line';
+import { restartCommand } from './command-line';
 import type { DevCluster } from './dev-cluster';
 import { devKind, STOP_ORDER } from './dev-kinds';
 import type { DevNode } from './dev-node';
@@ -32,7 +32,7 @@ export function startSpawnedCluster(nodes: readonly DevNode[], environment: Node
     if (stopping) return;
     const { role, id, pid, argv } = ended;
     process.stderr.write(
-      `milena: ${role} ${id} (pid ${pid}) exited (${how}); start it again with: ${commandLine(argv)}\n`,
+      `milena: ${role} ${id} (pid ${pid}) exited (${how}); start it again with: ${restartCommand(argv, environment)}\n`,
     );
     fail(new CommandFailure(1, `${role} ${id} exited (${how}) before the cluster was ready`));
   }
