@@ -1,7 +1,4 @@
 // `npm run jaeger-demo`: runs Jaeger and a temporary cluster that exports to it, and prints links to the first traces.
-//   --jaeger PATH   the Jaeger executable, v1 or v2 (default: from the PATH, or else built from source)
-//   --ui-port N     the port of Jaeger's UI (default: 16686)
-//   --any-port      the cluster listens on free ports instead of the default ports
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -18,6 +15,11 @@ import { findJaeger } from './find-jaeger.mjs';
 import { createTopic, produce, SEARCHES, TOPIC } from './first-traces.mjs';
 
 const TRACE_WITHIN_MS = 10_000;
+const USAGE = `Usage: npm run jaeger-demo -- [options]
+
+  --jaeger PATH   the Jaeger executable, v1 or v2 (default: from the PATH, or else built from source)
+  --ui-port N     the port of Jaeger's UI (default: 16686)
+  --any-port      the cluster listens on free ports instead of the default ports`;
 
 async function checkPort(port) {
   const server = createServer().listen(port, '127.0.0.1');
@@ -100,8 +102,13 @@ async function main() {
       jaeger: { type: 'string' },
       'ui-port': { type: 'string', default: '16686' },
       'any-port': { type: 'boolean' },
+      help: { type: 'boolean', short: 'h' },
     },
   });
+  if (values.help) {
+    console.log(USAGE);
+    return 0;
+  }
   const uiPort = Number(values['ui-port']);
   await checkPort(uiPort);
   // npm runs scripts in the root of the repository, and passes the caller's directory in INIT_CWD.
