@@ -47,7 +47,7 @@ describe('a gateway', () => {
     const { methods } = new GatewayFixture().gateway;
     const names = methods.map(({ method }) => `${method.parent.name}/${method.name}`);
     expect(names).toEqual(expect.arrayContaining(['QuorumService/GetQuorum', 'GroupService/ListGroupOffsets']));
-    expect(methods).toHaveLength(34);
-    for (const { handle: response } of methods) expect(response).toBeInstanceOf(Function);
+    expect(methods).toHaveLength(35);
+    for (const { handle } of methods) expect(handle).toBeInstanceOf(Function);
   });
 });
