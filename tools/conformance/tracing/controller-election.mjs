@@ -10,7 +10,7 @@ export const covers = ['libs/server/raft-driver/src/tracing/'];
 const search = { service: SERVICES.controller, operation: 'controller election' };
 
 /** Whether a span whose name starts with `step` has the client span of `method` below it, and that the server span. */
-function hasCall(spans, step, method, isWanted = () => true) {
+function hasCall(spans, step, method, isWanted = (_span) => true) {
   const callsBelow = ({ id }) => spans.filter(({ parent, operation }) => parent === id && operation.endsWith(method));
   const steps = spans.filter((span) => span.operation.startsWith(step) && isWanted(span));
   return steps.flatMap(callsBelow).flatMap(callsBelow).length > 0;
