@@ -9,6 +9,7 @@ import { basename, dirname, join, relative } from 'node:path';
 import { apartPackages, externalPackages } from '../build/external-packages.mjs';
 import { root } from '../build/input-hash.mjs';
 import { archiveSbom } from './archive-sbom.mjs';
+import { launcher } from './launcher.mjs';
 import { packageClosure } from './package-closure.mjs';
 
 const LICENCE_FILE = /^(licen[cs]e|copying|notice)/i;
@@ -20,17 +21,6 @@ const NOT_LOADED = new RegExp(
     `^prebuilds/(?!linux-${process.arch}(/|$))`,
   ].join('|'),
 );
-
-/** @param {string} app */
-const launcher = (app) => `#!/bin/sh
-# Runs Milena with the Node runtime of this archive. A symbolic link to this file works too.
-self=$0
-[ ! -L "$self" ] || self=$(readlink -f "$self")
-case $self in */*) home=\${self%/*}/.. ;; *) home=.. ;; esac
-# Makes glibc return freed memory after a burst. By default glibc retains up to 64 MiB.
-export MALLOC_TRIM_THRESHOLD_="\${MALLOC_TRIM_THRESHOLD_:-131072}"
-exec "$home/runtime/bin/node" "$home/lib/${app}/main.js" "$@"
-`;
 
 /** @param {string} app */
 const bundleOf = (app) => join(root, 'dist', 'apps', app);
