@@ -19,6 +19,9 @@ x-environment: &environment
 x-storage: &storage
   <<: *environment
   KAFKA_STORAGE_AUTO_FORMAT: 'true'
+  # Controllers need these too: they create the topics, and track the replicas that may become leaders.
+  KAFKA_DEFAULT_REPLICATION_FACTOR: 3
+  KAFKA_MIN_INSYNC_REPLICAS: 2
 
 x-service: &service
   restart: unless-stopped
@@ -61,11 +64,9 @@ x-broker-environment: &broker-environment
   KAFKA_LISTENERS: PLAINTEXT://:19092,HOST://:9092,INTERNAL://:9094
   KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: PLAINTEXT:PLAINTEXT,HOST:PLAINTEXT,INTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT
   KAFKA_INTER_BROKER_LISTENER_NAME: INTERNAL
-  KAFKA_DEFAULT_REPLICATION_FACTOR: 3
   KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 3
   KAFKA_TRANSACTION_STATE_LOG_REPLICATION_FACTOR: 3
   KAFKA_SHARE_COORDINATOR_STATE_TOPIC_REPLICATION_FACTOR: 3
-  KAFKA_MIN_INSYNC_REPLICAS: 2
 
 x-shim: &shim
   <<: *service
