@@ -5,7 +5,7 @@ import { parseArgs } from 'node:util';
 import { buildIfChanged } from '../build/if-changed.mjs';
 import { changedPaths, commitNumber } from '../ci/commit.mjs';
 import { hasCgroupsV1 } from './harness/kubernetes/install.mjs';
-import { unmet } from './harness/prerequisites.mjs';
+import { unmet, unsupported } from './harness/prerequisites.mjs';
 import { readDurations, writeDurations } from './runner/durations.mjs';
 import { findCases, TIERS } from './runner/find-cases.mjs';
 import { junitReport } from './runner/junit-report.mjs';
@@ -22,7 +22,8 @@ Runs every case, or those that the options select.
   --shard I/N      part I of N parts of about equal duration
   --seconds N      as many cases as fit into N seconds: those that cover changed paths, then a rotation by commit
   --rounds N       the long version of the cases that have one, without a timeout
-  --all-needs      fail a case whose prerequisites cannot be installed, instead of skipping it
+  --all-needs      fail a case whose prerequisites cannot be installed, instead of skipping it;
+                   a case that the machine's kernel cannot run is still skipped
   --junit FILE     write a JUnit XML report
   --record         write the durations of the cases that pass to tools/conformance/durations.json
 
@@ -112,6 +113,17 @@ function report(result) {
   for (const text of [notes, reason]) if (text) console.log(text.replaceAll(/^/gm, '        '));
 }
 
+/** Reports the cases that no installation would let this machine run as skipped, and returns the others. */
+function skipUnsupported(cases) {
+  const runnable = [];
+  for (const each of cases) {
+    const reason = unsupported(each.needs);
+    if (reason === undefined) runnable.push(each);
+    else report({ name: each.name, outcome: 'skipped', seconds: 0, reason });
+  }
+  return runnable;
+}
+
 /** Installs everything before the first case starts, because a compiler would distort the latencies that cases check. */
 async function installPrerequisites(cases) {
   for (const need of new Set(cases.flatMap(({ needs }) => needs))) {
@@ -156,8 +168,9 @@ async function main() {
   if (options.list) return list(selected);
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => (abortCases(), process.exit(130)));
   buildIfChanged();
-  await installPrerequisites(selected);
-  const { quiet = [], busy = [], alone = [] } = Object.groupBy(selected, ({ lane }) => lane);
+  const runnable = skipUnsupported(selected);
+  await installPrerequisites(runnable);
+  const { quiet = [], busy = [], alone = [] } = Object.groupBy(runnable, ({ lane }) => lane);
   await runLane(alone);
   await Promise.all([runLane(quiet), runLane(busy)]);
   for (const { name } of omitted)

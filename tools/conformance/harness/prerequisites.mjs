@@ -5,7 +5,7 @@ import { existsSync, mkdirSync, readFileSync, readdirSync, renameSync, rmSync, w
 import { join } from 'node:path';
 import { root } from './cluster.mjs';
 import { installCondaPackages } from './conda.mjs';
-import { checkMachine, installKubernetes, kubernetesPackages } from './kubernetes/install.mjs';
+import { checkMachine, hasCgroupsV1, installKubernetes, kubernetesPackages } from './kubernetes/install.mjs';
 import { run } from './process.mjs';
 import { mountSmallDisk } from './small-disk.mjs';
 
@@ -233,6 +233,12 @@ const providers = {
 
 /** What a case may list in `needs`. */
 export const PREREQUISITES = Object.keys(providers);
+
+/** Returns why this machine can never provide one of the prerequisites, whatever is installed, or else undefined. */
+export function unsupported(needs) {
+  if (!needs.includes('kubernetes') || hasCgroupsV1()) return undefined;
+  return 'kubernetes: the harness needs cgroups v1 with one hierarchy for each controller, which this machine lacks';
+}
 
 const under = new Map();
 

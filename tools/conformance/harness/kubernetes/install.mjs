@@ -10,12 +10,13 @@ export const kubernetesPackages = {
   dns: ['coredns=1.8.4'],
 };
 
-export const hasCgroupsV1 = () => /^\d+:cpuacct:/m.test(readFileSync('/proc/self/cgroup', 'utf8'));
+/** Whether the kernel has a cgroups v1 hierarchy for each controller, as supervise.sh requires. */
+export const hasCgroupsV1 = () =>
+  existsSync('/proc/self/cgroup') && /^\d+:cpuacct:/m.test(readFileSync('/proc/self/cgroup', 'utf8'));
 
-/** Throws an error that says what is missing, unless this machine can run the node. */
+/** Throws an error that says what is missing, unless this process is root and the system packages are installed. */
 export async function checkMachine() {
   expect(process.getuid?.() === 0, 'a Kubernetes node needs root');
-  expect(hasCgroupsV1(), 'the Kubernetes harness needs cgroups v1, with one hierarchy for each controller');
   for (const program of ['containerd', 'runc', 'ip', 'iptables', 'buildah', 'busybox', 'openssl', 'curl']) {
     const { code } = await run('sh', ['-c', `command -v ${program}`], { anyExit: true });
     expect(code === 0, `${program} is not installed; tools/ci/install-system-packages.sh installs it`);
