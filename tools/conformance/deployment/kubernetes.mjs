@@ -6,7 +6,7 @@ import { readAll } from '../harness/clients/kcat.mjs';
 import { judge, startLoad } from '../harness/clients/load.mjs';
 import { buildImages } from '../harness/images.mjs';
 import { imageOfService, onlyService, renderChart, variants } from '../harness/kubernetes/chart.mjs';
-import { nodeAddress, startKubernetes, untilSlowly } from '../harness/kubernetes/kubernetes.mjs';
+import { dnsCacheSeconds, nodeAddress, startKubernetes, untilSlowly } from '../harness/kubernetes/kubernetes.mjs';
 import { releaseOf } from '../harness/kubernetes/release.mjs';
 import { createSecrets } from '../harness/kubernetes/secrets.mjs';
 import { expect, spread } from '../harness/process.mjs';
@@ -28,10 +28,11 @@ const partitions = 6;
 const minInsyncReplicas = 2;
 const upgradeTag = 'upgraded';
 
-/** The chart's defaults, but for the CPU requests and the replicas, which must fit on one small node. */
+/** The chart's defaults, but for the requests, the replicas and the DNS cache, which must suit one small node. */
 const small = { resources: { requests: { cpu: '10m', memory: '256Mi' } } };
 const values = {
   imageRegistry: 'localhost',
+  dnsCacheSeconds,
   controller: small,
   broker: { ...small, external: { enabled: true, type: 'NodePort', host: nodeAddress } },
   gateway: { ...small, replicas: 1 },

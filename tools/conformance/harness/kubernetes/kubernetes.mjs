@@ -11,6 +11,9 @@ import { expect, run, until } from '../process.mjs';
 /** The node's IP address, as in node.sh. Only programs in the node's network namespace can reach it. */
 export const nodeAddress = '10.99.0.1';
 
+/** How long the node's DNS may return the old address of a pod, as in node.sh. */
+export const dnsCacheSeconds = 5;
+
 /** Like `until`, with a second between attempts, because each attempt starts kubectl. */
 export const untilSlowly = (what, timeoutMs, condition) =>
   until(what, timeoutMs, async () => (await condition()) || delay(1_000, false));

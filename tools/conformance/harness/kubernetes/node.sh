@@ -121,15 +121,15 @@ END
   # With these zeros, kube-proxy leaves the machine's connection tracking settings alone.
   start kube-proxy --kubeconfig=kubeconfig --proxy-mode=iptables --cluster-cidr=$pod_network \
     --conntrack-max-per-core=0 --conntrack-tcp-timeout-established=0 --conntrack-tcp-timeout-close-wait=0
-  # The cache times are those of kubeadm, so that the address of a replaced pod is stale as long as in production.
+  # The address of a replaced pod stays in the cache, as in production. kubeadm's 30 s would prolong every replacement.
   cat >Corefile <<END
 .:53 {
   bind $address
   kubernetes cluster.local {
     kubeconfig $KUBECONFIG test
-    ttl 30
+    ttl 5
   }
-  cache 30
+  cache 5
 }
 END
   start coredns -conf Corefile

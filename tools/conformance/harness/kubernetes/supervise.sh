@@ -41,7 +41,7 @@ done
 outer_namespaces=$(readlink /proc/self/ns/{net,mnt,pid,uts,ipc,cgroup})
 (
   for cgroup in "${cgroups[@]}"; do echo "$BASHPID" >"$cgroup/cgroup.procs"; done
-  OUTER_NAMESPACES=$outer_namespaces exec setpriv --pdeathsig KILL nice -n 10 \
+  OUTER_NAMESPACES=$outer_namespaces exec setpriv --pdeathsig KILL \
     unshare --net --mount --pid --uts --ipc --cgroup --fork --kill-child --mount-proc \
     bash "$(dirname "$0")/node.sh" "$state" "${controllers[@]}"
 ) </dev/null >"$state/node.log" 2>&1 &
