@@ -4,7 +4,6 @@ import { dirname } from 'node:path';
 import { parseArgs } from 'node:util';
 import { buildIfChanged } from '../build/if-changed.mjs';
 import { changedPaths, commitNumber } from '../ci/commit.mjs';
-import { hasCgroupsV1 } from './harness/kubernetes/install.mjs';
 import { unmet, unsupported } from './harness/prerequisites.mjs';
 import { readDurations, writeDurations } from './runner/durations.mjs';
 import { findCases, TIERS } from './runner/find-cases.mjs';
@@ -142,9 +141,7 @@ async function runLane(cases) {
     const { name } = each;
     const missing = await unmet(each.needs);
     if (missing !== undefined) {
-      // No installation gives a machine cgroups v1, so their absence is not a failure of the run.
-      const isRequired = options['all-needs'] && (!each.needs.includes('kubernetes') || hasCgroupsV1());
-      report({ name, outcome: isRequired ? 'failed' : 'skipped', seconds: 0, reason: missing });
+      report({ name, outcome: options['all-needs'] ? 'failed' : 'skipped', seconds: 0, reason: missing });
     } else if (process.uptime() + expectedSeconds(each, durations) > (options.seconds ?? Infinity) * OVERRUN_MAX) {
       report({ name, outcome: 'skipped', seconds: 0, reason: 'earlier cases took longer than their recorded time' });
     } else {

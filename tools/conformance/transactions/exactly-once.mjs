@@ -105,7 +105,10 @@ async function javaCopies(cluster, rounds) {
     async () => (await readAll(bootstrap, 'copy')).length >= records.length,
   );
   judge(await readAll(bootstrap, 'copy'), records.length);
-  const described = await kafkaTool('kafka-transactions', bootstrap, 'describe', '--transactional-id', 'java-0');
+  // The sticky partitioner may leave a partition empty, and its copier then commits nothing.
+  const [[usedPartition]] = records;
+  const describe = ['describe', '--transactional-id', `java-${usedPartition}`];
+  const described = await kafkaTool('kafka-transactions', bootstrap, ...describe);
   expect(described.includes('CompleteCommit'), `kafka-transactions describes ${described}`);
   const listed = table(await kafkaTool('kafka-transactions', bootstrap, 'list'), 'TransactionalId');
   const ids = listed.map(({ TransactionalId: id }) => id).sort();
