@@ -79,4 +79,3 @@ export { writeShareStateRpc, type WriteShareState } from './share/write-share-st
 export { addPartitionsRpc, type AddTransactionPartitions } from './transaction/add-partitions-rpc';
 export { writeMarkersRpc, type TxnMarkerEntry } from './transaction/write-markers-rpc';
 export { alterAclsRpc } from './controller/alter-acls-rpc';
-export { readyBrokers } from './broker/ready-brokers';

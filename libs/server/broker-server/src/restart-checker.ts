@@ -1,7 +1,7 @@
 import { BrokerPeers, type BrokerConfig } from '@milena/broker-lifecycle';
-import { getReplicationConfigRpc, readIndexRpc, readyBrokers } from '@milena/cluster-protocol';
+import { getReplicationConfigRpc, readIndexRpc } from '@milena/cluster-protocol';
 import { inconclusiveRestartCheck, restartCheck, type RestartCheck } from '@milena/controller';
-import type { MetadataFollower } from '@milena/metadata-follower';
+import { readyBrokers, type MetadataFollower } from '@milena/metadata-follower';
 import { errorInfo, success, type Result } from '@milena/model';
 import type { Connector, Platform } from '@milena/platform';
 import { observeQuorum, type MetadataLog, type QuorumLeaderChannel } from '@milena/raft-driver';

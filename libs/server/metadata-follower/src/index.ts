@@ -9,3 +9,4 @@ export {
 } from './metadata-history';
 export { why, type WhyLink, type WhySubject } from './why';
 export { ConditionWaiters } from './condition-waiters';
+export { readyBrokers } from './ready-brokers';

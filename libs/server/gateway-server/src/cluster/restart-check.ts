@@ -1,5 +1,6 @@
-import { getReplicationConfigRpc, readyBrokers } from '@milena/cluster-protocol';
+import { getReplicationConfigRpc } from '@milena/cluster-protocol';
 import { inconclusiveRestartCheck, restartCheck, type PartitionsAtRisk, type RestartCheck } from '@milena/controller';
+import { readyBrokers } from '@milena/metadata-follower';
 import { success, type Result } from '@milena/model';
 import { ReadConsistency, type ClusterService } from '@milena/proto';
 import { observeQuorum } from '@milena/raft-driver';
