@@ -120,7 +120,16 @@ export default tseslint.config(
     plugins: { '@nx': nx, house: { rules: { 'unchecked-result': uncheckedResult } } },
     languageOptions: { parserOptions: { projectService: true, tsconfigRootDir: import.meta.dirname } },
     rules: {
-      '@nx/enforce-module-boundaries': ['error', { enforceBuildableLibDependency: false, allow: [], depConstraints }],
+      '@nx/enforce-module-boundaries': [
+        'error',
+        {
+          enforceBuildableLibDependency: false,
+          allow: [],
+          // `milena dev` loads these on demand. `milena server`, whose module is itself loaded on demand, imports them.
+          checkDynamicDependenciesExceptions: ['@milena/gateway-process', '@milena/zookeeper-process'],
+          depConstraints,
+        },
+      ],
       '@typescript-eslint/no-explicit-any': 'error',
       '@typescript-eslint/no-non-null-assertion': 'error',
       '@typescript-eslint/no-floating-promises': 'error',

@@ -25,11 +25,11 @@ export function createNodeService(parts: ServiceParts): Service {
   const base = createNodeBase(parts);
   const shared = { ...parts, node: base.node };
   const broker = roles.broker ? createBrokerProcess(shared) : undefined;
-  const askers = [
+  const frontEnds = [
     ...(roles.gateway ? [new GatewayProcess(shared)] : []),
     ...(roles.zookeeper ? [new ZookeeperProcess(shared)] : []),
   ];
-  const services: readonly Service[] = [base.controller, broker, ...askers].filter((each) => each !== undefined);
+  const services: readonly Service[] = [base.controller, broker, ...frontEnds].filter((each) => each !== undefined);
   // The restart check of a broker includes the quorum if the node is also a voter.
   const replica: Service | undefined = broker ?? base.controller;
   let isStopping = false;
@@ -44,14 +44,14 @@ export function createNodeService(parts: ServiceParts): Service {
     async start() {
       // The broker's lock on the log directory also protects the metadata log in it.
       await broker?.open();
-      await Promise.all(askers.map((service) => service.start()));
+      await Promise.all(frontEnds.map((service) => service.start()));
       if (isStopping) return;
       await base.start();
       await broker?.start();
     },
     async stop() {
       isStopping = true;
-      await Promise.all(askers.map((service) => service.stop()));
+      await Promise.all(frontEnds.map((service) => service.stop()));
       await broker?.stop();
       await base.stop();
     },

@@ -14,12 +14,12 @@ export interface PartitionMetricsSource {
  * kafka.cluster:type=Partition) and kafka_exporter's. Log gauges cover every local replica. The others cover only the
  * partitions that this broker leads, so that each appears once per cluster.
  */
-export function registerPartitionMetrics(meter: Meter, { hosted, image }: PartitionMetricsSource): void {
+export function registerPartitionMetrics(meter: Meter, source: PartitionMetricsSource): void {
   const perPartition = (
     name: string,
     help: string,
     read: (partition: Partition) => number | boolean | undefined,
-  ): void => meter.gauge(name, help, () => samples(hosted, read));
+  ): void => meter.gauge(name, help, () => samples(source.hosted, read));
   const log = (name: string, help: string, read: (log: Partition['log']) => number): void =>
     perPartition(`kafka_log_log_${name}`, help, (partition) => read(partition.log));
   log('size', 'Size of the partition log on disk, in bytes.', ({ sizeInBytes }) => sizeInBytes);
@@ -77,16 +77,18 @@ export function registerPartitionMetrics(meter: Meter, { hosted, image }: Partit
   meter.gauge(
     'kafka_topic_partitions',
     'Number of partitions of the topic, reported by the leader of partition 0.',
-    () => {
-      const reported: MetricSample[] = [];
-      for (const { topicPartition, leaderState } of hosted.all()) {
-        if (topicPartition.partition !== 0 || leaderState === undefined) continue;
-        const topic = image().topicByName(topicPartition.topic);
-        if (topic !== undefined) reported.push({ labels: { topic: topic.name }, value: topic.partitionCount });
-      }
-      return reported;
-    },
+    () => partitionCounts(source),
   );
+}
+
+function partitionCounts({ hosted, image }: PartitionMetricsSource): MetricSample[] {
+  const reported: MetricSample[] = [];
+  for (const { topicPartition, leaderState } of hosted.all()) {
+    if (topicPartition.partition !== 0 || leaderState === undefined) continue;
+    const topic = image().topicByName(topicPartition.topic);
+    if (topic !== undefined) reported.push({ labels: { topic: topic.name }, value: topic.partitionCount });
+  }
+  return reported;
 }
 
 type LeaderState = NonNullable<Partition['leaderState']>;
