@@ -6,6 +6,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { adminApiPage, renderAdminApiPage } from './admin-api.mjs';
 import { cliPage, renderCliPage } from './cli.mjs';
 import { configurationPage, renderConfigurationPage } from './configuration.mjs';
 import { renderDashboards } from './dashboards.mjs';
@@ -49,6 +50,7 @@ function generateCode(target) {
 /** Generated pages by path, rendered by code that needs what is generated from the protos. */
 async function renderPages() {
   return new Map([
+    [adminApiPage, await renderAdminApiPage()],
     [cliPage, await renderCliPage()],
     [configurationPage, await renderConfigurationPage()],
     [licencesPage, renderLicencesPage()],

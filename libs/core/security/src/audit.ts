@@ -15,12 +15,15 @@ export type Audit = (event: AuditEvent) => void;
 export type AdmitChange = (change: AuditEvent) => boolean;
 
 /** Request fields that are omitted from the audit log, because they may contain a secret or are irrelevant. */
-const OMITTED_FIELDS = /^(value|salt|saltedPassword|hmac|timeoutMs|\$typeName|\$unknown)$/;
+const OMITTED_FIELDS = /^(value|password|salt|saltedPassword|hmac|timeoutMs|\$typeName|\$unknown)$/;
 
 /** Returns a copy of a request that is safe for the audit log: without credentials and without config values. */
 export function withoutSecrets(request: unknown): unknown {
   if (Array.isArray(request)) return request.map(withoutSecrets);
   if (typeof request !== 'object' || request === null) return typeof request === 'bigint' ? String(request) : request;
   const fields = Object.entries(request).filter(([name]) => !OMITTED_FIELDS.test(name));
-  return Object.fromEntries(fields.map(([name, value]) => [name, withoutSecrets(value)]));
+  // In the admin API, `set` maps config keys to values.
+  return Object.fromEntries(
+    fields.map(([name, value]) => [name, name === 'set' ? Object.keys(value as object) : withoutSecrets(value)]),
+  );
 }

@@ -184,6 +184,7 @@ export {
   ClusterHealthSchema,
   ClusterService,
   UpdateFeatureRequest_Direction as FeatureDirection,
+  UpdateFeatureRequest_DirectionSchema as FeatureDirectionSchema,
 } from './gen/milena/admin/v1/cluster_pb';
 export {
   GroupMemberSchema,
@@ -195,13 +196,15 @@ export {
 } from './gen/milena/admin/v1/group_pb';
 export {
   ElectLeadersRequest_ElectionType as AdminElectionType,
+  ElectLeadersRequest_ElectionTypeSchema as AdminElectionTypeSchema,
   PartitionFailureSchema,
   ReassignmentSchema,
 } from './gen/milena/admin/v1/placement_pb';
-export { ReadConsistency } from './gen/milena/admin/v1/consistency_pb';
+export { ReadConsistency, ReadConsistencySchema } from './gen/milena/admin/v1/consistency_pb';
 export { QuorumReplicaSchema, QuorumService } from './gen/milena/admin/v1/quorum_pb';
 export {
   ConfigAlteration_Operation as ConfigOperation,
+  ConfigAlteration_OperationSchema as ConfigOperationSchema,
   type ConfigAlteration,
   PartitionSchema,
   TopicConfig_Source as TopicConfigSource,

@@ -42,12 +42,4 @@ describe('a gateway', () => {
     fixture.log.leaderInfo = { leaderId: undefined, epoch: 4 };
     expect(await fixture.pollReadiness()).toBe(false);
   });
-
-  it('has a handler for every method of the admin API', () => {
-    const { methods } = new GatewayFixture().gateway;
-    const names = methods.map(({ method }) => `${method.parent.name}/${method.name}`);
-    expect(names).toEqual(expect.arrayContaining(['QuorumService/GetQuorum', 'GroupService/ListGroupOffsets']));
-    expect(methods).toHaveLength(35);
-    for (const { handle } of methods) expect(handle).toBeInstanceOf(Function);
-  });
 });

@@ -1,11 +1,11 @@
 import { readIndexRpc } from '@milena/cluster-protocol';
 import { errorInfo, failure, type Failure, type Result } from '@milena/model';
 import type { Clock } from '@milena/platform';
-import { ReadConsistency } from '@milena/proto';
+import { ReadConsistency, ReadConsistencySchema } from '@milena/proto';
 import type { QuorumLeaderChannel } from '@milena/raft-driver';
 import type { AdminCall } from './admin-method';
 import type { AppliedMetadata } from './applied-metadata';
-import { invalidField } from './invalid-field';
+import { invalidEnum } from './invalid-field';
 
 /** Total timeout of a linearizable read: getting the read index plus waiting until the gateway's image reaches it. */
 const TIMEOUT_MS = 5_000;
@@ -42,7 +42,7 @@ export async function readMetadata(
 ): Promise<Result<AppliedMetadata>> {
   const own = applied();
   if (!own.ok || consistency === ReadConsistency.STALE) return own;
-  if (!isLinearizable(consistency)) return invalidField('read_consistency', 'must be LINEARIZABLE or STALE');
+  if (!isLinearizable(consistency)) return invalidEnum('read_consistency', ReadConsistencySchema);
   const deadline = clock.monotonicMs() + TIMEOUT_MS;
   const response = await quorum.send(
     readIndexRpc,
@@ -61,6 +61,6 @@ function isLinearizable(consistency: ReadConsistency): boolean {
 }
 
 function withAdvice(problem: Failure): { ok: false; error: Failure } {
-  const message = `${problem.message}; set read_consistency to STALE to read without the controllers`;
+  const message = `${problem.message}; set read_consistency to READ_CONSISTENCY_STALE to read without the controllers`;
   return { ok: false, error: { ...problem, message } };
 }

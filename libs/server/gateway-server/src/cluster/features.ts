@@ -3,10 +3,10 @@ import { updateFeaturesRpc } from '@milena/cluster-protocol';
 import type { FeatureUpgradeType } from '@milena/controller';
 import { SUPPORTED_FEATURES, type MetadataImage, type SupportedFeature } from '@milena/metadata';
 import { failure, success, type Result } from '@milena/model';
-import { FeatureDirection, type ClusterService } from '@milena/proto';
+import { FeatureDirection, FeatureDirectionSchema, type ClusterService } from '@milena/proto';
 import type { AdminResponse, AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
-import { invalidField } from '../invalid-field';
+import { invalidEnum, invalidField } from '../invalid-field';
 import { pageOf, requestedPage, type PageFields } from '../paging';
 import type { ReadFields } from '../read-metadata';
 import { featureName, parseFeatureName } from '../resource-name';
@@ -59,9 +59,7 @@ export async function updateFeature(
   const parsed = parseFeatureName(name, 'name');
   if (!parsed.ok) return parsed;
   const upgradeType = UPGRADE_TYPES.get(direction);
-  if (upgradeType === undefined) {
-    return invalidField('direction', 'must be UPGRADE, SAFE_DOWNGRADE or UNSAFE_DOWNGRADE');
-  }
+  if (upgradeType === undefined) return invalidEnum('direction', FeatureDirectionSchema);
   if (level < 0) return invalidField('level', 'must not be negative');
   const updates = [{ name: parsed.value, level, upgradeType }];
   const response = await context.change(updateFeaturesRpc, { updates, validateOnly }, call);

@@ -4,11 +4,12 @@ import {
   deleteTopicsRpc,
   incrementalAlterConfigsRpc,
 } from '@milena/cluster-protocol';
-import type { ConfigChange, CreatedTopic } from '@milena/controller';
+import type { CreatedTopic } from '@milena/controller';
 import { isInternalTopic } from '@milena/metadata';
 import { failure, success, type Failure, type Result } from '@milena/model';
-import { ConfigOperation, ReadConsistency, type ConfigAlteration, type TopicService } from '@milena/proto';
+import { ReadConsistency, type TopicService } from '@milena/proto';
 import type { AdminResponse, AdminCall, AdminRequest } from '../admin-method';
+import { configChanges } from '../config-changes';
 import type { GatewayContext, MetadataChange } from '../gateway-context';
 import { invalidField } from '../invalid-field';
 import { parseTopicName, topicName } from '../resource-name';
@@ -147,24 +148,20 @@ function currentTopic(context: GatewayContext, name: string): Result<TopicMessag
 
 export async function updateTopicConfigs(
   context: GatewayContext,
-  { name, alterations, validateOnly }: Request<'updateTopicConfigs'>,
+  request: Request<'updateTopicConfigs'>,
   call: AdminCall,
 ): AdminResponse<typeof TopicService, 'updateTopicConfigs'> {
+  const { name, validateOnly } = request;
   const parsed = parseTopicName(name, 'name');
   if (!parsed.ok) return parsed;
   const metadata = context.metadata();
   if (!metadata.ok) return metadata;
-  if (alterations.length === 0) return invalidField('alterations', 'must not be empty');
-  const changes: ConfigChange[] = [];
-  for (const [index, alteration] of alterations.entries()) {
-    const change = changeOf(alteration, `alterations[${index}]`);
-    if (!change.ok) return change;
-    changes.push(change.value);
-  }
+  const changes = configChanges(request);
+  if (!changes.ok) return changes;
   const resource = { type: 'TOPIC' as const, name: parsed.value };
   const response = await context.change(
     incrementalAlterConfigsRpc,
-    { resources: [{ resource, changes }], validateOnly },
+    { resources: [{ resource, changes: changes.value }], validateOnly },
     call,
   );
   const outcome = onlyOutcome(response, parsed.value, ({ resources }) => resources[0]?.result);
@@ -172,20 +169,6 @@ export async function updateTopicConfigs(
   const topic = currentTopic(context, name);
   return topic.ok ? success({ configs: topic.value.configs ?? {}, ...outcome.value.offset }) : topic;
 }
-
-function changeOf({ key, operation, value }: ConfigAlteration, field: string): Result<ConfigChange> {
-  if (key === '') return invalidField(`${field}.key`, 'must be set');
-  const name = OPERATION_NAMES.get(operation);
-  if (name === undefined) return invalidField(`${field}.operation`, 'must be SET, DELETE, APPEND or SUBTRACT');
-  return success({ name: key, operation: name, value: name === 'DELETE' ? undefined : value });
-}
-
-const OPERATION_NAMES: ReadonlyMap<ConfigOperation, ConfigChange['operation']> = new Map([
-  [ConfigOperation.SET, 'SET'],
-  [ConfigOperation.DELETE, 'DELETE'],
-  [ConfigOperation.APPEND, 'APPEND'],
-  [ConfigOperation.SUBTRACT, 'SUBTRACT'],
-]);
 
 /** Extracts the result for the single topic of a write, with the metadata offset at which the change took effect. */
 function onlyOutcome<Response extends MetadataChange, T>(

@@ -8,10 +8,16 @@ import {
 } from '@milena/controller';
 import type { TopicImage } from '@milena/metadata';
 import { success, type Failure, type Result } from '@milena/model';
-import { AdminElectionType, ReadConsistency, type PartitionFailureSchema, type TopicService } from '@milena/proto';
+import {
+  AdminElectionType,
+  AdminElectionTypeSchema,
+  ReadConsistency,
+  type PartitionFailureSchema,
+  type TopicService,
+} from '@milena/proto';
 import type { AdminResponse, AdminCall, AdminRequest } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
-import { invalidField } from '../invalid-field';
+import { invalidEnum, invalidField } from '../invalid-field';
 import { reassignmentMessage, type ReassignmentMessage } from './list-reassignments';
 import { parseTopicName, partitionName } from '../resource-name';
 import { findTopic, ofTopic } from './topic-message';
@@ -65,7 +71,7 @@ export async function electLeaders(
   const parsed = parseTopicName(name, 'name');
   if (!parsed.ok) return parsed;
   const electionType = ELECTION_TYPES.get(requested);
-  if (electionType === undefined) return invalidField('election_type', 'must be PREFERRED or UNCLEAN');
+  if (electionType === undefined) return invalidEnum('election_type', AdminElectionTypeSchema);
   const isAll = parsed.value === ALL_TOPICS;
   if (isAll && partitionIndexes.length > 0)
     return invalidField('partition_indexes', 'must be empty when the request is for all topics');

@@ -39,7 +39,7 @@ export type ListBrokersRequest = Message<"milena.admin.v1.ListBrokersRequest"> &
   pageToken: string;
 
   /**
-   * Consistency level of the read. Default: linearizable.
+   * Consistency level of the read. Default: READ_CONSISTENCY_LINEARIZABLE.
    *
    * @generated from field: milena.admin.v1.ReadConsistency read_consistency = 3;
    */
@@ -95,7 +95,7 @@ export type GetBrokerRequest = Message<"milena.admin.v1.GetBrokerRequest"> & {
   name: string;
 
   /**
-   * Consistency level of the read. Default: linearizable.
+   * Consistency level of the read. Default: READ_CONSISTENCY_LINEARIZABLE.
    *
    * @generated from field: milena.admin.v1.ReadConsistency read_consistency = 2;
    */

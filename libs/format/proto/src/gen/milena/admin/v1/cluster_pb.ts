@@ -12,7 +12,7 @@
 // - Every error carries a google.rpc.ErrorInfo. Its reason is the Kafka error name, its domain is `kafka.apache.org`,
 //   and its metadata holds `kafka_error_code` and the affected resource. Errors for invalid requests also carry a
 //   google.rpc.BadRequest.
-// - Metadata reads are linearizable unless `read_consistency` is STALE.
+// - Metadata reads are linearizable unless `read_consistency` is READ_CONSISTENCY_STALE.
 
 import type { GenEnum, GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { enumDesc, fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
@@ -37,7 +37,7 @@ export const file_milena_admin_v1_cluster: GenFile = /*@__PURE__*/
  */
 export type GetClusterRequest = Message<"milena.admin.v1.GetClusterRequest"> & {
   /**
-   * Consistency level of the read. Default: linearizable.
+   * Consistency level of the read. Default: READ_CONSISTENCY_LINEARIZABLE.
    *
    * @generated from field: milena.admin.v1.ReadConsistency read_consistency = 1;
    */
@@ -311,7 +311,7 @@ export type ListFeaturesRequest = Message<"milena.admin.v1.ListFeaturesRequest">
   pageToken: string;
 
   /**
-   * Consistency level of the read. Default: linearizable.
+   * Consistency level of the read. Default: READ_CONSISTENCY_LINEARIZABLE.
    *
    * @generated from field: milena.admin.v1.ReadConsistency read_consistency = 3;
    */
@@ -367,7 +367,7 @@ export type GetFeatureRequest = Message<"milena.admin.v1.GetFeatureRequest"> & {
   name: string;
 
   /**
-   * Consistency level of the read. Default: linearizable.
+   * Consistency level of the read. Default: READ_CONSISTENCY_LINEARIZABLE.
    *
    * @generated from field: milena.admin.v1.ReadConsistency read_consistency = 2;
    */

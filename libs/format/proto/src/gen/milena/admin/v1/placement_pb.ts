@@ -256,7 +256,7 @@ export type ListReassignmentsRequest = Message<"milena.admin.v1.ListReassignment
   pageToken: string;
 
   /**
-   * Consistency level of the read. Default: linearizable.
+   * Consistency level of the read. Default: READ_CONSISTENCY_LINEARIZABLE.
    *
    * @generated from field: milena.admin.v1.ReadConsistency read_consistency = 4;
    */

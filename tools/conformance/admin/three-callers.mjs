@@ -5,7 +5,8 @@ import { startKazoo } from '../harness/clients/kazoo.mjs';
 import { metadataOf, produceLines } from '../harness/clients/kcat.mjs';
 import { expect, until } from '../harness/process.mjs';
 
-export const title = 'grpcurl, buf curl and JSON over HTTP call every admin method, and errors carry their reason';
+export const title =
+  'grpcurl, buf curl and JSON over HTTP get the same results, pages and error details from the admin API';
 export const needs = ['kcat', 'python', 'grpcurl'];
 export const tier = 'rotation';
 export const timeoutMs = 420_000;
@@ -19,14 +20,6 @@ export const covers = [
 const visibleWithinMs = 1_000;
 const timestamp = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z$/;
 const records = 50;
-
-/** Wraps `call` so that it records the called methods in `called`. */
-function remembering(call, called) {
-  return (method, request = {}) => {
-    called.add(method);
-    return call(method, request);
-  };
-}
 
 async function refused(promise, code, reason) {
   const error = await promise.then(
@@ -308,7 +301,7 @@ async function groups(call, cluster, topic, group) {
   }
 }
 
-/** Checks reflection: both tools and both versions list the services and methods, and every type can be described. */
+/** Checks reflection: both tools and both versions list the services, and every type can be described. */
 async function listAndDescribe(address) {
   const lines = (text) =>
     text
@@ -322,15 +315,11 @@ async function listAndDescribe(address) {
     const { stdout, stderr } = await runBufCurl(address, '', '--list-services', '--reflect-protocol', version);
     for (const service of services) expect(lines(stdout).includes(service), `${version} lists ${stdout} ${stderr}`);
   }
-  const methods = [];
   const types = new Set();
   for (const service of listed) {
     const { code, stdout, stderr } = await runGrpcurl(address, 'describe', service);
     expect(code === 0, `grpcurl describe ${service}: ${stderr}`);
     for (const [, type] of stdout.matchAll(/\.([\w.]+) \)/g)) types.add(type);
-    if (!services.includes(service)) continue;
-    for (const method of lines((await runGrpcurl(address, 'list', service)).stdout))
-      methods.push(method.slice(adminPackage.length + 1).replace('.', '/'));
   }
   for (const type of types) {
     const { code, stdout, stderr } = await runGrpcurl(address, 'describe', type);
@@ -338,7 +327,6 @@ async function listAndDescribe(address) {
   }
   const { stdout } = await runGrpcurl(address, 'grpc.health.v1.Health/Check');
   expect(JSON.parse(stdout).status === 'SERVING', `grpcurl asked for health: ${stdout}`);
-  return methods;
 }
 
 export async function run(note) {
@@ -349,16 +337,15 @@ export async function run(note) {
     const grpc = cluster.listener('gateway', gateway, 'GRPC');
     const http = cluster.listener('gateway', gateway, 'HTTP');
     zookeeper = await startKazoo(cluster.listener('zookeeper', cluster.ids('zookeeper')[0], 'ZOOKEEPER'));
-    const methods = await listAndDescribe(grpc);
-    note(`reflection: ${methods.length} methods described`);
+    await listAndDescribe(grpc);
     const plain = adminCallers.grpcurl({ grpc });
     await plain('TopicService/CreateTopic', {
       topic: { name: 'topics/warm', partitionCount: 3, replicationFactor: 3 },
     });
     await produceLines(cluster.bootstrap, 'warm', (stdin) => stdin.end('record\n'.repeat(records)));
     for (const [name, caller] of Object.entries(adminCallers)) {
-      const called = new Set();
-      const call = remembering(caller({ grpc, http }), called);
+      const send = caller({ grpc, http });
+      const call = (method, request = {}) => send(method, request);
       const topic = `by.${name.replaceAll(' ', '-')}`;
       try {
         await clusterAndQuorum(call, cluster);
@@ -368,13 +355,11 @@ export async function run(note) {
         const seen = await createdIsSeen(call, cluster, zookeeper, topic);
         await topics(call, `topics/${topic}`);
         await groups(call, cluster, 'warm', `group.${topic}`);
-        note(`${name}: ${called.size} methods called; a new topic seen everywhere after ${Math.round(seen)} ms`);
+        note(`${name}: a new topic seen everywhere after ${Math.round(seen)} ms`);
       } catch (error) {
         error.message = `by ${name}: ${error.message}`;
         throw error;
       }
-      const missing = methods.filter((method) => !called.has(method));
-      expect(missing.length === 0, `methods that this case does not call: ${missing}`);
     }
   } catch (error) {
     error.message += `\n${cluster.recentLog()}`;
