@@ -9,7 +9,10 @@ const records = 30;
 
 /** Starts three controllers, four brokers, a gateway and a shim, with an authorizer that allows the caller everything. */
 export function startExampleCluster() {
-  const set = ['authorizer.class.name=StandardAuthorizer', 'super.users=User:ANONYMOUS'];
+  const set = [
+    'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'super.users=User:ANONYMOUS',
+  ];
   return startCluster({ brokers: 4, gateways: 1, shims: 1, set, readyWithinMs: 180_000 });
 }
 
