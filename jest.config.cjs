@@ -1,5 +1,10 @@
 // A developer's own cluster must never be the target of a spec. Workers and their children inherit these variables.
-Object.assign(process.env, { MILENA_PROFILE: 'none', MILENA_BOOTSTRAP_SERVER: '', MILENA_COMMAND_CONFIG: '' });
+Object.assign(process.env, {
+  MILENA_PROFILE: 'none',
+  MILENA_BOOTSTRAP_SERVER: '',
+  MILENA_ADMIN_SERVER: '',
+  MILENA_COMMAND_CONFIG: '',
+});
 
 /**
  * One Jest project for all libs, apps and tools. Jest keeps a transform cache per project, so a project per lib would

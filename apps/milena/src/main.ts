@@ -1,5 +1,5 @@
+import { CommandFailure } from '@milena/cli-runtime';
 import { CommanderError } from 'commander';
-import { CommandFailure } from './command-failure';
 import { createProgram } from './program';
 
 /** Runs the CLI. Data goes to stdout and messages to stderr; see FailureExitCode for the exit codes. */

@@ -1,13 +1,13 @@
+import { addAdminCommands } from '@milena/admin-commands';
+import { prepareConnections, type ProgramContext } from '@milena/cli-runtime';
 import { MILENA_VERSION } from '@milena/model';
 import { Command, Help } from 'commander';
 import { addBroker, addConfig, addFeatures, addGroup, addTopic } from './definitions/cluster-definitions';
 import { addCompletion } from './definitions/completion-definition';
-import { prepareConnections } from './definitions/connection-options';
 import { addDev } from './definitions/dev-definition';
 import { addExamples } from './definitions/examples';
 import { addLab } from './definitions/lab-definition';
 import { addMetadata } from './definitions/metadata-definitions';
-import type { ProgramContext } from './definitions/program-context';
 import { addQuorum } from './definitions/quorum-definition';
 import { addRecords } from './definitions/record-definitions';
 import { addSecurity } from './definitions/security-definitions';
@@ -37,6 +37,7 @@ export function createProgram(context: ProgramContext): Command {
   addSecurity(program);
   addQuorum(program, context);
   addMetadata(program);
+  addAdminCommands(program);
   addServer(program, context);
   addCompletion(program, context);
   prepareConnections(program, context);

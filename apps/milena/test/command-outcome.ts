@@ -1,4 +1,4 @@
-import { CommandFailure } from '../src/command-failure';
+import { CommandFailure } from '@milena/cli-runtime';
 
 /** The stdout, exit code and error message of a command. */
 export interface CommandOutcome {

@@ -1,12 +1,11 @@
 import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { hostname, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { connectToBroker, type ClientSecurity, type KafkaClient } from '@milena/cli-runtime/kafka';
 import { findCoordinator, metadata, produce } from '@milena/kafka-protocol';
 import { offset, timestampMs } from '@milena/model';
 import { reservePorts } from '@milena/platform-node';
 import { encodeBatch } from '@milena/record-batch';
-import type { ClientSecurity } from '../src/kafka/client-security';
-import { connectToBroker, type KafkaClient } from '../src/kafka/kafka-client';
 import { buildBundles, bundle, ROOT, run, Running } from './dev-process';
 import { dualStackHosts } from './dual-stack-hosts';
 import { until } from './until';

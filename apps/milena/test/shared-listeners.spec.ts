@@ -4,6 +4,7 @@ import { connect, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { ConnectionOptions } from 'node:tls';
+import { connectToBroker, type ClientSecurity, type KafkaClient } from '@milena/cli-runtime/kafka';
 import { fetchSnapshotRpc } from '@milena/cluster-protocol';
 import { STANDARD_AUTHORIZER } from '@milena/config';
 import {
@@ -22,8 +23,6 @@ import { errorName, offset, timestampMs, type Endpoint } from '@milena/model';
 import { encodeBatch } from '@milena/record-batch';
 import { createGrpcConnector } from '@milena/rpc';
 import { SecurityDirectory } from '../src/commands/security/security-directory';
-import type { ClientSecurity } from '../src/kafka/client-security';
-import { connectToBroker, type KafkaClient } from '../src/kafka/kafka-client';
 import { CLUSTER_ID, CONTROLLER_ID, InProcessCluster } from './in-process-cluster';
 
 jest.setTimeout(60_000);

@@ -1,8 +1,8 @@
+import { connectToBroker, type KafkaClient } from '@milena/cli-runtime/kafka';
 import { alterUserScramCredentials, describeUserScramCredentials } from '@milena/kafka-protocol';
 import { endpointText, type Endpoint } from '@milena/model';
 import { salted } from '../src/commands/security/credentials';
 import { setUser } from '../src/commands/security/user-commands';
-import { connectToBroker, type KafkaClient } from '../src/kafka/kafka-client';
 import { commandOutcome } from './command-outcome';
 import { InProcessCluster } from './in-process-cluster';
 

@@ -7,7 +7,12 @@ import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 
 /** Keeps the `milena` commands of a case away from the developer's own cluster and credentials. */
-const NO_CLUSTER_SELECTED = { MILENA_PROFILE: 'none', MILENA_BOOTSTRAP_SERVER: '', MILENA_COMMAND_CONFIG: '' };
+const NO_CLUSTER_SELECTED = {
+  MILENA_PROFILE: 'none',
+  MILENA_BOOTSTRAP_SERVER: '',
+  MILENA_ADMIN_SERVER: '',
+  MILENA_COMMAND_CONFIG: '',
+};
 
 /** Temporary directories of the cases in progress. */
 const inProgress = new Set();

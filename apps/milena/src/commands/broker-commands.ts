@@ -1,10 +1,13 @@
+import { CommandFailure, dataText, printObject, printRows, type Column } from '@milena/cli-runtime';
+import {
+  throwOnError,
+  withCluster,
+  type ClusterBroker,
+  type ClusterClient,
+  type ClusterOptions,
+} from '@milena/cli-runtime/kafka';
 import { metadata } from '@milena/kafka-protocol';
-import { CommandFailure } from '../command-failure';
-import { withCluster, type ClusterBroker, type ClusterClient } from '../kafka/cluster-client';
-import { throwOnError } from '../kafka/kafka-failure';
-import { dataText, printObject, printRows, type Column } from '../output/printer';
 import { brokerDisk, type BrokerDisk } from './broker-disk';
-import type { ClusterOptions } from './cluster-options';
 
 interface DescribedBroker {
   readonly id: number;

@@ -1,6 +1,6 @@
+import type { KafkaClient } from '@milena/cli-runtime/kafka';
 import { DISK_RESERVE_RESUME_FACTOR, diskReserveBytes } from '@milena/config-schema';
 import { describeConfigs, describeLogDirs } from '@milena/kafka-protocol';
-import type { KafkaClient } from '../kafka/kafka-client';
 
 /** Kafka's config resource type for brokers. */
 const BROKER = 4;

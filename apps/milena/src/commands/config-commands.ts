@@ -1,12 +1,13 @@
+import { CommandFailure, keyValues, printRows, type Column } from '@milena/cli-runtime';
+import {
+  throwOnError,
+  withCluster,
+  type ClusterClient,
+  type ClusterOptions,
+  type KafkaClient,
+} from '@milena/cli-runtime/kafka';
 import { mayBeSecret } from '@milena/config-schema';
 import { describeConfigs, incrementalAlterConfigs } from '@milena/kafka-protocol';
-import { CommandFailure } from '../command-failure';
-import { withCluster, type ClusterClient } from '../kafka/cluster-client';
-import type { KafkaClient } from '../kafka/kafka-client';
-import { throwOnError } from '../kafka/kafka-failure';
-import { printRows, type Column } from '../output/printer';
-import type { ClusterOptions } from './cluster-options';
-import { keyValues } from './key-value';
 
 /** Kafka's config resource types. */
 const RESOURCE_TYPES = { topic: 2, broker: 4 } as const;

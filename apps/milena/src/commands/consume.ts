@@ -1,6 +1,5 @@
-import { CommandFailure } from '../command-failure';
-import { bootstrapEndpoints } from '../kafka/bootstrap-endpoints';
-import { recordClientSecurity, type CommandConfig } from '../kafka/client-security';
+import { CommandFailure } from '@milena/cli-runtime';
+import { bootstrapEndpoints, recordClientSecurity, type CommandConfig } from '@milena/cli-runtime/kafka';
 import { consumeGroup } from '../records/consume-group';
 import { consumePartitions } from '../records/consume-partitions';
 import { recordClientFailure } from '../records/record-client-failure';

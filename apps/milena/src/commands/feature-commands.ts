@@ -1,12 +1,7 @@
+import { CommandFailure, keyValues, printRows, type Column } from '@milena/cli-runtime';
+import { throwOnError, withCluster, type ClusterOptions, type KafkaClient } from '@milena/cli-runtime/kafka';
 import { apiVersions, updateFeatures } from '@milena/kafka-protocol';
 import { MILENA_VERSION } from '@milena/model';
-import { CommandFailure } from '../command-failure';
-import { withCluster } from '../kafka/cluster-client';
-import type { KafkaClient } from '../kafka/kafka-client';
-import { throwOnError } from '../kafka/kafka-failure';
-import { printRows, type Column } from '../output/printer';
-import type { ClusterOptions } from './cluster-options';
-import { keyValues } from './key-value';
 
 const TIMEOUT_MS = 15_000;
 const BOUNDS = { timeoutMs: TIMEOUT_MS + 5_000 };

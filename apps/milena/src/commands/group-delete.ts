@@ -1,7 +1,6 @@
+import { printRows } from '@milena/cli-runtime';
+import { withCluster, type ClusterOptions } from '@milena/cli-runtime/kafka';
 import { deleteGroups } from '@milena/kafka-protocol';
-import { withCluster } from '../kafka/cluster-client';
-import { printRows } from '../output/printer';
-import type { ClusterOptions } from './cluster-options';
 
 /**
  * `milena group delete <group>...`: deletes inactive groups and their committed offsets. Stops at the first failure.

@@ -1,11 +1,14 @@
 import { MalformedInput } from '@milena/bytes';
+import { dataText, printObject, printRows, type Column } from '@milena/cli-runtime';
+import {
+  kafkaFailure,
+  partitionEnds,
+  withCluster,
+  type ClusterClient,
+  type ClusterOptions,
+} from '@milena/cli-runtime/kafka';
 import { consumerAssignment, describeGroups, offsetFetch, type ResponseOf } from '@milena/kafka-protocol';
 import type { Int64 } from '@milena/model';
-import { withCluster, type ClusterClient } from '../kafka/cluster-client';
-import { kafkaFailure } from '../kafka/kafka-failure';
-import { partitionEnds } from '../kafka/partition-ends';
-import { dataText, printObject, printRows, type Column } from '../output/printer';
-import type { ClusterOptions } from './cluster-options';
 
 /** The last version of OffsetFetch that identifies topics by name instead of id. */
 const OFFSETS_BY_NAME_VERSION = 9;

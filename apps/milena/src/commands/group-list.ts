@@ -1,8 +1,6 @@
+import { printRows, type Column } from '@milena/cli-runtime';
+import { retryOnRetriableError, withCluster, type ClusterClient, type ClusterOptions } from '@milena/cli-runtime/kafka';
 import { listGroups } from '@milena/kafka-protocol';
-import { withCluster, type ClusterClient } from '../kafka/cluster-client';
-import { retryOnRetriableError } from '../kafka/retry-on-retriable-error';
-import { printRows, type Column } from '../output/printer';
-import type { ClusterOptions } from './cluster-options';
 
 export interface ListedGroup {
   readonly groupId: string;

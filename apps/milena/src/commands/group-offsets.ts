@@ -1,12 +1,15 @@
+import { CommandFailure, partitionNumber, printRows, type Column } from '@milena/cli-runtime';
+import {
+  kafkaFailure,
+  LOG_ENDS,
+  partitionEnds,
+  throwOnError,
+  withCluster,
+  type ClusterClient,
+  type ClusterOptions,
+} from '@milena/cli-runtime/kafka';
 import { metadata, offsetCommit, offsetDelete } from '@milena/kafka-protocol';
 import { errorName } from '@milena/model';
-import { CommandFailure } from '../command-failure';
-import { withCluster, type ClusterClient } from '../kafka/cluster-client';
-import { kafkaFailure, throwOnError } from '../kafka/kafka-failure';
-import { LOG_ENDS, partitionEnds } from '../kafka/partition-ends';
-import { printRows, type Column } from '../output/printer';
-import type { ClusterOptions } from './cluster-options';
-import { partitionNumber } from './partition-numbers';
 
 /** The last version of OffsetCommit that identifies topics by name instead of id. */
 const BY_NAME_VERSION = 9;

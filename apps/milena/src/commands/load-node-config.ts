@@ -1,6 +1,6 @@
 import { hostname } from 'node:os';
+import { CommandFailure } from '@milena/cli-runtime';
 import { loadConfig, type NodeConfig } from '@milena/config';
-import { CommandFailure } from '../command-failure';
 
 /** Loads a node's configuration. Throws a CommandFailure that lists all problems. */
 export function loadNodeConfig(

@@ -1,11 +1,8 @@
+import { CommandFailure, printRows, type Column } from '@milena/cli-runtime';
+import { bootstrapEndpoints, recordClientSecurity, type ClusterOptions } from '@milena/cli-runtime/kafka';
 import type { MessageToProduce, Producer } from '@platformatic/kafka';
-import { CommandFailure } from '../command-failure';
-import { recordClientSecurity } from '../kafka/client-security';
-import { printRows, type Column } from '../output/printer';
 import { readLines } from '../records/read-lines';
 import { recordClientFailure } from '../records/record-client-failure';
-import { bootstrapEndpoints } from '../kafka/bootstrap-endpoints';
-import type { ClusterOptions } from './cluster-options';
 
 /** Number of retries, one second apart, before a batch fails. */
 const RETRIES = 5;

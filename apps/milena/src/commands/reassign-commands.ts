@@ -1,12 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import { CommandFailure, partitionNumber, placement, printRows, type Column } from '@milena/cli-runtime';
+import { throwOnError, withCluster, type ClusterOptions, type KafkaClient } from '@milena/cli-runtime/kafka';
 import { alterPartitionReassignments, listPartitionReassignments } from '@milena/kafka-protocol';
-import { CommandFailure } from '../command-failure';
-import { withCluster } from '../kafka/cluster-client';
-import type { KafkaClient } from '../kafka/kafka-client';
-import { throwOnError } from '../kafka/kafka-failure';
-import { printRows, type Column } from '../output/printer';
-import type { ClusterOptions } from './cluster-options';
-import { partitionNumber, placement } from './partition-numbers';
 
 /** Timeout of the AlterPartitionReassignments request. The client waits 5 s longer for the response. */
 const CHANGE_TIMEOUT_MS = 15_000;

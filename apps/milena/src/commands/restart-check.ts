@@ -1,12 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { CommandFailure, dataText, tableText, type Column, type OutputFormat } from '@milena/cli-runtime';
+import { kafkaFailure, withCluster, type ClusterOptions } from '@milena/cli-runtime/kafka';
 import type { PartitionAtRisk, RestartCheck } from '@milena/controller';
 import { describeCluster } from '@milena/kafka-protocol';
 import { errorName } from '@milena/model';
-import { CommandFailure } from '../command-failure';
-import { withCluster } from '../kafka/cluster-client';
-import { kafkaFailure } from '../kafka/kafka-failure';
-import { dataText, tableText, type Column, type OutputFormat } from '../output/printer';
-import type { ClusterOptions } from './cluster-options';
 
 const POLL_MS = 1_000;
 /** Longer than the steps of a check on the broker take if each of them times out. */

@@ -1,3 +1,5 @@
+import { CommandFailure, keyValues, printRows, type Column } from '@milena/cli-runtime';
+import { throwOnError, withCluster, type ClusterOptions, type KafkaClient } from '@milena/cli-runtime/kafka';
 import {
   createPartitions,
   createTopics,
@@ -7,13 +9,6 @@ import {
   type ResponseOf,
 } from '@milena/kafka-protocol';
 import { errorName, ZERO_UUID } from '@milena/model';
-import { CommandFailure } from '../command-failure';
-import { withCluster } from '../kafka/cluster-client';
-import type { KafkaClient } from '../kafka/kafka-client';
-import { throwOnError } from '../kafka/kafka-failure';
-import { printRows, type Column } from '../output/printer';
-import type { ClusterOptions } from './cluster-options';
-import { keyValues } from './key-value';
 
 /** Timeout of a topic change request, which the broker forwards to the controller. */
 const CHANGE_TIMEOUT_MS = 15_000;

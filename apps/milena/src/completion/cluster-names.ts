@@ -1,8 +1,7 @@
+import type { ConnectionFlags } from '@milena/cli-runtime';
+import { resolveConnection, withCluster, type ClusterClient } from '@milena/cli-runtime/kafka';
 import { metadata } from '@milena/kafka-protocol';
 import { allGroups } from '../commands/group-list';
-import type { ConnectionFlags } from '../connection/connection-flags';
-import { resolveConnection } from '../connection/resolve-connection';
-import { withCluster, type ClusterClient } from '../kafka/cluster-client';
 import type { NameKind, NameSource } from './completions';
 
 /** Lookup timeout; it is short because the user is waiting for tab completion. */
@@ -11,7 +10,7 @@ const WITHIN_MS = 1_000;
 /** Looks up names in a running cluster. Returns none if the cluster does not respond within a second. */
 export function clusterNames(environment: NodeJS.ProcessEnv): NameSource {
   async function lookUp(kind: NameKind, flags: ConnectionFlags): Promise<readonly string[]> {
-    const { bootstrap, commandConfig } = resolveConnection(flags, environment, { acceptsControllers: false });
+    const { bootstrap, commandConfig } = resolveConnection(flags, environment, 'brokers');
     return withCluster({ bootstrapServer: bootstrap, commandConfig }, (cluster) => namesOf(kind, cluster));
   }
   return {

@@ -1,4 +1,4 @@
-import type { ConnectionFlags } from '../connection/connection-flags';
+import type { ConnectionFlags } from '@milena/cli-runtime';
 import { createProgram } from '../program';
 import { completions, type NameKind } from './completions';
 

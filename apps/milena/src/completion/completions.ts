@@ -1,6 +1,5 @@
+import { connectsToCluster, type ConnectionFlags } from '@milena/cli-runtime';
 import type { Argument, Command, Option } from 'commander';
-import type { ConnectionFlags } from '../connection/connection-flags';
-import { connectsToCluster } from '../definitions/connection-options';
 
 /** A completion candidate for the word at the cursor. */
 export interface Candidate {

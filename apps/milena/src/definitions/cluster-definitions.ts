@@ -1,5 +1,6 @@
+import { clusterCommand, count, nodeId, nonNegativeInteger, repeated } from '@milena/cli-runtime';
+import type { ClusterOptions } from '@milena/cli-runtime/kafka';
 import { Argument, type Command } from 'commander';
-import type { ClusterOptions } from '../commands/cluster-options';
 import type { ConfigGetOptions, ConfigResource, ConfigSetOptions } from '../commands/config-commands';
 import type { ElectLeaderOptions } from '../commands/elect-leader';
 import type { FeatureChangeOptions } from '../commands/feature-commands';
@@ -7,13 +8,6 @@ import type { ResetOffsetsOptions } from '../commands/group-offsets';
 import type { ReassignOptions } from '../commands/reassign-commands';
 import type { RestartCheckOptions } from '../commands/restart-check';
 import type { CreateOptions } from '../commands/topic-commands';
-import { count, nodeId, nonNegativeInteger, outputOption, repeated } from './option-kinds';
-import { addConnectionOptions } from './connection-options';
-
-/** Adds a subcommand with the options for connecting to brokers and for the output format. */
-export function clusterCommand(parent: Command, name: string, description: string): Command {
-  return addConnectionOptions(parent.command(name).description(description)).addOption(outputOption());
-}
 
 /** `milena topic`. */
 export function addTopic(program: Command): void {

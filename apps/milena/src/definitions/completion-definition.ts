@@ -1,6 +1,6 @@
+import type { ProgramContext } from '@milena/cli-runtime';
 import { Argument, type Command } from 'commander';
 import { COMPLETION_SHELLS, type CompletionShell } from '../completion/completion-script';
-import type { ProgramContext } from './program-context';
 
 /** Adds `milena completion`, and the hidden `__complete` command that the shell runs when Tab is pressed. */
 export function addCompletion(program: Command, { environment }: ProgramContext): void {

@@ -1,6 +1,6 @@
+import { connectsToCluster, connectsToGateway } from '@milena/cli-runtime';
 import type { Command } from 'commander';
 import { createProgram } from '../program';
-import { connectsToCluster } from './connection-options';
 
 /** The visible commands that have no subcommands, by their words. */
 function leavesOf(command: Command, path: readonly string[] = []): (readonly [string, Command])[] {
@@ -26,7 +26,7 @@ async function optionsOf(name: string, environment: NodeJS.ProcessEnv, ...flags:
 
 const leaves = leavesOf(createProgram({ environment: {} }));
 const names = (connects: boolean) =>
-  leaves.filter(([, each]) => connectsToCluster(each) === connects).map(([name]) => name);
+  leaves.filter(([, each]) => (connectsToCluster(each) && !connectsToGateway(each)) === connects).map(([name]) => name);
 
 describe('-b', () => {
   it.each(names(true))('selects the cluster of milena %s, as MILENA_BOOTSTRAP_SERVER does', async (name) => {

@@ -1,9 +1,8 @@
 import { resolve } from 'node:path';
+import { count, countOrNone, repeated, type ProgramContext } from '@milena/cli-runtime';
 import { Option, type Command } from 'commander';
 import { DEV_DATA } from '../dev/dev-directories';
 import type { DevOptions } from '../dev/dev-options';
-import { count, countOrNone, repeated } from './option-kinds';
-import type { ProgramContext } from './program-context';
 
 /** `milena dev`. */
 export function addDev(program: Command, { environment }: ProgramContext): void {

@@ -1,11 +1,10 @@
+import { AdminCommand, type Example } from '@milena/cli-runtime';
 import type { Command } from 'commander';
-
-type Example = readonly [purpose: string, commandLine: string];
 
 const CONFIG = '--config server.properties';
 const CLUSTER_ID = '--cluster-id 5L6g3nShT-eMCtK--X86sw';
 
-/** Examples by command. A command group without an entry shows the first example of each of its subcommands. */
+/** Examples of the commands that are defined in this directory. A command group without an entry shows the first example of each of its subcommands. */
 const EXAMPLES: Readonly<Record<string, readonly Example[]>> = {
   '': [
     ['Start a local cluster', 'milena dev'],
@@ -146,7 +145,8 @@ const EXAMPLES: Readonly<Record<string, readonly Example[]>> = {
 /** Appends examples to the help of `command` and all its subcommands, and returns the examples of `command`. */
 export function addExamples(command: Command, path: readonly string[] = []): readonly Example[] {
   const ofSubcommands = command.commands.flatMap((each) => addExamples(each, [...path, each.name()]).slice(0, 1));
-  const examples = EXAMPLES[path.join(' ')] ?? ofSubcommands;
+  const examples =
+    command instanceof AdminCommand ? command.definition.examples : (EXAMPLES[path.join(' ')] ?? ofSubcommands);
   const text = examples.map(([purpose, commandLine]) => `  # ${purpose}\n  ${commandLine}`).join('\n\n');
   if (text !== '') command.addHelpText('after', `\nExamples:\n${text}`);
   return examples;

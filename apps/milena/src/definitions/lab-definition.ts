@@ -1,9 +1,8 @@
 import { tmpdir } from 'node:os';
 import { resolve } from 'node:path';
+import { count, nonNegativeInteger, outputOption, type ProgramContext } from '@milena/cli-runtime';
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { EXPERIMENTS, LAB_MODES, type LabOptions } from '../lab/lab-options';
-import { count, outputOption, nonNegativeInteger } from './option-kinds';
-import type { ProgramContext } from './program-context';
 
 const PARTITIONS_MAX = 100_000;
 

@@ -1,10 +1,9 @@
+import { nonNegativeInteger, outputOption, type OutputFormat } from '@milena/cli-runtime';
 import { Argument, type Command } from 'commander';
 import type { DumpOptions } from '../commands/metadata/metadata-dump';
 import type { TailOptions } from '../commands/metadata/metadata-tail';
 import { DEV_DATA, devNodeDirectory } from '../dev/dev-directories';
 import { devKind } from '../dev/dev-kinds';
-import type { OutputFormat } from '../output/printer';
-import { outputOption, nonNegativeInteger } from './option-kinds';
 
 const LINES = 10;
 

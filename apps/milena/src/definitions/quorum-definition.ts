@@ -1,11 +1,14 @@
+import {
+  addConnectionOptions,
+  DEFAULT_CONTROLLER,
+  nonNegativeInteger,
+  outputOption,
+  type ProgramContext,
+} from '@milena/cli-runtime';
 import { Option, type Command } from 'commander';
 import type { DescribeOptions } from '../commands/quorum/quorum-describe';
 import type { RecoverOptions } from '../commands/quorum/quorum-recover';
 import type { AddControllerOptions, RemoveControllerOptions } from '../commands/quorum/quorum-voters';
-import { DEFAULT_CONTROLLER } from '../connection/connection-flags';
-import { addConnectionOptions } from './connection-options';
-import { outputOption, nonNegativeInteger } from './option-kinds';
-import type { ProgramContext } from './program-context';
 
 const TIMEOUT_MS = 30_000;
 

@@ -1,8 +1,7 @@
+import { addConnectionOptions, nonNegativeInteger, outputOption, repeated } from '@milena/cli-runtime';
 import { Option, type Command } from 'commander';
 import type { ConsumeOptions } from '../commands/consume';
 import type { ProduceOptions } from '../commands/produce';
-import { addConnectionOptions } from './connection-options';
-import { outputOption, repeated, nonNegativeInteger } from './option-kinds';
 
 /** `milena produce` and `milena consume`. */
 export function addRecords(program: Command): void {

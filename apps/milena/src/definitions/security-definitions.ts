@@ -1,6 +1,5 @@
+import { clusterCommand, count, repeated } from '@milena/cli-runtime';
 import { Option, type Command } from 'commander';
-import { clusterCommand } from './cluster-definitions';
-import { count, repeated } from './option-kinds';
 
 const HOSTS = 'Host name or IP address of the node; repeatable';
 

@@ -1,7 +1,6 @@
+import { outputOption, repeated, type ProgramContext } from '@milena/cli-runtime';
 import { Option, type Command } from 'commander';
 import type { ServerOptions } from '../commands/server';
-import { outputOption, repeated } from './option-kinds';
-import type { ProgramContext } from './program-context';
 
 /** Adds `milena server` and `milena storage`, which work from a node's configuration file. */
 export function addServer(program: Command, { environment }: ProgramContext): void {

@@ -1,7 +1,6 @@
+import { throwOnError, withCluster } from '@milena/cli-runtime/kafka';
 import { createTopics } from '@milena/kafka-protocol';
 import { errorName } from '@milena/model';
-import { withCluster } from '../kafka/cluster-client';
-import { throwOnError } from '../kafka/kafka-failure';
 import { DEMO_TOPIC_CONFIG, DEMO_TOPICS } from './demo-plan';
 
 const REPLICAS_MAX = 3;

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import { bootstrapEndpoints } from '@milena/cli-runtime/kafka';
 import { silentLogger } from '@milena/platform';
 import { runService } from '@milena/telemetry';
-import { bootstrapEndpoints } from '../kafka/bootstrap-endpoints';
 import { recordClientFailure } from '../records/record-client-failure';
 import { DEMO_GROUPS, DEMO_TOPICS, type DemoGroup, type DemoTopic } from './demo-plan';
 import { createDemoTopics } from './demo-topics';

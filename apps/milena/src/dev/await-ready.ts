@@ -1,8 +1,7 @@
+import { CommandFailure } from '@milena/cli-runtime';
+import { connectToBroker, type ClientSecurity, type KafkaClient } from '@milena/cli-runtime/kafka';
 import { describeCluster, metadata } from '@milena/kafka-protocol';
 import { parseEndpoint } from '@milena/model';
-import { CommandFailure } from '../command-failure';
-import type { ClientSecurity } from '../kafka/client-security';
-import { connectToBroker, type KafkaClient } from '../kafka/kafka-client';
 import type { DevNode } from './dev-node';
 import type { ReadinessProbe } from './readiness-probe';
 import { until, type WaitLimits } from './until';

@@ -1,4 +1,4 @@
-import type { ClientSecurity } from '../kafka/client-security';
+import type { ClientSecurity } from '@milena/cli-runtime/kafka';
 import type { DevNode } from './dev-node';
 import type { ReadinessProbe } from './readiness-probe';
 import type { DevProcess } from './ready-line';

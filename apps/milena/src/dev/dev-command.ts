@@ -1,6 +1,6 @@
+import { clientSecurity } from '@milena/cli-runtime/kafka';
 import { silentLogger } from '@milena/platform';
 import { runService } from '@milena/telemetry';
-import { clientSecurity } from '../kafka/client-security';
 import { awaitReady } from './await-ready';
 import { banner } from './banner';
 import { commandLine } from './command-line';

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
+import { CommandFailure } from '@milena/cli-runtime';
 import { endpointText, parseEndpoint, randomUuid } from '@milena/model';
 import { portProblem, reservePorts } from '@milena/platform-node';
-import { CommandFailure } from '../command-failure';
 import { DEV_KINDS, type DevKind } from './dev-kinds';
 import type { DevOptions } from './dev-options';
 import { readDevState, writeDevState, type DevNodeState, type DevState } from './dev-state';

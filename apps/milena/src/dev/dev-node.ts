@@ -1,9 +1,9 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
+import { CommandFailure } from '@milena/cli-runtime';
 import { loadConfig, propertiesText, type NodeConfig } from '@milena/config';
 import { DEVELOPMENT_DEFAULTS } from '@milena/config-schema';
 import { unreachable } from '@milena/model';
-import { CommandFailure } from '../command-failure';
 import type { SecurityDirectory } from '../commands/security/security-directory';
 import { devNodeDirectory } from './dev-directories';
 import { DEV_KINDS, MONITOR, type DevRole } from './dev-kinds';

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { CommandFailure } from '../command-failure';
+import { CommandFailure } from '@milena/cli-runtime';
 import { LOOPBACK_HOSTS, SecurityDirectory } from '../commands/security/security-directory';
 import { devNodeDirectory } from './dev-directories';
 import { DEV_KINDS } from './dev-kinds';

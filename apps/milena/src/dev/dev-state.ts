@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { CommandFailure } from '@milena/cli-runtime';
 import type { Uuid } from '@milena/model';
-import { CommandFailure } from '../command-failure';
 
 /** The persisted layout of a dev cluster node. Its ports never change, because other nodes have stored them. */
 export interface DevNodeState {

@@ -1,7 +1,7 @@
+import type { ClientSecurity } from '@milena/cli-runtime/kafka';
 import { Health, HealthCheckResponse_ServingStatus as ServingStatus } from '@milena/proto';
 import { createGrpcConnector, createServiceClient } from '@milena/rpc';
 import type { Endpoint } from '@milena/model';
-import type { ClientSecurity } from '../kafka/client-security';
 
 const HEALTH_CHECK_TIMEOUT_MS = 1_000;
 

@@ -1,6 +1,6 @@
 import type { ChildProcess } from 'node:child_process';
+import { CommandFailure } from '@milena/cli-runtime';
 import { parseEndpoint } from '@milena/model';
-import { CommandFailure } from '../command-failure';
 import { restartCommand } from './command-line';
 import type { DevCluster } from './dev-cluster';
 import { devKind, STOP_ORDER } from './dev-kinds';

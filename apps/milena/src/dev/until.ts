@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { CommandFailure } from '../command-failure';
+import { CommandFailure } from '@milena/cli-runtime';
 
 const POLL_MS = 15;
 

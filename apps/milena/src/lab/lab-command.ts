@@ -1,6 +1,5 @@
 import { accessSync, closeSync, constants, openSync, writeFileSync } from 'node:fs';
-import { CommandFailure } from '../command-failure';
-import { printRows } from '../output/printer';
+import { CommandFailure, printRows } from '@milena/cli-runtime';
 import type { LabOptions } from './lab-options';
 import { LAB_COLUMNS, sideBySide } from './lab-table';
 import type { Measurement } from './measurement';

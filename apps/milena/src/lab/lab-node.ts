@@ -2,9 +2,9 @@ import type { ChildProcess } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
+import { CommandFailure } from '@milena/cli-runtime';
 import { loadConfig, propertiesText, type NodeConfig } from '@milena/config';
 import { parseEndpoint, type Endpoint } from '@milena/model';
-import { CommandFailure } from '../command-failure';
 import { serviceArgv, spawnService, stopService } from '../dev/service-child';
 import type { NodePlan } from './cluster-plan';
 

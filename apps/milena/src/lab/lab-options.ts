@@ -1,4 +1,4 @@
-import type { OutputFormat } from '../output/printer';
+import type { OutputFormat } from '@milena/cli-runtime';
 
 /** The metadata modes that the lab compares: ZooKeeper and KRaft. */
 export const LAB_MODES = ['zookeeper', 'kraft'] as const;

@@ -1,4 +1,4 @@
-import type { Column } from '../output/printer';
+import type { Column } from '@milena/cli-runtime';
 import type { Measurement } from './measurement';
 
 export const LAB_COLUMNS: readonly Column<Measurement>[] = [

@@ -1,6 +1,6 @@
+import { tableText } from '@milena/cli-runtime';
 import { agreement, medians } from './measurement';
 import { LAB_COLUMNS, sideBySide } from './lab-table';
-import { tableText } from '../output/printer';
 
 describe('lab measurements', () => {
   it('complete with the last broker, and count disagreement from the first broker', () => {

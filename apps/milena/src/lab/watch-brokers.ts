@@ -1,5 +1,5 @@
+import { connectToBroker } from '@milena/cli-runtime/kafka';
 import { metadata, type ResponseOf } from '@milena/kafka-protocol';
-import { connectToBroker } from '../kafka/kafka-client';
 import type { LabNode } from './lab-node';
 import { until, type WaitLimits } from '../dev/until';
 

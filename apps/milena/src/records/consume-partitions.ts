@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import { CommandFailure } from '@milena/cli-runtime';
 import type { Consumer } from '@platformatic/kafka';
-import { CommandFailure } from '../command-failure';
 import { batchRecords, offsetAfter } from './batch-records';
 import type { RecordSink } from './record-sink';
 import { firstOffset, type StartOffset } from './start-offset';

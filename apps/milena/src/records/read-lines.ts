@@ -1,4 +1,4 @@
-import { CommandFailure } from '../command-failure';
+import { CommandFailure } from '@milena/cli-runtime';
 
 const NEWLINE = 0x0a;
 /** Maximum line length. Without a limit, input without newlines would exhaust memory. */

@@ -1,6 +1,6 @@
+import { CommandFailure } from '@milena/cli-runtime';
+import { kafkaFailure, NO_BROKER_HINT } from '@milena/cli-runtime/kafka';
 import { isErrorName, type ErrorName } from '@milena/model';
-import { CommandFailure } from '../command-failure';
-import { kafkaFailure, NO_BROKER_HINT } from '../kafka/kafka-failure';
 
 /** Maximum depth to which nested client errors are searched. */
 const DEPTH_MAX = 8;

@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer';
-import { CommandFailure } from '../command-failure';
+import { CommandFailure } from '@milena/cli-runtime';
 
 /** A record as `consume` prints it. */
 export interface ConsumedRecord {

@@ -1,4 +1,4 @@
-import { CommandFailure } from '../command-failure';
+import { CommandFailure } from '@milena/cli-runtime';
 
 /** The start position in a partition: an absolute offset, or a distance from the log start or log end. */
 export type StartOffset =

@@ -182,6 +182,7 @@ export {
 export {
   ClusterHealth_Status,
   ClusterHealthSchema,
+  ClusterSchema,
   ClusterService,
   UpdateFeatureRequest_Direction as FeatureDirection,
   UpdateFeatureRequest_DirectionSchema as FeatureDirectionSchema,

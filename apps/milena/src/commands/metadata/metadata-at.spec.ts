@@ -1,13 +1,13 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { OutputFormat } from '@milena/cli-runtime';
 import { encodeMetadataRecord } from '@milena/metadata';
 import { metadataAt } from '@milena/metadata-follower';
 import { offset, timestampMs } from '@milena/model';
 import { encodeBatch, encodeControlBatch } from '@milena/record-batch';
 import { commandOutcome } from '../../../test/command-outcome';
 import { batch, TemporaryMetadataLog, snapshot, topic } from '../../../test/metadata-log';
-import type { OutputFormat } from '../../output/printer';
 import { metadataAtCommand } from './metadata-at';
 import { storagePlatform } from '../storage/storage-platform';
 

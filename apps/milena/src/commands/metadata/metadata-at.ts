@@ -1,7 +1,6 @@
+import { CommandFailure, dataText, type OutputFormat } from '@milena/cli-runtime';
 import { imageRecords } from '@milena/metadata';
 import { metadataAt, type HistoryPoint, type MetadataMoment } from '@milena/metadata-follower';
-import { CommandFailure } from '../../command-failure';
-import { dataText, type OutputFormat } from '../../output/printer';
 import { logFailure } from './metadata-records';
 import { shownFields } from './shown-fields';
 import { storagePlatform } from '../storage/storage-platform';

@@ -1,8 +1,7 @@
+import { CommandFailure, dataText, type OutputFormat } from '@milena/cli-runtime';
 import { UnsupportedMetadataRecord } from '@milena/metadata';
 import { UnreadableMetadataLog } from '@milena/raft-driver';
 import type { HistoryRecord } from '@milena/metadata-follower';
-import { CommandFailure } from '../../command-failure';
-import { dataText, type OutputFormat } from '../../output/printer';
 import { shownFields } from './shown-fields';
 
 /**

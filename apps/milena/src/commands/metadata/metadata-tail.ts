@@ -1,7 +1,7 @@
+import type { OutputFormat } from '@milena/cli-runtime';
 import { historyRecord, metadataHistory, type HistoryRecord } from '@milena/metadata-follower';
 import { storedBatches, storedFiles, type StoredFile } from '@milena/raft-driver';
 import type { Disk, Platform } from '@milena/platform';
-import type { OutputFormat } from '../../output/printer';
 import { logFailure, printRecord } from './metadata-records';
 import { storagePlatform } from '../storage/storage-platform';
 

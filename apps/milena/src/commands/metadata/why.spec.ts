@@ -1,8 +1,8 @@
+import type { OutputFormat } from '@milena/cli-runtime';
 import type { MetadataRecord } from '@milena/metadata';
 import { offset } from '@milena/model';
 import { commandOutcome } from '../../../test/command-outcome';
 import { batch, TemporaryMetadataLog, topic, topicId } from '../../../test/metadata-log';
-import type { OutputFormat } from '../../output/printer';
 import { whyCommand } from './why';
 
 const TRACE = '0af7651916cd43dd8448eb211c80319c';

@@ -1,6 +1,5 @@
+import { CommandFailure, dataText, type OutputFormat } from '@milena/cli-runtime';
 import { metadataHistory, why, type WhyLink, type WhySubject } from '@milena/metadata-follower';
-import { CommandFailure } from '../../command-failure';
-import { dataText, type OutputFormat } from '../../output/printer';
 import { printRecord, readingLog, recordData } from './metadata-records';
 import { storagePlatform } from '../storage/storage-platform';
 

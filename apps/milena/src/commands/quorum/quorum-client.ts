@@ -1,5 +1,5 @@
-import type { CommandConfig } from '../../kafka/client-security';
-import type { OutputFormat } from '../../output/printer';
+import type { OutputFormat } from '@milena/cli-runtime';
+import type { CommandConfig } from '@milena/cli-runtime/kafka';
 import type { QuorumAdmin } from './quorum-admin';
 import { quorumThroughBroker } from './quorum-through-broker';
 import { quorumThroughController } from './quorum-through-controller';

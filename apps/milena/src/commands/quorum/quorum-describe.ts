@@ -1,5 +1,5 @@
+import { printObject, printRows, type Column } from '@milena/cli-runtime';
 import { endpointText } from '@milena/model';
-import { printObject, printRows, type Column } from '../../output/printer';
 import type { ReplicaState } from './quorum-admin';
 import { quorumClient, type QuorumOptions } from './quorum-client';
 

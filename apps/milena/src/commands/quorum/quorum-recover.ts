@@ -1,3 +1,4 @@
+import { CommandFailure, printObject, type OutputFormat } from '@milena/cli-runtime';
 import type { NodeConfig } from '@milena/config';
 import { endpointText } from '@milena/model';
 import {
@@ -12,8 +13,6 @@ import {
   type RecoveryPlan,
   type RecoverySubject,
 } from '@milena/raft-driver';
-import { CommandFailure } from '../../command-failure';
-import { printObject, type OutputFormat } from '../../output/printer';
 import { loadNodeConfig } from '../load-node-config';
 import { storagePlatform } from '../storage/storage-platform';
 

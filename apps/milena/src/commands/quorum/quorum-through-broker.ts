@@ -1,10 +1,8 @@
+import { CommandFailure } from '@milena/cli-runtime';
+import { throwOnError, withCluster, type CommandConfig } from '@milena/cli-runtime/kafka';
 import { addRaftVoter, describeCluster, describeQuorum, removeRaftVoter } from '@milena/kafka-protocol';
 import type { ResponseOf } from '@milena/kafka-protocol';
 import { METADATA_PARTITION, ZERO_UUID } from '@milena/model';
-import { CommandFailure } from '../../command-failure';
-import type { CommandConfig } from '../../kafka/client-security';
-import { withCluster } from '../../kafka/cluster-client';
-import { throwOnError } from '../../kafka/kafka-failure';
 import { GRACE_MS, type QuorumAdmin, type QuorumState, type ReplicaState } from './quorum-admin';
 
 /** The time for which a broker waits for the quorum leader before it fails a DescribeQuorum request. */

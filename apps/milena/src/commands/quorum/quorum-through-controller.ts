@@ -1,11 +1,11 @@
+import { CommandFailure } from '@milena/cli-runtime';
+import { clientSecurity, type CommandConfig } from '@milena/cli-runtime/kafka';
 import { addVoterRpc, describeQuorumRpc, removeVoterRpc } from '@milena/cluster-protocol';
 import { errorInfo, parseEndpoint, type Endpoint, type Result } from '@milena/model';
 import { createQuorumLeaderChannel, type QuorumLeaderChannel } from '@milena/raft-driver';
 import type { RaftResponseBase } from '@milena/raft';
 import { createGrpcConnector } from '@milena/rpc';
 import { roleUri } from '@milena/security';
-import { CommandFailure } from '../../command-failure';
-import { clientSecurity, type CommandConfig } from '../../kafka/client-security';
 import { storagePlatform } from '../storage/storage-platform';
 import { GRACE_MS, type QuorumAdmin } from './quorum-admin';
 

@@ -1,7 +1,6 @@
+import { CommandFailure, printObject } from '@milena/cli-runtime';
 import { endpointText, isUuid } from '@milena/model';
 import { ownMetaProperties, UnusableLogDirectory } from '@milena/raft-driver';
-import { CommandFailure } from '../../command-failure';
-import { printObject } from '../../output/printer';
 import { loadNodeConfig } from '../load-node-config';
 import { quorumClient, type QuorumOptions } from './quorum-client';
 import { storagePlatform } from '../storage/storage-platform';

@@ -1,11 +1,8 @@
+import { CommandFailure, printRows } from '@milena/cli-runtime';
+import { throwOnError, withCluster, type ClusterClient, type ClusterOptions } from '@milena/cli-runtime/kafka';
 import { createAcls, deleteAcls, describeAcls, describeConfigs } from '@milena/kafka-protocol';
 import { aclKey, ALL_ACLS, CLUSTER_RESOURCE, numberedAcl, parseAcl, readAcl, type Acl } from '@milena/metadata';
 import { AclIndex, decideAccess, superUsersIn } from '@milena/security';
-import { CommandFailure } from '../../command-failure';
-import { withCluster, type ClusterClient } from '../../kafka/cluster-client';
-import { throwOnError } from '../../kafka/kafka-failure';
-import { printRows } from '../../output/printer';
-import type { ClusterOptions } from '../cluster-options';
 
 const BROKER_RESOURCE = 4;
 

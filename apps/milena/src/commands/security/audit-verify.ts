@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { verifyAuditLog } from '@milena/audit-log';
-import { CommandFailure } from '../../command-failure';
+import { CommandFailure } from '@milena/cli-runtime';
 
 /** `milena audit verify`. Fails unless the chain begins with the first record, or continues from the hash `since`. */
 export function verifyAuditCommand(

@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
+import { CommandFailure } from '@milena/cli-runtime';
 import { encodeMetadataRecord, type ScramMechanism } from '@milena/metadata';
 import { SCRAM_SHAPE } from '@milena/authentication';
 import { deriveScramKeys, scramHashes } from '@milena/platform-node';
-import { CommandFailure } from '../../command-failure';
 
 /** The SCRAM mechanisms, in the order of Kafka's mechanism ids, which start at 1. */
 export const SCRAM_MECHANISMS = ['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const;

@@ -1,13 +1,15 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync, readdirSync } from 'node:fs';
+import { CommandFailure } from '@milena/cli-runtime';
 import { endpointText, randomUuid } from '@milena/model';
 import { formatStorage } from '@milena/raft-driver';
 import { SERVICE_ROLES } from '@milena/security';
-import { CommandFailure } from '../../command-failure';
 import { storagePlatform } from '../storage/storage-platform';
 import { LOOPBACK_HOSTS, SecurityDirectory } from './security-directory';
 
 const ROLES = ['broker', 'controller', 'gateway', 'zookeeper'] as const;
+
+const GATEWAY_PORT = 9644;
 
 const INTERNAL_TOPIC_KEYS = ['offsets.topic', 'transaction.state.log', 'share.coordinator.state.topic'];
 
@@ -48,10 +50,10 @@ export async function initCommand(
   if (existsSync(path) && readdirSync(path).length > 0)
     throw new CommandFailure(1, `${path} is not empty; specify a new or empty directory`);
   const dir = new SecurityDirectory(path);
-  const password = await dir.make();
+  const [host = '127.0.0.1'] = hosts;
+  const password = await dir.make(server ? { 'admin.servers': endpointText({ host, port: GATEWAY_PORT }) } : {});
   if (!server) return void output.write(`The password of admin is in ${dir.path('admin.properties')}.\n${CA_ADVICE}`);
   await dir.issue('node-1', { roles: ROLES, hosts: [...hosts, ...LOOPBACK_HOSTS] });
-  const [host = '127.0.0.1'] = hosts;
   const listeners = (ports: Readonly<Record<string, number>>, at = hosts.length > 0 ? '' : host): string =>
     Object.entries(ports)
       .map(([name, port]) => `${name}://${endpointText({ host: at, port })}`)
@@ -62,7 +64,7 @@ export async function initCommand(
     ...{ 'process.roles': ROLES.join(), 'node.id': '1', 'log.dirs': data },
     ...{ listeners: listeners(ports), 'advertised.listeners': listeners(ports, host) },
     ...{ 'controller.listener.names': 'CONTROLLER', 'controller.quorum.bootstrap.servers': endpointText(endpoint) },
-    'admin.listeners': listeners({ GRPC: 9644, HTTP: 8080 }),
+    'admin.listeners': listeners({ GRPC: GATEWAY_PORT, HTTP: 8080 }),
     'zookeeper.listeners': listeners({ ZOOKEEPER: 2181, GRPC: 9095 }),
     ...dir.serverKeys({ name: 'node-1', clients: 'CLIENTS' }),
     ...(replicationFactor !== undefined &&

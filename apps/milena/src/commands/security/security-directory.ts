@@ -1,9 +1,9 @@
 import { chmodSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { clientSecurity } from '@milena/cli-runtime/kafka';
 import { propertiesText, STANDARD_AUTHORIZER } from '@milena/config';
 import { roleUri, type ServiceRole } from '@milena/security';
 import { issueCertificate, createCertificateAuthority } from '@milena/tls';
-import { clientSecurity } from '../../kafka/client-security';
 import { DEFAULT_MECHANISM, bootstrapScramRecord, newPassword, salted, SCRAM_MECHANISMS } from './credentials';
 
 const CA_VALIDITY_DAYS = 3_650;
@@ -43,8 +43,11 @@ export class SecurityDirectory {
     renameSync(temporary, this.path(name));
   }
 
-  /** Creates the CA, the operator certificate and the client configs. Resolves to the generated password of `admin`. */
-  async make(): Promise<string> {
+  /**
+   * Creates the CA, the operator certificate and the client configs. `addresses` are further keys of `admin.properties`.
+   * Resolves to the generated password of `admin`.
+   */
+  async make(addresses: Readonly<Record<string, string>> = {}): Promise<string> {
     mkdirSync(this.dir, { recursive: true });
     chmodSync(this.dir, 0o700);
     const { key, certificate } = await createCertificateAuthority({
@@ -70,7 +73,7 @@ export class SecurityDirectory {
         .map((entry) => `${entry.join('=')}\n`)
         .join(''),
     );
-    this.write('admin.properties', { ...login, ...this.#trust(), 'sasl.jaas.config': jaas });
+    this.write('admin.properties', { ...addresses, ...login, ...this.#trust(), 'sasl.jaas.config': jaas });
     return password;
   }
 

@@ -1,11 +1,8 @@
 import { text } from 'node:stream/consumers';
+import { CommandFailure, printRows } from '@milena/cli-runtime';
+import { throwOnError, withCluster, type ClusterClient, type ClusterOptions } from '@milena/cli-runtime/kafka';
 import { alterUserScramCredentials, describeUserScramCredentials, type RequestInputOf } from '@milena/kafka-protocol';
 import type { ScramMechanism } from '@milena/metadata';
-import { CommandFailure } from '../../command-failure';
-import { withCluster, type ClusterClient } from '../../kafka/cluster-client';
-import { throwOnError } from '../../kafka/kafka-failure';
-import { printRows } from '../../output/printer';
-import type { ClusterOptions } from '../cluster-options';
 import { DEFAULT_MECHANISM, newPassword, salted, SCRAM_MECHANISMS } from './credentials';
 
 /** Sends one credential change. A request may name a user only once, so each mechanism needs its own request. */

@@ -1,6 +1,5 @@
+import { CommandFailure, keyValues } from '@milena/cli-runtime';
 import { encodeMetadataRecord, METADATA_VERSION_FEATURE, SUPPORTED_FEATURES } from '@milena/metadata';
-import { CommandFailure } from '../../command-failure';
-import { keyValues } from '../key-value';
 
 /** The feature of the Raft layer. Its level is stored in a control record, not in a metadata record. */
 const KRAFT_VERSION_FEATURE = 'kraft.version';

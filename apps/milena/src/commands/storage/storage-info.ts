@@ -1,3 +1,4 @@
+import { CommandFailure, printObject, type OutputFormat } from '@milena/cli-runtime';
 import { endpointText } from '@milena/model';
 import {
   metadataDir,
@@ -10,8 +11,6 @@ import {
   type BootstrapCheckpoint,
   type MetaProperties,
 } from '@milena/raft-driver';
-import { CommandFailure } from '../../command-failure';
-import { printObject, type OutputFormat } from '../../output/printer';
 import { loadNodeConfig } from '../load-node-config';
 import { storagePlatform } from './storage-platform';
 

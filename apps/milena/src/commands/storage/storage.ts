@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto';
+import { CommandFailure, printRows, type OutputFormat } from '@milena/cli-runtime';
 import type { NodeConfig } from '@milena/config';
 import {
   CLUSTER_ID_CHARACTERS_MAX,
@@ -9,8 +10,6 @@ import {
   ZERO_UUID,
 } from '@milena/model';
 import { formatStorage, UnusableLogDirectory, type FirstVoter, type FirstVoters } from '@milena/raft-driver';
-import { CommandFailure } from '../../command-failure';
-import { printRows, type OutputFormat } from '../../output/printer';
 import { addScramRecord } from '../security/credentials';
 import { bootstrapFeatureRecords } from './bootstrap-feature-records';
 import { loadNodeConfig } from '../load-node-config';

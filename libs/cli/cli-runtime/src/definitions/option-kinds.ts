@@ -7,11 +7,13 @@ export function outputOption(): Option {
   return new Option('-o, --output <format>', 'Output format').choices(OUTPUT_FORMATS).default(byDefault);
 }
 
+/** Parses a non-negative integer of at most 15 digits. */
 export function nonNegativeInteger(text: string): number {
   if (!/^\d{1,15}$/.test(text)) throw new InvalidArgumentError('It must be a non-negative integer.');
   return Number(text);
 }
 
+/** Parses a node id from 0 to 2147483647. */
 export function nodeId(text: string): number {
   const value = nonNegativeInteger(text);
   if (value >= 2 ** 31) throw new InvalidArgumentError('It must be from 0 to 2147483647.');

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { ConnectionFlags } from './connection-flags';
-import { resolveConnection } from './resolve-connection';
+import { resolveConnection, type Connection } from './resolve-connection';
 
 const HOME = mkdtempSync(join(tmpdir(), 'milena-profiles-'));
 const directory = join(HOME, '.config', 'milena', 'profiles');
@@ -16,13 +16,18 @@ function profile(name: string, ...lines: readonly string[]): string {
 }
 
 const byDefault = profile('default', 'bootstrap.servers=default:1');
-const prod = profile('prod', 'bootstrap.servers=prod:1, prod:2', 'bootstrap.controllers=prod:3');
+const prod = profile(
+  'prod',
+  'bootstrap.servers=prod:1, prod:2',
+  'bootstrap.controllers=prod:3',
+  'admin.servers=prod:4',
+);
 const credentials = profile('credentials', 'security.protocol=SSL');
 profile('malformed', 'bootstrap.servers=no port');
 profile('misspelt', 'bootstrap.servers=a:1', 'ssl.key.pasword=hunter2', 'sasl.jaas.config=X required password=hunter2');
 
-function resolve(flags: ConnectionFlags, variables: NodeJS.ProcessEnv = {}, acceptsControllers = false) {
-  return resolveConnection(flags, { HOME, ...variables }, { acceptsControllers });
+function resolve(flags: ConnectionFlags, variables: NodeJS.ProcessEnv = {}, target: Connection['to'] = 'brokers') {
+  return resolveConnection(flags, { HOME, ...variables }, target);
 }
 
 const SERVER = { MILENA_BOOTSTRAP_SERVER: 'variable:1' };
@@ -73,7 +78,7 @@ describe('resolveConnection', () => {
     [{}, SERVER, 'brokers', 'variable:1'],
     [{ bootstrapController: 'flag:3' }, SERVER, 'controllers', 'flag:3'],
   ])('sends a quorum command with %j and %j to the %s at %s', (flags, variables, to, bootstrap) =>
-    expect(resolve(flags, variables, true)).toMatchObject({ to, bootstrap }),
+    expect(resolve(flags, variables, 'controllers')).toMatchObject({ to, bootstrap }),
   );
 
   it.each<[NodeJS.ProcessEnv, RegExp]>([
@@ -84,6 +89,21 @@ describe('resolveConnection', () => {
     [{ MILENA_BOOTSTRAP_SERVER: 'no port' }, /^MILENA_BOOTSTRAP_SERVER: must be host:port/],
     [{ ...PROD, HOME: undefined }, /neither XDG_CONFIG_HOME nor HOME/],
   ])('rejects %j', (variables, message) => expect(() => resolve({}, variables)).toThrow(message));
+
+  it.each<[ConnectionFlags, NodeJS.ProcessEnv, string, string | undefined]>([
+    [{ profile: 'none' }, {}, '127.0.0.1:9644', undefined],
+    [{}, PROD, 'prod:4', prod],
+    [{}, CONFIG, '127.0.0.1:9644', credentials],
+    [{}, { ...PROD, MILENA_ADMIN_SERVER: 'variable:4' }, 'variable:4', undefined],
+    [{ adminServer: 'flag:4', profile: 'prod' }, SERVER, 'flag:4', prod],
+  ])('sends a gateway command with %j and %j to %s', (flags, variables, bootstrap, commandConfig) =>
+    expect(resolve(flags, variables, 'gateways')).toMatchObject({ to: 'gateways', bootstrap, commandConfig }),
+  );
+
+  it.each([{}, SERVER, { MILENA_COMMAND_CONFIG: byDefault }])(
+    'does not use the local gateway if %j selects the brokers of another cluster',
+    (variables) => expect(() => resolve({}, variables, 'gateways')).toThrow(/names only brokers; set .*--admin-server/),
+  );
 
   it('names an invalid key of a profile, but not its secret', () => {
     expect(() => resolve({ profile: 'misspelt' })).toThrow(/misspelt.properties:3: sasl.jaas.config/);

@@ -1,9 +1,13 @@
 import { Option, type Command } from 'commander';
 import { CommandFailure } from '../command-failure';
-import { DEFAULT_BROKER, type ConnectionFlags } from '../connection/connection-flags';
+import { DEFAULT_BROKER, DEFAULT_GATEWAY, type ConnectionFlags } from '../connection/connection-flags';
+import { outputOption } from './option-kinds';
 import type { ProgramContext } from './program-context';
 
 const BOOTSTRAP_SERVER = '-b, --bootstrap-server <host:port>';
+
+const CALLS_GATEWAY = 'calls the admin gateway; use --admin-server';
+const ADDRESS_OPTIONS = { brokers: 'bootstrapServer', controllers: 'bootstrapController', gateways: 'adminServer' };
 
 const READS_METADATA_LOG =
   'reads the metadata log from disk, and brokers do not serve that log to clients; ' +
@@ -24,14 +28,26 @@ const LOCAL_COMMANDS: Readonly<Record<string, string>> = {
   completion: 'only prints a script; completion uses the -b of the command line that you are typing',
 };
 
-/** Adds the options that select a cluster and credentials. Every command that connects to a cluster has them. */
+/** Adds the options that select a cluster and credentials. Every command that connects to brokers has them. */
 export function addConnectionOptions(command: Command): Command {
   const sources = hasOption(command, '--bootstrap-controller') ? '' : `, ${DEFAULT_BROKER}`;
+  const description = `Brokers to connect to, comma-separated (default: MILENA_BOOTSTRAP_SERVER, the profile${sources})`;
+  return addCredentialOptions(command.option(BOOTSTRAP_SERVER, description));
+}
+
+/** Adds a subcommand with the options for connecting to brokers and for the output format. */
+export function clusterCommand(parent: Command, name: string, description: string): Command {
+  return addConnectionOptions(parent.command(name).description(description)).addOption(outputOption());
+}
+
+/** Adds the options that select an admin gateway and credentials. */
+export function addGatewayOptions(command: Command): Command {
+  const description = `Admin gateways, comma-separated (default: MILENA_ADMIN_SERVER, the profile, ${DEFAULT_GATEWAY})`;
+  return addCredentialOptions(command.option('--admin-server <host:port>', description));
+}
+
+function addCredentialOptions(command: Command): Command {
   return command
-    .option(
-      BOOTSTRAP_SERVER,
-      `Brokers to connect to, comma-separated (default: MILENA_BOOTSTRAP_SERVER, the profile${sources})`,
-    )
     .option('--command-config <file>', 'Client properties file with TLS and SASL settings (env: MILENA_COMMAND_CONFIG)')
     .addOption(
       new Option(
@@ -41,9 +57,14 @@ export function addConnectionOptions(command: Command): Command {
     );
 }
 
-/** Whether `command` has the options of `addConnectionOptions`. */
+/** Whether `command` connects to brokers, controllers or gateways. */
 export function connectsToCluster(command: Command): boolean {
   return hasOption(command, '--profile');
+}
+
+/** Whether `command` calls the admin gateway. */
+export function connectsToGateway(command: Command): boolean {
+  return hasOption(command, '--admin-server');
 }
 
 function hasOption({ options }: Command, flag: string): boolean {
@@ -52,16 +73,16 @@ function hasOption({ options }: Command, flag: string): boolean {
 
 /**
  * Prepares `command` and all its subcommands. The action of a command that connects to a cluster receives the selected
- * addresses and file as `bootstrapServer` (or `bootstrapController`) and `commandConfig`. A command that works locally
- * rejects `-b` with the reason.
+ * addresses and file as `bootstrapServer` (or `bootstrapController`, or `adminServer`) and `commandConfig`. A command
+ * that does not connect to brokers rejects `-b` with the reason.
  */
 export function prepareConnections(command: Command, context: ProgramContext, path: readonly string[] = []): void {
   for (const each of command.commands) prepareConnections(each, context, [...path, each.name()]);
   if (command.commands.length > 0) return;
-  if (connectsToCluster(command)) return void command.hook('preAction', () => setConnection(command, context));
+  if (connectsToCluster(command)) command.hook('preAction', () => setConnection(command, context));
   const name = path.join(' ');
-  const reason = LOCAL_COMMANDS[name] ?? LOCAL_COMMANDS[path[0] ?? ''];
-  if (reason === undefined) return;
+  const reason = connectsToGateway(command) ? CALLS_GATEWAY : (LOCAL_COMMANDS[name] ?? LOCAL_COMMANDS[path[0] ?? '']);
+  if (reason === undefined || hasOption(command, '--bootstrap-server')) return;
   command.addOption(new Option(BOOTSTRAP_SERVER, 'Not supported').hideHelp()).on('option:bootstrap-server', () => {
     throw new CommandFailure(2, `--bootstrap-server does not apply: milena ${name} ${reason}`);
   });
@@ -69,9 +90,10 @@ export function prepareConnections(command: Command, context: ProgramContext, pa
 
 async function setConnection(command: Command, { environment }: ProgramContext): Promise<void> {
   const { resolveConnection } = await import('../connection/resolve-connection.js');
-  const acceptsControllers = hasOption(command, '--bootstrap-controller');
-  const connection = resolveConnection(command.opts<ConnectionFlags>(), environment, { acceptsControllers });
+  const nodes = hasOption(command, '--bootstrap-controller') ? 'controllers' : 'brokers';
+  const target = connectsToGateway(command) ? 'gateways' : nodes;
+  const connection = resolveConnection(command.opts<ConnectionFlags>(), environment, target);
   if (connection.warning !== undefined) process.stderr.write(`milena: ${connection.warning}\n`);
-  command.setOptionValue(connection.to === 'brokers' ? 'bootstrapServer' : 'bootstrapController', connection.bootstrap);
+  command.setOptionValue(ADDRESS_OPTIONS[connection.to], connection.bootstrap);
   command.setOptionValue('commandConfig', connection.commandConfig);
 }

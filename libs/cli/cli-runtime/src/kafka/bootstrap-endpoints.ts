@@ -2,10 +2,10 @@ import { parseEndpoint, type Endpoint } from '@milena/model';
 import { CommandFailure } from '../command-failure';
 
 /** Parses `host:port,...`. Throws a CommandFailure if an item is malformed. */
-export function bootstrapEndpoints(text: string): Endpoint[] {
+export function bootstrapEndpoints(text: string, flag = '--bootstrap-server'): Endpoint[] {
   return text.split(',').map((item) => {
     const endpoint = parseEndpoint(item);
     if (endpoint !== undefined) return endpoint;
-    throw new CommandFailure(2, `--bootstrap-server ${text}: must be host:port,...`);
+    throw new CommandFailure(2, `${flag} ${text}: must be host:port,...`);
   });
 }

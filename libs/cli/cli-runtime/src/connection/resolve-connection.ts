@@ -2,13 +2,13 @@ import { statSync } from 'node:fs';
 import { parseEndpoint } from '@milena/model';
 import { CommandFailure } from '../command-failure';
 import { clientProperties } from '../kafka/client-security';
-import { DEFAULT_BROKER, DEFAULT_CONTROLLER, type ConnectionFlags } from './connection-flags';
+import { DEFAULT_BROKER, DEFAULT_CONTROLLER, DEFAULT_GATEWAY, type ConnectionFlags } from './connection-flags';
 import { NO_PROFILE, profileFile } from './profile-file';
 
 /** The cluster that a command connects to, and its credentials. */
 export interface Connection {
-  /** Whether `bootstrap` lists brokers or controllers. */
-  readonly to: 'brokers' | 'controllers';
+  /** Whether `bootstrap` lists brokers, controllers or admin gateways. */
+  readonly to: 'brokers' | 'controllers' | 'gateways';
   /** Addresses, as `host:port,...`. */
   readonly bootstrap: string;
   /** Path of the client properties file with the TLS and SASL settings; undefined for plaintext. */
@@ -19,30 +19,29 @@ export interface Connection {
 
 type Address = Pick<Connection, 'to' | 'bootstrap'>;
 
+/** The nodes that a command connects to. A quorum command, with `controllers`, also works through brokers. */
+type Target = Connection['to'];
+
+const DEFAULTS = { brokers: DEFAULT_BROKER, controllers: DEFAULT_CONTROLLER, gateways: DEFAULT_GATEWAY };
+const KEYS = { brokers: 'bootstrap.servers', controllers: 'bootstrap.controllers', gateways: 'admin.servers' };
+
 /**
- * Selects a command's cluster and credentials from its flags, else the environment, else a profile. With
- * `acceptsControllers` the result may name controllers. An empty variable counts as unset. Throws a CommandFailure with
- * exit code 2 if the selected file is missing or invalid.
+ * Selects a command's cluster and credentials from its flags, else the environment, else a profile. An empty variable
+ * counts as unset. Throws a CommandFailure with exit code 2 if the selected file is missing or invalid.
  *
  * Only `--profile` combines a profile with an address from elsewhere. MILENA_PROFILE and the default profile apply
  * completely or not at all, so that their credentials never reach another cluster, and other credentials never reach
  * their cluster.
  */
-export function resolveConnection(
-  flags: ConnectionFlags,
-  environment: NodeJS.ProcessEnv,
-  { acceptsControllers }: { readonly acceptsControllers: boolean },
-): Connection {
+export function resolveConnection(flags: ConnectionFlags, environment: NodeJS.ProcessEnv, target: Target): Connection {
   const variables = flags.profile === undefined ? environment : {};
-  const address = givenAddress(flags, variables);
+  const address = target === 'gateways' ? givenGateway(flags, variables) : givenAddress(flags, variables);
   const commandConfig = flags.commandConfig ?? (variables['MILENA_COMMAND_CONFIG'] || undefined);
   const name = flags.profile ?? (variables['MILENA_PROFILE'] || undefined);
-  const local: Address = acceptsControllers
-    ? { to: 'controllers', bootstrap: DEFAULT_CONTROLLER }
-    : { to: 'brokers', bootstrap: DEFAULT_BROKER };
+  const local: Address = { to: target, bootstrap: DEFAULTS[target] };
 
   if (flags.profile === undefined && (address !== undefined || commandConfig !== undefined)) {
-    const selected = address ?? addressInFile(commandConfig, acceptsControllers) ?? local;
+    const selected = address ?? addressInFile(commandConfig, target) ?? local;
     if (name === undefined || name === NO_PROFILE) return { ...selected, commandConfig };
     const reason = address === undefined ? 'a client properties file is given' : 'an address is given';
     const warning = `ignoring MILENA_PROFILE because ${reason}; to use the profile, pass --profile ${name}`;
@@ -51,8 +50,9 @@ export function resolveConnection(
 
   const file = profileFile(name, environment);
   if (file === undefined) return { ...(address ?? local), commandConfig: undefined };
-  const selected = address ?? addressInFile(file, acceptsControllers);
-  if (selected === undefined) throw new CommandFailure(2, `profile ${file}: bootstrap.servers is not set`);
+  const selected = address ?? addressInFile(file, target);
+  const key = target === 'gateways' ? KEYS.gateways : KEYS.brokers;
+  if (selected === undefined) throw new CommandFailure(2, `profile ${file}: ${key} is not set`);
   return { ...selected, commandConfig: file };
 }
 
@@ -63,13 +63,28 @@ function givenAddress(flags: ConnectionFlags, variables: NodeJS.ProcessEnv): Add
   return text ? { to: 'brokers', bootstrap: addressList(text, 'MILENA_BOOTSTRAP_SERVER') } : undefined;
 }
 
-function addressInFile(file: string | undefined, acceptsControllers: boolean): Address | undefined {
+function givenGateway(flags: ConnectionFlags, variables: NodeJS.ProcessEnv): Address | undefined {
+  if (flags.adminServer !== undefined) return { to: 'gateways', bootstrap: flags.adminServer };
+  const text = variables['MILENA_ADMIN_SERVER'];
+  if (text) return { to: 'gateways', bootstrap: addressList(text, 'MILENA_ADMIN_SERVER') };
+  if (variables['MILENA_BOOTSTRAP_SERVER']) throw noGateway('MILENA_BOOTSTRAP_SERVER', 'MILENA_ADMIN_SERVER');
+  return undefined;
+}
+
+/** If only the brokers are named, any other gateway address may belong to a different cluster. */
+function noGateway(source: string, setting: string): CommandFailure {
+  const problem = `this command needs the admin gateway, but ${source} names only brokers`;
+  return new CommandFailure(2, `${problem}; set ${setting} or pass --admin-server`);
+}
+
+function addressInFile(file: string | undefined, target: Target): Address | undefined {
   // A pipe, as in `--command-config <(...)`, can be read only once, and the command needs it for the credentials.
   if (file === undefined || statSync(file, { throwIfNoEntry: false })?.isFIFO() === true) return undefined;
   const keys = clientProperties(file);
-  const to = acceptsControllers && keys.get('bootstrap.controllers') ? 'controllers' : 'brokers';
-  const key = to === 'controllers' ? 'bootstrap.controllers' : 'bootstrap.servers';
+  const to = target === 'controllers' && !keys.get(KEYS.controllers) ? 'brokers' : target;
+  const key = KEYS[to];
   const text = keys.get(key);
+  if (to === 'gateways' && !text && keys.get(KEYS.brokers)) throw noGateway(file, `${key} in that file`);
   return text ? { to, bootstrap: addressList(text, `${file}: ${key}`) } : undefined;
 }
 

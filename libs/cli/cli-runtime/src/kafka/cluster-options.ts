@@ -1,4 +1,4 @@
-import type { CommandConfig } from '../kafka/client-security';
+import type { CommandConfig } from './client-security';
 import type { OutputFormat } from '../output/printer';
 
 /** Options of every command that connects to brokers. */

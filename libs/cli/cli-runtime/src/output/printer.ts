@@ -51,7 +51,7 @@ export function tableText<Row>(rows: readonly Row[], columns: readonly Column<Ro
     columns.map(({ heading }) => heading),
     ...rows.map((row) => columns.map(({ cell }) => `${cell(row)}`)),
   ];
-  const widths = columns.map((_, index) => Math.max(...lines.map((line) => line[index]?.length ?? 0)));
+  const widths = columns.map((_, index) => lines.reduce((most, line) => Math.max(most, line[index]?.length ?? 0), 0));
   const padded = (line: readonly string[]) => line.map((cell, index) => cell.padEnd(widths[index] ?? 0));
   return `${lines.map((line) => padded(line).join('  ').trimEnd()).join('\n')}\n`;
 }

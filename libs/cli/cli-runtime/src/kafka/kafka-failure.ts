@@ -34,10 +34,14 @@ export function throwOnError(subject: string, code: number, message?: string | n
 
 /** Converts a Kafka error to a CommandFailure. `subject` names the resource of the request. */
 export function kafkaFailure(subject: string, name: ErrorName, message?: string | null): CommandFailure {
-  const text = message || errorInfo(name).text;
-  const hint = HINTS[name];
-  const description = hint === undefined ? text : `${text.replace(/\.$/, '')}; ${hint}`;
+  const description = withHint(name, message || errorInfo(name).text);
   return new CommandFailure(exitCodeOf(name), `${subject}: ${name}: ${description}`);
+}
+
+/** Appends the next step for the error `name` to its message, if there is one. */
+export function withHint(name: ErrorName, text: string): string {
+  const hint = HINTS[name];
+  return hint === undefined ? text : `${text.replace(/\.$/, '')}; ${hint}`;
 }
 
 function exitCodeOf(name: ErrorName): FailureExitCode {

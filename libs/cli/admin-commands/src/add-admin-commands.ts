@@ -1,0 +1,7 @@
+import type { Command } from 'commander';
+import { addClusterCommands } from './cluster/cluster-definitions';
+
+/** Adds the commands that call the admin gateway. Each definition imports its implementation only when it runs. */
+export function addAdminCommands(program: Command): void {
+  addClusterCommands(program);
+}

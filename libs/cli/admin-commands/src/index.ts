@@ -1,0 +1,1 @@
+export { addAdminCommands } from './add-admin-commands';

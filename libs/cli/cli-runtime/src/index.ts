@@ -1,0 +1,15 @@
+export { CommandFailure } from './command-failure';
+export { DEFAULT_CONTROLLER, type ConnectionFlags, type GatewayOptions } from './connection/connection-flags';
+export { AdminCommand, adminCommand, commandGroup, type Example } from './definitions/admin-command';
+export {
+  addConnectionOptions,
+  clusterCommand,
+  connectsToCluster,
+  connectsToGateway,
+  prepareConnections,
+} from './definitions/connection-options';
+export { keyValues } from './definitions/key-value';
+export { count, countOrNone, nodeId, nonNegativeInteger, outputOption, repeated } from './definitions/option-kinds';
+export { partitionNumber, placement } from './definitions/partition-numbers';
+export { type ProgramContext } from './definitions/program-context';
+export { dataText, printObject, printRows, tableText, type Column, type OutputFormat } from './output/printer';
