@@ -42,6 +42,7 @@ import { CALL_ID_KEY, incomingCallId } from './incoming-call-id';
 import { deserializeBytes, serializeBytes } from './pass-through';
 import { PeerConnections, type PeerConnection } from './peer-connections';
 import { createReflection, REFLECTION_METHODS } from './reflection/reflection-service';
+import { serveResponseStream, type ResponseStreamHandler } from './response-stream';
 import { acceptServerStream } from './server-stream';
 import { runUnaryHandler, respondWith } from './server-unary';
 import { detectProtocol, type DetectedConnection, type ServerTlsMode } from './detect-protocol';
@@ -59,7 +60,7 @@ export interface GrpcServerOptions extends ServerTlsMode {
   /** Decides whether a TLS connection may make calls at all, for a handshake that also accepts clients of a shared protocol. */
   readonly admitsConnection?: (secured: TlsConnection) => boolean;
   /**
-   * Authenticates a call of a registered unary method before its message is read. The handler receives the principal.
+   * Authenticates a unary or server-streaming call before its message is read. The handler receives the principal.
    */
   readonly identify?: AuthenticateCaller;
   /** Checks the HTTP/2 headers of every call before any other processing, including health and reflection calls. */
@@ -92,6 +93,8 @@ export interface GrpcServerOptions extends ServerTlsMode {
  * A gRPC server with which other code registers methods. It offers reflection (v1 and v1alpha) for all its services.
  */
 export interface GrpcServer extends ServiceHost {
+  /** Registers a server-streaming method. The server must have `identify`. */
+  responseStream(method: string, handler: ResponseStreamHandler): void;
   /** Serves a second protocol on the same port. Call it before `start`. */
   share(protocol: SharedPort): void;
   /** Starts listening and resolves to the bound endpoint. Rejects with the system error, e.g. EADDRINUSE. */
@@ -146,6 +149,7 @@ interface Listening {
 class RegisteringServer implements GrpcServer {
   readonly #unary = new Map<string, ServedUnary>();
   readonly #streams = new Map<string, StreamAcceptor>();
+  readonly #responseStreams = new Map<string, ResponseStreamHandler>();
   readonly #observe: ObserveCall;
   readonly #logger: Logger;
   #listening: Listening | undefined;
@@ -171,6 +175,11 @@ class RegisteringServer implements GrpcServer {
     this.#streams.set(method, accept);
   }
 
+  responseStream(method: string, handler: ResponseStreamHandler): void {
+    this.#checkNew(method);
+    this.#responseStreams.set(method, handler);
+  }
+
   share(protocol: SharedPort): void {
     invariant(this.#listening === undefined, 'a port is shared before the server starts');
     this.#shared = protocol;
@@ -182,6 +191,7 @@ class RegisteringServer implements GrpcServer {
     guardStreams(grpc, this.options.checkHeaders);
     const connections = new PeerConnections();
     for (const [method, handler] of this.#unary) this.#registerUnary(grpc, connections, method, handler);
+    for (const [method, handler] of this.#responseStreams) this.#registerResponses(grpc, connections, method, handler);
     const { maxQueuedBytes = 64 * MIB } = this.options;
     for (const [method, accept] of this.#streams) {
       this.#registerStream(grpc, connections, { method, accept, maxQueuedBytes });
@@ -291,13 +301,17 @@ class RegisteringServer implements GrpcServer {
   }
 
   #serviceNames(): readonly string[] {
-    const names = new Set([...this.#unary.keys(), ...this.#streams.keys()].map((path) => path.split('/')[1] ?? ''));
+    const names = new Set(this.#paths().map((path) => path.split('/')[1] ?? ''));
     if (this.options.health !== undefined) names.add(Health.typeName);
     return [...names];
   }
 
+  #paths(): readonly string[] {
+    return [...this.#unary.keys(), ...this.#streams.keys(), ...this.#responseStreams.keys()];
+  }
+
   #checkNew(method: string): void {
-    invariant(!this.#unary.has(method) && !this.#streams.has(method), 'a method is registered only once', { method });
+    invariant(!this.#paths().includes(method), 'a method is registered only once', { method });
     invariant(this.#listening === undefined, 'methods are registered before the server starts', { method });
   }
 
@@ -319,19 +333,7 @@ class RegisteringServer implements GrpcServer {
   #registerUnary(grpc: Server, connections: PeerConnections, method: string, handler: ServedUnary): void {
     const { identify } = this.options;
     const response = (call: UnaryCall, respond: sendUnaryData<Uint8Array>): void => {
-      const [traceparent] = call.metadata.get('traceparent');
-      const parent = incomingTrace(traceparent);
-      const connection = connections.find(call.getPeer());
-      const observed = this.#begin(method, connection, true, parent);
-      const { trace } = observed;
-      const callId = incomingCallId(call.metadata.get(CALL_ID_KEY)[0]);
-      const [authorization] = call.metadata.get('authorization');
-      const context: CallContext = {
-        ...connection.context,
-        ...(typeof authorization === 'string' ? { authorization } : {}),
-        ...(trace === undefined ? {} : { trace }),
-        ...(callId === undefined ? {} : { callId }),
-      };
+      const { context, connection, observed } = this.#beginCall(method, call, connections);
       const carryOut = () => {
         if ('request' in call) return handler(call.request, context, connection);
         invariant(
@@ -355,6 +357,39 @@ class RegisteringServer implements GrpcServer {
       deserializeBytes,
       identify === undefined ? 'unary' : 'clientStream',
     );
+  }
+
+  #registerResponses(grpc: Server, connections: PeerConnections, method: string, handler: ResponseStreamHandler): void {
+    const { identify } = this.options;
+    invariant(identify !== undefined, 'a server with server-streaming methods authenticates its callers', { method });
+    const response = (call: ServerDuplexStream<Uint8Array, Uint8Array>): void => {
+      const begun = this.#beginCall(method, call, connections);
+      const admitted: ResponseStreamHandler = (request, caller, responses) =>
+        this.#admits(method, caller) && begun.connection.authenticate()
+          ? handler(request, caller, responses)
+          : Promise.resolve({ ok: false, error: notAdmitted(method) });
+      void serveResponseStream(call, admitted, { ...begun, identify });
+    };
+    // A bidirectional stream is identical on the wire, and lets `identify` run before the request is read.
+    grpc.register(method, response, serializeBytes, deserializeBytes, 'bidi');
+  }
+
+  /** Reads the headers of a call that has one request, and starts to measure and trace it. */
+  #beginCall(method: string, call: Pick<UnaryCall, 'metadata' | 'getPeer'>, connections: PeerConnections) {
+    const [traceparent] = call.metadata.get('traceparent');
+    const parent = incomingTrace(traceparent);
+    const connection = connections.find(call.getPeer());
+    const observed = this.#begin(method, connection, true, parent);
+    const { trace } = observed;
+    const callId = incomingCallId(call.metadata.get(CALL_ID_KEY)[0]);
+    const [authorization] = call.metadata.get('authorization');
+    const context: CallContext = {
+      ...connection.context,
+      ...(typeof authorization === 'string' ? { authorization } : {}),
+      ...(trace === undefined ? {} : { trace }),
+      ...(callId === undefined ? {} : { callId }),
+    };
+    return { context, connection, observed };
   }
 
   #registerStream(grpc: Server, connections: PeerConnections, { method, accept, maxQueuedBytes }: ServedStream): void {

@@ -3,6 +3,7 @@ export { createGrpcServer, listenErrorText, type GrpcServer, type GrpcServerOpti
 export { createCallInstruments, type ObserveCall } from './call-instruments';
 export { grpcStatusCode } from './grpc-status';
 export type { AuthenticateCaller } from './authenticated-call';
+export { STREAM_FLUSH_TIMEOUT_MS } from './response-stream';
 export { rethrowOutside } from './pass-through';
 export { failureDetails } from './failure-details';
 export { createHealthService, OVERALL_HEALTH, type HealthService } from './health-service';

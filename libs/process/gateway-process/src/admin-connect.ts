@@ -1,4 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { PassThrough } from 'node:stream';
+import type { DescMessage, DescMethod, MessageInitShape } from '@bufbuild/protobuf';
 import {
   type Code,
   ConnectError,
@@ -11,7 +13,7 @@ import { universalRequestFromNodeRequest, universalResponseToNodeResponse } from
 import type { UniversalHandler, UniversalServerResponse } from '@connectrpc/connect/protocol';
 import { codeToHttpStatus, errorToJsonBytes } from '@connectrpc/connect/protocol-connect';
 import { REQUEST_BYTES_MAX, type GatewayServer } from '@milena/gateway-server';
-import { errorInfo, type Failure } from '@milena/model';
+import { errorInfo, invariant, type Failure } from '@milena/model';
 import { incomingTrace, statusOf, type CallContext, type Logger, type Platform } from '@milena/platform';
 import {
   createCallInstruments,
@@ -19,6 +21,7 @@ import {
   grpcStatusCode,
   methodPath,
   rethrowOutside,
+  STREAM_FLUSH_TIMEOUT_MS,
   type AuthenticateCaller,
   type ObserveCall,
 } from '@milena/rpc';
@@ -26,13 +29,28 @@ import { withErrorDetails } from './connect-error-details';
 import { adminCaller } from './identify-callers';
 
 type Method = GatewayServer['methods'][number];
+type Stream = GatewayServer['streams'][number];
 
 /** Maximum timeout that a caller may request. */
 const TIMEOUT_MS_MAX = 60_000;
-/** Maximum number of concurrent calls. Together with the body size limit, this bounds memory use. */
+/** Maximum timeout of a stream: the longest delay of a timer. */
+const STREAM_TIMEOUT_MS_MAX = 2 ** 31 - 1;
+/** Idle time after which TCP probes the client of a stream, so that a lost client does not hold its stream for ever. */
+const STREAM_KEEP_ALIVE_MS = 30_000;
+/**
+ * Maximum number of concurrent calls. Together with the body size limit, this bounds memory use. A stream counts only
+ * until its request has been read; from then on `admin.max.streams` applies.
+ */
 const CALLS_MAX = 128;
 const MESSAGE_CHARACTERS_MAX = 1024;
 const CALLER = createContextKey<CallContext>({ peer: 'unknown' });
+/** The HTTP response of a stream, and the function that stops counting the stream against `CALLS_MAX`. */
+const EXCHANGE = createContextKey<Exchange | undefined>(undefined);
+
+interface Exchange {
+  readonly response: ServerResponse;
+  readonly release: () => void;
+}
 
 /**
  * Handles an HTTP request of the Connect protocol. Any other request gets a plain-text error. `onAuthenticated` may
@@ -51,12 +69,12 @@ export type ConnectHandler = (
  * an uncaught exception on a request without a valid Host header.
  */
 export function createAdminConnect(
-  methods: readonly Method[],
+  { methods, streams }: Pick<GatewayServer, 'methods' | 'streams'>,
   identify: AuthenticateCaller,
   { tracer, meter, logger }: Pick<Platform, 'tracer' | 'meter' | 'logger'>,
 ): ConnectHandler {
   const observe = createCallInstruments({ side: 'server', system: 'connectrpc', tracer, meter, startsTraces: true });
-  const router = createConnectRouter({
+  const options = {
     grpc: false,
     grpcWeb: false,
     // Reject compressed bodies: they could be decompression bombs.
@@ -66,16 +84,23 @@ export function createAdminConnect(
     // A misspelled field must fail instead of changing the request's meaning. Responses include default values, so
     // their shape is constant.
     jsonOptions: { ignoreUnknownFields: false, alwaysEmitImplicit: true },
-  });
+  };
+  const router = createConnectRouter(options);
   for (const each of methods) {
     router.rpc(each.method, (request, context: HandlerContext) => handleCall(each, request, context, observe));
   }
+  for (const each of streams) {
+    router.rpc(each.method, (request, context) => handleStream(each, request, context, { observe, identify }), {
+      ...options,
+      maxTimeoutMs: STREAM_TIMEOUT_MS_MAX,
+    });
+  }
   const routes = new Map(router.handlers.map((handler) => [handler.requestPath, handler]));
-  let callsInFlight = 0;
+  const inFlight = new Set<ServerResponse>();
   return async (request, response, caller, onAuthenticated) => {
     const [path = ''] = (request.url ?? '').split('?', 1);
     const route = routes.get(path);
-    if (route === undefined) return sendTextError(response, 404, pathsText(methods));
+    if (route === undefined) return sendTextError(response, 404, pathsText([...methods, ...streams]));
     // Authenticate before reading the body, so that unauthenticated clients do not count against `CALLS_MAX`.
     const principal = await identify(caller);
     if (!principal.ok) {
@@ -84,14 +109,58 @@ export function createAdminConnect(
     }
     onAuthenticated();
     if (request.socket.destroyed) return;
-    if (callsInFlight === CALLS_MAX) {
+    if (inFlight.size === CALLS_MAX) {
       response.setHeader('retry-after', '1');
       return sendTextError(response, 503, 'too many concurrent calls\n');
     }
-    callsInFlight += 1;
-    response.once('close', () => (callsInFlight -= 1));
-    await serve(route, request, response, { caller: { ...caller, principal: principal.value }, logger });
+    inFlight.add(response);
+    const release = (): void => void inFlight.delete(response);
+    response.once('close', release);
+    await serve(route, request, response, { caller: { ...caller, principal: principal.value }, logger, release });
   };
+}
+
+function beginCall(method: DescMethod, context: HandlerContext, observe: ObserveCall) {
+  const parent = incomingTrace(context.requestHeader.get('traceparent'));
+  const observed = observe({ method: methodPath(method), parent, traced: true, attributes: {} });
+  const { trace } = observed;
+  return { call: { ...context.values.get(CALLER), ...(trace === undefined ? {} : { trace }) }, observed };
+}
+
+async function* handleStream(
+  stream: Stream,
+  request: Parameters<Stream['serve']>[0],
+  context: HandlerContext,
+  { observe, identify }: { readonly observe: ObserveCall; readonly identify: AuthenticateCaller },
+): AsyncGenerator<MessageInitShape<DescMessage>> {
+  const { call, observed } = beginCall(stream.method, context, observe);
+  const exchange = context.values.get(EXCHANGE);
+  invariant(exchange !== undefined, 'a stream has an HTTP response');
+  exchange.release();
+  exchange.response.socket?.setKeepAlive(true, STREAM_KEEP_ALIVE_MS);
+  const messages = new PassThrough({ objectMode: true, highWaterMark: 1 });
+  const serving = stream.serve(request, adminCaller(call), {
+    signal: context.signal,
+    send: (message) => new Promise((resolve) => messages.write(message, () => resolve())),
+    authenticate: () => identify(call),
+  });
+  // This generator is suspended while the client does not read, so the end must be handled outside of it.
+  serving.then((outcome) => {
+    observed.end(outcome.ok ? undefined : statusOf(outcome.error));
+    messages.end();
+    closeUnlessFlushed(exchange.response);
+  }, rethrowOutside);
+  yield* messages as AsyncIterable<MessageInitShape<DescMessage>>;
+  const outcome = await serving;
+  if (!outcome.ok) throw connectError(outcome.error);
+  if (context.signal.aborted) throw ConnectError.from(context.signal.reason);
+}
+
+/** Closes the connection of a stream that has ended, if the client does not read the remaining messages in time. */
+function closeUnlessFlushed(response: ServerResponse): void {
+  if (response.destroyed) return;
+  const timer = setTimeout(() => response.destroy(), STREAM_FLUSH_TIMEOUT_MS).unref();
+  response.once('close', () => clearTimeout(timer));
 }
 
 async function handleCall(
@@ -100,10 +169,7 @@ async function handleCall(
   context: HandlerContext,
   observe: ObserveCall,
 ) {
-  const parent = incomingTrace(context.requestHeader.get('traceparent'));
-  const observed = observe({ method: methodPath(method), parent, traced: true, attributes: {} });
-  const { trace } = observed;
-  const call = { ...context.values.get(CALLER), ...(trace === undefined ? {} : { trace }) };
+  const { call, observed } = beginCall(method, context, observe);
   const answering = response(request, adminCaller(call)).catch((error: unknown) => {
     rethrowOutside(error);
     throw error;
@@ -147,17 +213,17 @@ async function serve(
   route: UniversalHandler,
   request: IncomingMessage,
   response: ServerResponse,
-  { caller, logger }: { readonly caller: CallContext; readonly logger: Logger },
+  { caller, logger, release }: { readonly caller: CallContext; readonly logger: Logger; readonly release: () => void },
 ): Promise<void> {
   if (!route.allowedMethods.includes(request.method ?? '')) {
     response.setHeader('allow', route.allowedMethods.join(', '));
     return sendTextError(response, 405, `method not allowed: use ${route.allowedMethods.join(' or ')}\n`);
   }
   try {
-    const outcome = await route(
-      universalRequestFromNodeRequest(request, response, undefined, createContextValues().set(CALLER, caller)),
-    );
-    if (outcome.status === 415) return sendTextError(response, 415, 'the content-type must be application/json\n');
+    const values = createContextValues().set(CALLER, caller).set(EXCHANGE, { response, release });
+    const outcome = await route(universalRequestFromNodeRequest(request, response, undefined, values));
+    const type = route.method.methodKind === 'unary' ? 'application/json' : 'application/connect+json';
+    if (outcome.status === 415) return sendTextError(response, 415, `the content-type must be ${type}\n`);
     await universalResponseToNodeResponse(await withDetails(outcome), response);
   } catch (error) {
     // The client disconnected or sent an invalid Host header. Neither affects other clients.
@@ -191,7 +257,7 @@ function sendTextError(response: ServerResponse, status: number, text: string): 
   response.writeHead(status, headers).end(text);
 }
 
-function pathsText(methods: readonly Method[]): string {
+function pathsText(methods: readonly (Method | Stream)[]): string {
   const paths = methods.map(({ method }) => `POST ${methodPath(method)}`);
   return ['Milena admin API. JSON in, JSON out:', ...paths, ''].join('\n');
 }

@@ -85,19 +85,20 @@ export class GatewayProcess {
         limits: admissionLimits(config.server, CONNECTIONS_MAX[listener]),
         ...outputs,
       });
+    const identifyGrpc = identifyCallers(this.#gateway, security, 'GRPC');
     this.#grpc = createGrpcServer({
       ...admin.grpc,
       ...outputs,
       handshake: security.handshake('GRPC', ['h2']),
       admission: admission('GRPC'),
-      identify: identifyCallers(this.#gateway, security, 'GRPC'),
+      identify: identifyGrpc,
       checkHeaders: (headers) => hosts.grpc.rejection(headers),
       maxReceiveBytes: REQUEST_BYTES_MAX,
       startsTraces: true,
       health: this.#health,
     });
-    serveAdminGrpc(this.#grpc, this.#gateway.methods);
-    const handle = createAdminConnect(this.#gateway.methods, identifyCallers(this.#gateway, security, 'HTTP'), outputs);
+    serveAdminGrpc(this.#grpc, this.#gateway, identifyGrpc);
+    const handle = createAdminConnect(this.#gateway, identifyCallers(this.#gateway, security, 'HTTP'), outputs);
     this.#http = createAdminHttpServer({
       ...admin.http,
       reject: (request, response) => hosts.http.reject(request, response),
@@ -149,6 +150,7 @@ export class GatewayProcess {
     this.#isReady = false;
     this.#timer?.cancel();
     this.#reportHealth(false);
+    this.#gateway.endStreams();
     await Promise.all([this.#grpc.stop(DRAIN_MS), this.#http.stop(DRAIN_MS)]);
     this.#gateway.stop();
     this.#channel.close();
@@ -168,7 +170,8 @@ export class GatewayProcess {
   }
 
   #reportHealth(isServing: boolean): void {
-    const services = new Set(this.#gateway.methods.map(({ method }) => method.parent.typeName));
+    const { methods, streams } = this.#gateway;
+    const services = new Set([...methods, ...streams].map(({ method }) => method.parent.typeName));
     for (const service of [OVERALL_HEALTH, ...services]) this.#health.setServing(service, isServing);
   }
 }

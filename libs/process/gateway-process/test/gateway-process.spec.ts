@@ -476,7 +476,7 @@ describe('the callers of a gateway', () => {
   it('are rejected over HTTP before the request body is read', async () => {
     const methods = [{ method: TopicService.method.listTopics, handle: () => Promise.resolve(success({})) }];
     const noMember = () => Promise.resolve(failure('SASL_AUTHENTICATION_FAILED', 'who?'));
-    const handle = createAdminConnect(methods, noMember, outputs);
+    const handle = createAdminConnect({ methods, streams: [] }, noMember, outputs);
     const admission = new ConnectionAdmission({ listener: 'HTTP', limits: DEFAULT_ADMISSION_LIMITS, ...outputs });
     const served = {
       handle,

@@ -11,7 +11,7 @@ export interface AdminCaller {
   /** The caller's address, as `host:port`. */
   readonly remoteAddress: string;
   /** The trace context of the call; undefined if the call is not traced. */
-  readonly trace?: TraceContext;
+  readonly trace?: TraceContext | undefined;
 }
 
 /** The context of an admin API call: its caller and the caller's authorization. */
@@ -19,8 +19,29 @@ export interface AdminCall extends AdminCaller {
   readonly access: Access;
 }
 
-/** One unary method of the admin API, independent of the transport. */
-export interface AdminMethod<Call = AdminCall> {
+/**
+ * The context of a server-streaming call. `access` follows the ACLs while the stream runs, so a handler that filters by
+ * ACL must read `call.access` again for each message.
+ */
+export interface AdminStreamCall extends AdminCall {
+  /** Aborted when the stream has ended, for any reason. */
+  readonly signal: AbortSignal;
+  /** Waits `ms` milliseconds. Resolves to false as soon as the stream has ended; the handler must then return. */
+  sleep(ms: number): Promise<boolean>;
+}
+
+/** One method of the admin API, independent of the transport. */
+export type AdminMethod = UnaryMethod | StreamingMethod;
+
+/** A server-streaming method of the admin API. */
+export interface StreamingMethod {
+  readonly method: DescMethod & { readonly methodKind: 'server_streaming' };
+  /** Returns the messages of one stream. The next one is requested only after the transport has taken the last one. */
+  open(request: MessageShape<DescMessage>, call: AdminStreamCall): AsyncIterable<Result<MessageInitShape<DescMessage>>>;
+}
+
+/** A unary method of the admin API. */
+export interface UnaryMethod<Call = AdminCall> {
   readonly method: DescMethod & { readonly methodKind: 'unary' };
   /**
    * Handles a request of the method's input type and returns the fields of its output type. Never rejects because of
@@ -46,9 +67,16 @@ export type AdminResponse<S extends AdminServiceDescriptor, Name extends keyof S
   Result<Response<S, Name>>
 >;
 
+/** The return type of the handler of a server-streaming method. A failure ends the stream with that error. */
+export type AdminStream<S extends AdminServiceDescriptor, Name extends keyof S['method']> = AsyncIterable<
+  Result<Response<S, Name>>
+>;
+
 /** A handler for every method of a service, keyed by the methods' TypeScript names. */
 export type AdminHandlers<S extends AdminServiceDescriptor> = {
-  readonly [Name in keyof S['method']]: (request: AdminRequest<S, Name>, call: AdminCall) => AdminResponse<S, Name>;
+  readonly [Name in keyof S['method']]: S['method'][Name]['methodKind'] extends 'server_streaming'
+    ? (request: AdminRequest<S, Name>, call: AdminStreamCall) => AdminStream<S, Name>
+    : (request: AdminRequest<S, Name>, call: AdminCall) => AdminResponse<S, Name>;
 };
 
 /** Pairs the methods of a service with their handlers. */
@@ -56,17 +84,31 @@ export function adminMethods<S extends AdminServiceDescriptor>(
   service: S,
   handlers: AdminHandlers<S>,
 ): readonly AdminMethod[] {
-  return Object.entries(service.method).map(([name, method]) => {
-    invariant(isUnary(method), 'the admin API has unary methods only', { service: service.typeName, name });
+  return Object.entries(service.method).map(([name, method]): AdminMethod => {
     // The descriptor's values match its types, but the compiler cannot prove that.
-    const handler = handlers[name as keyof S['method']] as unknown as AdminMethod['handle'];
+    const handler: unknown = handlers[name as keyof S['method']];
+    if (isKind(method, 'server_streaming')) {
+      const open = handler as StreamingMethod['open'];
+      return {
+        method,
+        async *open(request, call) {
+          const invalid = tooManyElements(method.input, request);
+          yield* invalid === undefined ? open(request, call) : [invalid];
+        },
+      };
+    }
+    invariant(isKind(method, 'unary'), 'the admin API has no client streams', { service: service.typeName, name });
+    const handle = handler as UnaryMethod['handle'];
     return {
       method,
-      handle: async (request, call) => tooManyElements(method.input, request) ?? (await handler(request, call)),
+      handle: async (request, call) => tooManyElements(method.input, request) ?? (await handle(request, call)),
     };
   });
 }
 
-function isUnary(method: DescMethod): method is AdminMethod['method'] {
-  return method.methodKind === 'unary';
+function isKind<Kind extends DescMethod['methodKind']>(
+  method: DescMethod,
+  kind: Kind,
+): method is DescMethod & { readonly methodKind: Kind } {
+  return method.methodKind === kind;
 }

@@ -12,7 +12,7 @@ import {
   type RaftDriver,
 } from '@milena/raft-driver';
 import { Authorizer, type AdmitChange, type Audit } from '@milena/security';
-import type { AdminCaller, AdminMethod } from './admin-method';
+import type { AdminCaller, UnaryMethod } from './admin-method';
 import { BrokerCalls } from './broker-calls';
 import { brokerService } from './cluster/broker-service';
 import { clusterService } from './cluster/cluster-service';
@@ -25,8 +25,22 @@ import { quorumService } from './cluster/quorum-service';
 import { readMetadata } from './read-metadata';
 import { aclService } from './security/acl-service';
 import { guarded } from './security/permissions';
+import { OpenStreams } from './streams/open-streams';
+import { servedStream, type ServedStream } from './streams/served-stream';
 import { createMutationQuota } from './topics/mutation-quota';
 import { topicService } from './topics/topic-service';
+
+const SERVICES = [
+  // The cluster and its nodes
+  clusterService,
+  quorumService,
+  brokerService,
+  // Topics and their clients
+  topicService,
+  groupService,
+  // Security
+  aclService,
+];
 
 export interface GatewayServerOptions {
   readonly platform: Platform;
@@ -45,8 +59,11 @@ export interface GatewayServerOptions {
 
 /** The logic of an admin gateway, without its listeners. */
 export class GatewayServer {
-  /** Every method of the admin API with its handler. */
-  readonly methods: readonly AdminMethod<AdminCaller>[];
+  /** Every unary method of the admin API with its handler. */
+  readonly methods: readonly UnaryMethod<AdminCaller>[];
+  /** Every server-streaming method of the admin API with its handler. */
+  readonly streams: readonly ServedStream[];
+  readonly #openStreams: OpenStreams;
   readonly #follower: MetadataFollower;
   readonly #readiness: QuorumReadiness;
   readonly #brokers: BrokerCalls;
@@ -77,9 +94,11 @@ export class GatewayServer {
       admitChange,
       metadata: () => this.#metadata(),
     };
-    this.methods = [clusterService, quorumService, brokerService, topicService, groupService, aclService]
-      .flatMap((service) => service(context))
-      .map((method) => guarded(method, guarding));
+    const methods = SERVICES.flatMap((service) => service(context));
+    this.methods = methods.flatMap((method) => ('handle' in method ? [guarded(method, guarding)] : []));
+    this.#openStreams = new OpenStreams(server, platform.meter);
+    const streaming = { ...guarding, timers: platform.timers, streams: this.#openStreams };
+    this.streams = methods.flatMap((method) => ('open' in method ? [servedStream(method, streaming)] : []));
   }
 
   /** Returns the metadata image that the gateway has applied so far. */
@@ -101,6 +120,11 @@ export class GatewayServer {
   /** Checks whether the image is following a live quorum. Call it several times per second. */
   isReady(): boolean {
     return this.#readiness.poll() && this.#clusterId !== undefined;
+  }
+
+  /** Ends every open stream with BROKER_NOT_AVAILABLE, and rejects new ones. Call it before the listeners stop. */
+  endStreams(): void {
+    this.#openStreams.close();
   }
 
   /** Cancels all pending waits and calls. */

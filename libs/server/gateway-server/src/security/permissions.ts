@@ -1,3 +1,5 @@
+import type { DescMethod } from '@bufbuild/protobuf';
+import { MethodOptions_IdempotencyLevel as IdempotencyLevel } from '@bufbuild/protobuf/wkt';
 import { emptyImage } from '@milena/metadata';
 import { failure, invariant, success, type Result } from '@milena/model';
 import {
@@ -9,7 +11,7 @@ import {
   type Denial,
   type Operation,
 } from '@milena/security';
-import type { AdminCaller, AdminMethod } from '../admin-method';
+import type { AdminCaller, UnaryMethod } from '../admin-method';
 import type { AppliedMetadata } from '../applied-metadata';
 
 /**
@@ -80,37 +82,73 @@ export interface GuardOptions {
   readonly metadata: () => Result<AppliedMetadata>;
 }
 
+function permissionOf({ name }: DescMethod): Permission {
+  const permission = PERMISSIONS.get(name);
+  invariant(permission !== undefined, 'every admin method has a permission', { method: name });
+  return permission;
+}
+
+/** Authorizes a request with the current ACLs. A denial is audited. */
+export function authorize(
+  method: DescMethod,
+  request: object,
+  caller: AdminCaller,
+  { authorizer, metadata }: GuardOptions,
+): Result<Access> {
+  const applied = metadata();
+  const access = authorizer.access(applied.ok ? applied.value.image : emptyImage, caller, method.name);
+  // Do not authorize before the gateway has caught up: a DENY ACL might still be missing.
+  if (access.isChecked && !applied.ok) return applied;
+  const { name, parent, topic: made } = request as Named;
+  const denial = permissionOf(method)(access, name ?? parent ?? made?.name ?? '');
+  if (denial !== undefined) return failure(denial, `${caller.principal} is not authorized to call ${method.name}`);
+  return success(access);
+}
+
+/** A call that may be handled. */
+interface AdmittedCall {
+  readonly access: Access;
+  /** Writes the outcome to the audit log, if the method has side effects. */
+  audit(outcome: Result<unknown>): void;
+}
+
 /**
- * Wraps a method so that it is authorized and, if it is a write, audited. The gateway fails to start if the method is
- * not in `PERMISSIONS`.
+ * Creates the check at the start of each call of a method: authorization and, for a write, the audit budget. The
+ * gateway fails to start if the method is not in `PERMISSIONS`.
  */
-export function guarded(
-  { method, handle: response }: AdminMethod,
-  { authorizer, audit, admitChange, metadata }: GuardOptions,
-): AdminMethod<AdminCaller> {
-  const permission = PERMISSIONS.get(method.name);
-  invariant(permission !== undefined, 'every admin method has a permission', { method: method.name });
+export function admitCall(method: DescMethod, options: GuardOptions) {
+  permissionOf(method);
+  const isRead = method.idempotency === IdempotencyLevel.NO_SIDE_EFFECTS || /^(Get|List)/.test(method.name);
+  return (request: object, caller: AdminCaller): Result<AdmittedCall> => {
+    const access = authorize(method, request, caller, options);
+    if (!access.ok) return access;
+    if (isRead) return success({ access: access.value, audit: () => undefined });
+    const { principal, remoteAddress } = caller;
+    const facts = { principal, remoteAddress, api: method.name, request: withoutSecrets(request) };
+    const change = { event: 'change', ...facts } as const;
+    if (!options.admitChange(change))
+      return failure(
+        'THROTTLING_QUOTA_EXCEEDED',
+        `${principal} exceeded audit.log.principal.bytes.per.hour; retry later`,
+      );
+    return success({
+      access: access.value,
+      audit: (outcome) => options.audit({ ...change, errors: outcome.ok ? [] : [outcome.error.code] }),
+    });
+  };
+}
+
+/** Wraps a unary method so that it is authorized and, if it is a write, audited. */
+export function guarded({ method, handle: response }: UnaryMethod, options: GuardOptions): UnaryMethod<AdminCaller> {
+  const admit = admitCall(method, options);
   return {
     method,
     async handle(request, caller) {
-      const applied = metadata();
-      const access = authorizer.access(applied.ok ? applied.value.image : emptyImage, caller, method.name);
-      // Do not authorize before the gateway has caught up: a DENY ACL might still be missing.
-      if (access.isChecked && !applied.ok) return applied;
-      const { name, parent, topic: made } = request as Named;
-      const denial = permission(access, name ?? parent ?? made?.name ?? '');
-      if (denial !== undefined) return failure(denial, `${caller.principal} is not authorized to call ${method.name}`);
-      const { principal, remoteAddress } = caller;
-      const change = /^(Get|List)/.test(method.name)
-        ? undefined
-        : ({ event: 'change', principal, remoteAddress, api: method.name, request: withoutSecrets(request) } as const);
-      if (change !== undefined && !admitChange(change))
-        return failure(
-          'THROTTLING_QUOTA_EXCEEDED',
-          `${principal} exceeded audit.log.principal.bytes.per.hour; retry later`,
-        );
+      const admitted = admit(request, caller);
+      if (!admitted.ok) return admitted;
+      const { access } = admitted.value;
       const outcome = await response(request, { ...caller, access });
-      if (change !== undefined) audit({ ...change, errors: outcome.ok ? [] : [outcome.error.code] });
+      admitted.value.audit(outcome);
       return outcome.ok
         ? success({ ...withoutForbiddenConfigs(outcome.value as Named, request as Named, access) })
         : outcome;

@@ -15,6 +15,7 @@ import {
 } from '@milena/platform/testing';
 import type { AdmitChange } from '@milena/security';
 import { GatewayServer } from '../gateway-server';
+import { RecordedStream } from './recorded-stream';
 import { ScriptedLog } from './scripted-log';
 
 type Json = Record<string, unknown>;
@@ -126,6 +127,14 @@ export class GatewayFixture {
     const outcome = await this.time.resolve(response(create(method.input, request as never), call), 60_000);
     if (!outcome.ok) return { failure: outcome.error };
     return toJson(method.output, create(method.output, outcome.value)) as Json;
+  }
+
+  /** Opens the stream `Service/Method`. It runs while the spec advances `time`. */
+  stream(path: string, request: Json = {}): RecordedStream {
+    const found = this.gateway.streams.find(({ method }) => `${method.parent.name}/${method.name}` === path);
+    if (found === undefined) throw new Error(`no streaming method ${path}`);
+    if (this.isControllerUp && !this.#hasController) this.server('controller', 9093);
+    return new RecordedStream(found, request);
   }
 
   #unary(method: string, bytes: Uint8Array, trace: TraceContext | undefined): Promise<UnaryOutcome> {
