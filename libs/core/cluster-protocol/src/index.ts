@@ -33,6 +33,7 @@ export { createPartitionsRpc } from './controller/create-partitions-rpc';
 export { alterPartitionReassignmentsRpc } from './controller/alter-partition-reassignments-rpc';
 export { electLeadersRpc } from './controller/elect-leaders-rpc';
 export { unregisterBrokerRpc } from './controller/unregister-broker-rpc';
+export { cancelBalanceRpc, setBrokerModeRpc, startBalanceRpc } from './controller/balancing-rpcs';
 export { unregisterControllerRpc } from './controller/unregister-controller-rpc';
 export { alterClientQuotasRpc } from './controller/alter-client-quotas-rpc';
 export { alterUserScramCredentialsRpc } from './controller/alter-user-scram-credentials-rpc';

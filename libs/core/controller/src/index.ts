@@ -115,3 +115,11 @@ export {
   restartCheck,
   type RestartCheck,
 } from './balancing/restart-check';
+export {
+  BALANCE_MOVES_MAX,
+  type BalancingResponse,
+  type CancelBalanceRequest,
+  type SetBrokerModeRequest,
+  type StartBalanceRequest,
+} from './balancing/balancing-requests';
+export { placementLimits } from './balancing/placement-limits';

@@ -28,6 +28,8 @@ export interface BrokerRegistration {
   readonly incarnationId: Uuid;
   /** The ids of the broker's online log directories. A replaced disk has a new id. */
   readonly directoryIds: readonly Uuid[];
+  /** The log directories that get no new replicas (KIP-1066); absent if there are none. */
+  readonly cordonedDirectoryIds?: readonly Uuid[];
   readonly listeners: readonly BrokerListener[];
   readonly rack?: string;
   readonly features: readonly SupportedFeature[];

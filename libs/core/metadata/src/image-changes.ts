@@ -1,4 +1,5 @@
 import type { Uuid } from '@milena/model';
+import { balancingRecords } from './balancing/balancing-image';
 import type { BrokerRegistration } from './broker-registration';
 import { encodeMetadataRecord } from './codec/metadata-record-codec';
 import { configResourceKey, type ConfigResource } from './config-resource';
@@ -19,6 +20,7 @@ export interface ImageChanges {
   readonly configs: readonly ConfigResource[];
   readonly features: boolean;
   readonly clients: boolean;
+  readonly balancing: boolean;
   readonly znodes: readonly ZnodeEvent[];
 }
 
@@ -33,6 +35,7 @@ export function imageChanges(before: MetadataImage, after: MetadataImage): Image
     configs: configChanges(before, after),
     features: JSON.stringify(before.features()) !== JSON.stringify(after.features()),
     clients: !haveSameClients(before, after),
+    balancing: !haveSameBalancing(before, after),
     znodes: znodeDifferences(before.znodes, after.znodes),
   };
 }
@@ -111,4 +114,11 @@ export function haveSameClients(left: MetadataImage, right: MetadataImage): bool
   if ((['clientQuotas', 'scramCredentials', 'acls'] as const).every((part) => one[part] === other[part])) return true;
   const encoded = (image: MetadataImage): Buffer => Buffer.concat([...clientRecords(image)].map(encodeMetadataRecord));
   return encoded(left).equals(encoded(right));
+}
+
+/** Whether two images have equal broker modes and an equal balance. */
+export function haveSameBalancing(left: MetadataImage, right: MetadataImage): boolean {
+  const encoded = (image: MetadataImage): Buffer =>
+    Buffer.concat([...balancingRecords(image.contents().balancing)].map(encodeMetadataRecord));
+  return left.contents().balancing === right.contents().balancing || encoded(left).equals(encoded(right));
 }

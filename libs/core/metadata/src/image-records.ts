@@ -1,4 +1,5 @@
 import { invariant, offset } from '@milena/model';
+import { balancingRecords } from './balancing/balancing-image';
 import type { BrokerRegistration } from './broker-registration';
 import { quotaEntityKey } from './client-quotas';
 import type { ControllerRegistration } from './controller-registration';
@@ -32,7 +33,7 @@ export function controllerRecord({ id, ...controller }: ControllerRegistration):
 /**
  * The snapshot records of an image: replaying them on the empty image re-creates it. The order depends only on the
  * content (features, brokers and controllers by id, topics by name, configs, quotas, credentials, ACLs, ZooKeeper
- * sessions and znodes, producer ids), so equal images give equal records. If a transaction is open, pass the `settled`
+ * sessions and znodes, broker modes and the balance, producer ids), so equal images give equal records. If a transaction is open, pass the `settled`
  * image.
  */
 export function* imageRecords(image: MetadataImage): Iterable<MetadataRecord> {
@@ -56,6 +57,7 @@ export function* imageRecords(image: MetadataImage): Iterable<MetadataRecord> {
   }
   yield* clientRecords(image);
   yield* znodeRecords(image.znodes);
+  yield* balancingRecords(image.contents().balancing);
   if (image.nextProducerId > 0) {
     const { nextProducerId } = image;
     yield { type: 'ProducerIdsRecord', brokerId: 0, brokerEpoch: offset(0), nextProducerId };

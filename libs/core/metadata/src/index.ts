@@ -77,3 +77,7 @@ export { ALL_ACLS, coversName, isAclFilter, matchesAcl, type AclFilter } from '.
 export { numberedAcl, parseAcl, readAcl, type NumberedAcl } from './acls/acl-forms';
 export { listenerToWire, featureToWire, featureFromWire } from './codec/node-values';
 export { partitionAfter } from './partition-after';
+export { isBalanceActive, moveKey, type Balance, type BalanceMove, type MoveLimits } from './balancing/balance';
+export type { BrokerModeRecord, BrokerModeState } from './balancing/broker-mode';
+export { isCordoned } from './balancing/is-cordoned';
+export { balanceMoveOnWire } from './codec/balancing-records';

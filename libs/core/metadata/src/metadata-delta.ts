@@ -1,4 +1,5 @@
 import { invariant, unreachable, type Offset, type Uuid } from '@milena/model';
+import { balancingAfter, type BalancingImage } from './balancing/balancing-image';
 import { ClientsDelta } from './clients-delta';
 import type { ConfigResource } from './config-resource';
 import { imageChanges, type ImageChanges } from './image-changes';
@@ -30,6 +31,7 @@ export class MetadataDelta {
   #settings: SettingsDelta;
   #clients: ClientsDelta;
   #znodes: ZnodesDelta;
+  #balancing: BalancingImage;
   #transaction: OpenTransaction | undefined;
   /** True if the content is not derived from `base`, so that changes must be found by comparing the images. */
   #compares: boolean;
@@ -47,6 +49,7 @@ export class MetadataDelta {
     this.#settings = new SettingsDelta(contents);
     this.#clients = new ClientsDelta(contents);
     this.#znodes = new ZnodesDelta(contents.znodes);
+    this.#balancing = contents.balancing;
     this.#transaction = contents.openTransaction;
   }
 
@@ -84,6 +87,11 @@ export class MetadataDelta {
     return this.#comparison()?.clients ?? this.#clients.hasChanged;
   }
 
+  /** Whether a broker's mode or the balance changed. */
+  get balancingChanged(): boolean {
+    return this.#comparison()?.balancing ?? this.#balancing !== this.base.contents().balancing;
+  }
+
   /** The changes to znodes, in order. */
   get znodeEvents(): readonly ZnodeEvent[] {
     return this.#comparison()?.znodes ?? this.#znodes.events;
@@ -93,7 +101,7 @@ export class MetadataDelta {
   get isEmpty(): boolean {
     const sets = [this.changedBrokers, this.changedControllers, this.changedTopics, this.deletedTopics];
     const lists = [this.changedConfigs, this.znodeEvents];
-    const isAnySet = this.featuresChanged || this.clientsChanged;
+    const isAnySet = this.featuresChanged || this.clientsChanged || this.balancingChanged;
     return sets.every(({ size }) => size === 0) && lists.every(({ length }) => length === 0) && !isAnySet;
   }
 
@@ -120,6 +128,7 @@ export class MetadataDelta {
       ...this.#settings.apply(),
       ...this.#clients.apply(),
       znodes: this.#znodes.apply(),
+      balancing: this.#balancing,
       provenance: this.#provenance,
       openTransaction: this.#transaction,
     });
@@ -177,6 +186,11 @@ export class MetadataDelta {
         return this.#znodes.transact(record, offset);
       case 'ZnodeRecord':
         return this.#znodes.load(record);
+      case 'BrokerModeRecord':
+      case 'BalanceRecord':
+      case 'BalanceMoveRecord':
+        this.#balancing = balancingAfter(this.#balancing, record);
+        return;
       case 'NoOpRecord':
         return;
       case 'BeginTransactionRecord':
@@ -217,6 +231,7 @@ export class MetadataDelta {
     this.#settings = new SettingsDelta(contents);
     this.#clients = new ClientsDelta(contents);
     this.#znodes = new ZnodesDelta(contents.znodes);
+    this.#balancing = contents.balancing;
     this.#transaction = undefined;
     this.#compares = true;
   }

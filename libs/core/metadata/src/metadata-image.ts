@@ -1,5 +1,8 @@
 import { Map } from 'immutable';
 import { NO_EPOCH, NO_OFFSET, producerId, type Offset, type ProducerId, type Uuid } from '@milena/model';
+import type { Balance, BalanceMove } from './balancing/balance';
+import { noBalancing, type BalancingImage } from './balancing/balancing-image';
+import type { BrokerModeState } from './balancing/broker-mode';
 import type { BrokerRegistration } from './broker-registration';
 import { quotaEntityKey, type ClientQuota, type QuotaEntity } from './client-quotas';
 import type { ControllerRegistration } from './controller-registration';
@@ -45,6 +48,7 @@ export interface ImageContents {
   readonly acls: Map<string, Acl>;
   readonly nextProducerId: ProducerId;
   readonly znodes: ZnodesImage;
+  readonly balancing: BalancingImage;
   readonly openTransaction: OpenTransaction | undefined;
 }
 
@@ -86,6 +90,31 @@ export class MetadataImage {
   brokers(): readonly BrokerRegistration[] {
     this.#sortedBrokers ??= [...this.#contents.brokers.values()].sort((left, right) => left.id - right.id);
     return this.#sortedBrokers;
+  }
+
+  /** The mode of a broker id, whether or not it is registered; undefined for a normal broker. */
+  brokerMode(id: number): BrokerModeState | undefined {
+    return this.#contents.balancing.modes.get(id);
+  }
+
+  /** The modes of all broker ids that have one, sorted by id. */
+  brokerModes(): readonly BrokerModeState[] {
+    return [...this.#contents.balancing.modes.values()].sort((left, right) => left.brokerId - right.brokerId);
+  }
+
+  /** The balance in progress, or else the last one; undefined if there has never been one. */
+  get balance(): Balance | undefined {
+    return this.#contents.balancing.balance;
+  }
+
+  /** The moves of the balance that have not started, by `moveKey`, in no particular order. */
+  get pendingMoves(): Map<string, BalanceMove> {
+    return this.#contents.balancing.pending;
+  }
+
+  /** The moves of the balance that are in flight, by `moveKey`. */
+  get startedMoves(): Map<string, BalanceMove> {
+    return this.#contents.balancing.started;
   }
 
   /** Registrations of controllers in order of id. */
@@ -239,5 +268,6 @@ export const emptyImage: MetadataImage = new MetadataImage({
   acls: Map(),
   nextProducerId: producerId(0),
   znodes: noZnodes,
+  balancing: noBalancing,
   openTransaction: undefined,
 });

@@ -1,4 +1,5 @@
 import type { Offset, ProducerId, Uuid } from '@milena/model';
+import type { BalancingRecord } from './balancing/balancing-image';
 import type { BrokerListener, SupportedFeature } from './broker-registration';
 import type { QuotaEntity } from './client-quotas';
 import type { ConfigResourceType } from './config-resource';
@@ -25,6 +26,8 @@ export interface RegisterBrokerRecord {
   readonly fenced: boolean;
   readonly inControlledShutdown: boolean;
   readonly logDirectories: readonly Uuid[];
+  /** The log directories that get no new replicas (KIP-1066); absent if there are none. */
+  readonly cordonedDirectoryIds?: readonly Uuid[];
 }
 
 /** Removes a broker from the cluster permanently. */
@@ -132,6 +135,7 @@ export interface BrokerRegistrationChangeRecord {
   /** Never false: a broker leaves controlled shutdown only by registering again. */
   readonly inControlledShutdown?: true;
   readonly logDirectories?: readonly Uuid[];
+  readonly cordonedDirectoryIds?: readonly Uuid[];
 }
 
 /** Changes nothing; keeps the high watermark moving while nothing else is written. */
@@ -214,8 +218,8 @@ export interface RemoveAccessControlEntryRecord extends Acl {
 }
 
 /**
- * Any record of the metadata log: Kafka's record types, with Kafka's names, and those for znodes and ZooKeeper
- * sessions.
+ * Any record of the metadata log: Kafka's record types, with Kafka's names, and those for znodes, ZooKeeper
+ * sessions and balancing.
  */
 export type MetadataRecord =
   | RegisterBrokerRecord
@@ -245,7 +249,8 @@ export type MetadataRecord =
   | ZookeeperSessionRecord
   | EndZookeeperSessionRecord
   | ZnodeTransactionRecord
-  | ZnodeRecord;
+  | ZnodeRecord
+  | BalancingRecord;
 
 export type MetadataRecordType = MetadataRecord['type'];
 
@@ -279,4 +284,7 @@ export const METADATA_RECORD_IDS: Readonly<Record<MetadataRecordType, number>> =
   EndZookeeperSessionRecord: 101,
   ZnodeTransactionRecord: 102,
   ZnodeRecord: 103,
+  BrokerModeRecord: 104,
+  BalanceRecord: 105,
+  BalanceMoveRecord: 106,
 };

@@ -33,6 +33,7 @@ export class NodesDelta {
       epoch: record.brokerEpoch ?? offset,
       incarnationId: record.incarnationId,
       directoryIds: record.logDirectories,
+      ...(record.cordonedDirectoryIds === undefined ? {} : { cordonedDirectoryIds: record.cordonedDirectoryIds }),
       listeners: record.listeners,
       ...(record.rack === undefined ? {} : { rack: record.rack }),
       features: record.features,
@@ -48,12 +49,14 @@ export class NodesDelta {
   }
 
   changeBroker(record: BrokerRegistrationChangeRecord): void {
-    const broker = this.#currentBroker(record);
+    const { cordonedDirectoryIds: before, ...broker } = this.#currentBroker(record);
+    const cordonedDirectoryIds = record.cordonedDirectoryIds ?? before ?? [];
     this.#brokers.set(broker.id, {
       ...broker,
       fenced: record.fenced ?? broker.fenced,
       inControlledShutdown: record.inControlledShutdown ?? broker.inControlledShutdown,
       directoryIds: record.logDirectories ?? broker.directoryIds,
+      ...(cordonedDirectoryIds.length === 0 ? {} : { cordonedDirectoryIds }),
     });
     this.changedBrokers.add(broker.id);
   }

@@ -41,6 +41,7 @@ export const SERVICE_CALLERS: ReadonlyMap<string, readonly ServiceRole[]> = new 
   ...rows(CONTROLLER, 'IncrementalAlterConfigs', ['broker', 'gateway', 'controller']),
   ...rows(CONTROLLER, 'UnregisterController AlterConfigs', ['broker', 'controller']),
   ...rows(CONTROLLER, 'AlterClientQuotas AlterUserScramCredentials', ['broker', 'controller']),
+  ...rows(CONTROLLER, 'StartBalance CancelBalance SetBrokerMode', ['gateway']),
   ...rows(CONTROLLER, 'AlterPartition AssignDirectories AllocateProducerIds', ['broker']),
   ...rows(CONTROLLER, 'AttachZookeeperSession RenewZookeeperSessions WriteZnodes StreamZnodeWrites', ['zookeeper']),
   ...rows(BROKER, 'ListGroups DescribeGroup DeleteGroup ListGroupOffsets', ['gateway']),

@@ -77,6 +77,14 @@ export {
   UnregisterControllerResponseSchema,
 } from './gen/milena/controller/v1/cluster_admin_pb';
 export {
+  CancelBalanceRequestSchema,
+  CancelBalanceResponseSchema,
+  SetBrokerModeRequestSchema,
+  SetBrokerModeResponseSchema,
+  StartBalanceRequestSchema,
+  StartBalanceResponseSchema,
+} from './gen/milena/controller/v1/balancing_pb';
+export {
   type AlterationOutcome,
   AlterClientQuotasRequestSchema,
   AlterClientQuotasResponseSchema,
@@ -151,6 +159,12 @@ export {
   RemoveUserScramCredentialRecordSchema,
   UserScramCredentialRecordSchema,
 } from './gen/milena/metadata/v1/records_pb';
+export {
+  BalanceMoveRecordSchema,
+  BalanceMoveSchema,
+  BalanceRecordSchema,
+  BrokerModeRecordSchema,
+} from './gen/milena/metadata/v1/balancing_records_pb';
 export {
   EndZookeeperSessionRecordSchema,
   ZnodeRecordSchema,

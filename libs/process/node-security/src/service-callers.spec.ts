@@ -61,6 +61,7 @@ const CLAIMS: readonly Claim[] = [
         FindOffsets ListReplicaLogs DescribeReplicaLogs ListTopicConfigs GetReplicationConfig`,
     },
   ],
+  ['an operator of the admin API', ['gateway'], { ControllerService: 'StartBalance CancelBalance SetBrokerMode' }],
   [
     'an administrator of the quorum',
     ['controller', 'broker', 'gateway', 'operator'],

@@ -17,6 +17,8 @@ const METADATA_VERSIONS: ReadonlyMap<string, number> = new Map([
   ['4.2-IV0', 28],
   ['4.2-IV1', 29],
   ['4.2', 29],
+  ['4.3-IV0', 30],
+  ['4.3', 30],
 ]);
 
 /**

@@ -31,6 +31,7 @@ export const registerBrokerMessage: EmbeddableRecordMessage<RegisterBrokerRecord
       fenced: record.fenced,
       inControlledShutdown: record.inControlledShutdown,
       logDirs: [...record.logDirectories],
+      cordonedLogDirs: [...(record.cordonedDirectoryIds ?? [])],
     }),
     (message) => ({
       type: 'RegisterBrokerRecord',
@@ -43,6 +44,7 @@ export const registerBrokerMessage: EmbeddableRecordMessage<RegisterBrokerRecord
       fenced: message.fenced,
       inControlledShutdown: message.inControlledShutdown,
       logDirectories: message.logDirs,
+      ...(message.cordonedLogDirs.length === 0 ? {} : { cordonedDirectoryIds: message.cordonedLogDirs }),
     }),
   );
 
@@ -93,6 +95,9 @@ export const brokerRegistrationChangeMessage: RecordMessage<BrokerRegistrationCh
     fenced: record.fenced === undefined ? UNCHANGED : record.fenced ? FENCED : UNFENCED,
     inControlledShutdown: record.inControlledShutdown === true ? 1 : UNCHANGED,
     ...(record.logDirectories === undefined ? {} : { logDirs: { ids: [...record.logDirectories] } }),
+    ...(record.cordonedDirectoryIds === undefined
+      ? {}
+      : { cordonedLogDirs: { ids: [...record.cordonedDirectoryIds] } }),
   }),
   (message) => ({
     type: 'BrokerRegistrationChangeRecord',
@@ -101,5 +106,6 @@ export const brokerRegistrationChangeMessage: RecordMessage<BrokerRegistrationCh
     ...fencedFromWire(message.fenced),
     ...(message.inControlledShutdown === UNCHANGED ? {} : { inControlledShutdown: true as const }),
     ...(message.logDirs === undefined ? {} : { logDirectories: message.logDirs.ids }),
+    ...(message.cordonedLogDirs === undefined ? {} : { cordonedDirectoryIds: message.cordonedLogDirs.ids }),
   }),
 );

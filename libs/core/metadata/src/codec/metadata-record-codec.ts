@@ -1,5 +1,6 @@
 import { ByteReader, MalformedInput } from '@milena/bytes';
 import { METADATA_RECORD_IDS, type MetadataRecord, type MetadataRecordType } from '../metadata-record';
+import { balanceMessage, balanceMoveMessage, brokerModeMessage } from './balancing-records';
 import {
   brokerRegistrationChangeMessage,
   fenceBrokerMessage,
@@ -74,6 +75,9 @@ const MESSAGES: MessageTable = {
   EndZookeeperSessionRecord: endZookeeperSessionMessage,
   ZnodeTransactionRecord: quickTransactionMessage,
   ZnodeRecord: znodeMessage,
+  BrokerModeRecord: brokerModeMessage,
+  BalanceRecord: balanceMessage,
+  BalanceMoveRecord: balanceMoveMessage,
 };
 
 const TYPES_BY_ID: ReadonlyMap<number, MetadataRecordType> = new Map(

@@ -12,7 +12,8 @@ interface WireNames<Name extends string> {
   fromWire(value: number): Name;
 }
 
-function wireNames<Name extends string>(kind: string, numbers: Readonly<Record<Name, number>>): WireNames<Name> {
+/** Creates the mapping of an enum. `kind` names the enum in error messages. */
+export function wireNames<Name extends string>(kind: string, numbers: Readonly<Record<Name, number>>): WireNames<Name> {
   const names = new Map<number, Name>();
   for (const name of Object.keys(numbers) as Name[]) names.set(numbers[name], name);
   return {

@@ -3,7 +3,7 @@ import { brokerRecord, controllerRecord, znodeRecords } from '../image-records';
 import type { MetadataImage } from '../metadata-image';
 import type { MetadataRecord } from '../metadata-record';
 import { isSamePartitionState } from '../partition-state';
-import { haveSameClients, isSameConfig } from '../image-changes';
+import { haveSameBalancing, haveSameClients, isSameConfig } from '../image-changes';
 
 /**
  * Whether two images have the same offset and equal contents. An open transaction is excluded. Equivalent to comparing
@@ -20,6 +20,7 @@ export function isSameImage({ settled: left }: MetadataImage, { settled: right }
     haveSameConfigs(left, right) &&
     haveSameClients(left, right) &&
     haveSameZnodes(left, right) &&
+    haveSameBalancing(left, right) &&
     haveSameTopics(left, right)
   );
 }

@@ -1,0 +1,91 @@
+import { MalformedInput } from '@milena/bytes';
+import type {
+  BalancingResponse,
+  CancelBalanceRequest,
+  SetBrokerModeRequest,
+  StartBalanceRequest,
+} from '@milena/controller';
+import { balanceMoveOnWire, type MoveLimits } from '@milena/metadata';
+import { isSafeLong, type Offset } from '@milena/model';
+import {
+  CancelBalanceRequestSchema,
+  CancelBalanceResponseSchema,
+  SetBrokerModeRequestSchema,
+  SetBrokerModeResponseSchema,
+  StartBalanceRequestSchema,
+  StartBalanceResponseSchema,
+} from '@milena/proto';
+import { defineRpc } from '../rpc';
+import { naturalFromWire, offsetOrNoneFromWire, uuidFromWire } from '../wire-values';
+import { outcomeFromWire, outcomeToWire, type WireOutcome } from './wire-outcome';
+
+/** The changes of a broker's mode. The wire code is the index plus 1. */
+const CHANGES = ['START_MAINTENANCE', 'END_MAINTENANCE', 'DECOMMISSION', 'RECOMMISSION'] as const;
+
+const response = {
+  toWire: ({ result, metadataOffset }: BalancingResponse) => ({
+    ...outcomeToWire(result),
+    metadataOffset: BigInt(metadataOffset),
+  }),
+  fromWire: (message: WireOutcome & { readonly metadataOffset: bigint }): BalancingResponse => ({
+    result: outcomeFromWire(message, () => null),
+    metadataOffset: offsetOrNoneFromWire(message.metadataOffset) as Offset,
+  }),
+};
+
+function commonFields({ principal, validateOnly, timeoutMs }: CancelBalanceRequest): CancelBalanceRequest {
+  return { principal, validateOnly, timeoutMs: naturalFromWire(timeoutMs, 'timeout') };
+}
+
+function limitsFromWire(message: { concurrentMovesMax: number; throttleBytesPerSecond: bigint }): MoveLimits {
+  const { concurrentMovesMax, throttleBytesPerSecond: throttle } = message;
+  if (!isSafeLong(throttle)) throw new MalformedInput(`invalid throttle ${throttle}`);
+  return { concurrentMovesMax, throttleBytesPerSecond: Number(throttle) };
+}
+
+/** Starts a balance with the given moves. */
+export const startBalanceRpc = defineRpc(
+  'controller.v1.ControllerService/StartBalance',
+  {
+    schema: StartBalanceRequestSchema,
+    toWire: (request: StartBalanceRequest) => ({
+      ...request,
+      moves: request.moves.map(balanceMoveOnWire.toWire),
+      throttleBytesPerSecond: BigInt(request.throttleBytesPerSecond),
+    }),
+    fromWire: (message): StartBalanceRequest => ({
+      ...commonFields(message),
+      ...limitsFromWire(message),
+      balanceId: uuidFromWire(message.balanceId),
+      moves: message.moves.map((move) => balanceMoveOnWire.fromWire(move)),
+    }),
+  },
+  { schema: StartBalanceResponseSchema, ...response },
+);
+
+/** Cancels the balance in progress. */
+export const cancelBalanceRpc = defineRpc(
+  'controller.v1.ControllerService/CancelBalance',
+  { schema: CancelBalanceRequestSchema, toWire: (request: CancelBalanceRequest) => request, fromWire: commonFields },
+  { schema: CancelBalanceResponseSchema, ...response },
+);
+
+/** Starts or ends the maintenance or the decommission of a broker. */
+export const setBrokerModeRpc = defineRpc(
+  'controller.v1.ControllerService/SetBrokerMode',
+  {
+    schema: SetBrokerModeRequestSchema,
+    toWire: (request: SetBrokerModeRequest) => ({
+      ...request,
+      change: CHANGES.indexOf(request.change) + 1,
+      throttleBytesPerSecond: BigInt(request.throttleBytesPerSecond),
+    }),
+    fromWire(message): SetBrokerModeRequest {
+      const change = CHANGES[message.change - 1];
+      if (change === undefined) throw new MalformedInput(`unknown change of a broker's mode ${message.change}`);
+      const brokerId = naturalFromWire(message.brokerId, 'broker id');
+      return { ...commonFields(message), ...limitsFromWire(message), brokerId, change };
+    },
+  },
+  { schema: SetBrokerModeResponseSchema, ...response },
+);
