@@ -1,0 +1,65 @@
+import {
+  canMove,
+  keepsTopicEven,
+  moveReplica,
+  topicCount,
+  type Broker,
+  type Layout,
+  type Partition,
+  type Topic,
+} from '../layout';
+import type { Steps } from '../steps';
+import { Candidates } from './candidates';
+import { evenOut, type Counted } from './even-out';
+
+/** What a goal may change: anything, or only what the plan changes anyway, which costs no additional move. */
+export type Scope = 'all' | 'planned';
+
+/** Evens out the number of replicas of each topic over the open brokers, as far as the racks allow. */
+export function* evenTopics(layout: Layout, scope: Scope): Steps<void> {
+  for (const topic of layout.topics) {
+    if (layout.budget.endsStep(topic.counts.size)) yield;
+    if (![...topic.counts.values()].some((count) => count > 1)) continue;
+    const transfers = yield* replicaTransfers(layout, [topic], scope, canMove);
+    yield* evenOut(layout, { ...transfers, countOf: (broker) => topicCount(topic, broker) });
+  }
+}
+
+/** Evens out the total number of replicas, as far as racks and topics allow. Returns whether it moved any. */
+export function* evenTotals(layout: Layout, scope: Scope): Steps<boolean> {
+  const allows = (partition: Partition, from: Broker, to: Broker): boolean =>
+    canMove(partition, from, to) && keepsTopicEven(partition.topic, from, to);
+  const transfers = yield* replicaTransfers(layout, layout.topics, scope, allows);
+  return yield* evenOut(layout, { ...transfers, countOf: (broker) => broker.replicas });
+}
+
+function* replicaTransfers(
+  { budget }: Layout,
+  topics: readonly Topic[],
+  scope: Scope,
+  allows: (partition: Partition, from: Broker, to: Broker) => boolean,
+): Steps<Omit<Counted, 'countOf'>> {
+  // A replica that exists only in the plan is tried first, because sending it elsewhere adds no move.
+  const planned = new Candidates(budget);
+  const existing = new Candidates(budget);
+  const add = (broker: Broker, partition: Partition): void => {
+    if (!partition.from.includes(broker.id)) planned.add(broker, partition);
+    else if (scope === 'all') existing.add(broker, partition);
+  };
+  for (const { partitions } of topics) {
+    for (const partition of partitions) {
+      if (!partition.pinned) for (const broker of partition.replicas) add(broker, partition);
+      if (budget.endsStep(3)) yield;
+    }
+  }
+  return {
+    find(from, to) {
+      const suits = (partition: Partition): boolean => allows(partition, from, to);
+      return planned.find(from, suits) ?? existing.find(from, suits);
+    },
+    transfer(partition, from, to) {
+      moveReplica(partition, from, to);
+      add(to, partition);
+    },
+  };
+}

@@ -1,0 +1,104 @@
+import type { TopicImage } from '@milena/metadata';
+import type { Load } from './plan';
+import type { StepBudget } from './steps';
+
+/**
+ * What a plan may do with a broker. `open`: add and remove replicas. `cordoned`, `maintenance` and `fenced`: neither.
+ * `decommissioning` and `unregistered`: remove all replicas.
+ */
+export type BrokerState = 'open' | 'cordoned' | 'maintenance' | 'fenced' | 'decommissioning' | 'unregistered';
+
+/** A broker with the load that it has after the moves planned so far. */
+export interface Broker {
+  readonly id: number;
+  /** The position of the broker's rack in the layout. All brokers without a rack count as one rack. */
+  readonly rack: number;
+  readonly state: BrokerState;
+  replicas: number;
+  leaders: number;
+  bytes: number;
+}
+
+export interface Topic {
+  readonly image: TopicImage;
+  readonly partitions: Partition[];
+  /** The number of the topic's replicas on each broker. A missing entry means 0. */
+  readonly counts: Map<Broker, number>;
+}
+
+export interface Partition {
+  readonly topic: Topic;
+  readonly index: number;
+  readonly bytes: number;
+  /** The ids of the replicas before the plan. */
+  readonly from: readonly number[];
+  /** The replicas after the moves planned so far, preferred leader first. Changed only by `assign`. */
+  replicas: readonly Broker[];
+  /** Whether the partition must not be moved for the sake of balance, because the move could not complete now. */
+  pinned: boolean;
+}
+
+/** The planner's mutable copy of the cluster's replica assignment. */
+export interface Layout {
+  readonly brokers: readonly Broker[];
+  /** The brokers that may get replicas. */
+  readonly open: readonly Broker[];
+  readonly topics: readonly Topic[];
+  readonly loadBefore: ReadonlyMap<Broker, Load>;
+  readonly budget: StepBudget;
+}
+
+/** Sets the replicas of a partition and updates all counts. */
+export function assign(partition: Partition, replicas: readonly Broker[]): void {
+  count(partition, -1);
+  partition.replicas = replicas;
+  count(partition, 1);
+}
+
+function count({ replicas, topic, bytes }: Partition, sign: 1 | -1): void {
+  for (const broker of replicas) {
+    broker.replicas += sign;
+    broker.bytes += sign * bytes;
+    topic.counts.set(broker, topicCount(topic, broker) + sign);
+  }
+  const leader = replicas[0];
+  if (leader !== undefined) leader.leaders += sign;
+}
+
+/** Moves one replica. The new replica takes the position of the old one, and so its preferred leadership. */
+export function moveReplica(partition: Partition, from: Broker, to: Broker): void {
+  assign(partition, partition.replicas.with(partition.replicas.indexOf(from), to));
+}
+
+export function topicCount(topic: Topic, broker: Broker): number {
+  return topic.counts.get(broker) ?? 0;
+}
+
+export function rackCount(replicas: readonly Broker[], rack: number): number {
+  let found = 0;
+  for (const replica of replicas) if (replica.rack === rack) found++;
+  return found;
+}
+
+/** Whether a replica can move without leaving the partition less evenly spread over the racks. */
+export function canMove({ replicas }: Partition, from: Broker, to: Broker): boolean {
+  if (!replicas.includes(from) || replicas.includes(to)) return false;
+  return from.rack === to.rack || rackCount(replicas, to.rack) < rackCount(replicas, from.rack);
+}
+
+/** Whether a replica of the topic can move without leaving the topic less evenly spread over the brokers. */
+export function keepsTopicEven(topic: Topic, from: Broker, to: Broker): boolean {
+  return topicCount(topic, from) > topicCount(topic, to);
+}
+
+export function isLeaving({ state }: Broker): boolean {
+  return state === 'decommissioning' || state === 'unregistered';
+}
+
+export function isChanged({ from, replicas }: Partition): boolean {
+  return from.length !== replicas.length || replicas.some(({ id }, position) => id !== from[position]);
+}
+
+export function loadOf({ replicas, leaders, bytes }: Broker): Load {
+  return { replicas, leaders, bytes };
+}

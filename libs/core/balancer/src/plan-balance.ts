@@ -1,0 +1,40 @@
+import { drain } from './goals/drain';
+import { evenDiskUse } from './goals/even-disk-use';
+import { evenLeaders } from './goals/even-leaders';
+import { evenTopics, evenTotals } from './goals/even-replicas';
+import { spreadOverRacks } from './goals/spread-over-racks';
+import { isLeaving, type BrokerState, type Layout } from './layout';
+import type { Plan, PlanRequest } from './plan';
+import { readLayout } from './read-layout';
+import type { Steps } from './steps';
+import { writePlan } from './write-plan';
+
+const LEFT_OUT: Partial<Record<BrokerState, string>> = {
+  cordoned: 'is cordoned: it keeps its replicas and gets no new ones',
+  maintenance: 'is in maintenance mode: it keeps its replicas and gets no new ones',
+  fenced: 'is fenced or shutting down: it gets no replicas, and partitions with a replica on it are not balanced',
+};
+
+/**
+ * Plans the moves that empty decommissioning and unregistered brokers and balance the others. No goal harms an earlier
+ * one: racks, each topic's replica counts, total replica counts, disk use, preferred leaders. The same request gives the
+ * same plan, and once its moves are complete the next plan is empty.
+ */
+export function* planBalance(request: PlanRequest): Steps<Plan> {
+  const layout = yield* readLayout(request);
+  const obstacles = yield* drain(layout, request.image, isLeaving);
+  yield* spreadOverRacks(layout);
+  yield* evenTopics(layout, 'all');
+  yield* evenTotals(layout, 'all');
+  // A swap can make a move possible that the racks ruled out before. The next plan must not be the one to find it.
+  let changed = request.sizeOf !== undefined;
+  while (changed) changed = (yield* evenDiskUse(layout)) && (yield* evenTotals(layout, 'all'));
+  yield* evenLeaders(layout, 'all');
+  return yield* writePlan(layout, [...obstacles, ...leftOut(layout)]);
+}
+
+function leftOut({ brokers }: Layout): string[] {
+  return brokers.flatMap(({ id, state }) =>
+    LEFT_OUT[state] === undefined ? [] : [`Broker ${id} ${LEFT_OUT[state]}.`],
+  );
+}

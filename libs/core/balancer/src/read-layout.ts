@@ -1,0 +1,55 @@
+import { isActiveBroker, type BrokerRegistration } from '@milena/metadata';
+import { NO_NODE } from '@milena/model';
+import { assign, loadOf, type Broker, type BrokerState, type Layout, type Partition, type Topic } from './layout';
+import type { PlanRequest } from './plan';
+import { StepBudget, type Steps } from './steps';
+
+const NO_RACK = -1;
+
+/** Copies the replica assignment out of the image. A partition that is being reassigned counts with its target replicas. */
+export function* readLayout(request: PlanRequest): Steps<Layout> {
+  const { image, sizeOf } = request;
+  const budget = new StepBudget();
+  const racks = [...new Set(image.brokers().map(({ rack }) => rack))];
+  const byId = new Map<number, Broker>();
+  const brokerOf = (id: number): Broker => {
+    const known = byId.get(id);
+    if (known !== undefined) return known;
+    const registration = image.broker(id);
+    const rack = registration === undefined ? NO_RACK : racks.indexOf(registration.rack);
+    const broker = { id, rack, state: stateOf(registration, request), replicas: 0, leaders: 0, bytes: 0 };
+    byId.set(id, broker);
+    return broker;
+  };
+  for (const { id } of image.brokers()) brokerOf(id);
+  const inactive = image.brokers().flatMap((broker) => (isActiveBroker(broker) ? [] : [broker.id]));
+
+  const topics: Topic[] = [];
+  for (const topicImage of image.topics()) {
+    const topic: Topic = { image: topicImage, partitions: [], counts: new Map() };
+    topics.push(topic);
+    for (const { replicas, addingReplicas, removingReplicas, leader } of topicImage.partitions()) {
+      const index = topic.partitions.length;
+      const isReassigning = addingReplicas.length > 0 || removingReplicas.length > 0;
+      const from = isReassigning ? replicas.filter((id) => !removingReplicas.includes(id)) : replicas;
+      // A reassignment completes only when all its target replicas are in sync, including those that do not move.
+      const pinned = isReassigning || leader === NO_NODE || from.some((id) => inactive.includes(id));
+      const bytes = sizeOf?.(topicImage, index) ?? 0;
+      const partition: Partition = { topic, index, bytes, from, replicas: [], pinned };
+      assign(partition, from.map(brokerOf));
+      topic.partitions.push(partition);
+      if (budget.endsStep(10)) yield;
+    }
+  }
+  const brokers = [...byId.values()].sort((left, right) => left.id - right.id);
+  const loadBefore = new Map(brokers.map((broker) => [broker, loadOf(broker)]));
+  return { brokers, open: brokers.filter(({ state }) => state === 'open'), topics, loadBefore, budget };
+}
+
+function stateOf(broker: BrokerRegistration | undefined, request: PlanRequest): BrokerState {
+  if (broker === undefined) return 'unregistered';
+  if (request.decommissioning.has(broker.id)) return 'decommissioning';
+  if (request.cordoned.has(broker.id)) return 'cordoned';
+  if (request.inMaintenance?.has(broker.id) === true) return 'maintenance';
+  return isActiveBroker(broker) ? 'open' : 'fenced';
+}
