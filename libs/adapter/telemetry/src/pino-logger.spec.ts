@@ -7,7 +7,7 @@ const program = buildSync({
   stdin: {
     contents: `
       import { createLogger } from './pino-logger';
-      const logger = createLogger({ service: 'broker', nodeId: 3, level: 'info', pretty: false, format: process.env.FORMAT });
+      const logger = createLogger({ service: 'broker', nodeId: 3, logging: { level: 'info' }, pretty: false, format: process.env.FORMAT });
       logger.debug('not shown');
       logger.info('became leader', { epoch: 7 });
       logger.child({ topic: 't' }).error('log is gone', { error: new Error('disk on fire') });

@@ -1,15 +1,11 @@
+import { LOG_LEVELS, parseLogLevel, type LogLevel } from '@milena/model';
 import type { Logger } from '@milena/platform';
 import { destination, pino, stdSerializers, type Logger as PinoLogger } from 'pino';
 import { prettyLine } from './pretty-line';
 
-/** A log level, from the most verbose to errors only. */
-export type LogLevel = 'debug' | 'info' | 'warn' | 'error';
-
-const LEVELS: readonly string[] = ['debug', 'info', 'warn', 'error'] satisfies LogLevel[];
-
 /** Parses a log level. Returns `info` if the text is missing or not a level. */
 export function logLevel(text: string | undefined): LogLevel {
-  return text !== undefined && LEVELS.includes(text) ? (text as LogLevel) : 'info';
+  return parseLogLevel(text ?? '') ?? 'info';
 }
 
 /** Settings of a process's log. */
@@ -17,7 +13,8 @@ export interface LoggerOptions {
   /** Name of the service on every line: `broker`, `controller-quorum`, `milena`. */
   readonly service: string;
   readonly nodeId?: number;
-  readonly level: LogLevel;
+  /** Read for every line, so that a change of the level also applies to existing child loggers. */
+  readonly logging: { readonly level: LogLevel };
   /** `--pretty`: write human-readable lines, whatever `format` is. */
   readonly pretty: boolean;
   /** MILENA_LOG_FORMAT: `json` or `pretty`. Default: `pretty` if stderr is a terminal, otherwise `json`. */
@@ -29,20 +26,20 @@ export interface LoggerOptions {
  * fields), or human-readable lines. Writes are synchronous, so the last line before a crash is not lost. A line that
  * cannot be written is dropped.
  */
-export function createLogger({ service, nodeId, level, pretty, format }: LoggerOptions): Logger {
+export function createLogger({ service, nodeId, logging, pretty, format }: LoggerOptions): Logger {
   const write = createStderrWriter();
   const isTerminal = process.stderr.isTTY === true;
   const coloured = isTerminal && process.stderr.hasColors();
   const isPretty = pretty || format === 'pretty' || (isTerminal && format !== 'json');
   const target = { write: isPretty ? (line: string) => write(prettyLine(line, coloured)) : write };
   const options = {
-    level,
+    level: 'debug',
     base: nodeId === undefined ? { service } : { service, node_id: nodeId },
     timestamp: () => `,"time":"${new Date().toISOString()}"`,
     formatters: { level: (label: string) => ({ level: label }) },
     serializers: { err: stdSerializers.err, error: stdSerializers.err, cause: stdSerializers.err },
   };
-  const logger = adapt(pino(options, target));
+  const logger = adapt(pino(options, target), logging);
   if (format && format !== 'json' && format !== 'pretty')
     logger.warn('ignoring MILENA_LOG_FORMAT, which must be json or pretty', { format });
   return logger;
@@ -62,12 +59,18 @@ function createStderrWriter(): (line: string) => void {
   };
 }
 
-function adapt(log: PinoLogger): Logger {
+function adapt(log: PinoLogger, logging: LoggerOptions['logging']): Logger {
+  const writer = (level: 'debug' | 'info' | 'warn' | 'error'): Logger['info'] => {
+    const severity = LOG_LEVELS.indexOf(level);
+    return (message, facts) => {
+      if (severity >= LOG_LEVELS.indexOf(logging.level)) log[level](facts ?? {}, message);
+    };
+  };
   return {
-    debug: (message, facts) => log.debug(facts ?? {}, message),
-    info: (message, facts) => log.info(facts ?? {}, message),
-    warn: (message, facts) => log.warn(facts ?? {}, message),
-    error: (message, facts) => log.error(facts ?? {}, message),
-    child: (facts) => adapt(log.child(facts)),
+    debug: writer('debug'),
+    info: writer('info'),
+    warn: writer('warn'),
+    error: writer('error'),
+    child: (facts) => adapt(log.child(facts), logging),
   };
 }

@@ -1,3 +1,4 @@
+import type { LogLevel } from '@milena/model';
 import type { Logger, Meter, Tracer } from '@milena/platform';
 import { MetricRegistry } from './metric-registry';
 import { createMetricsPage } from './metrics-page';
@@ -23,6 +24,8 @@ export interface ServiceTelemetryOptions {
 export interface ServiceTelemetry {
   /** The logger, tracer and meter ports of the process's `Platform`. */
   readonly outputs: { readonly logger: Logger; readonly tracer: Tracer; readonly meter: Meter };
+  /** The level of the logger, which may be changed at any time. */
+  readonly logging: { level: LogLevel };
   /** Creates the handler of the monitoring endpoints for this node's metrics and the readiness of `service`. */
   monitor(service: Omit<Service, 'start' | 'stop'>): MonitorHandler;
   /** Flushes the remaining spans, with a timeout. Never rejects. */
@@ -33,12 +36,14 @@ export interface ServiceTelemetry {
 export function createServiceTelemetry(options: ServiceTelemetryOptions): ServiceTelemetry {
   const { service, nodeId, pretty, tracesPerSecond, environment } = options;
   const format = environment['MILENA_LOG_FORMAT'];
-  const logger = createLogger({ service, nodeId, level: logLevel(environment['MILENA_LOG_LEVEL']), pretty, format });
+  const logging = { level: logLevel(environment['MILENA_LOG_LEVEL']) };
+  const logger = createLogger({ service, nodeId, logging, pretty, format });
   const registry = new MetricRegistry(() => performance.now());
   const metricsPage = createMetricsPage(registry);
   const tracing = createTracing({ service, nodeId, environment, tracesPerSecond, logger, meter: registry });
   return {
     outputs: { logger, tracer: tracing.tracer, meter: registry },
+    logging,
     monitor: (monitored) => createMonitorHandler({ metricsPage, service: monitored }),
     stop: () => tracing.stop(),
   };

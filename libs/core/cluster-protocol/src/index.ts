@@ -80,3 +80,7 @@ export { writeShareStateRpc, type WriteShareState } from './share/write-share-st
 export { addPartitionsRpc, type AddTransactionPartitions } from './transaction/add-partitions-rpc';
 export { writeMarkersRpc, type TxnMarkerEntry } from './transaction/write-markers-rpc';
 export { alterAclsRpc } from './controller/alter-acls-rpc';
+export { attachNodeRpc, listAttachedNodesRpc, type NodeRoles } from './node/attach-node-rpc';
+export { callBrokerNodeRpc, relayNodeCallRpc, type NodeCall } from './node/call-node-rpc';
+export { getNodeRpc, type NodeInfo } from './node/get-node-rpc';
+export { setLogLevelRpc } from './node/set-log-level-rpc';

@@ -50,6 +50,9 @@ export const SERVICE_CALLERS: ReadonlyMap<string, readonly ServiceRole[]> = new 
   ...rows(BROKER, 'GetReplicationConfig', ['gateway', 'broker']),
   // In ZooKeeper mode the controller is a broker.
   ...rows(BROKER, 'DescribeReplicaLogs', ['gateway', 'controller', 'broker']),
+  ...rows('broker.v1.BrokerNodeService', 'CallNode', ['gateway']),
+  ...rows('controller.v1.NodeRelayService', 'CallNode ListAttachedNodes', ['gateway']),
+  ...rows('controller.v1.NodeRelayService', 'AttachNode', ['gateway', 'zookeeper']),
   ...rows('replica.v1.ReplicaControlService', 'LeaderAndIsr UpdateMetadata StopReplica', ['broker']),
   ...rows('replica.v1.ReplicaService', 'Fetch OffsetForLeaderEpoch', ['broker']),
   ...rows('transaction.v1.TransactionService', 'AddPartitions WriteMarkers', ['broker']),

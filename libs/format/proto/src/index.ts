@@ -275,6 +275,20 @@ export {
   WriteMarkersResponseSchema,
 } from './gen/milena/transaction/v1/transaction_pb';
 export {
+  GetNodeRequestSchema as NodeGetNodeRequestSchema,
+  GetNodeResponseSchema as NodeGetNodeResponseSchema,
+  SetLogLevelRequestSchema as NodeSetLogLevelRequestSchema,
+  SetLogLevelResponseSchema as NodeSetLogLevelResponseSchema,
+} from './gen/milena/node/v1/node_pb';
+export { CallNodeRequestSchema, CallNodeResponseSchema } from './gen/milena/node/v1/call_node_pb';
+export {
+  AttachNodeRequestSchema,
+  AttachNodeResponseSchema,
+  ListAttachedNodesRequestSchema,
+  ListAttachedNodesResponseSchema,
+} from './gen/milena/controller/v1/node_relay_pb';
+export { NodeService } from './gen/milena/admin/v1/node_pb';
+export {
   type ServerReflectionRequest,
   ServerReflection,
   ServerReflectionRequestSchema,

@@ -32,3 +32,4 @@ export { exponentialBackoffMs, type Backoff } from './exponential-backoff';
 export { KeyCounts } from './key-counts';
 export { MILENA_VERSION } from './version';
 export { isSameList } from './is-same-list';
+export { LOG_LEVELS, parseLogLevel, type LogLevel } from './log-level';

@@ -70,6 +70,7 @@ export class BrokerProcess {
       onFatal,
     });
     this.#servers = servers;
+    this.options.nodeService?.serveOnBroker(servers.grpc);
     await listen(servers, this.#config);
     if (!this.#isStopping) await metadata.start();
     if (this.#isStopping) return;

@@ -3,6 +3,7 @@ import type { RestartCheck } from '@milena/controller';
 import { createControllerServer, znodeWriteLimits, type ControllerServer } from '@milena/controller-server';
 import { invariant, MILENA_VERSION, type Endpoint } from '@milena/model';
 import { NodeSecurity } from '@milena/node-security';
+import { NodeRelay } from '@milena/node-service';
 import { createNodePlatform } from '@milena/platform-node';
 import { createRaftDriver, metadataDir, ownMetaProperties, readBootstrapCheckpoint } from '@milena/raft-driver';
 import {
@@ -30,13 +31,7 @@ export interface ControllerProcessOptions extends Omit<RoleOptions, 'node'> {
  * formatted or belongs to another node.
  */
 export function createControllerProcess(options: ControllerProcessOptions): ControllerProcess {
-  const {
-    config,
-    outputs,
-    onFatal,
-    isDirLocked = false,
-    security = new NodeSecurity(config, outputs.logger),
-  } = options;
+  const { config, outputs, onFatal, security = new NodeSecurity(config, outputs.logger) } = options;
   const listener = config.listeners.controller;
   invariant(listener !== undefined, 'a controller must have a controller listener', { nodeId: config.nodeId });
   const platform = createNodePlatform(outputs);
@@ -59,7 +54,7 @@ export function createControllerProcess(options: ControllerProcessOptions): Cont
     platform,
     role: 'voter',
     logDir: config.metadataDir,
-    locksLogDir: !isDirLocked,
+    locksLogDir: options.isDirLocked !== true,
     connector,
     serviceHost: server,
     voterAccess: security.voterAccess(listener.name),
@@ -87,7 +82,9 @@ export function createControllerProcess(options: ControllerProcessOptions): Cont
   const { clusterId } = storage;
   const node = { platform, connector, metadataLog, clusterId: () => Promise.resolve(clusterId) };
   const adminClients = serveAdminClients({ config, security, clusterId, node, controller, server });
-  return new ControllerProcess(config, node, { server, health, controller, adminClients, bind: listener.bind });
+  const relay =
+    options.nodeService && new NodeRelay({ node: options.nodeService, timers: platform.timers, host: server });
+  return new ControllerProcess(config, node, { server, health, relay, controller, adminClients, bind: listener.bind });
 }
 
 interface Parts {
@@ -95,6 +92,7 @@ interface Parts {
   readonly health: HealthService;
   readonly controller: ControllerServer;
   readonly adminClients: AdminClients;
+  readonly relay: NodeRelay | undefined;
   readonly bind: Endpoint;
 }
 
@@ -166,6 +164,7 @@ export class ControllerProcess {
     this.parts.controller.stop();
     await this.node.metadataLog.stop();
     await this.parts.adminClients.stop(DRAIN_MS);
+    this.parts.relay?.stop();
     await this.parts.server.stop(DRAIN_MS);
   }
 }

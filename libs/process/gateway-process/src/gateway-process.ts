@@ -15,7 +15,7 @@ import {
   type GrpcServer,
   type HealthService,
 } from '@milena/rpc';
-import { createObserverNode, type ServiceNode, type RoleOptions } from '@milena/service-process';
+import { createNodeAttachment, createObserverNode, type ServiceNode, type RoleOptions } from '@milena/service-process';
 import { createAdminConnect } from './admin-connect';
 import { serveAdminGrpc } from './admin-grpc';
 import { createAdminHttpServer, type AdminHttpServer } from './admin-http-server';
@@ -35,6 +35,7 @@ export interface GatewayProcessOptions extends RoleOptions {
 /** An admin gateway wired to real sockets and to its own replica of the metadata log. */
 export class GatewayProcess {
   readonly #node: ServiceNode;
+  readonly #attachment: ReturnType<typeof createNodeAttachment>;
   readonly #endpoints: { readonly grpc: Endpoint; readonly http: Endpoint };
   readonly #channel: ActiveControllerChannel;
   readonly #gateway: GatewayServer;
@@ -63,6 +64,7 @@ export class GatewayProcess {
     this.#endpoints = admin;
     this.#node =
       options.node ?? createObserverNode({ config, security, platform: createNodePlatform(outputs), onFatal });
+    this.#attachment = createNodeAttachment(options, this.#node);
     const { platform, connector, metadataLog } = this.#node;
     const { bootstrap } = config.quorum;
     this.#channel = createActiveControllerChannel({ platform, connector, metadataLog, bootstrap });
@@ -73,6 +75,7 @@ export class GatewayProcess {
       connector,
       controllerChannel: this.#channel,
       bootstrap,
+      localNode: options.nodeService,
       audit: security.audit,
       admitChange: security.auditLog.admitChange,
       clusterId: () => this.#node.clusterId(),
@@ -125,6 +128,7 @@ export class GatewayProcess {
     const { logger } = this.#node.platform;
     logger.info('gateway listening', bound);
     this.#gateway.start();
+    this.#attachment?.start();
     // Not awaited: with an unformatted directory, this waits indefinitely for the quorum to report the cluster id.
     if (this.options.node === undefined) void this.#node.metadataLog.start().catch(this.options.onFatal);
     this.#watchReadiness();
@@ -147,6 +151,7 @@ export class GatewayProcess {
   /** Lets in-flight calls complete for a limited time, then closes the sockets and the metadata log. */
   async stop(): Promise<void> {
     this.#isStopping = true;
+    this.#attachment?.stop();
     this.#isReady = false;
     this.#timer?.cancel();
     this.#reportHealth(false);

@@ -6,7 +6,8 @@ import { mayCall, roleUri, serverRole, SERVICE_CALLERS, SERVICE_ROLES, type Serv
 const callersOf = (method: string) => SERVICE_ROLES.filter((role) => mayCall([roleUri(role)], `/milena.${method}`));
 
 const paths = fromBinary(FileDescriptorSetSchema, Buffer.from(DESCRIPTOR_SET, 'base64'))
-  .file.filter((file) => /^milena\.(?!admin)/.test(file.package))
+  // The methods of milena.node.v1 travel inside CallNode.
+  .file.filter((file) => /^milena\.(?!admin|node)/.test(file.package))
   .flatMap((file) =>
     file.service.flatMap(({ name, method }) => method.map((each) => `/${file.package}.${name}/${each.name}`)),
   )
@@ -72,6 +73,12 @@ const CLAIMS: readonly Claim[] = [
     ['zookeeper'],
     { ControllerService: 'AttachZookeeperSession RenewZookeeperSessions WriteZnodes StreamZnodeWrites' },
   ],
+  [
+    'an administrator of a node that the caller has authorized',
+    ['gateway'],
+    { BrokerNodeService: 'CallNode', NodeRelayService: 'CallNode ListAttachedNodes' },
+  ],
+  ['a gateway or shim', ['gateway', 'zookeeper'], { NodeRelayService: 'AttachNode' }],
   ['no identity', SERVICE_ROLES, { RaftService: 'DescribeQuorum DescribeReplica ReadIndex ConfirmUnformatted' }],
 ];
 

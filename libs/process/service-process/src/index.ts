@@ -4,3 +4,4 @@ export type { RoleOptions, ServiceNode } from './service-node';
 export { runConfiguredService, runServiceProcess, type CreateService } from './run-service-process';
 export { createMonitoredService, type ServiceParts } from './monitored-service';
 export { InSyncLatch } from './in-sync-latch';
+export { createNodeAttachment } from './create-node-attachment';

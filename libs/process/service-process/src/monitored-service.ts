@@ -1,8 +1,11 @@
+import { hostname } from 'node:os';
 import { AllowedHosts } from '@milena/authentication';
 import type { NodeConfig } from '@milena/config';
 import { endpointText, MILENA_VERSION, type Endpoint } from '@milena/model';
 import { NodeSecurity } from '@milena/node-security';
+import { LocalNode } from '@milena/node-service';
 import type { Logger } from '@milena/platform';
+import { PROCESS_ROLES } from '@milena/security';
 import {
   createMonitorServer,
   type MonitorHandler,
@@ -16,6 +19,7 @@ import { createAutoFormatter } from './auto-format/auto-formatter';
 export interface ServiceParts {
   readonly config: NodeConfig;
   readonly security: NodeSecurity;
+  readonly nodeService: LocalNode;
   readonly outputs: ServiceTelemetry['outputs'];
   /** Called when the process must exit immediately, because its state can no longer be trusted. */
   readonly onFatal: (error: unknown) => void;
@@ -52,7 +56,8 @@ export function createMonitoredService({ config, telemetry, create, onFatal }: M
     'Time at which the first certificate of a keystore or truststore expires.',
     () => security.certificateExpiries(),
   );
-  const createService = (): Service => create({ config, security, outputs, onFatal, monitor });
+  const nodeService = createLocalNode(config, telemetry);
+  const createService = (): Service => create({ config, security, nodeService, outputs, onFatal, monitor });
   // A broker or controller can be created only from formatted storage. Until then, the formatter takes its place.
   const formatter = createAutoFormatter(config, security, outputs.logger);
   let service = formatter ?? createService();
@@ -88,6 +93,17 @@ export function createMonitoredService({ config, telemetry, create, onFatal }: M
       await telemetry.stop();
     },
   };
+}
+
+function createLocalNode({ nodeId, roles }: NodeConfig, { logging, outputs }: ServiceTelemetry): LocalNode {
+  const identity = {
+    nodeId,
+    roles: PROCESS_ROLES.filter((role) => roles[role]).sort(),
+    version: MILENA_VERSION,
+    startTimeMs: Date.now(),
+    hostname: hostname(),
+  };
+  return new LocalNode({ identity, logging, logger: outputs.logger });
 }
 
 async function open(server: MonitorServer, endpoint: Endpoint, isDefault: boolean, logger: Logger): Promise<void> {

@@ -45,7 +45,8 @@ export function runConfiguredService(options: ConfiguredService): void {
   if (config.nodeId !== NO_NODE || identify === undefined) return runIdentified(options);
   // Determine the node id first, so that all logs and traces of the service carry it.
   const format = environment['MILENA_LOG_FORMAT'];
-  const logger = createLogger({ service, level: logLevel(environment['MILENA_LOG_LEVEL']), pretty, format });
+  const logging = { level: logLevel(environment['MILENA_LOG_LEVEL']) };
+  const logger = createLogger({ service, logging, pretty, format });
   // PID 1 in a container ignores signals for which it has no handler.
   const leave = (): never => process.exit(0);
   process.on('SIGTERM', leave);

@@ -1,5 +1,6 @@
 import type { NodeConfig } from '@milena/config';
 import type { NodeSecurity } from '@milena/node-security';
+import type { LocalNode } from '@milena/node-service';
 import type { Connector, Platform } from '@milena/platform';
 import type { RaftDriver } from '@milena/raft-driver';
 
@@ -20,6 +21,8 @@ export interface RoleOptions {
   readonly config: NodeConfig;
   /** The security components shared by all roles of the process. Default: created from `config`. */
   readonly security?: NodeSecurity;
+  /** The node service shared by all roles of the process. Without it, the admin gateway cannot inspect the node. */
+  readonly nodeService?: LocalNode;
   readonly outputs: Pick<Platform, 'logger' | 'tracer' | 'meter'>;
   /** Called when the process must exit immediately, because its state can no longer be trusted. */
   readonly onFatal: (error: unknown) => void;

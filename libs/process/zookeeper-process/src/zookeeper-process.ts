@@ -17,7 +17,7 @@ import {
   type GrpcServer,
   type HealthService,
 } from '@milena/rpc';
-import { createObserverNode, type ServiceNode, type RoleOptions } from '@milena/service-process';
+import { createNodeAttachment, createObserverNode, type ServiceNode, type RoleOptions } from '@milena/service-process';
 import { fourLetterWord } from '@milena/zookeeper';
 import { ZookeeperListener, type ClientSocket } from '@milena/zookeeper-listener';
 import { streamingZnodeWrites, ZookeeperServer } from '@milena/zookeeper-server';
@@ -29,6 +29,7 @@ const DRAIN_MS = 200;
 /** A ZooKeeper shim with its listeners and its replica of the metadata log. */
 export class ZookeeperProcess {
   readonly #node: ServiceNode;
+  readonly #attachment: ReturnType<typeof createNodeAttachment>;
   readonly #channel: ActiveControllerChannel & CallSeries;
   readonly #health: HealthService;
   readonly #grpc: GrpcServer;
@@ -46,6 +47,7 @@ export class ZookeeperProcess {
     invariant(endpoints !== undefined, 'a shim must have listeners', { nodeId: config.nodeId });
     this.#node =
       options.node ?? createObserverNode({ config, security, platform: createNodePlatform(outputs), onFatal });
+    this.#attachment = createNodeAttachment(options, this.#node);
     const { platform, connector, metadataLog } = this.#node;
     this.#channel = createActiveControllerChannel({
       platform,
@@ -102,6 +104,7 @@ export class ZookeeperProcess {
     void this.#node.clusterId().then((clusterId) => {
       if (!this.#isStopping) this.#server.start(clusterId);
     });
+    this.#attachment?.start();
     // Not awaited: with a new log directory, startup waits indefinitely for the quorum to supply the cluster id.
     if (this.options.node === undefined) void this.#node.metadataLog.start().catch(this.options.onFatal);
   }
@@ -119,6 +122,7 @@ export class ZookeeperProcess {
   /** Closes the client connections, the metadata log and the listeners. */
   async stop(): Promise<void> {
     this.#isStopping = true;
+    this.#attachment?.stop();
     this.#health.setServing(OVERALL_HEALTH, false);
     this.#server.stop();
     await Promise.all(this.#ports.map(({ listener }) => listener.stop()));

@@ -5,6 +5,7 @@ import type { Platform } from '@milena/platform';
 import type { LeaderInfo, QuorumLeaderChannel } from '@milena/raft-driver';
 import type { AdminCall } from './admin-method';
 import type { AppliedMetadata } from './applied-metadata';
+import type { NodeCalls } from './nodes/node-calls';
 import type { ReadFields } from './read-metadata';
 import type { MutationQuota } from './topics/mutation-quota';
 
@@ -50,6 +51,8 @@ export interface GatewayContext {
     request: Request,
     call: AdminCall,
   ): Promise<Result<Response>>;
+  /** Finds the running nodes and calls their node service. */
+  readonly nodes: Pick<NodeCalls, 'list' | 'call'>;
   /** The channel to the leader of the metadata log. */
   readonly quorum: QuorumLeaderChannel;
 }

@@ -2,6 +2,7 @@ import type { ServerConfig } from '@milena/config-schema';
 import type { MetadataImage } from '@milena/metadata';
 import { MetadataFollower } from '@milena/metadata-follower';
 import { failure, offset, success, type Endpoint, type Result, type TimestampMs } from '@milena/model';
+import type { LocalNode } from '@milena/node-service';
 import type { Connector, Platform } from '@milena/platform';
 import {
   createQuorumLeaderChannel,
@@ -22,6 +23,8 @@ import type { GatewayContext } from './gateway-context';
 import { groupService } from './groups/group-service';
 import { QuorumReadiness } from './cluster/quorum-readiness';
 import { quorumService } from './cluster/quorum-service';
+import { NodeCalls } from './nodes/node-calls';
+import { nodeService } from './nodes/node-service';
 import { readMetadata } from './read-metadata';
 import { aclService } from './security/acl-service';
 import { guarded } from './security/permissions';
@@ -34,6 +37,7 @@ const SERVICES = [
   // The cluster and its nodes
   clusterService,
   quorumService,
+  nodeService,
   brokerService,
   // Topics and their clients
   topicService,
@@ -51,6 +55,8 @@ export interface GatewayServerOptions {
   readonly controllerChannel: ActiveControllerChannel;
   /** The controllers to contact while the leader of the metadata log is unknown. */
   readonly bootstrap: readonly Endpoint[];
+  /** The node service of the gateway's own process. */
+  readonly localNode?: LocalNode | undefined;
   readonly audit?: Audit;
   readonly admitChange?: AdmitChange;
   /** Resolves when the cluster id is known. */
@@ -67,6 +73,7 @@ export class GatewayServer {
   readonly #follower: MetadataFollower;
   readonly #readiness: QuorumReadiness;
   readonly #brokers: BrokerCalls;
+  readonly #nodes: NodeCalls;
   readonly #quorum: QuorumLeaderChannel;
   #clusterId: string | undefined;
   #imageTime: TimestampMs | undefined;
@@ -85,6 +92,8 @@ export class GatewayServer {
     });
     const peerListenerName = server.string('inter.broker.listener.name').toUpperCase();
     this.#brokers = new BrokerCalls({ connector, peerListenerName });
+    const { localNode } = options;
+    this.#nodes = new NodeCalls({ connector, brokers: this.#brokers, image: () => this.image(), localNode });
     this.#quorum = createQuorumLeaderChannel(options);
     const context = this.#context();
     const { audit = () => undefined, admitChange = () => true } = options;
@@ -131,6 +140,7 @@ export class GatewayServer {
   stop(): void {
     this.#follower.close();
     this.#brokers.close();
+    this.#nodes.close();
     this.#quorum.close();
   }
 
@@ -151,6 +161,7 @@ export class GatewayServer {
       mutationQuota: createMutationQuota(server, clock, () => this.#follower.image),
       callBroker: (brokerId, rpc, request, call) =>
         this.#brokers.send({ image: this.#follower.image, brokerId }, rpc, request, call),
+      nodes: this.#nodes,
       quorum: this.#quorum,
     };
   }

@@ -21,6 +21,10 @@ export function brokerName(id: number): string {
   return `brokers/${id}`;
 }
 
+export function nodeName(id: number): string {
+  return `nodes/${id}`;
+}
+
 export function groupName(groupId: string): string {
   return `groups/${groupId}`;
 }
@@ -53,9 +57,21 @@ export function parseTopicConfigName(text: string, field: string): Result<{ topi
 
 /** Parses the resource name `brokers/<id>` in the request field `field`. */
 export function parseBrokerName(text: string, field: string): Result<number> {
-  const id = idIn(text, 'brokers/');
+  return parseNodeId(text, { prefix: 'brokers/', field });
+}
+
+/** Parses the resource name `nodes/<id>` in the request field `field`. */
+export function parseNodeName(text: string, field: string): Result<number> {
+  return parseNodeId(text, { prefix: 'nodes/', field });
+}
+
+function parseNodeId(
+  text: string,
+  { prefix, field }: { readonly prefix: string; readonly field: string },
+): Result<number> {
+  const id = idIn(text, prefix);
   if (id === undefined || !/^\d{1,10}$/.test(id) || Number(id) > BROKER_ID_MAX) {
-    return invalidField(field, 'must be brokers/<id>');
+    return invalidField(field, `must be ${prefix}<id>`);
   }
   return success(Number(id));
 }

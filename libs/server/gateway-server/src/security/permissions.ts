@@ -45,6 +45,8 @@ const PERMISSIONS: ReadonlyMap<string, Permission> = new Map([
   ...all('ListGroups ListReplicaLogs ListReassignments ListAcls', cluster('DESCRIBE')),
   ...all('UpdateFeature AddVoter RemoveVoter UnregisterBroker CreateAcl DeleteAcl', cluster('ALTER')),
   ...all('ReassignPartitions CancelReassignments ElectLeaders', cluster('ALTER')),
+  ...all('ListNodes GetNode', cluster('DESCRIBE')),
+  ...all('SetLogLevel', cluster('ALTER_CONFIGS')),
   ...all('CreateTopic', (access, name) => access.topicDenial('CREATE', topicOf(name))),
   ...all('DeleteTopic', (access, name) => access.topicDenial('DELETE', topicOf(name))),
   ...all('GetTopic ListPartitions', topic('DESCRIBE')),

@@ -1,0 +1,157 @@
+import {
+  callBrokerNodeRpc,
+  getNodeRpc,
+  listAttachedNodesRpc,
+  relayNodeCallRpc,
+  type NodeCall,
+  type NodeInfo,
+  type NodeRoles,
+  type Rpc,
+} from '@milena/cluster-protocol';
+import type { MetadataImage } from '@milena/metadata';
+import { failure, type Failure, type Result } from '@milena/model';
+import type { LocalNode } from '@milena/node-service';
+import type { Connector } from '@milena/platform';
+import { createChannelCache, type ChannelCache } from '@milena/raft-driver';
+import type { AdminCall } from '../admin-method';
+import type { BrokerCalls } from '../broker-calls';
+import { callFailure, decodePeerResponse } from '../call-failure';
+import { nodeName } from '../resource-name';
+
+const TIMEOUT_MS = 3_000;
+
+type ControllerRegistration = ReturnType<MetadataImage['controllers']>[number];
+
+export interface NodeCallsOptions {
+  readonly connector: Connector;
+  readonly brokers: BrokerCalls;
+  readonly image: () => MetadataImage;
+  /** The gateway's own process, which it reaches without a controller. */
+  readonly localNode: LocalNode | undefined;
+}
+
+/** The nodes that responded and the known nodes that did not, each sorted by id. */
+interface NodeListing {
+  readonly nodes: readonly NodeInfo[];
+  readonly unreachable: readonly (NodeRoles & { readonly error: Failure })[];
+}
+
+/**
+ * Finds the running nodes and calls their node service. Brokers and controllers are called at their registered
+ * addresses. Gateways and shims are called through the controller to which they are attached.
+ */
+export class NodeCalls {
+  readonly #channels: ChannelCache;
+
+  constructor(private readonly options: NodeCallsOptions) {
+    this.#channels = createChannelCache({ connector: options.connector, purpose: 'node' });
+  }
+
+  /** Queries all registered and attached nodes in parallel. */
+  async list(call: AdminCall): Promise<NodeListing> {
+    const { localNode } = this.options;
+    const image = this.options.image();
+    const attached = await Promise.all(
+      image.controllers().map((controller) => this.#send(controller, listAttachedNodesRpc, {}, call)),
+    );
+    const known = new Map<number, ReadonlySet<string>>();
+    for (const { nodeId, roles } of [
+      ...image.brokers().map(({ id }) => ({ nodeId: id, roles: ['broker'] })),
+      ...image.controllers().map(({ id }) => ({ nodeId: id, roles: ['controller'] })),
+      ...attached.flatMap((response) => (response.ok ? response.value : [])),
+      ...(localNode === undefined ? [] : [localNode.identity]),
+    ])
+      known.set(nodeId, new Set([...(known.get(nodeId) ?? []), ...roles]));
+    const responses = await Promise.all(
+      [...known]
+        .sort(([left], [right]) => left - right)
+        .map(async ([nodeId, roles]) => ({ nodeId, roles, info: await this.call(nodeId, getNodeRpc, {}, call) })),
+    );
+    return {
+      nodes: responses.flatMap(({ info }) => (info.ok ? [info.value] : [])),
+      unreachable: responses.flatMap(({ nodeId, roles, info }) =>
+        info.ok ? [] : [{ nodeId, roles: [...roles], error: info.error }],
+      ),
+    };
+  }
+
+  /**
+   * Calls a method of `milena.node.v1.NodeService` on one node. Fails with RESOURCE_NOT_FOUND if the node is neither
+   * registered nor attached, with BROKER_NOT_AVAILABLE or REQUEST_TIMED_OUT if it does not respond, with
+   * UNSUPPORTED_VERSION if it lacks the method, or with the node's own error.
+   */
+  async call<Request, Response>(
+    nodeId: number,
+    rpc: Rpc<Request, Response>,
+    request: Request,
+    call: AdminCall,
+  ): Promise<Result<Response>> {
+    const response = await this.#route({ nodeId, method: rpc.method, request: rpc.encodeRequest(request) }, call);
+    if (response.ok) return decodePeerResponse(rpc, response.value, `node ${nodeId}`);
+    return { ok: false, error: { ...response.error, about: { node: nodeName(nodeId), ...response.error.about } } };
+  }
+
+  close(): void {
+    this.#channels.close();
+  }
+
+  #route(nodeCall: NodeCall, call: AdminCall): Promise<Result<Uint8Array>> {
+    const { localNode, brokers } = this.options;
+    const { nodeId } = nodeCall;
+    if (nodeId === localNode?.identity.nodeId) return localNode.call(nodeCall);
+    const image = this.options.image();
+    const controller = image.controllers().find(({ id }) => id === nodeId);
+    // In a process with both roles, the controller listener opens first: it is up during log recovery.
+    if (controller !== undefined) return this.#send(controller, relayNodeCallRpc, nodeCall, call);
+    if (image.broker(nodeId) !== undefined)
+      return brokers.send({ image, brokerId: nodeId }, callBrokerNodeRpc, nodeCall, call);
+    return this.#callAttached(image.controllers(), nodeCall, call);
+  }
+
+  /** Sends the call to every controller. The first success is the result, so that a hung controller does not delay it. */
+  async #callAttached(
+    controllers: readonly ControllerRegistration[],
+    nodeCall: NodeCall,
+    call: AdminCall,
+  ): Promise<Result<Uint8Array>> {
+    const attempts = controllers.map((controller) => this.#unary(controller, relayNodeCallRpc, nodeCall, call));
+    const firstSuccess = new Promise<Result<Uint8Array>>((resolve) => {
+      for (const attempt of attempts) void attempt.then(({ result }) => result.ok && resolve(result));
+    });
+    const afterAll = Promise.all(attempts).then((all) => {
+      const responded = all.filter(({ hasResponded }) => hasResponded).map(({ result }) => result);
+      const ofNode = responded.find((result) => result.ok || result.error.code !== 'RESOURCE_NOT_FOUND');
+      if (ofNode !== undefined) return ofNode;
+      return responded.length === 0
+        ? failure('BROKER_NOT_AVAILABLE', `no controller responded that could relay a call to node ${nodeCall.nodeId}`)
+        : failure('RESOURCE_NOT_FOUND', `node ${nodeCall.nodeId} is neither registered nor attached to a controller`);
+    });
+    return Promise.race([firstSuccess, afterAll]);
+  }
+
+  async #send<Request, Response>(
+    controller: ControllerRegistration,
+    rpc: Rpc<Request, Response>,
+    request: Request,
+    call: AdminCall,
+  ): Promise<Result<Response>> {
+    return (await this.#unary(controller, rpc, request, call)).result;
+  }
+
+  async #unary<Request, Response>(
+    { id, listeners: [listener] }: ControllerRegistration,
+    rpc: Rpc<Request, Response>,
+    request: Request,
+    { trace }: AdminCall,
+  ): Promise<{ readonly result: Result<Response>; readonly hasResponded: boolean }> {
+    const peer = `controller ${id}`;
+    if (listener === undefined)
+      return { result: failure('BROKER_NOT_AVAILABLE', `${peer} has no listener`), hasResponded: false };
+    const { host, port } = listener;
+    const options = { timeoutMs: TIMEOUT_MS, ...(trace === undefined ? {} : { trace }) };
+    const outcome = await this.#channels.unary({ host, port }, rpc.method, rpc.encodeRequest(request), options);
+    if (outcome.ok) return { result: decodePeerResponse(rpc, outcome.value, peer), hasResponded: true };
+    const error = callFailure(outcome.error, 'BROKER_NOT_AVAILABLE', peer);
+    return { result: { ok: false, error }, hasResponded: outcome.error.failure !== undefined };
+  }
+}

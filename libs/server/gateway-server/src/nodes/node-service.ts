@@ -1,0 +1,61 @@
+import { getNodeRpc, setLogLevelRpc, type NodeInfo } from '@milena/cluster-protocol';
+import { parseLogLevel, success } from '@milena/model';
+import { NodeService } from '@milena/proto';
+import { adminMethods, type AdminMethod } from '../admin-method';
+import type { GatewayContext } from '../gateway-context';
+import { invalidField } from '../invalid-field';
+import { listQuery, type ListFields } from '../lists/list-query';
+import { nodeName, parseNodeName } from '../resource-name';
+import { timestampMessage } from '../timestamp';
+
+const FIELDS: ListFields<NodeInfo> = {
+  node_id: { type: 'number', of: (node) => node.nodeId },
+  roles: { type: 'strings', of: (node) => node.roles },
+  version: { type: 'string', of: (node) => node.version },
+  hostname: { type: 'string', of: (node) => node.hostname },
+  log_level: { type: 'string', of: (node) => node.logLevel },
+};
+
+/** The handlers of NodeService, which query the running nodes themselves. */
+export function nodeService(context: GatewayContext): readonly AdminMethod[] {
+  return adminMethods(NodeService, {
+    async listNodes(request, call) {
+      const query = listQuery(request, { listing: 'nodes', fields: FIELDS, key: (node) => [node.nodeId] });
+      if (!query.ok) return query;
+      const metadata = context.metadata();
+      if (!metadata.ok) return metadata;
+      const { nodes, unreachable } = await context.nodes.list(call);
+      const { items, nextPageToken } = query.value.page(nodes);
+      const names = unreachable.map(({ nodeId }) => nodeName(nodeId));
+      return success({ nodes: items.map(nodeMessage), nextPageToken, unreachable: names });
+    },
+    async getNode({ name }, call) {
+      const id = parseNodeName(name, 'name');
+      if (!id.ok) return id;
+      const node = await context.nodes.call(id.value, getNodeRpc, {}, call);
+      return node.ok ? success({ node: nodeMessage(node.value) }) : node;
+    },
+    async setLogLevel(request, call) {
+      const id = parseNodeName(request.name, 'name');
+      if (!id.ok) return id;
+      const logLevel = parseLogLevel(request.logLevel);
+      if (logLevel === undefined)
+        return invalidField('log_level', 'must be "debug", "info", "warn" or "error"', 'INVALID_CONFIG');
+      if (request.validateOnly) {
+        const node = await context.nodes.call(id.value, getNodeRpc, {}, call);
+        return node.ok ? success({ previousLogLevel: node.value.logLevel }) : node;
+      }
+      const previous = await context.nodes.call(
+        id.value,
+        setLogLevelRpc,
+        { logLevel, principal: call.principal },
+        call,
+      );
+      return previous.ok ? success({ previousLogLevel: previous.value }) : previous;
+    },
+  });
+}
+
+function nodeMessage({ startTimeMs, roles, ...node }: NodeInfo) {
+  return { ...node, name: nodeName(node.nodeId), roles: [...roles], startTime: timestampMessage(startTimeMs) };
+}

@@ -1,0 +1,3 @@
+export { LocalNode } from './local-node';
+export { NodeAttachment } from './node-attachment';
+export { NodeRelay } from './node-relay';

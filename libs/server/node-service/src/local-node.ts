@@ -1,0 +1,86 @@
+import { MalformedInput } from '@milena/bytes';
+import {
+  callBrokerNodeRpc,
+  getNodeRpc,
+  setLogLevelRpc,
+  type NodeCall,
+  type NodeInfo,
+  type Rpc,
+} from '@milena/cluster-protocol';
+import { failure, LOG_LEVELS, success, type LogLevel, type Result } from '@milena/model';
+import type { Logger, ServiceHost } from '@milena/platform';
+
+export interface LocalNodeOptions {
+  readonly identity: Omit<NodeInfo, 'logLevel'>;
+  /** The setting that the node's logger reads for every line. */
+  readonly logging: { level: LogLevel };
+  readonly logger: Logger;
+}
+
+/** The node service of this process. All roles of the process share it. */
+export class LocalNode {
+  readonly identity: LocalNodeOptions['identity'];
+  readonly #handlers = new Map<string, (request: Uint8Array) => Promise<Result<Uint8Array>>>();
+
+  constructor(private readonly options: LocalNodeOptions) {
+    this.identity = options.identity;
+    this.handle(getNodeRpc, () => success({ ...this.identity, logLevel: this.logLevel }));
+    this.handle(setLogLevelRpc, ({ logLevel, principal }) => {
+      const previous = this.logLevel;
+      this.setLogLevel(logLevel, principal);
+      return success(previous);
+    });
+  }
+
+  get logLevel(): LogLevel {
+    return this.options.logging.level;
+  }
+
+  /** Changes the log level of all roles of the process, until it restarts. */
+  setLogLevel(level: LogLevel, principal: string): void {
+    const { logging, logger } = this.options;
+    const previous = logging.level;
+    if (level === previous) return;
+    // The change is logged under the more verbose of the two levels, so that the log explains its own silence.
+    if (LOG_LEVELS.indexOf(level) < LOG_LEVELS.indexOf(previous)) logging.level = level;
+    logger.warn('log level changed', { from: previous, to: level, principal });
+    logging.level = level;
+  }
+
+  /** Adds a method of `milena.node.v1.NodeService`. May be called while the node is running. */
+  handle<Request, Response>(
+    rpc: Rpc<Request, Response>,
+    handler: (request: Request) => Result<Response> | Promise<Result<Response>>,
+  ): void {
+    this.#handlers.set(rpc.method, async (bytes) => {
+      const response = await handler(rpc.decodeRequest(bytes));
+      return response.ok ? success(rpc.encodeResponse(response.value)) : response;
+    });
+  }
+
+  /**
+   * Handles a call and returns the encoded response. Fails with RESOURCE_NOT_FOUND if the call is for another node, with
+   * UNSUPPORTED_VERSION if this node lacks the method, and with INVALID_REQUEST if the request is malformed.
+   */
+  async call({ nodeId, method, request }: NodeCall): Promise<Result<Uint8Array>> {
+    const { nodeId: ownId, roles, version } = this.identity;
+    if (nodeId !== ownId) return failure('RESOURCE_NOT_FOUND', `node ${ownId} runs at the address of node ${nodeId}`);
+    const handler = this.#handlers.get(method);
+    if (handler === undefined)
+      return failure('UNSUPPORTED_VERSION', `node ${ownId} (${roles.join()}, ${version}) does not serve ${method}`);
+    try {
+      return await handler(request);
+    } catch (error) {
+      if (!(error instanceof MalformedInput)) throw error;
+      return failure('INVALID_REQUEST', error.message);
+    }
+  }
+
+  /** Serves the node service on a broker's inter-broker listener. Call it before the listener starts. */
+  serveOnBroker(host: ServiceHost): void {
+    host.unary(callBrokerNodeRpc.method, async (bytes) => {
+      const response = await this.call(callBrokerNodeRpc.decodeRequest(bytes));
+      return response.ok ? success(callBrokerNodeRpc.encodeResponse(response.value)) : response;
+    });
+  }
+}
