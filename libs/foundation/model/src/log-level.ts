@@ -2,7 +2,7 @@
  * The log levels, most verbose first. They are Kafka's (KIP-412). Milena writes lines at `debug`, `info`, `warn` and
  * `error` only.
  */
-export const LOG_LEVELS = ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'off'] as const;
+export const LOG_LEVELS = ['trace', 'debug', 'info', 'warn', 'error', 'fatal'] as const;
 
 /** The least severe level that a node logs: one of `LOG_LEVELS`. */
 export type LogLevel = (typeof LOG_LEVELS)[number];

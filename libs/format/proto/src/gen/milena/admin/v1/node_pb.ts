@@ -151,7 +151,7 @@ export type SetLogLevelRequest = Message<"milena.admin.v1.SetLogLevelRequest"> &
 
   /**
    * New log level, in any case: `debug`, `info`, `warn` or `error`. Of Kafka's other levels, `trace` logs the same lines
-   * as `debug`, and `fatal` and `off` log nothing.
+   * as `debug`, and `fatal` logs nothing.
    *
    * @generated from field: string log_level = 2;
    */
