@@ -24,6 +24,10 @@ function expectations(spans, brokers) {
     return [
       [`the Fetch of broker ${id}`, client?.tags['span.kind'] === 'client' && client.instance === id],
       [`the leader serving broker ${id}`, server?.tags['span.kind'] === 'server' && server.instance === root.instance],
+      [
+        `the transport of broker ${id}`,
+        [client, server].every((span) => span?.tags['rpc.system.name'] === 'milena_framed'),
+      ],
       [`the append on broker ${id}`, child(replicate, `append on broker ${id}`)?.tags['milena.log_end_offset'] === 2],
     ];
   };

@@ -102,14 +102,7 @@ export async function setConfig(
   if (changes.length === 0) throw new CommandFailure(2, 'nothing to change: specify key=value or --delete key');
   await withCluster(options, async (cluster) => {
     const client = await brokerForConfig(cluster, resource, name);
-    const configs = changes.map(({ name: key, value, change }) => {
-      return { name: key, configOperation: OPERATIONS[change], value };
-    });
-    const wanted = { resourceType: RESOURCE_TYPES[resource], resourceName: name, configs };
-    const body = { resources: [wanted], validateOnly: options.validateOnly === true };
-    const { responses } = await client.request(incrementalAlterConfigs, body, { timeoutMs: CHANGE_TIMEOUT_MS });
-    const [response] = responses;
-    throwOnError(`${resource} ${name}`, response?.errorCode ?? 0, response?.errorMessage);
+    await alterConfigs(client, { resource, name, changes, validateOnly: options.validateOnly === true });
   });
   const rows = changes.map(({ name: key, value, change }) => ({
     key,
@@ -130,4 +123,27 @@ async function brokerForConfig(cluster: ClusterClient, resource: ConfigResource,
   if (resource === 'topic') return cluster.any;
   if (!/^\d{1,9}$/.test(name)) throw new CommandFailure(2, `broker ${name}: must be a numeric broker id`);
   return cluster.broker(Number(name));
+}
+
+interface ConfigAlteration {
+  readonly resource: ConfigResource;
+  readonly name: string;
+  readonly changes: readonly { name: string; value: string | null; change: keyof typeof OPERATIONS }[];
+  readonly validateOnly: boolean;
+}
+
+/** Sets and deletes configs of one resource with IncrementalAlterConfigs. Throws CommandFailure if that is rejected. */
+export async function alterConfigs(
+  client: KafkaClient,
+  { resource, name, changes, validateOnly }: ConfigAlteration,
+): Promise<void> {
+  const configs = changes.map(({ name: key, value, change }) => ({
+    name: key,
+    configOperation: OPERATIONS[change],
+    value,
+  }));
+  const body = { resources: [{ resourceType: RESOURCE_TYPES[resource], resourceName: name, configs }], validateOnly };
+  const { responses } = await client.request(incrementalAlterConfigs, body, { timeoutMs: CHANGE_TIMEOUT_MS });
+  const [response] = responses;
+  throwOnError(`${resource} ${name}`, response?.errorCode ?? 0, response?.errorMessage);
 }

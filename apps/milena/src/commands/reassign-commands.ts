@@ -1,7 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { CommandFailure, partitionNumber, placement, printRows, type Column } from '@milena/cli-runtime';
 import { throwOnError, withCluster, type ClusterOptions, type KafkaClient } from '@milena/cli-runtime/kafka';
+import { REASSIGNMENT_THROTTLE_KEY } from '@milena/config-schema';
 import { alterPartitionReassignments, listPartitionReassignments } from '@milena/kafka-protocol';
+import { alterConfigs } from './config-commands';
 
 /** Timeout of the AlterPartitionReassignments request. The client waits 5 s longer for the response. */
 const CHANGE_TIMEOUT_MS = 15_000;
@@ -12,6 +14,8 @@ const POLL_INTERVAL_MS = 500;
 export interface ReassignOptions extends ClusterOptions {
   readonly cancel?: true;
   readonly keepReplicationFactor?: true;
+  /** Bytes per second. */
+  readonly throttle?: number;
   readonly wait?: true;
 }
 
@@ -46,6 +50,11 @@ export async function reassignTopic(topic: string, words: readonly string[], opt
     options.cancel === true ? { partition: partitionNumber(word, 'partition') } : placement(word),
   );
   await withCluster(options, async ({ any: client }) => {
+    if (options.throttle !== undefined) {
+      // Before the reassignment, which would otherwise start at the default rate. The controller deletes the config.
+      const changes = [{ name: REASSIGNMENT_THROTTLE_KEY, value: `${options.throttle}`, change: 'set' as const }];
+      await alterConfigs(client, { resource: 'topic', name: topic, changes, validateOnly: false });
+    }
     const named = requested.map(({ partition }) => partition);
     const isAll = options.cancel === true && named.length === 0;
     const partitions = isAll

@@ -1,6 +1,6 @@
 import { clusterCommand, count, nodeId, nonNegativeInteger, repeated } from '@milena/cli-runtime';
 import type { ClusterOptions } from '@milena/cli-runtime/kafka';
-import { Argument, type Command } from 'commander';
+import { Argument, Option, type Command } from 'commander';
 import type { ConfigGetOptions, ConfigResource, ConfigSetOptions } from '../commands/config-commands';
 import type { ElectLeaderOptions } from '../commands/elect-leader';
 import type { FeatureChangeOptions } from '../commands/feature-commands';
@@ -52,6 +52,11 @@ function addPlacement(topic: Command): void {
     )
     .option('--cancel', 'Cancel the reassignments of the given partitions, or of the whole topic')
     .option('--keep-replication-factor', 'Reject a reassignment that changes the replication factor')
+    .addOption(
+      new Option('--throttle <bytes>', "Bytes per second and broker for the topic's reassignments, until they end")
+        .argParser(nonNegativeInteger)
+        .conflicts('cancel'),
+    )
     .option('--wait', "Wait until the topic's reassignments have completed")
     .action(async (name: string, words: string[], options: ReassignOptions) =>
       (await reassigning()).reassignTopic(name, words, options),

@@ -37,6 +37,7 @@ const EXAMPLES: Readonly<Record<string, readonly Example[]>> = {
   'topic add-partitions': [['Grow a topic to 12 partitions', 'milena topic add-partitions orders --total 12']],
   'topic reassign': [
     ['Move partition 0 to brokers 2, 3 and 4, and wait', 'milena topic reassign orders 0=2,3,4 --wait'],
+    ['Move it at 10 MB/s', 'milena topic reassign orders 0=2,3,4 --throttle 10000000'],
     ['Cancel the reassignment of partition 0', 'milena topic reassign orders 0 --cancel'],
   ],
   'topic reassignments': [['List the reassignments of all topics', 'milena topic reassignments']],

@@ -14,3 +14,4 @@ export type { ReplicaEpochEndRequest, ReplicaEpochEndResponse } from './epoch-en
 export { LeaderEpochCache, type EpochEntry } from './leader-epoch-cache';
 export { validateMarker, type TransactionMarker } from './validate-marker';
 export { ProducerState, type ProducerEntry, type ProducerVerdict } from './producer-state';
+export type { FollowerFetch } from './replica-progress';

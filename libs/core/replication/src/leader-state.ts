@@ -142,6 +142,13 @@ export class LeaderState {
     return true;
   }
 
+  /** Whether a replication throttle may delay a follower: it lacks committed records, and no producer waits for it. */
+  mayThrottle(replicaId: number, leaderEndOffset: Offset, nowMs: number): boolean {
+    const follower = this.#followers.get(replicaId);
+    if (follower === undefined || follower.logEndOffset >= this.#highWatermark) return false;
+    return !this.#counts(follower, leaderEndOffset, nowMs);
+  }
+
   /** Whether the high watermark waits for this follower: a member of the maximal ISR, or just about to become one. */
   #counts(follower: ReplicaProgress, leaderEndOffset: Offset, nowMs: number): boolean {
     if (this.maximalIsr.includes(follower.replicaId)) return true;

@@ -7,6 +7,8 @@ export interface FollowerFetch {
   readonly brokerEpoch: number;
   /** The follower's log end offset. */
   readonly fetchOffset: Offset;
+  /** The follower's log start offset. Default: 0. */
+  readonly logStartOffset?: Offset;
   /** Monotonic time of the fetch in milliseconds. */
   readonly nowMs: number;
 }
@@ -18,6 +20,7 @@ export interface FollowerFetch {
  */
 export class ReplicaProgress {
   #logEndOffset: Offset = NO_OFFSET;
+  #logStartOffset = 0;
   #brokerEpoch = -1;
   #lastCaughtUpMs: number;
   #lastFetchMs = Number.NEGATIVE_INFINITY;
@@ -42,6 +45,11 @@ export class ReplicaProgress {
     return this.#brokerEpoch;
   }
 
+  /** Whether a read from `offset` is within the follower's log, as of its last fetch. */
+  canServe(offset: Offset): boolean {
+    return this.#logStartOffset <= offset && offset <= this.#logEndOffset;
+  }
+
   /** Records a fetch. Returns false and changes nothing if its broker epoch is stale. */
   fetched(fetch: FollowerFetch, leaderEndOffset: Offset): boolean {
     if (fetch.brokerEpoch < this.#brokerEpoch) return false;
@@ -51,6 +59,7 @@ export class ReplicaProgress {
       this.#lastCaughtUpMs = Math.max(this.#lastCaughtUpMs, this.#lastFetchMs);
     }
     this.#logEndOffset = fetch.fetchOffset;
+    this.#logStartOffset = fetch.logStartOffset ?? 0;
     this.#brokerEpoch = fetch.brokerEpoch;
     this.#leaderEndAtLastFetch = leaderEndOffset;
     this.#lastFetchMs = fetch.nowMs;

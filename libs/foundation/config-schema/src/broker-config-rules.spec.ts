@@ -12,7 +12,7 @@ describe('dynamic broker configs', () => {
   });
 
   it('accepts and validates dynamic Kafka configs that have no effect in Milena', () => {
-    const entries = { 'num.io.threads': '9', 'log.cleaner.threads': '2', 'leader.replication.throttled.rate': '1000' };
+    const entries = { 'num.io.threads': '9', 'log.cleaner.threads': '2' };
     expect(validationError(entries)).toBeUndefined();
     expect(validationError({ 'num.io.threads': '0' })).toEqual([
       'INVALID_REQUEST',

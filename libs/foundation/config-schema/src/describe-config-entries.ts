@@ -3,6 +3,7 @@ import { CLIENT_METRICS_KEYS, GROUP_CONFIG_KEYS, SERVER_KEYS, TOPIC_KEYS } from 
 import type { ConfigOrigin } from './config-value';
 import { groupSynonym } from './group-config';
 import type { KeyDefinition } from './key-definition';
+import { REASSIGNMENT_THROTTLE_KEY } from './keys/topic-throttle-keys';
 import { parseValue } from './parse-value';
 import { normalizeConfigValue } from './normalize-config-value';
 import { layeredServerConfig, serverKey, type ServerConfigLayers } from './server-config-layers';
@@ -18,7 +19,9 @@ export function describeTopicConfigEntries(
   layers: ServerConfigLayers,
 ): readonly DescribedConfig[] {
   const config = resolveTopicConfig(own, layeredServerConfig(layers));
-  const keys = Object.keys(TOPIC_KEYS) as (keyof typeof TOPIC_KEYS)[];
+  const all = Object.keys(TOPIC_KEYS) as (keyof typeof TOPIC_KEYS)[];
+  // Tools copy the described configs to Kafka clusters, which reject a name that they do not know.
+  const keys = all.filter((name) => name !== REASSIGNMENT_THROTTLE_KEY || own.has(name));
   return keys.map((name) => {
     const [synonym] = TOPIC_SYNONYMS[name] ?? [];
     const inherited = synonym === undefined ? [] : serverSynonyms(synonym.key, layers);

@@ -25,3 +25,4 @@ export { DEVELOPMENT_DEFAULTS } from './development-defaults';
 export { replicationConfig } from './replication-config';
 export { unsupportedSecurity } from './security/unsupported-security';
 export { isStatelessRoleSet } from './stateless-roles';
+export { REASSIGNMENT_THROTTLE_KEY } from './keys/topic-throttle-keys';

@@ -96,6 +96,8 @@ export interface ChannelStream {
    * it.
    */
   readonly lend?: (bytes: number) => Buffer;
+  /** True if the stream bypasses HTTP/2 (decision 55), and so is not gRPC. */
+  readonly isFramed?: boolean;
   /**
    * Half-closes the stream after the messages already sent. The caller keeps receiving until the server ends its half
    * too, which completes the call. A server must end every stream whose `onClosed` reported no failure.

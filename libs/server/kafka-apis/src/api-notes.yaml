@@ -13,7 +13,8 @@ served:
     partial: true
     notes: >-
       Fetch sessions (KIP-227) hold 100,000 partitions in total; a new session evicts only a session that has been idle for two
-      minutes. A request with a replica id gets INVALID_REQUEST, because followers use gRPC. No preferred read replica. zstd below
+      minutes. A request with a replica id gets INVALID_REQUEST, because followers use gRPC. Only in-sync followers serve
+      consumers, and only those with a rack (KIP-392). zstd below
       v10 gets UNSUPPORTED_COMPRESSION_TYPE
   ListOffsets:
     notes: Supports the special timestamps -1, -2 and -3. There is no tiered storage, so -4 equals -2, and -5 and -6 return offset -1
@@ -91,7 +92,7 @@ served:
     notes: >-
       Replacing a reassignment immediately drops the replicas that it was adding, so a cancellation always restores the original
       assignment. A cancellation is rejected if the ISR contains only new replicas, unless unclean leader election is enabled. More
-      than 10,000 partitions in a request get POLICY_VIOLATION. The keys of replication throttles are stored but have no effect
+      than 10,000 partitions in a request get POLICY_VIOLATION
   ListPartitionReassignments:
     notes: Served from the broker's own metadata image
   ElectLeaders:

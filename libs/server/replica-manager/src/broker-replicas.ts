@@ -1,4 +1,4 @@
-import { serverConfigLayers, type BrokerConfig } from '@milena/broker-lifecycle';
+import { isServerConfigChanged, serverConfigLayers, type BrokerConfig } from '@milena/broker-lifecycle';
 import { layeredServerConfig, type ServerConfig } from '@milena/config-schema';
 import { isActiveBroker, type MetadataDelta, type MetadataImage } from '@milena/metadata';
 import type { Result } from '@milena/model';
@@ -43,6 +43,8 @@ import type { ReplicaManager } from './replica-manager';
 import { registerReplicaMetrics, type IsrChangeCounters } from './replication/replica-metrics';
 import { FollowerSessions } from './replication/follower-sessions';
 import { serveReplicas } from './replication/replica-service';
+import { ReplicationThrottles } from './throttle/replication-throttles';
+import type { ThrottleSide } from './throttle/throttle-settings';
 import { TracedAppends } from './tracing/traced-appends';
 import { topicSettings } from './partition/topic-settings';
 import { registerTrafficMetrics } from './traffic/traffic-metrics';
@@ -80,6 +82,9 @@ export class BrokerReplicas implements ReplicaManager {
   /** Delayed consumer fetches, by isolation level. */
   readonly #consumerFetches: Readonly<Record<Isolation, FetchPurgatory>>;
   readonly #followers: FollowerSessions;
+  readonly #throttles: Readonly<Record<ThrottleSide, ReplicationThrottles>>;
+  /** Whether consumers are sent to followers in their rack (`replica.selector.class`). */
+  readonly #isRackAware: boolean;
   readonly #sender: AlterPartitionSender;
   readonly #assignmentsManager: AssignmentsManager | undefined;
   readonly #fetchers: ReplicaFetchers;
@@ -87,7 +92,7 @@ export class BrokerReplicas implements ReplicaManager {
   readonly #maintenance: LogMaintenance;
   readonly #cleaner: LogCleaner;
   readonly #moves: ReplicaMoves;
-  #hasResumedMoves = false;
+  #hasMetadata = false;
   readonly #queries: PartitionQueries;
   readonly #traffic = new BrokerTraffic();
   readonly #isrChangeCounters: IsrChangeCounters;
@@ -95,8 +100,12 @@ export class BrokerReplicas implements ReplicaManager {
   /** Creates a broker's replica manager and registers `ReplicaService` with the service host. */
   constructor(private readonly options: ReplicaManagerOptions) {
     const { platform, config, image } = options;
-    const { limits, server, clusterId } = config;
-    const { logger } = platform;
+    const { limits, server } = config;
+    this.#isRackAware = (server.string('replica.selector.class') ?? '') !== '';
+    this.#throttles = {
+      leader: new ReplicationThrottles({ ...platform, side: 'leader' }),
+      follower: new ReplicationThrottles({ ...platform, side: 'follower' }),
+    };
     this.#hosted = new HostedPartitions(image);
     this.logs = createReplicaLogs(this.#hosted);
     this.#queries = new PartitionQueries(this.#hosted, platform.compressor);
@@ -117,7 +126,7 @@ export class BrokerReplicas implements ReplicaManager {
     const sender = { ...options, ...platform, nodeId: config.nodeId };
     this.#sender = new AlterPartitionSender({ ...sender, together });
     this.#assignmentsManager = options.reportsDirectories ? new AssignmentsManager(sender) : undefined;
-    this.#fetchers = createReplicaFetchers({ ...options, together });
+    this.#fetchers = createReplicaFetchers({ ...options, together, throttles: this.#throttles.follower });
     this.#assignment = this.#createAssignment();
     this.#maintenance = new LogMaintenance({
       ...platform,
@@ -143,18 +152,7 @@ export class BrokerReplicas implements ReplicaManager {
       onDirectoryFailed: options.onDirectoryFailed,
     });
     this.logDirectories = createLogDirectories(this.directories, { hosted: this.#hosted, moves: this.#moves, image });
-    const served = { clusterId, hosted: this.#hosted, followers: this.#followers, image, logger, together };
-    serveReplicas(options.serviceHost, {
-      ...served,
-      bytesOut: platform.meter.counter(
-        'kafka_server_brokertopicmetrics_replicationbytesout_total',
-        'Bytes of record batches sent to followers.',
-      ),
-      clock: platform.clock,
-      tracer: platform.tracer,
-      tracedAppends: this.#tracedAppends,
-      lagTimeMaxMs: server.number('replica.lag.time.max.ms'),
-    });
+    this.#serveFollowers(together);
     this.#isrChangeCounters = this.#registerMetrics();
   }
 
@@ -181,9 +179,15 @@ export class BrokerReplicas implements ReplicaManager {
   }
 
   apply(delta: MetadataDelta, image: MetadataImage): void {
+    const { config } = this.options;
+    const isReconfigured = !this.#hasMetadata || isServerConfigChanged(delta, config.nodeId);
+    for (const throttles of Object.values(this.#throttles)) {
+      if (isReconfigured) throttles.configure(layeredServerConfig(serverConfigLayers(image, config)));
+      throttles.apply(image);
+    }
     this.#deferFetchCompletion(() => this.#assignment.apply(delta, image));
-    if (!this.#hasResumedMoves) this.#moves.resume(this.directories);
-    this.#hasResumedMoves = true;
+    if (!this.#hasMetadata) this.#moves.resume(this.directories);
+    this.#hasMetadata = true;
   }
 
   append(request: AppendRequest, respond: (outcomes: readonly AppendOutcome[]) => void): void {
@@ -231,7 +235,13 @@ export class BrokerReplicas implements ReplicaManager {
 
   fetch(request: FetchRequest, respond: (outcomes: readonly FetchOutcome[]) => void): void {
     const maxBytes = Math.min(request.maxBytes, this.options.config.server.number('fetch.max.bytes'));
-    const context = { hosted: this.#hosted, parked: this.#consumerFetches, traffic: this.#traffic };
+    const context = {
+      hosted: this.#hosted,
+      parked: this.#consumerFetches,
+      traffic: this.#traffic,
+      image: this.options.image,
+      isRackAware: this.#isRackAware,
+    };
     clientFetch(context, { ...request, maxBytes }, respond);
   }
 
@@ -256,6 +266,7 @@ export class BrokerReplicas implements ReplicaManager {
     for (const partition of this.#hosted.all()) partition.close('NOT_LEADER_OR_FOLLOWER');
     this.#pendingAcks.close('NOT_LEADER_OR_FOLLOWER');
     for (const parked of [...Object.values(this.#consumerFetches), this.#followers.parked]) parked.close();
+    for (const throttles of Object.values(this.#throttles)) throttles.close();
     await cleaned;
     await this.#moves.close();
     await this.#maintenance.checkpointHighWatermarks();
@@ -269,6 +280,26 @@ export class BrokerReplicas implements ReplicaManager {
     return this.#followers.parked.deferCompletion(() =>
       uncommitted.deferCompletion(() => committed.deferCompletion(work)),
     );
+  }
+
+  #serveFollowers(together: (work: () => void) => void): void {
+    const { platform, config, image, serviceHost } = this.options;
+    serveReplicas(serviceHost, {
+      ...platform,
+      clusterId: config.clusterId,
+      hosted: this.#hosted,
+      followers: this.#followers,
+      throttles: this.#throttles.leader,
+      propagatesHighWatermark: this.#isRackAware,
+      image,
+      together,
+      bytesOut: platform.meter.counter(
+        'kafka_server_brokertopicmetrics_replicationbytesout_total',
+        'Bytes of record batches sent to followers.',
+      ),
+      tracedAppends: this.#tracedAppends,
+      lagTimeMaxMs: config.server.number('replica.lag.time.max.ms'),
+    });
   }
 
   #registerMetrics(): IsrChangeCounters {
@@ -297,7 +328,7 @@ export class BrokerReplicas implements ReplicaManager {
       directories: this.directories,
       places: this.#assignmentsManager,
       fetchers: this.#fetchers,
-      settingsOf: (newest, topic) => topicSettings(newest, topic, serverConfigLayers(newest, config)),
+      settingsOf: (newest, topic) => topicSettings(newest, topic, serverConfigLayers(newest, config), nodeId),
       partitionOptions: {
         nodeId,
         lagTimeMaxMs,
@@ -320,7 +351,11 @@ export class BrokerReplicas implements ReplicaManager {
         for (const waiting of [...Object.values(this.#consumerFetches), this.#followers]) waiting.changed(partition);
         observer.roleChanged(partition);
       },
-      onCommitted: (partition) => observer.committed(partition),
+      onCommitted: (partition) => {
+        // This costs each batch another replica fetch, which is worth it only if consumers read from followers.
+        if (this.#isRackAware && partition.role.kind === 'leader') this.#followers.changed(partition);
+        observer.committed(partition);
+      },
       onRecordsDeleted: (partition) => this.#followers.changed(partition),
       onRemoved: (partition) => observer.removed(partition),
       onProposal: (partition, proposal) => {

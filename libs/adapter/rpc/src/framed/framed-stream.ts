@@ -13,6 +13,7 @@ const KEEP_ALIVE_MS = 5_000;
 export class FramedStream implements ChannelStream {
   readonly #buffer = new ReusedBuffer();
   #isOver = false;
+  readonly isFramed = true;
 
   constructor(
     private readonly socket: Socket,

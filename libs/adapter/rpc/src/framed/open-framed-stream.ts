@@ -68,6 +68,7 @@ export function openFramedStream(call: FramedCall, handlers: StreamHandlers): Ch
       requests.add(1);
       stream.send(request);
     },
+    isFramed: true,
     end: () => stream.end(),
     cancel: () => stream.cancel(),
   };

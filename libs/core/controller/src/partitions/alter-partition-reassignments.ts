@@ -3,6 +3,7 @@ import { failure, NO_OFFSET, success, type Failure, type Offset, type Result, ty
 import type { ControllerDefaults } from '../controller-defaults';
 import type { Decision } from '../decision';
 import { replicaListError } from '../topics/manual-assignment';
+import { endedThrottleRecords } from './ended-throttle-records';
 import { partitionChange, type PartitionTarget } from './partition-change';
 import { partitionRules, type PartitionRules } from './partition-rules';
 import { cancelledReassignment, isReassigning, reassignmentTo, targetReplicas } from './reassignment';
@@ -68,6 +69,8 @@ export function alterPartitionReassignments(
       return { partition: wanted.partition, result: success(null) };
     }),
   }));
+  const named = request.validateOnly ? [] : request.topics.map(({ name }) => image.topicByName(name));
+  records.push(...endedThrottleRecords(image, named, records));
   return { records, respond: (appended) => ({ topics, metadataOffset: appended?.lastOffset ?? NO_OFFSET }) };
 }
 

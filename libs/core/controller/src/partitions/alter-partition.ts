@@ -12,6 +12,7 @@ import { defaultDirectory } from '../cluster/default-directory';
 import { checkBrokerEpoch } from '../cluster/check-broker-epoch';
 import type { ControllerDefaults } from '../controller-defaults';
 import { decide, type Decision } from '../decision';
+import { endedThrottleRecords } from './ended-throttle-records';
 import { partitionChange } from './partition-change';
 import { partitionRules, type PartitionRules } from './partition-rules';
 
@@ -93,6 +94,12 @@ export function alterPartition(
       return { partition, result: accept(image, topicId, proposal, defaults, records) };
     }),
   }));
+  const completed = records.flatMap((record) =>
+    record.type === 'PartitionChangeRecord' && record.addingReplicas?.length === 0
+      ? [image.topicById(record.topicId)]
+      : [],
+  );
+  records.push(...endedThrottleRecords(image, completed, records));
   return {
     records,
     respond: (appended) => success({ topics, metadataOffset: appended?.lastOffset ?? NO_OFFSET }),

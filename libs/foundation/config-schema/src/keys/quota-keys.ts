@@ -1,13 +1,10 @@
 import { idleKeys } from '../idle-keys';
 
-/** Kafka configs for replication quotas, Java plugin classes and metrics reporters, which have no effect in Milena. */
+/** Kafka configs for quota windows, Java plugin classes and metrics reporters, which have no effect in Milena. */
 export const QUOTA_KEYS = {
-  ...idleKeys('Milena does not throttle replication.', {
+  ...idleKeys('Milena throttles replication without a sampling window.', {
     'replication.quota.window.num': { type: 'int', default: '11' },
     'replication.quota.window.size.seconds': { type: 'int', default: '1' },
-    // These two are dynamic configs, set by kafka-reassign-partitions --throttle and never in a file.
-    'follower.replication.throttled.rate': { type: 'long', min: 0, update: 'cluster-wide' },
-    'leader.replication.throttled.rate': { type: 'long', min: 0, update: 'cluster-wide' },
   }),
   ...idleKeys(
     'Milena limits moves between log directories without a sampling window; see replica.alter.log.dirs.io.max.bytes.per.second.',
@@ -24,7 +21,6 @@ export const QUOTA_KEYS = {
     'alter.config.policy.class.name': { type: 'class' },
     'client.quota.callback.class': { type: 'class' },
     'create.topic.policy.class.name': { type: 'class' },
-    'replica.selector.class': { type: 'string' },
   }),
   ...idleKeys('Milena has no JMX or metrics reporters; it serves Prometheus metrics over HTTP.', {
     'kafka.metrics.polling.interval.secs': { type: 'int', default: '10' },

@@ -1,11 +1,5 @@
 import { idleKeys } from '../idle-keys';
 
-const THROTTLED_REPLICAS = {
-  type: 'list',
-  default: '',
-  form: { pattern: /^(\*|(\d+:\d+)?(,(\d+:\d+)?)*)$/, text: '* or partition:broker pairs separated by commas' },
-} as const;
-
 /** Kafka topic configs that have no effect in Milena. */
 export const TOPIC_IDLE_KEYS = {
   ...idleKeys(
@@ -18,14 +12,6 @@ export const TOPIC_IDLE_KEYS = {
       'remote.log.copy.disable': { type: 'boolean', default: 'false' },
       'remote.log.delete.on.disable': { type: 'boolean', default: 'false' },
       'remote.storage.enable': { type: 'boolean', default: 'false', values: ['false'] },
-    },
-    'topic',
-  ),
-  ...idleKeys(
-    'Milena does not throttle replication.',
-    {
-      'follower.replication.throttled.replicas': THROTTLED_REPLICAS,
-      'leader.replication.throttled.replicas': THROTTLED_REPLICAS,
     },
     'topic',
   ),

@@ -1,10 +1,12 @@
 import { LONG_MAX_TEXT } from '@milena/model';
 import type { KeyTable } from '../key-definition';
 import { TOPIC_IDLE_KEYS } from './topic-idle-keys';
+import { TOPIC_THROTTLE_KEYS } from './topic-throttle-keys';
 
 /** All topic configs. A topic that does not set one inherits the synonymous broker config (see topic-synonyms.ts). */
 export const TOPIC_KEYS = {
   ...TOPIC_IDLE_KEYS,
+  ...TOPIC_THROTTLE_KEYS,
   'cleanup.policy': {
     type: 'list',
     default: 'delete',

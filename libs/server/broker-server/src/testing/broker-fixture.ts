@@ -61,6 +61,8 @@ export interface BrokerFixtureOptions {
   /** Wraps the connector of each broker, to observe its calls. */
   readonly wrapConnector?: (connector: Connector) => Connector;
   readonly staysWithoutLogs?: boolean;
+  /** `broker.rack` by broker id. */
+  readonly racks?: Readonly<Record<number, string>>;
   /** Log directories of each broker, all on one disk. The first one holds the coordinators' state. */
   readonly directories?: readonly string[];
   readonly syncLatencyMs?: { readonly min: number; readonly max: number };
@@ -162,10 +164,12 @@ export class BrokerFixture {
     const host = process.server(9094);
     const fatal: Error[] = [];
     const connectionsMax: number[] = [];
+    const rack = this.options.racks?.[id];
     const server = new BrokerServer({
       platform,
       config: {
         nodeId: id,
+        ...(rack !== undefined && { rack }),
         clusterId: CLUSTER_ID,
         listeners: [
           { name: 'PLAINTEXT', host: hostName, port: 9092, securityProtocol: 'PLAINTEXT' },
@@ -328,7 +332,11 @@ export class BrokerFixture {
   }
 
   /** Fetches from a broker without waiting. `outcome` is undefined until the broker responds. */
-  fetch(id: number, fetchOffset: number, { maxWaitMs = 0, minBytes = 1, currentLeaderEpoch = NO_EPOCH } = {}) {
+  fetch(
+    id: number,
+    fetchOffset: number,
+    { maxWaitMs = 0, minBytes = 1, currentLeaderEpoch = NO_EPOCH, rack = '', isCommitted = false } = {},
+  ) {
     const response: { outcome: FetchOutcome | undefined } = { outcome: undefined };
     const entry = {
       fetchOffset: offset(fetchOffset),
@@ -341,7 +349,8 @@ export class BrokerFixture {
         maxWaitMs,
         minBytes,
         maxBytes: 1 << 20,
-        isolation: 'uncommitted',
+        isolation: isCommitted ? 'committed' : 'uncommitted',
+        location: rack === '' ? undefined : { rack, listenerName: 'PLAINTEXT' },
         entries: [{ topicPartition: PARTITION, ...entry }],
       },
       ([outcome]) => (response.outcome = outcome),

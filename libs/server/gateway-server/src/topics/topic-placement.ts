@@ -1,5 +1,6 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
-import { alterPartitionReassignmentsRpc, electLeadersRpc } from '@milena/cluster-protocol';
+import { alterPartitionReassignmentsRpc, electLeadersRpc, incrementalAlterConfigsRpc } from '@milena/cluster-protocol';
+import { REASSIGNMENT_THROTTLE_KEY } from '@milena/config-schema';
 import {
   isReassigning,
   type ElectionType,
@@ -30,10 +31,16 @@ const ALL_TOPICS = '-';
 /** Starts reassignments of a topic's partitions. */
 export async function reassignPartitions(
   context: GatewayContext,
-  { name, placements, keepReplicationFactor, validateOnly }: Request<'reassignPartitions'>,
+  { name, placements, keepReplicationFactor, throttleBytesPerSecond, validateOnly }: Request<'reassignPartitions'>,
   call: AdminCall,
 ): AdminResponse<typeof TopicService, 'reassignPartitions'> {
   if (placements.length === 0) return invalidField('placements', 'must not be empty');
+  if (throttleBytesPerSecond < 0n) return invalidField('throttle_bytes_per_second', 'must not be negative');
+  if (throttleBytesPerSecond > 0n) {
+    // Before the reassignment, which would otherwise start at the default rate.
+    const throttled = await setThrottle(context, { name, throttleBytesPerSecond, validateOnly }, call);
+    if (!throttled.ok) return throttled;
+  }
   const partitions = placements.map(({ index, brokerIds }) => ({ partition: index, target: brokerIds }));
   const wanted = { partitions, allowReplicationFactorChange: !keepReplicationFactor, validateOnly };
   const outcome = await alter(context, name, wanted, call);
@@ -41,6 +48,28 @@ export async function reassignPartitions(
   const { done, failures, offset } = outcome.value;
   const reassignments = validateOnly ? [] : reassignmentsInProgress(context, done);
   return success({ reassignments, failures, ...offset });
+}
+
+async function setThrottle(
+  context: GatewayContext,
+  request: Pick<Request<'reassignPartitions'>, 'name' | 'throttleBytesPerSecond' | 'validateOnly'>,
+  call: AdminCall,
+): Promise<Result<void>> {
+  const parsed = parseTopicName(request.name, 'name');
+  if (!parsed.ok) return parsed;
+  const change = {
+    name: REASSIGNMENT_THROTTLE_KEY,
+    operation: 'SET' as const,
+    value: `${request.throttleBytesPerSecond}`,
+  };
+  const resources = [{ resource: { type: 'TOPIC' as const, name: parsed.value }, changes: [change] }];
+  const response = await context.change(
+    incrementalAlterConfigsRpc,
+    { resources, validateOnly: request.validateOnly },
+    call,
+  );
+  const result = response.ok ? response.value.resources[0]?.result : response;
+  return result?.ok === false ? ofTopic(result.error, parsed.value) : success(undefined);
 }
 
 /** Cancels the reassignments of a topic that are in progress. */

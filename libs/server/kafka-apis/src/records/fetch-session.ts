@@ -75,8 +75,8 @@ export class FetchSession {
     const retained = this.#partitions.get(key);
     if (retained === undefined) return false;
     const { lastSent } = retained;
-    const { errorCode, divergingEpoch, records, highWatermark, logStartOffset } = response;
-    const isRejected = errorCode !== 0 || (divergingEpoch ?? null) !== null;
+    const { errorCode, divergingEpoch, records, highWatermark, logStartOffset, preferredReadReplica = -1 } = response;
+    const isRejected = errorCode !== 0 || (divergingEpoch ?? null) !== null || preferredReadReplica >= 0;
     const hasRecords = (records?.length ?? 0) > 0;
     retained.lastSent = isRejected ? undefined : { highWatermark, logStartOffset };
     if (hasRecords && this.#partitions.delete(key)) this.#partitions.set(key, retained);

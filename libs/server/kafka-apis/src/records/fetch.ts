@@ -84,6 +84,7 @@ async function fullFetch(
         maxBytes,
         isolation,
         entries: readable,
+        location: request.rackId === '' ? undefined : { rack: request.rackId, listenerName: connection.listenerName },
         onResumed: span?.resumed,
       },
       resolve,
@@ -170,6 +171,7 @@ function response(request: FetchRequest, outcomes: readonly Outcome[], hints: Le
         divergingEpoch: outcome.divergingEpoch ?? null,
         currentLeader: hints.for(outcome),
         abortedTransactions: outcome.abortedTransactions,
+        preferredReadReplica: outcome.preferredReadReplica ?? -1,
         records: outcome.records,
       };
     }),

@@ -33,6 +33,9 @@ const SPECIAL_TIMESTAMPS: ReadonlyMap<number, { readonly since: number; readonly
  */
 const OFFSET_NOT_AVAILABLE_SINCE = 5;
 
+/** The replica id with which a tool queries any replica, not only the leader. */
+const DEBUGGING_REPLICA_ID = -2;
+
 /** ListOffsets: the first offset at or after a timestamp, or a special offset such as earliest or latest. */
 export const listOffsetsApi: ApiHandler<typeof listOffsets> = {
   api: listOffsets,
@@ -40,9 +43,10 @@ export const listOffsetsApi: ApiHandler<typeof listOffsets> = {
     const { broker, apiVersion } = context;
     const image = broker.image();
     const isolation = isolationOf(request.isolationLevel);
+    const debugging = request.replicaId === DEBUGGING_REPLICA_ID && { isDebugging: true };
     const responseOf = (query: OffsetQuery) =>
       new Promise<OffsetQueryResult | undefined>((resolve) =>
-        broker.replicaManager.listOffsets([query], ([response]) => resolve(response)),
+        broker.replicaManager.listOffsets([{ ...query, ...debugging }], ([response]) => resolve(response)),
       );
     const topics = await mapInSlices(context, markDuplicates(request.topics), async ({ name, partitions }) => {
       const responses = await mapInSlices(

@@ -1,9 +1,11 @@
+import type { MetadataImage } from '@milena/metadata';
 import type { BrokerTraffic } from '../traffic/broker-traffic';
 import type { FetchOutcome, FetchRequest } from './fetch-request';
 import type { HostedPartitions } from '../partition/hosted-partitions';
 import type { Isolation } from '../partition/isolation';
 import type { FetchPurgatory } from './fetch-purgatory';
 import type { Partition } from '../partition/partition';
+import { preferredReadReplica } from './preferred-read-replica';
 import { failedFetch, readForClient } from './read-for-client';
 
 /**
@@ -17,6 +19,9 @@ export interface ClientFetchContext {
   /** Delayed consumer fetches, by isolation level. */
   readonly parked: Readonly<Record<Isolation, FetchPurgatory>>;
   readonly traffic: BrokerTraffic;
+  readonly image: () => MetadataImage;
+  /** Whether leaders send consumers to a follower in their rack (`replica.selector.class`). */
+  readonly isRackAware: boolean;
 }
 
 /**
@@ -31,7 +36,7 @@ export function clientFetch(
     countOutcomes(context, outcomes);
     respond(outcomes);
   };
-  const first = readAll(context.hosted, request);
+  const first = readAll(context, request);
   const missingBytes = request.minBytes - first.bytes;
   if (request.maxWaitMs === 0 || missingBytes <= 0 || first.isDecided || request.entries.length === 0) {
     response(first.outcomes);
@@ -40,7 +45,7 @@ export function clientFetch(
   const wait = { missingBytes, waitMs: request.maxWaitMs };
   context.parked[request.isolation].park(first.partitions, wait, () => {
     request.onResumed?.();
-    response(readAll(context.hosted, request).outcomes);
+    response(readAll(context, request).outcomes);
   });
 }
 
@@ -56,11 +61,14 @@ interface ReadAll {
   readonly outcomes: FetchOutcome[];
   readonly partitions: readonly Partition[];
   readonly bytes: number;
-  /** Whether a partition returned an error or a diverging epoch, so that the response must not be delayed. */
+  /** Whether a partition returned an error, a diverging epoch or another replica, so that no delay is allowed. */
   readonly isDecided: boolean;
 }
 
-function readAll(hosted: HostedPartitions, { entries, maxBytes, isolation }: FetchRequest): ReadAll {
+function readAll(
+  { hosted, image, isRackAware }: ClientFetchContext,
+  { entries, maxBytes, isolation, location }: FetchRequest,
+): ReadAll {
   const partitions: Partition[] = [];
   let bytes = 0;
   let readNowMax = READ_NOW_BYTES_MAX;
@@ -74,10 +82,15 @@ function readAll(hosted: HostedPartitions, { entries, maxBytes, isolation }: Fet
     }
     partitions.push(lookup.partition);
     const budget = { bytes: maxBytes - bytes, minOneBatch: bytes === 0, readNowMax };
-    const outcome = readForClient(lookup.partition, { ...entry, isolation }, budget);
+    const preferred =
+      isRackAware && location !== undefined
+        ? preferredReadReplica(image(), lookup.partition, { ...location, fetchOffset: entry.fetchOffset })
+        : undefined;
+    const read = { ...entry, isolation, mayReadFollower: location !== undefined, preferredReadReplica: preferred };
+    const outcome = readForClient(lookup.partition, read, budget);
     bytes += outcome.records.length;
     if (Buffer.isBuffer(outcome.records)) readNowMax -= outcome.records.length;
-    isDecided ||= outcome.error !== 'NONE' || outcome.divergingEpoch !== undefined;
+    isDecided ||= outcome.error !== 'NONE' || outcome.divergingEpoch !== undefined || preferred !== undefined;
     return outcome;
   });
   return { outcomes, partitions, bytes, isDecided };

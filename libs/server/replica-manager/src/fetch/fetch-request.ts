@@ -16,6 +16,12 @@ export interface FetchEntry {
   readonly maxBytes: number;
 }
 
+/** Where a consumer is: its `client.rack`, which is not empty, and the listener to which it is connected. */
+export interface ConsumerLocation {
+  readonly rack: string;
+  readonly listenerName: string;
+}
+
 /** A consumer's fetch request, independent of the protocol version. */
 export interface FetchRequest {
   /** Maximum time to wait for `minBytes`. */
@@ -25,6 +31,8 @@ export interface FetchRequest {
   readonly maxBytes: number;
   readonly isolation: Isolation;
   readonly entries: readonly FetchEntry[];
+  /** Set if the consumer has a rack. Only such a consumer may read from a follower (KIP-392). */
+  readonly location?: ConsumerLocation | undefined;
   /** Called when the long poll of a delayed fetch ends, before the records are read. */
   readonly onResumed?: (() => void) | undefined;
 }
@@ -52,4 +60,6 @@ export interface FetchOutcome {
   /** Complete batches; the first may start before `fetchOffset`. Large results are read from the log only when sent. */
   readonly records: Buffer | LazyBytes;
   readonly currentLeader?: CurrentLeader;
+  /** The follower that the consumer should fetch from instead (KIP-392). `records` is then empty. */
+  readonly preferredReadReplica?: number;
 }

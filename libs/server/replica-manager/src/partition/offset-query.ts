@@ -13,6 +13,8 @@ export interface OffsetQuery {
   /** The leader epoch known to the client. NO_EPOCH skips the check. */
   readonly currentLeaderEpoch: number;
   readonly isolation: Isolation;
+  /** Set for Kafka's debugging replica id: a follower responds too, and the log is searched up to its end. */
+  readonly isDebugging?: boolean;
 }
 
 /** The ListOffsets result for one partition. */

@@ -19,6 +19,7 @@ import { DiskError } from '@milena/platform';
 import {
   followerHighWatermark,
   highWatermarkAfterTruncation,
+  type FollowerFetch,
   type LeaderState,
   type IsrDecision,
   type IsrProposal,
@@ -56,6 +57,7 @@ export class Partition {
   #settings: TopicSettings;
   #role: PartitionRole = { kind: 'follower' };
   #leader: CurrentLeader = { leaderId: NO_NODE, leaderEpoch: NO_EPOCH };
+  #assignment: Pick<PartitionState, 'isr' | 'addingReplicas'> = { isr: [], addingReplicas: [] };
   #highWatermark: Offset;
   /** The last stable offset that delayed fetches were last notified of. */
   #stableEnd: Offset = ZERO_OFFSET;
@@ -134,6 +136,16 @@ export class Partition {
     return this.#leader;
   }
 
+  /** The ISR and the replicas that a reassignment is adding, according to the latest metadata. */
+  get assignment(): Pick<PartitionState, 'isr' | 'addingReplicas'> {
+    return this.#assignment;
+  }
+
+  /** Whether this replica is a follower that is in the ISR according to the latest metadata. */
+  get isInSyncFollower(): boolean {
+    return this.#role.kind === 'follower' && this.#assignment.isr.includes(this.#options.nodeId);
+  }
+
   get settings(): TopicSettings {
     return this.#settings;
   }
@@ -179,6 +191,7 @@ export class Partition {
     if (this.#role.kind === 'offline' || state.leaderEpoch < this.#leader.leaderEpoch) return;
     const isSameEpoch = state.leaderEpoch === this.#leader.leaderEpoch;
     this.#leader = { leaderId: state.leader, leaderEpoch: state.leaderEpoch };
+    this.#assignment = { isr: state.isr, addingReplicas: state.addingReplicas };
     if (isSameEpoch && this.#role.kind === 'leader') {
       if (this.#role.state.update(state, this.#now())) this.#isrChanged(this.#role.state);
     } else if (state.leader === this.#options.nodeId) {
@@ -256,6 +269,7 @@ export class Partition {
       if (records.length > 0 && isTaken) {
         const appended = this.log.appendAsFollower(records);
         if (!appended.ok) return appended;
+        for (const bytes of Object.values(this.#unreadable)) bytes.appended(this.log.logEndOffset, records.length);
         this.#acknowledged.appended();
       }
       this.#highWatermark = followerHighWatermark(this.#highWatermark, leader.highWatermark, this.log.logEndOffset);
@@ -264,11 +278,7 @@ export class Partition {
       const deleted = logStart > this.log.logStartOffset ? this.log.deleteRecordsBefore(logStart) : undefined;
       return deleted?.ok === false ? deleted : { ok: true, value: undefined };
     });
-    if (this.#highWatermark > committed) {
-      // Called for its side effect: the log drops the completed transactions below the high watermark.
-      this.log.lastStableOffset(this.#highWatermark);
-      this.#options.events.onCommitted(this);
-    }
+    if (this.#highWatermark > committed) this.#highWatermarkAdvanced();
     return records.length > 0 && !isTaken
       ? failure('KAFKA_STORAGE_ERROR', 'The disk of the log directory is full.')
       : outcome;
@@ -312,6 +322,8 @@ export class Partition {
 
   #truncated(): Result<void> {
     this.#highWatermark = highWatermarkAfterTruncation(this.#highWatermark, this.log);
+    this.#stableEnd = minOffset(this.#stableEnd, this.#highWatermark);
+    for (const bytes of Object.values(this.#unreadable)) bytes.clear();
     this.#acknowledged.truncated();
     return { ok: true, value: undefined };
   }
@@ -324,7 +336,7 @@ export class Partition {
   /**
    * Records a follower's fetch offset. This may advance the high watermark and propose adding the follower to the ISR.
    */
-  followerFetched(fetch: { replicaId: number; brokerEpoch: number; fetchOffset: Offset }): void {
+  followerFetched(fetch: Omit<FollowerFetch, 'nowMs'>): void {
     const state = this.leaderState;
     if (state === undefined) return;
     const nowMs = this.#now();
@@ -392,7 +404,12 @@ export class Partition {
   #advance(state: LeaderState): void {
     if (!state.advanceHighWatermark(this.log.logEndOffset, this.#now())) return;
     this.replicatedAcks.reached(state.highWatermark);
-    this.#becameReadable('uncommitted', state.highWatermark);
+    this.#highWatermarkAdvanced();
+  }
+
+  #highWatermarkAdvanced(): void {
+    this.#becameReadable('uncommitted', this.highWatermark);
+    // This also makes the log drop the completed transactions below the high watermark.
     const stableEnd = this.readableEnd('committed');
     if (stableEnd > this.#stableEnd) this.#becameReadable('committed', stableEnd);
     this.#stableEnd = stableEnd;

@@ -8,6 +8,7 @@ import {
 import type { LogConfig } from '@milena/log-store';
 import type { MetadataImage } from '@milena/metadata';
 import type { Compression } from '@milena/record-batch';
+import { throttleSettings, type ThrottleSettings } from '../throttle/throttle-settings';
 
 /** Lowest built-in limit on the decompressed size of a batch. `max.decompressed.message.bytes` can set a lower one. */
 const RECORDS_BYTES_MIN = 64 * 1024 * 1024;
@@ -34,6 +35,7 @@ export interface TopicSettings {
   readonly flushMs: number;
   /** `file.delete.delay.ms`: how long the files of a deleted partition are retained. */
   readonly fileDeleteDelayMs: number;
+  readonly throttle: ThrottleSettings;
 }
 
 export interface CompactionSettings {
@@ -53,7 +55,12 @@ export interface TopicCompression {
 }
 
 /** Resolves a topic's settings. Topic configs override broker configs, which override the defaults. */
-export function topicSettings(image: MetadataImage, topic: string, layers: ServerConfigLayers): TopicSettings {
+export function topicSettings(
+  image: MetadataImage,
+  topic: string,
+  layers: ServerConfigLayers,
+  nodeId: number,
+): TopicSettings {
   const server = layeredServerConfig(layers);
   const config = resolveTopicConfig(image.config({ type: 'TOPIC', name: topic }), server);
   return {
@@ -74,6 +81,7 @@ export function topicSettings(image: MetadataImage, topic: string, layers: Serve
     flushMessages: config.number('flush.messages'),
     flushMs: config.number('flush.ms'),
     fileDeleteDelayMs: config.number('file.delete.delay.ms'),
+    throttle: throttleSettings(config, nodeId),
   };
 }
 

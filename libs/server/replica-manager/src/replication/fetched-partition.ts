@@ -7,8 +7,21 @@ import {
   type ReplicaFetchResult,
 } from '@milena/replication';
 import type { Partition } from '../partition/partition';
+import type { ReplicaThrottle } from '../throttle/replica-throttle';
+import { QUOTA_RECHECK_MS } from '../throttle/replication-quota';
 
 const FIRST_BACKOFF_MS = 10;
+/** Size of a throttled replica's first fetch. It is small, so that many empty partitions do not use up the quota. */
+const FIRST_THROTTLED_BYTES = 16 * 1024;
+
+/** The settings that all partitions of a replica fetcher share. */
+export interface FetchedPartitionOptions {
+  /** Maximum bytes per fetch (`replica.fetch.max.bytes`). */
+  readonly maxBytes: number;
+  readonly backoffMaxMs: number;
+  /** Creates the follower throttle of a partition. */
+  readonly throttleOf: (partition: Partition) => ReplicaThrottle;
+}
 
 /** When a follower fetches a partition next: at once (`again`), after a backoff (`later`), or `never`. */
 export type NextFetch = 'again' | 'later' | 'never';
@@ -20,16 +33,19 @@ export class FetchedPartition {
   #sentPosition = { since: Infinity, fetchOffset: -1, lastFetchedEpoch: -1 };
   #failures = 0;
   #leaderHighWatermark = -1;
+  #backoffEndMs = Number.NEGATIVE_INFINITY;
   #readyAtMs = Number.NEGATIVE_INFINITY;
+  readonly #throttle: ReplicaThrottle;
 
   constructor(
     readonly partition: Partition,
-    private readonly backoffMaxMs: number,
+    private readonly options: FetchedPartitionOptions,
   ) {
+    this.#throttle = options.throttleOf(partition);
     this.leaderEpoch = partition.leader.leaderEpoch;
   }
 
-  /** Monotonic time at which the partition's backoff ends. */
+  /** Monotonic time at which to try again after `buildRequest` returned undefined. */
   get readyAtMs(): number {
     return this.#readyAtMs;
   }
@@ -39,8 +55,14 @@ export class FetchedPartition {
     return Math.max(0, this.#leaderHighWatermark - this.partition.log.logEndOffset);
   }
 
-  /** Builds this partition's entry for the fetch request with number `request`. */
-  buildRequest(request: number, maxBytes: number): ReplicaFetchPartition {
+  /** Builds this partition's entry for request number `request`; undefined while it backs off or is throttled. */
+  buildRequest(request: number, nowMs: number): ReplicaFetchPartition | undefined {
+    const isBackingOff = this.#backoffEndMs > nowMs;
+    const maxBytes = isBackingOff ? undefined : this.#allowedBytes();
+    if (maxBytes === undefined) {
+      this.#readyAtMs = isBackingOff ? this.#backoffEndMs : nowMs + QUOTA_RECHECK_MS;
+      return undefined;
+    }
     const { log, topicId, topicPartition } = this.partition;
     const { logEndOffset: fetchOffset, latestEpoch: lastFetchedEpoch, logStartOffset } = log;
     if (!this.#isAtSentPosition()) this.#sentPosition = { since: request, fetchOffset, lastFetchedEpoch };
@@ -55,6 +77,19 @@ export class FetchedPartition {
     };
   }
 
+  /** Returns the bytes that the next fetch may request; undefined if the follower throttle delays it. */
+  #allowedBytes(): number | undefined {
+    const { maxBytes } = this.options;
+    if (!this.#throttle.refresh()) return maxBytes;
+    const lag = this.#leaderHighWatermark < 0 ? undefined : this.lag;
+    if (lag === 0 || this.partition.isInSyncFollower) {
+      this.#throttle.release();
+      return maxBytes;
+    }
+    const bytesMax = lag === undefined ? Math.min(maxBytes, FIRST_THROTTLED_BYTES) : maxBytes;
+    return this.#throttle.allowance({ bytesMax, lag });
+  }
+
   #isAtSentPosition(): boolean {
     const { logEndOffset, latestEpoch } = this.partition.log;
     return this.#sentPosition.fetchOffset === logEndOffset && this.#sentPosition.lastFetchedEpoch === latestEpoch;
@@ -65,6 +100,7 @@ export class FetchedPartition {
    */
   handleResult(request: number, result: ReplicaFetchResult, nowMs: number): NextFetch {
     const { partition } = this;
+    this.#throttle.replicated(result.records.length);
     if (partition.role.kind !== 'follower' || partition.leader.leaderEpoch !== this.leaderEpoch) return 'never';
     if (request < this.#sentPosition.since || !this.#isAtSentPosition()) return 'again';
     const outcome = this.#apply(result);
@@ -73,8 +109,8 @@ export class FetchedPartition {
       this.#leaderHighWatermark = Math.max(this.#leaderHighWatermark, result.highWatermark);
       return 'again';
     }
-    const backoff = { initialMs: FIRST_BACKOFF_MS, maxMs: this.backoffMaxMs };
-    this.#readyAtMs = nowMs + exponentialBackoffMs(backoff, this.#failures);
+    const backoff = { initialMs: FIRST_BACKOFF_MS, maxMs: this.options.backoffMaxMs };
+    this.#backoffEndMs = nowMs + exponentialBackoffMs(backoff, this.#failures);
     this.#failures += 1;
     return 'later';
   }

@@ -1,9 +1,13 @@
 import { success } from '@milena/model';
+import { noMeter } from '@milena/platform';
 import type { ReplicaFetchResult } from '@milena/replication';
 import type { Partition } from '../partition/partition';
+import { ReplicaThrottle } from '../throttle/replica-throttle';
 import { FetchedPartitions } from './fetched-partitions';
 import { replicaResult } from './read-for-follower';
 
+const throttleOf = () =>
+  new ReplicaThrottle({ quota: () => undefined, throttledBytes: noMeter.counter('', ''), onReady() {} });
 const RECORD = { records: Buffer.alloc(1) };
 
 /** A minimal fake partition for a follower. Each byte counts as one record. */
@@ -16,7 +20,10 @@ function followerOf(partition: number): Partition {
 
 /** Sets up three partitions, all listed in request 1. */
 function following() {
-  const [fetched, partitions] = [new FetchedPartitions({ maxBytes: 9, backoffMaxMs: 99 }), [0, 1, 2].map(followerOf)];
+  const [fetched, partitions] = [
+    new FetchedPartitions({ maxBytes: 9, backoffMaxMs: 99, throttleOf }),
+    [0, 1, 2].map(followerOf),
+  ];
   for (const partition of partitions) fetched.add(partition);
   const send = (request: number, nowMs = 0): string => {
     const requested = fetched.nextRequest(request, nowMs)!;

@@ -1,6 +1,6 @@
 import type { ReplicaFetchPartition, ReplicaFetchRequest, ReplicaFetchResult } from '@milena/replication';
 import type { Partition } from '../partition/partition';
-import { FetchedPartition } from './fetched-partition';
+import { FetchedPartition, type FetchedPartitionOptions } from './fetched-partition';
 
 const keyOf = ({ topicId, partition }: Pick<ReplicaFetchPartition, 'topicId' | 'partition'>): string =>
   `${topicId}:${partition}`;
@@ -19,7 +19,7 @@ export class FetchedPartitions {
   readonly #due = new Set<FetchedPartition>();
   #isIncremental = false;
 
-  constructor(private readonly limits: { readonly maxBytes: number; readonly backoffMaxMs: number }) {}
+  constructor(private readonly options: FetchedPartitionOptions) {}
 
   get isEmpty(): boolean {
     return this.#all.size === 0;
@@ -29,7 +29,7 @@ export class FetchedPartitions {
     return [...this.#all.values()];
   }
 
-  /** The partitions that the next request must list, once their backoff has expired. */
+  /** The partitions that the next request must list, once no backoff or throttle delays them. */
   get due(): readonly FetchedPartition[] {
     return [...(this.#isIncremental ? this.#due : this.#all.values())];
   }
@@ -38,7 +38,7 @@ export class FetchedPartitions {
   add(partition: Partition): void {
     const former = this.#all.get(keyOfPartition(partition));
     if (former !== undefined) this.#due.delete(former);
-    this.#putLast(new FetchedPartition(partition, this.limits.backoffMaxMs));
+    this.#putLast(new FetchedPartition(partition, this.options));
   }
 
   /** Whether `partition` is being fetched in its current leader epoch. */
@@ -64,17 +64,21 @@ export class FetchedPartitions {
     this.#isIncremental = false;
   }
 
-  /** Builds the partition list of request number `request`. Returns undefined if all partitions are backing off. */
+  /** Builds the partition list of request number `request`. Returns undefined if all partitions are delayed. */
   nextRequest(request: number, nowMs: number): Pick<ReplicaFetchRequest, 'isIncremental' | 'partitions'> | undefined {
-    const { due } = this;
-    const delayed = due.filter(({ readyAtMs }) => readyAtMs > nowMs);
+    const partitions: ReplicaFetchPartition[] = [];
+    const delayed: FetchedPartition[] = [];
+    for (const each of this.due) {
+      const position = each.buildRequest(request, nowMs);
+      if (position === undefined) delayed.push(each);
+      else partitions.push(position);
+    }
     if (delayed.length === this.#all.size) return undefined;
     const isIncremental = this.#isIncremental;
     this.#isIncremental = true;
     this.#due.clear();
     for (const each of delayed) this.#due.add(each);
-    const ready = due.filter((each) => !this.#due.has(each));
-    return { isIncremental, partitions: ready.map((each) => each.buildRequest(request, this.limits.maxBytes)) };
+    return { isIncremental, partitions };
   }
 
   /** Handles the response to request number `request`. Partitions that it omits have not changed. */

@@ -1,7 +1,11 @@
+import type { Clock } from '@milena/platform';
 import type { ReplicaFetchPartition, ReplicaFetchRequest, ReplicaFetchResult } from '@milena/replication';
 import type { ReadArena } from '../fetch/read-arena';
 import type { HostedPartitions } from '../partition/hosted-partitions';
 import type { Partition } from '../partition/partition';
+import type { CopyingBudget } from '../partition/read-records';
+import type { ReplicaThrottle } from '../throttle/replica-throttle';
+import type { ReplicationThrottles } from '../throttle/replication-throttles';
 import { IncrementalFetchState } from './incremental-fetch-state';
 import { validateFollowerPosition, readForFollower, replicaResult } from './read-for-follower';
 
@@ -10,6 +14,14 @@ export interface PositionRead {
   readonly partition: Partition;
   readonly position: ReplicaFetchPartition;
   readonly result: ReplicaFetchResult;
+}
+
+export interface FollowerSessionOptions {
+  readonly hosted: HostedPartitions;
+  readonly throttles: ReplicationThrottles;
+  readonly clock: Clock;
+  /** Called when a partition that a throttle delayed can be read. */
+  readonly onUnthrottled: () => void;
 }
 
 /**
@@ -22,8 +34,9 @@ export class FollowerSession {
   /** The positions of the partitions that are not idle, in the order in which they are served. */
   #active = new Map<Partition, ReplicaFetchPartition>();
   readonly #incremental = new IncrementalFetchState();
+  readonly #throttles = new WeakMap<Partition, ReplicaThrottle>();
 
-  constructor(private readonly hosted: HostedPartitions) {}
+  constructor(private readonly options: FollowerSessionOptions) {}
 
   /**
    * Stores the fetch positions of a request. Returns error results for the partitions that this broker does not host.
@@ -31,7 +44,7 @@ export class FollowerSession {
   updatePositions({ isIncremental, partitions }: ReplicaFetchRequest): readonly ReplicaFetchResult[] {
     if (!isIncremental) this.clear();
     return partitions.flatMap((position) => {
-      const partition = this.hosted.byId(position.topicId, position.partition);
+      const partition = this.options.hosted.byId(position.topicId, position.partition);
       if (partition === undefined) return [replicaResult(position, { error: 'UNKNOWN_TOPIC_ID' })];
       this.#positions.set(partition, position);
       this.#active.set(partition, position);
@@ -59,7 +72,8 @@ export class FollowerSession {
   acknowledgePositions({ replicaId, brokerEpoch }: ReplicaFetchRequest): void {
     for (const [partition, position] of this.#active) {
       if (validateFollowerPosition(partition, replicaId, position) !== undefined) continue;
-      partition.followerFetched({ replicaId, brokerEpoch, fetchOffset: position.fetchOffset });
+      const { fetchOffset, logStartOffset } = position;
+      partition.followerFetched({ replicaId, brokerEpoch, fetchOffset, logStartOffset });
       if (this.#isIdle(partition, position, replicaId)) this.#active.delete(partition);
     }
   }
@@ -71,7 +85,8 @@ export class FollowerSession {
     return Array.from(this.#active, ([partition, position]) => {
       const budget = { bytes: maxBytes - bytes, minOneBatch: bytes === 0, allocate: arena.take };
       const result =
-        validateFollowerPosition(partition, replicaId, position) ?? readForFollower(partition, position, budget);
+        validateFollowerPosition(partition, replicaId, position) ??
+        readForFollower(partition, position, this.#throttled(budget, { partition, position, replicaId }));
       bytes += result.records.length;
       return { partition, position, result };
     });
@@ -82,11 +97,41 @@ export class FollowerSession {
     const changed = read.filter(({ partition, position, result }) =>
       this.#incremental.mustRespond(partition, position, result),
     );
-    for (const { partition } of changed) {
+    for (const { partition, result } of changed) {
+      if (result.records.length > 0) this.#throttles.get(partition)?.replicated(result.records.length);
       this.#positions.delete(partition);
       this.#active.delete(partition);
     }
     return changed.map(({ result }) => result);
+  }
+
+  /** Whether a result has a high watermark that the follower has not been sent yet. */
+  hasNewHighWatermark(read: readonly PositionRead[]): boolean {
+    return read.some(({ partition, result }) => result.highWatermark > this.#incremental.sentHighWatermark(partition));
+  }
+
+  /** Reduces the read budget of a partition to what its throttle allows, which may be nothing. */
+  #throttled(
+    budget: CopyingBudget,
+    { partition, position, replicaId }: Omit<PositionRead, 'result'> & { readonly replicaId: number },
+  ): CopyingBudget {
+    const { throttles, onUnthrottled, clock } = this.options;
+    let throttle = this.#throttles.get(partition);
+    if (throttle === undefined) {
+      throttle = throttles.forReplica(partition, replicaId, onUnthrottled);
+      this.#throttles.set(partition, throttle);
+    }
+    if (!throttle.refresh()) return budget;
+    if (partition.leaderState?.mayThrottle(replicaId, partition.log.logEndOffset, clock.monotonicMs()) !== true) {
+      throttle.release();
+      return budget;
+    }
+    const bytes = throttle.allowance({
+      bytesMax: position.maxBytes,
+      lag: partition.highWatermark - position.fetchOffset,
+    });
+    if (bytes === undefined) return { ...budget, bytes: 0, minOneBatch: false };
+    return { ...budget, bytes: Math.min(budget.bytes, bytes) };
   }
 
   /** Whether a partition is idle: the follower is in the ISR, has all records, and knows that they are committed. */

@@ -17,10 +17,12 @@ interface SentOffsets extends Offsets {
  */
 export class IncrementalFetchState {
   readonly #sent = new WeakMap<Partition, SentOffsets>();
+  readonly #sentHighWatermarks = new WeakMap<Partition, number>();
 
   /** Whether the response must include this result. If so, the result is recorded as sent. */
   mustRespond(partition: Partition, requested: ReplicaFetchPartition, result: ReplicaFetchResult): boolean {
     const { error, divergingEpoch, records, highWatermark, logStartOffset, logEndOffset } = result;
+    this.#sentHighWatermarks.set(partition, highWatermark);
     if (error !== 'NONE' || divergingEpoch !== undefined || records.length > 0) {
       this.#sent.delete(partition);
       return true;
@@ -28,6 +30,11 @@ export class IncrementalFetchState {
     if (this.wasSent(partition, requested, result)) return false;
     this.#sent.set(partition, { requested, highWatermark, logStartOffset, logEndOffset });
     return true;
+  }
+
+  /** The high watermark last sent for a partition, with or without records; -1 if there is none. */
+  sentHighWatermark(partition: Partition): number {
+    return this.#sentHighWatermarks.get(partition) ?? -1;
   }
 
   /** Whether these offsets were already sent to the follower at its current fetch position. */

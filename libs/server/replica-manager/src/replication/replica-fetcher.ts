@@ -13,6 +13,7 @@ import type {
   Tracer,
 } from '@milena/platform';
 import type { ReplicaFetchResponse } from '@milena/replication';
+import type { ReplicationThrottles } from '../throttle/replication-throttles';
 import { FollowerFetchSpans } from '../tracing/follower-fetch-spans';
 import type { FetchedPartition } from './fetched-partition';
 import { FetchedPartitions } from './fetched-partitions';
@@ -43,6 +44,7 @@ export interface ReplicaFetcherOptions {
   /** Returns this broker's current broker epoch. */
   readonly brokerEpoch: () => Offset;
   readonly limits: ReplicaFetchLimits;
+  readonly throttles: ReplicationThrottles;
   readonly connector: Connector;
   readonly clock: Clock;
   readonly timers: Timers;
@@ -75,7 +77,10 @@ export class ReplicaFetcher {
   #responseTimer: Timer | undefined;
 
   constructor(private readonly options: ReplicaFetcherOptions) {
-    this.partitions = new FetchedPartitions(options.limits);
+    this.partitions = new FetchedPartitions({
+      ...options.limits,
+      throttleOf: (partition) => options.throttles.forReplica(partition, options.nodeId, () => this.#unthrottled()),
+    });
     this.#spans = options.tracer.isOn ? new FollowerFetchSpans(options, this.partitions) : undefined;
     this.#channel = options.connector.connect(options.endpoint, 'replica');
   }
@@ -92,6 +97,11 @@ export class ReplicaFetcher {
     this.#responseTimer?.cancel();
     this.#stream?.cancel();
     this.#channel.close();
+  }
+
+  /** Fetches a partition that a throttle delayed. After a failure, the fetch that ends the backoff includes it. */
+  #unthrottled(): void {
+    if (!this.#isClosed && this.#failures === 0) this.#pauseFor(0, 1);
   }
 
   /** Sends a request unless more than `inFlightMax` requests are already in flight. */
@@ -127,11 +137,11 @@ export class ReplicaFetcher {
   }
 
   /**
-   * Schedules a fetch for when the first backoff of a failed partition expires, even if a long poll is then in flight.
+   * Schedules a fetch for when the first failed or throttled partition is due, even if a long poll is then in flight.
    */
   #fetchAgainFor(delayed: readonly FetchedPartition[]): void {
     if (delayed.length === 0) return;
-    const readyAtMs = Math.min(...delayed.map((each) => each.readyAtMs));
+    const readyAtMs = delayed.reduce((first, each) => Math.min(first, each.readyAtMs), Infinity);
     this.#pauseFor(readyAtMs - this.options.clock.monotonicMs(), 1);
   }
 
@@ -190,7 +200,7 @@ export class ReplicaFetcher {
       leaderId: this.options.leaderId,
     });
     if (this.#sent.length === 0) this.#responseTimer?.cancel();
-    const onAppended = this.#spans?.responseReceived(response);
+    const onAppended = this.#spans?.responseReceived(response, this.#stream?.isFramed === true);
     if (!response.keepsPositions) this.partitions.resetSession();
     if (response.error !== 'NONE') {
       const { leaderId, logger } = this.options;

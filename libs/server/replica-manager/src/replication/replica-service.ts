@@ -15,6 +15,7 @@ import { FollowerSession } from './follower-session';
 import type { HostedPartitions } from '../partition/hosted-partitions';
 import type { DelayedFetch } from '../fetch/fetch-purgatory';
 import { ReadArena } from '../fetch/read-arena';
+import type { ReplicationThrottles } from '../throttle/replication-throttles';
 import { LeaderFetchSpans } from '../tracing/leader-fetch-spans';
 import type { TracedAppends } from '../tracing/traced-appends';
 
@@ -24,6 +25,9 @@ export interface ReplicaServiceOptions {
   readonly clusterId: Uuid;
   readonly hosted: HostedPartitions;
   readonly followers: FollowerSessions;
+  readonly throttles: ReplicationThrottles;
+  /** Whether a new high watermark ends a follower's long poll, because consumers read from followers (KIP-392). */
+  readonly propagatesHighWatermark: boolean;
   /** `replica.lag.time.max.ms` */
   readonly lagTimeMaxMs: number;
   readonly clock: Clock;
@@ -80,8 +84,10 @@ class FollowerStream implements StreamHandlers {
     /** Shared by all streams, which is safe because a response is read and encoded synchronously. */
     private readonly arena: ReadArena,
   ) {
-    this.#session = new FollowerSession(options.hosted);
-    this.#spans = options.tracer.isOn ? new LeaderFetchSpans(options) : undefined;
+    this.#session = new FollowerSession({ ...options, onUnthrottled: () => this.#parked?.forceComplete() });
+    this.#spans = options.tracer.isOn
+      ? new LeaderFetchSpans({ ...options, isFramed: stream.isFramed === true })
+      : undefined;
     options.followers.open.add(this.#session);
   }
 
@@ -113,7 +119,8 @@ class FollowerStream implements StreamHandlers {
     const read = session.read(request, this.arena);
     const missingBytes = request.minBytes - read.reduce((sum, { result }) => sum + result.records.length, 0);
     const isDecided = read.some(({ result }) => result.error !== 'NONE' || result.divergingEpoch !== undefined);
-    if (request.maxWaitMs === 0 || missingBytes <= 0 || isDecided || notHosted.length > 0) {
+    const isAwaited = this.options.propagatesHighWatermark && session.hasNewHighWatermark(read);
+    if (request.maxWaitMs === 0 || missingBytes <= 0 || isDecided || isAwaited || notHosted.length > 0) {
       this.#send(request, [...session.takeChangedResults(read), ...notHosted]);
       return;
     }

@@ -36,14 +36,14 @@ export class FollowerFetchSpans {
   }
 
   /** Notes a response. If it has traced batches, returns the function to call once its records are appended. */
-  responseReceived({ tracedBatches }: ReplicaFetchResponse): (() => void) | undefined {
+  responseReceived({ tracedBatches }: ReplicaFetchResponse, isFramed: boolean): (() => void) | undefined {
     const sentMs = this.#sentMs.shift();
     if (tracedBatches === undefined || sentMs === undefined) return undefined;
     const { tracer } = this.options;
     const receivedMs = tracer.nowMs();
     return () => {
       const times = { sentMs, receivedMs, appendedMs: tracer.nowMs() };
-      for (const batch of tracedBatches.slice(0, TRACED_REQUESTS_MAX)) this.#record(batch, times);
+      for (const batch of tracedBatches.slice(0, TRACED_REQUESTS_MAX)) this.#record(batch, times, isFramed);
     };
   }
 
@@ -52,7 +52,7 @@ export class FollowerFetchSpans {
     this.#clientTraceparents = undefined;
   }
 
-  #record(batch: TracedBatch, { sentMs, receivedMs, appendedMs }: FetchTimes): void {
+  #record(batch: TracedBatch, { sentMs, receivedMs, appendedMs }: FetchTimes, isFramed: boolean): void {
     const { tracer, nodeId, leaderId } = this.options;
     const waiting = incomingTrace(batch.traceparent);
     const partition = this.partitions.find(batch);
@@ -64,7 +64,7 @@ export class FollowerFetchSpans {
 
     const replicate = tracer.startSpan(`replicate to broker ${nodeId}`, { parent: waiting, startMs, attributes });
     const parent = replicate.context;
-    const fetch = replicaFetchSpan(tracer, { kind: 'client', parent, startMs, peerId: leaderId });
+    const fetch = replicaFetchSpan(tracer, { kind: 'client', parent, startMs, peerId: leaderId, isFramed });
     fetch.end(undefined, receivedMs);
     if (fetch.context !== undefined) (this.#clientTraceparents ??= []).push(fetch.context.traceparent);
     const append = tracer.startSpan(`append on broker ${nodeId}`, { parent, startMs: receivedMs, attributes });

@@ -20,11 +20,17 @@ export class LeaderFetchSpans {
   #receivedMs = 0;
   #served: Served[] = [];
 
-  constructor(private readonly options: { readonly tracer: Tracer; readonly tracedAppends: TracedAppends }) {}
+  constructor(
+    private readonly options: {
+      readonly tracer: Tracer;
+      readonly tracedAppends: TracedAppends;
+      readonly isFramed: boolean;
+    },
+  ) {}
 
   /** Records the server spans of earlier responses. Call it after the response to the previous request. */
   requestReceived({ replicaId, clientTraceparents = [] }: ReplicaFetchRequest): void {
-    const { tracer } = this.options;
+    const { tracer, isFramed } = this.options;
     this.#receivedMs = tracer.nowMs();
     for (const traceparent of clientTraceparents.slice(0, TRACED_REQUESTS_MAX)) {
       const parent = incomingTrace(traceparent);
@@ -32,7 +38,7 @@ export class LeaderFetchSpans {
       if (served === undefined) continue;
       this.#served = this.#served.filter((other) => other !== served);
       const { startMs, endMs } = served;
-      replicaFetchSpan(tracer, { kind: 'server', parent, startMs, peerId: replicaId }).end(undefined, endMs);
+      replicaFetchSpan(tracer, { kind: 'server', parent, startMs, peerId: replicaId, isFramed }).end(undefined, endMs);
     }
   }
 

@@ -38,6 +38,18 @@ describe('a transaction', () => {
     expect(brokers.committedValues(1)).toEqual(['a', 'b', 'd']);
   });
 
+  test('is hidden by a follower while it is open, and reported by it once it is aborted (KIP-392)', async () => {
+    const { brokers, coordinator: follower, leader, producer } = await ledElsewhere();
+    const read = () => brokers.fetch(follower, 0, { rack: 'b', isCommitted: true }).outcome;
+    await brokers.write(leader, 'a', producer);
+    await brokers.time.advance(1_000);
+    expect(read()).toMatchObject({ error: 'NONE', highWatermark: 1, lastStableOffset: 0, records: { length: 0 } });
+    await brokers.end(producer, 'abort');
+    await brokers.time.advance(1_000);
+    const abortedTransactions = [{ producerId: producer.producerId, firstOffset: 0 }];
+    expect(read()).toMatchObject({ lastStableOffset: 2, abortedTransactions });
+  });
+
   test('commits the offsets of a group atomically', async () => {
     const brokers = await setUp(1, 2, 3);
     await brokers.commit(brokers.coordinatorId, { groupId: 'g', offset: 1 });
