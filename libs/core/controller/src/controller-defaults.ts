@@ -13,6 +13,10 @@ export interface ControllerDefaults {
   readonly minInsyncReplicas: number;
   /** `delete.topic.enable`. */
   readonly deleteTopicEnable: boolean;
+  /** `balance.max.concurrent.moves`. */
+  readonly concurrentMovesMax: number;
+  /** `auto.replica.balance.enable`. */
+  readonly balancesOnJoin: boolean;
   /** The feature levels that this node's software version supports. */
   readonly supportedFeatures: readonly SupportedFeature[];
 }
@@ -30,6 +34,8 @@ export function controllerDefaults(
     uncleanLeaderElection: server.boolean('unclean.leader.election.enable'),
     minInsyncReplicas: server.number('min.insync.replicas'),
     deleteTopicEnable: server.boolean('delete.topic.enable'),
+    concurrentMovesMax: server.number('balance.max.concurrent.moves'),
+    balancesOnJoin: server.boolean('auto.replica.balance.enable'),
     supportedFeatures,
   };
 }

@@ -18,6 +18,10 @@ import {
 import { InSyncLatch, type RoleOptions, type ServiceNode } from '@milena/service-process';
 import { createQuorumChecks, type QuorumChecks } from './quorum-checks';
 import { serveAdminClients, type AdminClients } from './serve-admin-clients';
+
+/** Fits a StartBalance request with 100,000 moves of 45 to 80 bytes each. */
+const BALANCE_REQUEST_BYTES_MAX = 8 * 1024 * 1024;
+
 /** How long in-flight calls may take to complete when the server stops. */
 const DRAIN_MS = 200;
 
@@ -47,7 +51,7 @@ export function createControllerProcess(options: ControllerProcessOptions): Cont
     ...outputs,
     ...security.serverOptions(listener.name),
     health,
-    maxReceiveBytes: requestBytesMax,
+    maxReceiveBytes: Math.max(requestBytesMax, BALANCE_REQUEST_BYTES_MAX),
   });
   const metadataLog = createRaftDriver({
     ...storage,

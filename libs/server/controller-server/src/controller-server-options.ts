@@ -52,6 +52,8 @@ export const CONTROLLER_LIMITS = {
   firstSweepDelayMs: 250,
   /** Pause before a sweep is restarted after a failed batch. */
   sweepRetryMs: 100,
+  /** Interval between the steps of a balance or a decommission. */
+  balanceStepMs: 100,
   /** Timeout of this controller's own registration request. */
   registrationTimeoutMs: 5_000,
   /** Pause before the registration is retried. */

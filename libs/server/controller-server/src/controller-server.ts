@@ -23,6 +23,8 @@ import { unregisterBrokerApi } from './api/unregister-broker-api';
 import { unregisterControllerApi } from './api/unregister-controller-api';
 import { updateFeaturesApi } from './api/update-features-api';
 import { writeZnodesApi } from './api/write-znodes-api';
+import { cancelBalanceApi, setBrokerModeApi, startBalanceApi } from './balancing/balancing-apis';
+import { registerBalancingMetrics } from './balancing/balancing-metrics';
 import { registerControllerMetrics } from './controller-metrics';
 import type { ControllerServerOptions } from './controller-server-options';
 import { QuorumController } from './quorum-controller';
@@ -69,6 +71,9 @@ export function createControllerServer(options: ControllerServerOptions): Contro
   serveApi(serviceHost, controller, createPartitionsApi);
   serveApi(serviceHost, controller, alterPartitionReassignmentsApi);
   serveApi(serviceHost, controller, electLeadersApi);
+  serveApi(serviceHost, controller, startBalanceApi);
+  serveApi(serviceHost, controller, cancelBalanceApi);
+  serveApi(serviceHost, controller, setBrokerModeApi);
   serveApi(serviceHost, controller, updateFeaturesApi);
   serveApi(serviceHost, controller, unregisterBrokerApi);
   serveApi(serviceHost, controller, unregisterControllerApi);
@@ -87,6 +92,7 @@ export function createControllerServer(options: ControllerServerOptions): Contro
   const writeStreams = new ZnodeWriteStreams(apiHandler(controller, writeZnodesApi), platform.tracer);
   writeStreams.serve(serviceHost);
   registerControllerMetrics(platform.meter, controller);
+  registerBalancingMetrics(platform.meter, () => controller.committedImage);
   registerZookeeperMetrics(platform.meter, controller);
   return {
     start: () => metadataLog.subscribe(listener),

@@ -20,6 +20,7 @@ import {
 } from '@milena/raft-driver';
 import { ReplicatedState } from '@milena/replicated-state';
 import type { ActingController, RequestOptions } from './acting-controller';
+import { BalanceDriver } from './balancing/balance-driver';
 import { BrokerFencing } from './broker-fencing';
 import { CONTROLLER_LIMITS, type ControllerServerOptions } from './controller-server-options';
 import { ControllerRegistrar } from './controller-registrar';
@@ -46,6 +47,7 @@ export class QuorumController implements ActingController, MetadataLogListener {
   readonly electionWait: ElectionWait;
   readonly recovery: LeaderRecovery;
   readonly zookeeper: ZookeeperControlManager;
+  readonly balances = new BalanceDriver(this);
   readonly #options: ControllerServerOptions;
   readonly #replicated: ReplicatedState<MetadataImage, MetadataRecord>;
   readonly #fencing = new BrokerFencing(this);
@@ -208,6 +210,7 @@ export class QuorumController implements ActingController, MetadataLogListener {
       if (this.latestImage === before) return;
       this.#lastAppendMs = this.nowMs();
       this.recovery.noteAppended(records);
+      this.balances.wake();
       this.#uncleanElections += logUncleanElections(this.#options.platform.logger, before, records);
     }
     if (unfinished !== undefined && this.isActive) this.sweeper.resume(unfinished, origin);
@@ -260,6 +263,7 @@ export class QuorumController implements ActingController, MetadataLogListener {
     this.#idleRecords.start();
     this.#balancer.start();
     this.recovery.start();
+    this.balances.start();
     this.zookeeper.start(startOffset);
     this.#fencing.probeAll();
     this.#registrar.maybeRegister();
@@ -321,6 +325,7 @@ export class QuorumController implements ActingController, MetadataLogListener {
     this.#idleRecords.stop();
     this.#balancer.stop();
     this.recovery.stop();
+    this.balances.stop();
     this.zookeeper.stop();
     this.#replicated.onResigned();
   }

@@ -84,7 +84,8 @@ export const setBrokerModeRpc = defineRpc(
       const change = CHANGES[message.change - 1];
       if (change === undefined) throw new MalformedInput(`unknown change of a broker's mode ${message.change}`);
       const brokerId = naturalFromWire(message.brokerId, 'broker id');
-      return { ...commonFields(message), ...limitsFromWire(message), brokerId, change };
+      const { allowRackLoss } = message;
+      return { ...commonFields(message), ...limitsFromWire(message), brokerId, change, allowRackLoss };
     },
   },
   { schema: SetBrokerModeResponseSchema, ...response },

@@ -10,11 +10,12 @@ export const brokerHeartbeatRpc = defineRpc(
   'controller.v1.BrokerLifecycleService/BrokerHeartbeat',
   {
     schema: BrokerHeartbeatRequestSchema,
-    toWire: ({ offlineLogDirectories, ...request }: BrokerHeartbeatRequest) => ({
+    toWire: ({ offlineLogDirectories, cordonedLogDirectories = [], ...request }: BrokerHeartbeatRequest) => ({
       ...request,
       brokerEpoch: BigInt(request.brokerEpoch),
       currentMetadataOffset: BigInt(request.currentMetadataOffset),
       offlineLogDirs: [...offlineLogDirectories],
+      cordonedLogDirs: [...cordonedLogDirectories],
     }),
     fromWire: (message): BrokerHeartbeatRequest => ({
       principal: message.principal,
@@ -24,6 +25,7 @@ export const brokerHeartbeatRpc = defineRpc(
       wantFence: message.wantFence,
       wantShutDown: message.wantShutDown,
       offlineLogDirectories: message.offlineLogDirs.map(uuidFromWire),
+      cordonedLogDirectories: message.cordonedLogDirs.map(uuidFromWire),
     }),
   },
   {

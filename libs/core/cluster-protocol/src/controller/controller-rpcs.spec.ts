@@ -88,6 +88,7 @@ const CASES = [
     wantFence: true,
     wantShutDown: false,
     offlineLogDirectories: [id],
+    cordonedLogDirectories: [id],
   }),
   ...responses(brokerHeartbeatRpc, success({ isCaughtUp: true, isFenced: false, shouldShutDown: true }), rejected),
   ...requests(unregisterControllerRpc, { principal, controllerId: 102, timeoutMs: 5 }),

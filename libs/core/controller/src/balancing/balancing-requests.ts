@@ -24,6 +24,8 @@ export interface SetBrokerModeRequest extends CancelBalanceRequest, MoveLimits {
   readonly brokerId: number;
   /** RECOMMISSION undoes a decommission that is in progress or complete. */
   readonly change: 'START_MAINTENANCE' | 'END_MAINTENANCE' | 'DECOMMISSION' | 'RECOMMISSION';
+  /** Whether to decommission the last broker of a rack although partitions will then span fewer racks. */
+  readonly allowRackLoss?: boolean;
 }
 
 /** The response to StartBalance, CancelBalance and SetBrokerMode. */

@@ -1,10 +1,11 @@
-import type { BrokerRegistration, MetadataImage } from '@milena/metadata';
-import type { Offset, Result, Uuid } from '@milena/model';
+import type { BrokerRegistration, MetadataImage, MetadataRecord } from '@milena/metadata';
+import { isSameList, type Offset, type Result, type Uuid } from '@milena/model';
 import type { ControllerDefaults } from '../controller-defaults';
 import { decide, type Decision } from '../decision';
 import { brokerChange, type BrokerChange } from '../partitions/broker-change';
 import type { BrokerAfter } from '../partitions/partition-rules';
 import { checkBrokerEpoch } from './check-broker-epoch';
+import { hasBalancingRecords } from './feature-levels';
 
 /** BrokerHeartbeat (KIP-631). */
 export interface BrokerHeartbeatRequest {
@@ -19,6 +20,8 @@ export interface BrokerHeartbeatRequest {
   readonly wantShutDown: boolean;
   /** Log directories that failed since the broker registered. */
   readonly offlineLogDirectories: readonly Uuid[];
+  /** Log directories in the broker's `cordoned.log.dirs` (KIP-1066); absent means none. */
+  readonly cordonedLogDirectories?: readonly Uuid[];
 }
 
 /** BrokerHeartbeat response. */
@@ -70,7 +73,18 @@ export function brokerHeartbeat(
   };
   const response = { isCaughtUp, isFenced: after.fenced, shouldShutDown: next === 'SHUTDOWN_NOW' };
   const { records, ...rest } = changeFor(image, broker, after, context);
-  return { ...decide(records, { ok: true, value: response }), ...rest };
+  // A broker that has not caught up does not know its dynamic configuration yet.
+  const cordoning = isCaughtUp && hasBalancingRecords(image) ? cordonRecords(broker, request) : [];
+  return { ...decide([...records, ...cordoning], { ok: true, value: response }), ...rest };
+}
+
+function cordonRecords(
+  { id: brokerId, epoch: brokerEpoch, directoryIds, cordonedDirectoryIds: before = [] }: BrokerRegistration,
+  { cordonedLogDirectories = [] }: BrokerHeartbeatRequest,
+): readonly MetadataRecord[] {
+  const cordonedDirectoryIds = directoryIds.filter((id) => cordonedLogDirectories.includes(id));
+  if (isSameList(cordonedDirectoryIds, before)) return [];
+  return [{ type: 'BrokerRegistrationChangeRecord', brokerId, brokerEpoch, cordonedDirectoryIds }];
 }
 
 /** The current state of the broker according to the image. */

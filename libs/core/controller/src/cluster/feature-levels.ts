@@ -16,6 +16,14 @@ export function hasClientRecords(image: MetadataImage): boolean {
   return image.featureLevel(METADATA_VERSION_FEATURE) >= CLIENT_RECORDS_LEVEL;
 }
 
+/** The metadata.version level (4.3-IV0) that adds cordoned log directories, broker modes and balances. */
+export const BALANCING_LEVEL = 30;
+
+/** Whether metadata.version allows cordoned log directories, broker modes and balances. */
+export function hasBalancingRecords(image: MetadataImage): boolean {
+  return image.featureLevel(METADATA_VERSION_FEATURE) >= BALANCING_LEVEL;
+}
+
 /** The feature levels that one node supports. A level can be finalized only if every node supports it. */
 export interface FeatureSupport {
   /** Name of the node in error messages, such as `broker 1` or `controller 101`. */

@@ -7,10 +7,12 @@ import type {
   SupportedFeature,
 } from '@milena/metadata';
 import { endpointText, failure, NO_OFFSET, ZERO_UUID, type Failure, type Result, type Uuid } from '@milena/model';
+import { modeRecord } from '../balancing/mode-record';
 import type { ControllerDefaults } from '../controller-defaults';
 import { decide, type Decision } from '../decision';
 import { brokerChange, continueBrokerChange } from '../partitions/broker-change';
 import type { PartitionSweep, SweepStepLimits } from '../partitions/partition-sweep';
+import { hasBalancingRecords } from './feature-levels';
 
 /** BrokerRegistration (KIP-631). */
 export interface RegisterBrokerRequest {
@@ -101,7 +103,7 @@ export function registerBroker(
     return decide([...fencing, ...records], { ok: true, value: { kind: 'vacating', vacating: unfinished.sweep } });
   }
   return {
-    records: [registrationOf(request), ...records],
+    records: [registrationOf(request, existing), ...records, ...newBrokerRecords(image, brokerId, defaults)],
     respond: (appended) => ({
       ok: true,
       value: { kind: 'registered', brokerEpoch: appended?.baseOffset ?? NO_OFFSET },
@@ -121,7 +123,17 @@ function fencingOf({ id, epoch }: BrokerRegistration): MetadataRecord {
   return { type: 'BrokerRegistrationChangeRecord', brokerId: id, brokerEpoch: epoch, fenced: true };
 }
 
-function registrationOf(request: RegisterBrokerRequest): RegisterBrokerRecord {
+/** A new broker ends the decommissioned state of its id, and may wait for the automatic balance. */
+function newBrokerRecords(image: MetadataImage, brokerId: number, defaults: ControllerDefaults): MetadataRecord[] {
+  const mode = image.brokerMode(brokerId)?.mode;
+  if (image.broker(brokerId) !== undefined || mode === 'DECOMMISSIONING' || !hasBalancingRecords(image)) return [];
+  if (defaults.balancesOnJoin && image.partitionCount > 0) return [modeRecord(brokerId, 'JOINING')];
+  return mode === undefined ? [] : [modeRecord(brokerId, 'NORMAL')];
+}
+
+/** Directories stay cordoned across a restart until a heartbeat reports otherwise. */
+function registrationOf(request: RegisterBrokerRequest, former: BrokerRegistration | undefined): RegisterBrokerRecord {
+  const cordonedDirectoryIds = former?.cordonedDirectoryIds?.filter((id) => request.logDirectories.includes(id)) ?? [];
   return {
     type: 'RegisterBrokerRecord',
     brokerId: request.brokerId,
@@ -132,6 +144,7 @@ function registrationOf(request: RegisterBrokerRequest): RegisterBrokerRecord {
     fenced: true,
     inControlledShutdown: false,
     logDirectories: request.logDirectories,
+    ...(cordonedDirectoryIds.length === 0 ? {} : { cordonedDirectoryIds }),
   };
 }
 
@@ -149,6 +162,7 @@ function registrationError(
   return (
     malformedRegistrationError(request) ??
     unsupportedFeatureError(image, request) ??
+    decommissionedError(image, request) ??
     duplicateRegistrationError(image, request, context)
   );
 }
@@ -185,6 +199,23 @@ function unsupportedFeatureError(
     );
   }
   return undefined;
+}
+
+/**
+ * Rejects a decommissioned broker that still runs or is restarted. The error is retriable, so that the broker joins as soon
+ * as the decommission is undone, and so that a controller in the same process keeps running.
+ */
+function decommissionedError(
+  image: MetadataImage,
+  { brokerId, logDirectories }: RegisterBrokerRequest,
+): Failure | undefined {
+  const state = image.brokerMode(brokerId);
+  if (state?.mode !== 'DECOMMISSIONED' || !logDirectories.some((id) => state.directoryIds.includes(id)))
+    return undefined;
+  return errorOf(
+    'BROKER_ID_NOT_REGISTERED',
+    `broker ${brokerId} was decommissioned; stop it, or let it join again with \`milena broker decommission ${brokerId} --undo\` or with empty log directories`,
+  );
 }
 
 function duplicateRegistrationError(

@@ -1,5 +1,6 @@
 import type { MetadataImage, MetadataRecord } from '@milena/metadata';
 import { failure, NO_OFFSET, success, type Offset, type Result } from '@milena/model';
+import { modeRecord } from '../balancing/mode-record';
 import type { ControllerDefaults } from '../controller-defaults';
 import { decide, type Decision } from '../decision';
 import { brokerChange } from '../partitions/broker-change';
@@ -55,8 +56,11 @@ export function unregisterBroker(
   if (broker === undefined) return { records: controllerRecords, respond };
   const { records, unfinished } = brokerChange(image, { ...broker, fenced: true }, { defaults });
   const brokerRecord: MetadataRecord = { type: 'UnregisterBrokerRecord', brokerId, brokerEpoch: broker.epoch };
+  // A decommission continues without the registration. Any other mode would wait for a broker that never returns.
+  const mode = image.brokerMode(brokerId)?.mode;
+  const modeRecords = mode === undefined || mode === 'DECOMMISSIONING' ? [] : [modeRecord(brokerId, 'NORMAL')];
   return {
-    records: [...records, brokerRecord, ...controllerRecords],
+    records: [...records, brokerRecord, ...modeRecords, ...controllerRecords],
     respond,
     // The rest of the sweep needs no broker id: the image then shows that the broker is unregistered.
     ...(unfinished === undefined ? {} : { unfinished: { sweep: unfinished.sweep } }),

@@ -11,6 +11,7 @@ import {
 } from '@milena/config-schema';
 import type { ConfigResource, MetadataImage } from '@milena/metadata';
 import { failure, success, unreachable, type Result } from '@milena/model';
+import { BALANCING_LEVEL, hasBalancingRecords } from '../cluster/feature-levels';
 import { isElrEnabled, MIN_ISR_KEY } from '../partitions/partition-rules';
 import { topicNameError } from '../topics/topic-name';
 
@@ -82,7 +83,7 @@ function brokerRules(image: MetadataImage, name: string, server: ServerConfig): 
   return success({
     check: (entries) => {
       const rejection = isElrEnabled(image) ? minIsrError(image, name, entries) : undefined;
-      return rejection ?? validateBrokerConfig(entries, name === '' ? 'all' : 'one');
+      return rejection ?? cordonError(image, entries) ?? validateBrokerConfig(entries, name === '' ? 'all' : 'one');
     },
     isList: (key) => serverKey(key)?.type === 'list',
     inherited: (key) => (serverKey(key) === undefined ? undefined : clusterServer(image, server).text(key as never)),
@@ -113,6 +114,20 @@ function minIsrError(
     'INVALID_CONFIG',
     `${MIN_ISR_KEY} cannot be set per broker while ELR is enabled; set it per topic or cluster-wide`,
   );
+}
+
+/** Validates `cordoned.log.dirs` (KIP-1066). Only the broker knows its log directories, so it checks the paths. */
+function cordonError(image: MetadataImage, entries: ReadonlyMap<string, string>): Result<void> | undefined {
+  const value = entries.get('cordoned.log.dirs')?.trim() ?? '';
+  if (value === '') return undefined;
+  if (!hasBalancingRecords(image)) {
+    return failure(
+      'INVALID_CONFIG',
+      `cordoned.log.dirs needs KRaft mode with metadata.version ${BALANCING_LEVEL} (4.3-IV0)`,
+    );
+  }
+  if (value === '*' || !value.split(',').some((entry) => entry.trim() === '*')) return undefined;
+  return failure('INVALID_REQUEST', 'when cordoned.log.dirs is set to *, it must not contain other values');
 }
 
 /** The controller's static configuration, overridden by the dynamic cluster-wide defaults. */

@@ -93,7 +93,7 @@ function changeOf(
   const change = { topicId: topic.id, partition, before, rules };
   if (target === undefined) return cancellation(change);
   const rejection =
-    replicaListError(image, { partition, brokerIds: target }) ??
+    replicaListError(image, { partition, brokerIds: target }, before.replicas) ??
     (allowReplicationFactorChange ? undefined : replicationFactorError(before, target));
   if (rejection !== undefined) return { ok: false, error: rejection };
   const assignment = reassignmentTo(before, target);

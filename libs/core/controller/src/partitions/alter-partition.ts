@@ -195,7 +195,8 @@ function rulesFor(
 
 /**
  * Returns the partition state after an accepted proposal, and adds its record, if any, to `records`. Fails with
- * NEW_LEADER_ELECTED if the new ISR completes a reassignment that removes the sender, which must then fetch metadata.
+ * NEW_LEADER_ELECTED if the new ISR completes a reassignment that removes the sender, or lets another
+ * replica take over from a sender in maintenance mode. The sender must then fetch metadata.
  */
 function accept(
   image: MetadataImage,

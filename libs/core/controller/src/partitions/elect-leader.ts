@@ -37,7 +37,7 @@ const NO_LEADER: Elected = { leader: NO_NODE, unclean: false };
  * Elects a partition leader by KRaft's rules. A replica is electable if it is in the ISR (or in the ELR while the ISR
  * is empty), its broker is active, and its log directory is online: the same broker with a new disk has none of the
  * records. The current leader is kept while it is electable; otherwise the first electable replica in assignment order
- * is chosen.
+ * is chosen. A broker in maintenance mode is kept or chosen only if no other replica is electable.
  *
  * Any other election is unclean. The only replica of a partition is elected even after an unclean shutdown, because no
  * other broker can have more records. Unlike in Kafka, the last known leader of a replicated partition is not: it may
@@ -53,9 +53,10 @@ export function electLeader(input: ElectionInput): Elected {
   const candidates = isr.length === 0 ? elr : isr;
   const isEligible = (id: number): boolean => candidates.includes(id) && canServe(id);
   const [preferred] = replicas;
-  if (kind === 'PREFERRED' && preferred !== undefined && isEligible(preferred)) return clean(preferred);
-  if (isEligible(before.leader)) return clean(before.leader);
-  const next = replicas.find(isEligible);
+  const isWanted = (id: number): boolean => isEligible(id) && !rules.isInMaintenance(id);
+  if (kind === 'PREFERRED' && preferred !== undefined && isWanted(preferred)) return clean(preferred);
+  if (isWanted(before.leader)) return clean(before.leader);
+  const next = replicas.find(isWanted) ?? [before.leader, ...replicas].find(isEligible);
   if (next !== undefined) return clean(next);
   if (replicas.length === 1 && rules.elrEnabled && replicas.every(canServe)) {
     return unclean(preferred);

@@ -65,7 +65,8 @@ export function electLeaders(
       election: electionType,
       uncleanLeader: mostCompleteLog(logs, before.lastKnownElr)?.brokerId,
     });
-    if (record?.leader === undefined || record.leader === NO_NODE) return unavailable(electionType, before);
+    const isOther = electionType === 'PREFERRED' && before.leader !== NO_NODE && record?.leader !== before.replicas[0];
+    if (record?.leader === undefined || record.leader === NO_NODE || isOther) return unavailable(electionType, before);
     // Only successful elections count towards the limit.
     held += 1;
     if (!validateOnly) records.push(record);
@@ -90,7 +91,10 @@ function isNeeded({ leader, replicas }: PartitionState, type: ElectionType): boo
 
 function unavailable(type: ElectionType, { replicas }: PartitionState): Result<never> {
   return type === 'PREFERRED'
-    ? failure('PREFERRED_LEADER_NOT_AVAILABLE', `broker ${replicas[0]} is not in sync or not active`)
+    ? failure(
+        'PREFERRED_LEADER_NOT_AVAILABLE',
+        `broker ${replicas[0]} is not in sync, not active or in maintenance mode`,
+      )
     : failure('ELIGIBLE_LEADERS_NOT_AVAILABLE', `none of brokers ${replicas.join()} is active`);
 }
 

@@ -27,6 +27,8 @@ export interface PartitionRules {
   isRegistered(brokerId: number): boolean;
   /** Whether a broker is registered, unfenced and not in controlled shutdown, as a leader must be. */
   isActive(brokerId: number): boolean;
+  /** Whether a broker is in maintenance mode, and so leads only partitions that no other replica can lead. */
+  isInMaintenance(brokerId: number): boolean;
   /** Whether the log directory is among the broker's registered, online directories. */
   hasDirectory(brokerId: number, directory: Uuid): boolean;
   /** The log directory for a new replica on the broker. */
@@ -44,6 +46,7 @@ export function partitionRules(
     elrEnabled: isElrEnabled(image),
     isRegistered: (id: number) => known(id) !== undefined,
     isActive: (id: number) => isActiveBroker(known(id)),
+    isInMaintenance: (id: number) => image.brokerMode(id)?.mode === 'MAINTENANCE',
     hasDirectory: (id: number, directory: Uuid) => hasDirectory(known(id), directory),
     defaultDirectory: (id: number) => defaultDirectory(known(id)),
   };

@@ -89,5 +89,6 @@ export class PreferredLeaders {
 
 function isMisplaced({ replicas, isr, leader }: PartitionState, rules: PartitionRules): boolean {
   const [preferred] = replicas;
-  return preferred !== undefined && leader !== preferred && isr.includes(preferred) && rules.isActive(preferred);
+  if (preferred === undefined || leader === preferred) return false;
+  return isr.includes(preferred) && rules.isActive(preferred) && !rules.isInMaintenance(preferred);
 }

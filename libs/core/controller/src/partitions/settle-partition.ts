@@ -12,7 +12,8 @@ export interface UnsettledPartition {
 
 /**
  * Reconciles a partition's leader and ISR with the state of its brokers. Idempotent; returns undefined if nothing needs
- * to change. Inactive replicas leave the ISR if it has other members, leadership moves off an inactive broker, and an
+ * to change. Inactive replicas leave the ISR if it has other members, leadership moves off an inactive broker or one in
+ * maintenance mode, and an
  * offline partition gets a leader if a replica qualifies.
  *
  * A replica whose log directory is offline leaves the ISR and loses its eligibility. Its directory id is retained until
@@ -29,7 +30,7 @@ export function settlePartition(
   const lost = lostReplicas(state, rules);
   const wasEligible = elr.some((id) => id === lossyBroker);
   const isSound = state.leader !== NO_NODE && lost.length === 0 && isr.every((id) => rules.isActive(id));
-  if (isSound && !wasEligible) return undefined;
+  if (isSound && !wasEligible && !rules.isInMaintenance(state.leader)) return undefined;
   const lossyReplicas = lossyBroker === undefined ? lost : [...lost, lossyBroker];
   const active = isr.filter((id) => rules.isActive(id) && !lost.includes(id));
   const targetIsr = active.length > 0 || rules.elrEnabled ? active : isr.filter((id) => !lost.includes(id));

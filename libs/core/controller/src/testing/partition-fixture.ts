@@ -29,6 +29,7 @@ export function rulesWith(changes: Partial<PartitionRules> = {}): PartitionRules
     syncsFirst: false,
     isRegistered: () => true,
     isActive: () => true,
+    isInMaintenance: () => false,
     hasDirectory: () => true,
     defaultDirectory: () => 'default',
     ...changes,

@@ -71,6 +71,8 @@ export class Scenario {
       uncleanLeaderElection: false,
       minInsyncReplicas: 1,
       deleteTopicEnable: true,
+      concurrentMovesMax: 10,
+      balancesOnJoin: false,
       supportedFeatures: SUPPORTED_FEATURES,
       ...defaults,
     };
@@ -172,6 +174,7 @@ export class Scenario {
           wantFence: options.wantFence ?? false,
           wantShutDown: options.wantShutDown ?? false,
           offlineLogDirectories: options.offline === undefined ? [] : [idNamed(options.offline)],
+          cordonedLogDirectories: options.cordoned?.split(',').map(idNamed) ?? [],
         },
         {
           defaults: this.defaults,
@@ -297,4 +300,6 @@ export interface HeartbeatOptions {
   readonly wantFence?: boolean;
   readonly wantShutDown?: boolean;
   readonly offline?: string;
+  /** Comma-separated names of the cordoned log directories. */
+  readonly cordoned?: string;
 }

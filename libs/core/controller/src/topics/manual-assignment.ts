@@ -1,4 +1,4 @@
-import { isActiveBroker, type MetadataImage } from '@milena/metadata';
+import { isActiveBroker, isCordoned, type MetadataImage } from '@milena/metadata';
 import { failure, success, type Failure, type Result } from '@milena/model';
 
 /** The manually assigned replicas of one partition. */
@@ -40,10 +40,14 @@ export function manualAssignmentError(
   return undefined;
 }
 
-/** The error if a replica list is empty, has duplicates or has an unregistered broker. Fenced brokers are allowed. */
+/**
+ * The error if a replica list is empty, has duplicates, has an unregistered broker, or has a cordoned broker that is not
+ * among the partition's `current` replicas (KIP-1066, KAFKA-20832). Fenced brokers are allowed.
+ */
 export function replicaListError(
   image: MetadataImage,
   { partition, brokerIds }: ReplicaAssignment,
+  current: readonly number[] = [],
 ): Failure | undefined {
   if (brokerIds.length === 0) return invalid(`partition ${partition} has no replicas`).error;
   if (new Set(brokerIds).size < brokerIds.length)
@@ -52,7 +56,13 @@ export function replicaListError(
   if (unknown !== undefined) {
     return invalid(`partition ${partition} is assigned to broker ${unknown}, which is not registered`).error;
   }
-  return undefined;
+  const cordoned = brokerIds.find((id) => !current.includes(id) && isCordoned(image, id));
+  if (cordoned === undefined) return undefined;
+  const why =
+    image.brokerMode(cordoned)?.mode === 'DECOMMISSIONING'
+      ? 'which is being decommissioned'
+      : 'whose log directories are all cordoned';
+  return invalid(`partition ${partition} is assigned to broker ${cordoned}, ${why}`).error;
 }
 
 function invalid(why: string) {

@@ -43,7 +43,7 @@ export function newPartitionRecords(
       isr,
       addingReplicas: [],
       removingReplicas: [],
-      leader: isr[0] ?? NO_NODE,
+      leader: isr.find((id) => image.brokerMode(id)?.mode !== 'MAINTENANCE') ?? isr[0] ?? NO_NODE,
       leaderEpoch: 0,
       partitionEpoch: 0,
       leaderRecoveryState: 'RECOVERED',

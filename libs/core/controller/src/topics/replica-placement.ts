@@ -8,6 +8,8 @@ export interface PlacementBroker {
    * others.
    */
   readonly usable: boolean;
+  /** A broker in maintenance mode gets replicas, but becomes a preferred leader only if no other broker is usable. */
+  readonly isInMaintenance?: boolean;
 }
 
 export interface PlacementRequest {
@@ -45,8 +47,12 @@ export function placeReplicas({
     replicas: placed.filter((replicas) => replicas.includes(broker.id)).length,
   }));
   const usable = candidates.filter((candidate) => candidate.usable);
+  const wanted = usable.filter(({ isInMaintenance = false }) => !isInMaintenance);
   return Array.from({ length: partitions }, () => {
-    const leader = smallest(usable, draw, [({ leaders }) => leaders, ({ replicas }) => replicas]);
+    const leader = smallest(wanted.length > 0 ? wanted : usable, draw, [
+      ({ leaders }) => leaders,
+      ({ replicas }) => replicas,
+    ]);
     leader.leaders++;
     const chosen = [leader];
     const racks = new Map<string | undefined, number>([[leader.rack, 1]]);

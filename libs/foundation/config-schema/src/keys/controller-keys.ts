@@ -9,6 +9,22 @@ export const CONTROLLER_KEYS = {
     update: 'read-only',
     doc: 'Whether the controller periodically moves partition leadership back to the preferred replica (the first in the replica list), if that replica is in the ISR and its broker exceeds leader.imbalance.per.broker.percentage.',
   },
+  'auto.replica.balance.enable': {
+    type: 'boolean',
+    default: 'false',
+    scope: 'controller',
+    update: 'read-only',
+    doc: 'Whether the controller starts a balance when a broker with a new id joins a cluster that has partitions. That balance evens out racks, replica counts and leaders, but not disk use. Needs metadata.version 30.',
+  },
+  'balance.max.concurrent.moves': {
+    type: 'int',
+    default: '10',
+    min: 1,
+    max: 1000,
+    scope: 'controller',
+    update: 'read-only',
+    doc: 'Maximum number of partitions that a balance or a decommission moves at once, unless its request sets another limit. Raise it for many small partitions.',
+  },
   'leader.imbalance.check.interval.seconds': {
     type: 'long',
     default: '300',

@@ -69,6 +69,10 @@ function logOutcome(
     const { brokerEpoch } = outcome.value;
     logger.info('registered a broker', { broker: brokerId, brokerEpoch, incarnationId, listeners, rack });
   } else {
-    logger.warn('rejected a broker registration', { broker: brokerId, ...outcome.error });
+    // A decommissioned broker retries twice a second until it is stopped, and logs the rejection itself.
+    logger[outcome.error.code === 'BROKER_ID_NOT_REGISTERED' ? 'debug' : 'warn']('rejected a broker registration', {
+      broker: brokerId,
+      ...outcome.error,
+    });
   }
 }

@@ -1,0 +1,67 @@
+import type { Balance, BalanceMove, MetadataImage, MetadataRecord } from '@milena/metadata';
+import type { Uuid } from '@milena/model';
+import type { ControllerDefaults } from '../controller-defaults';
+import { decommissionLimits } from './decommission-limits';
+import { MoveBatch } from './move-batch';
+import { UnderReplicationScan } from './under-replication-scan';
+
+/** Pending moves examined per step. Each adds at most two records to the batch. */
+const MOVES_PER_STEP = 1_000;
+
+/** Executes one RUNNING balance in steps. It holds only positions of scans, so a new controller simply starts them again. */
+export class BalanceRun {
+  readonly #scan = new UnderReplicationScan();
+  #keys: Iterator<string> | undefined;
+
+  constructor(readonly balanceId: Uuid) {}
+
+  /** The next batch: ends the finished moves, starts pending ones up to the bound, and updates the progress. */
+  step(image: MetadataImage, before: Balance, defaults: ControllerDefaults): readonly MetadataRecord[] {
+    const limits = (before.reason === 'DECOMMISSION' ? decommissionLimits(image, defaults) : undefined) ?? {};
+    const batch = new MoveBatch(image, { ...before, ...limits }, defaults);
+    const unfinished = [...image.startedMoves.values()].filter((move) => !batch.follow(move));
+    const scanned = this.#scan.step(image);
+    const isPaused = scanned === undefined || scanned.laggingBroker !== undefined;
+    const hasSlot = (): boolean => batch.inFlight < batch.balance.concurrentMovesMax;
+    for (const move of this.#nextPending(image, hasSlot)) batch.start(move, { isPaused });
+    const { balance, records } = batch;
+    const isComplete = balance.completedMoves + balance.skippedMoves >= balance.totalMoves;
+    const detail = records.length > 0 ? '' : stallOf(image, batch, unfinished, scanned?.laggingBroker);
+    const isSame =
+      records.length === 0 &&
+      detail === before.detail &&
+      balance.concurrentMovesMax === before.concurrentMovesMax &&
+      balance.throttleBytesPerSecond === before.throttleBytesPerSecond;
+    if (isSame && !isComplete) return [];
+    return [...records, { type: 'BalanceRecord', ...balance, detail, state: isComplete ? 'COMPLETED' : 'RUNNING' }];
+  }
+
+  /** A large plan is examined round-robin across steps, so that moves that have to wait cannot starve the others. */
+  *#nextPending({ pendingMoves }: MetadataImage, hasSlot: () => boolean): Iterable<BalanceMove> {
+    if (this.#keys === undefined || pendingMoves.size <= MOVES_PER_STEP) this.#keys = pendingMoves.keys();
+    for (let looked = 0; looked < MOVES_PER_STEP && hasSlot(); looked++) {
+      const next = this.#keys.next();
+      if (next.done === true) {
+        this.#keys = undefined;
+        return;
+      }
+      const move = pendingMoves.get(next.value);
+      if (move !== undefined) yield move;
+    }
+  }
+}
+
+/** Why a step changed nothing; empty if the moves in flight are just copying. The text stays the same while its cause does. */
+function stallOf(
+  image: MetadataImage,
+  batch: MoveBatch,
+  inFlight: readonly BalanceMove[],
+  laggingBroker: number | undefined,
+): string {
+  const obstacles = inFlight.map((move) => batch.obstacle(move));
+  if (obstacles.includes(undefined)) return '';
+  const [pending] = image.pendingMoves.values();
+  if (obstacles[0] !== undefined || pending === undefined) return obstacles[0] ?? '';
+  if (laggingBroker === undefined) return batch.obstacle(pending) ?? '';
+  return `paused while broker ${laggingBroker} has replicas that are out of sync; if that broker is gone, decommission it`;
+}

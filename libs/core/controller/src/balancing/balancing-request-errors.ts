@@ -1,0 +1,28 @@
+import { METADATA_VERSION_FEATURE, type MetadataImage, type MoveLimits } from '@milena/metadata';
+import { failure, type Result } from '@milena/model';
+import { BALANCING_LEVEL, hasBalancingRecords } from '../cluster/feature-levels';
+
+/** Upper bound of `concurrentMovesMax`, because the changes to all moves in flight form one batch. */
+const CONCURRENT_MOVES_MAX = 1_000;
+
+/** UNSUPPORTED_VERSION if the cluster cannot store broker modes and balances; undefined if it can. */
+export function unsupportedError(image: MetadataImage): Result<never> | undefined {
+  if (hasBalancingRecords(image)) return undefined;
+  const level = image.featureLevel(METADATA_VERSION_FEATURE);
+  // Only a cluster in ZooKeeper mode has no metadata.version.
+  const why =
+    level === 0
+      ? 'are not available in ZooKeeper mode; move replicas with `milena topic reassign`'
+      : `need metadata.version ${BALANCING_LEVEL}, but the cluster is at ${level}; run \`milena features upgrade metadata.version=${BALANCING_LEVEL}\``;
+  return failure('UNSUPPORTED_VERSION', `balancing, maintenance mode and decommissioning ${why}`);
+}
+
+/** INVALID_REQUEST if a limit is out of range; undefined otherwise. */
+export function limitsError({ concurrentMovesMax, throttleBytesPerSecond }: MoveLimits): Result<never> | undefined {
+  if (concurrentMovesMax < 0 || concurrentMovesMax > CONCURRENT_MOVES_MAX) {
+    const range = `from 1 to ${CONCURRENT_MOVES_MAX}, or 0 for the default`;
+    return failure('INVALID_REQUEST', `the number of concurrent moves must be ${range}, not ${concurrentMovesMax}`);
+  }
+  if (throttleBytesPerSecond >= 0) return undefined;
+  return failure('INVALID_REQUEST', `the throttle must not be negative, but is ${throttleBytesPerSecond}`);
+}

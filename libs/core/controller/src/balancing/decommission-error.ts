@@ -1,0 +1,47 @@
+import { decommissionObstacle } from '@milena/balancer';
+import type { MetadataImage } from '@milena/metadata';
+import { failure, NO_NODE, type Result } from '@milena/model';
+import { targetReplicas } from '../partitions/reassignment';
+import type { SetBrokerModeRequest } from './balancing-requests';
+import { placementLimits, type PlacementLimits } from './placement-limits';
+
+/**
+ * The reason why a broker's decommission could not finish, or only with fewer racks; undefined if it can. Brokers that
+ * are down or in maintenance count as remaining, because the decommission can wait for them.
+ */
+export function decommissionError(
+  image: MetadataImage,
+  { brokerId, allowRackLoss = false }: SetBrokerModeRequest,
+): Result<never> | undefined {
+  const before = placementLimits(image);
+  const limits = { ...before, decommissioning: new Set([...before.decommissioning, brokerId]) };
+  const cannot = `Cannot decommission broker ${brokerId}.`;
+  const tooFew = decommissionObstacle({ image, ...limits });
+  if (tooFew !== undefined) return failure('INVALID_REPLICATION_FACTOR', `${cannot} ${tooFew}`);
+  for (const { topic, partition, state } of image.hostedPartitions(NO_NODE, 'leader')) {
+    if (!state.replicas.includes(brokerId)) continue;
+    return failure(
+      'LEADER_NOT_AVAILABLE',
+      `${cannot} Partition ${topic.name}-${partition} is offline, so it cannot be copied. Restart one of brokers ${state.replicas.join()}, elect a leader uncleanly, or delete the topic.`,
+    );
+  }
+  const rackLoss = allowRackLoss ? undefined : rackObstacle(image, brokerId, limits);
+  return rackLoss === undefined ? undefined : failure('INVALID_REPLICA_ASSIGNMENT', `${cannot} ${rackLoss}`);
+}
+
+function rackObstacle(image: MetadataImage, brokerId: number, limits: PlacementLimits): string | undefined {
+  const rackOf = (id: number): string | undefined => image.broker(id)?.rack;
+  const open = image.brokers().filter(({ id }) => !limits.decommissioning.has(id) && !limits.cordoned.has(id));
+  const openRacks = new Set(open.map(({ rack }) => rack));
+  const rack = rackOf(brokerId);
+  if (rack === undefined || openRacks.has(rack)) return undefined;
+  for (const { topic, partition, state } of image.hostedPartitions(brokerId)) {
+    const replicas = targetReplicas(state);
+    const kept = replicas.filter((id) => !limits.decommissioning.has(id));
+    const reachable = new Set([...openRacks, ...kept.map(rackOf)]).size;
+    const spanned = new Set(replicas.map(rackOf)).size;
+    if (spanned <= reachable) continue;
+    return `No other broker of rack '${rack}' can take its replicas, so partition ${topic.name}-${partition} would span ${reachable} rack(s) instead of ${spanned}. Add a broker to that rack, or allow the loss of the rack (--allow-rack-loss).`;
+  }
+  return undefined;
+}

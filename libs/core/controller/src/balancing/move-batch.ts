@@ -1,0 +1,141 @@
+import type { Balance, BalanceMove, MetadataImage, MetadataRecord, PartitionState } from '@milena/metadata';
+import { isSameList, NO_NODE } from '@milena/model';
+import type { ControllerDefaults } from '../controller-defaults';
+import { partitionChange, type PartitionTarget } from '../partitions/partition-change';
+import { partitionRules, type PartitionRules } from '../partitions/partition-rules';
+import {
+  cancelledReassignment,
+  isReassigning,
+  reassignmentTo,
+  targetReplicas,
+  without,
+} from '../partitions/reassignment';
+import { staleReason } from './stale-reason';
+
+/** A move with the current state of its partition. */
+interface LiveMove {
+  readonly move: BalanceMove;
+  readonly name: string;
+  readonly state: PartitionState;
+  readonly rules: PartitionRules;
+}
+
+/** Collects one batch of changes to a balance's moves. Each move may be passed to one of the changing methods once. */
+export class MoveBatch {
+  readonly records: MetadataRecord[] = [];
+  /** The balance with its progress after `records`. */
+  balance: Balance;
+  /** The number of moves in flight after `records`. */
+  inFlight: number;
+  readonly #image: MetadataImage;
+  readonly #rulesOf: (topic: string) => PartitionRules;
+
+  constructor(image: MetadataImage, balance: Balance, defaults: ControllerDefaults) {
+    this.#image = image;
+    this.#rulesOf = partitionRules(image, defaults);
+    this.balance = balance;
+    this.inFlight = image.startedMoves.size;
+  }
+
+  /**
+   * Ends a started move if its reassignment has completed, or was replaced, cancelled or deleted by someone else.
+   * Returns whether the move has ended.
+   */
+  follow(move: BalanceMove): boolean {
+    const live = this.#live(move);
+    const isOwn = live !== undefined && isSameList(targetReplicas(live.state), move.to);
+    if (isOwn && isReassigning(live.state)) return false;
+    this.inFlight -= 1;
+    if (isOwn) this.#complete(live, {});
+    else this.#skip(move);
+    return true;
+  }
+
+  /**
+   * Starts a pending move, skips it if it is stale, or leaves it pending. While the balance is paused, a move starts
+   * only if it replaces a replica that is out of sync: that move is itself the recovery.
+   */
+  start(move: BalanceMove, { isPaused }: { readonly isPaused: boolean }): void {
+    const live = this.#live(move);
+    if (live === undefined || staleReason(this.#image, move) !== undefined) return this.#skip(move);
+    const { state } = live;
+    const isRecovery = without(move.from, move.to).some((id) => !state.isr.includes(id));
+    if ((isPaused && !isRecovery) || this.obstacle(move) !== undefined) return;
+    const assignment = reassignmentTo(state, move.to);
+    const target = { ...assignment, isr: state.isr.filter((id) => assignment.replicas.includes(id)) };
+    if (move.to.every((id) => state.isr.includes(id))) return this.#complete(live, target);
+    this.#change(live, target, 'ONLINE');
+    this.records.push({ type: 'BalanceMoveRecord', move, state: 'STARTED' });
+    this.inFlight += 1;
+  }
+
+  /**
+   * Cancels the reassignment of a started move. If the partition depends on a new replica, the reassignment continues
+   * instead, outside the balance.
+   */
+  revert(move: BalanceMove): void {
+    const live = this.#live(move);
+    if (this.follow(move) || live === undefined || dependsOn(live, live.state.addingReplicas)) return;
+    const { replicas, isr } = cancelledReassignment(live.state);
+    // The reassignment has reordered the replicas, so restore the preferred leader as well.
+    const ordered = [...move.from.filter((id) => replicas.includes(id)), ...without(replicas, move.from)];
+    this.#change(live, { replicas: ordered, isr, addingReplicas: [], removingReplicas: [] }, 'ONLINE');
+  }
+
+  /** Why a move could not complete now, as a sentence; undefined if it could. Such a move would only occupy a slot. */
+  obstacle(move: BalanceMove): string | undefined {
+    const live = this.#live(move);
+    if (live === undefined) return undefined;
+    const { name, state, rules } = live;
+    if (state.leader === NO_NODE) return `partition ${name} has no leader`;
+    const down = move.to.find((id) => !rules.isActive(id));
+    if (down !== undefined) return `partition ${name} waits for broker ${down}; restart or decommission that broker`;
+    const kept = without(state.replicas, state.addingReplicas).filter((id) => move.to.includes(id));
+    const [lagging] = without(kept, state.isr);
+    if (lagging !== undefined) return `partition ${name} waits for its replica on broker ${lagging} to catch up`;
+    const isBound = dependsOn(live, without(state.addingReplicas, move.to));
+    return isBound ? `partition ${name} waits for another reassignment` : undefined;
+  }
+
+  #complete(live: LiveMove, target: PartitionTarget): void {
+    const { completedMoves, completedBytes } = this.balance;
+    this.#change(live, target, 'PREFERRED');
+    this.records.push({ type: 'BalanceMoveRecord', move: live.move, state: 'ENDED' });
+    this.balance = {
+      ...this.balance,
+      completedMoves: completedMoves + 1,
+      completedBytes: completedBytes + live.move.bytes,
+    };
+  }
+
+  #skip(move: BalanceMove): void {
+    this.records.push({ type: 'BalanceMoveRecord', move, state: 'ENDED' });
+    this.balance = { ...this.balance, skippedMoves: this.balance.skippedMoves + 1 };
+  }
+
+  #change({ move, state: before, rules }: LiveMove, target: PartitionTarget, election: 'ONLINE' | 'PREFERRED'): void {
+    const record = partitionChange({
+      topicId: move.topicId,
+      partitionId: move.partition,
+      before,
+      target,
+      rules,
+      election,
+    });
+    if (record !== undefined) this.records.push(record);
+  }
+
+  #live(move: BalanceMove): LiveMove | undefined {
+    const topic = this.#image.topicById(move.topicId);
+    const state = topic?.partition(move.partition);
+    if (topic === undefined || state === undefined) return undefined;
+    return { move, name: `${topic.name}-${move.partition}`, state, rules: this.#rulesOf(topic.name) };
+  }
+}
+
+/** Whether one of the replicas has all committed records, and the ISR would be below min.insync.replicas without them. */
+function dependsOn({ state, rules }: LiveMove, replicas: readonly number[]): boolean {
+  const complete = [...state.isr, ...state.elr, ...state.lastKnownElr];
+  const needed = Math.min(rules.minInsyncReplicas, state.replicas.length - replicas.length);
+  return replicas.some((id) => complete.includes(id)) && without(state.isr, replicas).length < needed;
+}
