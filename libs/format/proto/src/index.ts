@@ -188,6 +188,19 @@ export {
   Health,
 } from './gen/health/v1/health_pb';
 export {
+  type Balance,
+  Balance_Reason as BalanceReason,
+  Balance_State as BalanceState,
+  type BalancePlan,
+  BalancePlanSchema,
+  BalanceSchema,
+  BalanceService,
+  type PlannedMove,
+  PlannedMoveSchema,
+} from './gen/milena/admin/v1/balance_pb';
+export {
+  type Broker as AdminBroker,
+  Broker_Mode as AdminBrokerMode,
   Broker_State as AdminBrokerState,
   BrokerListener_SecurityProtocol as AdminSecurityProtocol,
   BrokerSchema as AdminBrokerSchema,

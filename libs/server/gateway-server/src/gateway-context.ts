@@ -22,7 +22,7 @@ export interface MetadataChange {
 
 /** The services that a gateway provides to the handlers of the admin API. */
 export interface GatewayContext {
-  readonly platform: Pick<Platform, 'clock' | 'timers' | 'logger'>;
+  readonly platform: Pick<Platform, 'clock' | 'timers' | 'logger' | 'random'>;
   /** The gateway's own configuration, for settings that are not in the metadata image. */
   readonly server: ServerConfig;
   /**

@@ -14,6 +14,7 @@ import {
 } from '@milena/raft-driver';
 import { Authorizer, type AdmitChange, type Audit } from '@milena/security';
 import type { AdminCaller, UnaryMethod } from './admin-method';
+import { balanceService } from './balancing/balance-service';
 import { BrokerCalls } from './broker-calls';
 import { brokerService } from './cluster/broker-service';
 import { clusterService } from './cluster/cluster-service';
@@ -39,6 +40,7 @@ const SERVICES = [
   quorumService,
   nodeService,
   brokerService,
+  balanceService,
   // Topics and their clients
   topicService,
   groupService,

@@ -10,6 +10,7 @@ import {
   type AdminBrokerSchema,
 } from '@milena/proto';
 import { adminMethods, type AdminResponse, type AdminCall, type AdminMethod } from '../admin-method';
+import { brokerModeFields, setBrokerMode } from '../balancing/broker-modes';
 import type { GatewayContext } from '../gateway-context';
 import { isNumberKey, pageOf, requestedPage, type PageFields } from '../paging';
 import { isPartitionKey, parsePartitionKey, partitionKey } from '../partition-key';
@@ -28,6 +29,10 @@ export function brokerService(context: GatewayContext): readonly AdminMethod[] {
     getBroker: (request, call) => getBroker(context, request, call),
     listReplicaLogs: (request, call) => listReplicaLogs(context, request, call),
     unregisterBroker: (request, call) => unregisterBroker(context, request, call),
+    decommissionBroker: (request, call) => setBrokerMode(context, 'DECOMMISSION', request, call),
+    recommissionBroker: (request, call) => setBrokerMode(context, 'RECOMMISSION', request, call),
+    startBrokerMaintenance: (request, call) => setBrokerMode(context, 'START_MAINTENANCE', request, call),
+    endBrokerMaintenance: (request, call) => setBrokerMode(context, 'END_MAINTENANCE', request, call),
   });
 }
 
@@ -58,8 +63,11 @@ async function getBroker(
   if (!metadata.ok) return metadata;
   const { image } = metadata.value;
   const broker = image.broker(id.value);
-  if (broker === undefined) return unknownBroker(id.value);
-  return success({ broker: brokerMessage(image, broker) });
+  if (broker !== undefined) return success({ broker: brokerMessage(image, broker) });
+  const mode = brokerModeFields(image, id.value);
+  if (mode.decommission === undefined) return unknownBroker(id.value);
+  const replicaCount = image.hostedPartitionCount(id.value);
+  return success({ broker: { name, brokerId: id.value, state: AdminBrokerState.UNREGISTERED, replicaCount, ...mode } });
 }
 
 function unknownBroker(id: number) {
@@ -75,6 +83,7 @@ async function unregisterBroker(
   if (!id.ok) return id;
   const found = await getBroker(context, { name, readConsistency: ReadConsistency.LINEARIZABLE }, call);
   if (!found.ok) return found;
+  if (found.value.broker.state === AdminBrokerState.UNREGISTERED) return unknownBroker(id.value);
   if (validateOnly) return success({});
   const response = await context.change(unregisterBrokerRpc, { brokerId: id.value }, call);
   const outcome = response.ok ? response.value.result : response;
@@ -122,6 +131,7 @@ function brokerMessage(image: MetadataImage, broker: BrokerRegistration): Broker
     name: brokerName(id),
     brokerId: id,
     state: stateOf(broker),
+    ...brokerModeFields(image, id),
     brokerEpoch: BigInt(epoch),
     incarnationId,
     rack,

@@ -3,6 +3,8 @@ import { isInternalTopic, type MetadataImage, type TopicImage } from '@milena/me
 import { TopicService } from '@milena/proto';
 import { adminMethods, type AdminCall, type AdminMethod } from '../admin-method';
 import type { AppliedMetadata } from '../applied-metadata';
+import { Planner } from '../balancing/planner';
+import { setReplicationFactor } from '../balancing/set-replication-factor';
 import type { GatewayContext } from '../gateway-context';
 import { listReassignments } from './list-reassignments';
 import { pageOf, requestedPage, type PageFields } from '../paging';
@@ -16,6 +18,7 @@ import { cancelReassignments, electLeaders, reassignPartitions } from './topic-p
 /** The handlers of TopicService. Reads are served from the gateway's image; writes go to the active controller. */
 export function topicService(context: GatewayContext): readonly AdminMethod[] {
   const sortedTopics = createTopicSorter();
+  const planner = new Planner(context);
   return adminMethods(TopicService, {
     createTopic: (request, call) => createTopic(context, request, call),
     getTopic: (request, call) => getTopic(context, request, call),
@@ -29,6 +32,7 @@ export function topicService(context: GatewayContext): readonly AdminMethod[] {
     reassignPartitions: (request, call) => reassignPartitions(context, request, call),
     cancelReassignments: (request, call) => cancelReassignments(context, request, call),
     listReassignments: (request, call) => listReassignments(context, request, call),
+    setReplicationFactor: (request, call) => setReplicationFactor({ context, planner }, request, call),
     electLeaders: (request, call) => electLeaders(context, request, call),
     updateTopicConfigs: (request, call) => updateTopicConfigs(context, request, call),
     getTopicConfig: (request, call) => getTopicConfig(context, request, call),

@@ -6,6 +6,8 @@
 
 import type { GenEnum, GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { enumDesc, fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
+import type { DecommissionBrokerRequestSchema, DecommissionBrokerResponseSchema, DecommissionProgress, EndBrokerMaintenanceRequestSchema, EndBrokerMaintenanceResponseSchema, MaintenanceProgress, RecommissionBrokerRequestSchema, RecommissionBrokerResponseSchema, StartBrokerMaintenanceRequestSchema, StartBrokerMaintenanceResponseSchema } from "./broker_mode_pb";
+import { file_milena_admin_v1_broker_mode } from "./broker_mode_pb";
 import type { FeatureRange } from "./cluster_pb";
 import { file_milena_admin_v1_cluster } from "./cluster_pb";
 import type { ReadConsistency } from "./consistency_pb";
@@ -16,7 +18,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file milena/admin/v1/broker.proto.
  */
 export const file_milena_admin_v1_broker: GenFile = /*@__PURE__*/
-  fileDesc("ChxtaWxlbmEvYWRtaW4vdjEvYnJva2VyLnByb3RvEg9taWxlbmEuYWRtaW4udjEidwoSTGlzdEJyb2tlcnNSZXF1ZXN0EhEKCXBhZ2Vfc2l6ZRgBIAEoBRISCgpwYWdlX3Rva2VuGAIgASgJEjoKEHJlYWRfY29uc2lzdGVuY3kYAyABKA4yIC5taWxlbmEuYWRtaW4udjEuUmVhZENvbnNpc3RlbmN5IlgKE0xpc3RCcm9rZXJzUmVzcG9uc2USKAoHYnJva2VycxgBIAMoCzIXLm1pbGVuYS5hZG1pbi52MS5Ccm9rZXISFwoPbmV4dF9wYWdlX3Rva2VuGAIgASgJIlwKEEdldEJyb2tlclJlcXVlc3QSDAoEbmFtZRgBIAEoCRI6ChByZWFkX2NvbnNpc3RlbmN5GAIgASgOMiAubWlsZW5hLmFkbWluLnYxLlJlYWRDb25zaXN0ZW5jeSI8ChFHZXRCcm9rZXJSZXNwb25zZRInCgZicm9rZXIYASABKAsyFy5taWxlbmEuYWRtaW4udjEuQnJva2VyIj4KF1VucmVnaXN0ZXJCcm9rZXJSZXF1ZXN0EgwKBG5hbWUYASABKAkSFQoNdmFsaWRhdGVfb25seRgCIAEoCCJMChhVbnJlZ2lzdGVyQnJva2VyUmVzcG9uc2USHAoPbWV0YWRhdGFfb2Zmc2V0GAEgASgDSACIAQFCEgoQX21ldGFkYXRhX29mZnNldCL8AwoGQnJva2VyEgwKBG5hbWUYASABKAkSEQoJYnJva2VyX2lkGAIgASgFEiwKBXN0YXRlGAMgASgOMh0ubWlsZW5hLmFkbWluLnYxLkJyb2tlci5TdGF0ZRIUCgxicm9rZXJfZXBvY2gYBCABKAMSFgoOaW5jYXJuYXRpb25faWQYBSABKAkSDAoEcmFjaxgGIAEoCRIyCglsaXN0ZW5lcnMYByADKAsyHy5taWxlbmEuYWRtaW4udjEuQnJva2VyTGlzdGVuZXISFQoNcmVwbGljYV9jb3VudBgIIAEoBRIUCgxsZWFkZXJfY291bnQYCSABKAUSSgoSc3VwcG9ydGVkX2ZlYXR1cmVzGAogAygLMi4ubWlsZW5hLmFkbWluLnYxLkJyb2tlci5TdXBwb3J0ZWRGZWF0dXJlc0VudHJ5GlcKFlN1cHBvcnRlZEZlYXR1cmVzRW50cnkSCwoDa2V5GAEgASgJEiwKBXZhbHVlGAIgASgLMh0ubWlsZW5hLmFkbWluLnYxLkZlYXR1cmVSYW5nZToCOAEiYQoFU3RhdGUSFQoRU1RBVEVfVU5TUEVDSUZJRUQQABIQCgxTVEFURV9BQ1RJVkUQARIQCgxTVEFURV9GRU5DRUQQAhIdChlTVEFURV9DT05UUk9MTEVEX1NIVVRET1dOEAMiwQIKDkJyb2tlckxpc3RlbmVyEgwKBG5hbWUYASABKAkSDAoEaG9zdBgCIAEoCRIMCgRwb3J0GAMgASgFEksKEXNlY3VyaXR5X3Byb3RvY29sGAQgASgOMjAubWlsZW5hLmFkbWluLnYxLkJyb2tlckxpc3RlbmVyLlNlY3VyaXR5UHJvdG9jb2witwEKEFNlY3VyaXR5UHJvdG9jb2wSIQodU0VDVVJJVFlfUFJPVE9DT0xfVU5TUEVDSUZJRUQQABIfChtTRUNVUklUWV9QUk9UT0NPTF9QTEFJTlRFWFQQARIZChVTRUNVUklUWV9QUk9UT0NPTF9TU0wQAhIkCiBTRUNVUklUWV9QUk9UT0NPTF9TQVNMX1BMQUlOVEVYVBADEh4KGlNFQ1VSSVRZX1BST1RPQ09MX1NBU0xfU1NMEAQiTwoWTGlzdFJlcGxpY2FMb2dzUmVxdWVzdBIOCgZwYXJlbnQYASABKAkSEQoJcGFnZV9zaXplGAIgASgFEhIKCnBhZ2VfdG9rZW4YAyABKAkiZQoXTGlzdFJlcGxpY2FMb2dzUmVzcG9uc2USMQoMcmVwbGljYV9sb2dzGAEgAygLMhsubWlsZW5hLmFkbWluLnYxLlJlcGxpY2FMb2cSFwoPbmV4dF9wYWdlX3Rva2VuGAIgASgJIp8BCgpSZXBsaWNhTG9nEg0KBXRvcGljGAEgASgJEhEKCXBhcnRpdGlvbhgCIAEoBRIYChBsb2dfc3RhcnRfb2Zmc2V0GAMgASgDEhYKDmxvZ19lbmRfb2Zmc2V0GAQgASgDEhYKDmhpZ2hfd2F0ZXJtYXJrGAUgASgDEhIKCnNpemVfYnl0ZXMYBiABKAMSEQoJaXNfbGVhZGVyGAcgASgIMpsDCg1Ccm9rZXJTZXJ2aWNlEl0KC0xpc3RCcm9rZXJzEiMubWlsZW5hLmFkbWluLnYxLkxpc3RCcm9rZXJzUmVxdWVzdBokLm1pbGVuYS5hZG1pbi52MS5MaXN0QnJva2Vyc1Jlc3BvbnNlIgOQAgESVwoJR2V0QnJva2VyEiEubWlsZW5hLmFkbWluLnYxLkdldEJyb2tlclJlcXVlc3QaIi5taWxlbmEuYWRtaW4udjEuR2V0QnJva2VyUmVzcG9uc2UiA5ACARJpCg9MaXN0UmVwbGljYUxvZ3MSJy5taWxlbmEuYWRtaW4udjEuTGlzdFJlcGxpY2FMb2dzUmVxdWVzdBooLm1pbGVuYS5hZG1pbi52MS5MaXN0UmVwbGljYUxvZ3NSZXNwb25zZSIDkAIBEmcKEFVucmVnaXN0ZXJCcm9rZXISKC5taWxlbmEuYWRtaW4udjEuVW5yZWdpc3RlckJyb2tlclJlcXVlc3QaKS5taWxlbmEuYWRtaW4udjEuVW5yZWdpc3RlckJyb2tlclJlc3BvbnNlYgZwcm90bzM", [file_milena_admin_v1_cluster, file_milena_admin_v1_consistency]);
+  fileDesc("ChxtaWxlbmEvYWRtaW4vdjEvYnJva2VyLnByb3RvEg9taWxlbmEuYWRtaW4udjEidwoSTGlzdEJyb2tlcnNSZXF1ZXN0EhEKCXBhZ2Vfc2l6ZRgBIAEoBRISCgpwYWdlX3Rva2VuGAIgASgJEjoKEHJlYWRfY29uc2lzdGVuY3kYAyABKA4yIC5taWxlbmEuYWRtaW4udjEuUmVhZENvbnNpc3RlbmN5IlgKE0xpc3RCcm9rZXJzUmVzcG9uc2USKAoHYnJva2VycxgBIAMoCzIXLm1pbGVuYS5hZG1pbi52MS5Ccm9rZXISFwoPbmV4dF9wYWdlX3Rva2VuGAIgASgJIlwKEEdldEJyb2tlclJlcXVlc3QSDAoEbmFtZRgBIAEoCRI6ChByZWFkX2NvbnNpc3RlbmN5GAIgASgOMiAubWlsZW5hLmFkbWluLnYxLlJlYWRDb25zaXN0ZW5jeSI8ChFHZXRCcm9rZXJSZXNwb25zZRInCgZicm9rZXIYASABKAsyFy5taWxlbmEuYWRtaW4udjEuQnJva2VyIj4KF1VucmVnaXN0ZXJCcm9rZXJSZXF1ZXN0EgwKBG5hbWUYASABKAkSFQoNdmFsaWRhdGVfb25seRgCIAEoCCJMChhVbnJlZ2lzdGVyQnJva2VyUmVzcG9uc2USHAoPbWV0YWRhdGFfb2Zmc2V0GAEgASgDSACIAQFCEgoQX21ldGFkYXRhX29mZnNldCLCBgoGQnJva2VyEgwKBG5hbWUYASABKAkSEQoJYnJva2VyX2lkGAIgASgFEiwKBXN0YXRlGAMgASgOMh0ubWlsZW5hLmFkbWluLnYxLkJyb2tlci5TdGF0ZRIUCgxicm9rZXJfZXBvY2gYBCABKAMSFgoOaW5jYXJuYXRpb25faWQYBSABKAkSDAoEcmFjaxgGIAEoCRIyCglsaXN0ZW5lcnMYByADKAsyHy5taWxlbmEuYWRtaW4udjEuQnJva2VyTGlzdGVuZXISFQoNcmVwbGljYV9jb3VudBgIIAEoBRIUCgxsZWFkZXJfY291bnQYCSABKAUSSgoSc3VwcG9ydGVkX2ZlYXR1cmVzGAogAygLMi4ubWlsZW5hLmFkbWluLnYxLkJyb2tlci5TdXBwb3J0ZWRGZWF0dXJlc0VudHJ5EioKBG1vZGUYCyABKA4yHC5taWxlbmEuYWRtaW4udjEuQnJva2VyLk1vZGUSEAoIY29yZG9uZWQYDCABKAgSOwoMZGVjb21taXNzaW9uGA0gASgLMiUubWlsZW5hLmFkbWluLnYxLkRlY29tbWlzc2lvblByb2dyZXNzEjkKC21haW50ZW5hbmNlGA4gASgLMiQubWlsZW5hLmFkbWluLnYxLk1haW50ZW5hbmNlUHJvZ3Jlc3MaVwoWU3VwcG9ydGVkRmVhdHVyZXNFbnRyeRILCgNrZXkYASABKAkSLAoFdmFsdWUYAiABKAsyHS5taWxlbmEuYWRtaW4udjEuRmVhdHVyZVJhbmdlOgI4ASJ5CgVTdGF0ZRIVChFTVEFURV9VTlNQRUNJRklFRBAAEhAKDFNUQVRFX0FDVElWRRABEhAKDFNUQVRFX0ZFTkNFRBACEh0KGVNUQVRFX0NPTlRST0xMRURfU0hVVERPV04QAxIWChJTVEFURV9VTlJFR0lTVEVSRUQQBCJ2CgRNb2RlEhQKEE1PREVfVU5TUEVDSUZJRUQQABIPCgtNT0RFX05PUk1BTBABEhQKEE1PREVfTUFJTlRFTkFOQ0UQAhIYChRNT0RFX0RFQ09NTUlTU0lPTklORxADEhcKE01PREVfREVDT01NSVNTSU9ORUQQBCLBAgoOQnJva2VyTGlzdGVuZXISDAoEbmFtZRgBIAEoCRIMCgRob3N0GAIgASgJEgwKBHBvcnQYAyABKAUSSwoRc2VjdXJpdHlfcHJvdG9jb2wYBCABKA4yMC5taWxlbmEuYWRtaW4udjEuQnJva2VyTGlzdGVuZXIuU2VjdXJpdHlQcm90b2NvbCK3AQoQU2VjdXJpdHlQcm90b2NvbBIhCh1TRUNVUklUWV9QUk9UT0NPTF9VTlNQRUNJRklFRBAAEh8KG1NFQ1VSSVRZX1BST1RPQ09MX1BMQUlOVEVYVBABEhkKFVNFQ1VSSVRZX1BST1RPQ09MX1NTTBACEiQKIFNFQ1VSSVRZX1BST1RPQ09MX1NBU0xfUExBSU5URVhUEAMSHgoaU0VDVVJJVFlfUFJPVE9DT0xfU0FTTF9TU0wQBCJPChZMaXN0UmVwbGljYUxvZ3NSZXF1ZXN0Eg4KBnBhcmVudBgBIAEoCRIRCglwYWdlX3NpemUYAiABKAUSEgoKcGFnZV90b2tlbhgDIAEoCSJlChdMaXN0UmVwbGljYUxvZ3NSZXNwb25zZRIxCgxyZXBsaWNhX2xvZ3MYASADKAsyGy5taWxlbmEuYWRtaW4udjEuUmVwbGljYUxvZxIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAkinwEKClJlcGxpY2FMb2cSDQoFdG9waWMYASABKAkSEQoJcGFydGl0aW9uGAIgASgFEhgKEGxvZ19zdGFydF9vZmZzZXQYAyABKAMSFgoObG9nX2VuZF9vZmZzZXQYBCABKAMSFgoOaGlnaF93YXRlcm1hcmsYBSABKAMSEgoKc2l6ZV9ieXRlcxgGIAEoAxIRCglpc19sZWFkZXIYByABKAgy6QYKDUJyb2tlclNlcnZpY2USXQoLTGlzdEJyb2tlcnMSIy5taWxlbmEuYWRtaW4udjEuTGlzdEJyb2tlcnNSZXF1ZXN0GiQubWlsZW5hLmFkbWluLnYxLkxpc3RCcm9rZXJzUmVzcG9uc2UiA5ACARJXCglHZXRCcm9rZXISIS5taWxlbmEuYWRtaW4udjEuR2V0QnJva2VyUmVxdWVzdBoiLm1pbGVuYS5hZG1pbi52MS5HZXRCcm9rZXJSZXNwb25zZSIDkAIBEmkKD0xpc3RSZXBsaWNhTG9ncxInLm1pbGVuYS5hZG1pbi52MS5MaXN0UmVwbGljYUxvZ3NSZXF1ZXN0GigubWlsZW5hLmFkbWluLnYxLkxpc3RSZXBsaWNhTG9nc1Jlc3BvbnNlIgOQAgESZwoQVW5yZWdpc3RlckJyb2tlchIoLm1pbGVuYS5hZG1pbi52MS5VbnJlZ2lzdGVyQnJva2VyUmVxdWVzdBopLm1pbGVuYS5hZG1pbi52MS5VbnJlZ2lzdGVyQnJva2VyUmVzcG9uc2USbQoSRGVjb21taXNzaW9uQnJva2VyEioubWlsZW5hLmFkbWluLnYxLkRlY29tbWlzc2lvbkJyb2tlclJlcXVlc3QaKy5taWxlbmEuYWRtaW4udjEuRGVjb21taXNzaW9uQnJva2VyUmVzcG9uc2USbQoSUmVjb21taXNzaW9uQnJva2VyEioubWlsZW5hLmFkbWluLnYxLlJlY29tbWlzc2lvbkJyb2tlclJlcXVlc3QaKy5taWxlbmEuYWRtaW4udjEuUmVjb21taXNzaW9uQnJva2VyUmVzcG9uc2USeQoWU3RhcnRCcm9rZXJNYWludGVuYW5jZRIuLm1pbGVuYS5hZG1pbi52MS5TdGFydEJyb2tlck1haW50ZW5hbmNlUmVxdWVzdBovLm1pbGVuYS5hZG1pbi52MS5TdGFydEJyb2tlck1haW50ZW5hbmNlUmVzcG9uc2UScwoURW5kQnJva2VyTWFpbnRlbmFuY2USLC5taWxlbmEuYWRtaW4udjEuRW5kQnJva2VyTWFpbnRlbmFuY2VSZXF1ZXN0Gi0ubWlsZW5hLmFkbWluLnYxLkVuZEJyb2tlck1haW50ZW5hbmNlUmVzcG9uc2ViBnByb3RvMw", [file_milena_admin_v1_broker_mode, file_milena_admin_v1_cluster, file_milena_admin_v1_consistency]);
 
 /**
  * Request for one page of brokers.
@@ -254,6 +256,35 @@ export type Broker = Message<"milena.admin.v1.Broker"> & {
    * @generated from field: map<string, milena.admin.v1.FeatureRange> supported_features = 10;
    */
   supportedFeatures: { [key: string]: FeatureRange };
+
+  /**
+   * Whether the broker is in maintenance mode or is being decommissioned.
+   *
+   * @generated from field: milena.admin.v1.Broker.Mode mode = 11;
+   */
+  mode: Broker_Mode;
+
+  /**
+   * Whether the broker gets no new replicas: it is being decommissioned, or all its log directories are cordoned
+   * (KIP-1066).
+   *
+   * @generated from field: bool cordoned = 12;
+   */
+  cordoned: boolean;
+
+  /**
+   * Progress of the decommission; set in MODE_DECOMMISSIONING and MODE_DECOMMISSIONED.
+   *
+   * @generated from field: milena.admin.v1.DecommissionProgress decommission = 13;
+   */
+  decommission?: DecommissionProgress | undefined;
+
+  /**
+   * Progress of moving the leaderships away; set in MODE_MAINTENANCE.
+   *
+   * @generated from field: milena.admin.v1.MaintenanceProgress maintenance = 14;
+   */
+  maintenance?: MaintenanceProgress | undefined;
 };
 
 /**
@@ -297,6 +328,13 @@ export enum Broker_State {
    * @generated from enum value: STATE_CONTROLLED_SHUTDOWN = 3;
    */
   CONTROLLED_SHUTDOWN = 3,
+
+  /**
+   * The broker has no registration, and is known only by its mode. ListBrokers omits it.
+   *
+   * @generated from enum value: STATE_UNREGISTERED = 4;
+   */
+  UNREGISTERED = 4,
 }
 
 /**
@@ -304,6 +342,54 @@ export enum Broker_State {
  */
 export const Broker_StateSchema: GenEnum<Broker_State> = /*@__PURE__*/
   enumDesc(file_milena_admin_v1_broker, 6, 0);
+
+/**
+ * What an operator intends for a broker. The mode persists across restarts of the broker.
+ *
+ * @generated from enum milena.admin.v1.Broker.Mode
+ */
+export enum Broker_Mode {
+  /**
+   * Default value; the server never returns it.
+   *
+   * @generated from enum value: MODE_UNSPECIFIED = 0;
+   */
+  UNSPECIFIED = 0,
+
+  /**
+   * The broker is neither in maintenance mode nor decommissioned.
+   *
+   * @generated from enum value: MODE_NORMAL = 1;
+   */
+  NORMAL = 1,
+
+  /**
+   * The broker leads a partition only if no other replica can.
+   *
+   * @generated from enum value: MODE_MAINTENANCE = 2;
+   */
+  MAINTENANCE = 2,
+
+  /**
+   * The controller is moving the broker's replicas away.
+   *
+   * @generated from enum value: MODE_DECOMMISSIONING = 3;
+   */
+  DECOMMISSIONING = 3,
+
+  /**
+   * The broker has no replicas and is unregistered. It can be stopped.
+   *
+   * @generated from enum value: MODE_DECOMMISSIONED = 4;
+   */
+  DECOMMISSIONED = 4,
+}
+
+/**
+ * Describes the enum milena.admin.v1.Broker.Mode.
+ */
+export const Broker_ModeSchema: GenEnum<Broker_Mode> = /*@__PURE__*/
+  enumDesc(file_milena_admin_v1_broker, 6, 1);
 
 /**
  * An advertised listener of a broker.
@@ -538,7 +624,7 @@ export const BrokerService: GenService<{
     output: typeof ListBrokersResponseSchema;
   },
   /**
-   * Describes one broker.
+   * Describes one broker. A decommissioned broker is described too, with STATE_UNREGISTERED.
    *
    * @generated from rpc milena.admin.v1.BrokerService.GetBroker
    */
@@ -567,6 +653,48 @@ export const BrokerService: GenService<{
     methodKind: "unary";
     input: typeof UnregisterBrokerRequestSchema;
     output: typeof UnregisterBrokerResponseSchema;
+  },
+  /**
+   * Starts to decommission a broker: the controller cordons it, moves all its replicas away and unregisters it. Fails at
+   * once if that cannot finish. Repeating the call is harmless. Requires metadata.version 30.
+   *
+   * @generated from rpc milena.admin.v1.BrokerService.DecommissionBroker
+   */
+  decommissionBroker: {
+    methodKind: "unary";
+    input: typeof DecommissionBrokerRequestSchema;
+    output: typeof DecommissionBrokerResponseSchema;
+  },
+  /**
+   * Undoes a decommission that is in progress or complete. Replicas that have already moved do not move back.
+   *
+   * @generated from rpc milena.admin.v1.BrokerService.RecommissionBroker
+   */
+  recommissionBroker: {
+    methodKind: "unary";
+    input: typeof RecommissionBrokerRequestSchema;
+    output: typeof RecommissionBrokerResponseSchema;
+  },
+  /**
+   * Puts a broker into maintenance mode: its leaderships move away and stay away, also across restarts. Its replicas
+   * stay in sync. Requires metadata.version 30.
+   *
+   * @generated from rpc milena.admin.v1.BrokerService.StartBrokerMaintenance
+   */
+  startBrokerMaintenance: {
+    methodKind: "unary";
+    input: typeof StartBrokerMaintenanceRequestSchema;
+    output: typeof StartBrokerMaintenanceResponseSchema;
+  },
+  /**
+   * Takes a broker out of maintenance mode.
+   *
+   * @generated from rpc milena.admin.v1.BrokerService.EndBrokerMaintenance
+   */
+  endBrokerMaintenance: {
+    methodKind: "unary";
+    input: typeof EndBrokerMaintenanceRequestSchema;
+    output: typeof EndBrokerMaintenanceResponseSchema;
   },
 }> = /*@__PURE__*/
   serviceDesc(file_milena_admin_v1_broker, 0);

@@ -6,6 +6,8 @@
 
 import type { GenEnum, GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
 import { enumDesc, fileDesc, messageDesc } from "@bufbuild/protobuf/codegenv2";
+import type { Balance, BalancePlan } from "./balance_pb";
+import { file_milena_admin_v1_balance } from "./balance_pb";
 import type { ReadConsistency } from "./consistency_pb";
 import { file_milena_admin_v1_consistency } from "./consistency_pb";
 import type { Message } from "@bufbuild/protobuf";
@@ -14,7 +16,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file milena/admin/v1/placement.proto.
  */
 export const file_milena_admin_v1_placement: GenFile = /*@__PURE__*/
-  fileDesc("Ch9taWxlbmEvYWRtaW4vdjEvcGxhY2VtZW50LnByb3RvEg9taWxlbmEuYWRtaW4udjEiNwoSUGFydGl0aW9uUGxhY2VtZW50Eg0KBWluZGV4GAEgASgFEhIKCmJyb2tlcl9pZHMYAiADKAUivQEKGVJlYXNzaWduUGFydGl0aW9uc1JlcXVlc3QSDAoEbmFtZRgBIAEoCRI3CgpwbGFjZW1lbnRzGAIgAygLMiMubWlsZW5hLmFkbWluLnYxLlBhcnRpdGlvblBsYWNlbWVudBIfChdrZWVwX3JlcGxpY2F0aW9uX2ZhY3RvchgDIAEoCBIVCg12YWxpZGF0ZV9vbmx5GAQgASgIEiEKGXRocm90dGxlX2J5dGVzX3Blcl9zZWNvbmQYBSABKAMiRgoQUGFydGl0aW9uRmFpbHVyZRIRCglwYXJ0aXRpb24YASABKAkSDgoGcmVhc29uGAIgASgJEg8KB21lc3NhZ2UYAyABKAkiuQEKGlJlYXNzaWduUGFydGl0aW9uc1Jlc3BvbnNlEjQKDXJlYXNzaWdubWVudHMYASADKAsyHS5taWxlbmEuYWRtaW4udjEuUmVhc3NpZ25tZW50EjMKCGZhaWx1cmVzGAIgAygLMiEubWlsZW5hLmFkbWluLnYxLlBhcnRpdGlvbkZhaWx1cmUSHAoPbWV0YWRhdGFfb2Zmc2V0GAMgASgDSACIAQFCEgoQX21ldGFkYXRhX29mZnNldCJcChpDYW5jZWxSZWFzc2lnbm1lbnRzUmVxdWVzdBIMCgRuYW1lGAEgASgJEhkKEXBhcnRpdGlvbl9pbmRleGVzGAIgAygFEhUKDXZhbGlkYXRlX29ubHkYAyABKAgimAEKG0NhbmNlbFJlYXNzaWdubWVudHNSZXNwb25zZRISCgpwYXJ0aXRpb25zGAEgAygJEjMKCGZhaWx1cmVzGAIgAygLMiEubWlsZW5hLmFkbWluLnYxLlBhcnRpdGlvbkZhaWx1cmUSHAoPbWV0YWRhdGFfb2Zmc2V0GAMgASgDSACIAQFCEgoQX21ldGFkYXRhX29mZnNldCKNAQoYTGlzdFJlYXNzaWdubWVudHNSZXF1ZXN0Eg4KBnBhcmVudBgBIAEoCRIRCglwYWdlX3NpemUYAiABKAUSEgoKcGFnZV90b2tlbhgDIAEoCRI6ChByZWFkX2NvbnNpc3RlbmN5GAQgASgOMiAubWlsZW5hLmFkbWluLnYxLlJlYWRDb25zaXN0ZW5jeSJqChlMaXN0UmVhc3NpZ25tZW50c1Jlc3BvbnNlEjQKDXJlYXNzaWdubWVudHMYASADKAsyHS5taWxlbmEuYWRtaW4udjEuUmVhc3NpZ25tZW50EhcKD25leHRfcGFnZV90b2tlbhgCIAEoCSKBAQoMUmVhc3NpZ25tZW50EhEKCXBhcnRpdGlvbhgBIAEoCRITCgtyZXBsaWNhX2lkcxgCIAMoBRIaChJhZGRpbmdfcmVwbGljYV9pZHMYAyADKAUSHAoUcmVtb3ZpbmdfcmVwbGljYV9pZHMYBCADKAUSDwoHaXNyX2lkcxgFIAMoBSKGAgoTRWxlY3RMZWFkZXJzUmVxdWVzdBIMCgRuYW1lGAEgASgJEhkKEXBhcnRpdGlvbl9pbmRleGVzGAIgAygFEkgKDWVsZWN0aW9uX3R5cGUYAyABKA4yMS5taWxlbmEuYWRtaW4udjEuRWxlY3RMZWFkZXJzUmVxdWVzdC5FbGVjdGlvblR5cGUSFQoNdmFsaWRhdGVfb25seRgEIAEoCCJlCgxFbGVjdGlvblR5cGUSHQoZRUxFQ1RJT05fVFlQRV9VTlNQRUNJRklFRBAAEhsKF0VMRUNUSU9OX1RZUEVfUFJFRkVSUkVEEAESGQoVRUxFQ1RJT05fVFlQRV9VTkNMRUFOEAIikQEKFEVsZWN0TGVhZGVyc1Jlc3BvbnNlEhIKCnBhcnRpdGlvbnMYASADKAkSMwoIZmFpbHVyZXMYAiADKAsyIS5taWxlbmEuYWRtaW4udjEuUGFydGl0aW9uRmFpbHVyZRIcCg9tZXRhZGF0YV9vZmZzZXQYAyABKANIAIgBAUISChBfbWV0YWRhdGFfb2Zmc2V0YgZwcm90bzM", [file_milena_admin_v1_consistency]);
+  fileDesc("Ch9taWxlbmEvYWRtaW4vdjEvcGxhY2VtZW50LnByb3RvEg9taWxlbmEuYWRtaW4udjEiNwoSUGFydGl0aW9uUGxhY2VtZW50Eg0KBWluZGV4GAEgASgFEhIKCmJyb2tlcl9pZHMYAiADKAUivQEKGVJlYXNzaWduUGFydGl0aW9uc1JlcXVlc3QSDAoEbmFtZRgBIAEoCRI3CgpwbGFjZW1lbnRzGAIgAygLMiMubWlsZW5hLmFkbWluLnYxLlBhcnRpdGlvblBsYWNlbWVudBIfChdrZWVwX3JlcGxpY2F0aW9uX2ZhY3RvchgDIAEoCBIVCg12YWxpZGF0ZV9vbmx5GAQgASgIEiEKGXRocm90dGxlX2J5dGVzX3Blcl9zZWNvbmQYBSABKAMiRgoQUGFydGl0aW9uRmFpbHVyZRIRCglwYXJ0aXRpb24YASABKAkSDgoGcmVhc29uGAIgASgJEg8KB21lc3NhZ2UYAyABKAkiuQEKGlJlYXNzaWduUGFydGl0aW9uc1Jlc3BvbnNlEjQKDXJlYXNzaWdubWVudHMYASADKAsyHS5taWxlbmEuYWRtaW4udjEuUmVhc3NpZ25tZW50EjMKCGZhaWx1cmVzGAIgAygLMiEubWlsZW5hLmFkbWluLnYxLlBhcnRpdGlvbkZhaWx1cmUSHAoPbWV0YWRhdGFfb2Zmc2V0GAMgASgDSACIAQFCEgoQX21ldGFkYXRhX29mZnNldCJcChpDYW5jZWxSZWFzc2lnbm1lbnRzUmVxdWVzdBIMCgRuYW1lGAEgASgJEhkKEXBhcnRpdGlvbl9pbmRleGVzGAIgAygFEhUKDXZhbGlkYXRlX29ubHkYAyABKAgimAEKG0NhbmNlbFJlYXNzaWdubWVudHNSZXNwb25zZRISCgpwYXJ0aXRpb25zGAEgAygJEjMKCGZhaWx1cmVzGAIgAygLMiEubWlsZW5hLmFkbWluLnYxLlBhcnRpdGlvbkZhaWx1cmUSHAoPbWV0YWRhdGFfb2Zmc2V0GAMgASgDSACIAQFCEgoQX21ldGFkYXRhX29mZnNldCKNAQoYTGlzdFJlYXNzaWdubWVudHNSZXF1ZXN0Eg4KBnBhcmVudBgBIAEoCRIRCglwYWdlX3NpemUYAiABKAUSEgoKcGFnZV90b2tlbhgDIAEoCRI6ChByZWFkX2NvbnNpc3RlbmN5GAQgASgOMiAubWlsZW5hLmFkbWluLnYxLlJlYWRDb25zaXN0ZW5jeSJqChlMaXN0UmVhc3NpZ25tZW50c1Jlc3BvbnNlEjQKDXJlYXNzaWdubWVudHMYASADKAsyHS5taWxlbmEuYWRtaW4udjEuUmVhc3NpZ25tZW50EhcKD25leHRfcGFnZV90b2tlbhgCIAEoCSKBAQoMUmVhc3NpZ25tZW50EhEKCXBhcnRpdGlvbhgBIAEoCRITCgtyZXBsaWNhX2lkcxgCIAMoBRIaChJhZGRpbmdfcmVwbGljYV9pZHMYAyADKAUSHAoUcmVtb3ZpbmdfcmVwbGljYV9pZHMYBCADKAUSDwoHaXNyX2lkcxgFIAMoBSKGAgoTRWxlY3RMZWFkZXJzUmVxdWVzdBIMCgRuYW1lGAEgASgJEhkKEXBhcnRpdGlvbl9pbmRleGVzGAIgAygFEkgKDWVsZWN0aW9uX3R5cGUYAyABKA4yMS5taWxlbmEuYWRtaW4udjEuRWxlY3RMZWFkZXJzUmVxdWVzdC5FbGVjdGlvblR5cGUSFQoNdmFsaWRhdGVfb25seRgEIAEoCCJlCgxFbGVjdGlvblR5cGUSHQoZRUxFQ1RJT05fVFlQRV9VTlNQRUNJRklFRBAAEhsKF0VMRUNUSU9OX1RZUEVfUFJFRkVSUkVEEAESGQoVRUxFQ1RJT05fVFlQRV9VTkNMRUFOEAIikQEKFEVsZWN0TGVhZGVyc1Jlc3BvbnNlEhIKCnBhcnRpdGlvbnMYASADKAkSMwoIZmFpbHVyZXMYAiADKAsyIS5taWxlbmEuYWRtaW4udjEuUGFydGl0aW9uRmFpbHVyZRIcCg9tZXRhZGF0YV9vZmZzZXQYAyABKANIAIgBAUISChBfbWV0YWRhdGFfb2Zmc2V0Ip8BChtTZXRSZXBsaWNhdGlvbkZhY3RvclJlcXVlc3QSDAoEbmFtZRgBIAEoCRIaChJyZXBsaWNhdGlvbl9mYWN0b3IYAiABKAUSHAoUbWF4X2NvbmN1cnJlbnRfbW92ZXMYAyABKAUSIQoZdGhyb3R0bGVfYnl0ZXNfcGVyX3NlY29uZBgEIAEoAxIVCg12YWxpZGF0ZV9vbmx5GAUgASgIIqcBChxTZXRSZXBsaWNhdGlvbkZhY3RvclJlc3BvbnNlEioKBHBsYW4YASABKAsyHC5taWxlbmEuYWRtaW4udjEuQmFsYW5jZVBsYW4SKQoHYmFsYW5jZRgCIAEoCzIYLm1pbGVuYS5hZG1pbi52MS5CYWxhbmNlEhwKD21ldGFkYXRhX29mZnNldBgDIAEoA0gAiAEBQhIKEF9tZXRhZGF0YV9vZmZzZXRiBnByb3RvMw", [file_milena_admin_v1_balance, file_milena_admin_v1_consistency]);
 
 /**
  * The target replicas of an existing partition.
@@ -468,4 +470,88 @@ export type ElectLeadersResponse = Message<"milena.admin.v1.ElectLeadersResponse
  */
 export const ElectLeadersResponseSchema: GenMessage<ElectLeadersResponse> = /*@__PURE__*/
   messageDesc(file_milena_admin_v1_placement, 10);
+
+/**
+ * Request to change the number of replicas of every partition of a topic.
+ *
+ * @generated from message milena.admin.v1.SetReplicationFactorRequest
+ */
+export type SetReplicationFactorRequest = Message<"milena.admin.v1.SetReplicationFactorRequest"> & {
+  /**
+   * Resource name of the topic, e.g. `topics/orders`.
+   *
+   * @generated from field: string name = 1;
+   */
+  name: string;
+
+  /**
+   * The new replication factor. It cannot be lowered below the topic's `min.insync.replicas`.
+   *
+   * @generated from field: int32 replication_factor = 2;
+   */
+  replicationFactor: number;
+
+  /**
+   * Maximum number of partitions that change at the same time; 0 for the controller's default.
+   *
+   * @generated from field: int32 max_concurrent_moves = 3;
+   */
+  maxConcurrentMoves: number;
+
+  /**
+   * Replication throttle for the new replicas, in bytes per second and broker; 0 for the brokers' default.
+   *
+   * @generated from field: int64 throttle_bytes_per_second = 4;
+   */
+  throttleBytesPerSecond: bigint;
+
+  /**
+   * If true, only returns the plan and starts nothing.
+   *
+   * @generated from field: bool validate_only = 5;
+   */
+  validateOnly: boolean;
+};
+
+/**
+ * Describes the message milena.admin.v1.SetReplicationFactorRequest.
+ * Use `create(SetReplicationFactorRequestSchema)` to create a new message.
+ */
+export const SetReplicationFactorRequestSchema: GenMessage<SetReplicationFactorRequest> = /*@__PURE__*/
+  messageDesc(file_milena_admin_v1_placement, 11);
+
+/**
+ * The change of replication factor that was started. Poll BalanceService.GetBalance for its completion.
+ *
+ * @generated from message milena.admin.v1.SetReplicationFactorResponse
+ */
+export type SetReplicationFactorResponse = Message<"milena.admin.v1.SetReplicationFactorResponse"> & {
+  /**
+   * The summary of the moves. It has none if every partition already has the requested number of replicas.
+   *
+   * @generated from field: milena.admin.v1.BalancePlan plan = 1;
+   */
+  plan?: BalancePlan | undefined;
+
+  /**
+   * The balance that executes the moves; unset with `validate_only` or if there are no moves.
+   *
+   * @generated from field: milena.admin.v1.Balance balance = 2;
+   */
+  balance?: Balance | undefined;
+
+  /**
+   * Metadata log offset at which the balance started; unset if none did.
+   *
+   * @generated from field: optional int64 metadata_offset = 3;
+   */
+  metadataOffset?: bigint | undefined;
+};
+
+/**
+ * Describes the message milena.admin.v1.SetReplicationFactorResponse.
+ * Use `create(SetReplicationFactorResponseSchema)` to create a new message.
+ */
+export const SetReplicationFactorResponseSchema: GenMessage<SetReplicationFactorResponse> = /*@__PURE__*/
+  messageDesc(file_milena_admin_v1_placement, 12);
 

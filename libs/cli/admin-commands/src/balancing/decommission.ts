@@ -1,0 +1,68 @@
+import { CommandFailure, printRows, type GatewayOptions } from '@milena/cli-runtime';
+import { withGateway, type GatewayClient } from '@milena/cli-runtime/gateway';
+import { AdminBrokerMode, BrokerService, type AdminBroker } from '@milena/proto';
+import { getBroker, printBrokerModes } from './broker-modes';
+import { followProgress, type Progress } from './follow-progress';
+import { limitFields, type LimitOptions } from './limit-options';
+
+export interface DecommissionOptions extends GatewayOptions, LimitOptions {
+  readonly wait?: true;
+  readonly undo?: true;
+}
+
+/** `milena broker decommission`. */
+export async function decommission(brokerIds: readonly number[], options: DecommissionOptions): Promise<void> {
+  const ids = [...new Set(brokerIds)];
+  await withGateway(options, async (gateway) => {
+    if (options.undo) return await undo(gateway, ids, options);
+    await start(gateway, ids, options);
+    const describe = () => Promise.all(ids.map((id) => getBroker(gateway, id)));
+    const brokers = await (options.wait ? followProgress(async () => progressOf(await describe())) : describe());
+    await printBrokerModes(options.output, brokers);
+  });
+}
+
+async function start(gateway: GatewayClient, ids: readonly number[], options: LimitOptions): Promise<void> {
+  const client = gateway.client(BrokerService);
+  // A mistyped id must not leave the brokers before it half decommissioned.
+  for (const id of ids.slice(1)) await client.decommissionBroker({ name: `brokers/${id}`, validateOnly: true });
+  for (const [position, id] of ids.entries()) {
+    try {
+      await client.decommissionBroker({ name: `brokers/${id}`, ...limitFields(options) });
+    } catch (error) {
+      const begun = ids.slice(0, position).join(' ');
+      if (begun !== '') process.stderr.write(`The decommission of broker(s) ${begun} continues; --undo stops it.\n`);
+      throw error;
+    }
+  }
+}
+
+async function undo(gateway: GatewayClient, ids: readonly number[], { output }: GatewayOptions): Promise<void> {
+  for (const id of ids) await gateway.client(BrokerService).recommissionBroker({ name: `brokers/${id}` });
+  // GetBroker would fail for a broker that has not registered again yet.
+  await printRows(
+    output,
+    ids.map((brokerId) => ({ brokerId, recommissioned: true })),
+    [
+      { heading: 'BROKER', cell: ({ brokerId }) => brokerId },
+      { heading: 'RESULT', cell: () => 'recommissioned' },
+    ],
+  );
+}
+
+function progressOf(brokers: readonly AdminBroker[]): Progress<readonly AdminBroker[]> {
+  const undone = brokers.find(({ decommission }) => decommission === undefined);
+  if (undone !== undefined) throw new CommandFailure(1, `the decommission of broker ${undone.brokerId} was undone`);
+  const left = brokers.reduce((sum, { replicaCount }) => sum + replicaCount, 0);
+  const initial = Math.max(
+    left,
+    brokers.reduce((sum, { decommission }) => sum + (decommission?.initialReplicaCount ?? 0), 0),
+  );
+  const stall = brokers.map(({ decommission }) => decommission?.stallReason).find(Boolean);
+  return {
+    value: brokers,
+    isOver: brokers.every(({ mode }) => mode === AdminBrokerMode.DECOMMISSIONED),
+    share: initial === 0 ? 1 : 1 - left / initial,
+    text: `${initial - left}/${initial} replicas moved${stall === undefined ? '' : `, stalled: ${stall}`}`,
+  };
+}

@@ -1,0 +1,55 @@
+import { planBalance, type Move, type Plan, type PlanRequest, type Steps } from '@milena/balancer';
+import { crc32c } from '@milena/bytes';
+import { failure, success, type Result } from '@milena/model';
+import type { AdminCall } from '../admin-method';
+import { invalidField } from '../invalid-field';
+import type { ComputedPlan, Planner } from './planner';
+
+/** Maximum number of cached plans. The largest plan takes about 30 MB. */
+const PLANS_MAX = 4;
+
+/**
+ * The plans that callers have seen. A large plan does not fit into a request, so callers refer to it by a name that is a
+ * checksum of its moves. A gateway that does not have the plan computes one, and uses it if the name is the same.
+ */
+export class BalancePlans {
+  readonly #movesByName = new Map<string, readonly Move[]>();
+
+  constructor(private readonly planner: Planner) {}
+
+  /** Computes a plan and caches it. */
+  async create(call: AdminCall): Promise<Result<ComputedPlan & { readonly name: string }>> {
+    const plan = await this.planner.plan(balanceSteps, call);
+    if (!plan.ok) return plan;
+    const name = planName(plan.value.moves);
+    this.#movesByName.delete(name);
+    this.#movesByName.set(name, plan.value.moves);
+    for (const oldest of [...this.#movesByName.keys()].slice(0, -PLANS_MAX)) this.#movesByName.delete(oldest);
+    return success({ ...plan.value, name });
+  }
+
+  /** The moves of the plan whose name is in the request field `field`. */
+  async moves(name: string, field: string, call: AdminCall): Promise<Result<readonly Move[]>> {
+    if (!/^balancePlans\/\d{1,6}-[0-9a-f]{8}$/.test(name)) {
+      return invalidField(field, 'must be the name that PlanBalance returned, such as balancePlans/12-5f3a9c01');
+    }
+    const cached = this.#movesByName.get(name);
+    if (cached !== undefined) return success(cached);
+    const plan = await this.create(call);
+    if (!plan.ok) return plan;
+    if (plan.value.name === name) return success(plan.value.moves);
+    const message = `plan ${name} is stale: the cluster has changed since it was computed; plan again`;
+    return failure('INVALID_REPLICA_ASSIGNMENT', message, { about: { plan: name } });
+  }
+}
+
+function* balanceSteps(request: PlanRequest): Steps<Result<Plan>> {
+  return success(yield* planBalance(request));
+}
+
+/** The checksum leaves out the sizes, which change with every record. */
+function planName(moves: readonly Move[]): string {
+  const lines = moves.map(({ topicId, partition, from, to }) => `${topicId} ${partition} ${from.join()} ${to.join()}`);
+  const checksum = crc32c(Buffer.from(lines.join('\n'))) >>> 0;
+  return `balancePlans/${moves.length}-${checksum.toString(16).padStart(8, '0')}`;
+}

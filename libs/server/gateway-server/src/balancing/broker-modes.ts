@@ -1,0 +1,62 @@
+import type { MessageInitShape } from '@bufbuild/protobuf';
+import { setBrokerModeRpc } from '@milena/cluster-protocol';
+import type { SetBrokerModeRequest } from '@milena/controller';
+import { isActiveBroker, isBalanceActive, isCordoned, type MetadataImage } from '@milena/metadata';
+import type { Result } from '@milena/model';
+import { AdminBrokerMode, type AdminBrokerSchema } from '@milena/proto';
+import type { AdminCall } from '../admin-method';
+import type { GatewayContext } from '../gateway-context';
+import { parseBrokerName } from '../resource-name';
+import { balancingOutcome } from './balancing-outcome';
+import { moveLimits, type MoveLimitFields } from './move-limits';
+
+type ModeFields = Pick<
+  MessageInitShape<typeof AdminBrokerSchema>,
+  'mode' | 'cordoned' | 'decommission' | 'maintenance'
+>;
+
+/** Starts or ends the decommission or the maintenance mode of a broker. */
+export async function setBrokerMode(
+  context: GatewayContext,
+  change: SetBrokerModeRequest['change'],
+  {
+    name,
+    validateOnly,
+    ...fields
+  }: Partial<MoveLimitFields> & { readonly name: string; readonly validateOnly: boolean },
+  call: AdminCall,
+): Promise<Result<{ readonly metadataOffset?: bigint }>> {
+  const id = parseBrokerName(name, 'name');
+  if (!id.ok) return id;
+  const limits = moveLimits({ maxConcurrentMoves: 0, throttleBytesPerSecond: 0n, ...fields });
+  if (!limits.ok) return limits;
+  const request = { ...limits.value, brokerId: id.value, change, validateOnly };
+  const outcome = balancingOutcome(await context.change(setBrokerModeRpc, request, call));
+  return outcome.ok ? outcome : { ok: false, error: { ...outcome.error, about: { broker: name } } };
+}
+
+/** The fields of a Broker message that describe its decommission or maintenance mode. */
+export function brokerModeFields(image: MetadataImage, brokerId: number): ModeFields {
+  const state = image.brokerMode(brokerId);
+  const cordoned = isCordoned(image, brokerId);
+  if (state === undefined || state.mode === 'JOINING') return { mode: AdminBrokerMode.NORMAL, cordoned };
+  const mode = AdminBrokerMode[state.mode];
+  if (state.mode === 'MAINTENANCE') {
+    return { mode, cordoned, maintenance: { transferableLeaderCount: transferableLeaderCount(image, brokerId) } };
+  }
+  const { balance } = image;
+  const balanceStall = state.mode === 'DECOMMISSIONING' && isBalanceActive(balance) ? balance.detail : '';
+  return {
+    mode,
+    cordoned,
+    decommission: { initialReplicaCount: state.initialReplicas, stallReason: state.stall || balanceStall },
+  };
+}
+
+function transferableLeaderCount(image: MetadataImage, brokerId: number): number {
+  const canLead = (id: number): boolean =>
+    isActiveBroker(image.broker(id)) && image.brokerMode(id)?.mode !== 'MAINTENANCE';
+  let count = 0;
+  for (const { state } of image.hostedPartitions(brokerId, 'leader')) if (state.isr.some(canLead)) count++;
+  return count;
+}

@@ -1,0 +1,41 @@
+import { planReplicationFactor, type Plan, type PlanRequest, type Steps } from '@milena/balancer';
+import { success, type Result } from '@milena/model';
+import { ReadConsistency, type TopicService } from '@milena/proto';
+import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
+import type { GatewayContext } from '../gateway-context';
+import { parseTopicName, topicConfigName } from '../resource-name';
+import { getTopicConfig } from '../topics/topic-configs';
+import { findTopic, ofTopic } from '../topics/topic-message';
+import { moveLimits } from './move-limits';
+import type { Planner } from './planner';
+import { startBalance } from './start-balance';
+
+/** Plans a change of a topic's replication factor and starts it as a balance. */
+export async function setReplicationFactor(
+  { context, planner }: { readonly context: GatewayContext; readonly planner: Planner },
+  { name, replicationFactor, validateOnly, ...fields }: AdminRequest<typeof TopicService, 'setReplicationFactor'>,
+  call: AdminCall,
+): AdminResponse<typeof TopicService, 'setReplicationFactor'> {
+  const parsed = parseTopicName(name, 'name');
+  if (!parsed.ok) return parsed;
+  const limits = moveLimits(fields);
+  if (!limits.ok) return limits;
+  // A broker is queried, because the value may come from the brokers' configuration files.
+  const configName = topicConfigName(parsed.value, 'min.insync.replicas');
+  const minIsr = await getTopicConfig(
+    context,
+    { name: configName, readConsistency: ReadConsistency.LINEARIZABLE },
+    call,
+  );
+  if (!minIsr.ok) return minIsr;
+  const minInsyncReplicas = Number(minIsr.value.config?.value);
+  function* steps(request: PlanRequest): Steps<Result<Plan>> {
+    const topic = findTopic(request.image, name, 'name');
+    if (!topic.ok) return topic;
+    return yield* planReplicationFactor({ ...request, topic: topic.value, replicationFactor, minInsyncReplicas });
+  }
+  const plan = await planner.plan(steps, call);
+  if (!plan.ok) return ofTopic(plan.error, parsed.value);
+  const started = await startBalance(context, { ...limits.value, moves: plan.value.moves, validateOnly }, call);
+  return started.ok ? success({ plan: plan.value.summary, ...started.value }) : ofTopic(started.error, parsed.value);
+}
