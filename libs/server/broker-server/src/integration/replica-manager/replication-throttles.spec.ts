@@ -1,4 +1,4 @@
-import { BrokerFixture, TOPIC } from '../../testing/broker-fixture';
+import { BrokerFixture, testUuid, TOPIC } from '../../testing/broker-fixture';
 
 const DEFAULT_RATE = 'replica.reassignment.max.bytes.per.second';
 const TOPIC_RATE = 'reassignment.throttled.rate';
@@ -52,6 +52,19 @@ describe('a move of 1 MB at 100 kB/s takes 10 s', () => {
     ["the topic's rate, which overrides the default", { [DEFAULT_RATE]: '1' }, { [TOPIC_RATE]: '100000' }],
   ])('with %s', async (_, config, topicConfig) => {
     expectAbout(await secondsToMove(await setUp(config, topicConfig)), 10);
+  });
+
+  test('with the throttle of the balance that started it', async () => {
+    const brokers = await setUp();
+    const limits = { concurrentMovesMax: 1, throttleBytesPerSecond: 100_000 };
+    const progress = { totalMoves: 1, completedMoves: 0, skippedMoves: 0, totalBytes: 0, completedBytes: 0 };
+    const balance = { id: testUuid(7), reason: 'REQUESTED', state: 'RUNNING', startedAtMs: 0, detail: '' } as const;
+    const move = { topicId: TOPIC.id, partition: 0, from: [1, 2], to: [1, 2, 3], bytes: 0 };
+    brokers.log.append([
+      { type: 'BalanceRecord', ...balance, ...limits, ...progress },
+      { type: 'BalanceMoveRecord', move, state: 'STARTED' },
+    ]);
+    expectAbout(await secondsToMove(brokers), 10);
   });
 });
 
