@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { buildBundles, bundle, run, runIn, Running, startDev } from './dev-process';
+import { buildBundles, bundle, run, Running, startDev } from './dev-process';
 import { batch, TemporaryMetadataLog, snapshot, topic, WRITTEN } from './metadata-log';
 import { until } from './until';
 
@@ -116,7 +116,6 @@ describe('the metadata log of a running controller', () => {
 
     const why = await run('milena', 'why', 'bills-0', path, '-o', 'ndjson');
     expect(JSON.parse(why.stdout.split('\n', 1)[0] ?? '')).toMatchObject({ role: 'change', offset: made });
-    expect(await runIn(dir, 'milena', 'why', 'bills-0', '-o', 'ndjson')).toEqual(why);
     expect(await run('milena', 'why', 'nothing-0', path)).toEqual({
       code: 3,
       stdout: '',

@@ -116,13 +116,6 @@ const EXAMPLES: Readonly<Record<string, readonly Example[]>> = {
       `milena quorum recover ${CONFIG} --yes-i-accept-data-loss 5L6g3nShT-eMCtK--X86sw`,
     ],
   ],
-  'metadata dump': [['Print the records from offset 100', 'milena metadata dump /var/lib/milena --from 100']],
-  'metadata tail': [['Follow the metadata log of milena dev', 'milena metadata tail --follow']],
-  'metadata at': [['Print the metadata as of a time', 'milena metadata at 2026-11-22T07:00:00Z /var/lib/milena']],
-  why: [
-    ['Explain the leader and ISR of partition 3 of orders', 'milena why orders-3'],
-    ['Explain a config value', 'milena why topic:orders/retention.ms /var/lib/milena'],
-  ],
   server: [
     ['Run a node', `milena server ${CONFIG}`],
     ['Run a node with a config override', `milena server ${CONFIG} --set num.partitions=6`],

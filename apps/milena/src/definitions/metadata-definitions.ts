@@ -1,65 +1,105 @@
-import { nonNegativeInteger, outputOption, type OutputFormat } from '@milena/cli-runtime';
+import { adminCommand, CommandFailure, commandGroup, nonNegativeInteger, repeated } from '@milena/cli-runtime';
+import type { GatewayOptions } from '@milena/cli-runtime';
 import { Argument, type Command } from 'commander';
 import type { DumpOptions } from '../commands/metadata/metadata-dump';
 import type { TailOptions } from '../commands/metadata/metadata-tail';
-import { DEV_DATA, devNodeDirectory } from '../dev/dev-directories';
-import { devKind } from '../dev/dev-kinds';
+import type { RecordFilter } from '../commands/metadata/through-gateway';
 
 const LINES = 10;
+const SUBJECTS = 'partition (orders-3), broker:ID, znode:/PATH, or config (topic:NAME/KEY, broker:ID/KEY)';
 
-/** `milena metadata` and `milena why`. */
+const throughGateway = () => import('../commands/metadata/through-gateway.js');
+
+/** `milena metadata` and `milena why`. Each reads the log on disk if it is given one, and otherwise calls the gateway. */
 export function addMetadata(program: Command): void {
-  const metadata = program
-    .command('metadata')
-    .description('Inspect the metadata log on disk; read-only, and safe while the node is running');
-  metadata
-    .command('dump')
-    .description('Print all records of a metadata log')
-    .addArgument(pathArgument())
-    .option('--from <offset>', 'First offset to print', nonNegativeInteger, 0)
-    .addOption(outputOption())
-    .action(async (path: string, options: DumpOptions) =>
-      (await import('../commands/metadata/metadata-dump.js')).dumpMetadata(path, options),
-    );
-  metadata
-    .command('tail')
-    .description('Print the last records of a metadata log')
-    .addArgument(pathArgument())
-    .option('-n, --lines <n>', 'Number of records to print', nonNegativeInteger, LINES)
-    .option('-f, --follow', 'Keep printing new records until interrupted')
-    .addOption(outputOption())
-    .action(async (path: string, options: TailOptions) =>
-      (await import('../commands/metadata/metadata-tail.js')).tailMetadata(path, options),
-    );
-  metadata
-    .command('at')
-    .description('Print the cluster metadata as of an offset or a time')
+  const metadata = commandGroup(program, 'metadata', 'Inspect the metadata log of a running cluster, or on disk');
+  addRecordCommands(metadata);
+  adminCommand(metadata, {
+    name: 'at',
+    description: 'Print the cluster metadata as of an offset or a time',
+    methods: ['MetadataService/ListMetadataState'],
+    examples: [
+      ['Print the metadata as of a time', 'milena metadata at 2026-11-22T07:00:00Z'],
+      ['Print the metadata as of an offset, from a log directory', 'milena metadata at 100 /var/lib/milena'],
+    ],
+  })
     .argument('<point>', 'An offset, milliseconds since the Unix epoch, or a time such as 2026-11-22T07:00:00Z')
-    .addArgument(pathArgument())
-    .addOption(outputOption())
-    .action(async (point: string, path: string, options: { output: OutputFormat }) =>
-      (await import('../commands/metadata/metadata-at.js')).metadataAtCommand(point, path, options),
+    .addArgument(logArgument())
+    .action(async (point: string, log: string | undefined, options: GatewayOptions) =>
+      isOnDisk(log, options)
+        ? (await import('../commands/metadata/metadata-at.js')).metadataAtCommand(point, log, options)
+        : (await throughGateway()).printState(point, options),
     );
-  program
-    .command('why')
-    .description('Print the metadata records that explain the state of a partition, broker, znode or config')
-    .argument(
-      '<subject>',
-      'A partition (orders-3), broker:ID, znode:/PATH, or a config (topic:NAME/KEY, broker:ID/KEY)',
-    )
-    .addArgument(pathArgument())
-    .addOption(outputOption())
-    .action(async (subject: string, path: string, options: { output: OutputFormat }) =>
-      (await import('../commands/metadata/why.js')).whyCommand(subject, path, options),
+  adminCommand(program, {
+    name: 'why',
+    description: 'Print the metadata records that explain the state of a partition, broker, znode or config',
+    methods: ['MetadataService/GetExplanation'],
+    examples: [
+      ['Explain the leader and ISR of partition 3 of orders', 'milena why orders-3'],
+      ['Explain a config value from a log directory', 'milena why topic:orders/retention.ms /var/lib/milena'],
+    ],
+  })
+    .argument('<subject>', `A ${SUBJECTS}`)
+    .addArgument(logArgument())
+    .action(async (subject: string, log: string | undefined, options: GatewayOptions) =>
+      isOnDisk(log, options)
+        ? (await import('../commands/metadata/why.js')).whyCommand(subject, log, options)
+        : (await throughGateway()).printExplanation(subject, options),
     );
 }
 
-/**
- * The path of the metadata log. Defaults to the first controller of a `milena dev` cluster in the working directory.
- */
-function pathArgument(): Argument {
-  return new Argument(
-    '[path]',
-    'A log directory, its __cluster_metadata-0 directory, or one segment or snapshot file',
-  ).default(devNodeDirectory(DEV_DATA, 'controller', devKind('controller').firstId));
+function addRecordCommands(metadata: Command): void {
+  const dump = adminCommand(metadata, {
+    name: 'dump',
+    description: 'Print the records of the metadata log',
+    methods: ['MetadataService/ListMetadataRecords'],
+    examples: [
+      ['Print the creations of topics', 'milena metadata dump --type TopicRecord'],
+      ['Print the records of a log directory from offset 100', 'milena metadata dump /var/lib/milena --from 100'],
+    ],
+  });
+  addFilters(dump)
+    .option('--from <offset>', 'First offset to print (default: the first retained offset)', nonNegativeInteger)
+    .action(async (log: string | undefined, options: Partial<DumpOptions> & GatewayOptions & RecordFilter) =>
+      isOnDisk(log, options)
+        ? (await import('../commands/metadata/metadata-dump.js')).dumpMetadata(log, { from: 0, ...options })
+        : (await throughGateway()).printRecords(options),
+    );
+  const tail = adminCommand(metadata, {
+    name: 'tail',
+    description: 'Print the last records of the metadata log',
+    methods: ['MetadataService/ListMetadataRecords', 'MetadataService/WatchMetadataRecords'],
+    examples: [['Follow the changes of a partition', 'milena metadata tail --follow --about orders-3']],
+  });
+  addFilters(tail)
+    .option('-n, --lines <n>', 'Number of records to print', nonNegativeInteger, LINES)
+    .option('-f, --follow', 'Keep printing new records until interrupted')
+    .action(async (log: string | undefined, options: TailOptions & GatewayOptions & RecordFilter) =>
+      isOnDisk(log, options)
+        ? (await import('../commands/metadata/metadata-tail.js')).tailMetadata(log, options)
+        : (await throughGateway()).printLastRecords(options),
+    );
+}
+
+function addFilters(command: Command): Command {
+  return command
+    .addArgument(logArgument())
+    .option('--type <type>', 'Print only records of this type, such as TopicRecord; repeatable', repeated, [])
+    .option('--about <subject>', `Print only records about a ${SUBJECTS}`);
+}
+
+/** `prepareConnections` selects no gateway for a command whose argument `log` is given. */
+function logArgument(): Argument {
+  const description = 'Read this instead of calling the gateway: a log directory, or one segment or snapshot file';
+  return new Argument('[log]', description);
+}
+
+function isOnDisk(log: string | undefined, options: Partial<GatewayOptions> & RecordFilter): log is string {
+  if (log === undefined) return false;
+  const { adminServer, type, about } = options;
+  const [flag] =
+    Object.entries({ 'admin-server': adminServer, type: type?.[0], about }).find(([, value]) => value !== undefined) ??
+    [];
+  if (flag !== undefined) throw new CommandFailure(2, `--${flag} applies only to the gateway; omit it or ${log}`);
+  return true;
 }

@@ -1,9 +1,11 @@
 import type { Command } from 'commander';
 import { addBalancingCommands } from './balancing/balancing-definitions';
 import { addClusterCommands } from './cluster/cluster-definitions';
+import { addZnodeCommands } from './znode/znode-definitions';
 
 /** Adds the commands that call the admin gateway. Each definition imports its implementation only when it runs. */
 export function addAdminCommands(program: Command): void {
   addClusterCommands(program);
   addBalancingCommands(program);
+  addZnodeCommands(program);
 }

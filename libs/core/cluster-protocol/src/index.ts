@@ -6,6 +6,15 @@ export { raftFetchRpc } from './raft/fetch-rpc';
 export { FETCH_TRACES_MAX, type FetchTrace, type FetchTraces } from './raft/fetch-trace';
 export { fetchSnapshotRpc } from './raft/fetch-snapshot-rpc';
 export { describeQuorumRpc } from './raft/describe-quorum-rpc';
+export { describeHistoryRpc, readHistoryRpc, readHistorySnapshotRpc, type RetainedHistory } from './raft/history-rpcs';
+export {
+  listShimClientsRpc,
+  listShimWatchesRpc,
+  watchKey,
+  type ShimWatch,
+  type WatchPage,
+  type WatchQuery,
+} from './node/shim-rpcs';
 export { readIndexRpc } from './raft/read-index-rpc';
 export { describeReplicaRpc } from './raft/describe-replica-rpc';
 export { confirmUnformattedRpc, type UnformattedController } from './raft/confirm-unformatted-rpc';

@@ -29,6 +29,7 @@ export type {
   TopicRecord,
   UnregisterBrokerRecord,
 } from './metadata-record';
+export { METADATA_RECORD_IDS } from './metadata-record';
 export { isInternalTopic, OFFSETS_TOPIC, SHARE_STATE_TOPIC, TRANSACTION_TOPIC } from './internal-topics';
 export type { TopicImage } from './topic-image';
 export type { PartitionRole, HostedPartition } from './topics-image';

@@ -30,6 +30,7 @@ export const SERVICE_CALLERS: ReadonlyMap<string, readonly ServiceRole[]> = new 
   ...rows(RAFT, 'Vote BeginQuorumEpoch EndQuorumEpoch UpdateVoter DescribeReplica ConfirmUnformatted', ['controller']),
   // A fetch with a voter's replica key also needs the controller role, which the Raft service checks (VoterAccess).
   ...rows(RAFT, 'Fetch FetchSnapshot ReadIndex', PROCESS_ROLES),
+  ...rows('raft.v1.HistoryService', 'DescribeHistory ReadHistory ReadHistorySnapshot', ['gateway']),
   ...rows(RAFT, 'DescribeQuorum', SERVICE_ROLES),
   ...rows(RAFT, 'AddVoter RemoveVoter', ['controller', 'broker', 'gateway', 'operator']),
   ...rows('controller.v1.ControllerLifecycleService', 'RegisterController', ['controller']),

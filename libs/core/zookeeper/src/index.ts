@@ -23,7 +23,7 @@ export { ClientSession, type ClientCredentials, type SessionEnd } from './client
 export { parseConnectString, type ZookeeperAddress } from './client/connect-string';
 export { readWriteOutcome } from './client/write-outcome';
 export type { ZookeeperCall, ZookeeperResult } from './client/zookeeper-call';
-export { CREATOR_ACL, OPEN_ACL, READ_ONLY_ACL } from './protocol/acl';
+export { CREATOR_ACL, maskedAclEntry, OPEN_ACL, READ_ONLY_ACL } from './protocol/acl';
 export {
   fourLetterWord,
   NOT_SERVING,
@@ -61,6 +61,8 @@ export { isKafkaChroot } from './projection/kafka-mount';
 export { clientSessionId, loggedSessionId, readerSessionId, sessionIdText } from './sessions/session-id';
 export { LEASE_STEP_MS, SessionLeases } from './sessions/session-leases';
 export { negotiatedTimeoutMs, type Session, type SessionTimeouts } from './sessions/session';
+export { ClientZnode } from './tree/client-znode';
+export { isPathVisible, mayRead, type ZnodeViewer } from './tree/znode-viewer';
 export { ClientTree } from './tree/client-tree';
 export type { LogChange } from './tree/log-change';
 export { znodeStat, type OnZnodeEvent, type ZnodeTree } from './tree/znode';

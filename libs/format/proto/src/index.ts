@@ -33,6 +33,22 @@ export {
   RaftService,
 } from './gen/milena/raft/v1/raft_pb';
 export {
+  DescribeHistoryRequestSchema,
+  DescribeHistoryResponseSchema,
+  ReadHistoryRequestSchema,
+  ReadHistoryResponseSchema,
+  ReadHistorySnapshotRequestSchema,
+  ReadHistorySnapshotResponseSchema,
+} from './gen/milena/raft/v1/history_pb';
+export { type MetadataLogRecord, MetadataLogRecordSchema, MetadataService } from './gen/milena/admin/v1/metadata_pb';
+export { ZnodeSchema, ZnodeService, ZnodeSessionSchema, ZnodeWatchSchema } from './gen/milena/admin/v1/znode_pb';
+export {
+  ListShimClientsRequestSchema,
+  ListShimClientsResponseSchema,
+  ListShimWatchesRequestSchema,
+  ListShimWatchesResponseSchema,
+} from './gen/milena/node/v1/shim_pb';
+export {
   type BrokerListener,
   RegisterBrokerRequestSchema,
   RegisterBrokerResponseSchema,

@@ -79,6 +79,7 @@ const CLAIMS: readonly Claim[] = [
     { BrokerNodeService: 'CallNode', NodeRelayService: 'CallNode ListAttachedNodes' },
   ],
   ['a gateway or shim', ['gateway', 'zookeeper'], { NodeRelayService: 'AttachNode' }],
+  ['a reader of the metadata log', ['gateway'], { HistoryService: 'DescribeHistory ReadHistory ReadHistorySnapshot' }],
   ['no identity', SERVICE_ROLES, { RaftService: 'DescribeQuorum DescribeReplica ReadIndex ConfirmUnformatted' }],
 ];
 
@@ -104,7 +105,7 @@ describe('the RPCs between services', () => {
   it('each require a role of their server', () => {
     for (const path of paths) {
       expect(serverRole(path, 'kraft')).toBe(
-        /\.(Raft|Controller|\w+Lifecycle)Service\//.test(path) ? 'controller' : 'broker',
+        /\.(Raft|History|Controller|\w+Lifecycle)Service\//.test(path) ? 'controller' : 'broker',
       );
       expect(serverRole(path, 'zookeeper')).toBe('broker');
     }

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
+import { listShimClientsRpc, listShimWatchesRpc } from '@milena/cluster-protocol';
 import { ConnectionAdmission } from '@milena/connection-admission';
-import { invariant, type Endpoint } from '@milena/model';
+import { invariant, success, type Endpoint } from '@milena/model';
 import { NodeSecurity } from '@milena/node-security';
 import { createNodePlatform } from '@milena/platform-node';
 import {
@@ -78,6 +79,8 @@ export class ZookeeperProcess {
         }),
       onFollowing: (isFollowing) => this.#health.setServing(OVERALL_HEALTH, isFollowing),
     });
+    options.nodeService?.handle(listShimClientsRpc, (sessions) => success(this.#server.clientAddresses(sessions)));
+    options.nodeService?.handle(listShimWatchesRpc, (query) => this.#server.listWatches(query));
     const admission = new ConnectionAdmission({ listener: 'ZOOKEEPER', limits: clientLimits(config), ...platform });
     platform.meter.gauge('zookeeper_server_connections', 'Open ZooKeeper connections.', () => admission.openCount);
     const ports = Object.entries({ ZOOKEEPER: endpoints.client, ZOOKEEPER_SECURE: endpoints.secureClient });

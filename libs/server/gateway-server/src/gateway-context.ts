@@ -6,6 +6,8 @@ import type { LeaderInfo, QuorumLeaderChannel } from '@milena/raft-driver';
 import type { AdminCall } from './admin-method';
 import type { AppliedMetadata } from './applied-metadata';
 import type { NodeCalls } from './nodes/node-calls';
+import type { CallHistory } from './metadata/history-calls';
+import type { TopicNames } from './metadata/topic-names';
 import type { ReadFields } from './read-metadata';
 import type { MutationQuota } from './topics/mutation-quota';
 
@@ -42,6 +44,10 @@ export interface GatewayContext {
     request: Omit<Request, keyof ChangeRequest>,
     call: AdminCall,
   ): Promise<Result<Response>>;
+  /** Reads the metadata log of a controller. */
+  readonly callHistory: CallHistory;
+  /** The names of topics by id, including recently deleted topics. */
+  readonly topicNames: TopicNames;
   /** The controller mutation quota. Every write that creates or deletes partitions must be checked against it. */
   readonly mutationQuota: MutationQuota;
   /** Sends a request to a broker, with a timeout. */

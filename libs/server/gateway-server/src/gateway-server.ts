@@ -22,6 +22,9 @@ import { callController } from './controller-calls';
 import type { AppliedMetadata } from './applied-metadata';
 import type { GatewayContext } from './gateway-context';
 import { groupService } from './groups/group-service';
+import { createCallHistory } from './metadata/history-calls';
+import { metadataService } from './metadata/metadata-service';
+import { TopicNames } from './metadata/topic-names';
 import { QuorumReadiness } from './cluster/quorum-readiness';
 import { quorumService } from './cluster/quorum-service';
 import { NodeCalls } from './nodes/node-calls';
@@ -33,6 +36,7 @@ import { OpenStreams } from './streams/open-streams';
 import { servedStream, type ServedStream } from './streams/served-stream';
 import { createMutationQuota } from './topics/mutation-quota';
 import { topicService } from './topics/topic-service';
+import { znodeService } from './znodes/znode-service';
 
 const SERVICES = [
   // The cluster and its nodes
@@ -41,6 +45,9 @@ const SERVICES = [
   nodeService,
   brokerService,
   balanceService,
+  // The metadata log and the znodes in it
+  metadataService,
+  znodeService,
   // Topics and their clients
   topicService,
   groupService,
@@ -73,6 +80,7 @@ export class GatewayServer {
   readonly streams: readonly ServedStream[];
   readonly #openStreams: OpenStreams;
   readonly #follower: MetadataFollower;
+  readonly #topicNames = new TopicNames(() => this.image());
   readonly #readiness: QuorumReadiness;
   readonly #brokers: BrokerCalls;
   readonly #nodes: NodeCalls;
@@ -85,7 +93,10 @@ export class GatewayServer {
     this.#follower = new MetadataFollower({
       platform,
       metadataLog,
-      publish: (_delta, _image, { timestamp }) => (this.#imageTime = timestamp),
+      publish: (delta, _image, { timestamp }) => {
+        this.#imageTime = timestamp;
+        for (const [id, name] of delta.deletedTopics) this.#topicNames.remember(id, name);
+      },
       snapshots: { metadataLog, triggers: snapshotTriggers(server), logger: platform.logger },
     });
     this.#readiness = new QuorumReadiness({
@@ -160,6 +171,8 @@ export class GatewayServer {
       leader: (): LeaderInfo => metadataLog.leader(),
       hasLiveLeader: () => metadataLog.health() && metadataLog.leader().leaderId !== undefined,
       change: (rpc, request, call) => callController({ clock, channel, waitFor }, rpc, request, call),
+      callHistory: createCallHistory(channel, clock),
+      topicNames: this.#topicNames,
       mutationQuota: createMutationQuota(server, clock, () => this.#follower.image),
       callBroker: (brokerId, rpc, request, call) =>
         this.#brokers.send({ image: this.#follower.image, brokerId }, rpc, request, call),

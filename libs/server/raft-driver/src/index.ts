@@ -28,7 +28,9 @@ export {
   type ActiveControllerChannel,
 } from './peers/active-controller-channel';
 export { createQuorumLeaderChannel, type QuorumLeaderChannel } from './peers/quorum-leader-channel';
+export { notRetained } from './peers/serve-history';
 export {
+  batchRecords,
   storedBatches,
   storedFiles,
   storedRecords,

@@ -18,6 +18,7 @@ import type { RaftDriverOptions } from './raft-driver-options';
 import { createRaftPump, type RaftPump } from './raft-pump';
 import type { RaftPumpOptions } from './raft-pump-options';
 import { createRaftService, type RaftService } from './peers/raft-service';
+import { serveHistory, type CommittedStorage } from './peers/serve-history';
 import { originHeaders } from './log/origin-headers';
 
 /** Default of the option `batchBytesMax` (Kafka's internal limit of the metadata log). */
@@ -63,6 +64,7 @@ class Driver implements RaftDriver {
   #stopping: Promise<void> | undefined;
   #lock: DiskLock | undefined;
   #log: PartitionLog | undefined;
+  #snapshots: OpenedMetadataLog['snapshots'] | undefined;
   #mark: CommittedMark | undefined;
   /**
    * Set while lost committed records are being fetched again. Meanwhile the node neither votes nor delivers records.
@@ -194,6 +196,7 @@ class Driver implements RaftDriver {
     };
     const opened = await openMetadataLog({ platform, dir, logConfig, mark, mayFetchAgain, onFailed });
     this.#log = opened.log;
+    this.#snapshots = opened.snapshots;
     if (mark !== undefined) checkQuorumStateIsCurrent(dir, restored, { mark, log: opened.log });
     if (opened.lost !== undefined) await beginPendingRepair(platform.disk, dir);
     if (mark === undefined && this.#options.persistsCommittedOffset === true)
@@ -286,7 +289,14 @@ class Driver implements RaftDriver {
     this.#lock?.release();
   }
 
+  #committedStorage(): CommittedStorage | undefined {
+    const [log, snapshots, highWatermark] = [this.#log, this.#snapshots, this.highWatermark()];
+    if (this.#phase !== 'running' || this.#repair !== undefined || highWatermark === undefined) return undefined;
+    return log && snapshots && { nodeId: this.nodeId, log, snapshots, highWatermark };
+  }
+
   #serve(serviceHost: NonNullable<RaftDriverOptions['serviceHost']>): RaftService {
+    serveHistory(serviceHost, () => this.#committedStorage());
     return createRaftService(serviceHost, {
       voterAccess: this.#options.voterAccess,
       // No pump can respond between the end of a repair and the start of the regular pump.

@@ -1,6 +1,6 @@
-import type { AclEntry } from '@milena/metadata';
 import { unreachable } from '@milena/model';
 import {
+  maskedAclEntry,
   znodeStat,
   type AccessCheck,
   type Reply,
@@ -60,11 +60,7 @@ function handleGetAcl(tree: ZnodeTree, { path }: RequestOf<'getAcl'>, { isAllowe
   if (znode === undefined) return NO_NODE;
   const isAdmin = isAllowed(znode.acl, 'admin');
   if (!isAdmin && !isAllowed(znode.acl, 'read')) return NO_AUTH;
-  return { kind: 'acl', acl: isAdmin ? znode.acl : znode.acl.map(masked), stat: znodeStat(znode) };
-}
-
-function masked(entry: AclEntry): AclEntry {
-  return entry.scheme === 'digest' ? { ...entry, id: entry.id.replace(/:.*$/s, ':x') } : entry;
+  return { kind: 'acl', acl: isAdmin ? znode.acl : znode.acl.map(maskedAclEntry), stat: znodeStat(znode) };
 }
 
 function handleWatchable(

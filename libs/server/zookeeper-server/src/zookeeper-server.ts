@@ -1,10 +1,12 @@
-import type { ZnodeEvent, ZnodesImage } from '@milena/metadata';
-import { invariant } from '@milena/model';
-import type { Platform, Timer, TraceContext } from '@milena/platform';
+import type { WatchPage, WatchQuery } from '@milena/cluster-protocol';
+import { noZnodes, type ZnodeEvent, type ZnodesImage } from '@milena/metadata';
+import { failure, invariant, success, type Result } from '@milena/model';
+import { TimeSlicer, type Platform, type Timer, type TraceContext } from '@milena/platform';
 import type { CallSeries, ControllerCalls, MetadataLog, SnapshotTriggers } from '@milena/raft-driver';
 import {
   notWhitelisted,
   WatchRegistry,
+  type AttachedSession,
   type ClientTree,
   type ServerRole,
   type ServerStatus,
@@ -16,6 +18,7 @@ import type { ClientChannel, ClientConnection } from './client-channel';
 import { FollowedTree } from './followed-tree';
 import { fourLetterResponse } from './four-letter-response';
 import { createFetchReadIndex } from './fetch-read-index';
+import { listWatches } from './list-watches';
 import { RequestStatistics } from './request-statistics';
 import type { AttachedClient } from './attached-client';
 import { needsAuthentication, UNAUTHENTICATED_WORDS, type SaslAuthentication } from './sasl-authentication';
@@ -34,6 +37,8 @@ const CHECK_INTERVAL_MS = 100;
 const HANDSHAKE_MS = 10_000;
 /** Time after the handshake within which a client must authenticate, if SASL is required. */
 const AUTHENTICATION_MS = 10_000;
+/** Scans of all watches that may be in progress at once. */
+const WATCH_SCANS_MAX = 4;
 
 export interface ZookeeperServerOptions {
   readonly platform: Pick<Platform, 'clock' | 'timers' | 'random' | 'logger' | 'tracer' | 'meter'>;
@@ -60,6 +65,7 @@ export class ZookeeperServer {
   #clusterId: string | undefined;
   #followed: FollowedTree | undefined;
   #timer: Timer | undefined;
+  #watchScanCount = 0;
 
   constructor(private readonly options: ZookeeperServerOptions) {
     const { platform, settings, metadataLog, controllerChannel, sha1 } = options;
@@ -136,6 +142,22 @@ export class ZookeeperServer {
       settings,
       serving: isServing ? { status, tree, watches: this.#watches } : undefined,
     });
+  }
+
+  /** Returns the address of each session's client, or an empty string if the client is not connected to this shim. */
+  clientAddresses(sessions: readonly AttachedSession[]): readonly string[] {
+    return sessions.map((session) => this.#clients.carrying(session)?.channel.remoteAddress ?? '');
+  }
+
+  /** Returns the first watches that match a query of the admin API. */
+  async listWatches(query: WatchQuery): Promise<Result<WatchPage>> {
+    if (this.#watchScanCount >= WATCH_SCANS_MAX)
+      return failure('THROTTLING_QUOTA_EXCEEDED', `this shim is already serving ${WATCH_SCANS_MAX} lists of watches`);
+    this.#watchScanCount += 1;
+    const watched = { watches: this.#watches, znodes: this.#followed?.tree.znodes ?? noZnodes };
+    const page = await listWatches(watched, query, new TimeSlicer(this.options.platform));
+    this.#watchScanCount -= 1;
+    return success(page);
   }
 
   /** Whether the shim follows a live quorum and has caught up with it. */

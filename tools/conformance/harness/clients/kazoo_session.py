@@ -49,6 +49,8 @@ def perform(command):
         return stat is not None, stat
     if op == "create":
         return client.create(path, b"x"), None
+    if op == "ephemeral":
+        return client.create(path, b"x", ephemeral=True), None
     if op == "set":
         return None, client.set(path, b"x")
     if op == "delete":

@@ -33,8 +33,8 @@ function call(address, path, message, { isCompressed = false } = {}) {
     session.on('error', reject);
     stream.on('response', onHeaders).on('trailers', onHeaders).on('error', reject);
     stream.on('close', () => reject(new Error(`${path} ended without a status`)));
-    // Health/Watch sends no status for as long as it watches.
-    stream.on('data', () => path.endsWith('/Watch') && resolve({ code: 0, message: '' }));
+    // A Watch method sends no status for as long as it watches.
+    stream.on('data', () => /\/Watch\w*$/.test(path) && resolve({ code: 0, message: '' }));
     stream.end(Buffer.concat([prefix, message]));
   }).finally(() => session.destroy());
 }
@@ -59,6 +59,20 @@ export async function adminMethods() {
   const services = [...registry].filter(({ typeName }) => typeName.startsWith(`${adminPackage}.`));
   const methods = services.flatMap((service) => (service.kind === 'service' ? service.methods : []));
   return new Map(methods.map((method) => [`${method.parent.name}/${method.name}`, method]));
+}
+
+/** The requests of MetadataService and ZnodeService, while the topic of 10,000 partitions exists. */
+function metadataRequests(admin) {
+  const page = 'page of 1,000';
+  const pageSize = 1_000;
+  return [
+    admin('MetadataService/ListMetadataRecords', `${page}, newest first`, { pageSize, newestFirst: true }),
+    admin('MetadataService/WatchMetadataRecords', 'from offset 0', { startOffset: '0' }),
+    admin('MetadataService/GetExplanation', 'topic of 10,000 partitions', { resource: 'topics/large' }),
+    admin('MetadataService/ListMetadataState', page, { pageSize }),
+    admin('ZnodeService/GetZnode', 'the root', { path: '/' }),
+    ...['ListZnodes', 'ListSessions', 'ListWatches'].map((name) => admin(`ZnodeService/${name}`, page, { pageSize })),
+  ];
 }
 
 /** Returns the requests, which must be sent in order. */
@@ -227,6 +241,7 @@ export function grpcRequests(cluster, methods) {
     admin('AclService/CreateAcl', 'name of 1,900 characters', { acl }),
     admin('AclService/ListAcls', page, { pageSize }),
     admin('AclService/DeleteAcl', 'name of 1,900 characters', { acl }),
+    ...metadataRequests(admin),
     admin('TopicService/DeleteTopic', all, { name }, manyLogs),
     betweenNodes(
       'ControllerService',

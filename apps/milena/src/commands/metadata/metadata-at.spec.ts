@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { OutputFormat } from '@milena/cli-runtime';
 import { encodeMetadataRecord } from '@milena/metadata';
-import { metadataAt } from '@milena/metadata-follower';
+import { metadataAt } from '@milena/metadata-history';
 import { offset, timestampMs } from '@milena/model';
 import { encodeBatch, encodeControlBatch } from '@milena/record-batch';
 import { commandOutcome } from '../../../test/command-outcome';
@@ -132,7 +132,7 @@ describe('the metadata at command', () => {
     expect(await at(`${FIRST - 1}`)).toEqual({
       code: 3,
       stdout: '',
-      message: 'the metadata log no longer reaches back to that point: it starts with a snapshot at offset 100',
+      message: 'the metadata log no longer reaches back to that point: its first retained offset is 100',
     });
     expect(await at(`${FIRST}`)).toEqual(reported('offset 99, epoch 2, 2026-11-22T07:00:00.000Z', 'old'));
     expect(await at(`${SECOND}`)).toEqual(reported('offset 100, epoch 2, 2026-11-22T07:00:10.000Z', 'new', 'old'));

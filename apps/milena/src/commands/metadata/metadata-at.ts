@@ -1,8 +1,7 @@
 import { CommandFailure, dataText, type OutputFormat } from '@milena/cli-runtime';
 import { imageRecords } from '@milena/metadata';
-import { metadataAt, type HistoryPoint, type MetadataMoment } from '@milena/metadata-follower';
+import { metadataAt, shownFields, type HistoryPoint, type MetadataMoment } from '@milena/metadata-history';
 import { logFailure } from './metadata-records';
-import { shownFields } from './shown-fields';
 import { storagePlatform } from '../storage/storage-platform';
 
 /**
@@ -21,7 +20,7 @@ export async function metadataAtCommand(point: string, path: string, options: { 
     return;
   }
   const { output } = options;
-  const records = Array.from(imageRecords(image), shownFields);
+  const records = Array.from(imageRecords(image), (record) => shownFields(record));
   process.stdout.write(await dataText(output, output === 'ndjson' ? records : { ...at, records }));
 }
 
@@ -37,7 +36,7 @@ function readMoment(point: HistoryPoint, path: string): MetadataMoment {
 const ISO_8601 = /^\d{4}-\d\d-\d\d(T\d\d:\d\d(:\d\d(\.\d+)?)?(Z|[+-]\d\d:\d\d)?)?$/;
 
 /** Parses an offset (up to 11 digits), milliseconds since the Unix epoch (12 to 15 digits) or an ISO 8601 time. */
-function parsePoint(text: string): HistoryPoint {
+export function parsePoint(text: string): HistoryPoint {
   if (/^\d{1,11}$/.test(text)) return { offset: Number(text) };
   const timestamp = /^\d{12,15}$/.test(text) ? Number(text) : ISO_8601.test(text) ? Date.parse(text) : NaN;
   if (!Number.isNaN(timestamp)) return { timestamp };

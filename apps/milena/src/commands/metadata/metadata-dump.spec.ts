@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { encodeMetadataRecord } from '@milena/metadata';
 import { offset, timestampMs } from '@milena/model';
 import { encodeBatch, encodeControlBatch } from '@milena/record-batch';
-import { metadataHistory } from '@milena/metadata-follower';
+import { metadataHistory } from '@milena/metadata-history';
 import { storagePlatform } from '../storage/storage-platform';
 
 describe('metadata dump', () => {

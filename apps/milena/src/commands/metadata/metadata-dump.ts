@@ -1,5 +1,5 @@
 import type { OutputFormat } from '@milena/cli-runtime';
-import { metadataHistory } from '@milena/metadata-follower';
+import { metadataHistory } from '@milena/metadata-history';
 import { logFailure, printRecord } from './metadata-records';
 import { storagePlatform } from '../storage/storage-platform';
 

@@ -1,8 +1,7 @@
 import { CommandFailure, dataText, type OutputFormat } from '@milena/cli-runtime';
 import { UnsupportedMetadataRecord } from '@milena/metadata';
 import { UnreadableMetadataLog } from '@milena/raft-driver';
-import type { HistoryRecord } from '@milena/metadata-follower';
-import { shownFields } from './shown-fields';
+import { shownFields, type HistoryRecord } from '@milena/metadata-history';
 
 /**
  * Runs `read` and converts metadata log errors to a CommandFailure: exit code 3 if the log is missing, 1 if it is

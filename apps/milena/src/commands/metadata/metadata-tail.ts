@@ -1,5 +1,5 @@
 import type { OutputFormat } from '@milena/cli-runtime';
-import { historyRecord, metadataHistory, type HistoryRecord } from '@milena/metadata-follower';
+import { historyRecord, metadataHistory, type HistoryRecord } from '@milena/metadata-history';
 import { storedBatches, storedFiles, type StoredFile } from '@milena/raft-driver';
 import type { Disk, Platform } from '@milena/platform';
 import { logFailure, printRecord } from './metadata-records';

@@ -9,10 +9,6 @@ const BOOTSTRAP_SERVER = '-b, --bootstrap-server <host:port>';
 const CALLS_GATEWAY = 'calls the admin gateway; use --admin-server';
 const ADDRESS_OPTIONS = { brokers: 'bootstrapServer', controllers: 'bootstrapController', gateways: 'adminServer' };
 
-const READS_METADATA_LOG =
-  'reads the metadata log from disk, and brokers do not serve that log to clients; ' +
-  'run it on the host of a controller or broker, with the log directory as its path';
-
 /** Why a command cannot use `-b`, and what to use instead, by the name of the command or of its group. */
 const LOCAL_COMMANDS: Readonly<Record<string, string>> = {
   dev: 'starts a cluster of its own; use --any-port if the default ports are taken',
@@ -23,8 +19,6 @@ const LOCAL_COMMANDS: Readonly<Record<string, string>> = {
   audit: 'reads audit log files; run it on the host of the node, or on copies of the files',
   storage: 'works on local log directories; for a running cluster use milena broker describe or quorum describe',
   'quorum recover': 'rewrites the files of a stopped controller; run it on the host of that controller, with --config',
-  metadata: READS_METADATA_LOG,
-  why: READS_METADATA_LOG,
   completion: 'only prints a script; completion uses the -b of the command line that you are typing',
 };
 
@@ -89,6 +83,8 @@ export function prepareConnections(command: Command, context: ProgramContext, pa
 }
 
 async function setConnection(command: Command, { environment }: ProgramContext): Promise<void> {
+  // A command that was given a metadata log on disk must work whatever the environment and the profile contain.
+  if (command.args[command.registeredArguments.findIndex((each) => each.name() === 'log')] !== undefined) return;
   const { resolveConnection } = await import('../connection/resolve-connection.js');
   const nodes = hasOption(command, '--bootstrap-controller') ? 'controllers' : 'brokers';
   const target = connectsToGateway(command) ? 'gateways' : nodes;

@@ -29,3 +29,8 @@ export function writeAcl(writer: ByteWriter, acl: readonly AclEntry[]): void {
     writeText(writer, id);
   });
 }
+
+/** Replaces the password hash of a `digest` entry by `x`, as ZooKeeper does for a client without the admin permission. */
+export function maskedAclEntry(entry: AclEntry): AclEntry {
+  return entry.scheme === 'digest' ? { ...entry, id: entry.id.replace(/:.*$/s, ':x') } : entry;
+}

@@ -71,6 +71,14 @@ export class WatchRegistry<Watcher> {
     for (const watcher of this.#bytes.keys()) yield [watcher, distinct(tables.map((table) => table.paths(watcher)))];
   }
 
+  /** Lazily lists every watch. The registry may change between two steps. */
+  *all(): Iterable<{ readonly path: string; readonly kind: WatchKind; readonly watcher: Watcher }> {
+    for (const kind of kindsOf('any')) {
+      for (const [path, watchers] of this.#tables[kind].byPath)
+        for (const watcher of watchers) yield { path, kind, watcher };
+    }
+  }
+
   /** Registers a watch, unless it already exists. Returns false if it would exceed a memory limit. */
   tryAdd(watcher: Watcher, kind: WatchKind, path: string): boolean {
     const table = this.#tables[kind];

@@ -44,6 +44,9 @@ const PERMISSIONS: ReadonlyMap<string, Permission> = new Map([
   // A page token reveals the last name of its page, so a caller who may see only some groups cannot list groups.
   ...all('ListGroups ListReplicaLogs ListReassignments ListAcls', cluster('DESCRIBE')),
   ...all('UpdateFeature AddVoter RemoveVoter UnregisterBroker CreateAcl DeleteAcl', cluster('ALTER')),
+  // The handlers also filter records by the ACLs of their resources, and znodes by their own ACLs.
+  ...all('ListMetadataRecords WatchMetadataRecords GetExplanation ListMetadataState', cluster('DESCRIBE')),
+  ...all('GetZnode ListZnodes ListSessions ListWatches', cluster('DESCRIBE')),
   ...all('ReassignPartitions CancelReassignments ElectLeaders', cluster('ALTER')),
   ...all('ListNodes GetNode', cluster('DESCRIBE')),
   ...all('SetLogLevel', cluster('ALTER_CONFIGS')),

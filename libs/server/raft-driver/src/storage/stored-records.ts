@@ -14,7 +14,7 @@ import {
   decodeRecords,
   readBatchHeader,
   verifyCrc,
-  type BatchHeader,
+  type BatchView,
   type ControlRecord,
   type UnknownControlRecord,
 } from '@milena/record-batch';
@@ -131,8 +131,7 @@ export function* storedBatches(disk: Disk, file: StoredFile, from = 0, start = 0
       if (header.lastOffset < from) continue;
       const bytes = Buffer.alloc(header.sizeInBytes);
       opened.pread(bytes, position - header.sizeInBytes);
-      if (!verifyCrc(bytes)) throw new MalformedInput(`the batch at offset ${header.baseOffset} fails its CRC`);
-      yield { records: recordsOf(header, bytes, file), position };
+      yield { records: batchRecords({ header, bytes }, file.snapshot), position };
     }
   } catch (cause) {
     if (!(cause instanceof MalformedInput)) throw cause;
@@ -142,15 +141,20 @@ export function* storedBatches(disk: Disk, file: StoredFile, from = 0, start = 0
   }
 }
 
-function recordsOf(header: BatchHeader, bytes: Buffer, { snapshot }: StoredFile): readonly StoredRecord[] {
-  return decodeRecords(bytes).map((record) => {
+/** Verifies and splits a batch of the metadata log, or of `snapshot`. Throws MalformedInput. */
+export function batchRecords({ header, bytes }: BatchView, snapshot?: OffsetAndEpoch): readonly StoredRecord[] {
+  if (!verifyCrc(bytes)) throw new MalformedInput(`the batch at offset ${header.baseOffset} fails its CRC`);
+  const records = decodeRecords(bytes);
+  // Only the first record carries the trace of the batch.
+  const trace = traceOf(records[0]?.headers ?? []);
+  return records.map((record) => {
     return {
       offset: record.offset,
       batchOffset: header.baseOffset,
       epoch: header.partitionLeaderEpoch,
       timestamp: record.timestamp,
       content: header.isControl ? decodeControlRecord(record) : (record.value ?? Buffer.alloc(0)),
-      ...traceOf(record.headers),
+      ...trace,
       ...(snapshot === undefined ? {} : { snapshot }),
     };
   });

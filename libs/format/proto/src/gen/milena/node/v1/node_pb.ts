@@ -6,13 +6,15 @@
 
 import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
+import type { ListShimClientsRequestSchema, ListShimClientsResponseSchema, ListShimWatchesRequestSchema, ListShimWatchesResponseSchema } from "./shim_pb";
+import { file_milena_node_v1_shim } from "./shim_pb";
 import type { Message } from "@bufbuild/protobuf";
 
 /**
  * Describes the file milena/node/v1/node.proto.
  */
 export const file_milena_node_v1_node: GenFile = /*@__PURE__*/
-  fileDesc("ChltaWxlbmEvbm9kZS92MS9ub2RlLnByb3RvEg5taWxlbmEubm9kZS52MSIQCg5HZXROb2RlUmVxdWVzdCJ+Cg9HZXROb2RlUmVzcG9uc2USDwoHbm9kZV9pZBgBIAEoBRINCgVyb2xlcxgCIAMoCRIPCgd2ZXJzaW9uGAMgASgJEhUKDXN0YXJ0X3RpbWVfbXMYBCABKAMSEAoIaG9zdG5hbWUYBSABKAkSEQoJbG9nX2xldmVsGAYgASgJIjoKElNldExvZ0xldmVsUmVxdWVzdBIRCglsb2dfbGV2ZWwYASABKAkSEQoJcHJpbmNpcGFsGAIgASgJIjEKE1NldExvZ0xldmVsUmVzcG9uc2USGgoScHJldmlvdXNfbG9nX2xldmVsGAEgASgJMrEBCgtOb2RlU2VydmljZRJKCgdHZXROb2RlEh4ubWlsZW5hLm5vZGUudjEuR2V0Tm9kZVJlcXVlc3QaHy5taWxlbmEubm9kZS52MS5HZXROb2RlUmVzcG9uc2USVgoLU2V0TG9nTGV2ZWwSIi5taWxlbmEubm9kZS52MS5TZXRMb2dMZXZlbFJlcXVlc3QaIy5taWxlbmEubm9kZS52MS5TZXRMb2dMZXZlbFJlc3BvbnNlYgZwcm90bzM");
+  fileDesc("ChltaWxlbmEvbm9kZS92MS9ub2RlLnByb3RvEg5taWxlbmEubm9kZS52MSIQCg5HZXROb2RlUmVxdWVzdCJ+Cg9HZXROb2RlUmVzcG9uc2USDwoHbm9kZV9pZBgBIAEoBRINCgVyb2xlcxgCIAMoCRIPCgd2ZXJzaW9uGAMgASgJEhUKDXN0YXJ0X3RpbWVfbXMYBCABKAMSEAoIaG9zdG5hbWUYBSABKAkSEQoJbG9nX2xldmVsGAYgASgJIjoKElNldExvZ0xldmVsUmVxdWVzdBIRCglsb2dfbGV2ZWwYASABKAkSEQoJcHJpbmNpcGFsGAIgASgJIjEKE1NldExvZ0xldmVsUmVzcG9uc2USGgoScHJldmlvdXNfbG9nX2xldmVsGAEgASgJMvkCCgtOb2RlU2VydmljZRJKCgdHZXROb2RlEh4ubWlsZW5hLm5vZGUudjEuR2V0Tm9kZVJlcXVlc3QaHy5taWxlbmEubm9kZS52MS5HZXROb2RlUmVzcG9uc2USYgoPTGlzdFNoaW1DbGllbnRzEiYubWlsZW5hLm5vZGUudjEuTGlzdFNoaW1DbGllbnRzUmVxdWVzdBonLm1pbGVuYS5ub2RlLnYxLkxpc3RTaGltQ2xpZW50c1Jlc3BvbnNlEmIKD0xpc3RTaGltV2F0Y2hlcxImLm1pbGVuYS5ub2RlLnYxLkxpc3RTaGltV2F0Y2hlc1JlcXVlc3QaJy5taWxlbmEubm9kZS52MS5MaXN0U2hpbVdhdGNoZXNSZXNwb25zZRJWCgtTZXRMb2dMZXZlbBIiLm1pbGVuYS5ub2RlLnYxLlNldExvZ0xldmVsUmVxdWVzdBojLm1pbGVuYS5ub2RlLnYxLlNldExvZ0xldmVsUmVzcG9uc2ViBnByb3RvMw", [file_milena_node_v1_shim]);
 
 /**
  * Request for the identity of a node.
@@ -150,6 +152,26 @@ export const NodeService: GenService<{
     methodKind: "unary";
     input: typeof GetNodeRequestSchema;
     output: typeof GetNodeResponseSchema;
+  },
+  /**
+   * Returns the addresses of the clients that are connected to a ZooKeeper shim.
+   *
+   * @generated from rpc milena.node.v1.NodeService.ListShimClients
+   */
+  listShimClients: {
+    methodKind: "unary";
+    input: typeof ListShimClientsRequestSchema;
+    output: typeof ListShimClientsResponseSchema;
+  },
+  /**
+   * Returns one page of the watches of a ZooKeeper shim.
+   *
+   * @generated from rpc milena.node.v1.NodeService.ListShimWatches
+   */
+  listShimWatches: {
+    methodKind: "unary";
+    input: typeof ListShimWatchesRequestSchema;
+    output: typeof ListShimWatchesResponseSchema;
   },
   /**
    * Changes the log level of the node until it restarts.

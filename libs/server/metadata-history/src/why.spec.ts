@@ -1,7 +1,8 @@
 import type { MetadataRecord } from '@milena/metadata';
 import { offset } from '@milena/model';
-import type { HistoryRecord } from './metadata-history';
-import { why, type WhySubject } from './why';
+import type { HistoryRecord } from './history-record';
+import type { HistorySubject } from './history-subject';
+import { Explanation, why } from './why';
 
 const OLD = 'AAAAAAAAAAAAAAAAAAAAAQ';
 const NEW = 'AAAAAAAAAAAAAAAAAAAAAg';
@@ -63,7 +64,7 @@ const HISTORY = history(
   { records: [{ type: 'ClearElrRecord' }] },
 );
 
-const chain = (subject: WhySubject) => why(subject, () => HISTORY).map(({ offset: at, role }) => `${at} ${role}`);
+const chain = (subject: HistorySubject) => why(subject, HISTORY).map(({ offset: at, role }) => `${at} ${role}`);
 
 it('explains a partition since its topic was last created, with the broker changes that caused its changes', () => {
   expect(chain({ kind: 'partition', topic: 'orders', partition: 0 })).toEqual([
@@ -88,6 +89,13 @@ it('returns nothing for a subject that never existed', () => {
   expect(chain({ kind: 'partition', topic: 'orders', partition: 7 })).toEqual([]);
 });
 
+it('retains only the newest links, and reports that it dropped some', () => {
+  const explanation = new Explanation({ kind: 'partition', topic: 'orders', partition: 0 }, 2);
+  for (const each of HISTORY) explanation.add(each);
+  const { links, isTruncated } = explanation.finish();
+  expect([links.map(({ offset: at }) => at), isTruncated]).toEqual([[11, 13], true]);
+});
+
 describe('explaining a znode', () => {
   const lock = '/locks/one';
   const made = (path: string, sessionId: number): MetadataRecord => ({
@@ -105,7 +113,7 @@ describe('explaining a znode', () => {
   it('includes the end of the session that owned it, and of no other session', () => {
     const records = [made(lock, 7), deleted, end(7), made(lock, 8), made('/locks/two', 9), end(9), end(8)];
     const log = history(...records.map((record) => ({ records: [record] })));
-    const chain = why({ kind: 'znode', path: lock }, () => log);
+    const chain = why({ kind: 'znode', path: lock }, log);
     expect(chain.map(({ offset: at }) => at)).toEqual([0, 1, 3, 6]);
   });
 });

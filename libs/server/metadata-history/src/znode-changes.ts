@@ -4,10 +4,10 @@ import type { MetadataRecord } from '@milena/metadata';
  * Returns a stateful predicate, to be called for each record in log order: whether the record created, modified or
  * deleted the znode, or ended the session that owned it.
  */
-export function znodeChanges(path: string): (record: MetadataRecord | undefined) => boolean {
+export function znodeChanges(path: string): (record: MetadataRecord) => boolean {
   let ownerId: number | undefined;
   return (record) => {
-    switch (record?.type) {
+    switch (record.type) {
       case 'ZnodeRecord':
         if (record.path !== path) return false;
         ownerId = record.lifetime.sessionId;

@@ -1,0 +1,34 @@
+import { timestampMs, type Timestamp } from '@bufbuild/protobuf/wkt';
+import type { ControllerHistory } from '@milena/metadata-history';
+import { success, type Result } from '@milena/model';
+import { invalidField } from '../invalid-field';
+
+/** A oneof of a request that holds an offset or a time. */
+interface Position {
+  readonly case: string | undefined;
+  readonly value?: bigint | Timestamp | undefined;
+}
+
+/** The seconds of the last valid google.protobuf.Timestamp, in the year 9999. */
+const SECONDS_MAX = 253_402_300_799n;
+
+/**
+ * Resolves a position to an offset; undefined if it is unset. A time resolves to the first record that was written at
+ * least `afterMs` later, or to the high watermark.
+ */
+export async function offsetOf(
+  history: ControllerHistory,
+  { case: name = '', value }: Position,
+  afterMs = 0,
+): Promise<Result<number | undefined>> {
+  if (value === undefined) return success(undefined);
+  const field = name.replace(/[A-Z]/, (letter) => `_${letter.toLowerCase()}`);
+  if (typeof value === 'bigint') {
+    if (value < 0n) return invalidField(field, 'must not be negative');
+    return success(Math.min(Number(value), Number.MAX_SAFE_INTEGER - 1));
+  }
+  if (value.seconds < 0n || value.seconds > SECONDS_MAX || value.nanos < 0)
+    return invalidField(field, 'must be a time from 1970 to 9999');
+  const retained = await history.describe(timestampMs(value) + afterMs);
+  return retained.ok ? success(retained.value.offsetAtTime) : retained;
+}

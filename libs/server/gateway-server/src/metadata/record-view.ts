@@ -1,0 +1,114 @@
+import { create, type JsonObject } from '@bufbuild/protobuf';
+import { METADATA_RECORD_IDS } from '@milena/metadata';
+import {
+  isAbout,
+  recordSummary,
+  shownFields,
+  topicOf,
+  znodePaths,
+  type HistoryRecord,
+  type HistorySubject,
+} from '@milena/metadata-history';
+import { failure, success, type Result } from '@milena/model';
+import { MetadataLogRecordSchema, type MetadataLogRecord } from '@milena/proto';
+import { isPathVisible } from '@milena/zookeeper';
+import type { AdminCall } from '../admin-method';
+import type { GatewayContext } from '../gateway-context';
+import { invalidField } from '../invalid-field';
+import { timestampMessage } from '../timestamp';
+import { znodeViewer } from '../znodes/znode-viewer';
+import { parseSubject } from './parse-subject';
+import { READ_LOG, recordAction, subjectAction } from './record-access';
+
+const TYPES: readonly string[] = [...Object.keys(METADATA_RECORD_IDS), 'leader-change', 'voters', 'kraft-version'];
+const FIELDS_BYTES_MAX = 256 * 1024;
+/** JSON bytes after which a page is full. A Struct takes up to 2.5 times as much, and clients accept 4 MiB. */
+const PAGE_BYTES_MAX = 1024 * 1024;
+
+/** The fields of a request that select records. */
+interface SelectionFields {
+  readonly types?: readonly string[];
+  readonly resource: string;
+}
+
+/** Selects the records that a caller requested and may see, and collects them as messages. */
+export class RecordView {
+  #messages: MetadataLogRecord[] = [];
+  #bytes = 0;
+
+  private constructor(
+    private readonly context: GatewayContext,
+    private readonly call: AdminCall,
+    private readonly types: ReadonlySet<string>,
+    readonly subject: HistorySubject | undefined,
+  ) {}
+
+  /** Validates and authorizes the selection of a request. */
+  static of(context: GatewayContext, { types = [], resource }: SelectionFields, call: AdminCall): Result<RecordView> {
+    if (!types.every((type) => TYPES.includes(type))) return invalidField('types', `must be among ${TYPES.join(', ')}`);
+    const parsed = resource === '' ? success(undefined) : parseSubject(resource);
+    if (!parsed.ok) return parsed;
+    const { access, principal } = call;
+    const denial = parsed.value && !access.may(...READ_LOG) ? access.denial(...subjectAction(parsed.value)) : undefined;
+    if (denial !== undefined)
+      return failure(denial, `${principal} is not authorized to read the history of ${resource}`);
+    const selected = types.length > 0 ? types : TYPES.filter((type) => type !== 'NoOpRecord');
+    return success(new RecordView(context, call, new Set(selected), parsed.value));
+  }
+
+  /** Notes the name of the topic that a record creates, which later records refer to by id. */
+  learn({ record }: HistoryRecord): void {
+    if (record?.type === 'TopicRecord') this.context.topicNames.remember(record.topicId, record.name);
+  }
+
+  /** Adds a record if it is selected and visible. Returns false, without adding it, if the page is full. */
+  offer(each: HistoryRecord, pageSize: number): boolean {
+    const { record } = each;
+    const { topicNames } = this.context;
+    this.learn(each);
+    if (!this.types.has(each.type)) return true;
+    if (this.subject !== undefined && !(record && isAbout(record, this.subject, topicNames.nameOf))) return true;
+    return !this.isVisible(each) || this.tryAdd(each, pageSize);
+  }
+
+  /** Whether the caller may see a record. */
+  isVisible({ record }: HistoryRecord): boolean {
+    if (record === undefined) return true;
+    const { context, call } = this;
+    if (!call.access.may(...recordAction(record, context.topicNames.nameOf)) && !call.access.may(...READ_LOG))
+      return false;
+    const paths = znodePaths(record);
+    if (paths.length === 0) return true;
+    const [metadata, viewer] = [context.metadata(), znodeViewer(context, call)];
+    return metadata.ok && paths.every((path) => isPathVisible(metadata.value.image.znodes, path, viewer));
+  }
+
+  /** Adds a record regardless of the selection. Returns false, without adding it, if the page is full. */
+  tryAdd(each: HistoryRecord, pageSize: number): boolean {
+    if (this.#messages.length >= pageSize || this.#bytes >= PAGE_BYTES_MAX) return false;
+    const { nameOf } = this.context.topicNames;
+    const json = JSON.stringify(shownFields(each.fields, { hidesData: true }));
+    const bytes = Buffer.byteLength(json);
+    const message = create(MetadataLogRecordSchema, {
+      offset: BigInt(each.offset),
+      epoch: each.epoch,
+      time: timestampMessage(each.timestamp),
+      type: each.type,
+      summary: recordSummary(each, nameOf),
+      ...(bytes > FIELDS_BYTES_MAX ? {} : { fields: JSON.parse(json) as JsonObject }),
+      topic: (each.record && topicOf(each.record, nameOf)) ?? '',
+      traceId: each.traceparent?.split('-')[1] ?? '',
+      fromSnapshot: each.snapshot !== undefined,
+    });
+    this.#bytes += Buffer.byteLength(message.summary) + (message.fields === undefined ? 0 : bytes);
+    this.#messages.push(message);
+    return true;
+  }
+
+  /** Returns the collected messages, and starts a new page. */
+  take(): MetadataLogRecord[] {
+    const messages = this.#messages;
+    [this.#messages, this.#bytes] = [[], 0];
+    return messages;
+  }
+}

@@ -1,0 +1,101 @@
+import { listShimClientsRpc, listShimWatchesRpc, watchKey, type Rpc } from '@milena/cluster-protocol';
+import { success } from '@milena/model';
+import type { ZnodeService } from '@milena/proto';
+import { clientSessionId, isPathVisible, isZnodePath, sessionIdText } from '@milena/zookeeper';
+import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
+import type { GatewayContext } from '../gateway-context';
+import { invalidField } from '../invalid-field';
+import { pageOf, requestedPage } from '../paging';
+import { nodeName } from '../resource-name';
+import { znodeViewer } from './znode-viewer';
+
+const EPHEMERALS_MAX = 100;
+/** Characters of all paths on a page of sessions, which keep the response below 4 MiB. */
+const PATH_CHARACTERS_MAX = 1024 * 1024;
+
+/** Calls every running shim in parallel. A controller that does not respond may hide the shims attached to it. */
+async function callShims<Request, Response>(
+  { nodes }: GatewayContext,
+  rpc: Rpc<Request, Response>,
+  request: Request,
+  call: AdminCall,
+) {
+  const listing = await nodes.list(call);
+  const shims = listing.nodes.filter(({ roles }) => roles.includes('zookeeper'));
+  const results = await Promise.all(
+    shims.map(async ({ nodeId }) => ({ shim: nodeName(nodeId), result: await nodes.call(nodeId, rpc, request, call) })),
+  );
+  const silent = listing.unreachable.filter(({ roles }) => roles.includes('zookeeper') || roles.includes('controller'));
+  return {
+    responses: results.flatMap(({ shim, result }) => (result.ok ? [{ shim, value: result.value }] : [])),
+    unreachable: [
+      ...silent.map(({ nodeId }) => nodeName(nodeId)),
+      ...results.flatMap(({ shim, result }) => (result.ok ? [] : [shim])),
+    ],
+  };
+}
+
+/** ListSessions: the sessions of the metadata log, with the connections that the shims report. */
+export async function listSessions(
+  context: GatewayContext,
+  request: AdminRequest<typeof ZnodeService, 'listSessions'>,
+  call: AdminCall,
+): AdminResponse<typeof ZnodeService, 'listSessions'> {
+  const page = requestedPage(request, 'sessions', (key) => /^\d{1,15}$/.test(key));
+  if (!page.ok) return page;
+  const metadata = await context.read(request, call);
+  if (!metadata.ok) return metadata;
+  const { znodes } = metadata.value.image;
+  const after = Number(page.value.after ?? -1);
+  const later = [...znodes.sessions()].filter(({ id }) => id > after).sort((left, right) => left.id - right.id);
+  const { items, nextPageToken } = pageOf(later, page.value, ({ id }) => `${id}`);
+  const attached = items.map(({ id, attachment }) => ({ sessionId: id, attachment }));
+  const { responses, unreachable } = await callShims(context, listShimClientsRpc, attached, call);
+  const viewer = znodeViewer(context, call);
+  const sessions = items.map(({ id, timeoutMs, ephemerals }, index) => {
+    const connected = responses.find(({ value }) => Boolean(value[index]));
+    let budget = PATH_CHARACTERS_MAX / items.length;
+    const paths = [...ephemerals.toSeq().take(EPHEMERALS_MAX)].filter((path) => isPathVisible(znodes, path, viewer));
+    return {
+      id: sessionIdText(clientSessionId(id)),
+      timeoutMs,
+      ephemeralCount: ephemerals.size,
+      ephemeralPaths: paths.sort().filter((path) => (budget -= path.length) >= 0),
+      shim: connected?.shim ?? '',
+      clientAddress: connected?.value[index] ?? '',
+    };
+  });
+  return success({ sessions, nextPageToken, unreachable });
+}
+
+/** ListWatches: merges the first watches of every shim. The shims filter, so no page token reveals a hidden path. */
+export async function listWatches(
+  context: GatewayContext,
+  request: AdminRequest<typeof ZnodeService, 'listWatches'>,
+  call: AdminCall,
+): AdminResponse<typeof ZnodeService, 'listWatches'> {
+  const path = request.path || '/';
+  if (!isZnodePath(path)) return invalidField('path', 'must be an absolute znode path, e.g. /locks');
+  if (!/^(0x[\da-f]{1,16})?$/i.test(request.sessionId))
+    return invalidField('session_id', 'must be hexadecimal, e.g. 0x10000000000002a');
+  const sessionId = request.sessionId && sessionIdText(BigInt(request.sessionId));
+  const page = requestedPage(request, `watches ${sessionId} ${path}`);
+  if (!page.ok) return page;
+  const metadata = context.metadata();
+  if (!metadata.ok) return metadata;
+  const { size, after = '' } = page.value;
+  const query = { path, sessionId, after, countMax: size, ...znodeViewer(context, call) };
+  const { responses, unreachable } = await callShims(context, listShimWatchesRpc, query, call);
+  // Beyond the last watch of a shim that has more, the merged list would have gaps.
+  const [horizon] = responses
+    .flatMap(({ value }) => (value.hasMore ? value.watches.slice(-1).map(watchKey) : []))
+    .sort();
+  const merged = responses
+    .flatMap(({ shim, value }) => value.watches.map((watch) => ({ key: watchKey(watch), watch: { ...watch, shim } })))
+    .filter(({ key }) => horizon === undefined || key <= horizon)
+    .sort((left, right) => (left.key < right.key ? -1 : 1));
+  const shown = merged.slice(0, size);
+  const last = horizon !== undefined || merged.length > size ? shown.at(-1) : undefined;
+  const nextPageToken = last === undefined ? '' : page.value.tokenAfter(last.key);
+  return success({ watches: shown.map(({ watch }) => watch), nextPageToken, unreachable });
+}

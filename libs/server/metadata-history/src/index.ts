@@ -1,0 +1,7 @@
+export { ControllerHistory } from './controller-history';
+export { historyRecord, metadataHistory, type HistoryRecord } from './history-record';
+export { isAbout, topicOf, znodePaths, type HistorySubject, type TopicNameOf } from './history-subject';
+export { metadataAt, Replay, type HistoryPoint, type MetadataMoment } from './metadata-at';
+export { recordSummary } from './record-summary';
+export { shownFields } from './shown-fields';
+export { Explanation, why, type WhyLink } from './why';

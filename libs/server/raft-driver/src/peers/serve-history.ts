@@ -1,0 +1,80 @@
+import {
+  describeHistoryRpc,
+  readHistoryRpc,
+  readHistorySnapshotRpc,
+  type RetainedHistory,
+  type Rpc,
+} from '@milena/cluster-protocol';
+import type { PartitionLog } from '@milena/log-store';
+import { failure, offset, success, timestampMs, type Offset, type Result } from '@milena/model';
+import { DiskError, type ServiceHost } from '@milena/platform';
+import type { SnapshotStore } from '../snapshots/snapshot-store';
+
+/** Size of one read, which blocks the controller's event loop. A larger batch is read in one piece. */
+const READ_BYTES_MAX = 256 * 1024;
+
+/** The storage of a running voter. */
+export interface CommittedStorage {
+  readonly nodeId: number;
+  readonly log: PartitionLog;
+  readonly snapshots: SnapshotStore;
+  readonly highWatermark: Offset;
+}
+
+/** The error for an offset of the metadata log that retention has deleted. */
+export function notRetained(startOffset: number): ReturnType<typeof failure> {
+  return failure(
+    'OFFSET_OUT_OF_RANGE',
+    `the metadata log no longer reaches back to that point: its first retained offset is ${startOffset}`,
+    { about: { first_retained_offset: `${startOffset}` } },
+  );
+}
+
+/** Registers HistoryService. `storage` returns undefined while the voter does not know what is committed. */
+export function serveHistory(host: ServiceHost, storage: () => CommittedStorage | undefined): void {
+  function serve<Request, Response>(
+    rpc: Rpc<Request, Response>,
+    handle: (request: Request, committed: CommittedStorage) => Result<Response>,
+  ): void {
+    host.unary(rpc.method, (bytes) => {
+      const committed = storage();
+      const response =
+        committed === undefined
+          ? failure('NOT_CONTROLLER', 'this controller does not know the high watermark yet')
+          : handle(rpc.decodeRequest(bytes), committed);
+      return Promise.resolve(response.ok ? success(rpc.encodeResponse(response.value)) : response);
+    });
+  }
+  serve(describeHistoryRpc, describeHistory);
+  serve(readHistoryRpc, (from, { log, highWatermark }): Result<Uint8Array> => {
+    if (from < log.logStartOffset) return notRetained(log.logStartOffset);
+    if (from >= highWatermark) return success(Buffer.alloc(0));
+    const read = log.read({ from, upTo: highWatermark, maxBytes: READ_BYTES_MAX, minOneBatch: true });
+    return read.ok ? success(read.value.records) : read;
+  });
+  serve(readHistorySnapshotRpc, ({ id, position }, { snapshots, nodeId }) => {
+    const name = `the snapshot at offset ${id.offset}`;
+    if (!snapshots.has(id)) return failure('SNAPSHOT_NOT_FOUND', `controller ${nodeId} does not have ${name}; retry`);
+    try {
+      return success({ chunk: snapshots.read(id, position, READ_BYTES_MAX), nodeId });
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      return failure('KAFKA_STORAGE_ERROR', `controller ${nodeId} failed to read ${name}: ${error.code}`);
+    }
+  });
+}
+
+function describeHistory(
+  timeMs: number | undefined,
+  { log, snapshots, highWatermark }: CommittedStorage,
+): Result<RetainedHistory> {
+  const found = timeMs === undefined ? success(undefined) : log.offsetForTimestamp(timestampMs(timeMs));
+  if (!found.ok) return found;
+  return success({
+    startOffset: log.logStartOffset,
+    endOffset: highWatermark,
+    sizeInBytes: log.sizeInBytes,
+    snapshots: snapshots.ids.filter((id) => id.offset >= log.logStartOffset && id.offset <= highWatermark),
+    offsetAtTime: offset(Math.min(found.value?.offset ?? highWatermark, highWatermark)),
+  });
+}
