@@ -43,6 +43,8 @@ export interface Layout {
   readonly brokers: readonly Broker[];
   /** The brokers that may get replicas. */
   readonly open: readonly Broker[];
+  /** The racks of the open brokers. */
+  readonly racks: readonly number[];
   readonly topics: readonly Topic[];
   readonly loadBefore: ReadonlyMap<Broker, Load>;
   readonly budget: StepBudget;

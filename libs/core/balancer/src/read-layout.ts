@@ -43,7 +43,8 @@ export function* readLayout(request: PlanRequest): Steps<Layout> {
   }
   const brokers = [...byId.values()].sort((left, right) => left.id - right.id);
   const loadBefore = new Map(brokers.map((broker) => [broker, loadOf(broker)]));
-  return { brokers, open: brokers.filter(({ state }) => state === 'open'), topics, loadBefore, budget };
+  const open = brokers.filter(({ state }) => state === 'open');
+  return { brokers, open, racks: [...new Set(open.map(({ rack }) => rack))], topics, loadBefore, budget };
 }
 
 function stateOf(broker: BrokerRegistration | undefined, request: PlanRequest): BrokerState {

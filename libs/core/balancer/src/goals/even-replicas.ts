@@ -2,6 +2,7 @@ import {
   canMove,
   keepsTopicEven,
   moveReplica,
+  rackCount,
   topicCount,
   type Broker,
   type Layout,
@@ -34,17 +35,23 @@ export function* evenTotals(layout: Layout, scope: Scope): Steps<boolean> {
 }
 
 function* replicaTransfers(
-  { budget }: Layout,
+  { budget, racks }: Layout,
   topics: readonly Topic[],
   scope: Scope,
   allows: (partition: Partition, from: Broker, to: Broker) => boolean,
 ): Steps<Omit<Counted, 'countOf'>> {
   // A replica that exists only in the plan is tried first, because sending it elsewhere adds no move.
-  const planned = new Candidates(budget);
-  const existing = new Candidates(budget);
+  const planned = { inRack: new Candidates(budget), anywhere: new Candidates(budget) };
+  const existing = { inRack: new Candidates(budget), anywhere: new Candidates(budget) };
+  const sameRackOrder = [planned.inRack, planned.anywhere, existing.inRack, existing.anywhere];
+  const otherRackOrder = [planned.anywhere, existing.anywhere];
   const add = (broker: Broker, partition: Partition): void => {
-    if (!partition.from.includes(broker.id)) planned.add(broker, partition);
-    else if (scope === 'all') existing.add(broker, partition);
+    const isPlanned = !partition.from.includes(broker.id);
+    if (!isPlanned && scope === 'planned') return;
+    // With three racks and three replicas, no replica can leave its rack. A search must not look at them all to learn that.
+    const here = rackCount(partition.replicas, broker.rack);
+    const isBound = racks.every((rack) => rackCount(partition.replicas, rack) === here);
+    (isPlanned ? planned : existing)[isBound ? 'inRack' : 'anywhere'].add(broker, partition);
   };
   for (const { partitions } of topics) {
     for (const partition of partitions) {
@@ -55,7 +62,11 @@ function* replicaTransfers(
   return {
     find(from, to) {
       const suits = (partition: Partition): boolean => allows(partition, from, to);
-      return planned.find(from, suits) ?? existing.find(from, suits);
+      for (const candidates of from.rack === to.rack ? sameRackOrder : otherRackOrder) {
+        const found = candidates.find(from, suits);
+        if (found !== undefined) return found;
+      }
+      return undefined;
     },
     transfer(partition, from, to) {
       moveReplica(partition, from, to);
