@@ -5,8 +5,6 @@ import type { DecommissionOptions } from './decommission';
 import type { MaintenanceOptions } from './maintenance';
 import type { ReplicationFactorOptions } from './set-replication-factor';
 
-const LIMITS = ['throttle', 'maxMoves'];
-
 /** The commands that move replicas and leaderships. */
 export function addBalancingCommands(program: Command): void {
   addBalance(commandGroup(program, 'cluster'));
@@ -52,7 +50,15 @@ function addDecommission(broker: Command): void {
   })
     .argument('<broker...>', 'Broker ids', (text, before: number[] | undefined) => [...(before ?? []), nodeId(text)])
     .option('--wait', 'Show the progress until the brokers can be stopped')
-    .addOption(new Option('--undo', 'Undo a running or completed decommission').conflicts(['wait', ...LIMITS]));
+    .option('--allow-rack-loss', 'Accept that partitions span fewer racks afterwards')
+    .addOption(
+      new Option('--undo', 'Undo a running or completed decommission').conflicts([
+        'wait',
+        'allowRackLoss',
+        'throttle',
+        'maxMoves',
+      ]),
+    );
   withLimits(command).action(async (ids: number[], options: DecommissionOptions) =>
     (await import('./decommission.js')).decommission(ids, options),
   );

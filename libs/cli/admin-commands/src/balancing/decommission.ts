@@ -8,6 +8,7 @@ import { limitFields, type LimitOptions } from './limit-options';
 export interface DecommissionOptions extends GatewayOptions, LimitOptions {
   readonly wait?: true;
   readonly undo?: true;
+  readonly allowRackLoss?: true;
 }
 
 /** `milena broker decommission`. */
@@ -22,13 +23,15 @@ export async function decommission(brokerIds: readonly number[], options: Decomm
   });
 }
 
-async function start(gateway: GatewayClient, ids: readonly number[], options: LimitOptions): Promise<void> {
+async function start(gateway: GatewayClient, ids: readonly number[], options: DecommissionOptions): Promise<void> {
   const client = gateway.client(BrokerService);
+  const fields = { ...limitFields(options), allowRackLoss: options.allowRackLoss ?? false };
   // A mistyped id must not leave the brokers before it half decommissioned.
-  for (const id of ids.slice(1)) await client.decommissionBroker({ name: `brokers/${id}`, validateOnly: true });
+  for (const id of ids.slice(1))
+    await client.decommissionBroker({ name: `brokers/${id}`, ...fields, validateOnly: true });
   for (const [position, id] of ids.entries()) {
     try {
-      await client.decommissionBroker({ name: `brokers/${id}`, ...limitFields(options) });
+      await client.decommissionBroker({ name: `brokers/${id}`, ...fields });
     } catch (error) {
       const begun = ids.slice(0, position).join(' ');
       if (begun !== '') process.stderr.write(`The decommission of broker(s) ${begun} continues; --undo stops it.\n`);

@@ -15,22 +15,25 @@ type ModeFields = Pick<
   'mode' | 'cordoned' | 'decommission' | 'maintenance'
 >;
 
+/** The fields of the four requests. Only DecommissionBroker has the optional ones. */
+interface ModeRequest extends Partial<MoveLimitFields> {
+  readonly name: string;
+  readonly validateOnly: boolean;
+  readonly allowRackLoss?: boolean;
+}
+
 /** Starts or ends the decommission or the maintenance mode of a broker. */
 export async function setBrokerMode(
   context: GatewayContext,
   change: SetBrokerModeRequest['change'],
-  {
-    name,
-    validateOnly,
-    ...fields
-  }: Partial<MoveLimitFields> & { readonly name: string; readonly validateOnly: boolean },
+  { name, validateOnly, allowRackLoss = false, ...fields }: ModeRequest,
   call: AdminCall,
 ): Promise<Result<{ readonly metadataOffset?: bigint }>> {
   const id = parseBrokerName(name, 'name');
   if (!id.ok) return id;
   const limits = moveLimits({ maxConcurrentMoves: 0, throttleBytesPerSecond: 0n, ...fields });
   if (!limits.ok) return limits;
-  const request = { ...limits.value, brokerId: id.value, change, validateOnly };
+  const request = { ...limits.value, brokerId: id.value, change, validateOnly, allowRackLoss };
   const outcome = balancingOutcome(await context.change(setBrokerModeRpc, request, call));
   return outcome.ok ? outcome : { ok: false, error: { ...outcome.error, about: { broker: name } } };
 }

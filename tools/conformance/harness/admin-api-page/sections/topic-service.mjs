@@ -1,4 +1,5 @@
 import { expect, until } from '../../process.mjs';
+import { balanceEnded } from '../balance-ended.mjs';
 
 export const before = {
   // A reassignment of an empty partition is complete at once, unless its new replica cannot fetch.
@@ -14,6 +15,7 @@ export const before = {
 };
 
 export const after = {
+  SetReplicationFactor: balanceEnded,
   CancelReassignments({ cluster }, stdout) {
     cluster.signal('broker', 4, 'SIGCONT');
     expect(stdout.includes('topics/payments/partitions/0'), `no reassignment was cancelled: ${stdout}`);

@@ -1,0 +1,111 @@
+import { listReplicaLogsRpc, setBrokerModeRpc, startBalanceRpc } from '@milena/cluster-protocol';
+import type { SetBrokerModeRequest, StartBalanceRequest } from '@milena/controller';
+import type { MetadataRecord } from '@milena/metadata';
+import { NO_OFFSET, success, ZERO_OFFSET } from '@milena/model';
+import { broker, GatewayFixture, served, topic } from '../testing/gateway-fixture';
+
+interface Plan {
+  readonly name: string;
+  readonly moveCount: number;
+}
+
+const accepted = success({ result: success(null), metadataOffset: NO_OFFSET });
+
+/** A gateway of three brokers, with all replicas on the first two. `started` collects the requests to the controller. */
+async function cluster(partitions: number, ...more: MetadataRecord[]) {
+  const orders = topic('orders', 1, Array<number>(partitions).fill(1));
+  const fixture = await GatewayFixture.with([broker(1), broker(2), broker(3), ...orders, ...more]);
+  const started: StartBalanceRequest[] = [];
+  fixture.controller(startBalanceRpc, (request) => (started.push(request), accepted));
+  const plan = async () => (await fixture.call('BalanceService/PlanBalance'))['plan'] as Plan;
+  return { fixture, started, plan };
+}
+
+describe('BalanceService', () => {
+  it('sums the sizes from all pages of a broker, and warns of brokers that do not respond', async () => {
+    const { fixture, plan } = await cluster(1_500);
+    const offsets = { logStartOffset: ZERO_OFFSET, logEndOffset: ZERO_OFFSET, highWatermark: ZERO_OFFSET };
+    const logs = Array.from({ length: 1_500 }, (_, partition) => ({
+      ...offsets,
+      topicPartition: { topic: 'orders', partition },
+      sizeInBytes: 10,
+      isLeader: true,
+      isWhole: true,
+    }));
+    const list = served(listReplicaLogsRpc, ({ after, limit }) =>
+      success({ logs: logs.slice((after?.partition ?? -1) + 1).slice(0, limit) }),
+    );
+    fixture.server('broker1', 9094, list);
+    expect(await plan()).toMatchObject({
+      newReplicaCount: 1_000,
+      brokers: [{ before: { sizeBytes: '15000' }, after: { sizeBytes: '10000' } }, {}, {}],
+      warnings: [expect.stringContaining('Broker(s) 2, 3 did not report')],
+    });
+  });
+
+  it('executes the moves that it listed, even if a new plan would differ', async () => {
+    const { fixture, started, plan } = await cluster(6);
+    const { name, moveCount } = await plan();
+    const list = (pageToken: unknown) =>
+      fixture.call('BalanceService/ListPlannedMoves', { parent: name, pageSize: moveCount - 1, pageToken });
+    const first = await list('');
+    const second = await list(first['nextPageToken']);
+    expect(second['nextPageToken']).toBeUndefined();
+    fixture.log.commit([broker(4)]);
+    await fixture.call('BalanceService/ExecuteBalance', {
+      plan: name,
+      maxConcurrentMoves: 2,
+      throttleBytesPerSecond: 5n,
+    });
+    expect(started).toMatchObject([{ concurrentMovesMax: 2, throttleBytesPerSecond: 5 }]);
+    expect([first['moves'], second['moves']].flat()).toMatchObject(
+      started[0]!.moves.map(({ to }) => ({ targetReplicaIds: to })),
+    );
+  });
+
+  it('executes the plan of another gateway only if it computes the same moves', async () => {
+    const { name } = await (await cluster(6)).plan();
+    const [same, changed] = [await cluster(6), await cluster(6, broker(4))];
+    expect((await same.fixture.call('BalanceService/ExecuteBalance', { plan: name })).failure).toBeUndefined();
+    expect((await changed.fixture.call('BalanceService/ExecuteBalance', { plan: name })).failure?.message).toContain(
+      'is stale',
+    );
+    expect([same.started.length, changed.started.length]).toEqual([1, 0]);
+  });
+
+  it.each([
+    [{ plan: '' }, 'plan'],
+    [{ maxConcurrentMoves: -1 }, 'max_concurrent_moves'],
+    [{ throttleBytesPerSecond: 2n ** 63n - 1n }, 'throttle_bytes_per_second'],
+  ])('rejects the invalid request %#', async (request, field) => {
+    const { fixture } = await cluster(1);
+    expect((await fixture.call('BalanceService/ExecuteBalance', request)).failure?.violations).toMatchObject([
+      { field },
+    ]);
+  });
+});
+
+describe('broker modes', () => {
+  it('passes a decommission on to the controller', async () => {
+    const { fixture } = await cluster(1);
+    const requests: SetBrokerModeRequest[] = [];
+    fixture.controller(setBrokerModeRpc, (request) => (requests.push(request), accepted));
+    await fixture.call('BrokerService/DecommissionBroker', {
+      name: 'brokers/2',
+      allowRackLoss: true,
+      validateOnly: true,
+    });
+    expect(requests).toMatchObject([{ brokerId: 2, change: 'DECOMMISSION', allowRackLoss: true, validateOnly: true }]);
+  });
+
+  it('describes a decommissioned broker, which cannot be unregistered again', async () => {
+    const limits = { concurrentMovesMax: 0, throttleBytesPerSecond: 0 };
+    const state = { brokerId: 7, mode: 'DECOMMISSIONED', initialReplicas: 5, stall: '', directoryIds: [] } as const;
+    const { fixture } = await cluster(1, { type: 'BrokerModeRecord', ...state, ...limits });
+    expect(await fixture.call('BrokerService/GetBroker', { name: 'brokers/7' })).toMatchObject({
+      broker: { state: 'STATE_UNREGISTERED', mode: 'MODE_DECOMMISSIONED', decommission: { initialReplicaCount: 5 } },
+    });
+    const { failure } = await fixture.call('BrokerService/UnregisterBroker', { name: 'brokers/7', validateOnly: true });
+    expect(failure?.code).toBe('BROKER_ID_NOT_REGISTERED');
+  });
+});
