@@ -88,7 +88,7 @@ async function checkTrimmed({ attempt, text }, client) {
   let count = 0;
   const stderr = await until('retention to delete offset 0', 180_000, async () => {
     for (const end = count + 100; count < end; count++) await client.ask('create', `/locks/filler-${count}`);
-    return (await attempt('metadata', 'at', '0')).stderr;
+    return (await attempt('metadata', 'at', '0')).stderr || false;
   });
   const first = capture(/OFFSET_OUT_OF_RANGE.*first retained offset is (\d+)/, stderr);
   expect(Number(first) > 0, stderr);
