@@ -60,6 +60,7 @@ Commands print data to stdout and messages to stderr. For scripts, use \`--outpu
 | 1 | The operation failed or was rejected |
 | 2 | Invalid usage or configuration |
 | 3 | Not found |
+| 4, 5 | \`cluster health\`: the cluster is degraded (4) or unavailable (5) |
 | 124 | Timed out |
 
 ${commands.map(section).join('\n')}`;

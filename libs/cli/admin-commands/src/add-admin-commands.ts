@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import { addBalancingCommands } from './balancing/balancing-definitions';
+import { addRegistrationCommands } from './broker/registration-definitions';
 import { addClusterCommands } from './cluster/cluster-definitions';
 import { addZnodeCommands } from './znode/znode-definitions';
 
@@ -8,4 +9,5 @@ export function addAdminCommands(program: Command): void {
   addClusterCommands(program);
   addBalancingCommands(program);
   addZnodeCommands(program);
+  addRegistrationCommands(program);
 }

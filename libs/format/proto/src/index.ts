@@ -220,10 +220,12 @@ export {
   Broker_State as AdminBrokerState,
   BrokerListener_SecurityProtocol as AdminSecurityProtocol,
   BrokerSchema as AdminBrokerSchema,
+  ReplicaLogSchema as AdminReplicaLogSchema,
   BrokerService,
 } from './gen/milena/admin/v1/broker_pb';
 export {
   ClusterHealth_Status,
+  type ClusterHealth,
   ClusterHealthSchema,
   ClusterSchema,
   ClusterService,

@@ -9,6 +9,8 @@ export interface ReplicationConfig {
   readonly shareStateReplicationFactor: number;
   /** Whether the responding broker is ready to serve its replicas. Absent if the broker is too old to report it. */
   readonly isReady?: boolean;
+  /** The state of the broker's log directories. Absent if the broker is too old to report it. */
+  readonly disks?: { readonly isAnyFull: boolean; readonly offlineCount: number };
 }
 
 /** Returns the replication settings of a broker, for cluster health and restart checks. */
@@ -17,13 +19,19 @@ export const getReplicationConfigRpc = defineRpc(
   { schema: BrokerGetReplicationConfigRequestSchema, toWire: (): object => ({}), fromWire: (): object => ({}) },
   {
     schema: BrokerGetReplicationConfigResponseSchema,
-    toWire: (config: ReplicationConfig) => config,
+    toWire: ({ disks, ...config }: ReplicationConfig) => ({
+      ...config,
+      ...(disks && { hasFullLogDirectory: disks.isAnyFull, offlineLogDirectoryCount: disks.offlineCount }),
+    }),
     fromWire: (message): ReplicationConfig => ({
       minInsyncReplicas: message.minInsyncReplicas,
       offsetsReplicationFactor: message.offsetsReplicationFactor,
       transactionStateReplicationFactor: message.transactionStateReplicationFactor,
       shareStateReplicationFactor: message.shareStateReplicationFactor,
       ...(message.isReady === undefined ? {} : { isReady: message.isReady }),
+      ...(message.hasFullLogDirectory !== undefined && {
+        disks: { isAnyFull: message.hasFullLogDirectory, offlineCount: message.offlineLogDirectoryCount },
+      }),
     }),
   },
 );

@@ -158,6 +158,7 @@ describe('BrokerAdminService: logs and configs', () => {
       transactionStateReplicationFactor: 5,
       shareStateReplicationFactor: 3,
       isReady: true,
+      disks: { isAnyFull: false, offlineCount: 0 },
     });
   });
 

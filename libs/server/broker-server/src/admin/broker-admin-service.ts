@@ -37,7 +37,7 @@ const PARTITIONS_MAX = 10_000;
 const METADATA_TIMEOUT_MS = 2_000;
 
 export interface BrokerAdminOptions {
-  readonly broker: Pick<BrokerContext, 'image' | 'config' | 'groups' | 'replicaManager'>;
+  readonly broker: Pick<BrokerContext, 'image' | 'config' | 'groups' | 'replicaManager' | 'logDirectories'>;
   readonly replicaLogs: ReplicaLogs;
   readonly isReady: () => boolean;
   /** Waits until the broker has applied the metadata log up to `end` (exclusive). Resolves to false on timeout. */
@@ -70,7 +70,11 @@ export function serveBrokerAdmin(
     return success({ logs: found.filter((log) => log !== undefined) });
   });
   serve(host, getReplicationConfigRpc, () =>
-    success({ ...replicationConfig(broker.config.server), isReady: isReady() }),
+    success({
+      ...replicationConfig(broker.config.server),
+      isReady: isReady(),
+      disks: broker.logDirectories.condition(),
+    }),
   );
   serve(host, listTopicConfigsRpc, async ({ topic, metadataEnd }) => {
     if (await waitForMetadataEnd(metadataEnd, METADATA_TIMEOUT_MS)) return topicConfigs(broker, topic);

@@ -2,11 +2,11 @@ import type { MetadataImage } from '@milena/metadata';
 import { success } from '@milena/model';
 import { ClusterService } from '@milena/proto';
 import { adminMethods, type AdminResponse, type AdminCall, type AdminMethod } from '../admin-method';
-import { brokersReplicationConfig } from './brokers-replication-config';
-import { clusterHealth } from './cluster-health';
 import { getFeature, listFeatures, updateFeature } from './features';
 import { getRestartCheck } from './restart-check';
 import type { GatewayContext } from '../gateway-context';
+import { checkHealth } from '../health/check-health';
+import { createHealthWatch } from '../health/watch-health';
 import type { ReadFields } from '../read-metadata';
 import { timestampMessage } from '../timestamp';
 
@@ -14,9 +14,11 @@ import { timestampMessage } from '../timestamp';
  * The handlers of ClusterService. Health is computed from the gateway's own image, even if no controller is reachable.
  */
 export function clusterService(context: GatewayContext): readonly AdminMethod[] {
+  const watchHealth = createHealthWatch(context);
   return adminMethods(ClusterService, {
     getCluster: (request, call) => getCluster(context, request, call),
-    getClusterHealth: (_request, call) => getClusterHealth(context, call),
+    getClusterHealth: async (_request, call) => success({ health: await checkHealth(context, call) }),
+    watchClusterHealth: (_request, call) => watchHealth(call),
     getRestartCheck: (request, call) => getRestartCheck(context, request, call),
     listFeatures: (request, call) => listFeatures(context, request, call),
     getFeature: (request, call) => getFeature(context, request, call),
@@ -51,13 +53,4 @@ function partitionCount(image: MetadataImage): number {
   let count = 0;
   for (const topic of image.topics()) count += topic.partitionCount;
   return count;
-}
-
-async function getClusterHealth(context: GatewayContext, call: AdminCall) {
-  const metadata = context.metadata();
-  if (!metadata.ok) return metadata;
-  const hasController = context.hasLiveLeader();
-  const { image } = metadata.value;
-  const config = await brokersReplicationConfig(context, image, call);
-  return success({ health: clusterHealth(image, { hasController, config }) });
 }

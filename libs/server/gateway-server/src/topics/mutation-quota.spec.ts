@@ -1,3 +1,5 @@
+import { createTopicsRpc } from '@milena/cluster-protocol';
+import { success } from '@milena/model';
 import { GatewayFixture, topic } from '../testing/gateway-fixture';
 
 const PARTITIONS = 20;
@@ -22,4 +24,15 @@ it.each(Object.entries(MUTATIONS))('%s counts against controller_mutation_rate',
   expect(await errorOf()).toBe('THROTTLING_QUOTA_EXCEEDED');
   await fixture.time.advance(10_000);
   expect(await errorOf()).toBe('NOT_CONTROLLER');
+});
+
+it("charges the controller's num.partitions, not the gateway's, for a topic without a partition count", async () => {
+  const fixture = await GatewayFixture.with([
+    { type: 'ClientQuotaRecord', entity: { user: 'ANONYMOUS' }, key: 'controller_mutation_rate', value: 1 },
+  ]);
+  const topics = [{ name: 'new', result: success({ partitions: PARTITIONS, replicationFactor: 1, configs: [] }) }];
+  fixture.controller(createTopicsRpc, () => success({ topics, metadataOffset: -1 } as never));
+  const errorOf = async () =>
+    (await fixture.call('TopicService/CreateTopic', { topic: { name: 'topics/new' } })).failure?.code;
+  expect([await errorOf(), await errorOf()]).toEqual([undefined, 'THROTTLING_QUOTA_EXCEEDED']);
 });

@@ -48,13 +48,16 @@ export async function createTopic(
     assignments: assignments.map(({ brokerIds }, partition) => ({ partition, brokerIds })),
     configs: Object.entries(wanted.configs).map(([key, value]) => ({ name: key, value })),
   };
-  const partitions = assignments.length || wanted.partitionCount || context.server.number('num.partitions');
+  // Only the controller knows its num.partitions, so the rest of a default count is charged after the response.
+  const partitions = assignments.length || wanted.partitionCount || 1;
   const admitted = context.mutationQuota(call.principal, partitions);
   if (!admitted.ok) return admitted;
   const response = await context.change(createTopicsRpc, { topics: [topic], validateOnly }, call);
   const outcome = onlyOutcome(response, name.value, ({ topics }) => topics[0]?.result);
   if (!outcome.ok) return withViolation(outcome.error, wanted);
   const { value: created, offset } = outcome.value;
+  const charged = context.mutationQuota(call.principal, created.partitions - partitions, 'made');
+  if (!charged.ok) return charged;
   const message = createdMessage(context, name.value, created, wanted.configs);
   return success({ topic: message, ...offset });
 }

@@ -28,6 +28,8 @@ export interface DescribedReplica {
 /** The log directory operations behind the DescribeLogDirs and AlterReplicaLogDirs handlers. */
 export interface LogDirectories {
   describe(): readonly DirectoryState[];
+  /** Whether an online log directory is full, and how many have failed. Unlike `describe`, it visits no replica. */
+  condition(): { readonly isAnyFull: boolean; readonly offlineCount: number };
   /**
    * Moves a replica to the log directory at `path`. If the broker does not host the replica yet, returns
    * REPLICA_NOT_AVAILABLE and remembers the directory for when it does.
@@ -44,6 +46,7 @@ export function createLogDirectories(
   }: { readonly hosted: HostedPartitions; readonly moves: ReplicaMoves; readonly image: () => MetadataImage },
 ): LogDirectories {
   return {
+    condition: () => ({ isAnyFull: directories.isAnyFull, offlineCount: directories.offlineCount }),
     describe() {
       const replicas = new Map(directories.all.map((directory) => [directory, new Array<DescribedReplica>()]));
       for (const { topicPartition, directory, log, highWatermark } of hosted.all()) {

@@ -1,0 +1,88 @@
+import { isActiveBroker, isBalanceActive, type BrokerRegistration, type MetadataImage } from '@milena/metadata';
+import { brokerName } from '../resource-name';
+import { agreeing, named, type BrokerReports, type Finding } from './finding';
+
+/** A problem that a broker may have. */
+interface BrokerCheck {
+  readonly code: Finding['code'];
+  readonly applies: (broker: BrokerRegistration, reports: BrokerReports) => boolean;
+  /** The rest of the sentence after `Broker 1`, and after `Brokers 1 and 2`. */
+  readonly problem: readonly [singular: string, plural: string];
+  readonly action: string;
+}
+
+const CHECKS: readonly BrokerCheck[] = [
+  {
+    code: 'DISK_FULL',
+    applies: ({ id }, reports) => reports.get(id)?.disks?.isAnyFull === true,
+    problem: ['has a full disk and rejects writes to it.', 'have full disks and reject writes to them.'],
+    action: 'Lower the retention of the largest topics, move replicas to other brokers, or add disk space.',
+  },
+  {
+    code: 'LOG_DIRECTORY_OFFLINE',
+    applies: ({ id }, reports) => (reports.get(id)?.disks?.offlineCount ?? 0) > 0,
+    problem: ['has a failed log directory.', 'have failed log directories.'],
+    action: "Find the I/O error in the broker's log, replace the disk, and restart the broker.",
+  },
+  {
+    code: 'BROKER_FENCED',
+    applies: ({ fenced }) => fenced,
+    problem: [
+      'is fenced: it is down, starting, or cut off from the controllers.',
+      'are fenced: they are down, starting, or cut off from the controllers.',
+    ],
+    action:
+      'Start each broker that is down. The /readyz page of a running broker shows what it waits for. ' +
+      'If a broker is gone for good, run `milena broker decommission ID`.',
+  },
+  {
+    code: 'BROKER_UNREACHABLE',
+    applies: (broker, reports) => isActiveBroker(broker) && !reports.has(broker.id),
+    problem: [
+      'does not respond to the gateway, so its disks and settings were not checked.',
+      'do not respond to the gateway, so their disks and settings were not checked.',
+    ],
+    action: 'Check that each broker runs, and that the gateway can connect to its inter-broker listener.',
+  },
+  {
+    code: 'BROKER_SHUTTING_DOWN',
+    applies: ({ fenced, inControlledShutdown }) => inControlledShutdown && !fenced,
+    problem: ['is in controlled shutdown.', 'are in controlled shutdown.'],
+    action: 'Start each broker again once it has stopped.',
+  },
+];
+
+/** Describes the brokers that are inactive, do not respond or have a disk problem, and replica moves that are stalled. */
+export function brokerFindings(image: MetadataImage, reports: BrokerReports): readonly Finding[] {
+  const found = CHECKS.flatMap(({ code, applies, problem, action }): readonly Finding[] => {
+    const ids = image.brokers().flatMap((broker) => (applies(broker, reports) ? [broker.id] : []));
+    if (ids.length === 0) return [];
+    const sentence = `${named('Broker', ids)} ${agreeing(ids.length, ...problem)}`;
+    return [{ code, problem: sentence, action, resources: ids.map(brokerName) }];
+  });
+  return [...(image.brokers().some(isActiveBroker) ? [] : [NO_ACTIVE_BROKER]), ...found, ...stalledMoves(image)];
+}
+
+const NO_ACTIVE_BROKER: Finding = {
+  code: 'NO_ACTIVE_BROKER',
+  problem: 'No broker is active, so clients cannot connect.',
+  action: 'Start the brokers.',
+  resources: [],
+};
+
+function stalledMoves(image: MetadataImage): readonly Finding[] {
+  const stalled = (subject: string, reason: string, resources: readonly string[]): Finding => ({
+    code: 'MOVES_STALLED',
+    problem: `${subject} is stalled: ${reason.replace(/\.$/, '')}.`,
+    action: 'Remove that obstacle. The controller then continues by itself.',
+    resources,
+  });
+  const { balance } = image;
+  const isStalled = isBalanceActive(balance) && balance.state === 'RUNNING' && balance.detail !== '';
+  return [
+    ...(isStalled ? [stalled('The balance', balance.detail, [])] : []),
+    ...[...image.brokerModes()]
+      .filter(({ stall }) => stall !== '')
+      .map(({ brokerId, stall }) => stalled(`The decommission of broker ${brokerId}`, stall, [brokerName(brokerId)])),
+  ];
+}

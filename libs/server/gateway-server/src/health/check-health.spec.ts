@@ -1,0 +1,191 @@
+import { describeQuorumRpc, getReplicationConfigRpc, type ReplicationConfig } from '@milena/cluster-protocol';
+import type { MetadataRecord } from '@milena/metadata';
+import { success } from '@milena/model';
+import { broker, GatewayFixture, served, testUuid, topic, topicConfig } from '../testing/gateway-fixture';
+
+interface Health {
+  readonly status: string;
+  readonly findings?: readonly { readonly code: string; readonly problem: string; readonly action: string }[];
+}
+
+interface Scenario {
+  readonly records?: readonly MetadataRecord[];
+  /** The brokers that respond, with what differs from the defaults. */
+  readonly brokers?: Readonly<Record<number, Partial<ReplicationConfig>>>;
+  /** How long ago each voter was caught up. The first is the leader, 101. */
+  readonly voterLagsMs?: readonly number[];
+}
+
+const DEFAULTS = {
+  minInsyncReplicas: 1,
+  offsetsReplicationFactor: 3,
+  transactionStateReplicationFactor: 3,
+  shareStateReplicationFactor: 3,
+};
+
+/** Brokers 1 and 2 with the topic `orders`, led by broker 1. The gateway's own file disagrees with every broker. */
+async function cluster({ records = [], brokers = { 1: {}, 2: {} }, voterLagsMs = [0] }: Scenario = {}) {
+  const fixture = new GatewayFixture({ 'min.insync.replicas': '3', 'offsets.topic.replication.factor': '9' });
+  fixture.log.commit([broker(1), broker(2), ...topic('orders', 1, [1]), ...records]);
+  await fixture.pollReadiness(2);
+  const voters = voterLagsMs.map((lagMs, index) => ({
+    replica: { id: 101 + index, directoryId: testUuid(index) },
+    logEndOffset: 1,
+    lastFetchTimestamp: 100_000 - lagMs,
+    lastCaughtUpTimestamp: 100_000 - lagMs,
+  }));
+  const quorum = { type: 'describeQuorum', error: 'NONE', clusterId: 'cluster', leaderId: 101, epoch: 1 } as const;
+  fixture.server(
+    'controller',
+    9093,
+    served(describeQuorumRpc, () => success({ ...quorum, voters, observers: [] } as never)),
+  );
+  for (const [id, own] of Object.entries(brokers))
+    fixture.server(
+      `broker${id}`,
+      9094,
+      served(getReplicationConfigRpc, () => success({ ...DEFAULTS, ...own })),
+    );
+  return fixture;
+}
+
+const change = (fields: object): MetadataRecord => ({
+  type: 'PartitionChangeRecord',
+  topicId: testUuid(1),
+  partitionId: 0,
+  ...fields,
+});
+const healthOf = async (fixture: GatewayFixture) =>
+  (await fixture.call('ClusterService/GetClusterHealth'))['health'] as Health;
+const health = async (scenario?: Scenario) => healthOf(await cluster(scenario));
+const codes = ({ findings = [] }: Health) => findings.map(({ code }) => code);
+
+describe('GetClusterHealth', () => {
+  it('is healthy if all replicas are in sync', async () => {
+    expect(await health()).toEqual({ status: 'STATUS_HEALTHY' });
+  });
+
+  it('reports rejected writes first, then their cause', async () => {
+    const records = [
+      broker(2, { fenced: true }),
+      topicConfig('orders', 'min.insync.replicas', '2'),
+      change({ isr: [1] }),
+    ];
+    expect(await health({ records })).toMatchObject({
+      status: 'STATUS_DEGRADED',
+      reasons: [
+        '1 partition of topic orders has fewer in-sync replicas than min.insync.replicas, so producers with acks=all are rejected.',
+        'Broker 2 is fenced: it is down, starting, or cut off from the controllers.',
+        '1 partition of topic orders has replicas that are not in sync, on broker 2.',
+      ],
+      inactiveBrokers: ['brokers/2'],
+      underReplicatedPartitionCount: 1,
+      underMinIsrPartitionCount: 1,
+      affectedPartitions: ['topics/orders/partitions/0'],
+    });
+  });
+
+  const dynamic = (resourceName: string, value: string): MetadataRecord => ({
+    type: 'ConfigRecord',
+    resourceType: 'BROKER',
+    resourceName,
+    name: 'min.insync.replicas',
+    value,
+  });
+
+  it.each<[string, NonNullable<Scenario['brokers']>, readonly MetadataRecord[], boolean]>([
+    ["the leader's file", { 1: { minInsyncReplicas: 2 }, 2: {} }, [], true],
+    ["not a follower's file", { 1: {}, 2: { minInsyncReplicas: 2 } }, [], false],
+    ['another broker if the leader does not respond', { 2: { minInsyncReplicas: 2 } }, [], true],
+    ["never the gateway's file", {}, [], false],
+    ['the cluster default before the file', { 1: { minInsyncReplicas: 2 } }, [dynamic('', '1')], false],
+    ["the leader's dynamic config first", { 1: {} }, [dynamic('', '1'), dynamic('1', '2')], true],
+  ])('takes min.insync.replicas from %s', async (_, brokers, configs, isUnder) => {
+    const found = await health({ brokers, records: [...configs, change({ isr: [1] })] });
+    expect(codes(found).includes('PARTITIONS_UNDER_MIN_ISR')).toBe(isUnder);
+  });
+
+  it("compares internal topics with the brokers' configuration, once there are enough brokers", async () => {
+    const records = topic('__consumer_offsets', 2, [1]);
+    expect(codes(await health({ records }))).toEqual([]);
+    const three = { records: [...records, broker(3)] };
+    expect(codes(await health({ ...three, brokers: { 1: {}, 2: {}, 3: {} } }))).toEqual(['INTERNAL_TOPIC_REPLICATION']);
+    const two = { offsetsReplicationFactor: 2 };
+    expect(codes(await health({ ...three, brokers: { 1: two, 2: two, 3: two } }))).toEqual([]);
+    expect(codes(await health({ ...three, brokers: {} }))).toEqual(['BROKER_UNREACHABLE']);
+  });
+
+  it('stays healthy while a reassignment copies a replica', async () => {
+    const records = [change({ isr: [1], addingReplicas: [2] })];
+    expect(await health({ records })).toEqual({ status: 'STATUS_HEALTHY' });
+  });
+
+  it('reports full and failed disks', async () => {
+    const brokers = {
+      1: { disks: { isAnyFull: false, offlineCount: 1 } },
+      2: { disks: { isAnyFull: true, offlineCount: 0 } },
+    };
+    expect((await health({ brokers })).findings).toMatchObject([
+      { code: 'DISK_FULL', resources: ['brokers/2'] },
+      { code: 'LOG_DIRECTORY_OFFLINE', resources: ['brokers/1'] },
+    ]);
+  });
+
+  it('reports a voter that is down while the quorum still works', async () => {
+    expect(await health({ voterLagsMs: [0, 500, 11_000] })).toMatchObject({
+      status: 'STATUS_DEGRADED',
+      reasons: [
+        'Controller 103 is down or behind the metadata log. The quorum of 3 controllers cannot lose another one.',
+      ],
+    });
+  });
+
+  it.each([
+    ['the ISR', { isr: [2], elr: [], lastKnownElr: [1] }],
+    ['the ELR', { isr: [], elr: [2], lastKnownElr: [1] }],
+    ['any replica', { isr: [], elr: [], lastKnownElr: [1] }],
+  ])('names the broker that an offline partition is waiting for, and the override: %s', async (_name, sets) => {
+    const found = await health({ records: [broker(2, { fenced: true }), change({ leader: -1, ...sets })] });
+    expect(found).toMatchObject({ status: 'STATUS_UNAVAILABLE', leaderlessPartitionCount: 1 });
+    expect(found.findings?.[0]?.action).toMatch(/^Start broker 2 .*milena topic elect-leader --unclean/);
+  });
+
+  it('still finds a dead broker without a quorum', async () => {
+    const fixture = await cluster({ brokers: { 1: {} } });
+    fixture.log.isLive = false;
+    const found = await healthOf(fixture);
+    expect([found.status, ...codes(found)]).toEqual([
+      'STATUS_UNAVAILABLE',
+      'NO_ACTIVE_CONTROLLER',
+      'BROKER_UNREACHABLE',
+    ]);
+  });
+
+  it('responds before the gateway has ever reached a controller', async () => {
+    expect(codes(await healthOf(new GatewayFixture()))).toEqual(['GATEWAY_NOT_CAUGHT_UP']);
+  });
+
+  it('names only a few of many topics', async () => {
+    const records = Array.from({ length: 150 }, (_, index) => topic(`t${100 + index}`, 2 + index, [-1])).flat();
+    const [offline] = (await health({ records })).findings ?? [];
+    expect(offline?.problem).toMatch(
+      /^150 partitions of topics t100, t101, t102, t103, t104 and 145 more have no leader/,
+    );
+    expect(offline).toHaveProperty('resources.length', 100);
+  });
+});
+
+describe('WatchClusterHealth', () => {
+  it('sends the current report, and then only changes', async () => {
+    const fixture = await cluster();
+    const stream = fixture.stream('ClusterService/WatchClusterHealth', {});
+    await fixture.time.advance(10_000);
+    fixture.log.commit([change({ isr: [1] })]);
+    await fixture.time.advance(10_000);
+    expect(stream.messages).toMatchObject([
+      { health: { status: 'STATUS_HEALTHY' } },
+      { health: { status: 'STATUS_DEGRADED' } },
+    ]);
+    stream.cancel();
+  });
+});

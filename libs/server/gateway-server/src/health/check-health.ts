@@ -1,0 +1,57 @@
+import { describeQuorumRpc, getNodeRpc, getReplicationConfigRpc } from '@milena/cluster-protocol';
+import type { MetadataImage } from '@milena/metadata';
+import type { ClusterHealth } from '@milena/proto';
+import type { AdminCall } from '../admin-method';
+import type { GatewayContext } from '../gateway-context';
+import { clusterHealth, healthOf } from './cluster-health';
+import type { BrokerReports, Finding } from './finding';
+import { GATEWAY_NOT_CAUGHT_UP, noActiveController, voterFindings } from './quorum-findings';
+
+const DESCRIBE_QUORUM_TIMEOUT_MS = 3_000;
+
+/** Queries the quorum and every unfenced broker, and computes the health report. Works without a quorum. */
+export async function checkHealth(context: GatewayContext, call: AdminCall): Promise<ClusterHealth> {
+  const metadata = context.metadata();
+  if (!metadata.ok) return healthOf([GATEWAY_NOT_CAUGHT_UP]);
+  const { image } = metadata.value;
+  const [reports, ofQuorum] = await Promise.all([
+    queryBrokers(context, image, call),
+    checkQuorum(context, image, call),
+  ]);
+  return clusterHealth(image, reports, ofQuorum);
+}
+
+async function queryBrokers(context: GatewayContext, image: MetadataImage, call: AdminCall): Promise<BrokerReports> {
+  const unfenced = image.brokers().filter(({ fenced }) => !fenced);
+  const reports = await Promise.all(
+    unfenced.map(async ({ id }) => {
+      const response = await context.callBroker(id, getReplicationConfigRpc, {}, call);
+      return response.ok ? [[id, response.value] as const] : [];
+    }),
+  );
+  return new Map(reports.flat());
+}
+
+async function checkQuorum(
+  context: GatewayContext,
+  image: MetadataImage,
+  call: AdminCall,
+): Promise<readonly Finding[]> {
+  if (context.hasLiveLeader()) {
+    const limits = {
+      kind: 'read',
+      timeoutMs: DESCRIBE_QUORUM_TIMEOUT_MS,
+      ...(call.trace && { trace: call.trace }),
+    } as const;
+    const quorum = await context.quorum.send(describeQuorumRpc, { type: 'describeQuorum' }, limits);
+    if (quorum.ok && quorum.value.error === 'NONE') return voterFindings(quorum.value);
+  }
+  const unreachable = await Promise.all(
+    image.controllers().map(async ({ id }) => {
+      const response = await context.nodes.call(id, getNodeRpc, {}, call);
+      // A controller that is too old for the node service has responded nevertheless.
+      return response.ok || response.error.code === 'UNSUPPORTED_VERSION' ? [] : [id];
+    }),
+  );
+  return [noActiveController(unreachable.flat())];
+}

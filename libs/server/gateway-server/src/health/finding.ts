@@ -1,0 +1,48 @@
+import type { ReplicationConfig } from '@milena/cluster-protocol';
+
+/** The number of nodes or topics that a sentence names. */
+const NAMED_MAX = 5;
+
+/** The kinds of problems, most severe first. `HealthFinding.code` in cluster.proto lists them for callers. */
+export const FINDING_CODES = [
+  'NO_ACTIVE_CONTROLLER',
+  'GATEWAY_NOT_CAUGHT_UP',
+  'NO_ACTIVE_BROKER',
+  'PARTITIONS_OFFLINE',
+  'PARTITIONS_UNDER_MIN_ISR',
+  'DISK_FULL',
+  'LOG_DIRECTORY_OFFLINE',
+  'BROKER_FENCED',
+  'BROKER_UNREACHABLE',
+  'CONTROLLER_BEHIND',
+  'PARTITIONS_UNDER_REPLICATED',
+  'BROKER_SHUTTING_DOWN',
+  'MOVES_STALLED',
+  'INTERNAL_TOPIC_REPLICATION',
+] as const;
+
+/** One problem of the cluster. The sentences contain no times or lags, so that they change only with the problem. */
+export interface Finding {
+  readonly code: (typeof FINDING_CODES)[number];
+  /** What is wrong, as complete sentences. */
+  readonly problem: string;
+  /** What the operator should do, as complete sentences. */
+  readonly action: string;
+  /** Resource names of the affected topics, brokers or nodes. */
+  readonly resources: readonly string[];
+}
+
+/** What the unfenced brokers have just reported about themselves, by broker id. A broker that did not respond is absent. */
+export type BrokerReports = ReadonlyMap<number, ReplicationConfig>;
+
+/** Names a few items: `broker 1`, `brokers 1 and 2`, `brokers 1, 2, 3, 4, 5 and 7 more`. */
+export function named(noun: string, items: readonly (string | number)[]): string {
+  if (items.length === 1) return `${noun} ${items[0]}`;
+  const shown = items.length > NAMED_MAX ? [...items.slice(0, NAMED_MAX), `${items.length - NAMED_MAX} more`] : items;
+  return `${noun}s ${shown.slice(0, -1).join(', ')} and ${shown.at(-1)}`;
+}
+
+/** Chooses the form of a word that agrees with a count. */
+export function agreeing(count: number, singular: string, plural: string): string {
+  return count === 1 ? singular : plural;
+}
