@@ -5,6 +5,7 @@ import { createMetricsPage } from './metrics-page';
 import { createMonitorHandler, type MonitorHandler } from './monitor-handler';
 import { createTracing } from './tracing';
 import { createLogger, logLevel } from './pino-logger';
+import { RecentWarnings, type LoggedWarning } from './recent-warnings';
 import type { Service } from './run-service';
 
 /** The identity of a node and the environment that configures its telemetry. */
@@ -26,6 +27,10 @@ export interface ServiceTelemetry {
   readonly outputs: { readonly logger: Logger; readonly tracer: Tracer; readonly meter: Meter };
   /** The level of the logger, which may be changed at any time. */
   readonly logging: { level: LogLevel };
+  /** Returns the most recent warnings and errors of the logger, oldest first. */
+  recentWarnings(): readonly LoggedWarning[];
+  /** Renders all metrics in the Prometheus text format. */
+  metricsText(): Promise<string>;
   /** Creates the handler of the monitoring endpoints for this node's metrics and the readiness of `service`. */
   monitor(service: Omit<Service, 'start' | 'stop'>): MonitorHandler;
   /** Flushes the remaining spans, with a timeout. Never rejects. */
@@ -37,13 +42,16 @@ export function createServiceTelemetry(options: ServiceTelemetryOptions): Servic
   const { service, nodeId, pretty, tracesPerSecond, environment } = options;
   const format = environment['MILENA_LOG_FORMAT'];
   const logging = { level: logLevel(environment['MILENA_LOG_LEVEL']) };
-  const logger = createLogger({ service, nodeId, logging, pretty, format });
+  const warnings = new RecentWarnings(Date.now);
+  const logger = warnings.recording(createLogger({ service, nodeId, logging, pretty, format }));
   const registry = new MetricRegistry(() => performance.now());
   const metricsPage = createMetricsPage(registry);
   const tracing = createTracing({ service, nodeId, environment, tracesPerSecond, logger, meter: registry });
   return {
     outputs: { logger, tracer: tracing.tracer, meter: registry },
     logging,
+    recentWarnings: () => warnings.lines(),
+    metricsText: async () => (await metricsPage()).text,
     monitor: (monitored) => createMonitorHandler({ metricsPage, service: monitored }),
     stop: () => tracing.stop(),
   };

@@ -3,11 +3,13 @@ import { addBalancingCommands } from './balancing/balancing-definitions';
 import { addRegistrationCommands } from './broker/registration-definitions';
 import { addClusterCommands } from './cluster/cluster-definitions';
 import { addZnodeCommands } from './znode/znode-definitions';
+import { addDebugCommands } from './debug/debug-definitions';
 
 /** Adds the commands that call the admin gateway. Each definition imports its implementation only when it runs. */
 export function addAdminCommands(program: Command): void {
   addClusterCommands(program);
   addBalancingCommands(program);
   addZnodeCommands(program);
+  addDebugCommands(program);
   addRegistrationCommands(program);
 }

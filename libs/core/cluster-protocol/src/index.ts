@@ -91,5 +91,6 @@ export { writeMarkersRpc, type TxnMarkerEntry } from './transaction/write-marker
 export { alterAclsRpc } from './controller/alter-acls-rpc';
 export { attachNodeRpc, listAttachedNodesRpc, type NodeRoles } from './node/attach-node-rpc';
 export { callBrokerNodeRpc, relayNodeCallRpc, type NodeCall } from './node/call-node-rpc';
+export { getDiagnosticsRpc, type NodeDiagnostics } from './node/get-diagnostics-rpc';
 export { getNodeRpc, type NodeInfo } from './node/get-node-rpc';
 export { setLogLevelRpc } from './node/set-log-level-rpc';

@@ -306,6 +306,8 @@ export {
   WriteMarkersResponseSchema,
 } from './gen/milena/transaction/v1/transaction_pb';
 export {
+  GetDiagnosticsRequestSchema as NodeGetDiagnosticsRequestSchema,
+  GetDiagnosticsResponseSchema as NodeGetDiagnosticsResponseSchema,
   GetNodeRequestSchema as NodeGetNodeRequestSchema,
   GetNodeResponseSchema as NodeGetNodeResponseSchema,
   SetLogLevelRequestSchema as NodeSetLogLevelRequestSchema,
@@ -318,7 +320,7 @@ export {
   ListAttachedNodesRequestSchema,
   ListAttachedNodesResponseSchema,
 } from './gen/milena/controller/v1/node_relay_pb';
-export { NodeService } from './gen/milena/admin/v1/node_pb';
+export { NodeSchema as AdminNodeSchema, NodeService } from './gen/milena/admin/v1/node_pb';
 export {
   type ServerReflectionRequest,
   ServerReflection,

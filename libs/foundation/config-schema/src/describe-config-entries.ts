@@ -72,6 +72,16 @@ export function describeBrokerConfigEntries(layers: ServerConfigLayers): readonl
   ];
 }
 
+/** Lists the keys of any role that a process was started with, sorted by key. A value that may be a secret is undefined. */
+export function describeGivenConfigEntries(server: ServerConfigLayers['server']) {
+  const keys = (Object.keys(SERVER_KEYS) as (keyof typeof SERVER_KEYS)[]).filter((key) => server.isGiven(key)).sort();
+  return keys.map((key) => {
+    const origin = server.origin(key);
+    const { sensitive = false } = sensitiveIfProvided(SERVER_KEYS[key], origin);
+    return { key, value: sensitive ? undefined : server.text(key), origin: origin.place };
+  });
+}
+
 /** Describes the cluster-wide dynamic broker configs that are set (Kafka's default broker resource), and no others. */
 export function describeClusterConfigEntries(cluster: ReadonlyMap<string, string>): readonly DescribedConfig[] {
   return [...cluster].map(([name, value]) => {

@@ -18,6 +18,7 @@ export {
   describeBrokerConfigEntries,
   describeClientMetricsConfigEntries,
   describeClusterConfigEntries,
+  describeGivenConfigEntries,
   describeGroupConfigEntries,
   describeTopicConfigEntries,
 } from './describe-config-entries';

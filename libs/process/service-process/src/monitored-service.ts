@@ -1,7 +1,8 @@
 import { hostname } from 'node:os';
 import { AllowedHosts } from '@milena/authentication';
+import { getDiagnosticsRpc } from '@milena/cluster-protocol';
 import type { NodeConfig } from '@milena/config';
-import { endpointText, MILENA_VERSION, type Endpoint } from '@milena/model';
+import { endpointText, MILENA_VERSION, success, type Endpoint } from '@milena/model';
 import { NodeSecurity } from '@milena/node-security';
 import { LocalNode } from '@milena/node-service';
 import type { Logger } from '@milena/platform';
@@ -14,6 +15,7 @@ import {
   type ServiceTelemetry,
 } from '@milena/telemetry';
 import { createAutoFormatter } from './auto-format/auto-formatter';
+import { nodeDiagnostics } from './node-diagnostics';
 
 /** The components from which every service is created. */
 export interface ServiceParts {
@@ -57,6 +59,7 @@ export function createMonitoredService({ config, telemetry, create, onFatal }: M
     () => security.certificateExpiries(),
   );
   const nodeService = createLocalNode(config, telemetry);
+  nodeService.handle(getDiagnosticsRpc, async () => success(await nodeDiagnostics(config.server, telemetry)));
   const createService = (): Service => create({ config, security, nodeService, outputs, onFatal, monitor });
   // A broker or controller can be created only from formatted storage. Until then, the formatter takes its place.
   const formatter = createAutoFormatter(config, security, outputs.logger);

@@ -1,4 +1,10 @@
-import { getNodeRpc, setLogLevelRpc, type NodeInfo } from '@milena/cluster-protocol';
+import {
+  getDiagnosticsRpc,
+  getNodeRpc,
+  setLogLevelRpc,
+  type NodeDiagnostics,
+  type NodeInfo,
+} from '@milena/cluster-protocol';
 import { parseLogLevel, success } from '@milena/model';
 import { NodeService } from '@milena/proto';
 import { adminMethods, type AdminMethod } from '../admin-method';
@@ -35,6 +41,12 @@ export function nodeService(context: GatewayContext): readonly AdminMethod[] {
       const node = await context.nodes.call(id.value, getNodeRpc, {}, call);
       return node.ok ? success({ node: nodeMessage(node.value) }) : node;
     },
+    async getNodeDiagnostics({ name }, call) {
+      const id = parseNodeName(name, 'name');
+      if (!id.ok) return id;
+      const diagnostics = await context.nodes.call(id.value, getDiagnosticsRpc, {}, call);
+      return diagnostics.ok ? success(diagnosticsMessage(diagnostics.value)) : diagnostics;
+    },
     async setLogLevel(request, call) {
       const id = parseNodeName(request.name, 'name');
       if (!id.ok) return id;
@@ -58,4 +70,17 @@ export function nodeService(context: GatewayContext): readonly AdminMethod[] {
 
 function nodeMessage({ startTimeMs, roles, ...node }: NodeInfo) {
   return { ...node, name: nodeName(node.nodeId), roles: [...roles], startTime: timestampMessage(startTimeMs) };
+}
+
+function diagnosticsMessage({ configs, metrics, omittedMetrics, warnings }: NodeDiagnostics) {
+  return {
+    configs: configs.map(({ value, ...config }) => ({ ...config, ...(value !== undefined && { value }) })),
+    metrics,
+    omittedMetrics: [...omittedMetrics],
+    warnings: warnings.map(({ timeMs, occurrence, ...line }) => ({
+      ...line,
+      time: timestampMessage(timeMs),
+      occurrence: BigInt(occurrence),
+    })),
+  };
 }

@@ -50,6 +50,11 @@ const PERMISSIONS: ReadonlyMap<string, Permission> = new Map([
   ...all('GetZnode ListZnodes ListSessions ListWatches', cluster('DESCRIBE')),
   ...all('ReassignPartitions CancelReassignments ElectLeaders', cluster('ALTER')),
   ...all('ListNodes GetNode', cluster('DESCRIBE')),
+  // Diagnostics name every topic, group and user. A caller with ALTER could grant itself the ACLs to see them anyway.
+  ...all(
+    'GetNodeDiagnostics',
+    (access) => access.denial('ALTER', 'CLUSTER') ?? access.denial('DESCRIBE_CONFIGS', 'CLUSTER'),
+  ),
   ...all('SetLogLevel', cluster('ALTER_CONFIGS')),
   ...all('PlanBalance ListPlannedMoves GetBalance', cluster('DESCRIBE')),
   ...all('ExecuteBalance CancelBalance SetReplicationFactor', cluster('ALTER')),

@@ -28,7 +28,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file milena/admin/v1/cluster.proto.
  */
 export const file_milena_admin_v1_cluster: GenFile = /*@__PURE__*/
-  fileDesc("Ch1taWxlbmEvYWRtaW4vdjEvY2x1c3Rlci5wcm90bxIPbWlsZW5hLmFkbWluLnYxIk8KEUdldENsdXN0ZXJSZXF1ZXN0EjoKEHJlYWRfY29uc2lzdGVuY3kYASABKA4yIC5taWxlbmEuYWRtaW4udjEuUmVhZENvbnNpc3RlbmN5Ij8KEkdldENsdXN0ZXJSZXNwb25zZRIpCgdjbHVzdGVyGAEgASgLMhgubWlsZW5hLmFkbWluLnYxLkNsdXN0ZXIi7gIKB0NsdXN0ZXISEgoKY2x1c3Rlcl9pZBgBIAEoCRIhChRhY3RpdmVfY29udHJvbGxlcl9pZBgCIAEoBUgAiAEBEhgKEGNvbnRyb2xsZXJfZXBvY2gYAyABKAUSFAoMYnJva2VyX2NvdW50GAQgASgFEhMKC3RvcGljX2NvdW50GAUgASgFEhcKD3BhcnRpdGlvbl9jb3VudBgGIAEoBRIXCg9tZXRhZGF0YV9vZmZzZXQYByABKBISMQoNbWV0YWRhdGFfdGltZRgIIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXASOAoIZmVhdHVyZXMYCSADKAsyJi5taWxlbmEuYWRtaW4udjEuQ2x1c3Rlci5GZWF0dXJlc0VudHJ5Gi8KDUZlYXR1cmVzRW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgFOgI4AUIXChVfYWN0aXZlX2NvbnRyb2xsZXJfaWQiGQoXR2V0Q2x1c3RlckhlYWx0aFJlcXVlc3QiSgoYR2V0Q2x1c3RlckhlYWx0aFJlc3BvbnNlEi4KBmhlYWx0aBgBIAEoCzIeLm1pbGVuYS5hZG1pbi52MS5DbHVzdGVySGVhbHRoIuYCCg1DbHVzdGVySGVhbHRoEjUKBnN0YXR1cxgBIAEoDjIlLm1pbGVuYS5hZG1pbi52MS5DbHVzdGVySGVhbHRoLlN0YXR1cxIPCgdyZWFzb25zGAIgAygJEhgKEGluYWN0aXZlX2Jyb2tlcnMYAyADKAkSIgoabGVhZGVybGVzc19wYXJ0aXRpb25fY291bnQYBCABKAUSKAogdW5kZXJfcmVwbGljYXRlZF9wYXJ0aXRpb25fY291bnQYBSABKAUSJQoddW5kZXJfbWluX2lzcl9wYXJ0aXRpb25fY291bnQYBiABKAUSGwoTYWZmZWN0ZWRfcGFydGl0aW9ucxgHIAMoCSJhCgZTdGF0dXMSFgoSU1RBVFVTX1VOU1BFQ0lGSUVEEAASEgoOU1RBVFVTX0hFQUxUSFkQARITCg9TVEFUVVNfREVHUkFERUQQAhIWChJTVEFUVVNfVU5BVkFJTEFCTEUQAyJ4ChNMaXN0RmVhdHVyZXNSZXF1ZXN0EhEKCXBhZ2Vfc2l6ZRgBIAEoBRISCgpwYWdlX3Rva2VuGAIgASgJEjoKEHJlYWRfY29uc2lzdGVuY3kYAyABKA4yIC5taWxlbmEuYWRtaW4udjEuUmVhZENvbnNpc3RlbmN5IlsKFExpc3RGZWF0dXJlc1Jlc3BvbnNlEioKCGZlYXR1cmVzGAEgAygLMhgubWlsZW5hLmFkbWluLnYxLkZlYXR1cmUSFwoPbmV4dF9wYWdlX3Rva2VuGAIgASgJIl0KEUdldEZlYXR1cmVSZXF1ZXN0EgwKBG5hbWUYASABKAkSOgoQcmVhZF9jb25zaXN0ZW5jeRgCIAEoDjIgLm1pbGVuYS5hZG1pbi52MS5SZWFkQ29uc2lzdGVuY3kiPwoSR2V0RmVhdHVyZVJlc3BvbnNlEikKB2ZlYXR1cmUYASABKAsyGC5taWxlbmEuYWRtaW4udjEuRmVhdHVyZSKLAgoUVXBkYXRlRmVhdHVyZVJlcXVlc3QSDAoEbmFtZRgBIAEoCRINCgVsZXZlbBgCIAEoBRJCCglkaXJlY3Rpb24YAyABKA4yLy5taWxlbmEuYWRtaW4udjEuVXBkYXRlRmVhdHVyZVJlcXVlc3QuRGlyZWN0aW9uEhUKDXZhbGlkYXRlX29ubHkYBCABKAgiewoJRGlyZWN0aW9uEhkKFURJUkVDVElPTl9VTlNQRUNJRklFRBAAEhUKEURJUkVDVElPTl9VUEdSQURFEAESHAoYRElSRUNUSU9OX1NBRkVfRE9XTkdSQURFEAISHgoaRElSRUNUSU9OX1VOU0FGRV9ET1dOR1JBREUQAyJ0ChVVcGRhdGVGZWF0dXJlUmVzcG9uc2USKQoHZmVhdHVyZRgBIAEoCzIYLm1pbGVuYS5hZG1pbi52MS5GZWF0dXJlEhwKD21ldGFkYXRhX29mZnNldBgCIAEoA0gAiAEBQhIKEF9tZXRhZGF0YV9vZmZzZXQiYgoHRmVhdHVyZRIMCgRuYW1lGAEgASgJEhcKD2ZpbmFsaXplZF9sZXZlbBgCIAEoBRIwCglzdXBwb3J0ZWQYAyABKAsyHS5taWxlbmEuYWRtaW4udjEuRmVhdHVyZVJhbmdlIjQKDEZlYXR1cmVSYW5nZRIRCgltaW5fbGV2ZWwYASABKAUSEQoJbWF4X2xldmVsGAIgASgFMuMECg5DbHVzdGVyU2VydmljZRJaCgpHZXRDbHVzdGVyEiIubWlsZW5hLmFkbWluLnYxLkdldENsdXN0ZXJSZXF1ZXN0GiMubWlsZW5hLmFkbWluLnYxLkdldENsdXN0ZXJSZXNwb25zZSIDkAIBEmwKEEdldENsdXN0ZXJIZWFsdGgSKC5taWxlbmEuYWRtaW4udjEuR2V0Q2x1c3RlckhlYWx0aFJlcXVlc3QaKS5taWxlbmEuYWRtaW4udjEuR2V0Q2x1c3RlckhlYWx0aFJlc3BvbnNlIgOQAgESaQoPR2V0UmVzdGFydENoZWNrEicubWlsZW5hLmFkbWluLnYxLkdldFJlc3RhcnRDaGVja1JlcXVlc3QaKC5taWxlbmEuYWRtaW4udjEuR2V0UmVzdGFydENoZWNrUmVzcG9uc2UiA5ACARJgCgxMaXN0RmVhdHVyZXMSJC5taWxlbmEuYWRtaW4udjEuTGlzdEZlYXR1cmVzUmVxdWVzdBolLm1pbGVuYS5hZG1pbi52MS5MaXN0RmVhdHVyZXNSZXNwb25zZSIDkAIBEloKCkdldEZlYXR1cmUSIi5taWxlbmEuYWRtaW4udjEuR2V0RmVhdHVyZVJlcXVlc3QaIy5taWxlbmEuYWRtaW4udjEuR2V0RmVhdHVyZVJlc3BvbnNlIgOQAgESXgoNVXBkYXRlRmVhdHVyZRIlLm1pbGVuYS5hZG1pbi52MS5VcGRhdGVGZWF0dXJlUmVxdWVzdBomLm1pbGVuYS5hZG1pbi52MS5VcGRhdGVGZWF0dXJlUmVzcG9uc2ViBnByb3RvMw", [file_google_protobuf_timestamp, file_milena_admin_v1_consistency, file_milena_admin_v1_restart_check]);
+  fileDesc("Ch1taWxlbmEvYWRtaW4vdjEvY2x1c3Rlci5wcm90bxIPbWlsZW5hLmFkbWluLnYxIk8KEUdldENsdXN0ZXJSZXF1ZXN0EjoKEHJlYWRfY29uc2lzdGVuY3kYASABKA4yIC5taWxlbmEuYWRtaW4udjEuUmVhZENvbnNpc3RlbmN5Ij8KEkdldENsdXN0ZXJSZXNwb25zZRIpCgdjbHVzdGVyGAEgASgLMhgubWlsZW5hLmFkbWluLnYxLkNsdXN0ZXIi7gIKB0NsdXN0ZXISEgoKY2x1c3Rlcl9pZBgBIAEoCRIhChRhY3RpdmVfY29udHJvbGxlcl9pZBgCIAEoBUgAiAEBEhgKEGNvbnRyb2xsZXJfZXBvY2gYAyABKAUSFAoMYnJva2VyX2NvdW50GAQgASgFEhMKC3RvcGljX2NvdW50GAUgASgFEhcKD3BhcnRpdGlvbl9jb3VudBgGIAEoBRIXCg9tZXRhZGF0YV9vZmZzZXQYByABKBISMQoNbWV0YWRhdGFfdGltZRgIIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXASOAoIZmVhdHVyZXMYCSADKAsyJi5taWxlbmEuYWRtaW4udjEuQ2x1c3Rlci5GZWF0dXJlc0VudHJ5Gi8KDUZlYXR1cmVzRW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgFOgI4AUIXChVfYWN0aXZlX2NvbnRyb2xsZXJfaWQiGQoXR2V0Q2x1c3RlckhlYWx0aFJlcXVlc3QiSgoYR2V0Q2x1c3RlckhlYWx0aFJlc3BvbnNlEi4KBmhlYWx0aBgBIAEoCzIeLm1pbGVuYS5hZG1pbi52MS5DbHVzdGVySGVhbHRoIhsKGVdhdGNoQ2x1c3RlckhlYWx0aFJlcXVlc3QiTAoaV2F0Y2hDbHVzdGVySGVhbHRoUmVzcG9uc2USLgoGaGVhbHRoGAEgASgLMh4ubWlsZW5hLmFkbWluLnYxLkNsdXN0ZXJIZWFsdGgiigEKDUhlYWx0aEZpbmRpbmcSDAoEY29kZRgBIAEoCRI3CghzZXZlcml0eRgCIAEoDjIlLm1pbGVuYS5hZG1pbi52MS5DbHVzdGVySGVhbHRoLlN0YXR1cxIPCgdwcm9ibGVtGAMgASgJEg4KBmFjdGlvbhgEIAEoCRIRCglyZXNvdXJjZXMYBSADKAkimAMKDUNsdXN0ZXJIZWFsdGgSNQoGc3RhdHVzGAEgASgOMiUubWlsZW5hLmFkbWluLnYxLkNsdXN0ZXJIZWFsdGguU3RhdHVzEg8KB3JlYXNvbnMYAiADKAkSGAoQaW5hY3RpdmVfYnJva2VycxgDIAMoCRIiChpsZWFkZXJsZXNzX3BhcnRpdGlvbl9jb3VudBgEIAEoBRIoCiB1bmRlcl9yZXBsaWNhdGVkX3BhcnRpdGlvbl9jb3VudBgFIAEoBRIlCh11bmRlcl9taW5faXNyX3BhcnRpdGlvbl9jb3VudBgGIAEoBRIbChNhZmZlY3RlZF9wYXJ0aXRpb25zGAcgAygJEjAKCGZpbmRpbmdzGAggAygLMh4ubWlsZW5hLmFkbWluLnYxLkhlYWx0aEZpbmRpbmciYQoGU3RhdHVzEhYKElNUQVRVU19VTlNQRUNJRklFRBAAEhIKDlNUQVRVU19IRUFMVEhZEAESEwoPU1RBVFVTX0RFR1JBREVEEAISFgoSU1RBVFVTX1VOQVZBSUxBQkxFEAMieAoTTGlzdEZlYXR1cmVzUmVxdWVzdBIRCglwYWdlX3NpemUYASABKAUSEgoKcGFnZV90b2tlbhgCIAEoCRI6ChByZWFkX2NvbnNpc3RlbmN5GAMgASgOMiAubWlsZW5hLmFkbWluLnYxLlJlYWRDb25zaXN0ZW5jeSJbChRMaXN0RmVhdHVyZXNSZXNwb25zZRIqCghmZWF0dXJlcxgBIAMoCzIYLm1pbGVuYS5hZG1pbi52MS5GZWF0dXJlEhcKD25leHRfcGFnZV90b2tlbhgCIAEoCSJdChFHZXRGZWF0dXJlUmVxdWVzdBIMCgRuYW1lGAEgASgJEjoKEHJlYWRfY29uc2lzdGVuY3kYAiABKA4yIC5taWxlbmEuYWRtaW4udjEuUmVhZENvbnNpc3RlbmN5Ij8KEkdldEZlYXR1cmVSZXNwb25zZRIpCgdmZWF0dXJlGAEgASgLMhgubWlsZW5hLmFkbWluLnYxLkZlYXR1cmUiiwIKFFVwZGF0ZUZlYXR1cmVSZXF1ZXN0EgwKBG5hbWUYASABKAkSDQoFbGV2ZWwYAiABKAUSQgoJZGlyZWN0aW9uGAMgASgOMi8ubWlsZW5hLmFkbWluLnYxLlVwZGF0ZUZlYXR1cmVSZXF1ZXN0LkRpcmVjdGlvbhIVCg12YWxpZGF0ZV9vbmx5GAQgASgIInsKCURpcmVjdGlvbhIZChVESVJFQ1RJT05fVU5TUEVDSUZJRUQQABIVChFESVJFQ1RJT05fVVBHUkFERRABEhwKGERJUkVDVElPTl9TQUZFX0RPV05HUkFERRACEh4KGkRJUkVDVElPTl9VTlNBRkVfRE9XTkdSQURFEAMidAoVVXBkYXRlRmVhdHVyZVJlc3BvbnNlEikKB2ZlYXR1cmUYASABKAsyGC5taWxlbmEuYWRtaW4udjEuRmVhdHVyZRIcCg9tZXRhZGF0YV9vZmZzZXQYAiABKANIAIgBAUISChBfbWV0YWRhdGFfb2Zmc2V0ImIKB0ZlYXR1cmUSDAoEbmFtZRgBIAEoCRIXCg9maW5hbGl6ZWRfbGV2ZWwYAiABKAUSMAoJc3VwcG9ydGVkGAMgASgLMh0ubWlsZW5hLmFkbWluLnYxLkZlYXR1cmVSYW5nZSI0CgxGZWF0dXJlUmFuZ2USEQoJbWluX2xldmVsGAEgASgFEhEKCW1heF9sZXZlbBgCIAEoBTLZBQoOQ2x1c3RlclNlcnZpY2USWgoKR2V0Q2x1c3RlchIiLm1pbGVuYS5hZG1pbi52MS5HZXRDbHVzdGVyUmVxdWVzdBojLm1pbGVuYS5hZG1pbi52MS5HZXRDbHVzdGVyUmVzcG9uc2UiA5ACARJsChBHZXRDbHVzdGVySGVhbHRoEigubWlsZW5hLmFkbWluLnYxLkdldENsdXN0ZXJIZWFsdGhSZXF1ZXN0GikubWlsZW5hLmFkbWluLnYxLkdldENsdXN0ZXJIZWFsdGhSZXNwb25zZSIDkAIBEnQKEldhdGNoQ2x1c3RlckhlYWx0aBIqLm1pbGVuYS5hZG1pbi52MS5XYXRjaENsdXN0ZXJIZWFsdGhSZXF1ZXN0GisubWlsZW5hLmFkbWluLnYxLldhdGNoQ2x1c3RlckhlYWx0aFJlc3BvbnNlIgOQAgEwARJpCg9HZXRSZXN0YXJ0Q2hlY2sSJy5taWxlbmEuYWRtaW4udjEuR2V0UmVzdGFydENoZWNrUmVxdWVzdBooLm1pbGVuYS5hZG1pbi52MS5HZXRSZXN0YXJ0Q2hlY2tSZXNwb25zZSIDkAIBEmAKDExpc3RGZWF0dXJlcxIkLm1pbGVuYS5hZG1pbi52MS5MaXN0RmVhdHVyZXNSZXF1ZXN0GiUubWlsZW5hLmFkbWluLnYxLkxpc3RGZWF0dXJlc1Jlc3BvbnNlIgOQAgESWgoKR2V0RmVhdHVyZRIiLm1pbGVuYS5hZG1pbi52MS5HZXRGZWF0dXJlUmVxdWVzdBojLm1pbGVuYS5hZG1pbi52MS5HZXRGZWF0dXJlUmVzcG9uc2UiA5ACARJeCg1VcGRhdGVGZWF0dXJlEiUubWlsZW5hLmFkbWluLnYxLlVwZGF0ZUZlYXR1cmVSZXF1ZXN0GiYubWlsZW5hLmFkbWluLnYxLlVwZGF0ZUZlYXR1cmVSZXNwb25zZWIGcHJvdG8z", [file_google_protobuf_timestamp, file_milena_admin_v1_consistency, file_milena_admin_v1_restart_check]);
 
 /**
  * Request to describe the cluster.
@@ -186,6 +186,94 @@ export const GetClusterHealthResponseSchema: GenMessage<GetClusterHealthResponse
   messageDesc(file_milena_admin_v1_cluster, 4);
 
 /**
+ * Request to follow the cluster's health.
+ *
+ * @generated from message milena.admin.v1.WatchClusterHealthRequest
+ */
+export type WatchClusterHealthRequest = Message<"milena.admin.v1.WatchClusterHealthRequest"> & {
+};
+
+/**
+ * Describes the message milena.admin.v1.WatchClusterHealthRequest.
+ * Use `create(WatchClusterHealthRequestSchema)` to create a new message.
+ */
+export const WatchClusterHealthRequestSchema: GenMessage<WatchClusterHealthRequest> = /*@__PURE__*/
+  messageDesc(file_milena_admin_v1_cluster, 5);
+
+/**
+ * The first or a changed health report.
+ *
+ * @generated from message milena.admin.v1.WatchClusterHealthResponse
+ */
+export type WatchClusterHealthResponse = Message<"milena.admin.v1.WatchClusterHealthResponse"> & {
+  /**
+   * The cluster's health report.
+   *
+   * @generated from field: milena.admin.v1.ClusterHealth health = 1;
+   */
+  health?: ClusterHealth | undefined;
+};
+
+/**
+ * Describes the message milena.admin.v1.WatchClusterHealthResponse.
+ * Use `create(WatchClusterHealthResponseSchema)` to create a new message.
+ */
+export const WatchClusterHealthResponseSchema: GenMessage<WatchClusterHealthResponse> = /*@__PURE__*/
+  messageDesc(file_milena_admin_v1_cluster, 6);
+
+/**
+ * One problem of the cluster. The wording of the sentences may change between releases.
+ *
+ * @generated from message milena.admin.v1.HealthFinding
+ */
+export type HealthFinding = Message<"milena.admin.v1.HealthFinding"> & {
+  /**
+   * Kind of the problem, for programs. In order of severity: `NO_ACTIVE_CONTROLLER`, `GATEWAY_NOT_CAUGHT_UP`,
+   * `NO_ACTIVE_BROKER`, `PARTITIONS_OFFLINE`, `PARTITIONS_UNDER_MIN_ISR`, `DISK_FULL`, `LOG_DIRECTORY_OFFLINE`,
+   * `BROKER_FENCED`, `BROKER_UNREACHABLE`, `CONTROLLER_BEHIND`, `PARTITIONS_UNDER_REPLICATED`, `BROKER_SHUTTING_DOWN`,
+   * `MOVES_STALLED`, `INTERNAL_TOPIC_REPLICATION`. Later releases may add codes.
+   *
+   * @generated from field: string code = 1;
+   */
+  code: string;
+
+  /**
+   * The status that the cluster has because of this problem alone.
+   *
+   * @generated from field: milena.admin.v1.ClusterHealth.Status severity = 2;
+   */
+  severity: ClusterHealth_Status;
+
+  /**
+   * What is wrong, as English sentences.
+   *
+   * @generated from field: string problem = 3;
+   */
+  problem: string;
+
+  /**
+   * What to do, as English sentences. Commands are in backticks.
+   *
+   * @generated from field: string action = 4;
+   */
+  action: string;
+
+  /**
+   * Resource names of up to 100 affected topics, brokers or nodes.
+   *
+   * @generated from field: repeated string resources = 5;
+   */
+  resources: string[];
+};
+
+/**
+ * Describes the message milena.admin.v1.HealthFinding.
+ * Use `create(HealthFindingSchema)` to create a new message.
+ */
+export const HealthFindingSchema: GenMessage<HealthFinding> = /*@__PURE__*/
+  messageDesc(file_milena_admin_v1_cluster, 7);
+
+/**
  * Health of the cluster: an overall status and the problems that cause it.
  *
  * @generated from message milena.admin.v1.ClusterHealth
@@ -199,7 +287,7 @@ export type ClusterHealth = Message<"milena.admin.v1.ClusterHealth"> & {
   status: ClusterHealth_Status;
 
   /**
-   * Human-readable descriptions of the problems, most severe first; empty if the cluster is healthy.
+   * The `problem` of each finding.
    *
    * @generated from field: repeated string reasons = 2;
    */
@@ -220,7 +308,7 @@ export type ClusterHealth = Message<"milena.admin.v1.ClusterHealth"> & {
   leaderlessPartitionCount: number;
 
   /**
-   * Number of partitions whose ISR is smaller than their replica set.
+   * Number of partitions whose ISR is smaller than their replica set, without the replicas that a reassignment is adding.
    *
    * @generated from field: int32 under_replicated_partition_count = 5;
    */
@@ -240,6 +328,13 @@ export type ClusterHealth = Message<"milena.admin.v1.ClusterHealth"> & {
    * @generated from field: repeated string affected_partitions = 7;
    */
   affectedPartitions: string[];
+
+  /**
+   * The problems, most severe first; empty if the cluster is healthy.
+   *
+   * @generated from field: repeated milena.admin.v1.HealthFinding findings = 8;
+   */
+  findings: HealthFinding[];
 };
 
 /**
@@ -247,7 +342,7 @@ export type ClusterHealth = Message<"milena.admin.v1.ClusterHealth"> & {
  * Use `create(ClusterHealthSchema)` to create a new message.
  */
 export const ClusterHealthSchema: GenMessage<ClusterHealth> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_cluster, 5);
+  messageDesc(file_milena_admin_v1_cluster, 8);
 
 /**
  * Overall health status of the cluster.
@@ -270,14 +365,15 @@ export enum ClusterHealth_Status {
   HEALTHY = 1,
 
   /**
-   * All partitions are available, but some are under-replicated or a broker is not active.
+   * All partitions have a leader, but a replica, a broker, a disk or a controller has a problem. Some writes may be
+   * rejected.
    *
    * @generated from enum value: STATUS_DEGRADED = 2;
    */
   DEGRADED = 2,
 
   /**
-   * Some partitions have no leader, or no active controller is reachable.
+   * Some partitions have no leader, no broker is active, or no active controller is reachable.
    *
    * @generated from enum value: STATUS_UNAVAILABLE = 3;
    */
@@ -288,7 +384,7 @@ export enum ClusterHealth_Status {
  * Describes the enum milena.admin.v1.ClusterHealth.Status.
  */
 export const ClusterHealth_StatusSchema: GenEnum<ClusterHealth_Status> = /*@__PURE__*/
-  enumDesc(file_milena_admin_v1_cluster, 5, 0);
+  enumDesc(file_milena_admin_v1_cluster, 8, 0);
 
 /**
  * Request for one page of features.
@@ -323,7 +419,7 @@ export type ListFeaturesRequest = Message<"milena.admin.v1.ListFeaturesRequest">
  * Use `create(ListFeaturesRequestSchema)` to create a new message.
  */
 export const ListFeaturesRequestSchema: GenMessage<ListFeaturesRequest> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_cluster, 6);
+  messageDesc(file_milena_admin_v1_cluster, 9);
 
 /**
  * One page of features.
@@ -351,7 +447,7 @@ export type ListFeaturesResponse = Message<"milena.admin.v1.ListFeaturesResponse
  * Use `create(ListFeaturesResponseSchema)` to create a new message.
  */
 export const ListFeaturesResponseSchema: GenMessage<ListFeaturesResponse> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_cluster, 7);
+  messageDesc(file_milena_admin_v1_cluster, 10);
 
 /**
  * Request to describe a feature.
@@ -379,7 +475,7 @@ export type GetFeatureRequest = Message<"milena.admin.v1.GetFeatureRequest"> & {
  * Use `create(GetFeatureRequestSchema)` to create a new message.
  */
 export const GetFeatureRequestSchema: GenMessage<GetFeatureRequest> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_cluster, 8);
+  messageDesc(file_milena_admin_v1_cluster, 11);
 
 /**
  * The description of the requested feature.
@@ -400,7 +496,7 @@ export type GetFeatureResponse = Message<"milena.admin.v1.GetFeatureResponse"> &
  * Use `create(GetFeatureResponseSchema)` to create a new message.
  */
 export const GetFeatureResponseSchema: GenMessage<GetFeatureResponse> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_cluster, 9);
+  messageDesc(file_milena_admin_v1_cluster, 12);
 
 /**
  * Request to change the finalized level of a feature.
@@ -442,7 +538,7 @@ export type UpdateFeatureRequest = Message<"milena.admin.v1.UpdateFeatureRequest
  * Use `create(UpdateFeatureRequestSchema)` to create a new message.
  */
 export const UpdateFeatureRequestSchema: GenMessage<UpdateFeatureRequest> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_cluster, 10);
+  messageDesc(file_milena_admin_v1_cluster, 13);
 
 /**
  * Whether the update is an upgrade or a downgrade (Kafka's upgrade type).
@@ -483,7 +579,7 @@ export enum UpdateFeatureRequest_Direction {
  * Describes the enum milena.admin.v1.UpdateFeatureRequest.Direction.
  */
 export const UpdateFeatureRequest_DirectionSchema: GenEnum<UpdateFeatureRequest_Direction> = /*@__PURE__*/
-  enumDesc(file_milena_admin_v1_cluster, 10, 0);
+  enumDesc(file_milena_admin_v1_cluster, 13, 0);
 
 /**
  * The feature after the change.
@@ -511,7 +607,7 @@ export type UpdateFeatureResponse = Message<"milena.admin.v1.UpdateFeatureRespon
  * Use `create(UpdateFeatureResponseSchema)` to create a new message.
  */
 export const UpdateFeatureResponseSchema: GenMessage<UpdateFeatureResponse> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_cluster, 11);
+  messageDesc(file_milena_admin_v1_cluster, 14);
 
 /**
  * A versioned feature of the cluster (KIP-584).
@@ -546,7 +642,7 @@ export type Feature = Message<"milena.admin.v1.Feature"> & {
  * Use `create(FeatureSchema)` to create a new message.
  */
 export const FeatureSchema: GenMessage<Feature> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_cluster, 12);
+  messageDesc(file_milena_admin_v1_cluster, 15);
 
 /**
  * An inclusive range of feature levels.
@@ -574,7 +670,7 @@ export type FeatureRange = Message<"milena.admin.v1.FeatureRange"> & {
  * Use `create(FeatureRangeSchema)` to create a new message.
  */
 export const FeatureRangeSchema: GenMessage<FeatureRange> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_cluster, 13);
+  messageDesc(file_milena_admin_v1_cluster, 16);
 
 /**
  * Describes the cluster and its health, and manages feature levels.
@@ -593,8 +689,9 @@ export const ClusterService: GenService<{
     output: typeof GetClusterResponseSchema;
   },
   /**
-   * Reports the health of the cluster, based on the metadata that this gateway has applied. Also works when no active
-   * controller is reachable, and then reports that as a problem.
+   * Reports the health of the cluster, with sentences on what is wrong and what to do. Uses the metadata that this
+   * gateway has applied, and queries the quorum leader and every unfenced broker. Also works when no active controller
+   * is reachable, and then reports that as a problem.
    *
    * @generated from rpc milena.admin.v1.ClusterService.GetClusterHealth
    */
@@ -602,6 +699,17 @@ export const ClusterService: GenService<{
     methodKind: "unary";
     input: typeof GetClusterHealthRequestSchema;
     output: typeof GetClusterHealthResponseSchema;
+  },
+  /**
+   * Streams the health of the cluster: the current report, then each report that differs from the one before. The
+   * gateway checks every two seconds.
+   *
+   * @generated from rpc milena.admin.v1.ClusterService.WatchClusterHealth
+   */
+  watchClusterHealth: {
+    methodKind: "server_streaming";
+    input: typeof WatchClusterHealthRequestSchema;
+    output: typeof WatchClusterHealthResponseSchema;
   },
   /**
    * Checks whether a broker or controller may stop now without taking a partition offline or below

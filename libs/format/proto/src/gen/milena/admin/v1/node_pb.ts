@@ -14,7 +14,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file milena/admin/v1/node.proto.
  */
 export const file_milena_admin_v1_node: GenFile = /*@__PURE__*/
-  fileDesc("ChptaWxlbmEvYWRtaW4vdjEvbm9kZS5wcm90bxIPbWlsZW5hLmFkbWluLnYxIlsKEExpc3ROb2Rlc1JlcXVlc3QSEQoJcGFnZV9zaXplGAEgASgFEhIKCnBhZ2VfdG9rZW4YAiABKAkSDgoGZmlsdGVyGAMgASgJEhAKCG9yZGVyX2J5GAQgASgJImcKEUxpc3ROb2Rlc1Jlc3BvbnNlEiQKBW5vZGVzGAEgAygLMhUubWlsZW5hLmFkbWluLnYxLk5vZGUSFwoPbmV4dF9wYWdlX3Rva2VuGAIgASgJEhMKC3VucmVhY2hhYmxlGAMgAygJIh4KDkdldE5vZGVSZXF1ZXN0EgwKBG5hbWUYASABKAkiNgoPR2V0Tm9kZVJlc3BvbnNlEiMKBG5vZGUYASABKAsyFS5taWxlbmEuYWRtaW4udjEuTm9kZSJMChJTZXRMb2dMZXZlbFJlcXVlc3QSDAoEbmFtZRgBIAEoCRIRCglsb2dfbGV2ZWwYAiABKAkSFQoNdmFsaWRhdGVfb25seRgDIAEoCCIxChNTZXRMb2dMZXZlbFJlc3BvbnNlEhoKEnByZXZpb3VzX2xvZ19sZXZlbBgBIAEoCSKaAQoETm9kZRIMCgRuYW1lGAEgASgJEg8KB25vZGVfaWQYAiABKAUSDQoFcm9sZXMYAyADKAkSDwoHdmVyc2lvbhgEIAEoCRIuCgpzdGFydF90aW1lGAUgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcBIQCghob3N0bmFtZRgGIAEoCRIRCglsb2dfbGV2ZWwYByABKAkykwIKC05vZGVTZXJ2aWNlElcKCUxpc3ROb2RlcxIhLm1pbGVuYS5hZG1pbi52MS5MaXN0Tm9kZXNSZXF1ZXN0GiIubWlsZW5hLmFkbWluLnYxLkxpc3ROb2Rlc1Jlc3BvbnNlIgOQAgESUQoHR2V0Tm9kZRIfLm1pbGVuYS5hZG1pbi52MS5HZXROb2RlUmVxdWVzdBogLm1pbGVuYS5hZG1pbi52MS5HZXROb2RlUmVzcG9uc2UiA5ACARJYCgtTZXRMb2dMZXZlbBIjLm1pbGVuYS5hZG1pbi52MS5TZXRMb2dMZXZlbFJlcXVlc3QaJC5taWxlbmEuYWRtaW4udjEuU2V0TG9nTGV2ZWxSZXNwb25zZWIGcHJvdG8z", [file_google_protobuf_timestamp]);
+  fileDesc("ChptaWxlbmEvYWRtaW4vdjEvbm9kZS5wcm90bxIPbWlsZW5hLmFkbWluLnYxIlsKEExpc3ROb2Rlc1JlcXVlc3QSEQoJcGFnZV9zaXplGAEgASgFEhIKCnBhZ2VfdG9rZW4YAiABKAkSDgoGZmlsdGVyGAMgASgJEhAKCG9yZGVyX2J5GAQgASgJImcKEUxpc3ROb2Rlc1Jlc3BvbnNlEiQKBW5vZGVzGAEgAygLMhUubWlsZW5hLmFkbWluLnYxLk5vZGUSFwoPbmV4dF9wYWdlX3Rva2VuGAIgASgJEhMKC3VucmVhY2hhYmxlGAMgAygJIh4KDkdldE5vZGVSZXF1ZXN0EgwKBG5hbWUYASABKAkiNgoPR2V0Tm9kZVJlc3BvbnNlEiMKBG5vZGUYASABKAsyFS5taWxlbmEuYWRtaW4udjEuTm9kZSJMChJTZXRMb2dMZXZlbFJlcXVlc3QSDAoEbmFtZRgBIAEoCRIRCglsb2dfbGV2ZWwYAiABKAkSFQoNdmFsaWRhdGVfb25seRgDIAEoCCIxChNTZXRMb2dMZXZlbFJlc3BvbnNlEhoKEnByZXZpb3VzX2xvZ19sZXZlbBgBIAEoCSKaAQoETm9kZRIMCgRuYW1lGAEgASgJEg8KB25vZGVfaWQYAiABKAUSDQoFcm9sZXMYAyADKAkSDwoHdmVyc2lvbhgEIAEoCRIuCgpzdGFydF90aW1lGAUgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcBIQCghob3N0bmFtZRgGIAEoCRIRCglsb2dfbGV2ZWwYByABKAkiKQoZR2V0Tm9kZURpYWdub3N0aWNzUmVxdWVzdBIMCgRuYW1lGAEgASgJIqkBChpHZXROb2RlRGlhZ25vc3RpY3NSZXNwb25zZRIxCgdjb25maWdzGAEgAygLMiAubWlsZW5hLmFkbWluLnYxLk5vZGVDb25maWdFbnRyeRIPCgdtZXRyaWNzGAIgASgJEhcKD29taXR0ZWRfbWV0cmljcxgDIAMoCRIuCgh3YXJuaW5ncxgEIAMoCzIcLm1pbGVuYS5hZG1pbi52MS5Ob2RlV2FybmluZyJMCg9Ob2RlQ29uZmlnRW50cnkSCwoDa2V5GAEgASgJEhIKBXZhbHVlGAIgASgJSACIAQESDgoGb3JpZ2luGAMgASgJQggKBl92YWx1ZSJ6CgtOb2RlV2FybmluZxIoCgR0aW1lGAEgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcBINCgVsZXZlbBgCIAEoCRIPCgdtZXNzYWdlGAMgASgJEg0KBWZhY3RzGAQgASgJEhIKCm9jY3VycmVuY2UYBSABKAMyhwMKC05vZGVTZXJ2aWNlElcKCUxpc3ROb2RlcxIhLm1pbGVuYS5hZG1pbi52MS5MaXN0Tm9kZXNSZXF1ZXN0GiIubWlsZW5hLmFkbWluLnYxLkxpc3ROb2Rlc1Jlc3BvbnNlIgOQAgESUQoHR2V0Tm9kZRIfLm1pbGVuYS5hZG1pbi52MS5HZXROb2RlUmVxdWVzdBogLm1pbGVuYS5hZG1pbi52MS5HZXROb2RlUmVzcG9uc2UiA5ACARJyChJHZXROb2RlRGlhZ25vc3RpY3MSKi5taWxlbmEuYWRtaW4udjEuR2V0Tm9kZURpYWdub3N0aWNzUmVxdWVzdBorLm1pbGVuYS5hZG1pbi52MS5HZXROb2RlRGlhZ25vc3RpY3NSZXNwb25zZSIDkAIBElgKC1NldExvZ0xldmVsEiMubWlsZW5hLmFkbWluLnYxLlNldExvZ0xldmVsUmVxdWVzdBokLm1pbGVuYS5hZG1pbi52MS5TZXRMb2dMZXZlbFJlc3BvbnNlYgZwcm90bzM", [file_google_protobuf_timestamp]);
 
 /**
  * Request for one page of nodes.
@@ -257,6 +257,153 @@ export const NodeSchema: GenMessage<Node> = /*@__PURE__*/
   messageDesc(file_milena_admin_v1_node, 6);
 
 /**
+ * Request for the diagnostics of a node.
+ *
+ * @generated from message milena.admin.v1.GetNodeDiagnosticsRequest
+ */
+export type GetNodeDiagnosticsRequest = Message<"milena.admin.v1.GetNodeDiagnosticsRequest"> & {
+  /**
+   * Resource name of the node, e.g. `nodes/1`.
+   *
+   * @generated from field: string name = 1;
+   */
+  name: string;
+};
+
+/**
+ * Describes the message milena.admin.v1.GetNodeDiagnosticsRequest.
+ * Use `create(GetNodeDiagnosticsRequestSchema)` to create a new message.
+ */
+export const GetNodeDiagnosticsRequestSchema: GenMessage<GetNodeDiagnosticsRequest> = /*@__PURE__*/
+  messageDesc(file_milena_admin_v1_node, 7);
+
+/**
+ * What a debug bundle contains about a node.
+ *
+ * @generated from message milena.admin.v1.GetNodeDiagnosticsResponse
+ */
+export type GetNodeDiagnosticsResponse = Message<"milena.admin.v1.GetNodeDiagnosticsResponse"> & {
+  /**
+   * The keys that the node was started with, sorted by key, except `listener.name.*` and unknown keys.
+   *
+   * @generated from field: repeated milena.admin.v1.NodeConfigEntry configs = 1;
+   */
+  configs: NodeConfigEntry[];
+
+  /**
+   * The node's metrics in the Prometheus text format.
+   *
+   * @generated from field: string metrics = 2;
+   */
+  metrics: string;
+
+  /**
+   * Names of the largest metrics, if they were omitted to keep the response under 1 MB.
+   *
+   * @generated from field: repeated string omitted_metrics = 3;
+   */
+  omittedMetrics: string[];
+
+  /**
+   * The last 4 lines of each of the last 50 warning and error messages, oldest first.
+   *
+   * @generated from field: repeated milena.admin.v1.NodeWarning warnings = 4;
+   */
+  warnings: NodeWarning[];
+};
+
+/**
+ * Describes the message milena.admin.v1.GetNodeDiagnosticsResponse.
+ * Use `create(GetNodeDiagnosticsResponseSchema)` to create a new message.
+ */
+export const GetNodeDiagnosticsResponseSchema: GenMessage<GetNodeDiagnosticsResponse> = /*@__PURE__*/
+  messageDesc(file_milena_admin_v1_node, 8);
+
+/**
+ * A config key that is set in a node's file, environment or command line.
+ *
+ * @generated from message milena.admin.v1.NodeConfigEntry
+ */
+export type NodeConfigEntry = Message<"milena.admin.v1.NodeConfigEntry"> & {
+  /**
+   * Name of the key.
+   *
+   * @generated from field: string key = 1;
+   */
+  key: string;
+
+  /**
+   * The value, cut off after 2,000 characters. Unset if the value may be a secret.
+   *
+   * @generated from field: optional string value = 2;
+   */
+  value?: string | undefined;
+
+  /**
+   * Where the key is set, e.g. `server.properties:12` or `--set`.
+   *
+   * @generated from field: string origin = 3;
+   */
+  origin: string;
+};
+
+/**
+ * Describes the message milena.admin.v1.NodeConfigEntry.
+ * Use `create(NodeConfigEntrySchema)` to create a new message.
+ */
+export const NodeConfigEntrySchema: GenMessage<NodeConfigEntry> = /*@__PURE__*/
+  messageDesc(file_milena_admin_v1_node, 9);
+
+/**
+ * A warning or error from a node's log.
+ *
+ * @generated from message milena.admin.v1.NodeWarning
+ */
+export type NodeWarning = Message<"milena.admin.v1.NodeWarning"> & {
+  /**
+   * Time of the line, by the node's clock.
+   *
+   * @generated from field: google.protobuf.Timestamp time = 1;
+   */
+  time?: Timestamp | undefined;
+
+  /**
+   * `warn` or `error`.
+   *
+   * @generated from field: string level = 2;
+   */
+  level: string;
+
+  /**
+   * The constant message of the line.
+   *
+   * @generated from field: string message = 3;
+   */
+  message: string;
+
+  /**
+   * The fields of the line as JSON, cut off after 1,000 characters.
+   *
+   * @generated from field: string facts = 4;
+   */
+  facts: string;
+
+  /**
+   * How often the node had logged this message, including this line.
+   *
+   * @generated from field: int64 occurrence = 5;
+   */
+  occurrence: bigint;
+};
+
+/**
+ * Describes the message milena.admin.v1.NodeWarning.
+ * Use `create(NodeWarningSchema)` to create a new message.
+ */
+export const NodeWarningSchema: GenMessage<NodeWarning> = /*@__PURE__*/
+  messageDesc(file_milena_admin_v1_node, 10);
+
+/**
  * Inspects running processes: brokers, controllers, admin gateways and ZooKeeper shims. Every call queries the nodes
  * themselves and needs no quorum. Gateways and shims are reached through any one running controller.
  *
@@ -282,6 +429,18 @@ export const NodeService: GenService<{
     methodKind: "unary";
     input: typeof GetNodeRequestSchema;
     output: typeof GetNodeResponseSchema;
+  },
+  /**
+   * Returns the static configuration, the metrics and the recent warnings of a running node, without secrets, records
+   * or znode data (`milena debug bundle`). Metrics and warnings name topics, groups and users, so the method requires
+   * both ALTER and DESCRIBE_CONFIGS on the cluster.
+   *
+   * @generated from rpc milena.admin.v1.NodeService.GetNodeDiagnostics
+   */
+  getNodeDiagnostics: {
+    methodKind: "unary";
+    input: typeof GetNodeDiagnosticsRequestSchema;
+    output: typeof GetNodeDiagnosticsResponseSchema;
   },
   /**
    * Changes the log level of a running node (KIP-412). The level is not persisted: a restart restores the level of

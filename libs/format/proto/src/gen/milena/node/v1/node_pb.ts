@@ -14,7 +14,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file milena/node/v1/node.proto.
  */
 export const file_milena_node_v1_node: GenFile = /*@__PURE__*/
-  fileDesc("ChltaWxlbmEvbm9kZS92MS9ub2RlLnByb3RvEg5taWxlbmEubm9kZS52MSIQCg5HZXROb2RlUmVxdWVzdCJ+Cg9HZXROb2RlUmVzcG9uc2USDwoHbm9kZV9pZBgBIAEoBRINCgVyb2xlcxgCIAMoCRIPCgd2ZXJzaW9uGAMgASgJEhUKDXN0YXJ0X3RpbWVfbXMYBCABKAMSEAoIaG9zdG5hbWUYBSABKAkSEQoJbG9nX2xldmVsGAYgASgJIjoKElNldExvZ0xldmVsUmVxdWVzdBIRCglsb2dfbGV2ZWwYASABKAkSEQoJcHJpbmNpcGFsGAIgASgJIjEKE1NldExvZ0xldmVsUmVzcG9uc2USGgoScHJldmlvdXNfbG9nX2xldmVsGAEgASgJMvkCCgtOb2RlU2VydmljZRJKCgdHZXROb2RlEh4ubWlsZW5hLm5vZGUudjEuR2V0Tm9kZVJlcXVlc3QaHy5taWxlbmEubm9kZS52MS5HZXROb2RlUmVzcG9uc2USYgoPTGlzdFNoaW1DbGllbnRzEiYubWlsZW5hLm5vZGUudjEuTGlzdFNoaW1DbGllbnRzUmVxdWVzdBonLm1pbGVuYS5ub2RlLnYxLkxpc3RTaGltQ2xpZW50c1Jlc3BvbnNlEmIKD0xpc3RTaGltV2F0Y2hlcxImLm1pbGVuYS5ub2RlLnYxLkxpc3RTaGltV2F0Y2hlc1JlcXVlc3QaJy5taWxlbmEubm9kZS52MS5MaXN0U2hpbVdhdGNoZXNSZXNwb25zZRJWCgtTZXRMb2dMZXZlbBIiLm1pbGVuYS5ub2RlLnYxLlNldExvZ0xldmVsUmVxdWVzdBojLm1pbGVuYS5ub2RlLnYxLlNldExvZ0xldmVsUmVzcG9uc2ViBnByb3RvMw", [file_milena_node_v1_shim]);
+  fileDesc("ChltaWxlbmEvbm9kZS92MS9ub2RlLnByb3RvEg5taWxlbmEubm9kZS52MSIQCg5HZXROb2RlUmVxdWVzdCJ+Cg9HZXROb2RlUmVzcG9uc2USDwoHbm9kZV9pZBgBIAEoBRINCgVyb2xlcxgCIAMoCRIPCgd2ZXJzaW9uGAMgASgJEhUKDXN0YXJ0X3RpbWVfbXMYBCABKAMSEAoIaG9zdG5hbWUYBSABKAkSEQoJbG9nX2xldmVsGAYgASgJIjoKElNldExvZ0xldmVsUmVxdWVzdBIRCglsb2dfbGV2ZWwYASABKAkSEQoJcHJpbmNpcGFsGAIgASgJIjEKE1NldExvZ0xldmVsUmVzcG9uc2USGgoScHJldmlvdXNfbG9nX2xldmVsGAEgASgJIhcKFUdldERpYWdub3N0aWNzUmVxdWVzdCKiAQoWR2V0RGlhZ25vc3RpY3NSZXNwb25zZRItCgdjb25maWdzGAEgAygLMhwubWlsZW5hLm5vZGUudjEuU3RhdGljQ29uZmlnEg8KB21ldHJpY3MYAiABKAkSFwoPb21pdHRlZF9tZXRyaWNzGAMgAygJEi8KCHdhcm5pbmdzGAQgAygLMh0ubWlsZW5hLm5vZGUudjEuTG9nZ2VkV2FybmluZyJJCgxTdGF0aWNDb25maWcSCwoDa2V5GAEgASgJEhIKBXZhbHVlGAIgASgJSACIAQESDgoGb3JpZ2luGAMgASgJQggKBl92YWx1ZSJjCg1Mb2dnZWRXYXJuaW5nEg8KB3RpbWVfbXMYASABKAMSDQoFbGV2ZWwYAiABKAkSDwoHbWVzc2FnZRgDIAEoCRINCgVmYWN0cxgEIAEoCRISCgpvY2N1cnJlbmNlGAUgASgDMtoDCgtOb2RlU2VydmljZRJKCgdHZXROb2RlEh4ubWlsZW5hLm5vZGUudjEuR2V0Tm9kZVJlcXVlc3QaHy5taWxlbmEubm9kZS52MS5HZXROb2RlUmVzcG9uc2USYgoPTGlzdFNoaW1DbGllbnRzEiYubWlsZW5hLm5vZGUudjEuTGlzdFNoaW1DbGllbnRzUmVxdWVzdBonLm1pbGVuYS5ub2RlLnYxLkxpc3RTaGltQ2xpZW50c1Jlc3BvbnNlEmIKD0xpc3RTaGltV2F0Y2hlcxImLm1pbGVuYS5ub2RlLnYxLkxpc3RTaGltV2F0Y2hlc1JlcXVlc3QaJy5taWxlbmEubm9kZS52MS5MaXN0U2hpbVdhdGNoZXNSZXNwb25zZRJfCg5HZXREaWFnbm9zdGljcxIlLm1pbGVuYS5ub2RlLnYxLkdldERpYWdub3N0aWNzUmVxdWVzdBomLm1pbGVuYS5ub2RlLnYxLkdldERpYWdub3N0aWNzUmVzcG9uc2USVgoLU2V0TG9nTGV2ZWwSIi5taWxlbmEubm9kZS52MS5TZXRMb2dMZXZlbFJlcXVlc3QaIy5taWxlbmEubm9kZS52MS5TZXRMb2dMZXZlbFJlc3BvbnNlYgZwcm90bzM", [file_milena_node_v1_shim]);
 
 /**
  * Request for the identity of a node.
@@ -137,6 +137,147 @@ export const SetLogLevelResponseSchema: GenMessage<SetLogLevelResponse> = /*@__P
   messageDesc(file_milena_node_v1_node, 3);
 
 /**
+ * Request for the diagnostics of a node.
+ *
+ * @generated from message milena.node.v1.GetDiagnosticsRequest
+ */
+export type GetDiagnosticsRequest = Message<"milena.node.v1.GetDiagnosticsRequest"> & {
+};
+
+/**
+ * Describes the message milena.node.v1.GetDiagnosticsRequest.
+ * Use `create(GetDiagnosticsRequestSchema)` to create a new message.
+ */
+export const GetDiagnosticsRequestSchema: GenMessage<GetDiagnosticsRequest> = /*@__PURE__*/
+  messageDesc(file_milena_node_v1_node, 4);
+
+/**
+ * What a debug bundle contains about a node.
+ *
+ * @generated from message milena.node.v1.GetDiagnosticsResponse
+ */
+export type GetDiagnosticsResponse = Message<"milena.node.v1.GetDiagnosticsResponse"> & {
+  /**
+   * The keys that the node was started with, sorted by key, except `listener.name.*` and unknown keys.
+   *
+   * @generated from field: repeated milena.node.v1.StaticConfig configs = 1;
+   */
+  configs: StaticConfig[];
+
+  /**
+   * The node's metrics in the Prometheus text format.
+   *
+   * @generated from field: string metrics = 2;
+   */
+  metrics: string;
+
+  /**
+   * Names of the largest metrics, if they were omitted to keep the response under 1 MB.
+   *
+   * @generated from field: repeated string omitted_metrics = 3;
+   */
+  omittedMetrics: string[];
+
+  /**
+   * The last 4 lines of each of the last 50 warning and error messages, oldest first.
+   *
+   * @generated from field: repeated milena.node.v1.LoggedWarning warnings = 4;
+   */
+  warnings: LoggedWarning[];
+};
+
+/**
+ * Describes the message milena.node.v1.GetDiagnosticsResponse.
+ * Use `create(GetDiagnosticsResponseSchema)` to create a new message.
+ */
+export const GetDiagnosticsResponseSchema: GenMessage<GetDiagnosticsResponse> = /*@__PURE__*/
+  messageDesc(file_milena_node_v1_node, 5);
+
+/**
+ * A config key that is set in a node's file, environment or command line.
+ *
+ * @generated from message milena.node.v1.StaticConfig
+ */
+export type StaticConfig = Message<"milena.node.v1.StaticConfig"> & {
+  /**
+   * Name of the key.
+   *
+   * @generated from field: string key = 1;
+   */
+  key: string;
+
+  /**
+   * The value, cut off after 2,000 characters. Unset if the value may be a secret.
+   *
+   * @generated from field: optional string value = 2;
+   */
+  value?: string | undefined;
+
+  /**
+   * Where the key is set, e.g. `server.properties:12` or `--set`.
+   *
+   * @generated from field: string origin = 3;
+   */
+  origin: string;
+};
+
+/**
+ * Describes the message milena.node.v1.StaticConfig.
+ * Use `create(StaticConfigSchema)` to create a new message.
+ */
+export const StaticConfigSchema: GenMessage<StaticConfig> = /*@__PURE__*/
+  messageDesc(file_milena_node_v1_node, 6);
+
+/**
+ * A warning or error from a node's log.
+ *
+ * @generated from message milena.node.v1.LoggedWarning
+ */
+export type LoggedWarning = Message<"milena.node.v1.LoggedWarning"> & {
+  /**
+   * Time of the line, in milliseconds since the epoch.
+   *
+   * @generated from field: int64 time_ms = 1;
+   */
+  timeMs: bigint;
+
+  /**
+   * `warn` or `error`.
+   *
+   * @generated from field: string level = 2;
+   */
+  level: string;
+
+  /**
+   * The constant message of the line.
+   *
+   * @generated from field: string message = 3;
+   */
+  message: string;
+
+  /**
+   * The fields of the line as JSON, cut off after 1,000 characters.
+   *
+   * @generated from field: string facts = 4;
+   */
+  facts: string;
+
+  /**
+   * How often the node had logged this message, including this line.
+   *
+   * @generated from field: int64 occurrence = 5;
+   */
+  occurrence: bigint;
+};
+
+/**
+ * Describes the message milena.node.v1.LoggedWarning.
+ * Use `create(LoggedWarningSchema)` to create a new message.
+ */
+export const LoggedWarningSchema: GenMessage<LoggedWarning> = /*@__PURE__*/
+  messageDesc(file_milena_node_v1_node, 7);
+
+/**
  * Inspects one running node. Gateways and ZooKeeper shims have no internal listener, so no listener serves these methods
  * under their own paths: each call travels inside a CallNodeRequest.
  *
@@ -172,6 +313,16 @@ export const NodeService: GenService<{
     methodKind: "unary";
     input: typeof ListShimWatchesRequestSchema;
     output: typeof ListShimWatchesResponseSchema;
+  },
+  /**
+   * Returns the configuration, metrics and recent warnings of the node, without secrets.
+   *
+   * @generated from rpc milena.node.v1.NodeService.GetDiagnostics
+   */
+  getDiagnostics: {
+    methodKind: "unary";
+    input: typeof GetDiagnosticsRequestSchema;
+    output: typeof GetDiagnosticsResponseSchema;
   },
   /**
    * Changes the log level of the node until it restarts.

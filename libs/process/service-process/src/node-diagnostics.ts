@@ -1,0 +1,41 @@
+import type { NodeDiagnostics } from '@milena/cluster-protocol';
+import { describeGivenConfigEntries, type ServerConfig } from '@milena/config-schema';
+import type { ServiceTelemetry } from '@milena/telemetry';
+
+/** A node's response may have 1,000,000 bytes. The metrics get what the other fields leave of this. */
+const RESPONSE_BYTES = 950_000;
+const VALUE_CHARACTERS_MAX = 2_000;
+
+/** Collects what a debug bundle contains about this node. */
+export async function nodeDiagnostics(
+  server: ServerConfig,
+  telemetry: Pick<ServiceTelemetry, 'recentWarnings' | 'metricsText'>,
+): Promise<NodeDiagnostics> {
+  const configs = describeGivenConfigEntries(server).map((entry) => ({
+    ...entry,
+    // Kafka does not treat URLs as sensitive, but one may have a password or a token.
+    value: entry.value
+      ?.replaceAll(/(:\/\/)[^/\s]*@/g, '$1')
+      .replaceAll(/(:\/\/[^?\s]*)\?\S*/g, '$1')
+      .slice(0, VALUE_CHARACTERS_MAX),
+  }));
+  const warnings = telemetry.recentWarnings();
+  const freeBytes = RESPONSE_BYTES - Buffer.byteLength(JSON.stringify([configs, warnings]));
+  return { configs, warnings, ...boundedMetrics(await telemetry.metricsText(), freeBytes) };
+}
+
+/** Omits the largest metrics, which have a series per partition, until the rest fits. */
+function boundedMetrics(page: string, bytesMax: number): Pick<NodeDiagnostics, 'metrics' | 'omittedMetrics'> {
+  const families = page.split(/^(?=# HELP )/m);
+  const omitted = new Set<string>();
+  let bytes = Buffer.byteLength(page);
+  for (const family of [...families].sort((left, right) => right.length - left.length)) {
+    if (bytes <= bytesMax) break;
+    omitted.add(family);
+    bytes -= Buffer.byteLength(family);
+  }
+  return {
+    metrics: families.filter((family) => !omitted.has(family)).join(''),
+    omittedMetrics: [...omitted].map((family) => family.split(' ', 3)[2] ?? ''),
+  };
+}
