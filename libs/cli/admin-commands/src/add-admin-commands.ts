@@ -4,6 +4,9 @@ import { addRegistrationCommands } from './broker/registration-definitions';
 import { addClusterCommands } from './cluster/cluster-definitions';
 import { addZnodeCommands } from './znode/znode-definitions';
 import { addDebugCommands } from './debug/debug-definitions';
+import { addQuotaCommands } from './quota/quota-definitions';
+import { addTransactionCommands } from './transaction/transaction-definitions';
+import { addWhoami } from './whoami/whoami-definition';
 
 /** Adds the commands that call the admin gateway. Each definition imports its implementation only when it runs. */
 export function addAdminCommands(program: Command): void {
@@ -12,4 +15,7 @@ export function addAdminCommands(program: Command): void {
   addZnodeCommands(program);
   addDebugCommands(program);
   addRegistrationCommands(program);
+  addTransactionCommands(program);
+  addQuotaCommands(program);
+  addWhoami(program);
 }

@@ -88,6 +88,21 @@ export { writeLettersRpc, type DeadLetterBatch } from './share/write-letters-rpc
 export { writeShareStateRpc, type WriteShareState } from './share/write-share-state-rpc';
 export { addPartitionsRpc, type AddTransactionPartitions } from './transaction/add-partitions-rpc';
 export { writeMarkersRpc, type TxnMarkerEntry } from './transaction/write-markers-rpc';
+export { getAuthorizerConfigRpc } from './broker/get-authorizer-config-rpc';
+export {
+  describeTransactionRpc,
+  listTransactionsRpc,
+  type CoordinatedTransaction,
+  type ListTransactionsRequest,
+} from './transaction-admin/coordinator-rpcs';
+export {
+  abortTransactionRpc,
+  listOpenTransactionsRpc,
+  listProducersRpc,
+  type ListOpenTransactionsRequest,
+  type ListProducersRequest,
+  type PartitionProducer,
+} from './transaction-admin/producer-rpcs';
 export { alterAclsRpc } from './controller/alter-acls-rpc';
 export { attachNodeRpc, listAttachedNodesRpc, type NodeRoles } from './node/attach-node-rpc';
 export { callBrokerNodeRpc, relayNodeCallRpc, type NodeCall } from './node/call-node-rpc';

@@ -7,6 +7,7 @@ export type QuotaEntityType = 'user' | 'client-id' | 'ip';
  */
 export type QuotaEntity = Readonly<Partial<Record<QuotaEntityType, string | null>>>;
 
+/** The quota values of one entity. */
 export interface ClientQuota {
   readonly entity: QuotaEntity;
   /** Quota values by Kafka's key, such as `producer_byte_rate` in bytes per second. */

@@ -13,7 +13,13 @@ export {
   type SecurityProtocol,
   type SupportedFeature,
 } from './broker-registration';
-export { QUOTA_ENTITY_TYPES, type QuotaEntity, type QuotaEntityType } from './client-quotas';
+export {
+  QUOTA_ENTITY_TYPES,
+  quotaEntityKey,
+  type ClientQuota,
+  type QuotaEntity,
+  type QuotaEntityType,
+} from './client-quotas';
 export { SCRAM_SECRET_KEY, type ScramCredential, type ScramMechanism } from './scram-credential';
 export { configResourceKey, type ConfigResource, type ConfigResourceType } from './config-resource';
 export type {

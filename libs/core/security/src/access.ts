@@ -5,14 +5,16 @@ import { decideAccess, writesSomeTopic, type AccessRules, type Caller } from './
 /** An ACL operation, such as READ or ALTER. */
 export type Operation = Acl['operation'];
 
-const OPERATIONS = {
+/** The operations that apply to each resource type. */
+export const OPERATIONS = {
   TOPIC: ['READ', 'WRITE', 'CREATE', 'DELETE', 'ALTER', 'DESCRIBE', 'DESCRIBE_CONFIGS', 'ALTER_CONFIGS'],
   GROUP: ['READ', 'DELETE', 'DESCRIBE', 'DESCRIBE_CONFIGS', 'ALTER_CONFIGS'],
   CLUSTER: ['CREATE', 'ALTER', 'DESCRIBE', 'CLUSTER_ACTION', 'DESCRIBE_CONFIGS', 'ALTER_CONFIGS', 'IDEMPOTENT_WRITE'],
+  TRANSACTIONAL_ID: ['WRITE', 'DESCRIBE'],
 } as const;
 
 /** The resource types on which requests are authorized. */
-export type AuthorizedResourceType = keyof typeof OPERATIONS | 'TRANSACTIONAL_ID';
+export type AuthorizedResourceType = keyof typeof OPERATIONS;
 
 /** The Kafka authorization error of a resource type. */
 export type Denial = `${AuthorizedResourceType}_AUTHORIZATION_FAILED`;
@@ -24,6 +26,17 @@ export class Access {
 
   get isChecked(): boolean {
     return this.judged !== undefined;
+  }
+
+  /** The ACLs and configs that decide; undefined without an authorizer. */
+  get rules(): AccessRules | undefined {
+    return this.judged?.rules;
+  }
+
+  /** The caller with the rules that restrict it; undefined if the caller may do everything. */
+  get restriction(): { readonly rules: AccessRules; readonly caller: Caller } | undefined {
+    const { judged } = this;
+    return judged?.rules.superUsers.includes(judged.caller.principal) === false ? judged : undefined;
   }
 
   /**
@@ -65,9 +78,13 @@ export class Access {
     return this.judged === undefined || writesSomeTopic(this.judged.rules, this.judged.caller);
   }
 
+  allowedOperations(resourceType: AuthorizedResourceType, resourceName?: string): Operation[] {
+    return OPERATIONS[resourceType].filter((operation) => this.may(operation, resourceType, resourceName));
+  }
+
   /** Returns the authorized operations as a bit field (KIP-430); 0 unless DESCRIBE is allowed. */
   operationBits(resourceType: keyof typeof OPERATIONS, resourceName?: string): number {
-    const allowed = OPERATIONS[resourceType].filter((operation) => this.may(operation, resourceType, resourceName));
+    const allowed = this.allowedOperations(resourceType, resourceName);
     return allowed.includes('DESCRIBE')
       ? allowed.reduce((bits, operation) => bits | (1 << ACL_CODES.operation[operation]), 0)
       : 0;

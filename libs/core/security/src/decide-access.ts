@@ -4,7 +4,7 @@ import type { AclIndex } from './acl-index';
 
 /** The principal of an unauthenticated client. */
 export const ANONYMOUS = 'User:ANONYMOUS';
-const WILDCARD_PRINCIPAL = 'User:*';
+export const WILDCARD_PRINCIPAL = 'User:*';
 
 /** The ACLs and settings on which authorization decisions are based. */
 export interface AccessRules {

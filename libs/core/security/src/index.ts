@@ -3,6 +3,7 @@ export { AclIndex } from './acl-index';
 export { withoutSecrets, type AdmitChange, type Audit, type AuditEvent } from './audit';
 export { Authorizer } from './authorizer';
 export { ANONYMOUS, decideAccess, superUsersIn } from './decide-access';
+export { grantedPatterns } from './granted-patterns';
 export { principalMapper } from './principal-mapper';
 export { QuotaBuckets, createQuotaBuckets } from './quotas/quota-buckets';
 export { clientLimit, type ClientQuotaKey } from './quotas/client-limit';

@@ -41,7 +41,7 @@ export const SERVICE_CALLERS: ReadonlyMap<string, readonly ServiceRole[]> = new 
   ...rows(CONTROLLER, 'UpdateFeatures UnregisterBroker AlterAcls', ['broker', 'gateway', 'controller']),
   ...rows(CONTROLLER, 'IncrementalAlterConfigs', ['broker', 'gateway', 'controller']),
   ...rows(CONTROLLER, 'UnregisterController AlterConfigs', ['broker', 'controller']),
-  ...rows(CONTROLLER, 'AlterClientQuotas AlterUserScramCredentials', ['broker', 'controller']),
+  ...rows(CONTROLLER, 'AlterClientQuotas AlterUserScramCredentials', ['broker', 'gateway', 'controller']),
   ...rows(CONTROLLER, 'StartBalance CancelBalance SetBrokerMode', ['gateway']),
   ...rows(CONTROLLER, 'AlterPartition AssignDirectories AllocateProducerIds', ['broker']),
   ...rows(CONTROLLER, 'AttachZookeeperSession RenewZookeeperSessions WriteZnodes StreamZnodeWrites', ['zookeeper']),
@@ -49,6 +49,9 @@ export const SERVICE_CALLERS: ReadonlyMap<string, readonly ServiceRole[]> = new 
   ...rows(BROKER, 'CommitGroupOffsets DeleteGroupOffsets FindOffsets', ['gateway']),
   ...rows(BROKER, 'ListReplicaLogs ListTopicConfigs', ['gateway']),
   ...rows(BROKER, 'GetReplicationConfig', ['gateway', 'broker']),
+  ...rows('broker.v1.AuthorizerService', 'GetAuthorizerConfig', ['gateway']),
+  ...rows('broker.v1.TransactionAdminService', 'ListTransactions DescribeTransaction', ['gateway']),
+  ...rows('broker.v1.TransactionAdminService', 'ListProducers ListOpenTransactions AbortTransaction', ['gateway']),
   // In ZooKeeper mode the controller is a broker.
   ...rows(BROKER, 'DescribeReplicaLogs', ['gateway', 'controller', 'broker']),
   ...rows('broker.v1.BrokerNodeService', 'CallNode', ['gateway']),

@@ -16,5 +16,6 @@ export {
   type TransactionRecord,
   type TransactionStatus,
 } from './transaction';
+export { transactionFilter } from './transaction-filter';
 export { decodeTransactionRecord, encodeTransactionRecord, TRANSACTION_STATUSES } from './transaction-record-codec';
 export { TransactionsImage } from './transactions-image';

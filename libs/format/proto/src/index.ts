@@ -330,3 +330,36 @@ export {
 export { ServerReflection as ServerReflectionAlpha } from './gen/grpc/reflection/v1alpha/reflection_pb';
 export { WriteLettersRequestSchema, WriteLettersResponseSchema } from './gen/milena/share/v1/dead_letters_pb';
 export { AclService } from './gen/milena/admin/v1/acl_pb';
+export {
+  AccessDecision_Cause as AccessCause,
+  GetCallerResponseSchema,
+  UserService,
+} from './gen/milena/admin/v1/user_pb';
+export { type QuotaEntity as AdminQuotaEntity, QuotaSchema, QuotaService } from './gen/milena/admin/v1/quota_pb';
+export {
+  type HangingTransaction,
+  HangingTransactionSchema,
+  ProducerSchema,
+  TransactionSchema as AdminTransactionSchema,
+  TransactionService as AdminTransactionService,
+  TransactionState as AdminTransactionState,
+  TransactionStateSchema as AdminTransactionStateSchema,
+} from './gen/milena/admin/v1/transaction_pb';
+export {
+  GetAuthorizerConfigRequestSchema,
+  GetAuthorizerConfigResponseSchema,
+} from './gen/milena/broker/v1/authorizer_pb';
+export {
+  type CoordinatedTransaction as WireCoordinatedTransaction,
+  type PartitionProducer as WirePartitionProducer,
+  AbortTransactionRequestSchema as BrokerAbortTransactionRequestSchema,
+  AbortTransactionResponseSchema as BrokerAbortTransactionResponseSchema,
+  DescribeTransactionRequestSchema as BrokerDescribeTransactionRequestSchema,
+  DescribeTransactionResponseSchema as BrokerDescribeTransactionResponseSchema,
+  ListOpenTransactionsRequestSchema as BrokerListOpenTransactionsRequestSchema,
+  ListOpenTransactionsResponseSchema as BrokerListOpenTransactionsResponseSchema,
+  ListProducersRequestSchema as BrokerListProducersRequestSchema,
+  ListProducersResponseSchema as BrokerListProducersResponseSchema,
+  ListTransactionsRequestSchema as BrokerListTransactionsRequestSchema,
+  ListTransactionsResponseSchema as BrokerListTransactionsResponseSchema,
+} from './gen/milena/broker/v1/transaction_admin_pb';

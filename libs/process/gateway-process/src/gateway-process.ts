@@ -1,5 +1,5 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { AllowedHosts } from '@milena/authentication';
+import { AllowedHosts, newScramCredential } from '@milena/authentication';
 import { admissionLimits, ConnectionAdmission } from '@milena/connection-admission';
 import { REQUEST_BYTES_MAX, GatewayServer } from '@milena/gateway-server';
 import { endpointText, invariant, type Endpoint } from '@milena/model';
@@ -78,6 +78,7 @@ export class GatewayProcess {
       localNode: options.nodeService,
       audit: security.audit,
       admitChange: security.auditLog.admitChange,
+      newScramCredential,
       clusterId: () => this.#node.clusterId(),
     });
     const hosts = { grpc: new AllowedHosts(config, 'GRPC'), http: new AllowedHosts(config, 'HTTP') };

@@ -32,6 +32,7 @@ import {
 import { createBrokerShares, serveDeadLetters, serveShareStates, type HostedShares } from '@milena/share-coordinator';
 import { addOrVerifyPartitions, serveTransactions, TransactionCoordinators } from '@milena/transaction-coordinator';
 import { serveBrokerAdmin } from './admin/broker-admin-service';
+import { serveTransactionAdmin } from './admin/transaction-admin-service';
 import { RestartChecker } from './restart-checker';
 
 export interface BrokerServerOptions {
@@ -244,6 +245,7 @@ export class BrokerServer {
   #serveRpcs(): void {
     const { serviceHost } = this.options;
     serveTransactions(serviceHost, this.#transactions);
+    serveTransactionAdmin(serviceHost, this.context, this.#transactions);
     serveShareStates(serviceHost, this.#shares.states.here);
     serveDeadLetters(serviceHost, () => this.#replicas);
     serveBrokerAdmin(serviceHost, {

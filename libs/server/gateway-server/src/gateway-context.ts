@@ -1,5 +1,6 @@
 import type { Rpc } from '@milena/cluster-protocol';
 import type { ServerConfig } from '@milena/config-schema';
+import type { ScramCredential } from '@milena/metadata';
 import type { Result } from '@milena/model';
 import type { Platform } from '@milena/platform';
 import type { LeaderInfo, QuorumLeaderChannel } from '@milena/raft-driver';
@@ -50,6 +51,11 @@ export interface GatewayContext {
   readonly topicNames: TopicNames;
   /** The controller mutation quota. Every write that creates or deletes partitions must be checked against it. */
   readonly mutationQuota: MutationQuota;
+  /** Derives a SCRAM credential from a password, with a random salt. */
+  readonly newScramCredential: (
+    of: Pick<ScramCredential, 'user' | 'mechanism'>,
+    password: string,
+  ) => Promise<ScramCredential>;
   /** Sends a request to a broker, with a timeout. */
   callBroker<Request, Response>(
     brokerId: number,

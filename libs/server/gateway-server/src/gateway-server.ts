@@ -32,11 +32,14 @@ import { nodeService } from './nodes/node-service';
 import { readMetadata } from './read-metadata';
 import { aclService } from './security/acl-service';
 import { guarded } from './security/permissions';
+import { quotaService } from './security/quota-service';
+import { userService } from './security/user-service';
 import { OpenStreams } from './streams/open-streams';
 import { servedStream, type ServedStream } from './streams/served-stream';
 import { createMutationQuota } from './topics/mutation-quota';
 import { topicService } from './topics/topic-service';
 import { znodeService } from './znodes/znode-service';
+import { transactionService } from './transactions/transaction-service';
 
 const SERVICES = [
   // The cluster and its nodes
@@ -51,8 +54,11 @@ const SERVICES = [
   // Topics and their clients
   topicService,
   groupService,
+  transactionService,
   // Security
   aclService,
+  userService,
+  quotaService,
 ];
 
 export interface GatewayServerOptions {
@@ -68,6 +74,7 @@ export interface GatewayServerOptions {
   readonly localNode?: LocalNode | undefined;
   readonly audit?: Audit;
   readonly admitChange?: AdmitChange;
+  readonly newScramCredential: GatewayContext['newScramCredential'];
   /** Resolves when the cluster id is known. */
   readonly clusterId: () => Promise<string>;
 }
@@ -174,6 +181,7 @@ export class GatewayServer {
       callHistory: createCallHistory(channel, clock),
       topicNames: this.#topicNames,
       mutationQuota: createMutationQuota(server, clock, () => this.#follower.image),
+      newScramCredential: this.options.newScramCredential,
       callBroker: (brokerId, rpc, request, call) =>
         this.#brokers.send({ image: this.#follower.image, brokerId }, rpc, request, call),
       nodes: this.#nodes,

@@ -29,6 +29,14 @@ export function groupName(groupId: string): string {
   return `groups/${groupId}`;
 }
 
+export function userName(user: string): string {
+  return `users/${user}`;
+}
+
+export function transactionName(transactionalId: string): string {
+  return `transactions/${transactionalId}`;
+}
+
 export function featureName(feature: string): string {
   return `features/${feature}`;
 }
@@ -80,6 +88,25 @@ function parseNodeId(
 export function parseGroupName(text: string, field: string): Result<string> {
   const groupId = idIn(text, 'groups/');
   return groupId === undefined ? invalidField(field, 'must be groups/<id>') : success(groupId);
+}
+
+/** Parses the resource name `users/<user>` in the request field `field`. The user is everything after the first slash. */
+export function parseUserName(text: string, field: string): Result<string> {
+  const user = idIn(text, 'users/');
+  return user === undefined ? invalidField(field, 'must be users/<user>') : success(user);
+}
+
+/** Parses the resource name `transactions/<transactional id>` in the request field `field`. */
+export function parseTransactionName(text: string, field: string): Result<string> {
+  const id = idIn(text, 'transactions/');
+  return id === undefined ? invalidField(field, 'must be transactions/<transactional id>') : success(id);
+}
+
+/** Parses the resource name `topics/<topic>/partitions/<index>` in the request field `field`. */
+export function parsePartitionName(text: string, field: string): Result<TopicPartition> {
+  const [, topic, index] = /^topics\/([^/]{1,249})\/partitions\/(\d{1,9})$/.exec(text) ?? [];
+  if (topic === undefined) return invalidField(field, 'must be topics/<topic>/partitions/<index>');
+  return success({ topic, partition: Number(index) });
 }
 
 function idIn(text: string, prefix: string): string | undefined {

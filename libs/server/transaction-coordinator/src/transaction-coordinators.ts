@@ -213,6 +213,11 @@ export class TransactionCoordinators {
     return failure('TRANSACTIONAL_ID_NOT_FOUND', `Transactional id '${transactionalId}' not found.`);
   }
 
+  /** Whether this broker is the active coordinator of a partition of `__transaction_state`, so that `list` covers it. */
+  hasLoaded(partition: number): boolean {
+    return typeof this.#partitions.coordinator(partition) !== 'string';
+  }
+
   list(): ListedTransactions {
     const all = [...this.#partitions.active()].flatMap(({ committed }) => [...committed.entries()]);
     return {

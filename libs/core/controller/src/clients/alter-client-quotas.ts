@@ -78,7 +78,7 @@ function changesOf(
   for (const { key, value } of alterations) {
     if (seen.has(key)) return failure('INVALID_REQUEST', `duplicate quota key ${key}`);
     seen.add(key);
-    const why = value === undefined ? undefined : quotaValueError(keys.get(key), value);
+    const why = value === undefined ? undefined : quotaValueError(keys, key, value);
     if (why !== undefined) return failure('INVALID_REQUEST', `${key}: ${why}`);
     if (image.clientQuota(entity, key) === value) continue;
     records.push({ type: 'ClientQuotaRecord', entity, key, ...(value === undefined ? {} : { value }) });
@@ -86,8 +86,9 @@ function changesOf(
   return success(records);
 }
 
-function quotaValueError(range: QuotaRange | undefined, value: number): string | undefined {
-  if (range === undefined) return 'unknown quota key for this entity type';
+function quotaValueError(keys: ReadonlyMap<string, QuotaRange>, key: string, value: number): string | undefined {
+  const range = keys.get(key);
+  if (range === undefined) return `unknown quota key; this entity type has ${[...keys.keys()].join(', ')}`;
   if (!(value > 0 && value < Infinity)) return `${value} is not a positive finite number`;
   if (range.integerMax === undefined) return undefined;
   return Number.isInteger(value) && value <= range.integerMax

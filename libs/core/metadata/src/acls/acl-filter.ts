@@ -25,7 +25,10 @@ export function isAclFilter(filter: AclFilter): boolean {
 }
 
 /** Whether an ACL's pattern matches a resource name. The resource type is not checked. */
-export function coversName({ patternType, resourceName }: Acl, name: string): boolean {
+export function coversName(
+  { patternType, resourceName }: Pick<Acl, 'patternType' | 'resourceName'>,
+  name: string,
+): boolean {
   return patternType === 'PREFIXED' ? name.startsWith(resourceName) : resourceName === name || resourceName === '*';
 }
 

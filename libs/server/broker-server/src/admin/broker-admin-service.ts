@@ -5,6 +5,7 @@ import {
   describeGroupRpc,
   describeReplicaLogsRpc,
   findOffsetsRpc,
+  getAuthorizerConfigRpc,
   getReplicationConfigRpc,
   listGroupOffsetsRpc,
   listGroupsRpc,
@@ -17,6 +18,7 @@ import type { BrokerContext } from '@milena/kafka-apis';
 import { failure, success, type Result } from '@milena/model';
 import type { ServiceHost } from '@milena/platform';
 import type { ReplicaLogs } from '@milena/replica-manager';
+import { superUsersIn } from '@milena/security';
 import {
   commitGroupOffsets,
   deleteGroup,
@@ -69,6 +71,14 @@ export function serveBrokerAdmin(
     const found = partitions.slice(0, PARTITIONS_MAX).map((topicPartition) => replicaLogs.find(topicPartition));
     return success({ logs: found.filter((log) => log !== undefined) });
   });
+  serve(host, getAuthorizerConfigRpc, () => {
+    const { server } = broker.config;
+    return success({
+      enabled: server.string('authorizer.class.name') !== '',
+      superUsers: superUsersIn(server.string('super.users')),
+      allowsWithoutAcl: server.boolean('allow.everyone.if.no.acl.found'),
+    });
+  });
   serve(host, getReplicationConfigRpc, () =>
     success({
       ...replicationConfig(broker.config.server),
@@ -85,11 +95,11 @@ export function serveBrokerAdmin(
   });
 }
 
-function bounded<Request extends { readonly limit: number }>(request: Request): Request {
+export function bounded<Request extends { readonly limit: number }>(request: Request): Request {
   return { ...request, limit: Math.min(request.limit, LIMIT_MAX) };
 }
 
-function serve<Request, Response>(
+export function serve<Request, Response>(
   host: ServiceHost,
   rpc: Rpc<Request, Response>,
   handle: (request: Request) => Result<Response> | Promise<Result<Response>>,

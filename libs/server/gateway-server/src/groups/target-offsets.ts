@@ -28,7 +28,7 @@ export async function targetOffsets(
   if (target.case === 'offset') return nearest(context, partitions, Number(target.value), call);
   if (target.value === LogPosition.START) return nearest(context, partitions, 0, call);
   if (target.value === LogPosition.END) return nearest(context, partitions, Infinity, call);
-  return invalidField('target', 'one of position, offset and time must be set');
+  return invalidField('position', 'must be LOG_POSITION_START or LOG_POSITION_END, unless offset or time is set');
 }
 
 async function nearest(

@@ -11,7 +11,7 @@ const acl = {
   host: '*',
 } as const;
 
-it('denies every method to a caller without ACLs, except for the features and an empty list of topics', async () => {
+it('denies every method to a caller without ACLs, except for the features, itself and lists that ACLs filter', async () => {
   const fixture = new GatewayFixture({ 'authorizer.class.name': 'any' });
   fixture.log.commit(topic('orders', 1, [1]));
   await fixture.pollReadiness(2);
@@ -20,7 +20,7 @@ it('denies every method to a caller without ACLs, except for the features and an
     const { failure } = await fixture.call(`${method.parent.name}/${method.name}`);
     if (failure?.code.endsWith('_AUTHORIZATION_FAILED') !== true) open.push(method.name);
   }
-  expect(open.sort()).toEqual(['GetFeature', 'ListFeatures', 'ListTopics']);
+  expect(open.sort()).toEqual(['GetCaller', 'GetFeature', 'ListFeatures', 'ListTopics', 'ListTransactions']);
   expect(await fixture.call('TopicService/ListTopics')).not.toHaveProperty('topics');
 });
 

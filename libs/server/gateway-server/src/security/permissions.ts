@@ -32,6 +32,15 @@ const group =
   (operation: Operation): Permission =>
   (access, name) =>
     access.denial(operation, 'GROUP', name.slice('groups/'.length));
+const transactionalId: Permission = (access, name) =>
+  access.denial('DESCRIBE', 'TRANSACTIONAL_ID', name.slice('transactions/'.length));
+const both =
+  (first: Permission, second: Permission): Permission =>
+  (access, name) =>
+    first(access, name) ?? second(access, name);
+/** The permission of Kafka's WriteTxnMarkers. */
+const writesMarkers: Permission = (access) =>
+  access.may('ALTER', 'CLUSTER') ? undefined : access.denial('CLUSTER_ACTION', 'CLUSTER');
 /** Allows every caller. For data that Kafka shows to all clients, and for lists that their handlers filter by ACL. */
 const allowAll: Permission = () => undefined;
 
@@ -51,14 +60,24 @@ const PERMISSIONS: ReadonlyMap<string, Permission> = new Map([
   ...all('ReassignPartitions CancelReassignments ElectLeaders', cluster('ALTER')),
   ...all('ListNodes GetNode', cluster('DESCRIBE')),
   // Diagnostics name every topic, group and user. A caller with ALTER could grant itself the ACLs to see them anyway.
-  ...all(
-    'GetNodeDiagnostics',
-    (access) => access.denial('ALTER', 'CLUSTER') ?? access.denial('DESCRIBE_CONFIGS', 'CLUSTER'),
-  ),
+  ...all('GetNodeDiagnostics', both(cluster('ALTER'), cluster('DESCRIBE_CONFIGS'))),
   ...all('SetLogLevel', cluster('ALTER_CONFIGS')),
   ...all('PlanBalance ListPlannedMoves GetBalance', cluster('DESCRIBE')),
   ...all('ExecuteBalance CancelBalance SetReplicationFactor', cluster('ALTER')),
   ...all('DecommissionBroker RecommissionBroker StartBrokerMaintenance EndBrokerMaintenance', cluster('ALTER')),
+  ...all('GetCaller ListTransactions', allowAll),
+  ...all('ListUsers GetUser', cluster('DESCRIBE')),
+  ...all('SetUserPassword DeleteUser', cluster('ALTER')),
+  // An explanation reveals ACLs and the broker config `super.users`.
+  ...all('ExplainAccess', both(cluster('DESCRIBE'), cluster('DESCRIBE_CONFIGS'))),
+  ...all('ListQuotas', cluster('DESCRIBE_CONFIGS')),
+  ...all('SetQuota DeleteQuota', cluster('ALTER_CONFIGS')),
+  ...all('GetTransaction', transactionalId),
+  ...all('ListProducers', topic('READ')),
+  ...all('FindHangingTransactions', (access, name) =>
+    name === '' || name === 'topics/-' ? cluster('DESCRIBE')(access, name) : topic('READ')(access, name),
+  ),
+  ...all('AbortHangingTransaction', both(writesMarkers, topic('READ'))),
   ...all('CreateTopic', (access, name) => access.topicDenial('CREATE', topicOf(name))),
   ...all('DeleteTopic', (access, name) => access.topicDenial('DELETE', topicOf(name))),
   ...all('GetTopic ListPartitions', topic('DESCRIBE')),

@@ -60,6 +60,10 @@ export class GatewayFixture {
       },
       server: resolved.config,
       admitChange,
+      newScramCredential: (of, password) => {
+        const key = Buffer.from(`key of ${password}`);
+        return Promise.resolve({ ...of, salt: Buffer.from('salt'), iterations: 8_192, storedKey: key, serverKey: key });
+      },
       metadataLog: this.log.metadataLog,
       connector: this.network.join('gateway').connector,
       controllerChannel: { unary: (method, bytes, _timeoutMs, trace) => this.#unary(method, bytes, trace), close() {} },

@@ -2,16 +2,13 @@ import { topicNameError } from '@milena/controller';
 import { describeProducers, type ResponseInputOf } from '@milena/kafka-protocol';
 import type { Result, TopicPartition } from '@milena/model';
 import type { ReplicaManager } from '@milena/replica-manager';
-import type { ProducerEntry } from '@milena/replication';
+import { describeProducer, type ProducerEntry } from '@milena/replication';
 import type { ApiHandler } from '../api-handler';
 import { distinctPartitions } from '../distinct-partitions';
 import { errorFields } from '../error-fields';
 import { mapInSlices } from '../map-in-slices';
 
 type PartitionResponse = ResponseInputOf<typeof describeProducers>['topics'][number]['partitions'][number];
-type ProducerResponse = PartitionResponse['activeProducers'][number];
-
-const NO_SEQUENCE = -1;
 
 /** DescribeProducers: the active producers of the replicas on this broker, whether leader or follower. */
 export const describeProducersApi: ApiHandler<typeof describeProducers> = {
@@ -36,18 +33,6 @@ function describe(topicPartition: TopicPartition, replicas: ReplicaManager): Par
   return {
     partitionIndex: topicPartition.partition,
     ...errorFields(known),
-    activeProducers: known.ok ? known.value.map(producer) : [],
-  };
-}
-
-function producer(entry: ProducerEntry): ProducerResponse {
-  const { producerId, epoch, batches, lastTimestamp, coordinatorEpoch, currentTxnFirstOffset } = entry;
-  return {
-    producerId,
-    producerEpoch: epoch,
-    lastSequence: batches.at(-1)?.lastSequence ?? NO_SEQUENCE,
-    lastTimestamp,
-    coordinatorEpoch,
-    currentTxnStartOffset: currentTxnFirstOffset,
+    activeProducers: known.ok ? known.value.map(describeProducer) : [],
   };
 }

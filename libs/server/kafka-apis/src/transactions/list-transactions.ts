@@ -1,11 +1,10 @@
-import { listTransactions, type RequestOf } from '@milena/kafka-protocol';
+import { listTransactions } from '@milena/kafka-protocol';
 import { errorCode, success } from '@milena/model';
 import { patternProblem } from '@milena/patterns';
-import { TRANSACTION_STATUSES, type Transaction } from '@milena/transactions';
+import { TRANSACTION_STATUSES, transactionFilter } from '@milena/transactions';
 import type { ApiHandler } from '../api-handler';
 import { matchingIds } from './matching-ids';
 
-type Request = RequestOf<typeof listTransactions>;
 /** States that are valid in a filter, because Kafka has them, but that never occur here. */
 const NEVER_SEEN: readonly string[] = ['Dead', 'PrepareEpochFence'];
 
@@ -27,8 +26,8 @@ export const listTransactionsApi: ApiHandler<typeof listTransactions> = {
     if (patternProblem(pattern) !== undefined) {
       return { ...response, errorCode: errorCode('INVALID_REGULAR_EXPRESSION') };
     }
-    const nowMs = clock.wallMs();
-    const isWanted = filterOf(request, nowMs);
+    const { stateFilters: statuses, producerIdFilters: producerIds, durationFilter: durationMs } = request;
+    const isWanted = transactionFilter({ statuses, producerIds, durationMs }, clock.wallMs());
     // ACLs come first, so that a client cannot have its pattern matched against ids that it may not describe.
     const wanted = transactions.filter(
       ({ transactionalId, transaction }) =>
@@ -44,13 +43,3 @@ export const listTransactionsApi: ApiHandler<typeof listTransactions> = {
     };
   },
 };
-
-function filterOf({ stateFilters, producerIdFilters, durationFilter }: Request, nowMs: number) {
-  const [states, producerIds] = [new Set(stateFilters), new Set(producerIdFilters)];
-  return ({ producerId, status, startedMs }: Transaction): boolean => {
-    if (states.size > 0 && !states.has(status)) return false;
-    if (producerIds.size > 0 && !producerIds.has(producerId)) return false;
-    // As in Kafka, a transactional id without a transaction matches every duration filter.
-    return durationFilter < 0 || nowMs - startedMs > durationFilter;
-  };
-}

@@ -1,0 +1,53 @@
+import { adminCommand, commandGroup, type GatewayOptions } from '@milena/cli-runtime';
+import { Option, type Command } from 'commander';
+import type { QuotaOptions } from './quota-commands';
+
+const commands = () => import('./quota-commands.js');
+
+/** `milena quota`. */
+export function addQuotaCommands(program: Command): void {
+  const quota = commandGroup(program, 'quota', 'Manage client quotas');
+  adminCommand(quota, {
+    name: 'list',
+    description: 'List the quotas of users, client ids and IP addresses',
+    methods: ['QuotaService/ListQuotas'],
+    examples: [['List all quotas', 'milena quota list']],
+  }).action(async (options: GatewayOptions) => (await commands()).listQuotas(options));
+  addEntityOptions(
+    adminCommand(quota, {
+      name: 'set',
+      description: 'Set limits of a user, a client id, both, or an IP address',
+      methods: ['QuotaService/SetQuota'],
+      examples: [
+        ['Limit a user to 1 MiB/s per broker', 'milena quota set --user alice producer_byte_rate=1048576'],
+        ['Limit the new connections of every address', 'milena quota set --default-ip connection_creation_rate=50'],
+      ],
+    }),
+  )
+    .argument(
+      '<key=value...>',
+      'producer_byte_rate, consumer_byte_rate, request_percentage, controller_mutation_rate or connection_creation_rate',
+    )
+    .action(async (limits: string[], options: QuotaOptions) => (await commands()).setQuota(limits, options));
+  addEntityOptions(
+    adminCommand(quota, {
+      name: 'delete',
+      description: 'Delete limits of a user, a client id, both, or an IP address',
+      methods: ['QuotaService/DeleteQuota'],
+      examples: [['Delete all limits of a user', 'milena quota delete --user alice']],
+    }),
+  )
+    .argument('[key...]', 'Keys of the limits to delete (default: all)')
+    .action(async (keys: string[], options: QuotaOptions) => (await commands()).deleteQuota(keys, options));
+}
+
+function addEntityOptions(command: Command): Command {
+  return command
+    .option('--user <name>', 'User name')
+    .addOption(new Option('--default-user', 'Every user that has no quota of its own').conflicts('user'))
+    .option('--client-id <id>', 'Client id')
+    .addOption(new Option('--default-client-id', 'Every client id that has no quota of its own').conflicts('clientId'))
+    .option('--ip <address>', 'IP address')
+    .addOption(new Option('--default-ip', 'Every IP address that has no quota of its own').conflicts('ip'))
+    .option('--dry-run', 'Only validate the change');
+}

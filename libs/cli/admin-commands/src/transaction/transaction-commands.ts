@@ -1,0 +1,58 @@
+import { CommandFailure, type GatewayOptions } from '@milena/cli-runtime';
+import { allPages, printMessage, printMessages, withGateway } from '@milena/cli-runtime/gateway';
+import { AdminTransactionSchema, AdminTransactionService, AdminTransactionStateSchema } from '@milena/proto';
+import { timeCell } from './time-cell';
+
+interface ListOptions extends GatewayOptions {
+  readonly state?: readonly string[];
+  readonly producerId?: number;
+  readonly minDurationMs?: number;
+}
+
+/** The name of each state in options and tables, such as `prepare-commit`. */
+const STATE_NAMES = new Map(
+  AdminTransactionStateSchema.values.map(({ number, localName }) => [
+    number,
+    localName.toLowerCase().replace('_', '-'),
+  ]),
+);
+
+/** `milena transaction list`. */
+export async function listTransactions({
+  state = [],
+  producerId,
+  minDurationMs,
+  ...options
+}: ListOptions): Promise<void> {
+  const filters = {
+    states: [...STATE_NAMES].filter(([, name]) => state.includes(name)).map(([number]) => number),
+    producerIds: producerId === undefined ? [] : [BigInt(producerId)],
+    ...(minDurationMs !== undefined && { minDurationMs: BigInt(minDurationMs) }),
+  };
+  const pages = await withGateway(options, (gateway) =>
+    allPages((page) => gateway.client(AdminTransactionService).listTransactions({ ...filters, ...page })),
+  );
+  await printMessages(
+    options.output,
+    AdminTransactionSchema,
+    pages.flatMap(({ transactions }) => transactions),
+    [
+      { heading: 'TRANSACTIONAL-ID', cell: (each) => each.transactionalId },
+      { heading: 'STATE', cell: (each) => STATE_NAMES.get(each.state) ?? '-' },
+      { heading: 'PRODUCER-ID', cell: (each) => `${each.producerId}` },
+      { heading: 'STARTED', cell: (each) => timeCell(each.startTime) },
+      { heading: 'COORDINATOR', cell: (each) => each.coordinator },
+    ],
+  );
+  const unreachable = [...new Set(pages.flatMap((page) => page.unreachable))];
+  if (unreachable.length > 0)
+    throw new CommandFailure(1, `the list is incomplete; unavailable: ${unreachable.join(', ')}`);
+}
+
+/** `milena transaction describe`. */
+export async function describeTransaction(id: string, options: GatewayOptions): Promise<void> {
+  const { transaction } = await withGateway(options, (gateway) =>
+    gateway.client(AdminTransactionService).getTransaction({ name: `transactions/${id}` }),
+  );
+  if (transaction !== undefined) await printMessage(options.output, AdminTransactionSchema, transaction);
+}

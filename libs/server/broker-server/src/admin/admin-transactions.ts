@@ -1,0 +1,51 @@
+import type { CoordinatedTransaction, ListTransactionsRequest } from '@milena/cluster-protocol';
+import { TRANSACTION_TOPIC, type MetadataImage } from '@milena/metadata';
+import { success, type Result } from '@milena/model';
+import { AclIndex, decideAccess } from '@milena/security';
+import type { TransactionCoordinators } from '@milena/transaction-coordinator';
+import { transactionFilter, type Transaction } from '@milena/transactions';
+
+/** Lists the first transactional ids after `request.after` that this broker coordinates and that match the filters. */
+export function listTransactions(
+  coordinators: Pick<TransactionCoordinators, 'list' | 'hasLoaded'>,
+  request: ListTransactionsRequest,
+  { image, nowMs }: { readonly image: MetadataImage; readonly nowMs: number },
+) {
+  const isWanted = transactionFilter(request, nowMs);
+  const isVisible = visibleTo(request.viewer, image);
+  const transactions = coordinators
+    .list()
+    .transactions.filter(
+      ({ transactionalId: id, transaction }) => id > request.after && isWanted(transaction) && isVisible(id),
+    )
+    .sort((left, right) => (left.transactionalId < right.transactionalId ? -1 : 1))
+    .slice(0, request.limit)
+    .map(({ transactionalId, transaction }) => ({
+      ...described(transactionalId, transaction),
+      ...(!request.withPartitions && { partitions: [] }),
+    }));
+  const indexes = [...Array(image.topicByName(TRANSACTION_TOPIC)?.partitionCount ?? 0).keys()];
+  return success({ transactions, loadedPartitions: indexes.filter((index) => coordinators.hasLoaded(index)) });
+}
+
+export function describeTransaction(
+  coordinators: Pick<TransactionCoordinators, 'describe'>,
+  transactionalId: string,
+): Result<CoordinatedTransaction> {
+  const found = coordinators.describe(transactionalId);
+  return found.ok ? success(described(transactionalId, found.value)) : found;
+}
+
+/** The broker filters by ACL before it cuts the page, because a page token contains the last id of its page. */
+function visibleTo(viewer: ListTransactionsRequest['viewer'], image: MetadataImage): (id: string) => boolean {
+  if (viewer === undefined) return () => true;
+  const acls = new AclIndex(image.acls.filter(({ resourceType }) => resourceType === 'TRANSACTIONAL_ID').values());
+  const rules = { acls, superUsers: [], allowsWithoutAcl: viewer.allowsWithoutAcl };
+  return (resourceName) =>
+    decideAccess(rules, viewer, { operation: 'DESCRIBE', resourceType: 'TRANSACTIONAL_ID', resourceName }).isAllowed;
+}
+
+function described(transactionalId: string, transaction: Transaction): CoordinatedTransaction {
+  const { status, producerId, producerEpoch, timeoutMs, startedMs, partitions } = transaction;
+  return { transactionalId, status, producerId, producerEpoch, timeoutMs, startedMs, partitions };
+}

@@ -1,0 +1,29 @@
+import { create } from '@bufbuild/protobuf';
+import { ConfigOperation, TopicService } from '@milena/proto';
+import { withoutSecrets } from '@milena/security';
+import { configChanges } from './config-changes';
+
+const schema = TopicService.method.updateTopicConfigs.input;
+
+it('combines set, delete and alterations', () => {
+  const alterations = [{ key: 'c', operation: ConfigOperation.APPEND, value: '3' }];
+  expect(configChanges(create(schema, { set: { a: '1' }, delete: ['b'], alterations }))).toEqual({
+    ok: true,
+    value: [
+      { name: 'a', operation: 'SET', value: '1' },
+      { name: 'b', operation: 'DELETE', value: undefined },
+      { name: 'c', operation: 'APPEND', value: '3' },
+    ],
+  });
+});
+
+it('lists the operations as a caller types them', () => {
+  expect(configChanges(create(schema, { alterations: [{ key: 'a' }] }))).toMatchObject({
+    error: { message: expect.stringContaining('must be one of OPERATION_SET, OPERATION_DELETE') },
+  });
+});
+
+it('audits the keys of set, but not its values', () => {
+  const audited = withoutSecrets(create(schema, { set: { 'ssl.key.password': 'secret' } }));
+  expect(audited).toMatchObject({ set: ['ssl.key.password'] });
+});

@@ -1,0 +1,64 @@
+import { getAuthorizerConfigRpc } from '@milena/cluster-protocol';
+import { CLUSTER_RESOURCE, isActiveBroker, parseAcl } from '@milena/metadata';
+import { addressBytes, failure, success } from '@milena/model';
+import { AccessCause, type UserService } from '@milena/proto';
+import { decideAccess } from '@milena/security';
+import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
+import type { GatewayContext } from '../gateway-context';
+import { invalidField } from '../invalid-field';
+import { brokerName, parseBrokerName } from '../resource-name';
+
+/** Number of brokers that are tried if the request names none. Each may take the whole timeout of a call. */
+const BROKERS_TRIED = 3;
+
+const CAUSES = {
+  'super.users': AccessCause.SUPER_USER,
+  'allow.everyone.if.no.acl.found': AccessCause.ALLOW_EVERYONE,
+  'no ACL allows it': AccessCause.NO_MATCHING_ACL,
+} as const;
+
+/** Decides an action twice with the cluster's ACLs: with a broker's authorizer configs, and with the gateway's. */
+export async function explainAccess(
+  context: GatewayContext,
+  request: AdminRequest<typeof UserService, 'explainAccess'>,
+  call: AdminCall,
+): AdminResponse<typeof UserService, 'explainAccess'> {
+  const { rules } = call.access;
+  if (rules === undefined) return failure('SECURITY_DISABLED', 'no authorizer is configured');
+  const host = request.host || '127.0.0.1';
+  if (addressBytes(host) === undefined) return invalidField('host', 'must be the IP address of one client');
+  const isCluster = request.resourceType.toUpperCase() === 'CLUSTER';
+  const resourceName = request.resourceName || (isCluster ? CLUSTER_RESOURCE : '');
+  const action = parseAcl({ ...request, host, resourceName, patternType: 'LITERAL', permissionType: 'ALLOW' });
+  if (!action.ok) return action;
+  if (action.value.operation === 'ALL') return invalidField('operation', 'must be one operation, such as READ');
+  const found = await authorizerConfig(context, request.broker, call);
+  if (!found.ok) return found;
+  const { brokerId, enabled, ...configs } = found.value;
+  return success({
+    decision: enabled
+      ? decisionMessage(decideAccess({ acls: rules.acls, ...configs }, action.value, action.value))
+      : { allowed: true, cause: AccessCause.NO_AUTHORIZER },
+    broker: brokerName(brokerId),
+    gatewayDecision: decisionMessage(decideAccess(rules, action.value, action.value)),
+  });
+}
+
+async function authorizerConfig(context: GatewayContext, name: string, call: AdminCall) {
+  const named = name === '' ? undefined : parseBrokerName(name, 'broker');
+  if (named?.ok === false) return named;
+  const metadata = context.metadata();
+  if (!metadata.ok) return metadata;
+  const active = [...metadata.value.image.brokers()].filter(isActiveBroker).map(({ id }) => id);
+  let { error } = failure('BROKER_NOT_AVAILABLE', 'no broker is active');
+  for (const brokerId of named ? [named.value] : active.slice(0, BROKERS_TRIED)) {
+    const response = await context.callBroker(brokerId, getAuthorizerConfigRpc, null, call);
+    if (response.ok) return success({ brokerId, ...response.value });
+    error = response.error;
+  }
+  return { ok: false, error } as const;
+}
+
+function decisionMessage({ isAllowed: allowed, by }: ReturnType<typeof decideAccess>) {
+  return typeof by === 'string' ? { allowed, cause: CAUSES[by] } : { allowed, cause: AccessCause.ACL, acl: by };
+}

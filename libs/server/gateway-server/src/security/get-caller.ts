@@ -1,0 +1,22 @@
+import { success } from '@milena/model';
+import { grantedPatterns } from '@milena/security';
+import type { AdminCall } from '../admin-method';
+import { pageOf, requestedPage, type PageFields } from '../paging';
+
+/** Describes the caller and what this gateway allows it. */
+export function getCaller(request: PageFields, { principal, access }: AdminCall) {
+  const page = requestedPage(request, 'permissions');
+  if (!page.ok) return page;
+  const { restriction } = access;
+  const granted = restriction ? grantedPatterns(restriction.rules, restriction.caller, page.value.after) : [];
+  const { items, nextPageToken } = pageOf(granted, page.value, ({ key }) => key);
+  return success({
+    principal,
+    authorizerEnabled: access.isChecked,
+    superUser: access.isChecked && restriction === undefined,
+    allowedWithoutAcl: access.rules?.allowsWithoutAcl ?? false,
+    clusterOperations: access.allowedOperations('CLUSTER'),
+    permissions: items.map(({ key: _key, ...permission }) => permission),
+    nextPageToken,
+  });
+}

@@ -1,0 +1,105 @@
+import { alterClientQuotasRpc } from '@milena/cluster-protocol';
+import { quotaEntityKey, type ClientQuota, type QuotaEntity, type QuotaEntityType } from '@milena/metadata';
+import { failure, success, type Result } from '@milena/model';
+import { QuotaService, ReadConsistency, type AdminQuotaEntity } from '@milena/proto';
+import { adminMethods, type AdminCall, type AdminMethod } from '../admin-method';
+import type { GatewayContext } from '../gateway-context';
+import { invalidField } from '../invalid-field';
+import { listQuery, type ListFields } from '../lists/list-query';
+
+const FIELDS: ListFields<ClientQuota> = {
+  user: { type: 'string', of: ({ entity }) => entity.user ?? '' },
+  client_id: { type: 'string', of: ({ entity }) => entity['client-id'] ?? '' },
+  ip: { type: 'string', of: ({ entity }) => entity.ip ?? '' },
+};
+
+export function quotaService(context: GatewayContext): readonly AdminMethod[] {
+  return adminMethods(QuotaService, {
+    async listQuotas(request, call) {
+      const query = listQuery<ClientQuota>(request, {
+        listing: 'quotas',
+        fields: FIELDS,
+        key: ({ entity }) => [quotaEntityKey(entity)],
+      });
+      if (!query.ok) return query;
+      const metadata = await context.read(request, call);
+      if (!metadata.ok) return metadata;
+      const { items, nextPageToken } = query.value.page(metadata.value.image.clientQuotas());
+      return success({
+        quotas: items.map(({ entity, limits }) => ({
+          entity: entityMessage(entity),
+          limits: Object.fromEntries(limits),
+        })),
+        nextPageToken,
+      });
+    },
+    async setQuota({ entity: given, limits, validateOnly }, call) {
+      const entity = parseEntity(given);
+      if (!entity.ok) return entity;
+      const alterations = Object.entries(limits).map(([key, value]) => ({ key, value }));
+      if (alterations.length === 0)
+        return invalidField('limits', 'must not be empty; send for example {"producer_byte_rate": 1048576}');
+      return alter(context, { entity: entity.value, alterations, validateOnly }, call);
+    },
+    async deleteQuota({ entity: given, keys, validateOnly }, call) {
+      const entity = parseEntity(given);
+      if (!entity.ok) return entity;
+      const metadata = await context.read({ readConsistency: ReadConsistency.LINEARIZABLE }, call);
+      if (!metadata.ok) return metadata;
+      const wanted = quotaEntityKey(entity.value);
+      const quota = [...metadata.value.image.clientQuotas()].find((each) => quotaEntityKey(each.entity) === wanted);
+      if (quota === undefined) return failure('RESOURCE_NOT_FOUND', 'the entity has no quota');
+      const current = [...quota.limits.keys()];
+      const unknown = keys.find((key) => !quota.limits.has(key));
+      if (unknown !== undefined)
+        return failure('RESOURCE_NOT_FOUND', `the entity has no limit '${unknown}'; it has ${current.join(', ')}`);
+      const alterations = (keys.length > 0 ? keys : current).map((key) => ({ key, value: undefined }));
+      return alter(context, { entity: entity.value, alterations, validateOnly }, call);
+    },
+  });
+}
+
+interface QuotaChange {
+  readonly entity: QuotaEntity;
+  readonly alterations: readonly { readonly key: string; readonly value: number | undefined }[];
+  readonly validateOnly: boolean;
+}
+
+async function alter(
+  context: GatewayContext,
+  { validateOnly, ...entry }: QuotaChange,
+  call: AdminCall,
+): Promise<Result<{ metadataOffset?: bigint }>> {
+  const response = await context.change(alterClientQuotasRpc, { entries: [entry], validateOnly }, call);
+  if (!response.ok) return response;
+  const { outcomes, metadataOffset } = response.value;
+  for (const outcome of outcomes) if (!outcome.ok) return outcome;
+  return success(metadataOffset < 0 ? {} : { metadataOffset: BigInt(metadataOffset) });
+}
+
+/** Converts an entity message. The controller checks the combination of its parts and the IP address. */
+function parseEntity(given: AdminQuotaEntity | undefined): Result<QuotaEntity> {
+  const parts = [
+    ['user', 'user', given?.user, given?.defaultUser],
+    ['client-id', 'client_id', given?.clientId, given?.defaultClientId],
+    ['ip', 'ip', given?.ip, given?.defaultIp],
+  ] as const;
+  const entity: Partial<Record<QuotaEntityType, string | null>> = {};
+  for (const [type, field, name = '', isDefault = false] of parts) {
+    if (isDefault && name !== '') return invalidField(`entity.${field}`, `cannot be combined with default_${field}`);
+    if (isDefault || name !== '') entity[type] = isDefault ? null : name;
+  }
+  if (Object.keys(entity).length > 0) return success(entity);
+  return invalidField('entity', 'must have user, client_id, ip, default_user, default_client_id or default_ip');
+}
+
+function entityMessage({ user, 'client-id': clientId, ip }: QuotaEntity) {
+  return {
+    user: user ?? '',
+    defaultUser: user === null,
+    clientId: clientId ?? '',
+    defaultClientId: clientId === null,
+    ip: ip ?? '',
+    defaultIp: ip === null,
+  };
+}

@@ -1,0 +1,125 @@
+import { alterUserScramCredentialsRpc } from '@milena/cluster-protocol';
+import type { MetadataImage, ScramCredential, ScramMechanism } from '@milena/metadata';
+import { failure, success, type Result } from '@milena/model';
+import { ReadConsistency, UserService } from '@milena/proto';
+import { adminMethods, type AdminCall, type AdminMethod, type AdminRequest } from '../admin-method';
+import type { GatewayContext } from '../gateway-context';
+import { invalidField } from '../invalid-field';
+import { listQuery, type ListFields } from '../lists/list-query';
+import type { ReadFields } from '../read-metadata';
+import { parseUserName, userName } from '../resource-name';
+import { explainAccess } from './explain-access';
+import { getCaller } from './get-caller';
+
+const MECHANISMS: readonly ScramMechanism[] = ['SCRAM-SHA-256', 'SCRAM-SHA-512'];
+const DEFAULT_MECHANISM: ScramMechanism = 'SCRAM-SHA-512';
+/** A change must see every credential of the user, or an old password could stay valid. */
+const LATEST = { readConsistency: ReadConsistency.LINEARIZABLE };
+
+interface User {
+  readonly user: string;
+  readonly credentials: readonly ScramCredential[];
+}
+
+const FIELDS: ListFields<User> = {
+  user: { type: 'string', of: ({ user }) => user },
+  mechanisms: { type: 'strings', of: ({ credentials }) => credentials.map(({ mechanism }) => mechanism) },
+};
+
+export function userService(context: GatewayContext): readonly AdminMethod[] {
+  return adminMethods(UserService, {
+    async listUsers(request, call) {
+      const query = listQuery(request, { listing: 'users', fields: FIELDS, key: ({ user }) => [user] });
+      if (!query.ok) return query;
+      const metadata = await context.read(request, call);
+      if (!metadata.ok) return metadata;
+      const { image } = metadata.value;
+      const names = new Set(Array.from(image.scramCredentials(), ({ user }) => user));
+      const { items, nextPageToken } = query.value.page([...names].map((user) => userIn(image, user)));
+      return success({ users: items.map(userMessage), nextPageToken });
+    },
+    async getUser(request, call) {
+      const found = existing(await readUser(context, request, call));
+      return found.ok ? success({ user: userMessage(found.value) }) : found;
+    },
+    setUserPassword: (request, call) => setUserPassword(context, request, call),
+    async deleteUser({ name, validateOnly }, call) {
+      const found = existing(await readUser(context, { name, ...LATEST }, call));
+      if (!found.ok) return found;
+      return validateOnly ? success({}) : alter(context, { upsertions: [], deletions: found.value.credentials }, call);
+    },
+    getCaller: (request, call) => Promise.resolve(getCaller(request, call)),
+    explainAccess: (request, call) => explainAccess(context, request, call),
+  });
+}
+
+async function setUserPassword(
+  context: GatewayContext,
+  { name, password, mechanisms, validateOnly }: AdminRequest<typeof UserService, 'setUserPassword'>,
+  call: AdminCall,
+) {
+  if (password === '') return invalidField('password', 'must not be empty', 'UNACCEPTABLE_CREDENTIAL');
+  const named = MECHANISMS.filter((mechanism) => mechanisms.includes(mechanism));
+  if (named.length < new Set(mechanisms).size)
+    return invalidField('mechanisms', `must be ${MECHANISMS.join(' or ')}`, 'UNSUPPORTED_SASL_MECHANISM');
+  const found = await readUser(context, { name, ...LATEST }, call);
+  if (!found.ok) return found;
+  const { user, credentials } = found.value;
+  const current = credentials.map(({ mechanism }) => mechanism);
+  const wanted = [named, current].find((list) => list.length > 0) ?? [DEFAULT_MECHANISM];
+  const upsertions = await Promise.all(
+    wanted.map((mechanism) => context.newScramCredential({ user, mechanism }, password)),
+  );
+  const deletions = credentials.filter(({ mechanism }) => !wanted.includes(mechanism));
+  const altered = validateOnly ? success({}) : await alter(context, { upsertions, deletions }, call);
+  return altered.ok ? success({ user: userMessage({ user, credentials: upsertions }), ...altered.value }) : altered;
+}
+
+/** Applies changes to one user's credentials. The controller accepts one change per user in a request (KIP-554). */
+async function alter(
+  context: GatewayContext,
+  { upsertions, deletions }: Readonly<Record<'upsertions' | 'deletions', readonly ScramCredential[]>>,
+  call: AdminCall,
+): Promise<Result<{ metadataOffset: bigint }>> {
+  let metadataOffset = -1;
+  for (const change of [
+    ...upsertions.map((credential) => ({ upsertions: [credential], deletions: [] })),
+    ...deletions.map(({ user, mechanism }) => ({ upsertions: [], deletions: [{ user, mechanism }] })),
+  ]) {
+    const response = await context.change(alterUserScramCredentialsRpc, change, call);
+    if (!response.ok) return response;
+    for (const { result } of response.value.users) if (!result.ok) return result;
+    metadataOffset = response.value.metadataOffset;
+  }
+  return success({ metadataOffset: BigInt(metadataOffset) });
+}
+
+/** Returns the named user with its credentials, of which a user that does not exist has none. */
+async function readUser(
+  context: GatewayContext,
+  request: ReadFields & { readonly name: string },
+  call: AdminCall,
+): Promise<Result<User>> {
+  const user = parseUserName(request.name, 'name');
+  if (!user.ok) return user;
+  const metadata = await context.read(request, call);
+  return metadata.ok ? success(userIn(metadata.value.image, user.value)) : metadata;
+}
+
+function userIn(image: MetadataImage, user: string): User {
+  return { user, credentials: MECHANISMS.flatMap((mechanism) => image.scramCredential({ user, mechanism }) ?? []) };
+}
+
+function existing(found: Result<User>): Result<User> {
+  if (!found.ok || found.value.credentials.length > 0) return found;
+  const { user } = found.value;
+  return failure('RESOURCE_NOT_FOUND', `user '${user}' does not exist`, { about: { user: userName(user) } });
+}
+
+function userMessage({ user, credentials }: User) {
+  return {
+    name: userName(user),
+    principal: `User:${user}`,
+    credentials: credentials.map(({ mechanism, iterations }) => ({ mechanism, iterations })),
+  };
+}

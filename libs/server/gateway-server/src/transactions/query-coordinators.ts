@@ -1,0 +1,37 @@
+import { listTransactionsRpc, type ListTransactionsRequest } from '@milena/cluster-protocol';
+import { TRANSACTION_TOPIC, type MetadataImage } from '@milena/metadata';
+import { NO_NODE } from '@milena/model';
+import type { AdminCall } from '../admin-method';
+import type { GatewayContext } from '../gateway-context';
+import { brokerName, partitionName } from '../resource-name';
+
+/**
+ * Sends a list request to all transaction coordinators in parallel, and returns their transactional ids sorted by id.
+ * The list is complete only if `unreachable` is empty: then every leader of `__transaction_state` in `image` has
+ * confirmed that it has loaded its partitions.
+ */
+export async function queryCoordinators(
+  context: GatewayContext,
+  image: MetadataImage,
+  request: ListTransactionsRequest,
+  call: AdminCall,
+) {
+  const leaders = Array.from(image.topicByName(TRANSACTION_TOPIC)?.partitions() ?? [], ({ leader }) => leader);
+  const coordinators = [...new Set(leaders)].filter((id) => id !== NO_NODE);
+  const responses = new Map(
+    await Promise.all(
+      coordinators.map(async (id) => [id, await context.callBroker(id, listTransactionsRpc, request, call)] as const),
+    ),
+  );
+  const unreachable = leaders.flatMap((leader, partition) => {
+    const response = responses.get(leader);
+    if (response === undefined) return [partitionName({ topic: TRANSACTION_TOPIC, partition })];
+    return response.ok && response.value.loadedPartitions.includes(partition) ? [] : [brokerName(leader)];
+  });
+  const transactions = [...responses]
+    .flatMap(([coordinatorId, response]) =>
+      response.ok ? response.value.transactions.map((each) => ({ ...each, coordinatorId })) : [],
+    )
+    .sort((left, right) => (left.transactionalId < right.transactionalId ? -1 : 1));
+  return { transactions, unreachable: [...new Set(unreachable)] };
+}

@@ -1,0 +1,51 @@
+import type { CoordinatedTransaction, PartitionProducer } from '@milena/cluster-protocol';
+import { AdminTransactionState as State } from '@milena/proto';
+import type { Access } from '@milena/security';
+import { brokerName, partitionName, transactionName } from '../resource-name';
+import { timestampMessage } from '../timestamp';
+
+/** The end of the year 9999, the last time that a google.protobuf.Timestamp can have. */
+const TIMESTAMP_MAX_MS = 253_402_300_799_999;
+
+/** Kafka's name of each transaction state. */
+export const STATE_NAMES: ReadonlyMap<State, string> = new Map([
+  [State.EMPTY, 'Empty'],
+  [State.ONGOING, 'Ongoing'],
+  [State.PREPARE_COMMIT, 'PrepareCommit'],
+  [State.PREPARE_ABORT, 'PrepareAbort'],
+  [State.COMPLETE_COMMIT, 'CompleteCommit'],
+  [State.COMPLETE_ABORT, 'CompleteAbort'],
+]);
+const STATES = new Map([...STATE_NAMES].map(([state, name]) => [name, state]));
+
+/** Builds a Transaction message, without the partitions of topics that the caller may not describe. */
+export function transactionMessage(transaction: CoordinatedTransaction & { coordinatorId: number }, access: Access) {
+  const { transactionalId, producerEpoch, timeoutMs, startedMs } = transaction;
+  return {
+    name: transactionName(transactionalId),
+    transactionalId,
+    state: STATES.get(transaction.status) ?? State.UNSPECIFIED,
+    producerId: BigInt(transaction.producerId),
+    producerEpoch,
+    timeoutMs,
+    ...(isTimestamp(startedMs) && { startTime: timestampMessage(startedMs) }),
+    coordinator: brokerName(transaction.coordinatorId),
+    partitions: transaction.partitions
+      .filter(({ topic }) => access.may('DESCRIBE', 'TOPIC', topic))
+      .flatMap(({ topic, partitions }) => partitions.map((partition) => partitionName({ topic, partition }))),
+  };
+}
+
+export function producerMessage(producer: PartitionProducer) {
+  const { producerEpoch, lastSequence, lastTimestamp, coordinatorEpoch, currentTxnStartOffset } = producer;
+  return {
+    producerId: BigInt(producer.producerId),
+    producerEpoch,
+    lastSequence,
+    ...(isTimestamp(lastTimestamp) && { lastTime: timestampMessage(lastTimestamp) }),
+    coordinatorEpoch,
+    ...(currentTxnStartOffset >= 0 && { transactionStartOffset: BigInt(currentTxnStartOffset) }),
+  };
+}
+
+const isTimestamp = (ms: number): boolean => ms >= 0 && ms <= TIMESTAMP_MAX_MS;

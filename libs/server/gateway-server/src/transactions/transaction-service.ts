@@ -1,0 +1,97 @@
+import { describeTransactionRpc, listProducersRpc } from '@milena/cluster-protocol';
+import { groupPartition } from '@milena/coordinator';
+import { TRANSACTION_TOPIC } from '@milena/metadata';
+import { failure, NO_NODE, success } from '@milena/model';
+import { AdminTransactionService, AdminTransactionStateSchema } from '@milena/proto';
+import { adminMethods, type AdminCall, type AdminMethod, type AdminRequest, type AdminResponse } from '../admin-method';
+import type { GatewayContext } from '../gateway-context';
+import { invalidEnum } from '../invalid-field';
+import { pageOf, requestedPage } from '../paging';
+import { parsePartitionName, parseTransactionName } from '../resource-name';
+import { callLeader } from './call-leader';
+import { abortHangingTransaction, findHangingTransactions } from './hanging-transactions';
+import { naturalField } from './natural-field';
+import { queryCoordinators } from './query-coordinators';
+import { producerMessage, STATE_NAMES, transactionMessage } from './transaction-messages';
+
+type Service = typeof AdminTransactionService;
+
+export function transactionService(context: GatewayContext): readonly AdminMethod[] {
+  return adminMethods(AdminTransactionService, {
+    listTransactions: (request, call) => listTransactions(context, request, call),
+    getTransaction: ({ name }, call) => getTransaction(context, name, call),
+    async listProducers(request, call) {
+      const partition = parsePartitionName(request.parent, 'parent');
+      if (!partition.ok) return partition;
+      const page = requestedPage(request, `${request.parent}/producers`, (key) => /^\d{1,16}$/.test(key));
+      if (!page.ok) return page;
+      const wanted = { ...partition.value, after: Number(page.value.after ?? -1), limit: page.value.size + 1 };
+      const producers = await callLeader(context, listProducersRpc, wanted, call);
+      if (!producers.ok) return producers;
+      const { items, nextPageToken } = pageOf(producers.value, page.value, ({ producerId }) => `${producerId}`);
+      return success({ producers: items.map(producerMessage), nextPageToken });
+    },
+    findHangingTransactions: (request, call) => findHangingTransactions(context, request, call),
+    abortHangingTransaction: (request, call) => abortHangingTransaction(context, request, call),
+  });
+}
+
+async function listTransactions(
+  context: GatewayContext,
+  request: AdminRequest<Service, 'listTransactions'>,
+  call: AdminCall,
+): AdminResponse<Service, 'listTransactions'> {
+  const statuses = request.states.flatMap((state) => STATE_NAMES.get(state) ?? []);
+  if (statuses.length < request.states.length) return invalidEnum('states', AdminTransactionStateSchema);
+  const producerIds: number[] = [];
+  for (const given of request.producerIds) {
+    const producerId = naturalField('producer_ids', given);
+    if (!producerId.ok) return producerId;
+    producerIds.push(producerId.value);
+  }
+  const { minDurationMs } = request;
+  const duration = minDurationMs === undefined ? success(-1) : naturalField('min_duration_ms', minDurationMs);
+  if (!duration.ok) return duration;
+  const filters = { statuses, producerIds, durationMs: duration.value };
+  const page = requestedPage(request, `transactions?${JSON.stringify(filters)}`);
+  if (!page.ok) return page;
+  const metadata = context.metadata();
+  if (!metadata.ok) return metadata;
+  const { restriction } = call.access;
+  const viewer = restriction && { ...restriction.caller, allowsWithoutAcl: restriction.rules.allowsWithoutAcl };
+  const position = { after: page.value.after ?? '', limit: page.value.size + 1 };
+  const query = { ...filters, ...position, withPartitions: false, ...(viewer && { viewer }) };
+  const { transactions, unreachable } = await queryCoordinators(context, metadata.value.image, query, call);
+  const { items, nextPageToken } = pageOf(transactions, page.value, ({ transactionalId }) => transactionalId);
+  return success({
+    transactions: items.map((each) => transactionMessage(each, call.access)),
+    nextPageToken,
+    unreachable,
+  });
+}
+
+async function getTransaction(
+  context: GatewayContext,
+  name: string,
+  call: AdminCall,
+): AdminResponse<Service, 'getTransaction'> {
+  const id = parseTransactionName(name, 'name');
+  if (!id.ok) return id;
+  const metadata = context.metadata();
+  if (!metadata.ok) return metadata;
+  const details = { about: { transaction: name } };
+  const topic = metadata.value.image.topicByName(TRANSACTION_TOPIC);
+  if (topic === undefined)
+    return failure('TRANSACTIONAL_ID_NOT_FOUND', `transactional id '${id.value}' does not exist`, details);
+  const partition = groupPartition(id.value, topic.partitionCount);
+  const coordinatorId = topic.partition(partition)?.leader ?? NO_NODE;
+  if (coordinatorId === NO_NODE)
+    return failure(
+      'COORDINATOR_NOT_AVAILABLE',
+      `partition ${partition} of ${TRANSACTION_TOPIC} has no leader`,
+      details,
+    );
+  const found = await context.callBroker(coordinatorId, describeTransactionRpc, id.value, call);
+  if (!found.ok) return { ok: false, error: { ...found.error, about: { ...details.about, ...found.error.about } } };
+  return success({ transaction: transactionMessage({ ...found.value, coordinatorId }, call.access) });
+}
