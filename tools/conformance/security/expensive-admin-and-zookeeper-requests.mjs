@@ -7,7 +7,7 @@ import { expect, median } from '../harness/process.mjs';
 
 export const title =
   'no ZooKeeper or admin request holds an event loop for longer than docs/reference/request-costs.md allows';
-export const needs = [];
+export const needs = ['grpcurl'];
 export const tier = 'full';
 export const timeoutMs = 300_000;
 export const covers = [

@@ -1,11 +1,10 @@
 import { produce } from '@milena/kafka-protocol';
 import { NO_EPOCH, timestampMs, ZERO_OFFSET, type TopicPartition } from '@milena/model';
-import { encodeBatch, type NewRecord } from '@milena/record-batch';
+import { encodeBatch, partitionOfKey, type NewRecord } from '@milena/record-batch';
 import type { Content, MessageInput, NewMessage } from '../api/options';
 import { checkPropertyNames, checkIntegerInRange } from '../cluster/check-options';
 import type { Cluster } from '../cluster/cluster';
 import { sendDirectRequest, requireSuccess, TIMEOUT } from './send-direct-request';
-import { partitionOfKey } from './partition-of-key';
 import { createEmptyTopics, partitionsOf } from './partitions';
 
 /** The default `batch.size` of a Kafka producer. */

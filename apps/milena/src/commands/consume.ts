@@ -12,7 +12,7 @@ const NO_GROUP = 'milena-cli';
 
 export interface ConsumeOptions extends CommandConfig {
   readonly bootstrapServer: string;
-  /** Start position: `start`, `end`, `N`, `-N` or `+N`. */
+  /** Start position: `start`, `end`, `N`, `-N`, `+N` or an ISO 8601 time. */
   readonly offset: string;
   readonly partition: readonly number[];
   readonly group?: string;
@@ -53,7 +53,7 @@ async function consume(
 ): Promise<void> {
   const start = parseStartOffset(options.offset);
   const { group, exit: exitAtEnd } = options;
-  const isPlain = start.from !== 'offset' && start.distance === 0;
+  const isPlain = 'distance' in start && start.distance === 0;
   if (group !== undefined && (!isPlain || options.partition.length > 0))
     throw new CommandFailure(
       2,
@@ -67,7 +67,7 @@ async function consume(
     ...recordClientSecurity(options),
   });
   try {
-    if (group !== undefined && start.from !== 'offset') {
+    if (group !== undefined && 'distance' in start) {
       await consumeGroup({ consumer, topics, start, exitAtEnd, signal }, sink);
     } else {
       await consumePartitions({ consumer, topics, partitions: options.partition, start, exitAtEnd, signal }, sink);

@@ -1,4 +1,4 @@
-import { CommandFailure, partitionNumber, printRows, type Column } from '@milena/cli-runtime';
+import { CommandFailure, isoTime, partitionNumber, printRows, type Column } from '@milena/cli-runtime';
 import {
   kafkaFailure,
   LOG_ENDS,
@@ -36,8 +36,8 @@ const COLUMNS: readonly Column<{ readonly topic: string; readonly partition: num
 function parseTarget(text: string): { readonly offset: number } | { readonly timestamp: number } {
   if (text === 'start' || text === 'end') return { offset: text === 'start' ? 0 : Infinity };
   if (/^\d{1,15}$/.test(text)) return { offset: Number(text) };
-  const timestamp = /^\d{4}-\d\d-\d\d/.test(text) ? Date.parse(text) : NaN;
-  if (timestamp >= 0) return { timestamp };
+  const timestamp = isoTime(text);
+  if (timestamp !== undefined) return { timestamp };
   throw new CommandFailure(2, `--to ${text}: must be start, end, an offset, or a time such as 2026-01-31T12:00:00Z`);
 }
 

@@ -23,6 +23,7 @@ const EXAMPLES: Readonly<Record<string, readonly Example[]>> = {
   ],
   consume: [
     ['Print the last 10 records of each partition and exit', 'milena consume orders --offset -10 --exit'],
+    ['Print the records since a time', 'milena consume orders --offset 2026-01-31T12:00:00Z'],
     ['Consume in a group, printing partition, offset and value', "milena consume orders -g billing -f '%p %o %v\\n'"],
   ],
   'topic create': [

@@ -30,7 +30,7 @@ export function addRecords(program: Command): void {
     .argument('<topic...>', 'Topic names')
     .option(
       '-o, --offset <position>',
-      'Start position: start, end, N (offset N), -N (the last N records) or +N (skip N records)',
+      'Start position: start, end, N (offset N), -N (the last N records), +N (skip N records) or an ISO 8601 time',
       'start',
     )
     .option('-p, --partition <n>', 'Partition to read (default: all partitions); repeatable', partitions, [])

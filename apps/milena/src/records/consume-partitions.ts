@@ -74,7 +74,9 @@ async function firstPositions({
   const chosen =
     partitions.length === 0 ? {} : { partitions: Object.fromEntries(topics.map((topic) => [topic, [...partitions]])) };
   const offsetsAt = (timestamp: bigint) => consumer.listOffsets({ topics: [...topics], timestamp, ...chosen });
-  const [starts, ends] = await Promise.all([offsetsAt(EARLIEST), offsetsAt(LATEST)]);
+  // The end is looked up first, so that a record that arrives between the two lookups is not skipped.
+  const ends = await offsetsAt(LATEST);
+  const starts = await offsetsAt(start.from === 'time' ? BigInt(start.timestampMs) : EARLIEST);
   return topics.flatMap((topic) =>
     Array.from(ends.get(topic) ?? [], (end: bigint | undefined, partition) => {
       if (end === undefined) return [];

@@ -7,6 +7,7 @@ import { addDebugCommands } from './debug/debug-definitions';
 import { addQuotaCommands } from './quota/quota-definitions';
 import { addTransactionCommands } from './transaction/transaction-definitions';
 import { addWhoami } from './whoami/whoami-definition';
+import { addRecordCommands } from './records/record-definitions';
 
 /** Adds the commands that call the admin gateway. Each definition imports its implementation only when it runs. */
 export function addAdminCommands(program: Command): void {
@@ -18,4 +19,5 @@ export function addAdminCommands(program: Command): void {
   addTransactionCommands(program);
   addQuotaCommands(program);
   addWhoami(program);
+  addRecordCommands(program);
 }

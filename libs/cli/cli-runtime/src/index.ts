@@ -8,6 +8,7 @@ export {
   connectsToGateway,
   prepareConnections,
 } from './definitions/connection-options';
+export { isoTime, pointInTime } from './definitions/iso-time';
 export { keyValues } from './definitions/key-value';
 export { count, countOrNone, nodeId, nonNegativeInteger, outputOption, repeated } from './definitions/option-kinds';
 export { partitionNumber, placement } from './definitions/partition-numbers';

@@ -80,6 +80,16 @@ export {
   type BrokerListTopicConfigsResponse,
   type BrokerTopicConfig,
 } from './broker/list-topic-configs-rpc';
+export {
+  advanceLogStartsRpc,
+  appendBatchesRpc,
+  getLogRangesRpc,
+  readBatchesRpc,
+  type LogRange,
+  type PartitionResults,
+  type StoredBatches,
+  type TopicAccess,
+} from './broker/record-rpcs';
 export { deleteShareStateRpc } from './share/delete-share-state-rpc';
 export { initializeShareStateRpc, type InitializeShareState } from './share/initialize-share-state-rpc';
 export { readShareStateRpc, type ReadShareState, type PersistedShareState } from './share/read-share-state-rpc';

@@ -22,8 +22,11 @@ export function withoutSecrets(request: unknown): unknown {
   if (Array.isArray(request)) return request.map(withoutSecrets);
   if (typeof request !== 'object' || request === null) return typeof request === 'bigint' ? String(request) : request;
   const fields = Object.entries(request).filter(([name]) => !OMITTED_FIELDS.test(name));
-  // In the admin API, `set` maps config keys to values.
-  return Object.fromEntries(
-    fields.map(([name, value]) => [name, name === 'set' ? Object.keys(value as object) : withoutSecrets(value)]),
-  );
+  return Object.fromEntries(fields.map(([name, value]) => [name, auditedValue(name, value)]));
+}
+
+function auditedValue(field: string, value: unknown): unknown {
+  // In the admin API, `set` maps config keys to values, and `records` holds the keys and values of produced records.
+  if (field === 'set') return Object.keys(value as object);
+  return field === 'records' && Array.isArray(value) ? value.length : withoutSecrets(value);
 }

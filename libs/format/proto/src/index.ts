@@ -328,6 +328,23 @@ export {
   ServerReflectionResponseSchema,
 } from './gen/grpc/reflection/v1/reflection_pb';
 export { ServerReflection as ServerReflectionAlpha } from './gen/grpc/reflection/v1alpha/reflection_pb';
+export {
+  IsolationLevel,
+  IsolationLevelSchema,
+  RecordSchema as AdminRecordSchema,
+  RecordService,
+  TruncatedPartitionSchema,
+} from './gen/milena/admin/v1/record_pb';
+export {
+  AdvanceLogStartsRequestSchema,
+  AdvanceLogStartsResponseSchema,
+  AppendBatchesRequestSchema,
+  AppendBatchesResponseSchema,
+  GetLogRangesRequestSchema,
+  GetLogRangesResponseSchema,
+  ReadBatchesRequestSchema,
+  ReadBatchesResponseSchema,
+} from './gen/milena/broker/v1/broker_records_pb';
 export { WriteLettersRequestSchema, WriteLettersResponseSchema } from './gen/milena/share/v1/dead_letters_pb';
 export { AclService } from './gen/milena/admin/v1/acl_pb';
 export {

@@ -30,13 +30,13 @@ export interface LogRecord {
 const RECORD_BYTES_MIN = 7;
 const RECORD_HEADER_BYTES_MIN = 2;
 
-function readBlob(reader: ByteReader): Buffer | null {
+export function readBlob(reader: ByteReader): Buffer | null {
   const length = reader.varint();
   if (length < -1) throw new MalformedInput(`invalid record field length ${length}`);
   return length === -1 ? null : reader.bytes(length);
 }
 
-function readHeaders(reader: ByteReader): LogRecordHeader[] {
+export function readHeaders(reader: ByteReader): LogRecordHeader[] {
   const count = reader.varint();
   if (count < 0 || count > reader.remaining / RECORD_HEADER_BYTES_MIN) {
     throw new MalformedInput(`invalid record header count ${count} with ${reader.remaining} bytes remaining`);
@@ -52,7 +52,7 @@ function readHeaders(reader: ByteReader): LogRecordHeader[] {
 /**
  * Reads a record's timestamp. A LogAppendTime batch has it in its header, and the producer's delta may have any value.
  */
-function readTimestamp(reader: ByteReader, header: BatchHeader): TimestampMs {
+export function readTimestamp(reader: ByteReader, header: BatchHeader): TimestampMs {
   if (header.timestampType === 'CreateTime') return (header.baseTimestamp + reader.varlong()) as TimestampMs;
   reader.skipVarlong();
   return header.maxTimestamp;

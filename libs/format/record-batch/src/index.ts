@@ -13,6 +13,8 @@ export { batchesOf, type BatchView } from './batches-of';
 export { stampBatch, stampTimestamps } from './stamp-batch';
 export { encodeBatch, type NewBatch, type NewRecord, type RecordHeader } from './encode-batch';
 export { CompressedBatch, decodeRecords, type LogRecord, type LogRecordHeader } from './decode-records';
+export { lazyRecords, type LazyRecord } from './lazy-records';
+export { partitionOfKey } from './partition-of-key';
 export { checkProducedFrame } from './produced-frame';
 export { validateProducedBatch } from './validate-produced-batch';
 export {

@@ -19,13 +19,15 @@ const FOLDED_RANGE_COST = 2_000;
  */
 const NEVER_MATCHING_BRANCH = '\\b\\B|';
 
-/** A compiled regular expression that matches complete texts. */
+/** A compiled regular expression. `matches` tests a complete text. */
 export interface TextPattern {
   /** The size of the compiled program: the maximum number of steps per input character. */
   readonly cost: number;
   /** Maximum input length, never less than that of a topic name. `matches` returns false for longer input. */
   readonly textLengthMax: number;
   matches(text: string): boolean;
+  /** Whether a part of the text matches. Returns false for a text that is longer than `textLengthMax`. */
+  isFoundIn(text: string): boolean;
 }
 
 /** Returns the reason why a pattern is invalid, or undefined if it is valid. */
@@ -40,12 +42,14 @@ export function patternProblem(text: string): string | undefined {
  */
 export function compilePattern(text: string): TextPattern {
   const compiled = compile(text);
-  if (typeof compiled === 'string') return { cost: 1, textLengthMax: Infinity, matches: () => false };
+  if (typeof compiled === 'string')
+    return { cost: 1, textLengthMax: Infinity, matches: () => false, isFoundIn: () => false };
   const cost = compiled.programSize();
   const textLengthMax = Math.floor(MATCH_COST_MAX / cost);
   // `testExact` would build a DFA, whose new states cost several times as much as the steps that `cost` counts.
   const matches = (input: string): boolean => input.length <= textLengthMax && compiled.matcher(input).matches();
-  return { cost, textLengthMax, matches };
+  const isFoundIn = (input: string): boolean => input.length <= textLengthMax && compiled.matcher(input).find();
+  return { cost, textLengthMax, matches, isFoundIn };
 }
 
 function compile(text: string): RE2JS | string {

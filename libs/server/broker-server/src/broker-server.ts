@@ -11,7 +11,12 @@ import {
 } from '@milena/broker-lifecycle';
 import { layeredServerConfig, type ServerConfig } from '@milena/config-schema';
 import { GroupCoordinators } from '@milena/group-coordinator';
-import type { BrokerContext, RequestHandler, RequestHandlerFactory } from '@milena/kafka-apis';
+import {
+  ClientThrottle,
+  type BrokerContext,
+  type RequestHandler,
+  type RequestHandlerFactory,
+} from '@milena/kafka-apis';
 import { SUPPORTED_FEATURES, type MetadataDelta, type MetadataImage, type MetadataRecord } from '@milena/metadata';
 import { MetadataFollower } from '@milena/metadata-follower';
 import { randomUuid, type Endpoint, type Uuid } from '@milena/model';
@@ -33,6 +38,7 @@ import { createBrokerShares, serveDeadLetters, serveShareStates, type HostedShar
 import { addOrVerifyPartitions, serveTransactions, TransactionCoordinators } from '@milena/transaction-coordinator';
 import { serveBrokerAdmin } from './admin/broker-admin-service';
 import { serveTransactionAdmin } from './admin/transaction-admin-service';
+import { serveBrokerRecords } from './admin/broker-record-service';
 import { RestartChecker } from './restart-checker';
 
 export interface BrokerServerOptions {
@@ -142,6 +148,7 @@ export class BrokerServer {
       config,
       platform,
       replicaManager: this.#replicas,
+      throttle: new ClientThrottle({ config, platform, image }),
       replicaLogs: this.#replicas.logs,
       logDirectories: this.#replicas.logDirectories,
       producerIds,
@@ -248,6 +255,7 @@ export class BrokerServer {
     serveTransactionAdmin(serviceHost, this.context, this.#transactions);
     serveShareStates(serviceHost, this.#shares.states.here);
     serveDeadLetters(serviceHost, () => this.#replicas);
+    serveBrokerRecords(serviceHost, this.context);
     serveBrokerAdmin(serviceHost, {
       broker: this.context,
       replicaLogs: this.#replicas.logs,

@@ -37,6 +37,7 @@ export class BrokerCalls {
     rpc: Rpc<Request, Response>,
     request: Request,
     { trace }: AdminCall,
+    timeoutMs = TIMEOUT_MS,
   ): Promise<Result<Response>> {
     const broker = image.broker(brokerId);
     const about = { broker: brokerName(brokerId) };
@@ -48,7 +49,7 @@ export class BrokerCalls {
       return failure('BROKER_NOT_AVAILABLE', message, { about });
     }
     const { host, port } = endpoint;
-    const callOptions = { timeoutMs: TIMEOUT_MS, ...(trace === undefined ? {} : { trace }) };
+    const callOptions = { timeoutMs, ...(trace === undefined ? {} : { trace }) };
     const bytes = rpc.encodeRequest(request);
     const outcome = await this.#channels.unary({ host, port }, rpc.method, bytes, callOptions);
     const peer = `broker ${brokerId}`;

@@ -25,7 +25,7 @@ export interface MetadataChange {
 
 /** The services that a gateway provides to the handlers of the admin API. */
 export interface GatewayContext {
-  readonly platform: Pick<Platform, 'clock' | 'timers' | 'logger' | 'random'>;
+  readonly platform: Pick<Platform, 'clock' | 'timers' | 'logger' | 'random' | 'compressor'>;
   /** The gateway's own configuration, for settings that are not in the metadata image. */
   readonly server: ServerConfig;
   /**
@@ -56,12 +56,13 @@ export interface GatewayContext {
     of: Pick<ScramCredential, 'user' | 'mechanism'>,
     password: string,
   ) => Promise<ScramCredential>;
-  /** Sends a request to a broker, with a timeout. */
+  /** Sends a request to a broker, with a timeout of 3 s by default. */
   callBroker<Request, Response>(
     brokerId: number,
     rpc: Rpc<Request, Response>,
     request: Request,
     call: AdminCall,
+    timeoutMs?: number,
   ): Promise<Result<Response>>;
   /** Finds the running nodes and calls their node service. */
   readonly nodes: Pick<NodeCalls, 'list' | 'call'>;

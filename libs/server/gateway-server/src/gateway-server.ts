@@ -30,6 +30,7 @@ import { quorumService } from './cluster/quorum-service';
 import { NodeCalls } from './nodes/node-calls';
 import { nodeService } from './nodes/node-service';
 import { readMetadata } from './read-metadata';
+import { recordService } from './records/record-service';
 import { aclService } from './security/acl-service';
 import { guarded } from './security/permissions';
 import { quotaService } from './security/quota-service';
@@ -53,6 +54,7 @@ const SERVICES = [
   znodeService,
   // Topics and their clients
   topicService,
+  recordService,
   groupService,
   transactionService,
   // Security
@@ -182,8 +184,8 @@ export class GatewayServer {
       topicNames: this.#topicNames,
       mutationQuota: createMutationQuota(server, clock, () => this.#follower.image),
       newScramCredential: this.options.newScramCredential,
-      callBroker: (brokerId, rpc, request, call) =>
-        this.#brokers.send({ image: this.#follower.image, brokerId }, rpc, request, call),
+      callBroker: (brokerId, rpc, request, call, timeoutMs) =>
+        this.#brokers.send({ image: this.#follower.image, brokerId }, rpc, request, call, timeoutMs),
       nodes: this.#nodes,
       quorum: this.#quorum,
     };

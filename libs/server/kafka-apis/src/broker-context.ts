@@ -8,6 +8,7 @@ import type { ActiveControllerChannel, QuorumLeaderChannel } from '@milena/raft-
 import type { LogDirectories, ReplicaLogs, ReplicaManager } from '@milena/replica-manager';
 import type { BrokerShares } from '@milena/share-coordinator';
 import type { TransactionCoordinators } from '@milena/transaction-coordinator';
+import type { ClientThrottle } from './client-quotas/client-throttle';
 
 /** The components of a broker that its API handlers use. */
 export interface BrokerContext {
@@ -16,6 +17,8 @@ export interface BrokerContext {
   readonly config: BrokerConfig;
   readonly platform: Platform;
   readonly replicaManager: ReplicaManager;
+  /** The client quotas, which Kafka clients share with the callers of the admin gateway. */
+  readonly throttle: ClientThrottle;
   readonly producerIds: ProducerIds;
   /** Recently fenced brokers that Metadata responses still list. */
   readonly lostBrokers: Pick<RecentlyFencedBrokers, 'has'>;

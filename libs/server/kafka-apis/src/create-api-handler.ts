@@ -1,6 +1,5 @@
 import type { BrokerContext } from './broker-context';
 import { ClientTelemetry } from './client-metrics/client-telemetry';
-import { ClientThrottle } from './client-quotas/client-throttle';
 import { DisconnectedMembers } from './groups/disconnected-members';
 import type { RequestHandler } from './request-handler';
 import { API_HANDLERS } from './api-handlers';
@@ -14,7 +13,7 @@ import { createTopicAutoCreation } from './topics/topic-auto-creation';
  * connection.
  */
 export function createApiHandler(broker: BrokerContext, ports: ApiPorts): RequestHandler {
-  const throttle = new ClientThrottle(broker);
+  const { throttle } = broker;
   return createApiDispatcher(API_HANDLERS, {
     broker,
     endpointType: 'broker',

@@ -6,7 +6,7 @@ import { gzipSync } from 'node:zlib';
 import { createFileRegistry, fromBinary, fromJson, toBinary } from '@bufbuild/protobuf';
 import { FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt';
 import { loadSource } from '../../../generate/load-source.mjs';
-import { adminPackage } from '../clients/admin-callers.mjs';
+import { adminPackage, runGrpcurl } from '../clients/admin-callers.mjs';
 import { expect, until } from '../process.mjs';
 
 const KIB = 1024;
@@ -185,6 +185,41 @@ export function grpcRequests(cluster, methods) {
       validateOnly: true,
     }),
     admin('TopicService/CreateTopic', all, { topic: { name }, assignments }, manyLogs),
+    admin(
+      'RecordService/ProduceRecords',
+      '10,000 records',
+      {
+        parent: 'topics/small',
+        records: times(10_000, () => ({ value: 'abababa' })),
+      },
+      largeRequest,
+    ),
+    admin('RecordService/ListRecords', page, { parent: 'topics/small', pageSize }),
+    admin(
+      'RecordService/SearchRecords',
+      'large regular expression',
+      {
+        parent: 'topics/small',
+        filter: { text: '(?:[ab]?){900}c', regex: true },
+        maxDuration: '1s',
+      },
+      largeRequest,
+    ),
+    {
+      api: 'RecordService/TailRecords',
+      request: 'all records of a topic',
+      send() {
+        const request = JSON.stringify({ parent: 'topics/small', start: { offset: 0 } });
+        return runGrpcurl('-max-time', '1', '-d', request, gateway, `${adminPackage}.RecordService/TailRecords`);
+      },
+      ...largeRequest,
+    },
+    admin(
+      'RecordService/DeleteRecords',
+      `${all}, validation only`,
+      { parent: name, all: true, validateOnly: true },
+      largeRequest,
+    ),
     admin('TopicService/GetTopic', all, { name }),
     admin('TopicService/ListTopics', page, { pageSize }),
     admin('TopicService/ListPartitions', `${page}, with logs`, { parent: name, pageSize, includeLogs: true }),

@@ -10,6 +10,15 @@ export const SERVICE_KEYS = {
     doc: 'Listeners of the admin gateway, as NAME://host:port. GRPC serves the admin API. HTTP serves the same API as JSON, and /metrics, /healthz and /readyz.',
     differs: 'Not a Kafka config.',
   },
+  'admin.max.record.reads': {
+    type: 'int',
+    default: '32',
+    min: 1,
+    scope: 'gateway',
+    update: 'read-only',
+    doc: 'Maximum number of ListRecords and SearchRecords calls that one gateway serves at a time. A further call fails with RESOURCE_EXHAUSTED. Each call holds up to one record batch and one page in memory.',
+    differs: 'Not a Kafka config.',
+  },
   'admin.max.streams': {
     type: 'int',
     default: '128',

@@ -1,8 +1,9 @@
+import type { ServerConfig } from '@milena/config-schema';
 import { fetch, produce, shareFetch, type ResponseInputOf } from '@milena/kafka-protocol';
+import type { MetadataImage } from '@milena/metadata';
 import { failure, success, type Result } from '@milena/model';
-import type { Counter } from '@milena/platform';
+import type { Counter, Platform } from '@milena/platform';
 import { clientLimit, createQuotaBuckets, type QuotaBuckets, type ClientQuotaKey } from '@milena/security';
-import type { NodeContext } from '../broker-context';
 import type { ClientConnection } from '../client-connection';
 
 /**
@@ -36,7 +37,13 @@ export class ClientThrottle {
   readonly #pausedUntilMs = new WeakMap<ClientConnection, number>();
   readonly #violations: Readonly<Record<ClientQuotaKey, Counter>>;
 
-  constructor(private readonly broker: Pick<NodeContext, 'config' | 'platform' | 'image'>) {
+  constructor(
+    private readonly broker: {
+      readonly config: { readonly server: ServerConfig };
+      readonly platform: Platform;
+      image(): MetadataImage;
+    },
+  ) {
     this.#budgets = createQuotaBuckets(broker.config.server);
     this.#wasted = createQuotaBuckets(broker.config.server);
     const violations = (quota: ClientQuotaKey): Counter =>
@@ -110,13 +117,23 @@ export class ClientThrottle {
     return true;
   }
 
-  #spend(key: ClientQuotaKey, { connection, clientId }: ThrottledClient, amount: number, pauses = true): number {
-    const user = connection.principal.slice(connection.principal.indexOf(':') + 1);
-    const limit = clientLimit(this.broker.image(), { user, clientId: clientId ?? '' }, key);
+  /** Charges a client's quota without throttling a connection. Returns the throttle time in milliseconds. */
+  charge(
+    { principal, clientId }: { principal: string; clientId: string },
+    key: ClientQuotaKey,
+    amount: number,
+  ): number {
+    const user = principal.slice(principal.indexOf(':') + 1);
+    const limit = clientLimit(this.broker.image(), { user, clientId }, key);
     if (limit === undefined) return 0;
     const pauseMs = this.#budgets.spend(limit, amount, this.broker.platform.clock.monotonicMs());
     if (amount > 0 && pauseMs > 0) this.#violations[key].add(1);
-    if (pauses) this.#pause(connection, pauseMs);
+    return pauseMs;
+  }
+
+  #spend(key: ClientQuotaKey, { connection, clientId }: ThrottledClient, amount: number, pauses = true): number {
+    const pauseMs = this.charge({ principal: connection.principal, clientId: clientId ?? '' }, key, amount);
+    if (pauses && pauseMs > 0) this.#pause(connection, pauseMs);
     return pauseMs;
   }
 

@@ -20,7 +20,7 @@ export const deleteRecordsApi: ApiHandler<typeof deleteRecords> = {
     const { broker } = context;
 
     const deleteOne = (topic: string, partition: number, before: number): PartitionResponse => {
-      const deletion = checked(broker.image(), broker.config, topic, partition, before);
+      const deletion = checkedDeletion(broker.image(), broker.config, topic, partition, before);
       if (!deletion.ok) return outcome(partition, errorCode(deletion.error.code));
       const [deleted] = broker.replicaManager.deleteRecords([deletion.value]);
       if (deleted === undefined) return outcome(partition, errorCode('UNKNOWN_SERVER_ERROR'));
@@ -39,7 +39,7 @@ export const deleteRecordsApi: ApiHandler<typeof deleteRecords> = {
 };
 
 /** Validates a deletion. The topic must not be internal, and its `cleanup.policy` must include `delete`. */
-function checked(
+export function checkedDeletion(
   image: MetadataImage,
   config: BrokerConfig,
   topic: string,

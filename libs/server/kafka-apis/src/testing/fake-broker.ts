@@ -43,6 +43,7 @@ import type {
 import type { BrokerContext } from '../broker-context';
 import type { ClientConnection } from '../client-connection';
 import type { ApiPorts } from '../api-ports';
+import { ClientThrottle } from '../client-quotas/client-throttle';
 import { createApiHandler } from '../create-api-handler';
 import { fakeGroups } from './fake-groups';
 import { fakeShares } from './fake-shares';
@@ -201,7 +202,8 @@ export class FakeBroker {
   #correlationId = 0;
 
   constructor(config: Readonly<Record<string, string>> = {}, ports: Partial<ApiPorts> = {}, tracer = noTracer) {
-    this.context = this.#context(config, tracer);
+    const context = this.#context(config, tracer);
+    this.context = Object.assign(context, { throttle: new ClientThrottle(context) });
     this.#handle = createApiHandler(this.context, {
       ...ports,
       deriveScramKeys: (mechanism, saltedPassword) => ({
@@ -262,7 +264,7 @@ export class FakeBroker {
     return this.image.provenance.offset;
   }
 
-  #context(config: Readonly<Record<string, string>>, tracer: Tracer): BrokerContext {
+  #context(config: Readonly<Record<string, string>>, tracer: Tracer): Omit<BrokerContext, 'throttle'> {
     const { clock, timers } = this.#time;
     const random = createSeededRandom(1);
     const groups = (): BrokerContext['groups'] => fakeGroups(this.groups);

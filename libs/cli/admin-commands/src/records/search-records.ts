@@ -1,0 +1,80 @@
+import type { MessageShape } from '@bufbuild/protobuf';
+import { timestampDate, timestampFromMs } from '@bufbuild/protobuf/wkt';
+import { CommandFailure, type Column, type GatewayOptions } from '@milena/cli-runtime';
+import { printMessages, withGateway } from '@milena/cli-runtime/gateway';
+import { AdminRecordSchema, IsolationLevel, RecordService } from '@milena/proto';
+
+const CELL_CHARACTERS_MAX = 100;
+const PAGE_SIZE_MAX = 1_000;
+
+export interface SearchOptions extends GatewayOptions {
+  readonly key?: string;
+  readonly value?: string;
+  readonly header?: string;
+  readonly regex: boolean;
+  readonly partition: readonly number[];
+  /** Milliseconds since the Unix epoch. */
+  readonly since?: number;
+  readonly newest?: number;
+  readonly uncommitted: boolean;
+  readonly count: number;
+}
+
+type FoundRecord = MessageShape<typeof AdminRecordSchema>;
+
+const COLUMNS: readonly Column<FoundRecord>[] = [
+  { heading: 'PARTITION', cell: ({ partition }) => String(partition) },
+  { heading: 'OFFSET', cell: ({ offset }) => String(offset) },
+  { heading: 'TIME', cell: ({ time }) => (time === undefined ? '-' : timestampDate(time).toISOString()) },
+  { heading: 'KEY', cell: (record) => cellOf(record, record.keyData.value) },
+  { heading: 'VALUE', cell: (record) => cellOf(record, record.valueData.value) },
+];
+
+/** `milena topic search`: prints the matches, and on standard error how much was scanned. */
+export async function searchRecords(topic: string, text: string | undefined, options: SearchOptions): Promise<void> {
+  const { key = '', value = '', header = '', regex, count } = options;
+  if (!text && key + value + header === '')
+    throw new CommandFailure(2, 'give a text to find, or one of --key, --value and --header');
+  if (count === 0) throw new CommandFailure(2, '--count 0: must be at least 1');
+  const request = {
+    parent: `topics/${topic}`,
+    partitionIndexes: [...options.partition],
+    start: { position: startOf(options) },
+    isolationLevel: options.uncommitted ? IsolationLevel.READ_UNCOMMITTED : IsolationLevel.READ_COMMITTED,
+    filter: { text: text ?? '', key, value, header, regex },
+  };
+  const records: FoundRecord[] = [];
+  const totals = { scanned: 0, skipped: 0, pageToken: '' };
+  await withGateway(options, async (gateway) => {
+    do {
+      const pageSize = Math.min(count - records.length, PAGE_SIZE_MAX);
+      const page = await gateway
+        .client(RecordService)
+        .searchRecords({ ...request, pageSize, pageToken: totals.pageToken });
+      records.push(...page.records);
+      totals.scanned += page.scannedRecords;
+      totals.skipped += page.skippedRecords;
+      totals.pageToken = page.nextPageToken;
+    } while (totals.pageToken !== '' && records.length < count);
+  });
+  await printMessages(options.output, AdminRecordSchema, records, COLUMNS);
+  const notes = [
+    `Found ${records.length} of ${totals.scanned} scanned records.`,
+    ...(totals.skipped > 0 ? [`${totals.skipped} records were too large to search.`] : []),
+    ...(totals.pageToken === '' ? [] : ['There may be more; raise --count to search further.']),
+  ];
+  process.stderr.write(`${notes.join(' ')}\n`);
+}
+
+function startOf({ since, newest }: SearchOptions) {
+  if (since !== undefined) return { case: 'time', value: timestampFromMs(since) } as const;
+  return { case: newest === undefined ? 'offset' : 'newest', value: BigInt(newest ?? 0) } as const;
+}
+
+/** Formats a key or value as one short line. The gateway returns data with other control characters as bytes. */
+function cellOf({ contentOmitted }: FoundRecord, data: string | Uint8Array | undefined): string {
+  if (contentOmitted) return '(too large)';
+  if (data === undefined) return '(null)';
+  if (typeof data !== 'string') return `(${data.length} bytes)`;
+  return data.slice(0, CELL_CHARACTERS_MAX).replace(/\s/g, ' ') + (data.length > CELL_CHARACTERS_MAX ? '...' : '');
+}

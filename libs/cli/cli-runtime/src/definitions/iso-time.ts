@@ -1,0 +1,14 @@
+import { InvalidArgumentError } from 'commander';
+
+/** Parses an ISO 8601 date or time as milliseconds since the Unix epoch; undefined for other text, and before 1970. */
+export function isoTime(text: string): number | undefined {
+  const ms = /^\d{4}-\d\d-\d\d/.test(text) ? Date.parse(text) : NaN;
+  return ms >= 0 ? ms : undefined;
+}
+
+/** Parses the value of an option with `isoTime`, and rejects an invalid one. */
+export function pointInTime(text: string): number {
+  const ms = isoTime(text);
+  if (ms === undefined) throw new InvalidArgumentError('It must be a time such as 2026-01-31T12:00:00Z.');
+  return ms;
+}

@@ -1,0 +1,164 @@
+import { materializeBytes } from '@milena/bytes';
+import {
+  advanceLogStartsRpc,
+  appendBatchesRpc,
+  getLogRangesRpc,
+  readBatchesRpc,
+  type PartitionResults,
+  type Rpc,
+  type TopicAccess,
+} from '@milena/cluster-protocol';
+import { checkedDeletion, type BrokerContext } from '@milena/kafka-apis';
+import { isInternalTopic } from '@milena/metadata';
+import { errorInfo, failure, NO_EPOCH, offset, success, type ErrorName, type Result, type Uuid } from '@milena/model';
+import type { ServiceHost, TraceContext } from '@milena/platform';
+import { checkProducedFrame } from '@milena/record-batch';
+import {
+  onDisk,
+  type AppendOutcome,
+  type FetchOutcome,
+  type OffsetQueryResult,
+  type OffsetSpec,
+} from '@milena/replica-manager';
+import { Authorizer, type ClientQuotaKey, type Operation } from '@milena/security';
+
+/** The client id under which the gateway's callers are charged to their quotas. */
+const CLIENT_ID = 'milena-admin-gateway';
+
+type Broker = Pick<BrokerContext, 'image' | 'config' | 'platform' | 'replicaManager' | 'throttle'>;
+
+/** An authorized call, with the name and id of its topic. */
+interface RecordCall {
+  readonly broker: Broker;
+  readonly topic: string;
+  readonly topicId: Uuid;
+  readonly trace: TraceContext | undefined;
+  /** Charges the client's quota. Returns for how many milliseconds the client is now throttled. */
+  readonly charge: (quota: ClientQuotaKey, amount: number) => number;
+}
+
+type Handler<R> =
+  R extends Rpc<infer Request, infer Response> ? (request: Request, call: RecordCall) => Promise<Response> : never;
+
+/**
+ * Registers `BrokerRecordService`, through which the admin gateway reads and writes records. The gateway has authorized
+ * its caller and audited a denial. The broker authorizes the caller again, so that a gateway that is configured without
+ * an authorizer does not expose records.
+ */
+export function serveBrokerRecords(host: ServiceHost, broker: Broker): void {
+  const authorizer = new Authorizer(broker.config.server, () => undefined);
+  const { clock } = broker.platform;
+
+  function serve<Request extends { readonly access: TopicAccess }, Value>(
+    rpc: Rpc<Request, PartitionResults<Value>>,
+    { operation, quotas = [] }: { readonly operation: Operation; readonly quotas?: readonly ClientQuotaKey[] },
+    handle: (request: Request, call: RecordCall) => Promise<PartitionResults<Value>>,
+  ): void {
+    host.unary(rpc.method, async (bytes, { trace }) => {
+      const startMs = clock.monotonicMs();
+      const request = rpc.decodeRequest(bytes);
+      const { topicId, principal } = request.access;
+      const topic = broker.image().topicById(topicId)?.name;
+      if (topic === undefined) return failure('UNKNOWN_TOPIC_ID', `the broker does not know topic id ${topicId}`);
+      const denial = authorizer.access(broker.image(), request.access, rpc.method).denial(operation, 'TOPIC', topic);
+      if (denial !== undefined) return failure(denial, `${principal} has no ${operation} access to topic '${topic}'`);
+      const charge: RecordCall['charge'] = (quota, amount) =>
+        broker.throttle.charge({ principal, clientId: CLIENT_ID }, quota, amount);
+      // The gateway's connection is shared by all its callers, so it cannot be muted as a Kafka client's is.
+      for (const quota of [...quotas, 'request_percentage'] as const) {
+        const waitMs = charge(quota, 0);
+        if (waitMs > 0)
+          return failure('THROTTLING_QUOTA_EXCEEDED', `${principal} exceeded ${quota}; retry in ${waitMs} ms`);
+      }
+      const response = handle(request, { broker, topic, topicId, trace, charge });
+      charge('request_percentage', (clock.monotonicMs() - startMs) / 10);
+      return success(rpc.encodeResponse(await response));
+    });
+  }
+
+  serve(getLogRangesRpc, { operation: 'DESCRIBE' }, getLogRanges);
+  serve(appendBatchesRpc, { operation: 'WRITE', quotas: ['producer_byte_rate'] }, appendBatches);
+  serve(readBatchesRpc, { operation: 'READ', quotas: ['consumer_byte_rate'] }, readBatches);
+  serve(advanceLogStartsRpc, { operation: 'DELETE' }, advanceLogStarts);
+}
+
+function failed(error: ErrorName, message = errorInfo(error).text): Result<never> {
+  return failure(error, message);
+}
+
+const getLogRanges: Handler<typeof getLogRangesRpc> = async (request, { broker, topic, topicId }) => {
+  const { partitions, readCommitted, timestamp } = request;
+  const common = { topicId, currentLeaderEpoch: NO_EPOCH, isolation: isolationOf(readCommitted) };
+  const lookUp = (spec: OffsetSpec): Promise<readonly OffsetQueryResult[]> => {
+    const queries = partitions.map((partition) => ({ ...common, spec, topicPartition: { topic, partition } }));
+    return new Promise((resolve) => broker.replicaManager.listOffsets(queries, resolve));
+  };
+  const specs: OffsetSpec[] = timestamp === undefined ? ['earliest', 'latest'] : ['earliest', 'latest', timestamp];
+  const found = await Promise.all(specs.map(lookUp));
+  const results = partitions.map((_, index) => {
+    const lookups = found.flatMap((each) => each[index] ?? []);
+    const error = lookups.find((each) => each.error !== 'NONE')?.error;
+    if (error !== undefined) return failed(error);
+    const [start = 0, end = 0, at = -1] = lookups.map((each) => each.offset);
+    return success({ start: offset(start), end: offset(end), atTimestamp: offset(at < 0 ? end : at) });
+  });
+  return { results };
+};
+
+const appendBatches: Handler<typeof appendBatchesRpc> = async ({ batches, timeoutMs }, call) => {
+  const { broker, topic, topicId, trace } = call;
+  const rejection = isInternalTopic(topic)
+    ? failure('INVALID_TOPIC_EXCEPTION', `cannot produce to internal topic '${topic}'`)
+    : batches.map(({ batch }) => checkProducedFrame(batch)).find((framed) => !framed.ok);
+  if (rejection !== undefined) return { results: batches.map(() => rejection) };
+  for (const { batch } of batches) call.charge('producer_byte_rate', batch.length);
+  const entries = batches.map((each) => ({
+    topicPartition: { topic, partition: each.partition },
+    topicId,
+    batches: each.batch,
+  }));
+  const onWork = (ms: number): void => void call.charge('request_percentage', ms / 10);
+  const outcomes = await new Promise<readonly AppendOutcome[]>((resolve) =>
+    broker.replicaManager.append({ acks: -1, timeoutMs, entries, trace, onWork }, resolve),
+  );
+  const results = outcomes.map(({ error, message, baseOffset, rejectedRecords }) =>
+    error === 'NONE' ? success(offset(baseOffset)) : failed(error, rejectedRecords?.[0]?.message ?? message),
+  );
+  return { results };
+};
+
+const readBatches: Handler<typeof readBatchesRpc> = ({ offsets, readCommitted, maxBytes }, call) => {
+  const { broker, topic, topicId } = call;
+  const common = { topicId, maxBytes, currentLeaderEpoch: NO_EPOCH, lastFetchedEpoch: NO_EPOCH };
+  const entries = offsets.map((at) => ({
+    ...common,
+    topicPartition: { topic, partition: at.partition },
+    fetchOffset: at.offset,
+  }));
+  const stored = ({ error, records, highWatermark, lastStableOffset, abortedTransactions: aborted }: FetchOutcome) => {
+    if (error !== 'NONE') return failed(error);
+    call.charge('consumer_byte_rate', records.length);
+    const end = offset(readCommitted ? lastStableOffset : highWatermark);
+    return onDisk(() => success({ batches: materializeBytes(records), end, aborted }));
+  };
+  const request = { entries, maxBytes, minBytes: 0, maxWaitMs: 0, isolation: isolationOf(readCommitted) };
+  // Lazy records are read inside the callback, before retention or truncation can remove them.
+  return new Promise((resolve) =>
+    broker.replicaManager.fetch(request, (outcomes) => resolve({ results: outcomes.map(stored) })),
+  );
+};
+
+const advanceLogStarts: Handler<typeof advanceLogStartsRpc> = ({ offsets, validateOnly }, { broker, topic }) => {
+  const results = offsets.flatMap(({ partition, offset: before }) => {
+    const deletion = checkedDeletion(broker.image(), broker.config, topic, partition, before);
+    if (!deletion.ok || validateOnly) return [deletion.ok ? success(before) : deletion];
+    return broker.replicaManager
+      .deleteRecords([deletion.value])
+      .map(({ error, lowWatermark }) => (error === 'NONE' ? success(offset(lowWatermark)) : failed(error)));
+  });
+  return Promise.resolve({ results });
+};
+
+function isolationOf(readCommitted: boolean): 'committed' | 'uncommitted' {
+  return readCommitted ? 'committed' : 'uncommitted';
+}

@@ -1,0 +1,105 @@
+import { appendBatchesRpc } from '@milena/cluster-protocol';
+import { NO_EPOCH, NO_NODE, success, timestampMs, ZERO_OFFSET, type Result } from '@milena/model';
+import type { RecordService } from '@milena/proto';
+import { encodeBatch, partitionOfKey, type NewRecord } from '@milena/record-batch';
+import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
+import type { GatewayContext } from '../gateway-context';
+import { invalidField } from '../invalid-field';
+import { logRanges, requestedTime, TopicLeaders } from './topic-leaders';
+
+/** How long a leader waits for its in-sync replicas. */
+const ACKS_TIMEOUT_MS = 15_000;
+/** Timeout of the call to a leader. It is longer, so that the leader's own error arrives. */
+const CALL_TIMEOUT_MS = ACKS_TIMEOUT_MS + 3_000;
+
+type ProduceRequest = AdminRequest<typeof RecordService, 'produceRecords'>;
+type RecordMessage = ProduceRequest['records'][number];
+
+/** A record of the request, with its partition and its index in that partition's batch. */
+interface Placed {
+  readonly partition: number;
+  readonly index: number;
+}
+
+/** Serves ProduceRecords. */
+export async function produceRecords(
+  context: GatewayContext,
+  request: ProduceRequest,
+  call: AdminCall,
+): AdminResponse<typeof RecordService, 'produceRecords'> {
+  if (request.records.length === 0) return invalidField('records', 'must have at least one record');
+  const found = await TopicLeaders.of(context, request.parent, call);
+  if (!found.ok) return found;
+  const leaders = found.value;
+  const unkeyed = anyPartition(leaders, context.platform.random.bytes(4));
+  const batches = new Map<number, NewRecord[]>();
+  const placed: Placed[] = [];
+  for (const [position, message] of request.records.entries()) {
+    const record = newRecord(message, `records[${position}]`);
+    if (!record.ok) return record;
+    const { key } = record.value;
+    const partition = message.partition ?? (key === null ? unkeyed : partitionOfKey(key, leaders.topic.partitionCount));
+    const valid = leaders.select([partition], `records[${position}].partition`);
+    if (!valid.ok) return valid;
+    const batch = batches.get(partition) ?? [];
+    batches.set(partition, batch);
+    placed.push({ partition, index: batch.push(record.value) - 1 });
+  }
+  const appended = await append(leaders, batches, context.platform.clock.wallMs());
+  const [first] = appended.values();
+  if (first?.ok === false && ![...appended.values()].some(({ ok }) => ok)) return first;
+  const results = placed.map(({ partition, index }) => {
+    const base = appended.get(partition);
+    if (base?.ok === true) return { partition, offset: BigInt(base.value + index) };
+    return { partition, error: base?.error.code ?? '', errorMessage: base?.error.message ?? '' };
+  });
+  return success({ results });
+}
+
+/**
+ * Appends one batch per partition and returns the base offsets. A failed append may still have written its batch, so it
+ * is not repeated. Instead, a lookup that is safe to repeat first waits until the leaders are ready.
+ */
+async function append(leaders: TopicLeaders, batches: ReadonlyMap<number, readonly NewRecord[]>, nowMs: number) {
+  const ready = await leaders.sendWithRetries([...batches.keys()], logRanges(false));
+  const header = { baseOffset: ZERO_OFFSET, partitionLeaderEpoch: NO_EPOCH, timestamp: timestampMs(nowMs) };
+  const batchOf = (partition: number): Buffer => encodeBatch({ ...header, records: batches.get(partition) ?? [] });
+  const results = await leaders.send(
+    [...ready].flatMap(([partition, { ok }]) => (ok ? [partition] : [])),
+    {
+      rpc: appendBatchesRpc,
+      request: (partitions, access) => ({
+        access,
+        batches: partitions.map((partition) => ({ partition, batch: batchOf(partition) })),
+        timeoutMs: ACKS_TIMEOUT_MS,
+      }),
+      timeoutMs: CALL_TIMEOUT_MS,
+    },
+  );
+  for (const [partition, range] of ready) if (!range.ok) results.set(partition, range);
+  return results;
+}
+
+/** Picks a random partition that has a leader, if any has. */
+function anyPartition({ topic }: TopicLeaders, random: Uint8Array): number {
+  const all = Array.from({ length: topic.partitionCount }, (_, index) => index);
+  const led = all.filter((index) => topic.partition(index)?.leader !== NO_NODE);
+  return led[Buffer.from(random).readUInt32BE() % led.length] ?? 0;
+}
+
+function newRecord(message: RecordMessage, field: string): Result<NewRecord & { readonly key: Buffer | null }> {
+  // Copying such a record from a response would write a tombstone.
+  if (message.contentOmitted) return invalidField(`${field}.content_omitted`, 'must not be set');
+  const time = message.time && requestedTime(message.time, `${field}.time`);
+  if (time?.ok === false) return time;
+  return success({
+    key: bytesOf(message.keyData),
+    value: bytesOf(message.valueData),
+    headers: message.headers.map(({ key, valueData }) => ({ key, value: bytesOf(valueData) })),
+    ...(time && { timestamp: timestampMs(time.value) }),
+  });
+}
+
+function bytesOf({ value }: RecordMessage['keyData' | 'valueData']): Buffer | null {
+  return value === undefined ? null : Buffer.from(value);
+}

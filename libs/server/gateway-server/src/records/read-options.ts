@@ -1,0 +1,62 @@
+import { readBatchesRpc, type LogRange } from '@milena/cluster-protocol';
+import { offset, success, type Offset, type Result } from '@milena/model';
+import { IsolationLevel, IsolationLevelSchema, type RecordService } from '@milena/proto';
+import type { AdminRequest } from '../admin-method';
+import { invalidEnum, invalidField } from '../invalid-field';
+import { requestedTime, type LeaderRequestOf } from './topic-leaders';
+
+/** Size of one read from a broker. What does not fit in a page is read again for the next page, so it is small. */
+const READ_BYTES = 256 * 1024;
+
+type ReadFields = Pick<AdminRequest<typeof RecordService, 'listRecords'>, 'start' | 'isolationLevel'>;
+
+/** Where reading starts in a partition. Exactly one field is set. */
+export interface StartPosition {
+  readonly offset?: number;
+  /** Milliseconds since the Unix epoch. */
+  readonly timestamp?: number;
+  /** Distance from the end of the log, in offsets. */
+  readonly newest?: number;
+}
+
+/** The validated fields that all reads of records have. */
+export interface ReadOptions {
+  readonly start: StartPosition;
+  readonly readCommitted: boolean;
+}
+
+/** Validates the start position and the isolation level of a request. */
+export function readOptions({ start, isolationLevel }: ReadFields, defaultStart: StartPosition): Result<ReadOptions> {
+  if (!(isolationLevel in IsolationLevel)) return invalidEnum('isolation_level', IsolationLevelSchema);
+  const readCommitted = isolationLevel !== IsolationLevel.READ_UNCOMMITTED;
+  const position = start?.position;
+  if (position?.case === undefined) return success({ start: defaultStart, readCommitted });
+  if (position.case === 'time') {
+    const time = requestedTime(position.value, 'start.time');
+    return time.ok ? success({ start: { timestamp: time.value }, readCommitted }) : time;
+  }
+  if (position.value < 0n) return invalidField(`start.${position.case}`, 'must not be negative');
+  return success({ start: { [position.case]: Number(position.value) }, readCommitted });
+}
+
+/** Resolves a start position to an offset within the log. `range` must have been looked up with its timestamp. */
+export function startOffset(position: StartPosition, { start, end, atTimestamp }: LogRange): Offset {
+  const wanted = position.offset ?? (position.newest === undefined ? atTimestamp : end - position.newest);
+  return offset(Math.max(start, Math.min(wanted, end)));
+}
+
+/** The request for the next batches of partitions. */
+export function nextBatches(
+  readCommitted: boolean,
+  nextOffset: (partition: number) => number,
+): LeaderRequestOf<typeof readBatchesRpc> {
+  return {
+    rpc: readBatchesRpc,
+    request: (partitions, access) => ({
+      access,
+      offsets: partitions.map((partition) => ({ partition, offset: offset(nextOffset(partition)) })),
+      readCommitted,
+      maxBytes: READ_BYTES,
+    }),
+  };
+}

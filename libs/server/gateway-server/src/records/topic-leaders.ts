@@ -1,0 +1,156 @@
+import { timestampMs, type Timestamp } from '@bufbuild/protobuf/wkt';
+import { getLogRangesRpc, type PartitionResults, type Rpc, type TopicAccess } from '@milena/cluster-protocol';
+import type { TopicImage } from '@milena/metadata';
+import { errorInfo, failure, NO_NODE, success, type Failure, type Result } from '@milena/model';
+import { ReadConsistency } from '@milena/proto';
+import type { AdminCall } from '../admin-method';
+import type { GatewayContext } from '../gateway-context';
+import { invalidField } from '../invalid-field';
+import { parseTopicName, partitionName, topicName } from '../resource-name';
+
+/** How long a unary call waits for a leader change or for the caller's quota. */
+const RETRY_TIMEOUT_MS = 5_000;
+const RETRY_BACKOFF_MS = 100;
+/** Maximum number of partitions in one request, because a broker handles a request without yielding. */
+export const PARTITIONS_PER_REQUEST = 100;
+/** The last millisecond of the year 9999, which is the end of the range of google.protobuf.Timestamp. */
+export const TIMESTAMP_MS_MAX = 253_402_300_799_999;
+
+/** Whether the same request can succeed after a leader change or a wait. */
+export function isTransient({ code }: Failure): boolean {
+  return errorInfo(code).retriable || code === 'BROKER_NOT_AVAILABLE' || code === 'BROKER_ID_NOT_REGISTERED';
+}
+
+/** Reads the request field `field` as milliseconds since the Unix epoch. */
+export function requestedTime(time: Timestamp, field: string): Result<number> {
+  const ms = timestampMs(time);
+  return ms >= 0 && ms <= TIMESTAMP_MS_MAX ? success(ms) : invalidField(field, 'must be in the years 1970 to 9999');
+}
+
+/** One call to a partition leader: the RPC, and its request for some of the leader's partitions. */
+export interface LeaderRequest<Request, Value> {
+  readonly rpc: Rpc<Request, PartitionResults<Value>>;
+  readonly request: (partitions: readonly number[], access: TopicAccess) => NoInfer<Request>;
+  readonly timeoutMs?: number;
+}
+
+/** The `LeaderRequest` of an RPC. */
+export type LeaderRequestOf<R> =
+  R extends Rpc<infer Request, PartitionResults<infer Value>> ? LeaderRequest<Request, Value> : never;
+
+/** The partition leaders of one topic, as one admin call uses them. A topic that is re-created is another topic. */
+export class TopicLeaders {
+  private constructor(
+    private readonly context: GatewayContext,
+    private readonly call: AdminCall,
+    /** The topic as it was at the start of the call. */
+    readonly topic: TopicImage,
+  ) {}
+
+  /** Finds the topic named `parent`. The controllers are needed only if the gateway does not know the topic yet. */
+  static async of(context: GatewayContext, parent: string, call: AdminCall): Promise<Result<TopicLeaders>> {
+    const name = parseTopicName(parent, 'parent');
+    if (!name.ok) return name;
+    let metadata = context.metadata();
+    if (metadata.ok && metadata.value.image.topicByName(name.value) === undefined) {
+      const latest = await context.read({ readConsistency: ReadConsistency.LINEARIZABLE }, call);
+      if (latest.ok) metadata = latest;
+    }
+    if (!metadata.ok) return metadata;
+    const topic = metadata.value.image.topicByName(name.value);
+    if (topic !== undefined) return success(new TopicLeaders(context, call, topic));
+    return failure('UNKNOWN_TOPIC_OR_PARTITION', `topic '${name.value}' does not exist`, { about: { topic: parent } });
+  }
+
+  /** Returns the topic as it is now. Fails if it has been deleted. */
+  current(): Result<TopicImage> {
+    const metadata = this.context.metadata();
+    if (!metadata.ok) return metadata;
+    const topic = metadata.value.image.topicById(this.topic.id);
+    if (topic !== undefined) return success(topic);
+    const about = { topic: topicName(this.topic.name) };
+    return failure('UNKNOWN_TOPIC_OR_PARTITION', `topic '${this.topic.name}' has been deleted`, { about });
+  }
+
+  /** Validates the request field `field`, and returns its distinct partitions in order, or all if it is empty. */
+  select(indexes: readonly number[], field = 'partition_indexes'): Result<readonly number[]> {
+    const { name, partitionCount } = this.topic;
+    if (indexes.length === 0) return success(Array.from({ length: partitionCount }, (_, index) => index));
+    const missing = indexes.find((index) => index < 0 || index >= partitionCount);
+    if (missing === undefined) return success([...new Set(indexes)].sort((left, right) => left - right));
+    const description = `topic '${name}' has no partition ${missing}, only 0 to ${partitionCount - 1}`;
+    return invalidField(field, description, 'UNKNOWN_TOPIC_OR_PARTITION');
+  }
+
+  /** Groups partitions by their current leader, which is NO_NODE if there is none. */
+  byLeader(partitions: Iterable<number>): ReadonlyMap<number, readonly number[]> {
+    const topic = this.current();
+    const groups = new Map<number, number[]>();
+    for (const partition of partitions) {
+      const leader = (topic.ok ? topic.value.partition(partition)?.leader : undefined) ?? NO_NODE;
+      const group = groups.get(leader) ?? [];
+      group.push(partition);
+      groups.set(leader, group);
+    }
+    return groups;
+  }
+
+  /** Sends a request to the leaders of `partitions`, once. Returns a result per partition, in the same order. */
+  async send<Request, Value>(
+    partitions: readonly number[],
+    { rpc, request, timeoutMs }: LeaderRequest<Request, Value>,
+  ): Promise<Map<number, Result<Value>>> {
+    const { principal, remoteAddress } = this.call;
+    const access = { topicId: this.topic.id, principal, remoteAddress };
+    const leaderless = failure('LEADER_NOT_AVAILABLE', 'the partition has no leader');
+    const results = new Map<number, Result<Value>>(partitions.map((partition) => [partition, leaderless]));
+    const sendTo = async ([leader, led]: readonly [number, readonly number[]]): Promise<void> => {
+      let response: Result<PartitionResults<Value>> = leader === NO_NODE ? leaderless : success({ results: [] });
+      for (let first = 0; first < led.length; first += PARTITIONS_PER_REQUEST) {
+        const part = led.slice(first, first + PARTITIONS_PER_REQUEST);
+        // After a failure the remaining parts are not sent, so that an unresponsive broker costs one timeout.
+        if (response.ok)
+          response = await this.context.callBroker(leader, rpc, request(part, access), this.call, timeoutMs);
+        for (const [index, partition] of part.entries())
+          results.set(partition, this.#named(partition, response.ok ? response.value.results[index] : response));
+      }
+    };
+    await Promise.all([...this.byLeader(partitions)].map(sendTo));
+    return results;
+  }
+
+  /** Like `send`, but repeats the request for up to 5 s for the partitions that fail with a transient error. */
+  async sendWithRetries<Request, Value>(
+    partitions: readonly number[],
+    request: LeaderRequest<Request, Value>,
+  ): Promise<Map<number, Result<Value>>> {
+    const { clock, timers } = this.context.platform;
+    const deadlineMs = clock.monotonicMs() + RETRY_TIMEOUT_MS;
+    const results = await this.send(partitions, request);
+    for (;;) {
+      const failed = [...results].flatMap(([index, each]) => (!each.ok && isTransient(each.error) ? [index] : []));
+      if (failed.length === 0 || clock.monotonicMs() >= deadlineMs) return results;
+      await new Promise<void>((resolve) => timers.after(RETRY_BACKOFF_MS, resolve));
+      const topic = this.current();
+      if (!topic.ok) return new Map([...results, ...failed.map((partition) => [partition, topic] as const)]);
+      for (const [partition, result] of await this.send(failed, request)) results.set(partition, result);
+    }
+  }
+
+  /** Like `sendWithRetries`, for one partition. */
+  async sendToOne<Request, Value>(partition: number, request: LeaderRequest<Request, Value>): Promise<Result<Value>> {
+    return (await this.sendWithRetries([partition], request)).get(partition) ?? this.#named(partition, undefined);
+  }
+
+  #named<Value>(partition: number, result: Result<Value> | undefined): Result<Value> {
+    if (result?.ok === true) return result;
+    const { error } = result ?? failure('UNKNOWN_SERVER_ERROR', 'the broker returned no result');
+    const name = partitionName({ topic: this.topic.name, partition });
+    return { ok: false, error: { ...error, message: `${name}: ${error.message}` } };
+  }
+}
+
+/** The request for the readable offsets of partitions, and for the offset of `timestamp` if it is set. */
+export function logRanges(readCommitted: boolean, timestamp?: number): LeaderRequestOf<typeof getLogRangesRpc> {
+  return { rpc: getLogRangesRpc, request: (partitions, access) => ({ access, partitions, readCommitted, timestamp }) };
+}
