@@ -84,6 +84,12 @@ broker:
     offsets.topic.replication.factor: 3
     transaction.state.log.replication.factor: 3
     share.coordinator.state.topic.replication.factor: 3
+  # Before an upgrade or a rollback lowers `replicas`, a Job with cli.image decommissions the brokers that go away.
+  scaling:
+    # The gRPC address of a gateway, as host:port, for that Job and the CLI pod. Empty: the gateway of this release.
+    adminServer: ''
+    # Options of `milena broker decommission`, such as --throttle=50000000 or --allow-rack-loss.
+    decommissionOptions: []
   # A listener for clients outside Kubernetes, with one Service for each broker. {id} stands for the node id.
   external:
     enabled: false
@@ -119,6 +125,7 @@ shim:
   config: {}
 
 # An idle pod for `kubectl exec`, in which the `milena` command connects to this release's brokers as `admin`.
+# The Job of broker.scaling uses this image and these resources even if the pod is disabled.
 cli:
   enabled: false
   image: { repository: milena-cli, tag: '' }

@@ -37,6 +37,8 @@ const rejections = [
   [{ security: { enabled: false }, broker: { external } }, /external.enabled requires security.enabled/],
   [{ security: { enabled: false }, shim: { service: { type: 'NodePort' } } }, /NodePort requires security.enabled/],
   [{ security: { certManager: { enabled: true } } }, /issuerRef.name/],
+  [{ broker: { scaling: { decommissionOptions: ['--undo'] } } }, /scaling\/decommissionOptions/],
+  [{ broker: { scaling: { adminServer: 'gateway' } } }, /scaling\/adminServer/],
   [{ broker: { enabled: false }, cli: { enabled: true } }, /cli.enabled requires broker.enabled/],
 ];
 
@@ -71,7 +73,7 @@ function checkVariants(rendered) {
     const objects = Object.values(rendered[`only ${service}`]);
     deepStrictEqual(
       [...new Set(objects.map(({ metadata }) => metadata.labels['app.kubernetes.io/component']))],
-      [service],
+      service === 'broker' ? [service, 'scale-brokers'] : [service],
     );
   }
   match(propertiesOf(rendered['only shim'], 'shim'), /^controller.quorum.bootstrap.servers=quorum.example.com:9093$/m);
@@ -84,6 +86,25 @@ function checkVariants(rendered) {
   match(propertiesOf(rendered.customized, 'broker'), /^ssl.principal.mapping.rules=RULE:\(\\\\w\+\)/m);
   const hasZoneAsRack = (objects) => JSON.stringify(podOf(objects, 'broker')).includes('KAFKA_BROKER_RACK');
   deepStrictEqual([rendered.default, rendered.customized].map(hasZoneAsRack), [true, false]);
+}
+
+/** The hook runs before upgrades and rollbacks, gets the new ids, and finds the old ones in the brokers' ConfigMap. */
+function checkScalingHook(rendered) {
+  const jobOf = (variant) => rendered[variant]['Job/milena-scale-brokers'];
+  const containerOf = (variant) => jobOf(variant).spec.template.spec.containers[0];
+  const variableOf = (variant, key) => containerOf(variant).env.find(({ name }) => name === key)?.value;
+  deepStrictEqual(jobOf('default').metadata.annotations['helm.sh/hook'], 'pre-upgrade,pre-rollback');
+  deepStrictEqual(containerOf('default').command.at(-1), '1 2 3');
+  deepStrictEqual(rendered.default['ConfigMap/milena-broker'].data['node-ids'], '1 2 3');
+  deepStrictEqual(containerOf('customized').args, ['--throttle=1000']);
+  deepStrictEqual(
+    ['default', 'customized', 'only broker'].map((variant) => variableOf(variant, 'MILENA_ADMIN_SERVER')),
+    ['milena-gateway.kafka.svc.cluster.local:9644', 'gateway.example.com:9644', undefined],
+  );
+  deepStrictEqual(
+    ['default', 'insecure'].map((variant) => variableOf(variant, 'MILENA_COMMAND_CONFIG')),
+    ['/etc/milena/admin.properties', undefined],
+  );
 }
 
 /** Controllers that join a quorum elsewhere never create a cluster. */
@@ -139,6 +160,7 @@ export async function run(note) {
   for (const [name, values] of Object.entries(variants)) rendered[name] = await render(values);
   checkDefaults(rendered.default);
   checkVariants(rendered);
+  checkScalingHook(rendered);
   await checkJoiningControllers(rendered.default);
   await checkCustomResources();
   await checkRestarts(rendered.default);

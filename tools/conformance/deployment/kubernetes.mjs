@@ -8,12 +8,13 @@ import { buildImages } from '../harness/images.mjs';
 import { imageOfService, onlyService, renderChart, variants } from '../harness/kubernetes/chart.mjs';
 import { dnsCacheSeconds, nodeAddress, startKubernetes, untilSlowly } from '../harness/kubernetes/kubernetes.mjs';
 import { releaseOf } from '../harness/kubernetes/release.mjs';
+import { scalingSteps } from '../harness/kubernetes/scaling.mjs';
 import { createSecrets } from '../harness/kubernetes/secrets.mjs';
 import { expect, spread } from '../harness/process.mjs';
 import { writeProperties } from '../harness/properties.mjs';
 
 export const title =
-  'in Kubernetes, upgrades and lost pods and volumes fail no record and take no partition below min.insync.replicas';
+  'in Kubernetes, scaling, upgrades and lost pods and volumes fail no record and take no partition below min.insync.replicas';
 export const needs = ['kcat', 'python', 'helm', 'kubernetes', 'baseImage'];
 export const tier = 'full';
 export const isAlone = true;
@@ -63,7 +64,13 @@ async function importImages(kubernetes, images) {
 /** The clients of the gateway and the shim, and the configuration of librdkafka, all as `admin`. */
 function adminClients(kubernetes, { directory, password }) {
   const [ca, certificate] = [join(directory, 'ca.crt'), join(directory, 'admin.pem')];
-  const curl = ['-sS', '--fail-with-body', '--cacert', ca, '--json', '{}'];
+  const curl = ['-sS', '--fail-with-body', '--cacert', ca];
+  async function call(method, request, { release = 'milena', user = ['-u', `admin:${password}`] } = {}) {
+    const url = `https://${release}-gateway.${domain}:8080/milena.admin.v1.${method}`;
+    return JSON.parse(
+      (await kubernetes.run('curl', [...curl, '--json', JSON.stringify(request), ...user, url])).stdout,
+    );
+  }
   return {
     librdkafka: {
       'security.protocol': 'SASL_SSL',
@@ -72,10 +79,8 @@ function adminClients(kubernetes, { directory, password }) {
       'sasl.username': 'admin',
       'sasl.password': password,
     },
-    async quorum({ release = 'milena', user = ['-u', `admin:${password}`] } = {}) {
-      const url = `https://${release}-gateway.${domain}:8080/milena.admin.v1.QuorumService/GetQuorum`;
-      return JSON.parse((await kubernetes.run('curl', [...curl, ...user, url])).stdout).quorum;
-    },
+    quorum: async (options) => (await call('QuorumService/GetQuorum', {}, options)).quorum,
+    broker: async (id) => (await call('BrokerService/GetBroker', { name: `brokers/${id}` })).broker,
     async shimStatus() {
       const args = [
         's_client',
@@ -139,6 +144,7 @@ function disruptions({ kubernetes, release, admin }) {
   const deletePods = (...args) => release.kubectl(['delete', 'pod', ...args]).then(release.settled);
   const upgrades = Object.keys(imageOfService).map((each) => [`upgrade ${each}`, () => upgradeAlone(release, each)]);
   return {
+    ...scalingSteps({ release, admin }),
     ...Object.fromEntries(upgrades),
     'delete the active controller': async () => deletePods(`milena-controller-${(await admin.quorum()).leaderId}`),
     'delete a broker with a grace period of 1 s': () => deletePods('milena-broker-1', '--now'),
@@ -207,7 +213,7 @@ async function checkIsrHistory(release, note) {
 export async function run(note) {
   const folder = mkdtempSync(join(tmpdir(), 'milena-chart-'));
   const images = await buildImages(folder);
-  const kubernetes = await startKubernetes({ lifetimeMs: timeoutMs, volumes: 8 });
+  const kubernetes = await startKubernetes({ lifetimeMs: timeoutMs, volumes: 10 });
   const release = releaseOf(kubernetes, { name: 'milena', namespace });
   try {
     await checkAdmission(kubernetes);

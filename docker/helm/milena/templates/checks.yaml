@@ -39,3 +39,11 @@
 {{- end }}
 {{- end }}
 {{- end }}
+{{- /* The hook decommissions only the brokers in the ConfigMap's node-ids, which `kubectl scale` does not update. */}}
+{{- $brokerName := include "milena.name" (dict "root" $ "service" "broker") }}
+{{- with and $broker.enabled (lookup "apps/v1" "StatefulSet" .Release.Namespace $brokerName) }}
+{{- $known := lookup "v1" "ConfigMap" $.Release.Namespace $brokerName | dig "data" "node-ids" "" | splitList " " | compact }}
+{{- if gt (int .spec.replicas) (max (len $known) $broker.replicas) }}
+{{- fail (printf "StatefulSet %s has %v pods, which this release has not recorded; upgrade with broker.replicas=%v before you lower it" $brokerName .spec.replicas .spec.replicas) }}
+{{- end }}
+{{- end }}

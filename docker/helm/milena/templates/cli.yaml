@@ -6,14 +6,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata: {{- include "milena.metadata" $context | nindent 2 }}
 data:
-  admin.properties: |
-    config.providers=env
-    config.providers.env.class=org.apache.kafka.common.config.provider.EnvVarConfigProvider
-    security.protocol=SASL_SSL
-    sasl.mechanism=PLAIN
-    sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required username="admin" password="${env:ADMIN_PASSWORD}";
-    ssl.truststore.type=PEM
-    ssl.truststore.location=/etc/milena-tls/ca.crt
+  admin.properties: | {{- include "milena.adminProperties" . | nindent 4 }}
 {{- end }}
 ---
 apiVersion: apps/v1
@@ -32,13 +25,8 @@ spec:
       containers:
         - {{ include "milena.containerDefaults" $context | indent 10 | trim }}
           command: [sleep, infinity]
-          env:
-            - name: MILENA_BOOTSTRAP_SERVER
-              value: {{ include "milena.host" (dict "root" $ "service" "bootstrap") }}:9092
+          env: {{- include "milena.cliEnv" $ | nindent 12 }}
       {{- if $isSecure }}
-            - name: MILENA_COMMAND_CONFIG
-              value: /etc/milena/admin.properties
-            {{- include "milena.adminPassword" $ | nindent 12 }}
           volumeMounts:
             - { name: config, mountPath: /etc/milena, readOnly: true }
             - { name: tls, mountPath: /etc/milena-tls, readOnly: true }

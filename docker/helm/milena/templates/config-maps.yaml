@@ -10,6 +10,10 @@ data:
     {{- if not $.Values.quorum.bootstrapServers }}
     controller.quorum.bootstrap.servers={{ include "milena.ownControllers" $ }}
     {{- end }}
+  {{- if eq $service "broker" }}
+  {{- /* The hook of the next upgrade or rollback reads from here which brokers it must decommission. */}}
+  node-ids: {{ include "milena.ids" $context | quote }}
+  {{- end }}
   {{- if and (eq $service "broker") $.Values.broker.external.enabled }}
   external-ports.properties: |
     {{- range splitList " " (include "milena.ids" $context) }}

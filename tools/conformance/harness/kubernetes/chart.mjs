@@ -41,6 +41,7 @@ export const variants = {
     imagePullSecrets: [{ name: 'registry' }],
     broker: {
       config: { 'broker.rack': 'a', 'log.segment.bytes': 1073741824, 'ssl.principal.mapping.rules': 'RULE:(\\w+)/$1/' },
+      scaling: { adminServer: 'gateway.example.com:9644', decommissionOptions: ['--throttle=1000'] },
       storage: { className: 'fast' },
       env: [{ name: 'MILENA_LOG_LEVEL', value: 'debug' }],
       podAnnotations: { team: 'streams' },

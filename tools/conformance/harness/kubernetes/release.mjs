@@ -6,6 +6,9 @@ import { untilSlowly } from './kubernetes.mjs';
 /** The time for one pod to start and become ready on a busy machine. */
 const podReadyMs = 180_000;
 
+/** Longer than the five minutes for which Helm waits for a hook. */
+const helmMs = 330_000;
+
 const isReady = ({ metadata, status }) =>
   metadata.deletionTimestamp === undefined &&
   status.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True');
@@ -14,12 +17,14 @@ const isReady = ({ metadata, status }) =>
 export function releaseOf(kubernetes, { name, namespace }) {
   const kubectl = (args, options) => kubernetes.kubectl(['--namespace', namespace, ...args], options);
   const get = (...args) => kubernetes.get('--namespace', namespace, ...args);
-  const pods = async () => (await get('pods', '--selector', `app.kubernetes.io/instance=${name}`)).items;
+  // The pod of the hook's Job belongs to no workload, and remains after a failure.
+  const selector = `app.kubernetes.io/instance=${name},app.kubernetes.io/component!=scale-brokers`;
+  const pods = async () => (await get('pods', '--selector', selector)).items;
 
   /** Waits until every workload has its final pods and all are ready. Throws as soon as a container has crashed. */
   async function settled() {
     await untilSlowly(`the pods of ${name} to be ready`, 3 * podReadyMs, async () => {
-      const { items } = await get('statefulsets,deployments,pods', '--selector', `app.kubernetes.io/instance=${name}`);
+      const { items } = await get('statefulsets,deployments,pods', '--selector', selector);
       const current = items.filter(({ kind }) => kind === 'Pod');
       const workloads = items.filter(({ kind }) => kind !== 'Pod');
       const crashed = current.find(({ status }) => status.containerStatuses?.[0].restartCount > 0);
@@ -36,9 +41,14 @@ export function releaseOf(kubernetes, { name, namespace }) {
     settled,
     kubectl,
     /** Installs the release, or merges `values` into those that it has. Resolves when the rollout is complete. */
-    async apply(values) {
+    async apply(values, options = []) {
       const args = ['upgrade', '--install', name, chart, '--namespace', namespace, '--reuse-values', '--values', '-'];
-      await kubernetes.helm(args, { input: JSON.stringify(values), timeoutMs: 120_000 });
+      await kubernetes.helm([...args, ...options], { input: JSON.stringify(values), timeoutMs: helmMs });
+      await settled();
+    },
+    /** Rolls the release back to a revision. Resolves when the rollout is complete. */
+    async rollBack(revision) {
+      await kubernetes.helm(['rollback', name, `${revision}`, '--namespace', namespace], { timeoutMs: helmMs });
       await settled();
     },
     /** Runs `milena` in the release's CLI pod, and returns its standard output. */
