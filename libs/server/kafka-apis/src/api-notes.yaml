@@ -14,7 +14,7 @@ served:
     notes: >-
       Fetch sessions (KIP-227) hold 100,000 partitions in total; a new session evicts only a session that has been idle for two
       minutes. A request with a replica id gets INVALID_REQUEST, because followers use gRPC. Only in-sync followers serve
-      consumers, and only those with a rack (KIP-392). zstd below
+      consumers, and only those with a rack (KIP-392); any follower serves the debugging replica id. zstd below
       v10 gets UNSUPPORTED_COMPRESSION_TYPE
   ListOffsets:
     notes: Supports the special timestamps -1, -2 and -3. There is no tiered storage, so -4 equals -2, and -5 and -6 return offset -1

@@ -6,6 +6,7 @@ import { batchesOf } from '@milena/record-batch';
 import type { FetchEntry, FetchOutcome, Isolation } from '@milena/replica-manager';
 import type { ApiHandler, RequestContext } from '../api-handler';
 import { OFFSET_MAX } from '../offset-range';
+import { DEBUGGING_REPLICA_ID } from './debugging-replica-id';
 import { isolationOf } from './isolation-level';
 import { LeaderHints } from './leader-hints';
 import { fetchedAttributes } from './span-attributes';
@@ -24,6 +25,8 @@ type Outcome = Omit<FetchOutcome, 'topicPartition' | 'topicId' | 'abortedTransac
 
 /** First version that identifies topics by id. */
 const TOPIC_IDS_SINCE = 13;
+/** First version that a follower serves (KIP-392). */
+const FOLLOWER_READS_SINCE = 11;
 /** First version whose clients can read zstd (KIP-110). */
 const ZSTD_SINCE = 10;
 /**
@@ -41,7 +44,7 @@ export const fetchApi: ApiHandler<typeof fetch> = {
   api: fetch,
   async handle(request, context) {
     const reject = (error: ErrorName): FetchResponse => ({ errorCode: errorCode(error), responses: [] });
-    if (request.replicaId >= 0 || (request.replicaState?.replicaId ?? -1) >= 0) return reject('INVALID_REQUEST');
+    if (senderIdOf(request) >= 0) return reject('INVALID_REQUEST');
     const isolation = isolationOf(request.isolationLevel);
     if (!isolation.ok) return reject(isolation.error.code);
     const found = context.fetchSessions.of(request, context.apiVersion >= TOPIC_IDS_SINCE);
@@ -85,6 +88,7 @@ async function fullFetch(
         isolation,
         entries: readable,
         location: request.rackId === '' ? undefined : { rack: request.rackId, listenerName: connection.listenerName },
+        isDebugging: apiVersion >= FOLLOWER_READS_SINCE && senderIdOf(request) === DEBUGGING_REPLICA_ID,
         onResumed: span?.resumed,
       },
       resolve,
@@ -99,6 +103,11 @@ async function fullFetch(
     return isolation === 'committed' ? outcome : { ...outcome, abortedTransactions: null };
   });
   return response(request, outcomes, new LeaderHints(broker.image(), connection.listenerName));
+}
+
+/** The replica id of the sender, which moved to `replicaState` in version 15. */
+function senderIdOf({ replicaId, replicaState }: FetchRequest): number {
+  return replicaId === -1 ? (replicaState?.replicaId ?? -1) : replicaId;
 }
 
 function fetchEntry(

@@ -3,6 +3,7 @@ import type { MetadataImage } from '@milena/metadata';
 import { errorCode, failure, success, type ErrorName, type Result } from '@milena/model';
 import type { OffsetQueryResult, OffsetQuery, OffsetSpec } from '@milena/replica-manager';
 import type { ApiHandler } from '../api-handler';
+import { DEBUGGING_REPLICA_ID } from './debugging-replica-id';
 import { isolationOf } from './isolation-level';
 import { requestedPartition } from '../requested-topic';
 import { mapInSlices } from '../map-in-slices';
@@ -32,9 +33,6 @@ const SPECIAL_TIMESTAMPS: ReadonlyMap<number, { readonly since: number; readonly
  * retry.
  */
 const OFFSET_NOT_AVAILABLE_SINCE = 5;
-
-/** The replica id with which a tool queries any replica, not only the leader. */
-const DEBUGGING_REPLICA_ID = -2;
 
 /** ListOffsets: the first offset at or after a timestamp, or a special offset such as earliest or latest. */
 export const listOffsetsApi: ApiHandler<typeof listOffsets> = {

@@ -67,7 +67,7 @@ interface ReadAll {
 
 function readAll(
   { hosted, image, isRackAware }: ClientFetchContext,
-  { entries, maxBytes, isolation, location }: FetchRequest,
+  { entries, maxBytes, isolation, location, isDebugging = false }: FetchRequest,
 ): ReadAll {
   const partitions: Partition[] = [];
   let bytes = 0;
@@ -86,7 +86,8 @@ function readAll(
       isRackAware && location !== undefined
         ? preferredReadReplica(image(), lookup.partition, { ...location, fetchOffset: entry.fetchOffset })
         : undefined;
-    const read = { ...entry, isolation, mayReadFollower: location !== undefined, preferredReadReplica: preferred };
+    const mayReadFollower = isDebugging || (location !== undefined && lookup.partition.isInSyncFollower);
+    const read = { ...entry, isolation, mayReadFollower, preferredReadReplica: preferred };
     const outcome = readForClient(lookup.partition, read, budget);
     bytes += outcome.records.length;
     if (Buffer.isBuffer(outcome.records)) readNowMax -= outcome.records.length;

@@ -31,8 +31,10 @@ export interface FetchRequest {
   readonly maxBytes: number;
   readonly isolation: Isolation;
   readonly entries: readonly FetchEntry[];
-  /** Set if the consumer has a rack. Only such a consumer may read from a follower (KIP-392). */
+  /** Set if the consumer has a rack. Such a consumer may read from an in-sync follower (KIP-392). */
   readonly location?: ConsumerLocation | undefined;
+  /** Whether the sender has the debugging replica id, as Kafka's replica verification tool does. Any follower serves it. */
+  readonly isDebugging?: boolean;
   /** Called when the long poll of a delayed fetch ends, before the records are read. */
   readonly onResumed?: (() => void) | undefined;
 }

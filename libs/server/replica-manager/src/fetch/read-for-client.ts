@@ -11,6 +11,7 @@ const NO_RECORDS = Buffer.alloc(0);
 /** One partition of a consumer's fetch, with what applies to the whole request. */
 interface ClientRead extends FetchEntry {
   readonly isolation: Isolation;
+  /** Whether this replica serves the read even if it is a follower (KIP-392). */
   readonly mayReadFollower: boolean;
   /** The follower to which the leader sends the consumer, if its fetch is valid. */
   readonly preferredReadReplica: number | undefined;
@@ -23,9 +24,8 @@ export function readForClient(
   budget: LazyReadBudget,
 ): FetchOutcome {
   const leaderError = partition.leaderError(entry.currentLeaderEpoch);
-  const isFollowerRead = leaderError === 'NOT_LEADER_OR_FOLLOWER' && mayReadFollower && partition.isInSyncFollower;
-  const error = isFollowerRead ? followerOffsetError(partition, entry) : leaderError;
-  if (error !== undefined) return failedFetch(entry, error, partition);
+  const isFollowerRead = leaderError === 'NOT_LEADER_OR_FOLLOWER' && mayReadFollower;
+  if (leaderError !== undefined && !isFollowerRead) return failedFetch(entry, leaderError, partition);
   const divergence = divergenceOf(partition.log, entry);
   if (divergence === 'out-of-range') return failedFetch(entry, 'OFFSET_OUT_OF_RANGE', partition);
   const response = fetchOutcome(partition, entry);
@@ -41,15 +41,6 @@ export function readForClient(
   const aborted = onDisk(() => success(partition.log.abortedTransactions(fetchOffset, upTo)));
   if (!aborted.ok) return failedFetch(entry, aborted.error.code, partition);
   return { ...response, records, abortedTransactions: aborted.value };
-}
-
-/**
- * The error for an offset beyond a follower's high watermark (KIP-392). The consumer retries after
- * OFFSET_NOT_AVAILABLE, and returns to the leader after OFFSET_OUT_OF_RANGE.
- */
-function followerOffsetError(partition: Partition, { fetchOffset }: FetchEntry): ErrorName | undefined {
-  if (fetchOffset > partition.log.logEndOffset) return 'OFFSET_OUT_OF_RANGE';
-  return fetchOffset > partition.highWatermark ? 'OFFSET_NOT_AVAILABLE' : undefined;
 }
 
 function fetchOutcome(partition: Partition, { topicPartition, topicId }: FetchEntry): FetchOutcome {

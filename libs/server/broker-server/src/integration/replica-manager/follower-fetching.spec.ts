@@ -54,8 +54,9 @@ describe('a follower', () => {
     await brokers.produced(1, ['c'], { acks: 1 });
     await brokers.time.advance(20);
     expect(values(brokers.fetch(2, 0, { rack: 'b' }))).toEqual(['a', 'b']);
-    const errors = [2, 3, 4].map((offset) => brokers.fetch(2, offset, { rack: 'b' }).outcome?.error);
-    expect(errors).toEqual(['NONE', 'OFFSET_NOT_AVAILABLE', 'OFFSET_OUT_OF_RANGE']);
+    const beyond = [2, 3, 4].map((offset) => brokers.fetch(2, offset, { rack: 'b' }));
+    expect(beyond.map(({ outcome }) => outcome?.error)).toEqual(['NONE', 'NONE', 'OFFSET_OUT_OF_RANGE']);
+    expect(beyond.flatMap(values)).toEqual([]);
   });
 
   test('rejects a consumer without a rack, and one with another leader epoch', async () => {
