@@ -56,6 +56,7 @@ export function gateStages() {
         sim(`--profile controller --seeds 60 ${from} --minutes 1`),
         sim(`--profile zookeeper --seeds 60 ${from} --minutes 1`),
         sim(`--profile zookeeper-mode --seeds 60 ${from} --minutes 1`),
+        sim(`--profile balancing --seeds 30 ${from} --minutes 1`),
         sim(`--profile cluster --seeds 300 ${from} --minutes 3`),
       ],
     },
@@ -83,9 +84,13 @@ export function fullStages() {
     },
     {
       name: 'simulation-metadata',
-      steps: Object.entries({ quorum: 2_000, controller: 1_000, zookeeper: 1_000, 'zookeeper-mode': 1_000 }).map(
-        ([profile, seeds]) => sim(`--profile ${profile} --seeds ${seeds} --from ${first}`),
-      ),
+      steps: Object.entries({
+        quorum: 2_000,
+        controller: 1_000,
+        zookeeper: 1_000,
+        'zookeeper-mode': 1_000,
+        balancing: 500,
+      }).map(([profile, seeds]) => sim(`--profile ${profile} --seeds ${seeds} --from ${first}`)),
     },
     ...[0, 1].map((part) => ({
       name: `simulation-cluster-${part + 1}`,

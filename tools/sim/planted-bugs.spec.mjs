@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { applyPatches, locate } from './apply-patches.mjs';
+import { BALANCING_BUGS } from './patches/balancing.mjs';
 import { BROKER_BUGS } from './patches/broker.mjs';
 import { RAFT_BUGS } from './patches/raft.mjs';
 
@@ -31,7 +32,7 @@ describe('a patch', () => {
 });
 
 it('gives each planted bug a unique name and a test that must catch it', () => {
-  const bugs = [...RAFT_BUGS, ...BROKER_BUGS];
+  const bugs = [...RAFT_BUGS, ...BROKER_BUGS, ...BALANCING_BUGS];
   expect(new Set(bugs.map(({ bug }) => bug)).size).toBe(bugs.length);
   expect(bugs.filter(({ profile, randomRunsFrom, spec }) => (profile ?? randomRunsFrom ?? spec) === undefined)).toEqual(
     [],

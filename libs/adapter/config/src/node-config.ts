@@ -89,6 +89,7 @@ export function nodeConfig(
       firstDir === '' ? 'must list at least one log directory' : 'lists the same log directory more than once';
     problems.push({ origin: server.origin('log.dirs'), key: 'log.dirs', message });
   }
+  checkCordonedDirs(server, dataDirs, problems);
   const nodeId = resolveNodeId(server, problems);
   // A log directory belongs to one node ID, so a node with a random ID cannot use one.
   const hasOwnDirectory = server.number('node.id') !== NO_NODE && DIRECTORY_KEYS.some((key) => server.isGiven(key));
@@ -116,4 +117,14 @@ export function nodeConfig(
     security: (listener) => withServiceClientAuth(listenerSecurity(server, overrides, listener), listeners, overrides),
     serviceListeners: [...ofControllers, server.string('inter.broker.listener.name')].map((name) => name.toUpperCase()),
   };
+}
+
+/** As in Kafka, `cordoned.log.dirs` is `*` alone or a list of log directories (KIP-1066). */
+function checkCordonedDirs(server: ServerConfig, dataDirs: readonly string[], problems: ConfigProblem[]): void {
+  const key = 'cordoned.log.dirs';
+  const entries = server.list(key);
+  const unknown = entries.join() === '*' ? [] : entries.filter((entry) => !dataDirs.includes(resolve(entry)));
+  if (unknown.length === 0) return;
+  const message = `must be * alone or list entries of log.dirs, but lists ${unknown.join()}`;
+  problems.push({ origin: server.origin(key), key, message });
 }

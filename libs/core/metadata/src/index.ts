@@ -60,6 +60,7 @@ export {
   securityProtocolOnWire,
 } from './codec/wire-values';
 export {
+  BALANCING_LEVEL,
   GROUP_VERSION_FEATURE,
   METADATA_VERSION_FEATURE,
   SHARE_VERSION_FEATURE,

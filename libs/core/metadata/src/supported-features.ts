@@ -3,6 +3,9 @@ import type { SupportedFeature } from './broker-registration';
 /** Feature that governs which metadata records may be written (KIP-584). */
 export const METADATA_VERSION_FEATURE = 'metadata.version';
 
+/** The metadata.version level (4.3-IV0) that adds cordoned log directories, broker modes and balances. */
+export const BALANCING_LEVEL = 30;
+
 /** The feature that enables the KIP-848 consumer group protocol. */
 export const GROUP_VERSION_FEATURE = 'group.version';
 

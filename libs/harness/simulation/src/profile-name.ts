@@ -1,2 +1,2 @@
 /** The name of a simulation profile. */
-export type ProfileName = 'quorum' | 'controller' | 'zookeeper' | 'cluster' | 'zookeeper-mode';
+export type ProfileName = 'quorum' | 'controller' | 'zookeeper' | 'cluster' | 'balancing' | 'zookeeper-mode';

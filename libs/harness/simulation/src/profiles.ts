@@ -2,6 +2,7 @@ import type { Script } from './choices/script';
 import type { LogSink } from './world-log';
 import { PLANTED_BUGS, type PlantedBug } from './planted-bugs';
 import type { ProfileName } from './profile-name';
+import { runBalancingSeed } from './profiles/balancing-profile';
 import { runClusterSeed } from './profiles/cluster-profile';
 import { runControllerSeed } from './profiles/controller-profile';
 import type { ProfileOptions } from './profiles/profile-options';
@@ -32,6 +33,7 @@ export const PROFILES: readonly Profile[] = [
   profile('controller', runControllerSeed),
   profile('zookeeper', runZookeeperSeed),
   profile('cluster', runClusterSeed),
+  profile('balancing', runBalancingSeed),
   profile('zookeeper-mode', runZookeeperModeSeed),
 ];
 

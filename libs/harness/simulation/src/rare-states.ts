@@ -86,6 +86,15 @@ const OF_REPLICAS = [
 /** Rare states of share groups. */
 const OF_SHARE_GROUPS = ['a share consumer died holding records', 'a record reached the delivery count limit'] as const;
 
+/** Rare states of balances, maintenance and decommissions. */
+const OF_BALANCING = [
+  'a balance was cancelled with moves in flight',
+  'the controller was killed with moves in flight',
+  'a broker in maintenance was the only possible leader',
+  'a decommission was undone',
+  'a dead broker was decommissioned',
+] as const;
+
 /** The mark that records that a kind of fault was injected. */
 type FaultMark = `storm: ${FaultAction['do']}`;
 
@@ -114,6 +123,7 @@ export const RARE_STATES = {
   controller: [...FAULT_MARKS, ...MACHINE_FAULT_MARKS, ...OF_ELECTIONS, ...OF_CONTROLLER],
   zookeeper: FAULT_MARKS,
   cluster: [...FAULT_MARKS, ...MACHINE_FAULT_MARKS, ...OF_DISKS, ...OF_ELECTIONS, ...OF_REPLICAS, ...OF_SHARE_GROUPS],
+  balancing: [...FAULT_MARKS, ...OF_BALANCING],
   'zookeeper-mode': [...FAULT_MARKS, ...OF_ZOOKEEPER_MODE],
 } as const satisfies Record<ProfileName, readonly string[]>;
 

@@ -1,6 +1,6 @@
 import { brokerHeartbeatRpc } from '@milena/cluster-protocol';
 import type { BrokerHeartbeatResponse } from '@milena/controller';
-import { unreachable, type Result, type Uuid } from '@milena/model';
+import { isSameList, unreachable, type Result, type Uuid } from '@milena/model';
 import type { Clock, Logger, Timer, Timers, Tracer } from '@milena/platform';
 import type { ActiveControllerChannel } from '@milena/raft-driver';
 import { BrokerStartFailure } from './broker-start-failure';
@@ -53,6 +53,7 @@ export class BrokerLifecycle {
   #hasReportedCaughtUp = false;
   #failedDirectories: readonly Uuid[] = [];
   #hasNoDirectory = false;
+  #cordonedDirectories: readonly Uuid[] = [];
   #controlledShutdown: { readonly promise: Promise<void>; readonly end: () => void } | undefined;
   readonly #trace: LifecycleTrace;
 
@@ -96,6 +97,13 @@ export class BrokerLifecycle {
   directoriesFailed(directoryIds: readonly Uuid[], { isLast }: { readonly isLast: boolean }): void {
     this.#failedDirectories = directoryIds;
     this.#hasNoDirectory = isLast;
+    if (this.#state === 'registered') this.#heartbeatNow();
+  }
+
+  /** Reports the log directories that are to get no new replicas (KIP-1066). Call it before `metadataApplied`. */
+  directoriesCordoned(directoryIds: readonly Uuid[]): void {
+    if (isSameList(directoryIds, this.#cordonedDirectories)) return;
+    this.#cordonedDirectories = directoryIds;
     if (this.#state === 'registered') this.#heartbeatNow();
   }
 
@@ -176,6 +184,7 @@ export class BrokerLifecycle {
       wantFence: !this.#isCaughtUp() || this.#hasNoDirectory,
       wantShutDown: this.#state === 'leaving',
       offlineLogDirectories: this.#failedDirectories,
+      cordonedLogDirectories: this.#cordonedDirectories,
     };
     const outcome = await callController(
       channel,

@@ -323,6 +323,10 @@ export class BrokerServer {
       onConfigured(layeredServerConfig(serverConfigLayers(image, config)));
     }
     const self = image.broker(this.options.config.nodeId);
+    const { directories } = this.#replicas;
+    this.#lifecycle.directoriesCordoned(
+      directories.all.flatMap((each) => (directories.isCordoned(each) ? [each.id] : [])),
+    );
     this.#lifecycle.metadataApplied({ isFenced: self?.fenced ?? true });
     this.#resolveStartIfReady();
   }

@@ -108,7 +108,7 @@ served:
   UnregisterController:
     notes: A voter gets INVALID_REQUEST
   DescribeLogDirs:
-    notes: Log directories are never cordoned
+    notes: Reports cordoned log directories (KIP-1066)
   AddPartitionsToTxn:
     notes: Sent by clients older than KIP-890 before they produce
   AddOffsetsToTxn:

@@ -1,6 +1,12 @@
 import { isServerConfigChanged, serverConfigLayers, type BrokerConfig } from '@milena/broker-lifecycle';
 import { layeredServerConfig, type ServerConfig } from '@milena/config-schema';
-import { isActiveBroker, type MetadataDelta, type MetadataImage } from '@milena/metadata';
+import {
+  BALANCING_LEVEL,
+  isActiveBroker,
+  METADATA_VERSION_FEATURE,
+  type MetadataDelta,
+  type MetadataImage,
+} from '@milena/metadata';
 import type { Result } from '@milena/model';
 import type { LogAppend } from '@milena/log-store';
 import type { Connector, Platform, ServiceHost } from '@milena/platform';
@@ -185,9 +191,19 @@ export class BrokerReplicas implements ReplicaManager {
       if (isReconfigured) throttles.configure(layeredServerConfig(serverConfigLayers(image, config)));
       throttles.apply(image);
     }
+    if (isReconfigured) this.#cordon(image);
     this.#deferFetchCompletion(() => this.#assignment.apply(delta, image));
     if (!this.#hasMetadata) this.#moves.resume(this.directories);
     this.#hasMetadata = true;
+  }
+
+  #cordon(image: MetadataImage): void {
+    const { config, platform } = this.options;
+    const entries = layeredServerConfig(serverConfigLayers(image, config)).list('cordoned.log.dirs');
+    const unknown = this.directories.cordon(entries);
+    if (unknown.length > 0) platform.logger.warn('cordoned.log.dirs has entries that are not in log.dirs', { unknown });
+    if (entries.length === 0 || image.featureLevel(METADATA_VERSION_FEATURE) >= BALANCING_LEVEL) return;
+    platform.logger.warn('the controller ignores cordoned.log.dirs in ZooKeeper mode and below metadata.version 30');
   }
 
   append(request: AppendRequest, respond: (outcomes: readonly AppendOutcome[]) => void): void {

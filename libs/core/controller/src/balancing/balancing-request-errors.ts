@@ -1,6 +1,6 @@
-import { METADATA_VERSION_FEATURE, type MetadataImage, type MoveLimits } from '@milena/metadata';
+import { BALANCING_LEVEL, METADATA_VERSION_FEATURE, type MetadataImage, type MoveLimits } from '@milena/metadata';
 import { failure, type Result } from '@milena/model';
-import { BALANCING_LEVEL, hasBalancingRecords } from '../cluster/feature-levels';
+import { hasBalancingRecords } from '../cluster/feature-levels';
 
 /** Upper bound of `concurrentMovesMax`, because the changes to all moves in flight form one batch. */
 const CONCURRENT_MOVES_MAX = 1_000;

@@ -1,4 +1,4 @@
-import { METADATA_VERSION_FEATURE, type MetadataImage, type SupportedFeature } from '@milena/metadata';
+import { BALANCING_LEVEL, METADATA_VERSION_FEATURE, type MetadataImage, type SupportedFeature } from '@milena/metadata';
 
 /** The metadata.version level (4.2-IV0) that adds controller registrations and metadata transactions. */
 export const CONTROLLER_RECORDS_LEVEL = 28;
@@ -15,9 +15,6 @@ const CLIENT_RECORDS_LEVEL = 29;
 export function hasClientRecords(image: MetadataImage): boolean {
   return image.featureLevel(METADATA_VERSION_FEATURE) >= CLIENT_RECORDS_LEVEL;
 }
-
-/** The metadata.version level (4.3-IV0) that adds cordoned log directories, broker modes and balances. */
-export const BALANCING_LEVEL = 30;
 
 /** Whether metadata.version allows cordoned log directories, broker modes and balances. */
 export function hasBalancingRecords(image: MetadataImage): boolean {

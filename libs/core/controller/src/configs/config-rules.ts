@@ -9,9 +9,9 @@ import {
   validateTopicConfig,
   type ServerConfig,
 } from '@milena/config-schema';
-import type { ConfigResource, MetadataImage } from '@milena/metadata';
+import { BALANCING_LEVEL, type ConfigResource, type MetadataImage } from '@milena/metadata';
 import { failure, success, unreachable, type Result } from '@milena/model';
-import { BALANCING_LEVEL, hasBalancingRecords } from '../cluster/feature-levels';
+import { hasBalancingRecords } from '../cluster/feature-levels';
 import { isElrEnabled, MIN_ISR_KEY } from '../partitions/partition-rules';
 import { topicNameError } from '../topics/topic-name';
 

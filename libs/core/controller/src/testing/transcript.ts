@@ -2,6 +2,7 @@ import type { MetadataRecord, PartitionState } from '@milena/metadata';
 import { failure, type Result } from '@milena/model';
 import { alterPartition } from '../partitions/alter-partition';
 import { minInsyncReplicasOf } from '../partitions/partition-rules';
+import { BALANCING_COMMANDS, balancingText } from './balancing-commands';
 import { configChange, resourceOf } from './config-commands';
 import { elect, movingText, PLACEMENTS } from './placement-commands';
 import { nameOf, Scenario } from './scenario';
@@ -9,16 +10,18 @@ import { nameOf, Scenario } from './scenario';
 /**
  * Runs a transcript and returns it with the actual outputs. Lines that begin with `> ` are controller commands; the
  * lines below each, up to an empty line, are its output. Everything else is commentary. Commands:
- * - `cluster [unclean] [no-elr] [min-isr=]` starts a new cluster
+ * - `cluster [unclean] [no-elr] [min-isr=] [auto-balance]` starts a new cluster
  * - `broker ID [dir=] [rack=] [clean]` registers and unfences a broker; `clean` means after a clean shutdown
  * - `register ID [dir=] [incarnation=] [cluster=] [former=EPOCH] [clean]`; `unregister ID`
- * - `heartbeat ID [fence] [shutdown] [at=] [epoch=] [offline=]`
+ * - `heartbeat ID [fence] [shutdown] [at=] [epoch=] [offline=] [cordoned=]`
  * - `kill ID` fences a broker immediately; `wait MS` advances the clock and expires sessions
  * - `failover` restarts the sessions as a new active controller does
  * - `topic NAME REPLICAS...` with `1,2,3` per partition; `partitions NAME COUNT [REPLICAS...]`
  * - `configs topic:t|broker:1 CHANGE...` with `key=value`, `key` to delete, `key+=item` or `key-=item`
  * - `replace-configs RESOURCE key=value...`
  * - `reassign TOPIC-P 1,2 [same-factor]`; `cancel TOPIC-P`; `elect preferred|unclean [TOPIC-P...]`
+ * - `balance ID [max=] TOPIC-P:1,2...`; `cancel-balance`; `step` runs the executor; `catch-up TOPIC`; `delete TOPIC`
+ * - `maintenance ID`; `end-maintenance ID`; `decommission ID [allow-rack-loss]`; `recommission ID`
  * - `alter TOPIC-P by=ID isr=1,2 [leader-epoch=] [partition-epoch=] [epoch=] [member-epochs=ID:E,...] [min-isr=]
  * [recovering]`
  */
@@ -46,6 +49,7 @@ function newCluster(words: readonly string[]): Scenario {
   const minIsr = words.find((word) => word.startsWith('min-isr='))?.slice('min-isr='.length);
   const defaults = {
     uncleanLeaderElection: words.includes('unclean'),
+    balancesOnJoin: words.includes('auto-balance'),
     ...(minIsr === undefined ? {} : { minInsyncReplicas: Number(minIsr) }),
   };
   return new Scenario(defaults, { elr: !words.includes('no-elr') });
@@ -78,7 +82,15 @@ function run(scenario: Scenario, [command, target = '', ...words]: readonly stri
     case 'heartbeat': {
       const wishes = { wantFence: options.has('fence'), wantShutDown: options.has('shutdown') };
       return [
-        ...outcome(scenario.heartbeat(id, { ...wishes, ...number('at'), ...number('epoch'), ...text('offline') })),
+        ...outcome(
+          scenario.heartbeat(id, {
+            ...wishes,
+            ...number('at'),
+            ...number('epoch'),
+            ...text('offline'),
+            ...text('cordoned'),
+          }),
+        ),
         ...formatRecords(scenario),
       ];
     }
@@ -114,12 +126,15 @@ function run(scenario: Scenario, [command, target = '', ...words]: readonly stri
           result.ok ? [`${name} elected`] : outcome(result).map((line) => `${name} ${line}`),
         )
         .concat(formatRecords(scenario));
-    default: {
-      const place = PLACEMENTS[command ?? ''];
-      if (place === undefined) throw new Error(`unknown command ${command}`);
-      return changed(scenario, place(scenario, target, words));
-    }
+    default:
+      return changed(scenario, commandNamed(command)(scenario, target, words));
   }
+}
+
+function commandNamed(name = '') {
+  const command = PLACEMENTS[name] ?? BALANCING_COMMANDS[name];
+  if (command === undefined) throw new Error(`unknown command ${name}`);
+  return command;
 }
 
 function changed(scenario: Scenario, result: Result<null>): string[] {
@@ -182,7 +197,7 @@ function outcome(result: Result<unknown>): string[] {
 
 /** Formats the records of the last decision, with the resulting state of their partitions. */
 function formatRecords(scenario: Scenario): string[] {
-  return scenario.lastRecords.map((record) => `+ ${recordText(scenario, record)}`);
+  return scenario.lastRecords.map((record) => `+ ${balancingText(scenario, record) ?? recordText(scenario, record)}`);
 }
 
 function recordText(scenario: Scenario, record: MetadataRecord): string {

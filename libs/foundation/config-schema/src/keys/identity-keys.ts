@@ -39,6 +39,13 @@ export const IDENTITY_KEYS = {
     update: 'read-only',
     doc: 'Comma-separated log directories in which the node stores its data, usually one per disk (JBOD). Takes precedence over log.dir. A gateway or shim stores its copy of the metadata log on disk only if both node.id and a directory are set.',
   },
+  'cordoned.log.dirs': {
+    type: 'list',
+    default: '',
+    scope: 'broker',
+    update: 'per-broker',
+    doc: 'Comma-separated entries of log.dirs that get no new replicas, or * for all of them (KIP-1066). A broker whose log directories are all cordoned gets no new partitions. Existing replicas stay. Needs metadata.version 30.',
+  },
   'metadata.log.dir': {
     type: 'string',
     scope: 'all',

@@ -7,7 +7,6 @@ export const WORKER_KEYS = idleKeys(
     'background.threads': { type: 'int', default: '10', min: 1, update: 'cluster-wide' },
     'controller.quorum.append.linger.ms': { type: 'int', default: '25' },
     'controller.socket.timeout.ms': { type: 'int', default: '30000' },
-    'cordoned.log.dirs': { type: 'list', default: '' },
     'delete.records.purgatory.purge.interval.requests': { type: 'int', default: '1' },
     'early.start.listeners': { type: 'list' },
     'fetch.purgatory.purge.interval.requests': { type: 'int', default: '1000' },

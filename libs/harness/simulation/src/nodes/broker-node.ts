@@ -69,6 +69,7 @@ export interface BrokerNodeOptions {
   readonly world: World;
   readonly clusterId: Uuid;
   readonly nodeId: number;
+  readonly rack?: string | undefined;
   /** Bootstrap endpoints for finding the active controller; empty in ZooKeeper mode, where the metadata names it. */
   readonly controllers: readonly Endpoint[];
   readonly follow: FollowMetadata;
@@ -314,7 +315,7 @@ export class BrokerNode implements WatchedBroker {
   }
 
   #config() {
-    const { nodeId, clusterId } = this.options;
+    const { nodeId, clusterId, rack } = this.options;
     const { host } = this.endpoint;
     const listener = (name: string, port: number) => ({ name, host, port, securityProtocol: 'PLAINTEXT' as const });
     return {
@@ -322,6 +323,7 @@ export class BrokerNode implements WatchedBroker {
       clusterId,
       listeners: [listener('PLAINTEXT', KAFKA_PORT), listener('INTERNAL', INTERNAL_PORT)],
       interBrokerListenerName: 'INTERNAL',
+      ...(rack === undefined ? {} : { rack }),
       server: simulatedConfig({ ...BROKER_KEYS, 'node.id': `${nodeId}` }),
       limits: DEFAULT_BROKER_LIMITS,
     };

@@ -12,6 +12,7 @@ import { ControllerNode } from './controller-node';
 import { followQuorum } from './followed-metadata';
 
 const STRAY_RATES = [0, 0, 0.1, 0.5] as const;
+const NO_RACKS = [undefined, undefined, undefined];
 
 /** Options of `createClusterNodes`. */
 export interface ClusterNodesOptions {
@@ -20,6 +21,8 @@ export interface ClusterNodesOptions {
   readonly clusterId: Uuid;
   readonly checkers: QuorumCheckers;
   readonly plant: Plant;
+  /** The rack of each broker, by id from 1. The default is three brokers without a rack. */
+  readonly racks?: readonly (string | undefined)[];
   /** Called at the last moment to check replicas that a broker may lose; it may just have acknowledged records. */
   readonly beforeBrokerChange: (broker: BrokerNode) => void;
 }
@@ -32,7 +35,7 @@ export interface ClusterNodes {
   readonly strayProposals: AlterPartitionFaults;
 }
 
-/** Creates 1 or 3 controllers, and 3 brokers with ids 1 to 3. */
+/** Creates 1 or 3 controllers, and the brokers. */
 export function createClusterNodes(options: ClusterNodesOptions): ClusterNodes {
   const controllers = createControllers(options);
   const endpoints = controllers.map(({ endpoint }) => endpoint);
@@ -61,7 +64,7 @@ function createStrayProposals(
 }
 
 function createBrokers(
-  { world, random, clusterId, plant, beforeBrokerChange: beforeChange }: ClusterNodesOptions,
+  { world, random, clusterId, plant, beforeBrokerChange: beforeChange, racks = NO_RACKS }: ClusterNodesOptions,
   controllers: readonly Endpoint[],
   strayProposals: AlterPartitionFaults,
 ): readonly BrokerNode[] {
@@ -70,5 +73,7 @@ function createBrokers(
   const lateMarkerRate = world.choices.setting('late markers', pickOne(world.random.fork('markers'), STRAY_RATES), [0]);
   const shared = { world, clusterId, controllers, strayProposals, lateMarkerRate, syncLatencyMs, beforeChange };
   const port = plant.brokerPort;
-  return [1, 2, 3].map((nodeId) => new BrokerNode({ ...shared, port, nodeId, follow: followQuorum(controllers) }));
+  return racks.map(
+    (rack, index) => new BrokerNode({ ...shared, port, rack, nodeId: index + 1, follow: followQuorum(controllers) }),
+  );
 }

@@ -22,7 +22,7 @@ export const describeLogDirsApi: ApiHandler<typeof describeLogDirs> = {
 };
 
 function resultOf(
-  { path: logDir, space, replicas }: DirectoryState,
+  { path: logDir, space, replicas, isCordoned }: DirectoryState,
   isRequested: (replica: DescribedReplica) => boolean,
 ): DirectoryResult {
   if (space === undefined) return { errorCode: errorCode('KAFKA_STORAGE_ERROR'), logDir, topics: [] };
@@ -39,6 +39,7 @@ function resultOf(
     topics: [...topics].map(([name, partitions]) => ({ name, partitions })),
     totalBytes: knownBytes(space.totalBytes),
     usableBytes: knownBytes(space.freeBytes),
+    isCordoned: isCordoned === true,
   };
 }
 

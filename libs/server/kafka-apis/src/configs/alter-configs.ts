@@ -3,6 +3,7 @@ import type { ConfigReplacement } from '@milena/controller';
 import { alterConfigs } from '@milena/kafka-protocol';
 import { success } from '@milena/model';
 import type { NodeApiHandler } from '../api-handler';
+import { checkCordonedDirs } from './check-cordoned-dirs';
 import { forwardConfigChanges } from './forward-config-changes';
 
 /** AlterConfigs: replaces all dynamic configs of each resource. Forwarded to the active controller. */
@@ -14,7 +15,8 @@ export const alterConfigsApi: NodeApiHandler<typeof alterConfigs> = {
       return {
         resourceType,
         resourceName,
-        change: (resource: ConfigReplacement['resource']) => success({ resource, entries }),
+        change: (resource: ConfigReplacement['resource']) =>
+          checkCordonedDirs(context, resource, entries) ?? success({ resource, entries }),
       };
     });
     const responses = await forwardConfigChanges(context, alterConfigsRpc, requested, validateOnly);

@@ -3,6 +3,7 @@ import type { ConfigChange, ConfigChanges, ConfigOperation } from '@milena/contr
 import { incrementalAlterConfigs, type RequestOf } from '@milena/kafka-protocol';
 import { errorCode, success } from '@milena/model';
 import type { NodeApiHandler } from '../api-handler';
+import { checkCordonedDirs } from './check-cordoned-dirs';
 import { forwardConfigChanges } from './forward-config-changes';
 
 type RequestedChange = RequestOf<typeof incrementalAlterConfigs>['resources'][number]['configs'][number];
@@ -21,7 +22,11 @@ export const incrementalAlterConfigsApi: NodeApiHandler<typeof incrementalAlterC
     const requested = resources.map(({ resourceType, resourceName, configs }) => ({
       resourceType,
       resourceName,
-      change: (resource: ConfigChanges['resource']) => success({ resource, changes: configs.flatMap(configChange) }),
+      change: (resource: ConfigChanges['resource']) => {
+        const changes = configs.flatMap(configChange);
+        const adding = changes.filter(({ operation }) => operation === 'SET' || operation === 'APPEND');
+        return checkCordonedDirs(context, resource, adding) ?? success({ resource, changes });
+      },
     }));
     const responses =
       unknown === undefined

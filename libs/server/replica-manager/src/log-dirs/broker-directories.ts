@@ -1,6 +1,7 @@
 import type { PartitionLog } from '@milena/log-store';
 import { topicPartitionName, ZERO_UUID, type TopicPartition, type Uuid } from '@milena/model';
 import type { BrokerDirectory } from './broker-directory';
+import { cordons } from './cordons';
 
 /** Maximum number of preferred log directories remembered for replicas not yet hosted. The oldest is evicted first. */
 const PREFERRED_DIRECTORIES_MAX = 10_000;
@@ -19,6 +20,8 @@ export interface AssignedReplica {
 export class BrokerDirectories {
   /** Log directories requested through AlterReplicaLogDirs for replicas that this broker does not host yet. */
   readonly #preferred = new Map<string, BrokerDirectory>();
+
+  #cordonedEntries: readonly string[] = [];
 
   /** `unopened` lists the paths of the log directories that could not be opened at startup. */
   constructor(
@@ -39,6 +42,18 @@ export class BrokerDirectories {
   /** Whether any online log directory is full and rejects produce requests. */
   get isAnyFull(): boolean {
     return this.online().some(({ diskSpace }) => diskSpace.isFull);
+  }
+
+  /** Applies the value of `cordoned.log.dirs`. Returns the entries that name no log directory. */
+  cordon(entries: readonly string[]): readonly string[] {
+    this.#cordonedEntries = entries;
+    const paths = [...this.all.map(({ path }) => path), ...this.unopened];
+    return entries.filter((entry) => !paths.some((path) => cordons(entry, path)));
+  }
+
+  /** Whether the log directory is to get no new replicas (KIP-1066). */
+  isCordoned({ path }: BrokerDirectory): boolean {
+    return this.#cordonedEntries.some((entry) => cordons(entry, path));
   }
 
   /** Records the preferred log directory for a replica that this broker does not host yet. */
@@ -68,7 +83,8 @@ export class BrokerDirectories {
   /**
    * Chooses the log directory for a replica, in this order: the one that holds its log, the one assigned in the
    * metadata, the preferred one, the one with the fewest partitions. Returns undefined if the log may be in an offline
-   * directory: re-created elsewhere, it would lack its records and fill up the other disks.
+   * directory: re-created elsewhere, it would lack its records and fill up the other disks. A cordoned directory
+   * gets a new replica only if all are cordoned: the controller assigned that replica before it knew.
    */
   chooseDirectory(replica: AssignedReplica): BrokerDirectory | undefined {
     const { topicPartition, directoryId, mayBeElsewhere } = replica;
@@ -78,8 +94,9 @@ export class BrokerDirectories {
     if (this.offlineCount > 0 && (directoryId !== ZERO_UUID || mayBeElsewhere)) return undefined;
     const wanted = this.#preferred.get(topicPartitionName(topicPartition));
     this.#preferred.delete(topicPartitionName(topicPartition));
-    if (wanted?.failure === undefined && wanted !== undefined) return wanted;
-    return online.reduce<BrokerDirectory | undefined>(
+    const open = online.filter((directory) => !this.isCordoned(directory));
+    if (wanted !== undefined && open.includes(wanted)) return wanted;
+    return (open.length > 0 ? open : online).reduce<BrokerDirectory | undefined>(
       (least, each) => (least === undefined || each.logs.size < least.logs.size ? each : least),
       undefined,
     );

@@ -11,6 +11,8 @@ export interface DirectoryState {
   readonly path: string;
   /** Total and free disk space, or undefined if the directory is offline. */
   readonly space: DiskSpace | undefined;
+  /** Set if the directory gets no new replicas (KIP-1066). */
+  readonly isCordoned?: true;
   /** The replicas in the directory, sorted by topic and partition. */
   readonly replicas: readonly DescribedReplica[];
 }
@@ -32,7 +34,8 @@ export interface LogDirectories {
   condition(): { readonly isAnyFull: boolean; readonly offlineCount: number };
   /**
    * Moves a replica to the log directory at `path`. If the broker does not host the replica yet, returns
-   * REPLICA_NOT_AVAILABLE and remembers the directory for when it does.
+   * REPLICA_NOT_AVAILABLE and remembers the directory for when it does. Returns INVALID_REPLICA_ASSIGNMENT for a
+   * cordoned directory.
    */
   alterReplicaLogDir(topicPartition: TopicPartition, path: string): ErrorName;
 }
@@ -58,10 +61,16 @@ export function createLogDirectories(
         const offsetLag = Math.max(0, log.logEndOffset - copy.logEndOffset);
         replicas.get(target)?.push({ topicPartition, sizeInBytes: copy.sizeInBytes, offsetLag, isFuture: true });
       }
-      const opened = [...replicas].map(([{ path, failure, diskSpace }, found]): DirectoryState => {
+      const opened = [...replicas].map(([directory, found]): DirectoryState => {
+        const { path, failure, diskSpace } = directory;
         if (failure !== undefined) return { path, space: undefined, replicas: [] };
         found.sort((left, right) => compare(left.topicPartition, right.topicPartition));
-        return { path, space: diskSpace.space, replicas: found };
+        return {
+          path,
+          space: diskSpace.space,
+          replicas: found,
+          ...(directories.isCordoned(directory) && { isCordoned: true }),
+        };
       });
       return [...opened, ...directories.unopened.map((path) => ({ path, space: undefined, replicas: [] }))];
     },
@@ -71,6 +80,9 @@ export function createLogDirectories(
         return directories.unopened.includes(path) ? 'KAFKA_STORAGE_ERROR' : 'LOG_DIR_NOT_FOUND';
       if (directory.failure !== undefined) return 'KAFKA_STORAGE_ERROR';
       const lookup = hosted.find(topicPartition, undefined);
+      // Naming a replica's current directory cancels its move, which stays possible.
+      const isThere = lookup.found && lookup.partition.directory === directory;
+      if (!isThere && directories.isCordoned(directory)) return 'INVALID_REPLICA_ASSIGNMENT';
       if (lookup.found) {
         if (lookup.partition.role.kind === 'offline' || lookup.partition.isIncomplete) return 'KAFKA_STORAGE_ERROR';
         const begun = moves.begin(lookup.partition, directory);

@@ -45,6 +45,31 @@ describe('a broker with several log directories', () => {
     expect(brokers.partition.directories).toEqual([brokers.directoryIds(1)[1]]);
   });
 
+  it('puts no replica into a cordoned directory until it is uncordoned', async () => {
+    const brokers = await setUp([1]);
+    const { logDirectories } = brokers.broker(1).server.context;
+    const config = {
+      type: 'ConfigRecord',
+      resourceType: 'BROKER',
+      resourceName: '1',
+      name: 'cordoned.log.dirs',
+    } as const;
+    brokers.log.append([{ type: 'FeatureLevelRecord', name: 'metadata.version', featureLevel: 30 }]);
+    brokers.log.append([{ ...config, value: '/data,/c/' }]);
+    createTopic(brokers, 'third', testUuid(61), [1]);
+    await brokers.time.advance(1_000);
+    expect(logDirectories.describe().map(({ isCordoned }) => isCordoned)).toEqual([true, undefined, true]);
+    expect(logDirectories.alterReplicaLogDir({ topic: 'third', partition: 0 }, '/c')).toBe(
+      'INVALID_REPLICA_ASSIGNMENT',
+    );
+    const [first, , third] = brokers.directoryIds(1);
+    expect(brokers.log.image.broker(1)?.cordonedDirectoryIds).toEqual([first, third]);
+    brokers.log.append([config]);
+    createTopic(brokers, 'fourth', testUuid(62), [1]);
+    await brokers.time.advance(1_000);
+    expect(described(brokers, 1)).toEqual(['/data first', '/b events third', '/c fourth']);
+  });
+
   it('finds its replicas after a restart, and registers all its directories', async () => {
     const brokers = await setUp([1]);
     await brokers.produced(1, ['a']);
