@@ -62,6 +62,7 @@ export {
 } from './broker/describe-group-rpc';
 export { deleteGroupRpc, type BrokerDeleteGroupResponse } from './broker/delete-group-rpc';
 export {
+  batchGetGroupOffsetsRpc,
   listGroupOffsetsRpc,
   type BrokerGroupOffset,
   type BrokerListGroupOffsetsRequest,
@@ -114,6 +115,9 @@ export {
   type PartitionProducer,
 } from './transaction-admin/producer-rpcs';
 export { alterAclsRpc } from './controller/alter-acls-rpc';
+export { getTopicSizesRpc, type BrokerTopicSize } from './broker/get-topic-sizes-rpc';
+export { listConfigsRpc, type BrokerConfigEntry } from './broker/list-configs-rpc';
+export { listLogDirectoriesRpc, type BrokerLogDirectory } from './broker/list-log-directories-rpc';
 export { attachNodeRpc, listAttachedNodesRpc, type NodeRoles } from './node/attach-node-rpc';
 export { callBrokerNodeRpc, relayNodeCallRpc, type NodeCall } from './node/call-node-rpc';
 export { getDiagnosticsRpc, type NodeDiagnostics } from './node/get-diagnostics-rpc';

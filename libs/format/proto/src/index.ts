@@ -218,6 +218,7 @@ export {
   type Broker as AdminBroker,
   Broker_Mode as AdminBrokerMode,
   Broker_State as AdminBrokerState,
+  Broker_StateSchema as AdminBrokerStateSchema,
   BrokerListener_SecurityProtocol as AdminSecurityProtocol,
   BrokerSchema as AdminBrokerSchema,
   ReplicaLogSchema as AdminReplicaLogSchema,
@@ -238,6 +239,7 @@ export {
   GroupSchema,
   GroupService,
   GroupState,
+  GroupStateSchema,
   LogPosition,
 } from './gen/milena/admin/v1/group_pb';
 export {
@@ -254,6 +256,7 @@ export {
   type ConfigAlteration,
   PartitionSchema,
   TopicConfig_Source as TopicConfigSource,
+  TopicConfig_SourceSchema as TopicConfigSourceSchema,
   TopicConfigSchema as AdminTopicConfigSchema,
   TopicSchema,
   TopicService,
@@ -279,6 +282,9 @@ export {
   ListGroupsResponseSchema as BrokerListGroupsResponseSchema,
   ListReplicaLogsRequestSchema as BrokerListReplicaLogsRequestSchema,
   ListReplicaLogsResponseSchema as BrokerListReplicaLogsResponseSchema,
+  BatchGetGroupOffsetsRequestSchema,
+  BatchGetGroupOffsetsResponseSchema,
+  type GroupOffset as WireGroupOffset,
   ListTopicConfigsRequestSchema as BrokerListTopicConfigsRequestSchema,
   ListTopicConfigsResponseSchema as BrokerListTopicConfigsResponseSchema,
   type GroupMember as WireGroupMember,
@@ -320,7 +326,17 @@ export {
   ListAttachedNodesRequestSchema,
   ListAttachedNodesResponseSchema,
 } from './gen/milena/controller/v1/node_relay_pb';
-export { NodeSchema as AdminNodeSchema, NodeService } from './gen/milena/admin/v1/node_pb';
+export { NodeSchema, NodeSchema as AdminNodeSchema, NodeService } from './gen/milena/admin/v1/node_pb';
+export {
+  GetTopicSizesRequestSchema,
+  GetTopicSizesResponseSchema,
+  ListConfigsRequestSchema as BrokerListConfigsRequestSchema,
+  ListConfigsResponseSchema as BrokerListConfigsResponseSchema,
+  ListLogDirectoriesRequestSchema as BrokerListLogDirectoriesRequestSchema,
+  ListLogDirectoriesResponseSchema as BrokerListLogDirectoriesResponseSchema,
+} from './gen/milena/broker/v1/broker_state_pb';
+export { ConfigSource as AdminConfigSource, ConfigSourceSchema } from './gen/milena/admin/v1/config_pb';
+export { LogDirectorySchema } from './gen/milena/admin/v1/log_directory_pb';
 export {
   type ServerReflectionRequest,
   ServerReflection,

@@ -7,6 +7,7 @@ export const CONFIG_SOURCES = {
   cluster: 3,
   static: 4,
   default: 5,
+  logger: 6,
   'client metrics': 7,
   group: 8,
 } as const;
@@ -40,4 +41,14 @@ export interface DescribedConfig {
   readonly doc: string | undefined;
   /** All values that can apply to the config, in order of precedence. */
   readonly synonyms: readonly ConfigSynonym[];
+}
+
+/** Converts a described config to the form in which nodes exchange it, with Kafka's source ids. */
+export function withSourceIds({ name, value, source, readOnly, sensitive, doc = '', synonyms }: DescribedConfig) {
+  return {
+    ...{ name, value, readOnly, sensitive },
+    source: CONFIG_SOURCES[source],
+    documentation: doc,
+    synonyms: synonyms.map((synonym) => ({ ...synonym, source: CONFIG_SOURCES[synonym.source] })),
+  };
 }

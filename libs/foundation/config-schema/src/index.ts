@@ -13,7 +13,7 @@ export { mayBeSecret, validateBrokerConfig } from './broker-config-rules';
 export { validateClientMetricsConfig } from './client-metrics-config';
 export { validateGroupConfig } from './group-config';
 export { layeredServerConfig, serverKey, type ServerConfigLayers } from './server-config-layers';
-export { CONFIG_SOURCES, type DescribedConfig } from './described-config';
+export { CONFIG_SOURCES, withSourceIds, type DescribedConfig } from './described-config';
 export {
   describeBrokerConfigEntries,
   describeClientMetricsConfigEntries,

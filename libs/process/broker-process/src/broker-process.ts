@@ -59,15 +59,12 @@ export class BrokerProcess {
     this.#opening ??= openLogs(metadata.platform, this.#config);
     const logs = await this.#opening;
     if (this.#isStopping) return;
-    const { onFatal, security } = this.options;
     const servers = createBrokerServers({
-      config: this.#config,
-      security,
+      ...this.options,
       storage,
       metadata,
       logs,
       gate: this.#gate,
-      onFatal,
     });
     this.#servers = servers;
     this.options.nodeService?.serveOnBroker(servers.grpc);

@@ -18,7 +18,7 @@ import {
   type GrpcServer,
   type HealthService,
 } from '@milena/rpc';
-import { clientConnectionsMax } from '@milena/service-process';
+import { clientConnectionsMax, type RoleOptions } from '@milena/service-process';
 import { brokerListeners } from './broker-listeners';
 import { registerIdleGauges } from './idle-gauges';
 import type { MetadataSource } from './metadata-source';
@@ -41,7 +41,7 @@ export interface BrokerServers {
   readonly channels: readonly ActiveControllerChannel[];
 }
 
-export interface BrokerServersOptions {
+export interface BrokerServersOptions extends Pick<RoleOptions, 'nodeService'> {
   readonly config: NodeConfig;
   readonly security: NodeSecurity;
   readonly storage: MetaProperties;
@@ -93,6 +93,7 @@ export function createBrokerServers(options: BrokerServersOptions): BrokerServer
     requestHandler: (context) =>
       createApiHandler(context, {
         deriveScramKeys,
+        logging: options.nodeService,
         audit: security.audit,
         admitChange: security.auditLog.admitChange,
         logins: (name) => security.saslAuthenticator(name),

@@ -85,7 +85,7 @@ export function createControllerProcess(options: ControllerProcessOptions): Cont
   });
   const { clusterId } = storage;
   const node = { platform, connector, metadataLog, clusterId: () => Promise.resolve(clusterId) };
-  const adminClients = serveAdminClients({ config, security, clusterId, node, controller, server });
+  const adminClients = serveAdminClients({ ...options, security, clusterId, node, controller, server });
   const relay =
     options.nodeService && new NodeRelay({ node: options.nodeService, timers: platform.timers, host: server });
   return new ControllerProcess(config, node, { server, health, relay, controller, adminClients, bind: listener.bind });

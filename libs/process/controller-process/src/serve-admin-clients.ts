@@ -8,10 +8,10 @@ import type { NodeSecurity } from '@milena/node-security';
 import { deriveScramKeys } from '@milena/platform-node';
 import { createActiveControllerChannel, createQuorumLeaderChannel } from '@milena/raft-driver';
 import type { GrpcServer } from '@milena/rpc';
-import { clientConnectionsMax, type ServiceNode } from '@milena/service-process';
+import { clientConnectionsMax, type RoleOptions, type ServiceNode } from '@milena/service-process';
 
 /** The parts of a controller process that its Kafka APIs use. */
-export interface AdminClientsOptions {
+export interface AdminClientsOptions extends Pick<RoleOptions, 'nodeService'> {
   readonly config: NodeConfig;
   readonly security: NodeSecurity;
   readonly clusterId: Uuid;
@@ -45,7 +45,12 @@ export function serveAdminClients(options: AdminClientsOptions): AdminClients {
       // Admin clients send changes to the active controller, whose image contains a change before it responds.
       waitForMetadata: (offset) => Promise.resolve(controller.committedImage().provenance.offset >= offset),
     },
-    { deriveScramKeys, audit: security.audit, admitChange: security.auditLog.admitChange },
+    {
+      deriveScramKeys,
+      logging: options.nodeService,
+      audit: security.audit,
+      admitChange: security.auditLog.admitChange,
+    },
   );
   // The connection creation rate limit must not delay a Raft election.
   const limits = { ...admissionLimits(config.server, clientConnectionsMax(config)), creationRateMax: Infinity };

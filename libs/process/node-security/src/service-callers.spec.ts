@@ -76,7 +76,11 @@ const CLAIMS: readonly Claim[] = [
   [
     'an administrator of a node that the caller has authorized',
     ['gateway'],
-    { BrokerNodeService: 'CallNode', NodeRelayService: 'CallNode ListAttachedNodes' },
+    {
+      BrokerAdminService: 'BatchGetGroupOffsets ListConfigs ListLogDirectories GetTopicSizes',
+      BrokerNodeService: 'CallNode',
+      NodeRelayService: 'CallNode ListAttachedNodes',
+    },
   ],
   ['a gateway or shim', ['gateway', 'zookeeper'], { NodeRelayService: 'AttachNode' }],
   ['a reader of the metadata log', ['gateway'], { HistoryService: 'DescribeHistory ReadHistory ReadHistorySnapshot' }],

@@ -41,8 +41,7 @@ export class BrokerCalls {
   ): Promise<Result<Response>> {
     const broker = image.broker(brokerId);
     const about = { broker: brokerName(brokerId) };
-    if (broker === undefined)
-      return failure('BROKER_ID_NOT_REGISTERED', `broker ${brokerId} is not registered`, { about });
+    if (broker === undefined) return unknownBroker(brokerId);
     const endpoint = this.#peerListener(broker);
     if (endpoint === undefined) {
       const message = `broker ${brokerId} has no listener ${this.options.peerListenerName} (inter.broker.listener.name)`;
@@ -65,4 +64,9 @@ export class BrokerCalls {
   #peerListener(broker: BrokerRegistration): BrokerRegistration['listeners'][number] | undefined {
     return interBrokerListener(broker, this.options.peerListenerName);
   }
+}
+
+/** The error for a broker id that is not registered. */
+export function unknownBroker(id: number) {
+  return failure('BROKER_ID_NOT_REGISTERED', `broker ${id} is not registered`, { about: { broker: brokerName(id) } });
 }

@@ -69,20 +69,18 @@ served:
   DescribeConfigs:
     partial: true
     notes: >-
-      Supports topics, brokers, groups and client metrics subscriptions, with synonyms, types and documentation. Broker loggers get
-      INVALID_REQUEST. A resource named twice is described once. [Configuration differences](#configurations)
+      Supports topics, brokers, groups and client metrics subscriptions, with synonyms, types and documentation. The only broker
+      logger is `root`. A resource named twice is described once. [Configuration differences](#configurations)
   IncrementalAlterConfigs:
     partial: true
-    notes: Supports topics, brokers, groups and client metrics subscriptions, but not broker loggers
+    notes: Supports topics, brokers, groups and client metrics subscriptions. The only broker logger is `root`
   AlterConfigs:
     partial: true
-    notes: Supports topics, brokers, groups and client metrics subscriptions, but not broker loggers
+    notes: Supports topics, brokers, groups and client metrics subscriptions. As in Kafka, it cannot change broker loggers
   CreatePartitions:
     notes: >-
       Internal topics get INVALID_TOPIC_EXCEPTION, because their partition count determines where each key is stored. A topic with
       a reassignment in progress gets REASSIGNMENT_IN_PROGRESS
-  ListConfigResources:
-    notes: No broker loggers
   DeleteRecords:
     partial: true
     notes: >-

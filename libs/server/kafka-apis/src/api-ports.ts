@@ -1,4 +1,5 @@
 import type { MetadataImage, ScramCredential, ScramMechanism } from '@milena/metadata';
+import type { LogLevel } from '@milena/model';
 import type { AdmitChange, Audit, SaslStep } from '@milena/security';
 
 /**
@@ -22,11 +23,19 @@ export interface ListenerAuthenticator {
   ): (message: string) => Promise<SaslStep>;
 }
 
+/** Reads and changes the log level of the process. */
+export interface LogLevelControl {
+  readonly logLevel: LogLevel;
+  setLogLevel(level: LogLevel, principal: string): void;
+}
+
 /** External dependencies that only the API handlers need: cryptography, authentication and auditing. */
 export interface ApiPorts {
   readonly deriveScramKeys: DeriveScramKeys;
   /** Returns the authenticator of a listener, or undefined if it has no SASL. Called once per listener. */
   readonly logins?: (listener: string) => ListenerAuthenticator | undefined;
+  /** Absent in an embedded broker, whose logger belongs to the application. */
+  readonly logging?: LogLevelControl | undefined;
   readonly audit?: Audit;
   readonly admitChange?: AdmitChange;
 }

@@ -24,6 +24,8 @@ export interface BrokerGroupMember {
 export interface BrokerDescribeGroupResponse {
   /** Group state as Kafka names it, e.g. `Stable`. */
   readonly state: string;
+  /** Group type as Kafka names it, e.g. `share`. Absent if the broker is too old to report it. */
+  readonly type?: string;
   readonly protocolType: string;
   readonly protocolName: string;
   readonly members: readonly BrokerGroupMember[];
@@ -39,14 +41,13 @@ export const describeGroupRpc = defineRpc(
   },
   {
     schema: BrokerDescribeGroupResponseSchema,
-    toWire: ({ state, protocolType, protocolName, members }: BrokerDescribeGroupResponse) => ({
-      state,
-      protocolType,
-      protocolName,
+    toWire: ({ members, ...group }: BrokerDescribeGroupResponse) => ({
+      ...group,
       members: members.map((member) => ({ ...member })),
     }),
-    fromWire: ({ state, protocolType, protocolName, members }): BrokerDescribeGroupResponse => ({
+    fromWire: ({ state, type, protocolType, protocolName, members }): BrokerDescribeGroupResponse => ({
       state,
+      ...(type !== '' && { type }),
       protocolType,
       protocolName,
       members: members.map(memberFromWire),

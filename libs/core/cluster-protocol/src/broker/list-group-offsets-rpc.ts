@@ -1,7 +1,14 @@
-import type { Int64, TopicPartition } from '@milena/model';
-import { BrokerListGroupOffsetsRequestSchema, BrokerListGroupOffsetsResponseSchema } from '@milena/proto';
+import type { Int64, Result, TopicPartition } from '@milena/model';
+import {
+  BatchGetGroupOffsetsRequestSchema,
+  BatchGetGroupOffsetsResponseSchema,
+  BrokerListGroupOffsetsRequestSchema,
+  BrokerListGroupOffsetsResponseSchema,
+  type WireGroupOffset,
+} from '@milena/proto';
+import { outcomeFromWire, outcomeToWire } from '../controller/wire-outcome';
 import { defineRpc } from '../rpc';
-import { naturalFromWire, naturalOrNoneFromWire, offsetFromWire } from '../wire-values';
+import { naturalFromWire, naturalOrNoneFromWire, offsetFromWire, offsetOrNoneFromWire } from '../wire-values';
 import { afterFromWire, afterToWire, partitionFromWire, partitionToWire } from './partition-key';
 
 /** Request for one page of a group's committed offsets. */
@@ -20,6 +27,8 @@ export interface BrokerGroupOffset {
   /** Leader epoch of the last consumed record; NO_EPOCH if the client did not commit one. */
   readonly leaderEpoch: number;
   readonly metadata: string;
+  /** Set only for a share group: the records that are neither acknowledged nor archived; -1 if unknown. */
+  readonly shareLag?: number;
 }
 
 /** One page of a group's committed offsets, sorted by topic and partition. */
@@ -41,21 +50,49 @@ export const listGroupOffsetsRpc = defineRpc(
   },
   {
     schema: BrokerListGroupOffsetsResponseSchema,
-    toWire: ({ offsets }: BrokerListGroupOffsetsResponse) => ({
-      offsets: offsets.map(({ topicPartition, offset, leaderEpoch, metadata }) => ({
-        partition: partitionToWire(topicPartition),
-        offset: BigInt(offset),
-        leaderEpoch,
-        metadata,
-      })),
-    }),
-    fromWire: ({ offsets }): BrokerListGroupOffsetsResponse => ({
-      offsets: offsets.map(({ partition, offset, leaderEpoch, metadata }) => ({
-        topicPartition: partitionFromWire(partition),
-        offset: offset > Number.MAX_SAFE_INTEGER ? offset : offsetFromWire(offset),
-        leaderEpoch: naturalOrNoneFromWire(leaderEpoch, 'leader epoch'),
-        metadata,
-      })),
-    }),
+    toWire: ({ offsets }: BrokerListGroupOffsetsResponse) => ({ offsets: offsets.map(groupOffsetToWire) }),
+    fromWire: ({ offsets }): BrokerListGroupOffsetsResponse => ({ offsets: offsets.map(groupOffsetFromWire) }),
   },
 );
+
+/** Returns all offsets of the first of the given groups, in request order: at least one, and as many as fit. */
+export const batchGetGroupOffsetsRpc = defineRpc(
+  'broker.v1.BrokerAdminService/BatchGetGroupOffsets',
+  {
+    schema: BatchGetGroupOffsetsRequestSchema,
+    toWire: (groupIds: readonly string[]) => ({ groupIds: [...groupIds] }),
+    fromWire: ({ groupIds }): readonly string[] => groupIds,
+  },
+  {
+    schema: BatchGetGroupOffsetsResponseSchema,
+    toWire: (groups: readonly Result<readonly BrokerGroupOffset[]>[]) => ({
+      groups: groups.map((group) => ({
+        ...outcomeToWire(group),
+        offsets: group.ok ? group.value.map(groupOffsetToWire) : [],
+      })),
+    }),
+    fromWire: ({ groups }): readonly Result<readonly BrokerGroupOffset[]>[] =>
+      groups.map((group) => outcomeFromWire(group, () => group.offsets.map(groupOffsetFromWire))),
+  },
+);
+
+function groupOffsetToWire({ topicPartition, offset, leaderEpoch, metadata, shareLag }: BrokerGroupOffset) {
+  const share = shareLag === undefined ? {} : { shareLag: BigInt(shareLag) };
+  return { partition: partitionToWire(topicPartition), offset: BigInt(offset), leaderEpoch, metadata, ...share };
+}
+
+function groupOffsetFromWire({
+  partition,
+  offset,
+  leaderEpoch,
+  metadata,
+  shareLag,
+}: WireGroupOffset): BrokerGroupOffset {
+  return {
+    topicPartition: partitionFromWire(partition),
+    offset: offset > Number.MAX_SAFE_INTEGER ? offset : offsetFromWire(offset),
+    leaderEpoch: naturalOrNoneFromWire(leaderEpoch, 'leader epoch'),
+    metadata,
+    ...(shareLag === undefined ? {} : { shareLag: offsetOrNoneFromWire(shareLag) }),
+  };
+}

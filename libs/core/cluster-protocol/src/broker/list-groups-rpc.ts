@@ -18,6 +18,8 @@ export interface BrokerListedGroup {
   readonly protocolType: string;
   /** Group state as Kafka names it, e.g. `Stable`. */
   readonly state: string;
+  /** Group type as Kafka names it, e.g. `share`. Absent if the broker is too old to report it. */
+  readonly type?: string;
 }
 
 /** One page of the groups that a broker coordinates, sorted by group id. */
@@ -43,11 +45,16 @@ export const listGroupsRpc = defineRpc(
     schema: BrokerListGroupsResponseSchema,
     toWire: ({ error, groups }: BrokerListGroupsResponse) => ({
       errorCode: errorCode(error),
-      groups: groups.map(({ groupId, protocolType, state }) => ({ groupId, protocolType, state })),
+      groups: [...groups],
     }),
     fromWire: (message): BrokerListGroupsResponse => ({
       error: errorName(message.errorCode),
-      groups: message.groups.map(({ groupId, protocolType, state }) => ({ groupId, protocolType, state })),
+      groups: message.groups.map(({ groupId, protocolType, state, type }) => ({
+        groupId,
+        protocolType,
+        state,
+        ...(type !== '' && { type }),
+      })),
     }),
   },
 );

@@ -3,6 +3,7 @@ import type {
   BrokerDeleteGroupOffsetsRequest,
   BrokerDeleteGroupResponse,
   BrokerDescribeGroupResponse,
+  BrokerGroupOffset,
   BrokerListGroupOffsetsRequest,
   BrokerListGroupOffsetsResponse,
   BrokerListGroupsRequest,
@@ -10,19 +11,23 @@ import type {
 } from '@milena/cluster-protocol';
 import type { GroupCoordinators } from '@milena/group-coordinator';
 import type { CommitOffsetsResponse } from '@milena/groups';
+import type { BrokerContext } from '@milena/kafka-apis';
 import { consumerAssignment, consumerSubscription } from '@milena/kafka-protocol';
-import type { MetadataImage } from '@milena/metadata';
-import {
-  errorInfo,
-  failure,
-  NO_EPOCH,
-  success,
-  type ErrorName,
-  type Failure,
-  type Result,
-  type Uuid,
-} from '@milena/model';
+import { NO_EPOCH, success, type ErrorName, type Result } from '@milena/model';
 import { compare } from '@milena/replica-manager';
+import {
+  alterShareOffsets,
+  deleteShareOffsets,
+  encodeAssignment,
+  listShareOffsets,
+  shareGroupResponse,
+} from './admin-share-groups';
+import { groupFailure } from './group-failure';
+
+/** A batch of offsets ends with the first group that reaches one of these limits. */
+const BATCH = { offsetsMax: 10_000, durationMs: 500 };
+
+type Broker = Pick<BrokerContext, 'groups' | 'image' | 'shares'>;
 
 /** Lists up to `limit` of the groups that this broker coordinates, sorted by group id, starting after `after`. */
 export async function listGroups(
@@ -34,45 +39,39 @@ export async function listGroups(
     .map((group) => ({ ...group, key: Buffer.from(group.groupId) }))
     .filter(({ key }) => after === '' || Buffer.compare(key, Buffer.from(after)) > 0)
     .sort((left, right) => Buffer.compare(left.key, right.key));
-  const page = behind.slice(0, limit).map(({ groupId, protocolType, state }) => ({ groupId, protocolType, state }));
+  const page = behind
+    .slice(0, limit)
+    .map(({ groupId, protocolType, state, type }) => ({ groupId, protocolType, state, type }));
   return success({ error: listed.error, groups: page });
 }
 
-/** Describes a classic, consumer or streams group. Returns GROUP_ID_NOT_FOUND if the group does not exist. */
-export async function describeGroup(
-  groups: GroupCoordinators,
-  groupId: string,
-  image: () => MetadataImage,
-): Promise<Result<BrokerDescribeGroupResponse>> {
-  const { error, state, protocolType, protocol, members } = await groups.describeGroup(groupId);
+/** Describes a group of any type. Returns GROUP_ID_NOT_FOUND if the group does not exist. */
+export async function describeGroup(broker: Broker, groupId: string): Promise<Result<BrokerDescribeGroupResponse>> {
+  const { error, state, protocolType, protocol, members } = await broker.groups.describeGroup(groupId);
   if (error !== 'NONE') return groupFailure(error, groupId);
-  if (state === 'Dead') return describeConsumers(groups, groupId, image);
-  return success({ state, protocolType, protocolName: protocol, members });
+  if (state === 'Dead') return describeConsumers(broker, groupId);
+  return success({ state, type: 'classic', protocolType, protocolName: protocol, members });
 }
 
 /** Describes a KIP-848 consumer group, encoding subscriptions and assignments in the classic consumer protocol. */
-async function describeConsumers(
-  groups: GroupCoordinators,
-  groupId: string,
-  image: () => MetadataImage,
-): Promise<Result<BrokerDescribeGroupResponse>> {
+async function describeConsumers(broker: Broker, groupId: string): Promise<Result<BrokerDescribeGroupResponse>> {
+  const { groups, image } = broker;
   const { error, state, assignor, members } = await groups.describeConsumerGroup(groupId);
-  if (error === 'GROUP_ID_NOT_FOUND') return describeStreams(groups, groupId);
+  if (error === 'GROUP_ID_NOT_FOUND') {
+    const share = await groups.describeShareGroup(groupId);
+    return share.error === 'NONE' ? success(shareGroupResponse(broker, share)) : describeStreams(groups, groupId);
+  }
   if (error !== 'NONE') return groupFailure(error, groupId);
-  const nameOf = (topicId: Uuid): string => image().topicById(topicId)?.name ?? '';
   return success({
     state,
+    type: 'consumer',
     protocolType: 'consumer',
     protocolName: assignor,
     members: members.map(({ memberId, instanceId, clientId, clientHost, topicNames, assigned }) => ({
       ...{ memberId, clientId, clientHost },
       ...(instanceId === undefined ? {} : { groupInstanceId: instanceId }),
       metadata: consumerSubscription.encode(0, { topics: topicNames }),
-      assignment: consumerAssignment.encode(0, {
-        assignedPartitions: [...assigned]
-          .map(([topicId, partitions]) => ({ topic: nameOf(topicId), partitions: [...partitions] }))
-          .filter(({ topic }) => topic !== ''),
-      }),
+      assignment: encodeAssignment(assigned, image),
     })),
   });
 }
@@ -86,6 +85,7 @@ async function describeStreams(
   if (error !== 'NONE') return groupFailure(error, groupId);
   return success({
     state,
+    type: 'streams',
     protocolType: 'streams',
     protocolName: 'sticky',
     members: members.map(({ memberId, instanceId, clientId, clientHost, reads }) => ({
@@ -97,24 +97,51 @@ async function describeStreams(
   });
 }
 
-export async function deleteGroup(
-  groups: GroupCoordinators,
-  groupId: string,
-): Promise<Result<BrokerDeleteGroupResponse>> {
-  const [deleted] = await groups.deleteGroups([groupId]);
+/** Deletes a group without members, with its offsets or its share state. */
+export async function deleteGroup({ shares }: Broker, groupId: string): Promise<Result<BrokerDeleteGroupResponse>> {
+  const [deleted] = await shares.groups.deleteGroups([groupId]);
   const error = deleted?.error ?? 'UNKNOWN_SERVER_ERROR';
   return error === 'NONE' ? success({}) : groupFailure(error, groupId);
 }
 
-/** Lists up to `limit` committed offsets of a group, sorted by topic and partition, starting after `after`. */
+/** Lists up to `limit` offsets of a group of any type, sorted by topic and partition, starting after `after`. */
 export async function listGroupOffsets(
-  groups: GroupCoordinators,
-  { groupId, after, limit }: BrokerListGroupOffsetsRequest,
-  image: () => MetadataImage,
+  broker: Broker,
+  request: BrokerListGroupOffsetsRequest,
 ): Promise<Result<BrokerListGroupOffsetsResponse>> {
   // Describe first: an offset fetch does not distinguish an unknown group from a group without offsets.
-  const described = await describeGroup(groups, groupId, image);
+  const described = await describeGroup(broker, request.groupId);
   if (!described.ok) return described;
+  const offsets = await offsetsOf(broker, request);
+  return offsets.ok ? success({ offsets: offsets.value }) : offsets;
+}
+
+/** Returns all offsets of the first of `groupIds`, without their metadata strings. */
+export async function batchGetGroupOffsets(
+  broker: Broker & Pick<BrokerContext, 'platform'>,
+  groupIds: readonly string[],
+): Promise<Result<readonly Result<readonly BrokerGroupOffset[]>[]>> {
+  const { clock } = broker.platform;
+  const deadline = clock.monotonicMs() + BATCH.durationMs;
+  const results: Result<readonly BrokerGroupOffset[]>[] = [];
+  let count = 0;
+  for (const groupId of groupIds) {
+    const offsets = await offsetsOf(broker, { groupId, limit: Infinity });
+    results.push(offsets.ok ? success(offsets.value.map((each) => ({ ...each, metadata: '' }))) : offsets);
+    count += offsets.ok ? offsets.value.length : 0;
+    if (count >= BATCH.offsetsMax || clock.monotonicMs() >= deadline) break;
+  }
+  return success(results);
+}
+
+async function offsetsOf(
+  broker: Broker,
+  request: BrokerListGroupOffsetsRequest,
+): Promise<Result<readonly BrokerGroupOffset[]>> {
+  const { groups } = broker;
+  const { groupId, after, limit } = request;
+  const share = await groups.describeShareGroup(groupId);
+  if (share.error === 'NONE') return listShareOffsets(broker, share, request);
   const { error, topics } = await groups.fetchOffsets({ groupId });
   if (error !== 'NONE') return groupFailure(error, groupId);
   const offsets = topics
@@ -125,21 +152,24 @@ export async function listGroupOffsets(
     .filter(({ topicPartition }) => after === undefined || compare(topicPartition, after) > 0)
     .sort((left, right) => compare(left.topicPartition, right.topicPartition))
     .slice(0, limit);
-  return success({
-    offsets: offsets.map(({ topicPartition, offset, leaderEpoch, metadata }) => ({
+  return success(
+    offsets.map(({ topicPartition, offset, leaderEpoch, metadata }) => ({
       topicPartition,
       offset,
       leaderEpoch,
       metadata,
     })),
-  });
+  );
 }
 
 /** Commits offsets without being a group member, as Kafka's admin client does. The group must be empty. */
 export async function commitGroupOffsets(
-  groups: GroupCoordinators,
-  { groupId, topic, offsets }: BrokerCommitGroupOffsetsRequest,
+  broker: Broker,
+  request: BrokerCommitGroupOffsetsRequest,
 ): Promise<Result<object>> {
+  const { groups } = broker;
+  const { groupId, topic, offsets } = request;
+  if (await isShareGroup(groups, groupId)) return alterShareOffsets(broker, request);
   const partitions = offsets.map((each) => ({ ...each, leaderEpoch: NO_EPOCH, metadata: '' }));
   const { topics } = await groups.commitOffsets({
     groupId,
@@ -155,18 +185,21 @@ export async function commitGroupOffsets(
 
 /** Deletes a group's committed offsets for a topic to which no member is subscribed. */
 export async function deleteGroupOffsets(
-  groups: GroupCoordinators,
-  { groupId, topic, partitions }: BrokerDeleteGroupOffsetsRequest,
+  broker: Broker,
+  request: BrokerDeleteGroupOffsetsRequest,
 ): Promise<Result<object>> {
+  const { groups } = broker;
+  const { groupId, topic, partitions } = request;
+  if (await isShareGroup(groups, groupId)) return deleteShareOffsets(broker, request);
   const deleted = await groups.deleteOffsets({ groupId, topics: [{ topic, partitions }] });
   const error = deleted.error === 'NONE' ? firstError(deleted.topics) : deleted.error;
   return error === undefined ? success({}) : groupFailure(error, groupId);
 }
 
-function firstError(topics: CommitOffsetsResponse['topics']): ErrorName | undefined {
-  return topics.flatMap(({ partitions }) => partitions).find(({ error }) => error !== 'NONE')?.error;
+async function isShareGroup(groups: GroupCoordinators, groupId: string): Promise<boolean> {
+  return (await groups.describeShareGroup(groupId)).error === 'NONE';
 }
 
-function groupFailure(error: ErrorName, groupId: string): { readonly ok: false; readonly error: Failure } {
-  return failure(error, `group '${groupId}': ${errorInfo(error).text}`);
+function firstError(topics: CommitOffsetsResponse['topics']): ErrorName | undefined {
+  return topics.flatMap(({ partitions }) => partitions).find(({ error }) => error !== 'NONE')?.error;
 }

@@ -15,12 +15,13 @@ import {
 import type { GroupCoordinators } from '@milena/group-coordinator';
 import {
   missingConsumerGroup,
+  missingShareGroup,
   missingStreamsGroup,
   type DescribedMember,
   type FetchedOffset,
   type ListedGroup,
 } from '@milena/groups';
-import { fakeGroups } from '@milena/kafka-apis/testing';
+import { fakeGroups, fakeShares } from '@milena/kafka-apis/testing';
 import { consumerAssignment } from '@milena/kafka-protocol';
 import { addOffset, NO_EPOCH, ZERO_OFFSET, type ErrorName, type Result } from '@milena/model';
 import type { ServiceHost, UnaryHandler } from '@milena/platform';
@@ -52,12 +53,19 @@ function administered(scripted: Partial<GroupCoordinators>) {
   const unused = () => {
     throw new Error('not asked');
   };
+  const groups = fakeGroups({
+    describeShareGroup: (id) => Promise.resolve(missingShareGroup(id, 'GROUP_ID_NOT_FOUND')),
+    ...scripted,
+  });
   serveBrokerAdmin(host, {
     broker: {
       image: unused,
       config: undefined as never,
       replicaManager: undefined as never,
-      groups: fakeGroups(scripted),
+      platform: undefined as never,
+      logDirectories: undefined as never,
+      groups,
+      shares: fakeShares({ groups: { heartbeat: unused, deleteGroups: (ids) => groups.deleteGroups(ids) } }),
     },
     replicaLogs: { list: unused, find: unused },
     isReady: () => true,

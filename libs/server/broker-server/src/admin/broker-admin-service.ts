@@ -1,4 +1,5 @@
 import {
+  batchGetGroupOffsetsRpc,
   commitGroupOffsetsRpc,
   deleteGroupOffsetsRpc,
   deleteGroupRpc,
@@ -7,8 +8,11 @@ import {
   findOffsetsRpc,
   getAuthorizerConfigRpc,
   getReplicationConfigRpc,
+  getTopicSizesRpc,
+  listConfigsRpc,
   listGroupOffsetsRpc,
   listGroupsRpc,
+  listLogDirectoriesRpc,
   listReplicaLogsRpc,
   listTopicConfigsRpc,
   type Rpc,
@@ -20,6 +24,7 @@ import type { ServiceHost } from '@milena/platform';
 import type { ReplicaLogs } from '@milena/replica-manager';
 import { superUsersIn } from '@milena/security';
 import {
+  batchGetGroupOffsets,
   commitGroupOffsets,
   deleteGroup,
   deleteGroupOffsets,
@@ -27,6 +32,8 @@ import {
   listGroupOffsets,
   listGroups,
 } from './admin-groups';
+import { brokerConfigs } from './broker-configs';
+import { logDirectoryUsage, topicSizes } from './disk-usage';
 import { findOffsets } from './find-offsets';
 import { topicConfigs } from './topic-configs';
 
@@ -39,7 +46,10 @@ const PARTITIONS_MAX = 10_000;
 const METADATA_TIMEOUT_MS = 2_000;
 
 export interface BrokerAdminOptions {
-  readonly broker: Pick<BrokerContext, 'image' | 'config' | 'groups' | 'replicaManager' | 'logDirectories'>;
+  readonly broker: Pick<
+    BrokerContext,
+    'image' | 'config' | 'groups' | 'shares' | 'platform' | 'logDirectories' | 'replicaManager'
+  >;
   readonly replicaLogs: ReplicaLogs;
   readonly isReady: () => boolean;
   /** Waits until the broker has applied the metadata log up to `end` (exclusive). Resolves to false on timeout. */
@@ -55,13 +65,14 @@ export function serveBrokerAdmin(
   { broker, replicaLogs, isReady, waitForMetadataEnd }: BrokerAdminOptions,
 ): void {
   serve(host, listGroupsRpc, (request) => listGroups(broker.groups, bounded(request)));
-  serve(host, describeGroupRpc, ({ groupId }) => describeGroup(broker.groups, groupId, () => broker.image()));
-  serve(host, deleteGroupRpc, ({ groupId }) => deleteGroup(broker.groups, groupId));
-  serve(host, listGroupOffsetsRpc, (request) =>
-    listGroupOffsets(broker.groups, bounded(request), () => broker.image()),
-  );
-  serve(host, commitGroupOffsetsRpc, (request) => commitGroupOffsets(broker.groups, request));
-  serve(host, deleteGroupOffsetsRpc, (request) => deleteGroupOffsets(broker.groups, request));
+  serve(host, describeGroupRpc, ({ groupId }) => describeGroup(broker, groupId));
+  serve(host, deleteGroupRpc, ({ groupId }) => deleteGroup(broker, groupId));
+  serve(host, listGroupOffsetsRpc, (request) => listGroupOffsets(broker, bounded(request)));
+  serve(host, batchGetGroupOffsetsRpc, (groupIds) => batchGetGroupOffsets(broker, groupIds.slice(0, LIMIT_MAX)));
+  serve(host, commitGroupOffsetsRpc, (request) => commitGroupOffsets(broker, request));
+  serve(host, deleteGroupOffsetsRpc, (request) => deleteGroupOffsets(broker, request));
+  serve(host, listLogDirectoriesRpc, () => success(logDirectoryUsage(broker.logDirectories)));
+  serve(host, getTopicSizesRpc, (topics) => success(topicSizes(replicaLogs, topics)));
   serve(host, findOffsetsRpc, (request) => findOffsets(broker.replicaManager, request));
   serve(host, listReplicaLogsRpc, (request) => {
     const { after, limit } = bounded(request);
@@ -86,13 +97,19 @@ export function serveBrokerAdmin(
       disks: broker.logDirectories.condition(),
     }),
   );
-  serve(host, listTopicConfigsRpc, async ({ topic, metadataEnd }) => {
-    if (await waitForMetadataEnd(metadataEnd, METADATA_TIMEOUT_MS)) return topicConfigs(broker, topic);
+  async function atMetadataEnd<T>(end: number, read: () => Result<T>): Promise<Result<T>> {
+    if (await waitForMetadataEnd(end, METADATA_TIMEOUT_MS)) return read();
     return failure(
       'BROKER_NOT_AVAILABLE',
-      `The broker has not yet applied the metadata log up to offset ${metadataEnd}. Retry later.`,
+      `The broker has not yet applied the metadata log up to offset ${end}. Retry later.`,
     );
-  });
+  }
+  serve(host, listTopicConfigsRpc, ({ topic, metadataEnd }) =>
+    atMetadataEnd(metadataEnd, () => topicConfigs(broker, topic)),
+  );
+  serve(host, listConfigsRpc, ({ groupId, metadataEnd }) =>
+    atMetadataEnd(metadataEnd, () => success(brokerConfigs(broker, groupId))),
+  );
 }
 
 export function bounded<Request extends { readonly limit: number }>(request: Request): Request {

@@ -1,9 +1,10 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
-import { listReplicaLogsRpc, unregisterBrokerRpc } from '@milena/cluster-protocol';
+import { unregisterBrokerRpc } from '@milena/cluster-protocol';
 import type { BrokerRegistration, MetadataImage } from '@milena/metadata';
-import { failure, success, type Result } from '@milena/model';
+import { success, type Result } from '@milena/model';
 import {
   AdminBrokerState,
+  AdminBrokerStateSchema,
   AdminSecurityProtocol,
   BrokerService,
   ReadConsistency,
@@ -11,13 +12,24 @@ import {
 } from '@milena/proto';
 import { adminMethods, type AdminResponse, type AdminCall, type AdminMethod } from '../admin-method';
 import { brokerModeFields, setBrokerMode } from '../balancing/broker-modes';
+import { unknownBroker } from '../broker-calls';
+import { listBrokerConfigs, updateBrokerConfigs } from '../configs/broker-configs';
 import type { GatewayContext } from '../gateway-context';
-import { isNumberKey, pageOf, requestedPage, type PageFields } from '../paging';
-import { isPartitionKey, parsePartitionKey, partitionKey } from '../partition-key';
+import { enumField, listQuery, type ListFields, type QueryFields } from '../lists/list-query';
 import type { ReadFields } from '../read-metadata';
 import { brokerName, parseBrokerName } from '../resource-name';
+import { listLogDirectories } from './log-directories';
+import { listReplicaLogs } from './replica-logs';
 
 type BrokerMessage = MessageInitShape<typeof AdminBrokerSchema>;
+
+const FIELDS: ListFields<BrokerMessage> = {
+  broker_id: { type: 'number', of: ({ brokerId }) => brokerId },
+  state: enumField(AdminBrokerStateSchema, ({ state = 0 }) => state),
+  rack: { type: 'string', of: ({ rack }) => rack },
+  replica_count: { type: 'number', of: ({ replicaCount }) => replicaCount },
+  leader_count: { type: 'number', of: ({ leaderCount }) => leaderCount },
+};
 
 /**
  * The handlers of BrokerService. Registrations are read from the gateway's image; replica logs are queried from the
@@ -27,6 +39,9 @@ export function brokerService(context: GatewayContext): readonly AdminMethod[] {
   return adminMethods(BrokerService, {
     listBrokers: (request, call) => listBrokers(context, request, call),
     getBroker: (request, call) => getBroker(context, request, call),
+    listBrokerConfigs: (request, call) => listBrokerConfigs(context, request, call),
+    updateBrokerConfigs: (request, call) => updateBrokerConfigs(context, request, call),
+    listLogDirectories: (request, call) => listLogDirectories(context, request, call),
     listReplicaLogs: (request, call) => listReplicaLogs(context, request, call),
     unregisterBroker: (request, call) => unregisterBroker(context, request, call),
     decommissionBroker: (request, call) => setBrokerMode(context, 'DECOMMISSION', request, call),
@@ -38,18 +53,16 @@ export function brokerService(context: GatewayContext): readonly AdminMethod[] {
 
 async function listBrokers(
   context: GatewayContext,
-  request: PageFields & ReadFields,
+  request: QueryFields & ReadFields,
   call: AdminCall,
 ): Promise<Result<{ brokers: BrokerMessage[]; nextPageToken: string }>> {
-  const page = requestedPage(request, 'brokers', isNumberKey);
-  if (!page.ok) return page;
+  const query = listQuery(request, { listing: 'brokers', fields: FIELDS, key: ({ brokerId = 0 }) => [brokerId] });
+  if (!query.ok) return query;
   const metadata = await context.read(request, call);
   if (!metadata.ok) return metadata;
   const { image } = metadata.value;
-  const after = Number(page.value.after ?? -1);
-  const brokers = image.brokers().filter(({ id }) => id > after);
-  const { items, nextPageToken } = pageOf(brokers, page.value, ({ id }) => String(id));
-  return success({ brokers: items.map((broker) => brokerMessage(image, broker)), nextPageToken });
+  const { items, nextPageToken } = query.value.page(image.brokers().map((broker) => brokerMessage(image, broker)));
+  return success({ brokers: [...items], nextPageToken });
 }
 
 async function getBroker(
@@ -70,10 +83,6 @@ async function getBroker(
   return success({ broker: { name, brokerId: id.value, state: AdminBrokerState.UNREGISTERED, replicaCount, ...mode } });
 }
 
-function unknownBroker(id: number) {
-  return failure('BROKER_ID_NOT_REGISTERED', `broker ${id} is not registered`, { about: { broker: brokerName(id) } });
-}
-
 async function unregisterBroker(
   context: GatewayContext,
   { name, validateOnly }: { readonly name: string; readonly validateOnly: boolean },
@@ -89,40 +98,6 @@ async function unregisterBroker(
   const outcome = response.ok ? response.value.result : response;
   if (!outcome.ok) return { ok: false, error: { ...outcome.error, about: { broker: name } } };
   return success(response.ok ? { metadataOffset: BigInt(response.value.metadataOffset) } : {});
-}
-
-async function listReplicaLogs(
-  context: GatewayContext,
-  { parent, ...fields }: PageFields & { readonly parent: string },
-  call: AdminCall,
-) {
-  const id = parseBrokerName(parent, 'parent');
-  if (!id.ok) return id;
-  const page = requestedPage(fields, `${brokerName(id.value)}/logs`, isPartitionKey);
-  if (!page.ok) return page;
-  const metadata = context.metadata();
-  if (!metadata.ok) return metadata;
-  if (metadata.value.image.broker(id.value) === undefined) return unknownBroker(id.value);
-  const after = page.value.after === undefined ? {} : { after: parsePartitionKey(page.value.after) };
-  const response = await context.callBroker(
-    id.value,
-    listReplicaLogsRpc,
-    { ...after, limit: page.value.size + 1 },
-    call,
-  );
-  if (!response.ok) return response;
-  const { items, nextPageToken } = pageOf(response.value.logs, page.value, ({ topicPartition }) =>
-    partitionKey(topicPartition),
-  );
-  const replicaLogs = items.map(({ topicPartition, isLeader, ...log }) => ({
-    ...topicPartition,
-    logStartOffset: BigInt(log.logStartOffset),
-    logEndOffset: BigInt(log.logEndOffset),
-    highWatermark: BigInt(log.highWatermark),
-    sizeBytes: BigInt(log.sizeInBytes),
-    isLeader,
-  }));
-  return success({ replicaLogs, nextPageToken });
 }
 
 function brokerMessage(image: MetadataImage, broker: BrokerRegistration): BrokerMessage {

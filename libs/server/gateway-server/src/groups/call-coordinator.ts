@@ -54,7 +54,7 @@ export async function callCoordinator<Request, Response>(
 }
 
 /** Returns the coordinator of a group: the leader of the group's `__consumer_offsets` partition. */
-function coordinatorOf(image: MetadataImage, groupId: string): Result<number> {
+export function coordinatorOf(image: MetadataImage, groupId: string): Result<number> {
   const topic = image.topicByName(OFFSETS_TOPIC);
   if (topic === undefined) return failure('GROUP_ID_NOT_FOUND', `group '${groupId}' does not exist`);
   const partition = groupPartition(groupId, topic.partitionCount);

@@ -6,7 +6,7 @@ import type { GroupMemberSchema } from '@milena/proto';
 import type { Access } from '@milena/security';
 
 /** The protocol types whose member metadata and assignments are in the consumer protocol format. */
-const CONSUMER_PROTOCOL_TYPES: readonly string[] = ['consumer', 'streams'];
+const CONSUMER_PROTOCOL_TYPES: readonly string[] = ['consumer', 'share', 'streams'];
 
 /**
  * Converts a group member to an admin API message. Omits subscriptions and assignments that are not in the consumer

@@ -1,14 +1,15 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
-import { listGroupOffsetsRpc, type BrokerGroupOffset, type ReplicaLogState } from '@milena/cluster-protocol';
-import { failure, NO_NODE, success, type Result, type TopicPartition } from '@milena/model';
+import { listGroupOffsetsRpc, type BrokerGroupOffset } from '@milena/cluster-protocol';
+import { failure, success, type Result, type TopicPartition } from '@milena/model';
 import type { GroupOffsetSchema, GroupService } from '@milena/proto';
 import type { AdminResponse, AdminCall } from '../admin-method';
 import { callCoordinator } from './call-coordinator';
 import type { GatewayContext } from '../gateway-context';
-import { pageOf, requestedPage, type PageFields } from '../paging';
-import { isPartitionKey, parsePartitionKey, partitionKey } from '../partition-key';
+import type { QueryFields } from '../lists/list-query';
+import { partitionQuery } from '../lists/partition-query';
+import { partitionKey } from '../partition-key';
 import { groupName, parseGroupName } from '../resource-name';
-import { leaderLogs } from '../topics/topic-partitions';
+import { lagOf, logEnds, type LogEnds } from './offset-lag';
 
 /** Maximum number of offsets that a broker returns in one response. */
 const OFFSETS_PER_REQUEST = 1_001;
@@ -19,31 +20,32 @@ const LAST_PARTITION = 2 ** 31 - 1;
 /** Lists a group's committed offsets, with their lag behind the partitions' high watermarks. */
 export async function listGroupOffsets(
   context: GatewayContext,
-  { parent, ...fields }: PageFields & { readonly parent: string },
+  { parent, ...fields }: QueryFields & { readonly parent: string },
   call: AdminCall,
 ): AdminResponse<typeof GroupService, 'listGroupOffsets'> {
   const parsed = parseGroupName(parent, 'parent');
   if (!parsed.ok) return parsed;
   const groupId = parsed.value;
-  const page = requestedPage(fields, `${groupName(groupId)}/offsets`, isPartitionKey);
-  if (!page.ok) return page;
-  const after = page.value.after === undefined ? {} : { after: parsePartitionKey(page.value.after) };
-  const request = { groupId, ...after, limit: page.value.size + 1 };
-  const visible = await visibleOffsets(context, request, call);
+  const query = partitionQuery<BrokerGroupOffset & { readonly lag?: number | undefined }>(
+    fields,
+    `${groupName(groupId)}/offsets`,
+    {
+      lag: { type: 'number', of: ({ lag }) => lag },
+    },
+  );
+  if (!query.ok) return query;
+  const visible = await visibleOffsets(context, { groupId, ...query.value.needed }, call);
   if (!visible.ok) return visible;
   const metadata = context.metadata();
   if (!metadata.ok) return metadata;
   const { image } = metadata.value;
-  const { items, nextPageToken } = pageOf(visible.value, page.value, ({ topicPartition }) =>
-    partitionKey(topicPartition),
+  const endsOfAll = query.value.uses('lag') ? await logEnds(context, image, visible.value, call) : undefined;
+  const { items, nextPageToken } = query.value.page(
+    endsOfAll === undefined ? visible.value : visible.value.map((item) => ({ ...item, lag: lagOf(item, endsOfAll) })),
   );
-  const led = items.map(({ topicPartition }) => {
-    const state = image.topicByName(topicPartition.topic)?.partition(topicPartition.partition);
-    return { topicPartition, leaderId: state?.leader ?? NO_NODE };
-  });
-  const { logs, unreachable } = await leaderLogs(context, led, call);
-  const offsets = items.map((item) => offsetMessage(item, logs.get(partitionKey(item.topicPartition))));
-  return success({ offsets, nextPageToken, unreachable });
+  const ends = endsOfAll ?? (await logEnds(context, image, items, call));
+  const offsets = items.map((item) => offsetMessage(item, ends));
+  return success({ offsets, nextPageToken, unreachable: [...ends.unreachable] });
 }
 
 /**
@@ -59,7 +61,7 @@ async function visibleOffsets(
   const isVisible = ({ topicPartition }: BrokerGroupOffset) =>
     call.access.may('DESCRIBE', 'TOPIC', topicPartition.topic);
   const visible: BrokerGroupOffset[] = [];
-  let request = first;
+  let request = { ...first, limit: Math.min(first.limit, OFFSETS_PER_REQUEST) };
   for (let count = 0; count < REQUESTS_MAX; count += 1) {
     const response = await callCoordinator(context, groupId, listGroupOffsetsRpc, request, call);
     if (!response.ok) return response;
@@ -70,25 +72,27 @@ async function visibleOffsets(
     const after = isVisible(last) ? last.topicPartition : { ...last.topicPartition, partition: LAST_PARTITION };
     request = { groupId, after, limit: OFFSETS_PER_REQUEST };
   }
+  if (first.limit === Infinity)
+    return failure(
+      'POLICY_VIOLATION',
+      `${groupName(groupId)} has too many offsets for filter and order_by; list them without`,
+    );
   return failure(
     'TOPIC_AUTHORIZATION_FAILED',
     `${groupName(groupId)} has too many offsets of topics that ${call.principal} may not describe`,
   );
 }
 
-function offsetMessage(
-  { topicPartition, offset, leaderEpoch, metadata }: BrokerGroupOffset,
-  log: ReplicaLogState | undefined,
-): MessageInitShape<typeof GroupOffsetSchema> {
+function offsetMessage(item: BrokerGroupOffset, ends: LogEnds): MessageInitShape<typeof GroupOffsetSchema> {
+  const { topicPartition, offset, leaderEpoch, metadata } = item;
+  const highWatermark = ends.highWatermarks.get(partitionKey(topicPartition));
+  const lag = lagOf(item, ends);
   return {
     ...topicPartition,
     committedOffset: BigInt(offset),
     ...(leaderEpoch < 0 ? {} : { leaderEpoch }),
     metadata,
-    ...(log === undefined ? {} : ends(log.highWatermark, Number(offset))),
+    ...(highWatermark === undefined ? {} : { highWatermark: BigInt(highWatermark) }),
+    ...(lag === undefined ? {} : { lag: BigInt(lag) }),
   };
-}
-
-function ends(highWatermark: number, committed: number): { highWatermark: bigint; lag: bigint } {
-  return { highWatermark: BigInt(highWatermark), lag: BigInt(Math.max(0, highWatermark - committed)) };
 }

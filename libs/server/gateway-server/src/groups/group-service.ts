@@ -4,6 +4,7 @@ import { GroupService } from '@milena/proto';
 import { adminMethods, type AdminCall, type AdminMethod } from '../admin-method';
 import { callCoordinator } from './call-coordinator';
 import { checkEmpty } from './check-empty';
+import { listGroupConfigs, updateGroupConfigs } from '../configs/group-configs';
 import type { GatewayContext } from '../gateway-context';
 import { groupMemberMessage } from './group-member-message';
 import { listGroupOffsets } from './group-offsets';
@@ -21,6 +22,8 @@ export function groupService(context: GatewayContext): readonly AdminMethod[] {
     listGroupOffsets: (request, call) => listGroupOffsets(context, request, call),
     resetGroupOffsets: (request, call) => resetGroupOffsets(context, request, call),
     deleteGroupOffsets: (request, call) => deleteGroupOffsets(context, request, call),
+    listGroupConfigs: (request, call) => listGroupConfigs(context, request, call),
+    updateGroupConfigs: (request, call) => updateGroupConfigs(context, request, call),
   });
 }
 
@@ -30,10 +33,11 @@ async function getGroup(context: GatewayContext, name: string, call: AdminCall) 
   const reply = await callCoordinator(context, groupId.value, describeGroupRpc, { groupId: groupId.value }, call);
   if (!reply.ok) return reply;
   const { coordinatorId, response } = reply.value;
-  const { state, protocolType, protocolName, members } = response;
+  const { state, type = '', protocolType, protocolName, members } = response;
   const group = {
     name: groupName(groupId.value),
     groupId: groupId.value,
+    type,
     state: groupStateMessage(state),
     protocolType,
     protocolName,

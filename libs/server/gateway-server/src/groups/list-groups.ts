@@ -1,51 +1,89 @@
-import type { MessageInitShape } from '@bufbuild/protobuf';
-import { listGroupsRpc, type BrokerListedGroup } from '@milena/cluster-protocol';
+import { listGroupsRpc, type BrokerListGroupsRequest } from '@milena/cluster-protocol';
 import { OFFSETS_TOPIC, type MetadataImage } from '@milena/metadata';
-import { NO_NODE, success, type Result } from '@milena/model';
-import type { GroupSchema, GroupState } from '@milena/proto';
-import type { AdminCall } from '../admin-method';
+import { NO_NODE, success } from '@milena/model';
+import { GroupStateSchema, type GroupService } from '@milena/proto';
+import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
-import { groupStateMessage, groupStateName } from './group-state';
-import { invalidField } from '../invalid-field';
-import { pageOf, requestedPage, type PageFields } from '../paging';
+import { invalidEnum } from '../invalid-field';
+import { enumField, listQuery, type ListFields } from '../lists/list-query';
 import { brokerName, groupName, partitionName } from '../resource-name';
+import { withLag, type GroupListing, type ListedGroup } from './group-lag';
+import { groupStateMessage, groupStateName } from './group-state';
 
-type GroupMessage = MessageInitShape<typeof GroupSchema>;
+/** Maximum number of groups that a broker returns in one response. */
+const GROUPS_PER_REQUEST = 1_001;
 
-/** One page of groups, with the brokers and partitions whose groups could not be listed. */
-export interface ListedGroups {
-  readonly groups: GroupMessage[];
-  readonly nextPageToken: string;
-  readonly unreachable: string[];
-}
+const FIELDS: ListFields<ListedGroup> = {
+  group_id: { type: 'string', of: ({ groupId }) => groupId },
+  type: { type: 'enum', values: ['classic', 'consumer', 'share', 'streams'], of: ({ type }) => type },
+  state: enumField(GroupStateSchema, ({ state }) => groupStateMessage(state)),
+  protocol_type: { type: 'string', of: ({ protocolType }) => protocolType },
+  coordinator: { type: 'string', of: ({ coordinatorId }) => brokerName(coordinatorId) },
+  lag: { type: 'number', of: ({ lag }) => lag },
+};
 
-/** Lists groups, sorted by id. Queries all coordinators in parallel for their first groups after the previous page. */
+/** Lists the groups of all coordinators. The lag is queried for all groups only if it selects the page. */
 export async function listGroups(
   context: GatewayContext,
-  { states, ...fields }: PageFields & { readonly states: readonly GroupState[] },
+  request: AdminRequest<typeof GroupService, 'listGroups'>,
   call: AdminCall,
-): Promise<Result<ListedGroups>> {
-  const names = states.map(groupStateName);
+): AdminResponse<typeof GroupService, 'listGroups'> {
+  const names = request.states.map(groupStateName);
   const unknown = names.indexOf(undefined);
-  if (unknown >= 0) return invalidField(`states[${unknown}]`, 'must be a known group state');
-  const wanted = names.filter((name) => name !== undefined).sort();
-  const page = requestedPage(fields, `groups?states=${wanted.join(',')}`);
-  if (!page.ok) return page;
+  if (unknown >= 0) return invalidEnum(`states[${unknown}]`, GroupStateSchema);
+  const states = names.filter((name) => name !== undefined).sort();
+  // Brokers sort group ids by their UTF-8 bytes. A latin1 string of those bytes has the same order.
+  const key = ({ groupId }: ListedGroup) => [Buffer.from(groupId).toString('latin1')];
+  const query = listQuery(request, { listing: `groups?states=${states.join(',')}`, fields: FIELDS, key });
+  if (!query.ok) return query;
   const metadata = context.metadata();
   if (!metadata.ok) return metadata;
-  const { coordinators, leaderless } = coordinatorsOf(metadata.value.image);
-  const request = { after: page.value.after ?? '', limit: page.value.size + 1, states: wanted };
-  const responses = await Promise.all(
-    coordinators.map(async (id) => ({ id, response: await context.callBroker(id, listGroupsRpc, request, call) })),
+  const { image } = metadata.value;
+  const { range } = query.value;
+  const after = Buffer.from(String(range?.after?.[0] ?? ''), 'latin1').toString();
+  const listed = await groupsOfCoordinators(context, image, { after, limit: range?.limit ?? Infinity, states }, call);
+  const selectsByLag = query.value.uses('lag');
+  const all = selectsByLag ? await withLag(context, image, listed, call) : success(listed);
+  if (!all.ok) return all;
+  const { items, nextPageToken } = query.value.page(all.value.groups);
+  const selected = { ...all.value, groups: items };
+  const page = request.includeLag && !selectsByLag ? await withLag(context, image, selected, call) : success(selected);
+  if (!page.ok) return page;
+  return success({
+    groups: page.value.groups.map(groupMessage),
+    nextPageToken,
+    unreachable: [...page.value.unreachable],
+  });
+}
+
+/** Queries all coordinators in parallel for up to `limit` groups each. */
+async function groupsOfCoordinators(
+  context: GatewayContext,
+  image: MetadataImage,
+  request: BrokerListGroupsRequest,
+  call: AdminCall,
+): Promise<GroupListing> {
+  const { coordinators, leaderless } = coordinatorsOf(image);
+  const limit = Math.min(request.limit, GROUPS_PER_REQUEST);
+  const listings = await Promise.all(
+    coordinators.map(async (coordinatorId) => {
+      const groups: ListedGroup[] = [];
+      let isComplete = true;
+      while (groups.length < request.limit) {
+        const after = groups.at(-1)?.groupId ?? request.after;
+        const response = await context.callBroker(coordinatorId, listGroupsRpc, { ...request, after, limit }, call);
+        isComplete &&= response.ok && response.value.error === 'NONE';
+        const found = response.ok ? response.value.groups : [];
+        groups.push(...found.map((group) => ({ ...group, coordinatorId })));
+        if (found.length < limit) break;
+      }
+      return { groups, unreachable: isComplete ? [] : [brokerName(coordinatorId)] };
+    }),
   );
-  const incomplete = responses.filter(({ response }) => !response.ok || response.value.error !== 'NONE');
-  const found = responses.flatMap(({ id, response }) =>
-    response.ok ? response.value.groups.map((group) => ({ ...group, coordinatorId: id })) : [],
-  );
-  found.sort((left, right) => Buffer.compare(Buffer.from(left.groupId), Buffer.from(right.groupId)));
-  const { items, nextPageToken } = pageOf(found, page.value, ({ groupId }) => groupId);
-  const unreachable = [...incomplete.map(({ id }) => brokerName(id)), ...leaderless];
-  return success({ groups: items.map(groupMessage), nextPageToken, unreachable });
+  return {
+    groups: listings.flatMap(({ groups }) => groups),
+    unreachable: [...listings.flatMap(({ unreachable }) => unreachable), ...leaderless],
+  };
 }
 
 /** Returns the brokers that lead `__consumer_offsets` partitions, and the partitions that have no leader. */
@@ -61,17 +99,14 @@ function coordinatorsOf(image: MetadataImage): { coordinators: readonly number[]
   return { coordinators: [...leaders].sort((left, right) => left - right), leaderless };
 }
 
-function groupMessage({
-  groupId,
-  protocolType,
-  state,
-  coordinatorId,
-}: BrokerListedGroup & { readonly coordinatorId: number }): GroupMessage {
+function groupMessage({ groupId, type = '', protocolType, state, coordinatorId, lag }: ListedGroup) {
   return {
     name: groupName(groupId),
     groupId,
+    type,
     state: groupStateMessage(state),
     protocolType,
     coordinator: brokerName(coordinatorId),
+    ...(lag === undefined ? {} : { lag: BigInt(lag) }),
   };
 }

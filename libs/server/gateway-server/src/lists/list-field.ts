@@ -1,3 +1,5 @@
+import type { DescEnum } from '@bufbuild/protobuf';
+
 /** A field of the items of a list that `filter` and `order_by` may name. `of` returns undefined for an unknown value. */
 export type ListField<Item> =
   | { readonly type: 'string'; readonly of: (item: Item) => string | undefined }
@@ -13,6 +15,12 @@ export type ListFields<Item> = Readonly<Record<string, ListField<Item>>>;
 
 /** The value of a field that is not repeated. */
 export type Scalar = string | number | boolean;
+
+/** Creates the field for a protobuf enum. A filter names its values as a response does. */
+export function enumField<Item>({ values, value }: DescEnum, of: (item: Item) => number): ListField<Item> {
+  const names = values.filter(({ number }) => number !== 0).map(({ name }) => name);
+  return { type: 'enum', values: names, of: (item) => value[of(item)]?.name };
+}
 
 /** Finds a field by its name in the `.proto` file (`size_bytes`) or in JSON (`sizeBytes`). */
 export function findField<Item>(

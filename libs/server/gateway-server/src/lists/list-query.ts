@@ -4,7 +4,7 @@ import { parseFilter } from './filter';
 import { compareScalars, type ListFields, type Scalar } from './list-field';
 import { parseOrderBy } from './order-by';
 
-export type { ListFields } from './list-field';
+export { enumField, type ListFields } from './list-field';
 
 /** The fields of a list request that select and sort its items. */
 export interface QueryFields extends PageFields {
@@ -18,12 +18,19 @@ export interface ListQueryOptions<Item> {
   readonly fields: ListFields<Item>;
   /** Returns the values that identify an item. They are the default order, and they break ties of `order_by`. */
   readonly key: (item: Item) => readonly Scalar[];
+  /** Validates the key in a page token, which can be forged. Needed only if the handler reads `range`. */
+  readonly isKey?: (key: Position) => boolean;
 }
 
 /** A validated list request. */
 export interface ListQuery<Item> {
   /** Whether `filter` or `order_by` names the field. If not, an expensive field is needed only for the page's items. */
   uses(name: string): boolean;
+  /**
+   * Set if the request has neither `filter` nor `order_by`. The page then needs only the first `limit` items whose key
+   * follows `after`, so a list that comes from brokers need not be read in full.
+   */
+  readonly range: { readonly after: Position | undefined; readonly limit: number } | undefined;
   /** Filters and sorts all items of the list, which may be in any order, and returns the requested page. */
   page(items: Iterable<Item>): { readonly items: readonly Item[]; readonly nextPageToken: string };
 }
@@ -38,14 +45,18 @@ type Position = readonly (Scalar | null)[];
  */
 export function listQuery<Item>(
   request: QueryFields,
-  { listing, fields, key }: ListQueryOptions<Item>,
+  { listing, fields, key, isKey = () => true }: ListQueryOptions<Item>,
 ): Result<ListQuery<Item>> {
   const filter = parseFilter(request.filter, fields);
   if (!filter.ok) return filter;
   const orderBy = parseOrderBy(request.orderBy, fields);
   if (!orderBy.ok) return orderBy;
   const order = orderBy.value;
-  const page = requestedPage(request, JSON.stringify([listing, request.filter, request.orderBy]), isPosition);
+  const page = requestedPage(
+    request,
+    JSON.stringify([listing, request.filter, request.orderBy]),
+    (text) => isPosition(text) && isKey((JSON.parse(text) as Position).slice(order.length)),
+  );
   if (!page.ok) return page;
   const after = page.value.after === undefined ? undefined : (JSON.parse(page.value.after) as Position);
 
@@ -60,7 +71,9 @@ export function listQuery<Item>(
     return 0;
   }
 
+  const isPlain = order.length === 0 && filter.value.names.length === 0;
   return success({
+    range: isPlain ? { after, limit: page.value.size + 1 } : undefined,
     uses: (name) => filter.value.names.includes(name) || order.some((field) => field.name === name),
     page(all) {
       const sorted = [...all]

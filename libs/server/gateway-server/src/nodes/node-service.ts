@@ -5,7 +5,8 @@ import {
   type NodeDiagnostics,
   type NodeInfo,
 } from '@milena/cluster-protocol';
-import { parseLogLevel, success } from '@milena/model';
+import { failure, parseLogLevel, success } from '@milena/model';
+import type { MetadataImage } from '@milena/metadata';
 import { NodeService } from '@milena/proto';
 import { adminMethods, type AdminMethod } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
@@ -53,6 +54,17 @@ export function nodeService(context: GatewayContext): readonly AdminMethod[] {
       const logLevel = parseLogLevel(request.logLevel);
       if (logLevel === undefined)
         return invalidField('log_level', 'must be "debug", "info", "warn" or "error"', 'INVALID_CONFIG');
+      const metadata = context.metadata();
+      // Kafka requires CLUSTER_ACTION to change the loggers of a node that is reached only on its controller listener.
+      const denial =
+        metadata.ok && isOnlyController(metadata.value.image, id.value)
+          ? call.access.denial('CLUSTER_ACTION', 'CLUSTER')
+          : undefined;
+      if (denial !== undefined)
+        return failure(
+          denial,
+          `${call.principal} needs CLUSTER_ACTION on the cluster to change the log level of a controller`,
+        );
       if (request.validateOnly) {
         const node = await context.nodes.call(id.value, getNodeRpc, {}, call);
         return node.ok ? success({ previousLogLevel: node.value.logLevel }) : node;
@@ -66,6 +78,10 @@ export function nodeService(context: GatewayContext): readonly AdminMethod[] {
       return previous.ok ? success({ previousLogLevel: previous.value }) : previous;
     },
   });
+}
+
+function isOnlyController(image: MetadataImage, nodeId: number): boolean {
+  return image.broker(nodeId) === undefined && image.controllers().some(({ id }) => id === nodeId);
 }
 
 function nodeMessage({ startTimeMs, roles, ...node }: NodeInfo) {

@@ -58,10 +58,14 @@ const PERMISSIONS: ReadonlyMap<string, Permission> = new Map([
   ...all('ListMetadataRecords WatchMetadataRecords GetExplanation ListMetadataState', cluster('DESCRIBE')),
   ...all('GetZnode ListZnodes ListSessions ListWatches', cluster('DESCRIBE')),
   ...all('ReassignPartitions CancelReassignments ElectLeaders', cluster('ALTER')),
-  ...all('ListNodes GetNode', cluster('DESCRIBE')),
+  ...all('ListNodes GetNode ListLogDirectories', cluster('DESCRIBE')),
+  // The handler of SetLogLevel also requires CLUSTER_ACTION for a controller.
+  ...all('SetLogLevel UpdateBrokerConfigs', cluster('ALTER_CONFIGS')),
+  ...all('ListBrokerConfigs', cluster('DESCRIBE_CONFIGS')),
+  ...all('ListGroupConfigs', group('DESCRIBE_CONFIGS')),
+  ...all('UpdateGroupConfigs', group('ALTER_CONFIGS')),
   // Diagnostics name every topic, group and user. A caller with ALTER could grant itself the ACLs to see them anyway.
   ...all('GetNodeDiagnostics', both(cluster('ALTER'), cluster('DESCRIBE_CONFIGS'))),
-  ...all('SetLogLevel', cluster('ALTER_CONFIGS')),
   ...all('PlanBalance ListPlannedMoves GetBalance', cluster('DESCRIBE')),
   ...all('ExecuteBalance CancelBalance SetReplicationFactor', cluster('ALTER')),
   ...all('DecommissionBroker RecommissionBroker StartBrokerMaintenance EndBrokerMaintenance', cluster('ALTER')),

@@ -3,10 +3,16 @@ import { listTopicConfigsRpc, type BrokerTopicConfig } from '@milena/cluster-pro
 import { TOPIC_KEYS, topicKeyValidValues, type KeyTable } from '@milena/config-schema';
 import { isActiveBroker, type MetadataImage, type TopicImage } from '@milena/metadata';
 import { failure, success, ZERO_OFFSET, type Result } from '@milena/model';
-import { ReadConsistency, TopicConfigSource, type AdminTopicConfigSchema, type TopicService } from '@milena/proto';
+import {
+  ReadConsistency,
+  TopicConfigSource,
+  TopicConfigSourceSchema,
+  type AdminTopicConfigSchema,
+  type TopicService,
+} from '@milena/proto';
 import type { AdminResponse, AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
-import { pageOf, requestedPage, type PageFields } from '../paging';
+import { enumField, listQuery, type ListFields, type QueryFields } from '../lists/list-query';
 import type { ReadFields } from '../read-metadata';
 import { parseTopicConfigName, topicConfigName, topicName } from '../resource-name';
 import { aboutTopic, findTopic } from './topic-message';
@@ -20,6 +26,12 @@ const SOURCE_TOPIC = 1;
 const SOURCE_DEFAULT = 5;
 
 const definitions: KeyTable = TOPIC_KEYS;
+
+const FIELDS: ListFields<BrokerTopicConfig> = {
+  key: { type: 'string', of: ({ key }) => key },
+  value: { type: 'string', of: ({ value }) => value },
+  source: enumField(TopicConfigSourceSchema, ({ source }) => sourceMessage(source)),
+};
 
 /** Describes one config key of a topic. */
 export async function getTopicConfig(
@@ -39,16 +51,14 @@ export async function getTopicConfig(
 
 export async function listTopicConfigs(
   context: GatewayContext,
-  { parent, ...fields }: PageFields & ReadFields & { readonly parent: string },
+  { parent, ...fields }: QueryFields & ReadFields & { readonly parent: string },
   call: AdminCall,
 ): AdminResponse<typeof TopicService, 'listTopicConfigs'> {
-  const page = requestedPage(fields, `${parent}/configs`);
-  if (!page.ok) return page;
+  const query = listQuery(fields, { listing: `${parent}/configs`, fields: FIELDS, key: ({ key }) => [key] });
+  if (!query.ok) return query;
   const configs = await topicConfigs(context, { name: parent, field: 'parent', ...fields }, call);
   if (!configs.ok) return configs;
-  const { after = '' } = page.value;
-  const behind = configs.value.filter(({ key }) => key > after);
-  const { items, nextPageToken } = pageOf(behind, page.value, ({ key }) => key);
+  const { items, nextPageToken } = query.value.page(configs.value);
   const topic = parent.slice(topicName('').length);
   return success({ configs: items.map((config) => configMessage(topic, config)), nextPageToken });
 }

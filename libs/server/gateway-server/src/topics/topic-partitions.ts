@@ -1,17 +1,24 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
 import { describeReplicaLogsRpc, type ReplicaLogState } from '@milena/cluster-protocol';
-import type { PartitionState, TopicImage } from '@milena/metadata';
+import type { PartitionState } from '@milena/metadata';
 import { NO_NODE, success, type TopicPartition } from '@milena/model';
 import type { PartitionSchema, TopicService } from '@milena/proto';
 import type { AdminResponse, AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
-import { isNumberKey, pageOf, requestedPage, type PageFields } from '../paging';
+import { listQuery, type ListFields, type QueryFields } from '../lists/list-query';
 import { partitionKey } from '../partition-key';
 import type { ReadFields } from '../read-metadata';
 import { brokerName, partitionName } from '../resource-name';
 import { findTopic } from './topic-message';
 
-export interface ListPartitionsFields extends PageFields, ReadFields {
+const FIELDS: ListFields<{ readonly index: number; readonly state: PartitionState }> = {
+  index: { type: 'number', of: ({ index }) => index },
+  leader_id: { type: 'number', of: ({ state }) => (state.leader === NO_NODE ? undefined : state.leader) },
+  replica_ids: { type: 'strings', of: ({ state }) => state.replicas.map(String) },
+  isr_ids: { type: 'strings', of: ({ state }) => state.isr.map(String) },
+};
+
+export interface ListPartitionsFields extends QueryFields, ReadFields {
   readonly parent: string;
   readonly includeLogs: boolean;
 }
@@ -26,11 +33,11 @@ export async function listPartitions(
   if (!metadata.ok) return metadata;
   const topic = findTopic(metadata.value.image, parent, 'parent');
   if (!topic.ok) return topic;
-  const page = requestedPage(fields, `${parent}/partitions`, isNumberKey);
-  if (!page.ok) return page;
-  const { after } = page.value;
-  const behind = statesFrom(topic.value, after === undefined ? 0 : Number(after) + 1);
-  const { items, nextPageToken } = pageOf(behind, page.value, ({ index }) => String(index));
+  const query = listQuery(fields, { listing: `${parent}/partitions`, fields: FIELDS, key: ({ index }) => [index] });
+  if (!query.ok) return query;
+  const { items, nextPageToken } = query.value.page(
+    [...topic.value.partitions()].map((state, index) => ({ index, state })),
+  );
   const requested = items.map(({ index, state }) => ({
     topicPartition: { topic: topic.value.name, partition: index },
     leaderId: state.leader,
@@ -41,13 +48,6 @@ export async function listPartitions(
     return partitionMessage(topicPartition, state, logs.get(partitionKey(topicPartition)));
   });
   return success({ partitions, nextPageToken, unreachable });
-}
-
-function* statesFrom(topic: TopicImage, first: number): Iterable<{ index: number; state: PartitionState }> {
-  for (let index = first; index < topic.partitionCount; index++) {
-    const state = topic.partition(index);
-    if (state !== undefined) yield { index, state };
-  }
 }
 
 export interface PartitionWithLeader {

@@ -9,6 +9,9 @@ export const CONFIG_RESOURCE_NUMBERS: Readonly<Record<ConfigResourceType, number
   GROUP: 32,
 };
 
+/** Kafka's id of the BROKER_LOGGER resource, which is not stored in the metadata log. */
+export const BROKER_LOGGER = 8;
+
 const TYPES = new Map(
   Object.entries(CONFIG_RESOURCE_NUMBERS).map(([type, number]) => [number, type as ConfigResourceType]),
 );

@@ -13,8 +13,9 @@ import { topicNameError } from '@milena/controller';
 import { describeConfigs, type RequestOf, type ResponseInputOf } from '@milena/kafka-protocol';
 import { errorCode, failure, success, unreachable, type Result } from '@milena/model';
 import type { NodeContext } from '../broker-context';
-import type { NodeApiHandler } from '../api-handler';
-import { configurableType } from './config-resource-number';
+import type { NodeApiHandler, NodeRequestContext } from '../api-handler';
+import { describeLoggers } from './broker-loggers';
+import { BROKER_LOGGER, configurableType } from './config-resource-number';
 import { mapInSlices } from '../map-in-slices';
 
 type Request = RequestOf<typeof describeConfigs>;
@@ -38,9 +39,9 @@ const TYPE_NUMBERS: Readonly<Record<ValueType, number>> = {
 const UNKNOWN_TYPE = 0;
 
 /**
- * DescribeConfigs: the effective values and sources of the configs of topics, brokers, groups and client metrics
- * subscriptions. A broker describes only itself; the empty broker name means the cluster-wide defaults. Duplicate
- * resources are described once.
+ * DescribeConfigs: the effective values and sources of the configs of topics, brokers, broker loggers, groups and client
+ * metrics subscriptions. A broker describes only itself; the empty broker name means the cluster-wide defaults.
+ * Duplicate resources are described once.
  */
 export const describeConfigsApi: NodeApiHandler<typeof describeConfigs> = {
   api: describeConfigs,
@@ -50,15 +51,20 @@ export const describeConfigsApi: NodeApiHandler<typeof describeConfigs> = {
       resources.set(`${resource.resourceType} ${resource.resourceName}`, resource),
     );
     const results = await mapInSlices(context, resources.values(), (resource) =>
-      resourceResponse(resource, request, context.broker),
+      resourceResponse(resource, request, context),
     );
     return { throttleTimeMs: 0, results };
   },
 };
 
-function resourceResponse(resource: RequestedResource, request: Request, broker: NodeContext): ResourceResponse {
+function resourceResponse(
+  resource: RequestedResource,
+  request: Request,
+  context: NodeRequestContext,
+): ResourceResponse {
   const { resourceType, resourceName, configurationKeys } = resource;
-  const described = linesOf(resource, broker);
+  const described =
+    resourceType === BROKER_LOGGER ? describeLoggers(resourceName, context) : linesOf(resource, context.broker);
   if (!described.ok) {
     const { code, message } = described.error;
     return { resourceType, resourceName, errorCode: errorCode(code), errorMessage: message, configs: [] };

@@ -4,7 +4,7 @@ import type { AlterConfigsResponse } from '@milena/controller';
 import { configResourceKey, type ConfigResource } from '@milena/metadata';
 import { errorCode, failure, type Result } from '@milena/model';
 import type { NodeRequestContext } from '../api-handler';
-import { configurableType } from './config-resource-number';
+import { BROKER_LOGGER, configurableType } from './config-resource-number';
 
 /** Timeout of the controller request; AlterConfigs and IncrementalAlterConfigs have no timeout field. */
 const TIMEOUT_MS = 30_000;
@@ -17,6 +17,8 @@ export interface RequestedResource<Change> {
   readonly resourceName: string;
   /** Builds the change to send to the controller, or returns the error that prevents sending it. */
   change(resource: ConfigResource): Result<Change>;
+  /** Applies the change to this node if the resource is a BROKER_LOGGER. Absent if the API cannot change loggers. */
+  readonly alterLoggers?: () => Result<null>;
 }
 
 interface ChangeRequest<Change> {
@@ -45,14 +47,17 @@ export async function forwardConfigChanges<Change>(
     return requested.map((resource) => resourceResponse(resource, rejected));
   }
   const request = requested.map((resource) => {
+    if (resource.resourceType === BROKER_LOGGER && resource.alterLoggers !== undefined)
+      return { resource, local: resource.alterLoggers() };
     const addressed = addressedResource(resource, context);
     if (!addressed.ok) return { resource, change: addressed };
     const named = addressed.value;
     return { resource, key: configResourceKey(named), change: resource.change(named) };
   });
-  const resources = request.flatMap(({ change }) => (change.ok ? [change.value] : []));
+  const resources = request.flatMap(({ change }) => (change?.ok === true ? [change.value] : []));
   const outcomes = resources.length === 0 ? undefined : await sendToController(context, rpc, resources, validateOnly);
-  return request.map(({ resource, key = '', change }) => {
+  return request.map(({ resource, key = '', change, local }) => {
+    if (change === undefined) return resourceResponse(resource, local);
     if (!change.ok) return resourceResponse(resource, change);
     const missing = failure('UNKNOWN_SERVER_ERROR', 'the controller returned no result for this resource');
     const outcome = outcomes?.ok === false ? outcomes : (outcomes?.value.get(key) ?? missing);

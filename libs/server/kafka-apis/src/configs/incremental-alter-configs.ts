@@ -4,6 +4,7 @@ import { incrementalAlterConfigs, type RequestOf } from '@milena/kafka-protocol'
 import { errorCode, success } from '@milena/model';
 import type { NodeApiHandler } from '../api-handler';
 import { checkCordonedDirs } from './check-cordoned-dirs';
+import { alterLoggers } from './broker-loggers';
 import { forwardConfigChanges } from './forward-config-changes';
 
 type RequestedChange = RequestOf<typeof incrementalAlterConfigs>['resources'][number]['configs'][number];
@@ -12,8 +13,8 @@ type RequestedChange = RequestOf<typeof incrementalAlterConfigs>['resources'][nu
 const OPERATIONS: readonly ConfigOperation[] = ['SET', 'DELETE', 'APPEND', 'SUBTRACT'];
 
 /**
- * IncrementalAlterConfigs: changes individual keys. Forwarded to the active controller. As in Kafka, an unknown
- * operation fails the entire request, because the intent of the remaining changes is then unclear.
+ * IncrementalAlterConfigs: changes individual keys. Forwarded to the active controller, except for log levels. As in
+ * Kafka, an unknown operation fails the entire request, because the intent of the other changes is then unclear.
  */
 export const incrementalAlterConfigsApi: NodeApiHandler<typeof incrementalAlterConfigs> = {
   api: incrementalAlterConfigs,
@@ -27,6 +28,7 @@ export const incrementalAlterConfigsApi: NodeApiHandler<typeof incrementalAlterC
         const adding = changes.filter(({ operation }) => operation === 'SET' || operation === 'APPEND');
         return checkCordonedDirs(context, resource, adding) ?? success({ resource, changes });
       },
+      alterLoggers: () => alterLoggers(resourceName, { changes: configs.flatMap(configChange), validateOnly }, context),
     }));
     const responses =
       unknown === undefined

@@ -10,15 +10,19 @@ import type { DecommissionBrokerRequestSchema, DecommissionBrokerResponseSchema,
 import { file_milena_admin_v1_broker_mode } from "./broker_mode_pb";
 import type { FeatureRange } from "./cluster_pb";
 import { file_milena_admin_v1_cluster } from "./cluster_pb";
+import type { ListBrokerConfigsRequestSchema, ListBrokerConfigsResponseSchema, UpdateBrokerConfigsRequestSchema, UpdateBrokerConfigsResponseSchema } from "./config_pb";
+import { file_milena_admin_v1_config } from "./config_pb";
 import type { ReadConsistency } from "./consistency_pb";
 import { file_milena_admin_v1_consistency } from "./consistency_pb";
+import type { ListLogDirectoriesRequestSchema, ListLogDirectoriesResponseSchema } from "./log_directory_pb";
+import { file_milena_admin_v1_log_directory } from "./log_directory_pb";
 import type { Message } from "@bufbuild/protobuf";
 
 /**
  * Describes the file milena/admin/v1/broker.proto.
  */
 export const file_milena_admin_v1_broker: GenFile = /*@__PURE__*/
-  fileDesc("ChxtaWxlbmEvYWRtaW4vdjEvYnJva2VyLnByb3RvEg9taWxlbmEuYWRtaW4udjEidwoSTGlzdEJyb2tlcnNSZXF1ZXN0EhEKCXBhZ2Vfc2l6ZRgBIAEoBRISCgpwYWdlX3Rva2VuGAIgASgJEjoKEHJlYWRfY29uc2lzdGVuY3kYAyABKA4yIC5taWxlbmEuYWRtaW4udjEuUmVhZENvbnNpc3RlbmN5IlgKE0xpc3RCcm9rZXJzUmVzcG9uc2USKAoHYnJva2VycxgBIAMoCzIXLm1pbGVuYS5hZG1pbi52MS5Ccm9rZXISFwoPbmV4dF9wYWdlX3Rva2VuGAIgASgJIlwKEEdldEJyb2tlclJlcXVlc3QSDAoEbmFtZRgBIAEoCRI6ChByZWFkX2NvbnNpc3RlbmN5GAIgASgOMiAubWlsZW5hLmFkbWluLnYxLlJlYWRDb25zaXN0ZW5jeSI8ChFHZXRCcm9rZXJSZXNwb25zZRInCgZicm9rZXIYASABKAsyFy5taWxlbmEuYWRtaW4udjEuQnJva2VyIj4KF1VucmVnaXN0ZXJCcm9rZXJSZXF1ZXN0EgwKBG5hbWUYASABKAkSFQoNdmFsaWRhdGVfb25seRgCIAEoCCJMChhVbnJlZ2lzdGVyQnJva2VyUmVzcG9uc2USHAoPbWV0YWRhdGFfb2Zmc2V0GAEgASgDSACIAQFCEgoQX21ldGFkYXRhX29mZnNldCLCBgoGQnJva2VyEgwKBG5hbWUYASABKAkSEQoJYnJva2VyX2lkGAIgASgFEiwKBXN0YXRlGAMgASgOMh0ubWlsZW5hLmFkbWluLnYxLkJyb2tlci5TdGF0ZRIUCgxicm9rZXJfZXBvY2gYBCABKAMSFgoOaW5jYXJuYXRpb25faWQYBSABKAkSDAoEcmFjaxgGIAEoCRIyCglsaXN0ZW5lcnMYByADKAsyHy5taWxlbmEuYWRtaW4udjEuQnJva2VyTGlzdGVuZXISFQoNcmVwbGljYV9jb3VudBgIIAEoBRIUCgxsZWFkZXJfY291bnQYCSABKAUSSgoSc3VwcG9ydGVkX2ZlYXR1cmVzGAogAygLMi4ubWlsZW5hLmFkbWluLnYxLkJyb2tlci5TdXBwb3J0ZWRGZWF0dXJlc0VudHJ5EioKBG1vZGUYCyABKA4yHC5taWxlbmEuYWRtaW4udjEuQnJva2VyLk1vZGUSEAoIY29yZG9uZWQYDCABKAgSOwoMZGVjb21taXNzaW9uGA0gASgLMiUubWlsZW5hLmFkbWluLnYxLkRlY29tbWlzc2lvblByb2dyZXNzEjkKC21haW50ZW5hbmNlGA4gASgLMiQubWlsZW5hLmFkbWluLnYxLk1haW50ZW5hbmNlUHJvZ3Jlc3MaVwoWU3VwcG9ydGVkRmVhdHVyZXNFbnRyeRILCgNrZXkYASABKAkSLAoFdmFsdWUYAiABKAsyHS5taWxlbmEuYWRtaW4udjEuRmVhdHVyZVJhbmdlOgI4ASJ5CgVTdGF0ZRIVChFTVEFURV9VTlNQRUNJRklFRBAAEhAKDFNUQVRFX0FDVElWRRABEhAKDFNUQVRFX0ZFTkNFRBACEh0KGVNUQVRFX0NPTlRST0xMRURfU0hVVERPV04QAxIWChJTVEFURV9VTlJFR0lTVEVSRUQQBCJ2CgRNb2RlEhQKEE1PREVfVU5TUEVDSUZJRUQQABIPCgtNT0RFX05PUk1BTBABEhQKEE1PREVfTUFJTlRFTkFOQ0UQAhIYChRNT0RFX0RFQ09NTUlTU0lPTklORxADEhcKE01PREVfREVDT01NSVNTSU9ORUQQBCLBAgoOQnJva2VyTGlzdGVuZXISDAoEbmFtZRgBIAEoCRIMCgRob3N0GAIgASgJEgwKBHBvcnQYAyABKAUSSwoRc2VjdXJpdHlfcHJvdG9jb2wYBCABKA4yMC5taWxlbmEuYWRtaW4udjEuQnJva2VyTGlzdGVuZXIuU2VjdXJpdHlQcm90b2NvbCK3AQoQU2VjdXJpdHlQcm90b2NvbBIhCh1TRUNVUklUWV9QUk9UT0NPTF9VTlNQRUNJRklFRBAAEh8KG1NFQ1VSSVRZX1BST1RPQ09MX1BMQUlOVEVYVBABEhkKFVNFQ1VSSVRZX1BST1RPQ09MX1NTTBACEiQKIFNFQ1VSSVRZX1BST1RPQ09MX1NBU0xfUExBSU5URVhUEAMSHgoaU0VDVVJJVFlfUFJPVE9DT0xfU0FTTF9TU0wQBCJPChZMaXN0UmVwbGljYUxvZ3NSZXF1ZXN0Eg4KBnBhcmVudBgBIAEoCRIRCglwYWdlX3NpemUYAiABKAUSEgoKcGFnZV90b2tlbhgDIAEoCSJlChdMaXN0UmVwbGljYUxvZ3NSZXNwb25zZRIxCgxyZXBsaWNhX2xvZ3MYASADKAsyGy5taWxlbmEuYWRtaW4udjEuUmVwbGljYUxvZxIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAkinwEKClJlcGxpY2FMb2cSDQoFdG9waWMYASABKAkSEQoJcGFydGl0aW9uGAIgASgFEhgKEGxvZ19zdGFydF9vZmZzZXQYAyABKAMSFgoObG9nX2VuZF9vZmZzZXQYBCABKAMSFgoOaGlnaF93YXRlcm1hcmsYBSABKAMSEgoKc2l6ZV9ieXRlcxgGIAEoAxIRCglpc19sZWFkZXIYByABKAgy6QYKDUJyb2tlclNlcnZpY2USXQoLTGlzdEJyb2tlcnMSIy5taWxlbmEuYWRtaW4udjEuTGlzdEJyb2tlcnNSZXF1ZXN0GiQubWlsZW5hLmFkbWluLnYxLkxpc3RCcm9rZXJzUmVzcG9uc2UiA5ACARJXCglHZXRCcm9rZXISIS5taWxlbmEuYWRtaW4udjEuR2V0QnJva2VyUmVxdWVzdBoiLm1pbGVuYS5hZG1pbi52MS5HZXRCcm9rZXJSZXNwb25zZSIDkAIBEmkKD0xpc3RSZXBsaWNhTG9ncxInLm1pbGVuYS5hZG1pbi52MS5MaXN0UmVwbGljYUxvZ3NSZXF1ZXN0GigubWlsZW5hLmFkbWluLnYxLkxpc3RSZXBsaWNhTG9nc1Jlc3BvbnNlIgOQAgESZwoQVW5yZWdpc3RlckJyb2tlchIoLm1pbGVuYS5hZG1pbi52MS5VbnJlZ2lzdGVyQnJva2VyUmVxdWVzdBopLm1pbGVuYS5hZG1pbi52MS5VbnJlZ2lzdGVyQnJva2VyUmVzcG9uc2USbQoSRGVjb21taXNzaW9uQnJva2VyEioubWlsZW5hLmFkbWluLnYxLkRlY29tbWlzc2lvbkJyb2tlclJlcXVlc3QaKy5taWxlbmEuYWRtaW4udjEuRGVjb21taXNzaW9uQnJva2VyUmVzcG9uc2USbQoSUmVjb21taXNzaW9uQnJva2VyEioubWlsZW5hLmFkbWluLnYxLlJlY29tbWlzc2lvbkJyb2tlclJlcXVlc3QaKy5taWxlbmEuYWRtaW4udjEuUmVjb21taXNzaW9uQnJva2VyUmVzcG9uc2USeQoWU3RhcnRCcm9rZXJNYWludGVuYW5jZRIuLm1pbGVuYS5hZG1pbi52MS5TdGFydEJyb2tlck1haW50ZW5hbmNlUmVxdWVzdBovLm1pbGVuYS5hZG1pbi52MS5TdGFydEJyb2tlck1haW50ZW5hbmNlUmVzcG9uc2UScwoURW5kQnJva2VyTWFpbnRlbmFuY2USLC5taWxlbmEuYWRtaW4udjEuRW5kQnJva2VyTWFpbnRlbmFuY2VSZXF1ZXN0Gi0ubWlsZW5hLmFkbWluLnYxLkVuZEJyb2tlck1haW50ZW5hbmNlUmVzcG9uc2ViBnByb3RvMw", [file_milena_admin_v1_broker_mode, file_milena_admin_v1_cluster, file_milena_admin_v1_consistency]);
+  fileDesc("ChxtaWxlbmEvYWRtaW4vdjEvYnJva2VyLnByb3RvEg9taWxlbmEuYWRtaW4udjEimQEKEkxpc3RCcm9rZXJzUmVxdWVzdBIRCglwYWdlX3NpemUYASABKAUSEgoKcGFnZV90b2tlbhgCIAEoCRI6ChByZWFkX2NvbnNpc3RlbmN5GAMgASgOMiAubWlsZW5hLmFkbWluLnYxLlJlYWRDb25zaXN0ZW5jeRIOCgZmaWx0ZXIYBCABKAkSEAoIb3JkZXJfYnkYBSABKAkiWAoTTGlzdEJyb2tlcnNSZXNwb25zZRIoCgdicm9rZXJzGAEgAygLMhcubWlsZW5hLmFkbWluLnYxLkJyb2tlchIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAkiXAoQR2V0QnJva2VyUmVxdWVzdBIMCgRuYW1lGAEgASgJEjoKEHJlYWRfY29uc2lzdGVuY3kYAiABKA4yIC5taWxlbmEuYWRtaW4udjEuUmVhZENvbnNpc3RlbmN5IjwKEUdldEJyb2tlclJlc3BvbnNlEicKBmJyb2tlchgBIAEoCzIXLm1pbGVuYS5hZG1pbi52MS5Ccm9rZXIiPgoXVW5yZWdpc3RlckJyb2tlclJlcXVlc3QSDAoEbmFtZRgBIAEoCRIVCg12YWxpZGF0ZV9vbmx5GAIgASgIIkwKGFVucmVnaXN0ZXJCcm9rZXJSZXNwb25zZRIcCg9tZXRhZGF0YV9vZmZzZXQYASABKANIAIgBAUISChBfbWV0YWRhdGFfb2Zmc2V0IsIGCgZCcm9rZXISDAoEbmFtZRgBIAEoCRIRCglicm9rZXJfaWQYAiABKAUSLAoFc3RhdGUYAyABKA4yHS5taWxlbmEuYWRtaW4udjEuQnJva2VyLlN0YXRlEhQKDGJyb2tlcl9lcG9jaBgEIAEoAxIWCg5pbmNhcm5hdGlvbl9pZBgFIAEoCRIMCgRyYWNrGAYgASgJEjIKCWxpc3RlbmVycxgHIAMoCzIfLm1pbGVuYS5hZG1pbi52MS5Ccm9rZXJMaXN0ZW5lchIVCg1yZXBsaWNhX2NvdW50GAggASgFEhQKDGxlYWRlcl9jb3VudBgJIAEoBRJKChJzdXBwb3J0ZWRfZmVhdHVyZXMYCiADKAsyLi5taWxlbmEuYWRtaW4udjEuQnJva2VyLlN1cHBvcnRlZEZlYXR1cmVzRW50cnkSKgoEbW9kZRgLIAEoDjIcLm1pbGVuYS5hZG1pbi52MS5Ccm9rZXIuTW9kZRIQCghjb3Jkb25lZBgMIAEoCBI7CgxkZWNvbW1pc3Npb24YDSABKAsyJS5taWxlbmEuYWRtaW4udjEuRGVjb21taXNzaW9uUHJvZ3Jlc3MSOQoLbWFpbnRlbmFuY2UYDiABKAsyJC5taWxlbmEuYWRtaW4udjEuTWFpbnRlbmFuY2VQcm9ncmVzcxpXChZTdXBwb3J0ZWRGZWF0dXJlc0VudHJ5EgsKA2tleRgBIAEoCRIsCgV2YWx1ZRgCIAEoCzIdLm1pbGVuYS5hZG1pbi52MS5GZWF0dXJlUmFuZ2U6AjgBInkKBVN0YXRlEhUKEVNUQVRFX1VOU1BFQ0lGSUVEEAASEAoMU1RBVEVfQUNUSVZFEAESEAoMU1RBVEVfRkVOQ0VEEAISHQoZU1RBVEVfQ09OVFJPTExFRF9TSFVURE9XThADEhYKElNUQVRFX1VOUkVHSVNURVJFRBAEInYKBE1vZGUSFAoQTU9ERV9VTlNQRUNJRklFRBAAEg8KC01PREVfTk9STUFMEAESFAoQTU9ERV9NQUlOVEVOQU5DRRACEhgKFE1PREVfREVDT01NSVNTSU9OSU5HEAMSFwoTTU9ERV9ERUNPTU1JU1NJT05FRBAEIsECCg5Ccm9rZXJMaXN0ZW5lchIMCgRuYW1lGAEgASgJEgwKBGhvc3QYAiABKAkSDAoEcG9ydBgDIAEoBRJLChFzZWN1cml0eV9wcm90b2NvbBgEIAEoDjIwLm1pbGVuYS5hZG1pbi52MS5Ccm9rZXJMaXN0ZW5lci5TZWN1cml0eVByb3RvY29sIrcBChBTZWN1cml0eVByb3RvY29sEiEKHVNFQ1VSSVRZX1BST1RPQ09MX1VOU1BFQ0lGSUVEEAASHwobU0VDVVJJVFlfUFJPVE9DT0xfUExBSU5URVhUEAESGQoVU0VDVVJJVFlfUFJPVE9DT0xfU1NMEAISJAogU0VDVVJJVFlfUFJPVE9DT0xfU0FTTF9QTEFJTlRFWFQQAxIeChpTRUNVUklUWV9QUk9UT0NPTF9TQVNMX1NTTBAEInEKFkxpc3RSZXBsaWNhTG9nc1JlcXVlc3QSDgoGcGFyZW50GAEgASgJEhEKCXBhZ2Vfc2l6ZRgCIAEoBRISCgpwYWdlX3Rva2VuGAMgASgJEg4KBmZpbHRlchgEIAEoCRIQCghvcmRlcl9ieRgFIAEoCSJlChdMaXN0UmVwbGljYUxvZ3NSZXNwb25zZRIxCgxyZXBsaWNhX2xvZ3MYASADKAsyGy5taWxlbmEuYWRtaW4udjEuUmVwbGljYUxvZxIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAkinwEKClJlcGxpY2FMb2cSDQoFdG9waWMYASABKAkSEQoJcGFydGl0aW9uGAIgASgFEhgKEGxvZ19zdGFydF9vZmZzZXQYAyABKAMSFgoObG9nX2VuZF9vZmZzZXQYBCABKAMSFgoOaGlnaF93YXRlcm1hcmsYBSABKAMSEgoKc2l6ZV9ieXRlcxgGIAEoAxIRCglpc19sZWFkZXIYByABKAgywAkKDUJyb2tlclNlcnZpY2USXQoLTGlzdEJyb2tlcnMSIy5taWxlbmEuYWRtaW4udjEuTGlzdEJyb2tlcnNSZXF1ZXN0GiQubWlsZW5hLmFkbWluLnYxLkxpc3RCcm9rZXJzUmVzcG9uc2UiA5ACARJXCglHZXRCcm9rZXISIS5taWxlbmEuYWRtaW4udjEuR2V0QnJva2VyUmVxdWVzdBoiLm1pbGVuYS5hZG1pbi52MS5HZXRCcm9rZXJSZXNwb25zZSIDkAIBEm8KEUxpc3RCcm9rZXJDb25maWdzEikubWlsZW5hLmFkbWluLnYxLkxpc3RCcm9rZXJDb25maWdzUmVxdWVzdBoqLm1pbGVuYS5hZG1pbi52MS5MaXN0QnJva2VyQ29uZmlnc1Jlc3BvbnNlIgOQAgEScAoTVXBkYXRlQnJva2VyQ29uZmlncxIrLm1pbGVuYS5hZG1pbi52MS5VcGRhdGVCcm9rZXJDb25maWdzUmVxdWVzdBosLm1pbGVuYS5hZG1pbi52MS5VcGRhdGVCcm9rZXJDb25maWdzUmVzcG9uc2UScgoSTGlzdExvZ0RpcmVjdG9yaWVzEioubWlsZW5hLmFkbWluLnYxLkxpc3RMb2dEaXJlY3Rvcmllc1JlcXVlc3QaKy5taWxlbmEuYWRtaW4udjEuTGlzdExvZ0RpcmVjdG9yaWVzUmVzcG9uc2UiA5ACARJpCg9MaXN0UmVwbGljYUxvZ3MSJy5taWxlbmEuYWRtaW4udjEuTGlzdFJlcGxpY2FMb2dzUmVxdWVzdBooLm1pbGVuYS5hZG1pbi52MS5MaXN0UmVwbGljYUxvZ3NSZXNwb25zZSIDkAIBEmcKEFVucmVnaXN0ZXJCcm9rZXISKC5taWxlbmEuYWRtaW4udjEuVW5yZWdpc3RlckJyb2tlclJlcXVlc3QaKS5taWxlbmEuYWRtaW4udjEuVW5yZWdpc3RlckJyb2tlclJlc3BvbnNlEm0KEkRlY29tbWlzc2lvbkJyb2tlchIqLm1pbGVuYS5hZG1pbi52MS5EZWNvbW1pc3Npb25Ccm9rZXJSZXF1ZXN0GisubWlsZW5hLmFkbWluLnYxLkRlY29tbWlzc2lvbkJyb2tlclJlc3BvbnNlEm0KElJlY29tbWlzc2lvbkJyb2tlchIqLm1pbGVuYS5hZG1pbi52MS5SZWNvbW1pc3Npb25Ccm9rZXJSZXF1ZXN0GisubWlsZW5hLmFkbWluLnYxLlJlY29tbWlzc2lvbkJyb2tlclJlc3BvbnNlEnkKFlN0YXJ0QnJva2VyTWFpbnRlbmFuY2USLi5taWxlbmEuYWRtaW4udjEuU3RhcnRCcm9rZXJNYWludGVuYW5jZVJlcXVlc3QaLy5taWxlbmEuYWRtaW4udjEuU3RhcnRCcm9rZXJNYWludGVuYW5jZVJlc3BvbnNlEnMKFEVuZEJyb2tlck1haW50ZW5hbmNlEiwubWlsZW5hLmFkbWluLnYxLkVuZEJyb2tlck1haW50ZW5hbmNlUmVxdWVzdBotLm1pbGVuYS5hZG1pbi52MS5FbmRCcm9rZXJNYWludGVuYW5jZVJlc3BvbnNlYgZwcm90bzM", [file_milena_admin_v1_broker_mode, file_milena_admin_v1_cluster, file_milena_admin_v1_config, file_milena_admin_v1_consistency, file_milena_admin_v1_log_directory]);
 
 /**
  * Request for one page of brokers.
@@ -46,6 +50,21 @@ export type ListBrokersRequest = Message<"milena.admin.v1.ListBrokersRequest"> &
    * @generated from field: milena.admin.v1.ReadConsistency read_consistency = 3;
    */
   readConsistency: ReadConsistency;
+
+  /**
+   * Returns only the items that match (AIP-160), e.g. `state != STATE_ACTIVE`. Fields: `broker_id`, `state`, `rack`,
+   * `replica_count`, `leader_count`.
+   *
+   * @generated from field: string filter = 4;
+   */
+  filter: string;
+
+  /**
+   * Sort order (AIP-132) by the fields of `filter`, e.g. `replica_count desc`. Default: `broker_id`.
+   *
+   * @generated from field: string order_by = 5;
+   */
+  orderBy: string;
 };
 
 /**
@@ -62,7 +81,7 @@ export const ListBrokersRequestSchema: GenMessage<ListBrokersRequest> = /*@__PUR
  */
 export type ListBrokersResponse = Message<"milena.admin.v1.ListBrokersResponse"> & {
   /**
-   * The brokers, sorted by id.
+   * The brokers.
    *
    * @generated from field: repeated milena.admin.v1.Broker brokers = 1;
    */
@@ -507,6 +526,21 @@ export type ListReplicaLogsRequest = Message<"milena.admin.v1.ListReplicaLogsReq
    * @generated from field: string page_token = 3;
    */
   pageToken: string;
+
+  /**
+   * Returns only the items that match (AIP-160), e.g. `topic = orders AND is_leader = true`. Fields: `topic`,
+   * `partition`, `size_bytes`, `is_leader`.
+   *
+   * @generated from field: string filter = 4;
+   */
+  filter: string;
+
+  /**
+   * Sort order (AIP-132) by the fields of `filter`, e.g. `size_bytes desc`. Default: `topic, partition`.
+   *
+   * @generated from field: string order_by = 5;
+   */
+  orderBy: string;
 };
 
 /**
@@ -523,7 +557,7 @@ export const ListReplicaLogsRequestSchema: GenMessage<ListReplicaLogsRequest> = 
  */
 export type ListReplicaLogsResponse = Message<"milena.admin.v1.ListReplicaLogsResponse"> & {
   /**
-   * The replica logs, sorted by topic and partition.
+   * The replica logs.
    *
    * @generated from field: repeated milena.admin.v1.ReplicaLog replica_logs = 1;
    */
@@ -632,6 +666,39 @@ export const BrokerService: GenService<{
     methodKind: "unary";
     input: typeof GetBrokerRequestSchema;
     output: typeof GetBrokerResponseSchema;
+  },
+  /**
+   * Lists the configs of a broker with their sources, as that broker reports them. For `brokers/default`, lists only the
+   * dynamic defaults that are set. Requires DESCRIBE_CONFIGS on the cluster.
+   *
+   * @generated from rpc milena.admin.v1.BrokerService.ListBrokerConfigs
+   */
+  listBrokerConfigs: {
+    methodKind: "unary";
+    input: typeof ListBrokerConfigsRequestSchema;
+    output: typeof ListBrokerConfigsResponseSchema;
+  },
+  /**
+   * Atomically changes dynamic configs of one broker or the dynamic defaults of all brokers (KIP-226). Fails with
+   * INVALID_REQUEST for a read-only config. Requires ALTER_CONFIGS on the cluster.
+   *
+   * @generated from rpc milena.admin.v1.BrokerService.UpdateBrokerConfigs
+   */
+  updateBrokerConfigs: {
+    methodKind: "unary";
+    input: typeof UpdateBrokerConfigsRequestSchema;
+    output: typeof UpdateBrokerConfigsResponseSchema;
+  },
+  /**
+   * Lists the log directories of one broker or of all brokers, with their space and state. Requires DESCRIBE on the
+   * cluster.
+   *
+   * @generated from rpc milena.admin.v1.BrokerService.ListLogDirectories
+   */
+  listLogDirectories: {
+    methodKind: "unary";
+    input: typeof ListLogDirectoriesRequestSchema;
+    output: typeof ListLogDirectoriesResponseSchema;
   },
   /**
    * Lists the replica logs on a broker's disks, sorted by topic and partition. Every call queries that broker.

@@ -8,13 +8,15 @@ import type { GenEnum, GenFile, GenMessage, GenService } from "@bufbuild/protobu
 import { enumDesc, fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
 import type { Timestamp } from "@bufbuild/protobuf/wkt";
 import { file_google_protobuf_timestamp } from "@bufbuild/protobuf/wkt";
+import type { ListGroupConfigsRequestSchema, ListGroupConfigsResponseSchema, UpdateGroupConfigsRequestSchema, UpdateGroupConfigsResponseSchema } from "./config_pb";
+import { file_milena_admin_v1_config } from "./config_pb";
 import type { Message } from "@bufbuild/protobuf";
 
 /**
  * Describes the file milena/admin/v1/group.proto.
  */
 export const file_milena_admin_v1_group: GenFile = /*@__PURE__*/
-  fileDesc("ChttaWxlbmEvYWRtaW4vdjEvZ3JvdXAucHJvdG8SD21pbGVuYS5hZG1pbi52MSJnChFMaXN0R3JvdXBzUmVxdWVzdBIRCglwYWdlX3NpemUYASABKAUSEgoKcGFnZV90b2tlbhgCIAEoCRIrCgZzdGF0ZXMYAyADKA4yGy5taWxlbmEuYWRtaW4udjEuR3JvdXBTdGF0ZSJqChJMaXN0R3JvdXBzUmVzcG9uc2USJgoGZ3JvdXBzGAEgAygLMhYubWlsZW5hLmFkbWluLnYxLkdyb3VwEhcKD25leHRfcGFnZV90b2tlbhgCIAEoCRITCgt1bnJlYWNoYWJsZRgDIAMoCSIfCg9HZXRHcm91cFJlcXVlc3QSDAoEbmFtZRgBIAEoCSI5ChBHZXRHcm91cFJlc3BvbnNlEiUKBWdyb3VwGAEgASgLMhYubWlsZW5hLmFkbWluLnYxLkdyb3VwIsUBCgVHcm91cBIMCgRuYW1lGAEgASgJEhAKCGdyb3VwX2lkGAIgASgJEioKBXN0YXRlGAMgASgOMhsubWlsZW5hLmFkbWluLnYxLkdyb3VwU3RhdGUSFQoNcHJvdG9jb2xfdHlwZRgEIAEoCRIVCg1wcm90b2NvbF9uYW1lGAUgASgJEhMKC2Nvb3JkaW5hdG9yGAYgASgJEi0KB21lbWJlcnMYByADKAsyHC5taWxlbmEuYWRtaW4udjEuR3JvdXBNZW1iZXIi1gEKC0dyb3VwTWVtYmVyEhEKCW1lbWJlcl9pZBgBIAEoCRIeChFncm91cF9pbnN0YW5jZV9pZBgCIAEoCUgAiAEBEhEKCWNsaWVudF9pZBgDIAEoCRITCgtjbGllbnRfaG9zdBgEIAEoCRIZChFzdWJzY3JpYmVkX3RvcGljcxgFIAMoCRI7Cgthc3NpZ25tZW50cxgGIAMoCzImLm1pbGVuYS5hZG1pbi52MS5Hcm91cE1lbWJlckFzc2lnbm1lbnRCFAoSX2dyb3VwX2luc3RhbmNlX2lkIjoKFUdyb3VwTWVtYmVyQXNzaWdubWVudBINCgV0b3BpYxgBIAEoCRISCgpwYXJ0aXRpb25zGAIgAygFIjkKEkRlbGV0ZUdyb3VwUmVxdWVzdBIMCgRuYW1lGAEgASgJEhUKDXZhbGlkYXRlX29ubHkYAiABKAgiFQoTRGVsZXRlR3JvdXBSZXNwb25zZSJQChdMaXN0R3JvdXBPZmZzZXRzUmVxdWVzdBIOCgZwYXJlbnQYASABKAkSEQoJcGFnZV9zaXplGAIgASgFEhIKCnBhZ2VfdG9rZW4YAyABKAkidwoYTGlzdEdyb3VwT2Zmc2V0c1Jlc3BvbnNlEi0KB29mZnNldHMYASADKAsyHC5taWxlbmEuYWRtaW4udjEuR3JvdXBPZmZzZXQSFwoPbmV4dF9wYWdlX3Rva2VuGAIgASgJEhMKC3VucmVhY2hhYmxlGAMgAygJItEBCgtHcm91cE9mZnNldBINCgV0b3BpYxgBIAEoCRIRCglwYXJ0aXRpb24YAiABKAUSGAoQY29tbWl0dGVkX29mZnNldBgDIAEoAxIZCgxsZWFkZXJfZXBvY2gYBCABKAVIAIgBARIQCghtZXRhZGF0YRgFIAEoCRIbCg5oaWdoX3dhdGVybWFyaxgGIAEoA0gBiAEBEhAKA2xhZxgHIAEoA0gCiAEBQg8KDV9sZWFkZXJfZXBvY2hCEQoPX2hpZ2hfd2F0ZXJtYXJrQgYKBF9sYWci4wEKGFJlc2V0R3JvdXBPZmZzZXRzUmVxdWVzdBIMCgRuYW1lGAEgASgJEg0KBXRvcGljGAIgASgJEhkKEXBhcnRpdGlvbl9pbmRleGVzGAMgAygFEjAKCHBvc2l0aW9uGAQgASgOMhwubWlsZW5hLmFkbWluLnYxLkxvZ1Bvc2l0aW9uSAASEAoGb2Zmc2V0GAUgASgDSAASKgoEdGltZRgGIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXBIABIVCg12YWxpZGF0ZV9vbmx5GAcgASgIQggKBnRhcmdldCJKChlSZXNldEdyb3VwT2Zmc2V0c1Jlc3BvbnNlEi0KB29mZnNldHMYASADKAsyHC5taWxlbmEuYWRtaW4udjEuR3JvdXBPZmZzZXQiUwoZRGVsZXRlR3JvdXBPZmZzZXRzUmVxdWVzdBIMCgRuYW1lGAEgASgJEg0KBXRvcGljGAIgASgJEhkKEXBhcnRpdGlvbl9pbmRleGVzGAMgAygFIhwKGkRlbGV0ZUdyb3VwT2Zmc2V0c1Jlc3BvbnNlKowCCgpHcm91cFN0YXRlEhsKF0dST1VQX1NUQVRFX1VOU1BFQ0lGSUVEEAASFQoRR1JPVVBfU1RBVEVfRU1QVFkQARIjCh9HUk9VUF9TVEFURV9QUkVQQVJJTkdfUkVCQUxBTkNFEAISJAogR1JPVVBfU1RBVEVfQ09NUExFVElOR19SRUJBTEFOQ0UQAxIWChJHUk9VUF9TVEFURV9TVEFCTEUQBBIUChBHUk9VUF9TVEFURV9ERUFEEAUSGQoVR1JPVVBfU1RBVEVfQVNTSUdOSU5HEAYSGwoXR1JPVVBfU1RBVEVfUkVDT05DSUxJTkcQBxIZChVHUk9VUF9TVEFURV9OT1RfUkVBRFkQCCpZCgtMb2dQb3NpdGlvbhIcChhMT0dfUE9TSVRJT05fVU5TUEVDSUZJRUQQABIWChJMT0dfUE9TSVRJT05fU1RBUlQQARIUChBMT0dfUE9TSVRJT05fRU5EEAIy4wQKDEdyb3VwU2VydmljZRJaCgpMaXN0R3JvdXBzEiIubWlsZW5hLmFkbWluLnYxLkxpc3RHcm91cHNSZXF1ZXN0GiMubWlsZW5hLmFkbWluLnYxLkxpc3RHcm91cHNSZXNwb25zZSIDkAIBElQKCEdldEdyb3VwEiAubWlsZW5hLmFkbWluLnYxLkdldEdyb3VwUmVxdWVzdBohLm1pbGVuYS5hZG1pbi52MS5HZXRHcm91cFJlc3BvbnNlIgOQAgESWAoLRGVsZXRlR3JvdXASIy5taWxlbmEuYWRtaW4udjEuRGVsZXRlR3JvdXBSZXF1ZXN0GiQubWlsZW5hLmFkbWluLnYxLkRlbGV0ZUdyb3VwUmVzcG9uc2USbAoQTGlzdEdyb3VwT2Zmc2V0cxIoLm1pbGVuYS5hZG1pbi52MS5MaXN0R3JvdXBPZmZzZXRzUmVxdWVzdBopLm1pbGVuYS5hZG1pbi52MS5MaXN0R3JvdXBPZmZzZXRzUmVzcG9uc2UiA5ACARJqChFSZXNldEdyb3VwT2Zmc2V0cxIpLm1pbGVuYS5hZG1pbi52MS5SZXNldEdyb3VwT2Zmc2V0c1JlcXVlc3QaKi5taWxlbmEuYWRtaW4udjEuUmVzZXRHcm91cE9mZnNldHNSZXNwb25zZRJtChJEZWxldGVHcm91cE9mZnNldHMSKi5taWxlbmEuYWRtaW4udjEuRGVsZXRlR3JvdXBPZmZzZXRzUmVxdWVzdBorLm1pbGVuYS5hZG1pbi52MS5EZWxldGVHcm91cE9mZnNldHNSZXNwb25zZWIGcHJvdG8z", [file_google_protobuf_timestamp]);
+  fileDesc("ChttaWxlbmEvYWRtaW4vdjEvZ3JvdXAucHJvdG8SD21pbGVuYS5hZG1pbi52MSKeAQoRTGlzdEdyb3Vwc1JlcXVlc3QSEQoJcGFnZV9zaXplGAEgASgFEhIKCnBhZ2VfdG9rZW4YAiABKAkSKwoGc3RhdGVzGAMgAygOMhsubWlsZW5hLmFkbWluLnYxLkdyb3VwU3RhdGUSDgoGZmlsdGVyGAQgASgJEhAKCG9yZGVyX2J5GAUgASgJEhMKC2luY2x1ZGVfbGFnGAYgASgIImoKEkxpc3RHcm91cHNSZXNwb25zZRImCgZncm91cHMYASADKAsyFi5taWxlbmEuYWRtaW4udjEuR3JvdXASFwoPbmV4dF9wYWdlX3Rva2VuGAIgASgJEhMKC3VucmVhY2hhYmxlGAMgAygJIh8KD0dldEdyb3VwUmVxdWVzdBIMCgRuYW1lGAEgASgJIjkKEEdldEdyb3VwUmVzcG9uc2USJQoFZ3JvdXAYASABKAsyFi5taWxlbmEuYWRtaW4udjEuR3JvdXAi7QEKBUdyb3VwEgwKBG5hbWUYASABKAkSEAoIZ3JvdXBfaWQYAiABKAkSKgoFc3RhdGUYAyABKA4yGy5taWxlbmEuYWRtaW4udjEuR3JvdXBTdGF0ZRIVCg1wcm90b2NvbF90eXBlGAQgASgJEhUKDXByb3RvY29sX25hbWUYBSABKAkSEwoLY29vcmRpbmF0b3IYBiABKAkSLQoHbWVtYmVycxgHIAMoCzIcLm1pbGVuYS5hZG1pbi52MS5Hcm91cE1lbWJlchIMCgR0eXBlGAggASgJEhAKA2xhZxgJIAEoA0gAiAEBQgYKBF9sYWci1gEKC0dyb3VwTWVtYmVyEhEKCW1lbWJlcl9pZBgBIAEoCRIeChFncm91cF9pbnN0YW5jZV9pZBgCIAEoCUgAiAEBEhEKCWNsaWVudF9pZBgDIAEoCRITCgtjbGllbnRfaG9zdBgEIAEoCRIZChFzdWJzY3JpYmVkX3RvcGljcxgFIAMoCRI7Cgthc3NpZ25tZW50cxgGIAMoCzImLm1pbGVuYS5hZG1pbi52MS5Hcm91cE1lbWJlckFzc2lnbm1lbnRCFAoSX2dyb3VwX2luc3RhbmNlX2lkIjoKFUdyb3VwTWVtYmVyQXNzaWdubWVudBINCgV0b3BpYxgBIAEoCRISCgpwYXJ0aXRpb25zGAIgAygFIjkKEkRlbGV0ZUdyb3VwUmVxdWVzdBIMCgRuYW1lGAEgASgJEhUKDXZhbGlkYXRlX29ubHkYAiABKAgiFQoTRGVsZXRlR3JvdXBSZXNwb25zZSJyChdMaXN0R3JvdXBPZmZzZXRzUmVxdWVzdBIOCgZwYXJlbnQYASABKAkSEQoJcGFnZV9zaXplGAIgASgFEhIKCnBhZ2VfdG9rZW4YAyABKAkSDgoGZmlsdGVyGAQgASgJEhAKCG9yZGVyX2J5GAUgASgJIncKGExpc3RHcm91cE9mZnNldHNSZXNwb25zZRItCgdvZmZzZXRzGAEgAygLMhwubWlsZW5hLmFkbWluLnYxLkdyb3VwT2Zmc2V0EhcKD25leHRfcGFnZV90b2tlbhgCIAEoCRITCgt1bnJlYWNoYWJsZRgDIAMoCSLRAQoLR3JvdXBPZmZzZXQSDQoFdG9waWMYASABKAkSEQoJcGFydGl0aW9uGAIgASgFEhgKEGNvbW1pdHRlZF9vZmZzZXQYAyABKAMSGQoMbGVhZGVyX2Vwb2NoGAQgASgFSACIAQESEAoIbWV0YWRhdGEYBSABKAkSGwoOaGlnaF93YXRlcm1hcmsYBiABKANIAYgBARIQCgNsYWcYByABKANIAogBAUIPCg1fbGVhZGVyX2Vwb2NoQhEKD19oaWdoX3dhdGVybWFya0IGCgRfbGFnIuMBChhSZXNldEdyb3VwT2Zmc2V0c1JlcXVlc3QSDAoEbmFtZRgBIAEoCRINCgV0b3BpYxgCIAEoCRIZChFwYXJ0aXRpb25faW5kZXhlcxgDIAMoBRIwCghwb3NpdGlvbhgEIAEoDjIcLm1pbGVuYS5hZG1pbi52MS5Mb2dQb3NpdGlvbkgAEhAKBm9mZnNldBgFIAEoA0gAEioKBHRpbWUYBiABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wSAASFQoNdmFsaWRhdGVfb25seRgHIAEoCEIICgZ0YXJnZXQiSgoZUmVzZXRHcm91cE9mZnNldHNSZXNwb25zZRItCgdvZmZzZXRzGAEgAygLMhwubWlsZW5hLmFkbWluLnYxLkdyb3VwT2Zmc2V0IlMKGURlbGV0ZUdyb3VwT2Zmc2V0c1JlcXVlc3QSDAoEbmFtZRgBIAEoCRINCgV0b3BpYxgCIAEoCRIZChFwYXJ0aXRpb25faW5kZXhlcxgDIAMoBSIcChpEZWxldGVHcm91cE9mZnNldHNSZXNwb25zZSqMAgoKR3JvdXBTdGF0ZRIbChdHUk9VUF9TVEFURV9VTlNQRUNJRklFRBAAEhUKEUdST1VQX1NUQVRFX0VNUFRZEAESIwofR1JPVVBfU1RBVEVfUFJFUEFSSU5HX1JFQkFMQU5DRRACEiQKIEdST1VQX1NUQVRFX0NPTVBMRVRJTkdfUkVCQUxBTkNFEAMSFgoSR1JPVVBfU1RBVEVfU1RBQkxFEAQSFAoQR1JPVVBfU1RBVEVfREVBRBAFEhkKFUdST1VQX1NUQVRFX0FTU0lHTklORxAGEhsKF0dST1VQX1NUQVRFX1JFQ09OQ0lMSU5HEAcSGQoVR1JPVVBfU1RBVEVfTk9UX1JFQURZEAgqWQoLTG9nUG9zaXRpb24SHAoYTE9HX1BPU0lUSU9OX1VOU1BFQ0lGSUVEEAASFgoSTE9HX1BPU0lUSU9OX1NUQVJUEAESFAoQTE9HX1BPU0lUSU9OX0VORBACMsAGCgxHcm91cFNlcnZpY2USWgoKTGlzdEdyb3VwcxIiLm1pbGVuYS5hZG1pbi52MS5MaXN0R3JvdXBzUmVxdWVzdBojLm1pbGVuYS5hZG1pbi52MS5MaXN0R3JvdXBzUmVzcG9uc2UiA5ACARJUCghHZXRHcm91cBIgLm1pbGVuYS5hZG1pbi52MS5HZXRHcm91cFJlcXVlc3QaIS5taWxlbmEuYWRtaW4udjEuR2V0R3JvdXBSZXNwb25zZSIDkAIBElgKC0RlbGV0ZUdyb3VwEiMubWlsZW5hLmFkbWluLnYxLkRlbGV0ZUdyb3VwUmVxdWVzdBokLm1pbGVuYS5hZG1pbi52MS5EZWxldGVHcm91cFJlc3BvbnNlEmwKEExpc3RHcm91cE9mZnNldHMSKC5taWxlbmEuYWRtaW4udjEuTGlzdEdyb3VwT2Zmc2V0c1JlcXVlc3QaKS5taWxlbmEuYWRtaW4udjEuTGlzdEdyb3VwT2Zmc2V0c1Jlc3BvbnNlIgOQAgESagoRUmVzZXRHcm91cE9mZnNldHMSKS5taWxlbmEuYWRtaW4udjEuUmVzZXRHcm91cE9mZnNldHNSZXF1ZXN0GioubWlsZW5hLmFkbWluLnYxLlJlc2V0R3JvdXBPZmZzZXRzUmVzcG9uc2USbQoSRGVsZXRlR3JvdXBPZmZzZXRzEioubWlsZW5hLmFkbWluLnYxLkRlbGV0ZUdyb3VwT2Zmc2V0c1JlcXVlc3QaKy5taWxlbmEuYWRtaW4udjEuRGVsZXRlR3JvdXBPZmZzZXRzUmVzcG9uc2USbAoQTGlzdEdyb3VwQ29uZmlncxIoLm1pbGVuYS5hZG1pbi52MS5MaXN0R3JvdXBDb25maWdzUmVxdWVzdBopLm1pbGVuYS5hZG1pbi52MS5MaXN0R3JvdXBDb25maWdzUmVzcG9uc2UiA5ACARJtChJVcGRhdGVHcm91cENvbmZpZ3MSKi5taWxlbmEuYWRtaW4udjEuVXBkYXRlR3JvdXBDb25maWdzUmVxdWVzdBorLm1pbGVuYS5hZG1pbi52MS5VcGRhdGVHcm91cENvbmZpZ3NSZXNwb25zZWIGcHJvdG8z", [file_google_protobuf_timestamp, file_milena_admin_v1_config]);
 
 /**
  * Request for one page of groups.
@@ -42,6 +44,29 @@ export type ListGroupsRequest = Message<"milena.admin.v1.ListGroupsRequest"> & {
    * @generated from field: repeated milena.admin.v1.GroupState states = 3;
    */
   states: GroupState[];
+
+  /**
+   * Returns only the items that match (AIP-160), e.g. `type = share AND lag > 1000`. Fields: `group_id`, `type`,
+   * `state`, `protocol_type`, `coordinator`, `lag`.
+   *
+   * @generated from field: string filter = 4;
+   */
+  filter: string;
+
+  /**
+   * Sort order (AIP-132) by the fields of `filter`, e.g. `lag desc`. Default: `group_id`.
+   *
+   * @generated from field: string order_by = 5;
+   */
+  orderBy: string;
+
+  /**
+   * If true, also queries the offsets and the partition leaders for each group's `lag`. Naming `lag` in `filter` or
+   * `order_by` implies it. Fails with POLICY_VIOLATION if that needs more than 1,000,000 offsets.
+   *
+   * @generated from field: bool include_lag = 6;
+   */
+  includeLag: boolean;
 };
 
 /**
@@ -58,7 +83,7 @@ export const ListGroupsRequestSchema: GenMessage<ListGroupsRequest> = /*@__PURE_
  */
 export type ListGroupsResponse = Message<"milena.admin.v1.ListGroupsResponse"> & {
   /**
-   * The groups, sorted by group id.
+   * The groups.
    *
    * @generated from field: repeated milena.admin.v1.Group groups = 1;
    */
@@ -72,7 +97,8 @@ export type ListGroupsResponse = Message<"milena.admin.v1.ListGroupsResponse"> &
   nextPageToken: string;
 
   /**
-   * Resource names of the brokers that did not respond (AIP-217). The groups that they coordinate are missing.
+   * Resource names of the brokers that did not respond (AIP-217). The groups that they coordinate are missing,
+   * and a group that reads from them has no `lag`.
    *
    * @generated from field: repeated string unreachable = 3;
    */
@@ -129,7 +155,7 @@ export const GetGroupResponseSchema: GenMessage<GetGroupResponse> = /*@__PURE__*
   messageDesc(file_milena_admin_v1_group, 3);
 
 /**
- * A consumer group.
+ * A consumer group, share group or streams group.
  *
  * @generated from message milena.admin.v1.Group
  */
@@ -182,6 +208,22 @@ export type Group = Message<"milena.admin.v1.Group"> & {
    * @generated from field: repeated milena.admin.v1.GroupMember members = 7;
    */
   members: GroupMember[];
+
+  /**
+   * Group type as Kafka names it: `classic`, `consumer` (KIP-848), `share` or `streams`. Empty if the coordinator is too
+   * old to report it.
+   *
+   * @generated from field: string type = 8;
+   */
+  type: string;
+
+  /**
+   * Sum of the group's lag in the topics that the caller may describe. Set only by ListGroups with `include_lag`, and
+   * only if the lag of every partition is known.
+   *
+   * @generated from field: optional int64 lag = 9;
+   */
+  lag?: bigint | undefined;
 };
 
 /**
@@ -344,6 +386,21 @@ export type ListGroupOffsetsRequest = Message<"milena.admin.v1.ListGroupOffsetsR
    * @generated from field: string page_token = 3;
    */
   pageToken: string;
+
+  /**
+   * Returns only the items that match (AIP-160), e.g. `topic = orders AND lag > 0`. Fields: `topic`, `partition`,
+   * `lag`.
+   *
+   * @generated from field: string filter = 4;
+   */
+  filter: string;
+
+  /**
+   * Sort order (AIP-132) by the fields of `filter`, e.g. `lag desc`. Default: `topic, partition`.
+   *
+   * @generated from field: string order_by = 5;
+   */
+  orderBy: string;
 };
 
 /**
@@ -360,7 +417,7 @@ export const ListGroupOffsetsRequestSchema: GenMessage<ListGroupOffsetsRequest> 
  */
 export type ListGroupOffsetsResponse = Message<"milena.admin.v1.ListGroupOffsetsResponse"> & {
   /**
-   * The committed offsets, sorted by topic and partition.
+   * The committed offsets.
    *
    * @generated from field: repeated milena.admin.v1.GroupOffset offsets = 1;
    */
@@ -437,7 +494,8 @@ export type GroupOffset = Message<"milena.admin.v1.GroupOffset"> & {
   highWatermark?: bigint | undefined;
 
   /**
-   * Consumer lag: the number of records that the group has not consumed yet. Unset if `high_watermark` is unset.
+   * Consumer lag: the number of records that the group has not consumed yet or, for a share group, that are neither
+   * acknowledged nor archived. Unset if it is unknown, for example because `high_watermark` is unset.
    *
    * @generated from field: optional int64 lag = 7;
    */
@@ -709,7 +767,8 @@ export const LogPositionSchema: GenEnum<LogPosition> = /*@__PURE__*/
   enumDesc(file_milena_admin_v1_group, 1);
 
 /**
- * Manages consumer groups and their committed offsets. Every call is forwarded to the group coordinator.
+ * Manages consumer groups, share groups (KIP-932) and streams groups (KIP-1071), with their offsets and configs. The
+ * offset of a share group is its start offset: the first offset that is neither acknowledged nor archived.
  *
  * @generated from service milena.admin.v1.GroupService
  */
@@ -755,7 +814,8 @@ export const GroupService: GenService<{
     output: typeof ListGroupOffsetsResponseSchema;
   },
   /**
-   * Resets a group's committed offsets for a topic. The group must have no members; it is created if it does not exist.
+   * Resets a group's committed offsets for a topic. The group must have no members; it is created if it does not
+   * exist, as a consumer group.
    *
    * @generated from rpc milena.admin.v1.GroupService.ResetGroupOffsets
    */
@@ -765,7 +825,8 @@ export const GroupService: GenService<{
     output: typeof ResetGroupOffsetsResponseSchema;
   },
   /**
-   * Deletes a group's committed offsets for a topic. No member of the group may be subscribed to the topic.
+   * Deletes a group's committed offsets for a topic. No member of the group may be subscribed to the topic. A share
+   * group must have no members, and its offsets are deleted only for all partitions of the topic at once.
    *
    * @generated from rpc milena.admin.v1.GroupService.DeleteGroupOffsets
    */
@@ -773,6 +834,27 @@ export const GroupService: GenService<{
     methodKind: "unary";
     input: typeof DeleteGroupOffsetsRequestSchema;
     output: typeof DeleteGroupOffsetsResponseSchema;
+  },
+  /**
+   * Lists the configs of a group with their sources, as its coordinator reports them. Requires DESCRIBE_CONFIGS on the
+   * group.
+   *
+   * @generated from rpc milena.admin.v1.GroupService.ListGroupConfigs
+   */
+  listGroupConfigs: {
+    methodKind: "unary";
+    input: typeof ListGroupConfigsRequestSchema;
+    output: typeof ListGroupConfigsResponseSchema;
+  },
+  /**
+   * Atomically changes configs of a group. Requires ALTER_CONFIGS on the group.
+   *
+   * @generated from rpc milena.admin.v1.GroupService.UpdateGroupConfigs
+   */
+  updateGroupConfigs: {
+    methodKind: "unary";
+    input: typeof UpdateGroupConfigsRequestSchema;
+    output: typeof UpdateGroupConfigsResponseSchema;
   },
 }> = /*@__PURE__*/
   serviceDesc(file_milena_admin_v1_group, 0);

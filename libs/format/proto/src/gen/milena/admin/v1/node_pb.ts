@@ -444,7 +444,8 @@ export const NodeService: GenService<{
   },
   /**
    * Changes the log level of a running node (KIP-412). The level is not persisted: a restart restores the level of
-   * MILENA_LOG_LEVEL. Requires ALTER_CONFIGS on the cluster.
+   * MILENA_LOG_LEVEL. Requires ALTER_CONFIGS on the cluster and, as in Kafka, also CLUSTER_ACTION for a controller that
+   * is not a broker.
    *
    * @generated from rpc milena.admin.v1.NodeService.SetLogLevel
    */

@@ -1,0 +1,17 @@
+import { serverConfigLayers } from '@milena/broker-lifecycle';
+import type { BrokerConfigEntry } from '@milena/cluster-protocol';
+import { describeBrokerConfigEntries, describeGroupConfigEntries, withSourceIds } from '@milena/config-schema';
+import type { BrokerContext } from '@milena/kafka-apis';
+
+/** Returns every config of a group or, if `groupId` is empty, of this broker. Sensitive values never leave the broker. */
+export function brokerConfigs(
+  { image, config }: Pick<BrokerContext, 'image' | 'config'>,
+  groupId: string,
+): readonly BrokerConfigEntry[] {
+  const newest = image();
+  const layers = serverConfigLayers(newest, config);
+  const own = newest.config({ type: 'GROUP', name: groupId });
+  return (groupId === '' ? describeBrokerConfigEntries(layers) : describeGroupConfigEntries(own, layers)).map(
+    withSourceIds,
+  );
+}

@@ -1,0 +1,32 @@
+import type { BrokerLogDirectory, BrokerTopicSize } from '@milena/cluster-protocol';
+import type { LogDirectories, ReplicaLogs } from '@milena/replica-manager';
+
+/** Returns the state and the space of every log directory. */
+export function logDirectoryUsage(directories: Pick<LogDirectories, 'describe'>): readonly BrokerLogDirectory[] {
+  return directories.describe().map(({ path, space, isCordoned, replicas }) => ({
+    path,
+    offline: space === undefined,
+    cordoned: isCordoned === true,
+    space: space !== undefined && Number.isInteger(space.totalBytes + space.freeBytes) ? space : undefined,
+    sizeBytes: replicas.reduce((sum, { sizeInBytes }) => sum + sizeInBytes, 0),
+    replicaCount: replicas.length,
+  }));
+}
+
+/** Sums the replica logs of each of `topics`, or of all topics if the list is empty. */
+export function topicSizes(logs: ReplicaLogs, topics: readonly string[]): readonly BrokerTopicSize[] {
+  const wanted = new Set(topics);
+  const sizes = new Map<string, BrokerTopicSize>();
+  for (const { topicPartition, sizeInBytes, isLeader } of logs.list(undefined, Infinity)) {
+    const { topic } = topicPartition;
+    if (wanted.size > 0 && !wanted.has(topic)) continue;
+    const { replicaBytes = 0, leaderBytes = 0, leaderCount = 0 } = sizes.get(topic) ?? {};
+    sizes.set(topic, {
+      topic,
+      replicaBytes: replicaBytes + sizeInBytes,
+      leaderBytes: leaderBytes + (isLeader ? sizeInBytes : 0),
+      leaderCount: leaderCount + (isLeader ? 1 : 0),
+    });
+  }
+  return [...sizes.values()];
+}

@@ -1,0 +1,47 @@
+import { listReplicaLogsRpc, type ReplicaLogState } from '@milena/cluster-protocol';
+import { success } from '@milena/model';
+import type { BrokerService } from '@milena/proto';
+import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
+import type { GatewayContext } from '../gateway-context';
+import { partitionQuery } from '../lists/partition-query';
+import { brokerName, parseBrokerName } from '../resource-name';
+
+/** Maximum number of logs that a broker returns in one response. */
+const LOGS_PER_REQUEST = 1_001;
+
+/** Lists the replica logs of a broker, as that broker reports them. */
+export async function listReplicaLogs(
+  context: GatewayContext,
+  request: AdminRequest<typeof BrokerService, 'listReplicaLogs'>,
+  call: AdminCall,
+): AdminResponse<typeof BrokerService, 'listReplicaLogs'> {
+  const id = parseBrokerName(request.parent, 'parent');
+  if (!id.ok) return id;
+  const query = partitionQuery<ReplicaLogState>(request, `${brokerName(id.value)}/logs`, {
+    size_bytes: { type: 'number', of: ({ sizeInBytes }) => sizeInBytes },
+    is_leader: { type: 'boolean', of: ({ isLeader }) => isLeader },
+  });
+  if (!query.ok) return query;
+  const metadata = context.metadata();
+  if (!metadata.ok) return metadata;
+  const { needed } = query.value;
+  const limit = Math.min(needed.limit, LOGS_PER_REQUEST);
+  const logs: ReplicaLogState[] = [];
+  while (logs.length < needed.limit) {
+    const after = logs.at(-1)?.topicPartition ?? needed.after;
+    const response = await context.callBroker(id.value, listReplicaLogsRpc, { ...(after && { after }), limit }, call);
+    if (!response.ok) return response;
+    logs.push(...response.value.logs);
+    if (response.value.logs.length < limit) break;
+  }
+  const { items, nextPageToken } = query.value.page(logs);
+  const replicaLogs = items.map(({ topicPartition, isLeader, ...log }) => ({
+    ...topicPartition,
+    logStartOffset: BigInt(log.logStartOffset),
+    logEndOffset: BigInt(log.logEndOffset),
+    highWatermark: BigInt(log.highWatermark),
+    sizeBytes: BigInt(log.sizeInBytes),
+    isLeader,
+  }));
+  return success({ replicaLogs, nextPageToken });
+}

@@ -1,0 +1,52 @@
+import { listConfigsRpc } from '@milena/cluster-protocol';
+import { describeClusterConfigEntries, withSourceIds } from '@milena/config-schema';
+import { success, type Result } from '@milena/model';
+import { ReadConsistency, type BrokerService } from '@milena/proto';
+import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
+import { unknownBroker } from '../broker-calls';
+import type { GatewayContext } from '../gateway-context';
+import { invalidField } from '../invalid-field';
+import { parseBrokerName } from '../resource-name';
+import { listConfigs } from './config-list';
+import { updateConfigs } from './update-configs';
+
+type Service = typeof BrokerService;
+
+/** Kafka's resource for the dynamic defaults of all brokers. */
+const CLUSTER_DEFAULTS = { type: 'BROKER', name: '' } as const;
+
+/** Lists the configs of a broker, as that broker reports them, or the dynamic defaults in the metadata. */
+export async function listBrokerConfigs(
+  context: GatewayContext,
+  request: AdminRequest<Service, 'listBrokerConfigs'>,
+  call: AdminCall,
+): AdminResponse<Service, 'listBrokerConfigs'> {
+  const id = parseTarget(request.parent, 'parent');
+  if (!id.ok) return id;
+  return listConfigs(context, request, call, async (image, metadataEnd) =>
+    id.value === 'default'
+      ? success(describeClusterConfigEntries(image.config(CLUSTER_DEFAULTS)).map(withSourceIds))
+      : context.callBroker(id.value, listConfigsRpc, { groupId: '', metadataEnd }, call),
+  );
+}
+
+/** Changes dynamic configs of a registered broker, which need not be running, or the defaults of all brokers. */
+export async function updateBrokerConfigs(
+  context: GatewayContext,
+  request: AdminRequest<Service, 'updateBrokerConfigs'>,
+  call: AdminCall,
+): AdminResponse<Service, 'updateBrokerConfigs'> {
+  const id = parseTarget(request.name, 'name');
+  if (!id.ok) return id;
+  if (id.value === 'default') return updateConfigs(context, CLUSTER_DEFAULTS, request, call);
+  const metadata = await context.read({ readConsistency: ReadConsistency.LINEARIZABLE }, call);
+  if (!metadata.ok) return metadata;
+  if (metadata.value.image.broker(id.value) === undefined) return unknownBroker(id.value);
+  return updateConfigs(context, { type: 'BROKER', name: String(id.value) }, request, call);
+}
+
+function parseTarget(name: string, field: string): Result<number | 'default'> {
+  if (name === 'brokers/default') return success('default');
+  const id = parseBrokerName(name, field);
+  return id.ok ? id : invalidField(field, 'must be brokers/<id> or brokers/default');
+}

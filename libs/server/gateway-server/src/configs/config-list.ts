@@ -1,0 +1,56 @@
+import type { BrokerConfigEntry } from '@milena/cluster-protocol';
+import { CONFIG_SOURCES } from '@milena/config-schema';
+import { success, ZERO_OFFSET, type Offset, type Result } from '@milena/model';
+import type { MetadataImage } from '@milena/metadata';
+import { AdminConfigSource, ConfigSourceSchema, ReadConsistency } from '@milena/proto';
+import type { AdminCall } from '../admin-method';
+import type { GatewayContext } from '../gateway-context';
+import { enumField, listQuery, type ListFields, type QueryFields } from '../lists/list-query';
+import type { ReadFields } from '../read-metadata';
+
+const SOURCES: ReadonlyMap<number, AdminConfigSource> = new Map([
+  [CONFIG_SOURCES.group, AdminConfigSource.GROUP],
+  [CONFIG_SOURCES.broker, AdminConfigSource.BROKER],
+  [CONFIG_SOURCES.cluster, AdminConfigSource.CLUSTER],
+  [CONFIG_SOURCES.static, AdminConfigSource.STATIC],
+]);
+
+const sourceOf = ({ source }: { readonly source: number }) => SOURCES.get(source) ?? AdminConfigSource.DEFAULT;
+
+const FIELDS: ListFields<BrokerConfigEntry> = {
+  key: { type: 'string', of: ({ name }) => name },
+  value: { type: 'string', of: ({ value }) => value },
+  source: enumField(ConfigSourceSchema, sourceOf),
+  read_only: { type: 'boolean', of: ({ readOnly }) => readOnly },
+  sensitive: { type: 'boolean', of: ({ sensitive }) => sensitive },
+};
+
+/** Reads all configs of a resource. A broker must first apply the metadata below `metadataEnd`. */
+type ReadConfigs = (image: MetadataImage, metadataEnd: Offset) => Promise<Result<readonly BrokerConfigEntry[]>>;
+
+/** Returns one page of the configs of a broker or group. */
+export async function listConfigs(
+  context: GatewayContext,
+  request: QueryFields & ReadFields & { readonly parent: string },
+  call: AdminCall,
+  read: ReadConfigs,
+) {
+  const query = listQuery(request, { listing: `${request.parent}/configs`, fields: FIELDS, key: ({ name }) => [name] });
+  if (!query.ok) return query;
+  const metadata = await context.read(request, call);
+  if (!metadata.ok) return metadata;
+  const { image, end } = metadata.value;
+  const all = await read(image, request.readConsistency === ReadConsistency.STALE ? ZERO_OFFSET : end);
+  if (!all.ok) return all;
+  const { items, nextPageToken } = query.value.page(all.value);
+  const configs = items.map((config) => {
+    const { readOnly, sensitive, documentation, synonyms } = config;
+    return { ...valueMessage(config), readOnly, sensitive, documentation, synonyms: synonyms.map(valueMessage) };
+  });
+  return success({ configs, nextPageToken });
+}
+
+function valueMessage(config: BrokerConfigEntry['synonyms'][number]) {
+  const { name: key, value } = config;
+  return { key, ...(value === undefined ? {} : { value }), source: sourceOf(config) };
+}

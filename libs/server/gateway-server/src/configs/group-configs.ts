@@ -1,0 +1,41 @@
+import { listConfigsRpc } from '@milena/cluster-protocol';
+import { isActiveBroker } from '@milena/metadata';
+import { failure } from '@milena/model';
+import type { GroupService } from '@milena/proto';
+import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
+import type { GatewayContext } from '../gateway-context';
+import { coordinatorOf } from '../groups/call-coordinator';
+import { parseGroupName } from '../resource-name';
+import { listConfigs } from './config-list';
+import { updateConfigs } from './update-configs';
+
+type Service = typeof GroupService;
+
+/**
+ * Lists the configs of a group. The group inherits from the configuration of its coordinator, so that broker is queried.
+ * Without a coordinator, any active broker is.
+ */
+export async function listGroupConfigs(
+  context: GatewayContext,
+  request: AdminRequest<Service, 'listGroupConfigs'>,
+  call: AdminCall,
+): AdminResponse<Service, 'listGroupConfigs'> {
+  const groupId = parseGroupName(request.parent, 'parent');
+  if (!groupId.ok) return groupId;
+  return listConfigs(context, request, call, async (image, metadataEnd) => {
+    const coordinator = coordinatorOf(image, groupId.value);
+    const brokerId = coordinator.ok ? coordinator.value : image.brokers().find(isActiveBroker)?.id;
+    if (brokerId === undefined) return failure('BROKER_NOT_AVAILABLE', 'no broker is active');
+    return context.callBroker(brokerId, listConfigsRpc, { groupId: groupId.value, metadataEnd }, call);
+  });
+}
+
+/** Changes configs of a group, which need not exist yet. */
+export async function updateGroupConfigs(
+  context: GatewayContext,
+  request: AdminRequest<Service, 'updateGroupConfigs'>,
+  call: AdminCall,
+): AdminResponse<Service, 'updateGroupConfigs'> {
+  const groupId = parseGroupName(request.name, 'name');
+  return groupId.ok ? updateConfigs(context, { type: 'GROUP', name: groupId.value }, request, call) : groupId;
+}

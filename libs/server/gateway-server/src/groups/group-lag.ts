@@ -1,0 +1,69 @@
+import { batchGetGroupOffsetsRpc, type BrokerGroupOffset, type BrokerListedGroup } from '@milena/cluster-protocol';
+import type { MetadataImage } from '@milena/metadata';
+import { failure, success, type Result } from '@milena/model';
+import type { AdminCall } from '../admin-method';
+import type { GatewayContext } from '../gateway-context';
+import { brokerName } from '../resource-name';
+import { lagOf, logEnds } from './offset-lag';
+
+const GROUPS_PER_REQUEST = 1_000;
+/** Bounds the memory of one call. */
+const OFFSETS_MAX = 1_000_000;
+
+/** A group with its coordinator, and with its total lag if that was queried and is known. */
+export interface ListedGroup extends BrokerListedGroup {
+  readonly coordinatorId: number;
+  readonly lag?: number | undefined;
+}
+
+/** Groups, and the resource names of what could not be reached while listing them. */
+export interface GroupListing {
+  readonly groups: readonly ListedGroup[];
+  readonly unreachable: readonly string[];
+}
+
+/**
+ * Adds the total lag in the existing topics that the caller may describe. As in Kafka, reading a group's offsets requires
+ * DESCRIBE on the group; any other group gets no lag.
+ */
+export async function withLag(
+  context: GatewayContext,
+  image: MetadataImage,
+  listing: GroupListing,
+  call: AdminCall,
+): Promise<Result<GroupListing>> {
+  const { access } = call;
+  const counts = ({ topicPartition: { topic } }: BrokerGroupOffset): boolean =>
+    image.topicByName(topic) !== undefined && access.may('DESCRIBE', 'TOPIC', topic);
+  const allowed = listing.groups.filter(({ groupId }) => access.may('DESCRIBE', 'GROUP', groupId));
+  const offsets = new Map<ListedGroup, readonly BrokerGroupOffset[]>();
+  const unreachable = [...listing.unreachable];
+  let total = 0;
+
+  async function readOffsets(coordinatorId: number): Promise<void> {
+    const pending = allowed.filter((group) => group.coordinatorId === coordinatorId);
+    while (pending.length > 0 && total <= OFFSETS_MAX) {
+      const groupIds = pending.slice(0, GROUPS_PER_REQUEST).map(({ groupId }) => groupId);
+      const response = await context.callBroker(coordinatorId, batchGetGroupOffsetsRpc, groupIds, call);
+      if (!response.ok || response.value.length === 0) return void unreachable.push(brokerName(coordinatorId));
+      for (const [index, group] of pending.splice(0, response.value.length).entries()) {
+        const result = response.value[index];
+        if (result?.ok !== true) continue;
+        offsets.set(group, result.value.filter(counts));
+        total += result.value.length;
+      }
+    }
+  }
+
+  await Promise.all([...new Set(allowed.map(({ coordinatorId }) => coordinatorId))].map(readOffsets));
+  if (total > OFFSETS_MAX) {
+    const advice = 'use a smaller page_size, and do not name lag in filter or order_by';
+    return failure('POLICY_VIOLATION', `the lag of these groups needs more than ${OFFSETS_MAX} offsets; ${advice}`);
+  }
+  const ends = await logEnds(context, image, [...offsets.values()].flat(), call);
+  const groups = listing.groups.map((group) => {
+    const lag = offsets.get(group)?.reduce((sum, offset) => sum + (lagOf(offset, ends) ?? NaN), 0);
+    return { ...group, lag: Number.isNaN(lag) ? undefined : lag };
+  });
+  return success({ groups, unreachable: [...new Set([...unreachable, ...ends.unreachable])] });
+}

@@ -1,0 +1,52 @@
+import { getTopicSizesRpc } from '@milena/cluster-protocol';
+import type { MetadataImage, TopicImage } from '@milena/metadata';
+import type { AdminCall } from '../admin-method';
+import type { GatewayContext } from '../gateway-context';
+import { brokerName } from '../resource-name';
+
+/** For more topics than this, requesting all topics is cheaper than naming them. */
+const NAMED_TOPICS_MAX = 1_000;
+
+/** A topic, with its sizes if they were queried. */
+export interface SizedTopic {
+  readonly topic: TopicImage;
+  /** The sum of the leaders' logs; undefined unless every partition has exactly one leader that responded. */
+  readonly sizeBytes?: number | undefined;
+  /** The sum of all replicas on the brokers that responded. */
+  readonly diskBytes?: number;
+}
+
+/** Queries all unfenced brokers in parallel, with one request each. Also returns the brokers that did not respond. */
+export async function withSizes(
+  context: GatewayContext,
+  image: MetadataImage,
+  topics: readonly SizedTopic[],
+  call: AdminCall,
+): Promise<{ readonly topics: readonly SizedTopic[]; readonly unreachable: string[] }> {
+  if (topics.length === 0) return { topics, unreachable: [] };
+  const named = topics.length > NAMED_TOPICS_MAX ? [] : topics.map(({ topic }) => topic.name);
+  const sums = new Map(topics.map(({ topic }) => [topic.name, { replicaBytes: 0, leaderBytes: 0, leaderCount: 0 }]));
+  const missing = await Promise.all(
+    image.brokers().map(async ({ id, fenced }) => {
+      const response = fenced ? undefined : await context.callBroker(id, getTopicSizesRpc, named, call);
+      if (response?.ok !== true) return [brokerName(id)];
+      for (const { topic, replicaBytes, leaderBytes, leaderCount } of response.value) {
+        const sum = sums.get(topic);
+        if (sum === undefined) continue;
+        sum.replicaBytes += replicaBytes;
+        sum.leaderBytes += leaderBytes;
+        sum.leaderCount += leaderCount;
+      }
+      return [];
+    }),
+  );
+  const sized = topics.map(({ topic }) => {
+    const { replicaBytes = 0, leaderBytes, leaderCount } = sums.get(topic.name) ?? {};
+    return {
+      topic,
+      sizeBytes: leaderCount === topic.partitionCount ? leaderBytes : undefined,
+      diskBytes: replicaBytes,
+    };
+  });
+  return { topics: sized, unreachable: missing.flat() };
+}

@@ -1,0 +1,45 @@
+const loggers = 8;
+const [set, unset, append, subtract] = [0, 1, 2, 3];
+const root = (Value, Op = set) => ({ Name: 'root', Op, Value });
+
+const changes = {
+  'no change': [],
+  'a level in lower case': [root('warn')],
+  'an unknown level': [root('LOUD')],
+  'the level OFF': [root('OFF')],
+  'no level': [root(null)],
+  'an unknown logger': [{ Name: 'no.such.logger', Op: set, Value: 'WARN' }],
+  'an unknown logger unset': [{ Name: 'no.such.logger', Op: unset, Value: null }],
+  'the root logger unset': [root(null, unset)],
+  appended: [root('WARN', append)],
+  subtracted: [root('WARN', subtract)],
+  'the root logger twice': [root('WARN'), root('INFO')],
+  'a valid and an invalid change': [root('WARN'), { Name: 'no.such.logger', Op: set, Value: 'WARN' }],
+};
+
+export async function ask(broker) {
+  const resource = (name, more) => ({ Resources: [{ ResourceType: loggers, ResourceName: name, ...more }] });
+  const alter = (question, name, Configs, ValidateOnly = false) =>
+    broker.compare(question, 'IncrementalAlterConfigs', 1, { ...resource(name, { Configs }), ValidateOnly });
+  const describe = (question, name) =>
+    broker.compare(question, 'DescribeConfigs', 4, {
+      ...resource(name, { ConfigNames: ['root'] }),
+      IncludeSynonyms: true,
+    });
+  await alter('set', '1', [root('ERROR')]);
+  for (const [question, configs] of Object.entries(changes)) await alter(question, '1', configs);
+  for (const level of ['TRACE', 'FATAL']) await alter(`${level} validated only`, '1', [root(level)], true);
+  for (const name of ['9', 'x', '']) {
+    await alter(`set on broker '${name}'`, name, [root('WARN')]);
+    await describe(`described on broker '${name}'`, name);
+  }
+  await broker.compare(
+    'AlterConfigs',
+    'AlterConfigs',
+    2,
+    resource('1', { Configs: [{ Name: 'root', Value: 'WARN' }] }),
+  );
+  await describe('afterwards', '1');
+  await broker.compare('listed', 'ListConfigResources', 1, { ResourceTypes: [loggers] });
+  await alter('set back', '1', [root('INFO')]);
+}
