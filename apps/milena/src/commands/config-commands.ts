@@ -10,7 +10,7 @@ import { mayBeSecret } from '@milena/config-schema';
 import { describeConfigs, incrementalAlterConfigs } from '@milena/kafka-protocol';
 
 /** Kafka's config resource types. */
-const RESOURCE_TYPES = { topic: 2, broker: 4 } as const;
+const RESOURCE_TYPES = { topic: 2, broker: 4, group: 32 } as const;
 const OPERATIONS = { set: 0, delete: 1 } as const;
 /** Display names of Kafka's config sources; `default` is the built-in default. */
 const SOURCES = new Map([
@@ -19,6 +19,7 @@ const SOURCES = new Map([
   [3, 'brokers (dynamic)'],
   [4, 'broker (static)'],
   [5, 'default'],
+  [8, 'group'],
 ]);
 const DEFAULT_SOURCE = 5;
 /** Timeout of a config change, which the broker forwards to the controller. */
@@ -52,7 +53,7 @@ const COLUMNS: readonly Column<ConfigRow>[] = [
   { heading: 'SOURCE', cell: ({ source }) => source },
 ];
 
-/** `milena config get topic|broker <name> [key...]`. */
+/** `milena config get topic|broker|group <name> [key...]`. */
 export async function getConfig(
   resource: ConfigResource,
   name: string,
@@ -64,7 +65,7 @@ export async function getConfig(
     const client = await brokerForConfig(cluster, resource, name);
     const wanted = {
       resourceType: RESOURCE_TYPES[resource],
-      resourceName: name,
+      resourceName: resourceName(resource, name),
       configurationKeys: keys.length > 0 ? keys : null,
     };
     const { results } = await client.request(describeConfigs, { resources: [wanted] });
@@ -88,7 +89,7 @@ export async function getConfig(
   await printRows(options.output, rows, COLUMNS);
 }
 
-/** `milena config set topic|broker <name> [key=value...] [--delete key]`: changes only the given keys. */
+/** `milena config set topic|broker|group <name> [key=value...] [--delete key]`: changes only the given keys. */
 export async function setConfig(
   resource: ConfigResource,
   name: string,
@@ -116,12 +117,15 @@ export async function setConfig(
   ]);
 }
 
-/**
- * Returns the broker to send a config request to: the named broker for a broker config, any broker for a topic config.
- */
+/** Kafka names the defaults of all brokers with the empty string. */
+function resourceName(resource: ConfigResource, name: string): string {
+  return resource === 'broker' && name === 'default' ? '' : name;
+}
+
+/** Returns the broker to send a config request to: the named broker for its own configs, otherwise any broker. */
 async function brokerForConfig(cluster: ClusterClient, resource: ConfigResource, name: string): Promise<KafkaClient> {
-  if (resource === 'topic') return cluster.any;
-  if (!/^\d{1,9}$/.test(name)) throw new CommandFailure(2, `broker ${name}: must be a numeric broker id`);
+  if (resource !== 'broker' || name === 'default') return cluster.any;
+  if (!/^\d{1,9}$/.test(name)) throw new CommandFailure(2, `broker ${name}: must be a numeric broker id, or default`);
   return cluster.broker(Number(name));
 }
 
@@ -142,7 +146,10 @@ export async function alterConfigs(
     configOperation: OPERATIONS[change],
     value,
   }));
-  const body = { resources: [{ resourceType: RESOURCE_TYPES[resource], resourceName: name, configs }], validateOnly };
+  const body = {
+    resources: [{ resourceType: RESOURCE_TYPES[resource], resourceName: resourceName(resource, name), configs }],
+    validateOnly,
+  };
   const { responses } = await client.request(incrementalAlterConfigs, body, { timeoutMs: CHANGE_TIMEOUT_MS });
   const [response] = responses;
   throwOnError(`${resource} ${name}`, response?.errorCode ?? 0, response?.errorMessage);

@@ -9,18 +9,11 @@ import {
 } from '@milena/cli-runtime/kafka';
 import { consumerAssignment, describeGroups, offsetFetch, type ResponseOf } from '@milena/kafka-protocol';
 import type { Int64 } from '@milena/model';
+import { describeGroupOfType, groupType, shareOffsets, type GroupMember } from './group-types';
 
 /** The last version of OffsetFetch that identifies topics by name instead of id. */
 const OFFSETS_BY_NAME_VERSION = 9;
 const CONSUMER = 'consumer';
-
-interface GroupMember {
-  readonly memberId: string;
-  readonly instanceId: string | null;
-  readonly clientId: string;
-  readonly host: string;
-  readonly assignment: readonly { readonly topic: string; readonly partitions: readonly number[] }[];
-}
 
 interface GroupOffset {
   readonly topic: string;
@@ -87,6 +80,16 @@ export async function describeGroupsCommand(groupIds: readonly string[], options
 }
 
 async function describeGroup(cluster: ClusterClient, groupId: string): Promise<DescribedGroup> {
+  const type = await groupType(cluster, groupId);
+  const { members, ...group } = await (type === 'classic'
+    ? describeClassicGroup(cluster, groupId)
+    : describeGroupOfType(cluster, groupId, type));
+  const committed = await (type === 'share' ? startOffsets(cluster, groupId) : committedOffsets(cluster, groupId));
+  const offsets = await groupOffsets(cluster, committed, members);
+  return { groupId, ...group, lag: offsets.reduce((sum, { lag }) => sum + (lag ?? 0), 0), members, offsets };
+}
+
+async function describeClassicGroup(cluster: ClusterClient, groupId: string) {
   const group = await cluster.callCoordinator(groupId, async (coordinator) => {
     const body = { groups: [groupId], includeAuthorizedOperations: false };
     const [described] = (await coordinator.request(describeGroups, body)).groups;
@@ -96,17 +99,8 @@ async function describeGroup(cluster: ClusterClient, groupId: string): Promise<D
   // Before KIP-1043, brokers report an unknown group as Dead instead of returning an error.
   if (group.groupState === 'Dead') throw kafkaFailure(`group ${groupId}`, 'GROUP_ID_NOT_FOUND');
   const members = group.members.map((member) => groupMember(member, group.protocolType));
-  const offsets = await groupOffsets(cluster, groupId, members);
-  return {
-    groupId,
-    state: group.groupState,
-    protocolType: group.protocolType,
-    protocol: group.protocolData,
-    coordinator: group.coordinatorId,
-    lag: offsets.reduce((sum, { lag }) => sum + (lag ?? 0), 0),
-    members,
-    offsets,
-  };
+  const { groupState: state, protocolType, protocolData: protocol, coordinatorId: coordinator } = group;
+  return { state, protocolType, protocol, coordinator, members };
 }
 
 type ProtocolMember = ResponseOf<typeof describeGroups>['groups'][number]['members'][number];
@@ -130,15 +124,16 @@ function assignedPartitions(bytes: Buffer): GroupMember['assignment'] {
 
 interface Committed {
   readonly offset: Int64;
+  /** Set for a share group, which may have acknowledged records after its offset; null if unknown. */
+  readonly shareLag?: number | null;
   readonly metadata: string;
 }
 
 async function groupOffsets(
   cluster: ClusterClient,
-  groupId: string,
+  committed: ReadonlyMap<string, Committed>,
   members: readonly GroupMember[],
 ): Promise<readonly GroupOffset[]> {
-  const committed = await committedOffsets(cluster, groupId);
   const assigned = new Map(
     members.flatMap(({ memberId, assignment }) =>
       assignment.flatMap(({ topic, partitions }) =>
@@ -149,7 +144,7 @@ async function groupOffsets(
   const keys = [...new Set([...committed.keys(), ...assigned.keys()])].map(ofKey).sort(byTopicAndPartition);
   const ends = await partitionEnds(cluster, [...new Set(keys.map(({ topic }) => topic))]);
   return keys.map(({ topic, partition }) => {
-    const { offset = null, metadata = '' } = committed.get(keyOf(topic, partition)) ?? {};
+    const { offset = null, metadata = '', shareLag } = committed.get(keyOf(topic, partition)) ?? {};
     const end = ends.get(topic)?.get(partition) ?? null;
     const lag = offset === null || end === null ? null : Math.max(0, end - Number(offset));
     const memberId = assigned.get(keyOf(topic, partition)) ?? null;
@@ -158,7 +153,7 @@ async function groupOffsets(
       partition,
       committed: typeof offset === 'bigint' ? String(offset) : offset,
       end,
-      lag,
+      lag: shareLag === undefined ? lag : shareLag,
       metadata,
       memberId,
     };
@@ -179,6 +174,15 @@ async function committedOffsets(cluster: ClusterClient, groupId: string): Promis
           return [keyOf(name, partitionIndex), { offset: committedOffset, metadata: metadata ?? '' }] as const;
         }),
     ),
+  );
+}
+
+async function startOffsets(cluster: ClusterClient, groupId: string): Promise<ReadonlyMap<string, Committed>> {
+  return new Map(
+    (await shareOffsets(cluster, groupId)).map(({ topic, partition, startOffset: offset, lag }) => [
+      keyOf(topic, partition),
+      { offset, metadata: '', shareLag: lag < 0 ? null : lag },
+    ]),
   );
 }
 

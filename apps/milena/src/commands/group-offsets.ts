@@ -8,8 +8,15 @@ import {
   type ClusterClient,
   type ClusterOptions,
 } from '@milena/cli-runtime/kafka';
-import { metadata, offsetCommit, offsetDelete } from '@milena/kafka-protocol';
+import {
+  alterShareGroupOffsets,
+  deleteShareGroupOffsets,
+  metadata,
+  offsetCommit,
+  offsetDelete,
+} from '@milena/kafka-protocol';
 import { errorName } from '@milena/model';
+import { groupType } from './group-types';
 
 /** The last version of OffsetCommit that identifies topics by name instead of id. */
 const BY_NAME_VERSION = 9;
@@ -83,8 +90,17 @@ export async function resetOffsets(of: OffsetsOf, options: ResetOffsetsOptions):
       committedMetadata: '',
     }));
     const body = { groupId, memberId: '', topics: [{ name, partitions }] };
+    const isShare = options.dryRun !== true && (await groupType(cluster, groupId)) === 'share';
     if (options.dryRun !== true)
       await cluster.callCoordinator(groupId, async (coordinator) => {
+        if (isShare) {
+          const starts = rows.map(({ partition, offset }) => ({ partitionIndex: partition, startOffset: offset }));
+          const response = await coordinator.request(alterShareGroupOffsets, {
+            groupId,
+            topics: [{ topicName: name, partitions: starts }],
+          });
+          return response.errorCode === 0 ? firstError(response.responses) : response;
+        }
         const outcome = firstError(
           (await coordinator.request(offsetCommit, body, { versionMax: BY_NAME_VERSION })).topics,
         );
@@ -105,7 +121,20 @@ export async function deleteOffsets(of: OffsetsOf, options: ClusterOptions): Pro
   await withCluster(options, async (cluster) => {
     const indexes = await partitionsOf(cluster, of);
     const topics = [{ name: topic, partitions: indexes.map((partitionIndex) => ({ partitionIndex })) }];
+    const isShare = (await groupType(cluster, groupId)) === 'share';
+    if (isShare && of.partitions.length > 0)
+      throw new CommandFailure(
+        2,
+        `share group ${groupId}: offsets can be deleted only for an entire topic; name no partitions`,
+      );
     await cluster.callCoordinator(groupId, async (coordinator) => {
+      if (isShare) {
+        const response = await coordinator.request(deleteShareGroupOffsets, {
+          groupId,
+          topics: [{ topicName: topic }],
+        });
+        return response.responses.find(({ errorCode }) => errorCode !== 0) ?? response;
+      }
       const response = await coordinator.request(offsetDelete, { groupId, topics });
       return response.errorCode === 0 ? firstError(response.topics) : response;
     });

@@ -153,12 +153,14 @@ export function addBroker(program: Command): void {
 
 /** `milena config`. */
 export function addConfig(program: Command): void {
-  const config = program.command('config').description('Show and change the configuration of topics and brokers');
-  const resource = () => new Argument('<resource>', 'Resource type').choices(['topic', 'broker']);
+  const config = program
+    .command('config')
+    .description('Show and change the configuration of topics, brokers and groups');
+  const resource = () => new Argument('<resource>', 'Resource type').choices(['topic', 'broker', 'group']);
   const commands = () => import('../commands/config-commands.js');
   clusterCommand(config, 'get', 'Show config values and their sources')
     .addArgument(resource())
-    .argument('<name>', 'Topic name or broker id')
+    .argument('<name>', 'Topic name, group id, broker id, or "default" for the defaults of all brokers')
     .argument('[key...]', 'Config keys (default: all keys)')
     .option('--changed', 'Show only keys that override the built-in default')
     .action(async (kind: ConfigResource, name: string, keys: string[], options: ConfigGetOptions) =>
@@ -166,7 +168,7 @@ export function addConfig(program: Command): void {
     );
   clusterCommand(config, 'set', 'Set or delete config keys; other keys are not changed')
     .addArgument(resource())
-    .argument('<name>', 'Topic name or broker id')
+    .argument('<name>', 'Topic name, group id, broker id, or "default" for the defaults of all brokers')
     .argument('[key=value...]', 'Config values to set')
     .option('--delete <key>', 'Reset a key to its default; repeatable', repeated, [])
     .option('--validate-only', 'Validate the change without applying it')

@@ -68,6 +68,8 @@ const EXAMPLES: Readonly<Record<string, readonly Example[]>> = {
   'config set': [
     ['Retain records for one day', 'milena config set topic orders retention.ms=86400000'],
     ['Restore the default retention', 'milena config set topic orders --delete retention.ms'],
+    ['Change a default of all brokers', 'milena config set broker default log.retention.ms=86400000'],
+    ['Start a share group at the earliest offset', 'milena config set group jobs share.auto.offset.reset=earliest'],
   ],
   'features describe': [['Show the feature levels', 'milena features describe']],
   'features upgrade': [['Upgrade the metadata version', 'milena features upgrade metadata.version=29']],

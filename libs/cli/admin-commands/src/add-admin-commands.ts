@@ -8,10 +8,14 @@ import { addQuotaCommands } from './quota/quota-definitions';
 import { addTransactionCommands } from './transaction/transaction-definitions';
 import { addWhoami } from './whoami/whoami-definition';
 import { addRecordCommands } from './records/record-definitions';
+import { addNodeCommands } from './nodes/node-definitions';
+import { addUsageCommands } from './usage/usage-definitions';
 
 /** Adds the commands that call the admin gateway. Each definition imports its implementation only when it runs. */
 export function addAdminCommands(program: Command): void {
   addClusterCommands(program);
+  addNodeCommands(program);
+  addUsageCommands(program);
   addBalancingCommands(program);
   addZnodeCommands(program);
   addDebugCommands(program);

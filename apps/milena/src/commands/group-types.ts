@@ -1,0 +1,71 @@
+import { kafkaFailure, throwOnError, type ClusterClient, type KafkaClient } from '@milena/cli-runtime/kafka';
+import {
+  consumerGroupDescribe,
+  describeShareGroupOffsets,
+  listGroups,
+  shareGroupDescribe,
+  streamsGroupDescribe,
+} from '@milena/kafka-protocol';
+
+/** A member of a group of any type. */
+export interface GroupMember {
+  readonly memberId: string;
+  readonly instanceId: string | null;
+  readonly clientId: string;
+  readonly host: string;
+  readonly assignment: readonly { readonly topic: string; readonly partitions: readonly number[] }[];
+}
+
+/** The group types that DescribeGroups does not describe (KIP-848, KIP-932, KIP-1071). */
+const NEW_TYPES = ['consumer', 'share', 'streams'] as const;
+
+type NewType = (typeof NEW_TYPES)[number];
+
+/** Returns the type of a group. An unknown group, and any group of a broker without group types, is `classic`. */
+export async function groupType(cluster: ClusterClient, groupId: string): Promise<NewType | 'classic'> {
+  const { groups } = await cluster.callCoordinator(groupId, (coordinator) =>
+    coordinator.request(listGroups, { statesFilter: [], typesFilter: [] }),
+  );
+  const type = groups.find((group) => group.groupId === groupId)?.groupType.toLowerCase();
+  return NEW_TYPES.find((each) => each === type) ?? 'classic';
+}
+
+/** Describes a consumer, share or streams group. The tasks of a streams member are not partitions, and are omitted. */
+export async function describeGroupOfType(cluster: ClusterClient, groupId: string, type: NewType) {
+  const body = { groupIds: [groupId], includeAuthorizedOperations: false };
+  const describe = (coordinator: KafkaClient) => {
+    if (type === 'consumer') return coordinator.request(consumerGroupDescribe, body);
+    if (type === 'share') return coordinator.request(shareGroupDescribe, body);
+    return coordinator.request(streamsGroupDescribe, { ...body, includeTopologyDescription: false });
+  };
+  const group = await cluster.callCoordinator(groupId, async (coordinator) => {
+    const [described] = (await describe(coordinator)).groups;
+    if (described !== undefined) return described;
+    throw kafkaFailure(`group ${groupId}`, 'GROUP_ID_NOT_FOUND');
+  });
+  const members = group.members.map((member): GroupMember => {
+    const { memberId, clientId, clientHost: host, assignment } = member;
+    const topics = 'topicPartitions' in assignment ? assignment.topicPartitions : [];
+    return {
+      ...{ memberId, clientId, host },
+      instanceId: 'instanceId' in member ? member.instanceId : null,
+      assignment: topics.map(({ topicName: topic, partitions }) => ({ topic, partitions })),
+    };
+  });
+  const { groupState: state, assignorName, coordinatorId: coordinator } = group;
+  return { state, protocolType: type, protocol: assignorName ?? '', coordinator, members };
+}
+
+/** Returns the start offset and the lag of a share group in each partition that it has read. -1 is an unknown lag. */
+export async function shareOffsets(cluster: ClusterClient, groupId: string) {
+  const { topics } = await cluster.callCoordinator(groupId, async (coordinator) => {
+    const { groups } = await coordinator.request(describeShareGroupOffsets, { groups: [{ groupId, topics: null }] });
+    return groups[0] ?? { errorCode: 0, topics: [] };
+  });
+  return topics.flatMap(({ topicName: topic, partitions }) =>
+    partitions.flatMap(({ partitionIndex: partition, startOffset, lag, errorCode }) => {
+      throwOnError(`group ${groupId}: ${topic}-${partition}`, errorCode);
+      return startOffset < 0 ? [] : [{ topic, partition, startOffset, lag }];
+    }),
+  );
+}

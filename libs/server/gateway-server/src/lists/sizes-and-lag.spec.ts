@@ -1,0 +1,116 @@
+import {
+  batchGetGroupOffsetsRpc,
+  describeReplicaLogsRpc,
+  getTopicSizesRpc,
+  listGroupsRpc,
+} from '@milena/cluster-protocol';
+import { offset, success } from '@milena/model';
+import { broker, GatewayFixture, served, topic } from '../testing/gateway-fixture';
+
+const cluster = [
+  broker(1),
+  broker(2),
+  ...topic('__consumer_offsets', 9, [1]),
+  ...topic('a', 1, [1]),
+  ...topic('b', 2, [1]),
+  ...topic('split', 3, [1, 2]),
+];
+
+it('sorts topics by size, and reports no size for a topic whose leaders did not all respond', async () => {
+  const fixture = await GatewayFixture.with(cluster);
+  const sizes = Object.entries({ a: 5, b: 7, split: 9 }).map(([name, bytes]) => ({
+    topic: name,
+    replicaBytes: 2 * bytes,
+    leaderBytes: bytes,
+    leaderCount: 1,
+  }));
+  fixture.server(
+    'broker1',
+    9094,
+    served(getTopicSizesRpc, () => success(sizes)),
+  );
+  const { topics, unreachable } = await fixture.call('TopicService/ListTopics', { orderBy: 'size_bytes desc' });
+  const shown = (topics as Record<string, string>[]).map(({ name, sizeBytes, diskBytes }) => [
+    name,
+    sizeBytes,
+    diskBytes,
+  ]);
+  expect(shown).toEqual([
+    ['topics/b', '7', '14'],
+    ['topics/a', '5', '10'],
+    ['topics/split', undefined, '18'],
+  ]);
+  expect(unreachable).toEqual(['brokers/2']);
+});
+
+describe('ListGroups with lag', () => {
+  const at = (name: string, committed: number, partition = 0) => ({
+    topicPartition: { topic: name, partition },
+    offset: committed,
+    leaderEpoch: -1,
+    metadata: '',
+  });
+
+  async function lags(fixture: GatewayFixture, offsets: Record<string, ReturnType<typeof at>[]>, request: object) {
+    const groups = Object.keys(offsets)
+      .sort()
+      .map((groupId) => ({ groupId, protocolType: '', state: 'Empty' }));
+    const log = { logStartOffset: offset(0), logEndOffset: offset(9000), highWatermark: offset(9000), sizeInBytes: 0 };
+    fixture.server(
+      'broker1',
+      9094,
+      served(listGroupsRpc, ({ after, limit }) =>
+        success({ error: 'NONE', groups: groups.filter(({ groupId }) => groupId > after).slice(0, limit) }),
+      ),
+      served(batchGetGroupOffsetsRpc, (ids) => success(ids.slice(0, 700).map((id) => success(offsets[id]!)))),
+      served(describeReplicaLogsRpc, ({ partitions }) =>
+        success({ logs: partitions.map((topicPartition) => ({ ...log, topicPartition, isLeader: true })) }),
+      ),
+    );
+    const response = await fixture.call('GroupService/ListGroups', { ...request });
+    return (response['groups'] as Record<string, string>[]).map(({ groupId, lag }) => `${groupId}=${lag}`);
+  }
+
+  it('finds the highest lag among more groups than a broker returns at once', async () => {
+    const offsets = Object.fromEntries(
+      Array.from({ length: 2500 }, (_, index) => [`g${1000 + index}`, [at('a', 8000 - index)]]),
+    );
+    const found = await lags(await GatewayFixture.with(cluster), offsets, { orderBy: 'lag desc', pageSize: 2 });
+    expect(found).toEqual(['g3499=3499', 'g3498=3498']);
+  });
+
+  it('takes the lag of a share group from its coordinator, ignores deleted topics, and does not guess', async () => {
+    const share = { ...at('a', 0), shareLag: 4 };
+    const offsets = {
+      old: [at('a', 8999), at('deleted', 0)],
+      share: [share],
+      unknown: [at('a', 0), at('split', 0, 1)],
+    };
+    expect(await lags(await GatewayFixture.with(cluster), offsets, { includeLag: true })).toEqual([
+      'old=1',
+      'share=4',
+      'unknown=undefined',
+    ]);
+  });
+
+  it('reveals nothing about groups and topics that the caller may not describe', async () => {
+    const fixture = new GatewayFixture({ 'authorizer.class.name': 'any' });
+    const acl = {
+      type: 'AccessControlEntryRecord',
+      patternType: 'LITERAL',
+      principal: 'User:*',
+      host: '*',
+      operation: 'DESCRIBE',
+      permissionType: 'ALLOW',
+    } as const;
+    fixture.log.commit([
+      ...cluster,
+      { ...acl, resourceType: 'CLUSTER', resourceName: 'kafka-cluster' },
+      { ...acl, resourceType: 'GROUP', resourceName: 'mine' },
+      { ...acl, resourceType: 'TOPIC', resourceName: 'a' },
+    ]);
+    await fixture.pollReadiness(2);
+    const offsets = { mine: [at('a', 8999), at('b', 0)], other: [at('a', 0)] };
+    expect(await lags(fixture, offsets, { includeLag: true })).toEqual(['mine=1', 'other=undefined']);
+  });
+});

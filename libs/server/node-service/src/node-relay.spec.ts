@@ -1,0 +1,80 @@
+import { getNodeRpc, listAttachedNodesRpc, relayNodeCallRpc, setLogLevelRpc, type Rpc } from '@milena/cluster-protocol';
+import { success, type LogLevel } from '@milena/model';
+import { silentLogger } from '@milena/platform';
+import { createMemoryNetwork, createVirtualTime } from '@milena/platform/testing';
+import { LocalNode, NodeAttachment, NodeRelay } from './index';
+
+function localNode(nodeId: number, role: string): LocalNode {
+  const identity = { nodeId, roles: [role], version: '1', startTimeMs: 5, hostname: 'host' };
+  return new LocalNode({ identity, logging: { level: 'info' as LogLevel }, logger: silentLogger });
+}
+
+/** Controllers 1 and 2, and shim 7, which attaches to controller 1 first. */
+async function cluster() {
+  const time = createVirtualTime();
+  const network = createMemoryNetwork(time);
+  const endpoint = (id: number) => ({ host: `controller${id}`, port: 9093 });
+  const relays = [1, 2].map((id) => {
+    const host = network.join(endpoint(id).host).server(9093);
+    const relay = new NodeRelay({ node: localNode(id, 'controller'), timers: time.timers, host });
+    host.start();
+    return relay;
+  });
+  const shim = localNode(7, 'zookeeper');
+  const attachment = new NodeAttachment({
+    node: shim,
+    platform: { ...time, logger: silentLogger },
+    connector: network.join('shim').connector,
+    controllers: () => [endpoint(1), endpoint(2)],
+  });
+  attachment.start();
+  await time.advance(100);
+  const { connector } = network.join('gateway');
+  async function send<Request, Response>(id: number, rpc: Rpc<Request, Response>, request: Request) {
+    const call = connector
+      .connect(endpoint(id), 'spec')
+      .unary(rpc.method, rpc.encodeRequest(request), { timeoutMs: 3_000 });
+    const outcome = await time.resolve(call, 5_000);
+    return outcome.ok ? rpc.decodeResponse(outcome.value) : outcome.error.failure?.code;
+  }
+  async function call<Request, Response>(via: number, nodeId: number, rpc: Rpc<Request, Response>, request: Request) {
+    const response = await send(via, relayNodeCallRpc, {
+      nodeId,
+      method: rpc.method,
+      request: rpc.encodeRequest(request),
+    });
+    return typeof response === 'object' ? rpc.decodeResponse(response) : response;
+  }
+  return { time, relays, shim, attachment, send, call };
+}
+
+it('relays a call to an attached node, and handles a call for the controller itself', async () => {
+  const { shim, call } = await cluster();
+  expect(await call(1, 7, setLogLevelRpc, { logLevel: 'debug', principal: 'User:ann' })).toBe('info');
+  expect(shim.logLevel).toBe('debug');
+  expect(await call(1, 1, getNodeRpc, {})).toMatchObject({ nodeId: 1, logLevel: 'info' });
+  expect(await call(2, 7, getNodeRpc, {})).toBe('RESOURCE_NOT_FOUND');
+});
+
+it('attaches to the next controller when its controller stops, and disappears when it stops itself', async () => {
+  const { time, relays, attachment, send } = await cluster();
+  relays[0]!.stop();
+  await time.advance(1_000);
+  expect(await send(1, listAttachedNodesRpc, {})).toEqual([]);
+  expect(await send(2, listAttachedNodesRpc, {})).toEqual([{ nodeId: 7, roles: ['zookeeper'] }]);
+  attachment.stop();
+  await time.advance(20_000);
+  for (const id of [1, 2]) expect(await send(id, listAttachedNodesRpc, {})).toEqual([]);
+});
+
+it('stays attached after an unknown method, a malformed request, an oversized response and a call that hangs', async () => {
+  const { shim, call } = await cluster();
+  const other = { ...getNodeRpc, method: '/milena.node.v1.NodeService/Other' };
+  expect(await call(1, 7, other, {})).toBe('UNSUPPORTED_VERSION');
+  expect(await call(1, 7, setLogLevelRpc, { logLevel: 'loud' as LogLevel, principal: '' })).toBe('INVALID_REQUEST');
+  shim.handle(other, () => success({ ...shim.identity, logLevel: 'x'.repeat(4 * 1024 * 1024) }));
+  expect(await call(1, 7, other, {})).toBe('MESSAGE_TOO_LARGE');
+  shim.handle(other, () => new Promise(() => undefined));
+  expect(await call(1, 7, other, {})).toBe('REQUEST_TIMED_OUT');
+  expect(await call(1, 7, getNodeRpc, {})).toMatchObject({ nodeId: 7 });
+});
