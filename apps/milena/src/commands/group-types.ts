@@ -45,7 +45,7 @@ export async function describeGroupOfType(cluster: ClusterClient, groupId: strin
   });
   const members = group.members.map((member): GroupMember => {
     const { memberId, clientId, clientHost: host, assignment } = member;
-    const topics = 'topicPartitions' in assignment ? assignment.topicPartitions : [];
+    const topics = assignment !== null && 'topicPartitions' in assignment ? assignment.topicPartitions : [];
     return {
       ...{ memberId, clientId, host },
       instanceId: 'instanceId' in member ? member.instanceId : null,

@@ -109,7 +109,7 @@ describe('the RPCs between services', () => {
   it('each require a role of their server', () => {
     for (const path of paths) {
       expect(serverRole(path, 'kraft')).toBe(
-        /\.(Raft|History|Controller|\w+Lifecycle)Service\//.test(path) ? 'controller' : 'broker',
+        /\.(Raft|History|Controller|NodeRelay|\w+Lifecycle)Service\//.test(path) ? 'controller' : 'broker',
       );
       expect(serverRole(path, 'zookeeper')).toBe('broker');
     }

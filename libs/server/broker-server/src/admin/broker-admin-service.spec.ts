@@ -250,6 +250,7 @@ describe('BrokerAdminService: groups', () => {
     const known = administered({ describeGroup: described('Stable') });
     expect(await known(describeGroupRpc, { groupId: 'g' })).toEqual({
       state: 'Stable',
+      type: 'classic',
       protocolType: 'consumer',
       protocolName: 'range',
       members: [{ ...member, metadata: new Uint8Array([0, 1]), assignment: new Uint8Array([2]) }],

@@ -213,7 +213,7 @@ describe('TopicService, writes', () => {
     ],
     ['DeleteTopic', { name: 'orders' }, 'name'],
     ['AddPartitions', { name: 'topics/orders' }, 'partition_count'],
-    ['UpdateTopicConfigs', { name: 'topics/orders' }, 'alterations'],
+    ['UpdateTopicConfigs', { name: 'topics/orders' }, 'set'],
     ['UpdateTopicConfigs', { name: 'topics/orders', alterations: [{ operation: 1 }] }, 'alterations[0].key'],
     ['UpdateTopicConfigs', { name: 'topics/orders', alterations: [{ key: 'a' }] }, 'alterations[0].operation'],
   ])('%s rejects %j without contacting the controller', async (method, request, field) => {

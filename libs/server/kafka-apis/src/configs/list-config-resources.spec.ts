@@ -14,7 +14,18 @@ async function listed(version: number, resourceTypes: readonly number[] = []) {
 
 describe('ListConfigResources', () => {
   it('lists all config resources, or those of the requested types', async () => {
-    expect((await listed(1)).sort()).toEqual(['16 slow', '2 audit', '2 events', '32 readers', '4 1', '4 2', '4 3']);
+    expect((await listed(1)).sort()).toEqual([
+      '16 slow',
+      '2 audit',
+      '2 events',
+      '32 readers',
+      '4 1',
+      '4 2',
+      '4 3',
+      '8 1',
+      '8 2',
+      '8 3',
+    ]);
     expect(await listed(1, [4, 32, 4])).toEqual(['4 1', '4 2', '4 3', '32 readers']);
   });
 

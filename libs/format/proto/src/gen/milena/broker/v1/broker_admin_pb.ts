@@ -6,13 +6,15 @@
 
 import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
+import type { GetTopicSizesRequestSchema, GetTopicSizesResponseSchema, ListConfigsRequestSchema, ListConfigsResponseSchema, ListLogDirectoriesRequestSchema, ListLogDirectoriesResponseSchema } from "./broker_state_pb";
+import { file_milena_broker_v1_broker_state } from "./broker_state_pb";
 import type { Message } from "@bufbuild/protobuf";
 
 /**
  * Describes the file milena/broker/v1/broker_admin.proto.
  */
 export const file_milena_broker_v1_broker_admin: GenFile = /*@__PURE__*/
-  fileDesc("CiNtaWxlbmEvYnJva2VyL3YxL2Jyb2tlcl9hZG1pbi5wcm90bxIQbWlsZW5hLmJyb2tlci52MSJBChFMaXN0R3JvdXBzUmVxdWVzdBINCgVhZnRlchgBIAEoCRINCgVsaW1pdBgCIAEoBRIOCgZzdGF0ZXMYAyADKAkiVwoSTGlzdEdyb3Vwc1Jlc3BvbnNlEhIKCmVycm9yX2NvZGUYASABKBESLQoGZ3JvdXBzGAIgAygLMh0ubWlsZW5hLmJyb2tlci52MS5MaXN0ZWRHcm91cCJFCgtMaXN0ZWRHcm91cBIQCghncm91cF9pZBgBIAEoCRIVCg1wcm90b2NvbF90eXBlGAIgASgJEg0KBXN0YXRlGAMgASgJIigKFERlc2NyaWJlR3JvdXBSZXF1ZXN0EhAKCGdyb3VwX2lkGAEgASgJIoQBChVEZXNjcmliZUdyb3VwUmVzcG9uc2USDQoFc3RhdGUYASABKAkSFQoNcHJvdG9jb2xfdHlwZRgCIAEoCRIVCg1wcm90b2NvbF9uYW1lGAMgASgJEi4KB21lbWJlcnMYBCADKAsyHS5taWxlbmEuYnJva2VyLnYxLkdyb3VwTWVtYmVyIqQBCgtHcm91cE1lbWJlchIRCgltZW1iZXJfaWQYASABKAkSHgoRZ3JvdXBfaW5zdGFuY2VfaWQYAiABKAlIAIgBARIRCgljbGllbnRfaWQYAyABKAkSEwoLY2xpZW50X2hvc3QYBCABKAkSEAoIbWV0YWRhdGEYBSABKAwSEgoKYXNzaWdubWVudBgGIAEoDEIUChJfZ3JvdXBfaW5zdGFuY2VfaWQiJgoSRGVsZXRlR3JvdXBSZXF1ZXN0EhAKCGdyb3VwX2lkGAEgASgJIhUKE0RlbGV0ZUdyb3VwUmVzcG9uc2UiaQoXTGlzdEdyb3VwT2Zmc2V0c1JlcXVlc3QSEAoIZ3JvdXBfaWQYASABKAkSLQoFYWZ0ZXIYAiABKAsyHi5taWxlbmEuYnJva2VyLnYxLlBhcnRpdGlvbktleRINCgVsaW1pdBgDIAEoBSIwCgxQYXJ0aXRpb25LZXkSDQoFdG9waWMYASABKAkSEQoJcGFydGl0aW9uGAIgASgFIkoKGExpc3RHcm91cE9mZnNldHNSZXNwb25zZRIuCgdvZmZzZXRzGAEgAygLMh0ubWlsZW5hLmJyb2tlci52MS5Hcm91cE9mZnNldCJ4CgtHcm91cE9mZnNldBIxCglwYXJ0aXRpb24YASABKAsyHi5taWxlbmEuYnJva2VyLnYxLlBhcnRpdGlvbktleRIOCgZvZmZzZXQYAiABKAMSFAoMbGVhZGVyX2Vwb2NoGAMgASgREhAKCG1ldGFkYXRhGAQgASgJInAKGUNvbW1pdEdyb3VwT2Zmc2V0c1JlcXVlc3QSEAoIZ3JvdXBfaWQYASABKAkSDQoFdG9waWMYAiABKAkSMgoHb2Zmc2V0cxgDIAMoCzIhLm1pbGVuYS5icm9rZXIudjEuUGFydGl0aW9uT2Zmc2V0IjQKD1BhcnRpdGlvbk9mZnNldBIRCglwYXJ0aXRpb24YASABKAUSDgoGb2Zmc2V0GAIgASgDIhwKGkNvbW1pdEdyb3VwT2Zmc2V0c1Jlc3BvbnNlIlAKGURlbGV0ZUdyb3VwT2Zmc2V0c1JlcXVlc3QSEAoIZ3JvdXBfaWQYASABKAkSDQoFdG9waWMYAiABKAkSEgoKcGFydGl0aW9ucxgDIAMoBSIcChpEZWxldGVHcm91cE9mZnNldHNSZXNwb25zZSJKChJGaW5kT2Zmc2V0c1JlcXVlc3QSDQoFdG9waWMYASABKAkSEgoKcGFydGl0aW9ucxgCIAMoBRIRCgl0aW1lc3RhbXAYAyABKAMiSQoTRmluZE9mZnNldHNSZXNwb25zZRIyCgdvZmZzZXRzGAEgAygLMiEubWlsZW5hLmJyb2tlci52MS5QYXJ0aXRpb25PZmZzZXQiVgoWTGlzdFJlcGxpY2FMb2dzUmVxdWVzdBItCgVhZnRlchgBIAEoCzIeLm1pbGVuYS5icm9rZXIudjEuUGFydGl0aW9uS2V5Eg0KBWxpbWl0GAIgASgFIkUKF0xpc3RSZXBsaWNhTG9nc1Jlc3BvbnNlEioKBGxvZ3MYASADKAsyHC5taWxlbmEuYnJva2VyLnYxLlJlcGxpY2FMb2ciUAoaRGVzY3JpYmVSZXBsaWNhTG9nc1JlcXVlc3QSMgoKcGFydGl0aW9ucxgBIAMoCzIeLm1pbGVuYS5icm9rZXIudjEuUGFydGl0aW9uS2V5IkkKG0Rlc2NyaWJlUmVwbGljYUxvZ3NSZXNwb25zZRIqCgRsb2dzGAEgAygLMhwubWlsZW5hLmJyb2tlci52MS5SZXBsaWNhTG9nIp4CCgpSZXBsaWNhTG9nEjEKCXBhcnRpdGlvbhgBIAEoCzIeLm1pbGVuYS5icm9rZXIudjEuUGFydGl0aW9uS2V5EhgKEGxvZ19zdGFydF9vZmZzZXQYAiABKAMSFgoObG9nX2VuZF9vZmZzZXQYAyABKAMSFgoOaGlnaF93YXRlcm1hcmsYBCABKAMSEgoKc2l6ZV9ieXRlcxgFIAEoAxIRCglpc19sZWFkZXIYBiABKAgSFwoKbGFzdF9lcG9jaBgHIAEoEUgAiAEBEhAKCGlzX3dob2xlGAggASgIEjIKDGVwb2NoX3N0YXJ0cxgJIAMoCzIcLm1pbGVuYS5icm9rZXIudjEuRXBvY2hTdGFydEINCgtfbGFzdF9lcG9jaCIxCgpFcG9jaFN0YXJ0Eg0KBWVwb2NoGAEgASgFEhQKDHN0YXJ0X29mZnNldBgCIAEoAyI+ChdMaXN0VG9waWNDb25maWdzUmVxdWVzdBINCgV0b3BpYxgBIAEoCRIUCgxtZXRhZGF0YV9lbmQYAiABKAMiTwoYTGlzdFRvcGljQ29uZmlnc1Jlc3BvbnNlEjMKB2NvbmZpZ3MYASADKAsyIi5taWxlbmEuYnJva2VyLnYxLlRvcGljQ29uZmlnVmFsdWUiTQoQVG9waWNDb25maWdWYWx1ZRILCgNrZXkYASABKAkSEgoFdmFsdWUYAiABKAlIAIgBARIOCgZzb3VyY2UYAyABKAVCCAoGX3ZhbHVlIh0KG0dldFJlcGxpY2F0aW9uQ29uZmlnUmVxdWVzdCK+AgocR2V0UmVwbGljYXRpb25Db25maWdSZXNwb25zZRIbChNtaW5faW5zeW5jX3JlcGxpY2FzGAEgASgFEiIKGm9mZnNldHNfcmVwbGljYXRpb25fZmFjdG9yGAIgASgFEiwKJHRyYW5zYWN0aW9uX3N0YXRlX3JlcGxpY2F0aW9uX2ZhY3RvchgDIAEoBRImCh5zaGFyZV9zdGF0ZV9yZXBsaWNhdGlvbl9mYWN0b3IYBCABKAUSFQoIaXNfcmVhZHkYBSABKAhIAIgBARIjChZoYXNfZnVsbF9sb2dfZGlyZWN0b3J5GAYgASgISAGIAQESIwobb2ZmbGluZV9sb2dfZGlyZWN0b3J5X2NvdW50GAcgASgFQgsKCV9pc19yZWFkeUIZChdfaGFzX2Z1bGxfbG9nX2RpcmVjdG9yeTKSCQoSQnJva2VyQWRtaW5TZXJ2aWNlElcKCkxpc3RHcm91cHMSIy5taWxlbmEuYnJva2VyLnYxLkxpc3RHcm91cHNSZXF1ZXN0GiQubWlsZW5hLmJyb2tlci52MS5MaXN0R3JvdXBzUmVzcG9uc2USYAoNRGVzY3JpYmVHcm91cBImLm1pbGVuYS5icm9rZXIudjEuRGVzY3JpYmVHcm91cFJlcXVlc3QaJy5taWxlbmEuYnJva2VyLnYxLkRlc2NyaWJlR3JvdXBSZXNwb25zZRJaCgtEZWxldGVHcm91cBIkLm1pbGVuYS5icm9rZXIudjEuRGVsZXRlR3JvdXBSZXF1ZXN0GiUubWlsZW5hLmJyb2tlci52MS5EZWxldGVHcm91cFJlc3BvbnNlEmkKEExpc3RHcm91cE9mZnNldHMSKS5taWxlbmEuYnJva2VyLnYxLkxpc3RHcm91cE9mZnNldHNSZXF1ZXN0GioubWlsZW5hLmJyb2tlci52MS5MaXN0R3JvdXBPZmZzZXRzUmVzcG9uc2USbwoSQ29tbWl0R3JvdXBPZmZzZXRzEisubWlsZW5hLmJyb2tlci52MS5Db21taXRHcm91cE9mZnNldHNSZXF1ZXN0GiwubWlsZW5hLmJyb2tlci52MS5Db21taXRHcm91cE9mZnNldHNSZXNwb25zZRJvChJEZWxldGVHcm91cE9mZnNldHMSKy5taWxlbmEuYnJva2VyLnYxLkRlbGV0ZUdyb3VwT2Zmc2V0c1JlcXVlc3QaLC5taWxlbmEuYnJva2VyLnYxLkRlbGV0ZUdyb3VwT2Zmc2V0c1Jlc3BvbnNlEloKC0ZpbmRPZmZzZXRzEiQubWlsZW5hLmJyb2tlci52MS5GaW5kT2Zmc2V0c1JlcXVlc3QaJS5taWxlbmEuYnJva2VyLnYxLkZpbmRPZmZzZXRzUmVzcG9uc2USZgoPTGlzdFJlcGxpY2FMb2dzEigubWlsZW5hLmJyb2tlci52MS5MaXN0UmVwbGljYUxvZ3NSZXF1ZXN0GikubWlsZW5hLmJyb2tlci52MS5MaXN0UmVwbGljYUxvZ3NSZXNwb25zZRJyChNEZXNjcmliZVJlcGxpY2FMb2dzEiwubWlsZW5hLmJyb2tlci52MS5EZXNjcmliZVJlcGxpY2FMb2dzUmVxdWVzdBotLm1pbGVuYS5icm9rZXIudjEuRGVzY3JpYmVSZXBsaWNhTG9nc1Jlc3BvbnNlEmkKEExpc3RUb3BpY0NvbmZpZ3MSKS5taWxlbmEuYnJva2VyLnYxLkxpc3RUb3BpY0NvbmZpZ3NSZXF1ZXN0GioubWlsZW5hLmJyb2tlci52MS5MaXN0VG9waWNDb25maWdzUmVzcG9uc2USdQoUR2V0UmVwbGljYXRpb25Db25maWcSLS5taWxlbmEuYnJva2VyLnYxLkdldFJlcGxpY2F0aW9uQ29uZmlnUmVxdWVzdBouLm1pbGVuYS5icm9rZXIudjEuR2V0UmVwbGljYXRpb25Db25maWdSZXNwb25zZWIGcHJvdG8z");
+  fileDesc("CiNtaWxlbmEvYnJva2VyL3YxL2Jyb2tlcl9hZG1pbi5wcm90bxIQbWlsZW5hLmJyb2tlci52MSJBChFMaXN0R3JvdXBzUmVxdWVzdBINCgVhZnRlchgBIAEoCRINCgVsaW1pdBgCIAEoBRIOCgZzdGF0ZXMYAyADKAkiVwoSTGlzdEdyb3Vwc1Jlc3BvbnNlEhIKCmVycm9yX2NvZGUYASABKBESLQoGZ3JvdXBzGAIgAygLMh0ubWlsZW5hLmJyb2tlci52MS5MaXN0ZWRHcm91cCJTCgtMaXN0ZWRHcm91cBIQCghncm91cF9pZBgBIAEoCRIVCg1wcm90b2NvbF90eXBlGAIgASgJEg0KBXN0YXRlGAMgASgJEgwKBHR5cGUYBCABKAkiKAoURGVzY3JpYmVHcm91cFJlcXVlc3QSEAoIZ3JvdXBfaWQYASABKAkikgEKFURlc2NyaWJlR3JvdXBSZXNwb25zZRINCgVzdGF0ZRgBIAEoCRIVCg1wcm90b2NvbF90eXBlGAIgASgJEhUKDXByb3RvY29sX25hbWUYAyABKAkSLgoHbWVtYmVycxgEIAMoCzIdLm1pbGVuYS5icm9rZXIudjEuR3JvdXBNZW1iZXISDAoEdHlwZRgFIAEoCSKkAQoLR3JvdXBNZW1iZXISEQoJbWVtYmVyX2lkGAEgASgJEh4KEWdyb3VwX2luc3RhbmNlX2lkGAIgASgJSACIAQESEQoJY2xpZW50X2lkGAMgASgJEhMKC2NsaWVudF9ob3N0GAQgASgJEhAKCG1ldGFkYXRhGAUgASgMEhIKCmFzc2lnbm1lbnQYBiABKAxCFAoSX2dyb3VwX2luc3RhbmNlX2lkIiYKEkRlbGV0ZUdyb3VwUmVxdWVzdBIQCghncm91cF9pZBgBIAEoCSIVChNEZWxldGVHcm91cFJlc3BvbnNlImkKF0xpc3RHcm91cE9mZnNldHNSZXF1ZXN0EhAKCGdyb3VwX2lkGAEgASgJEi0KBWFmdGVyGAIgASgLMh4ubWlsZW5hLmJyb2tlci52MS5QYXJ0aXRpb25LZXkSDQoFbGltaXQYAyABKAUiMAoMUGFydGl0aW9uS2V5Eg0KBXRvcGljGAEgASgJEhEKCXBhcnRpdGlvbhgCIAEoBSJKChhMaXN0R3JvdXBPZmZzZXRzUmVzcG9uc2USLgoHb2Zmc2V0cxgBIAMoCzIdLm1pbGVuYS5icm9rZXIudjEuR3JvdXBPZmZzZXQingEKC0dyb3VwT2Zmc2V0EjEKCXBhcnRpdGlvbhgBIAEoCzIeLm1pbGVuYS5icm9rZXIudjEuUGFydGl0aW9uS2V5Eg4KBm9mZnNldBgCIAEoAxIUCgxsZWFkZXJfZXBvY2gYAyABKBESEAoIbWV0YWRhdGEYBCABKAkSFgoJc2hhcmVfbGFnGAUgASgSSACIAQFCDAoKX3NoYXJlX2xhZyIwChtCYXRjaEdldEdyb3VwT2Zmc2V0c1JlcXVlc3QSEQoJZ3JvdXBfaWRzGAEgAygJIlAKHEJhdGNoR2V0R3JvdXBPZmZzZXRzUmVzcG9uc2USMAoGZ3JvdXBzGAEgAygLMiAubWlsZW5hLmJyb2tlci52MS5PZmZzZXRzT2ZHcm91cCJrCg5PZmZzZXRzT2ZHcm91cBISCgplcnJvcl9jb2RlGAEgASgREhUKDWVycm9yX21lc3NhZ2UYAiABKAkSLgoHb2Zmc2V0cxgDIAMoCzIdLm1pbGVuYS5icm9rZXIudjEuR3JvdXBPZmZzZXQicAoZQ29tbWl0R3JvdXBPZmZzZXRzUmVxdWVzdBIQCghncm91cF9pZBgBIAEoCRINCgV0b3BpYxgCIAEoCRIyCgdvZmZzZXRzGAMgAygLMiEubWlsZW5hLmJyb2tlci52MS5QYXJ0aXRpb25PZmZzZXQiNAoPUGFydGl0aW9uT2Zmc2V0EhEKCXBhcnRpdGlvbhgBIAEoBRIOCgZvZmZzZXQYAiABKAMiHAoaQ29tbWl0R3JvdXBPZmZzZXRzUmVzcG9uc2UiUAoZRGVsZXRlR3JvdXBPZmZzZXRzUmVxdWVzdBIQCghncm91cF9pZBgBIAEoCRINCgV0b3BpYxgCIAEoCRISCgpwYXJ0aXRpb25zGAMgAygFIhwKGkRlbGV0ZUdyb3VwT2Zmc2V0c1Jlc3BvbnNlIkoKEkZpbmRPZmZzZXRzUmVxdWVzdBINCgV0b3BpYxgBIAEoCRISCgpwYXJ0aXRpb25zGAIgAygFEhEKCXRpbWVzdGFtcBgDIAEoAyJJChNGaW5kT2Zmc2V0c1Jlc3BvbnNlEjIKB29mZnNldHMYASADKAsyIS5taWxlbmEuYnJva2VyLnYxLlBhcnRpdGlvbk9mZnNldCJWChZMaXN0UmVwbGljYUxvZ3NSZXF1ZXN0Ei0KBWFmdGVyGAEgASgLMh4ubWlsZW5hLmJyb2tlci52MS5QYXJ0aXRpb25LZXkSDQoFbGltaXQYAiABKAUiRQoXTGlzdFJlcGxpY2FMb2dzUmVzcG9uc2USKgoEbG9ncxgBIAMoCzIcLm1pbGVuYS5icm9rZXIudjEuUmVwbGljYUxvZyJQChpEZXNjcmliZVJlcGxpY2FMb2dzUmVxdWVzdBIyCgpwYXJ0aXRpb25zGAEgAygLMh4ubWlsZW5hLmJyb2tlci52MS5QYXJ0aXRpb25LZXkiSQobRGVzY3JpYmVSZXBsaWNhTG9nc1Jlc3BvbnNlEioKBGxvZ3MYASADKAsyHC5taWxlbmEuYnJva2VyLnYxLlJlcGxpY2FMb2cingIKClJlcGxpY2FMb2cSMQoJcGFydGl0aW9uGAEgASgLMh4ubWlsZW5hLmJyb2tlci52MS5QYXJ0aXRpb25LZXkSGAoQbG9nX3N0YXJ0X29mZnNldBgCIAEoAxIWCg5sb2dfZW5kX29mZnNldBgDIAEoAxIWCg5oaWdoX3dhdGVybWFyaxgEIAEoAxISCgpzaXplX2J5dGVzGAUgASgDEhEKCWlzX2xlYWRlchgGIAEoCBIXCgpsYXN0X2Vwb2NoGAcgASgRSACIAQESEAoIaXNfd2hvbGUYCCABKAgSMgoMZXBvY2hfc3RhcnRzGAkgAygLMhwubWlsZW5hLmJyb2tlci52MS5FcG9jaFN0YXJ0Qg0KC19sYXN0X2Vwb2NoIjEKCkVwb2NoU3RhcnQSDQoFZXBvY2gYASABKAUSFAoMc3RhcnRfb2Zmc2V0GAIgASgDIj4KF0xpc3RUb3BpY0NvbmZpZ3NSZXF1ZXN0Eg0KBXRvcGljGAEgASgJEhQKDG1ldGFkYXRhX2VuZBgCIAEoAyJPChhMaXN0VG9waWNDb25maWdzUmVzcG9uc2USMwoHY29uZmlncxgBIAMoCzIiLm1pbGVuYS5icm9rZXIudjEuVG9waWNDb25maWdWYWx1ZSJNChBUb3BpY0NvbmZpZ1ZhbHVlEgsKA2tleRgBIAEoCRISCgV2YWx1ZRgCIAEoCUgAiAEBEg4KBnNvdXJjZRgDIAEoBUIICgZfdmFsdWUiHQobR2V0UmVwbGljYXRpb25Db25maWdSZXF1ZXN0Ir4CChxHZXRSZXBsaWNhdGlvbkNvbmZpZ1Jlc3BvbnNlEhsKE21pbl9pbnN5bmNfcmVwbGljYXMYASABKAUSIgoab2Zmc2V0c19yZXBsaWNhdGlvbl9mYWN0b3IYAiABKAUSLAokdHJhbnNhY3Rpb25fc3RhdGVfcmVwbGljYXRpb25fZmFjdG9yGAMgASgFEiYKHnNoYXJlX3N0YXRlX3JlcGxpY2F0aW9uX2ZhY3RvchgEIAEoBRIVCghpc19yZWFkeRgFIAEoCEgAiAEBEiMKFmhhc19mdWxsX2xvZ19kaXJlY3RvcnkYBiABKAhIAYgBARIjChtvZmZsaW5lX2xvZ19kaXJlY3RvcnlfY291bnQYByABKAVCCwoJX2lzX3JlYWR5QhkKF19oYXNfZnVsbF9sb2dfZGlyZWN0b3J5MrgMChJCcm9rZXJBZG1pblNlcnZpY2USVwoKTGlzdEdyb3VwcxIjLm1pbGVuYS5icm9rZXIudjEuTGlzdEdyb3Vwc1JlcXVlc3QaJC5taWxlbmEuYnJva2VyLnYxLkxpc3RHcm91cHNSZXNwb25zZRJgCg1EZXNjcmliZUdyb3VwEiYubWlsZW5hLmJyb2tlci52MS5EZXNjcmliZUdyb3VwUmVxdWVzdBonLm1pbGVuYS5icm9rZXIudjEuRGVzY3JpYmVHcm91cFJlc3BvbnNlEloKC0RlbGV0ZUdyb3VwEiQubWlsZW5hLmJyb2tlci52MS5EZWxldGVHcm91cFJlcXVlc3QaJS5taWxlbmEuYnJva2VyLnYxLkRlbGV0ZUdyb3VwUmVzcG9uc2USaQoQTGlzdEdyb3VwT2Zmc2V0cxIpLm1pbGVuYS5icm9rZXIudjEuTGlzdEdyb3VwT2Zmc2V0c1JlcXVlc3QaKi5taWxlbmEuYnJva2VyLnYxLkxpc3RHcm91cE9mZnNldHNSZXNwb25zZRJ1ChRCYXRjaEdldEdyb3VwT2Zmc2V0cxItLm1pbGVuYS5icm9rZXIudjEuQmF0Y2hHZXRHcm91cE9mZnNldHNSZXF1ZXN0Gi4ubWlsZW5hLmJyb2tlci52MS5CYXRjaEdldEdyb3VwT2Zmc2V0c1Jlc3BvbnNlEloKC0xpc3RDb25maWdzEiQubWlsZW5hLmJyb2tlci52MS5MaXN0Q29uZmlnc1JlcXVlc3QaJS5taWxlbmEuYnJva2VyLnYxLkxpc3RDb25maWdzUmVzcG9uc2USbwoSTGlzdExvZ0RpcmVjdG9yaWVzEisubWlsZW5hLmJyb2tlci52MS5MaXN0TG9nRGlyZWN0b3JpZXNSZXF1ZXN0GiwubWlsZW5hLmJyb2tlci52MS5MaXN0TG9nRGlyZWN0b3JpZXNSZXNwb25zZRJgCg1HZXRUb3BpY1NpemVzEiYubWlsZW5hLmJyb2tlci52MS5HZXRUb3BpY1NpemVzUmVxdWVzdBonLm1pbGVuYS5icm9rZXIudjEuR2V0VG9waWNTaXplc1Jlc3BvbnNlEm8KEkNvbW1pdEdyb3VwT2Zmc2V0cxIrLm1pbGVuYS5icm9rZXIudjEuQ29tbWl0R3JvdXBPZmZzZXRzUmVxdWVzdBosLm1pbGVuYS5icm9rZXIudjEuQ29tbWl0R3JvdXBPZmZzZXRzUmVzcG9uc2USbwoSRGVsZXRlR3JvdXBPZmZzZXRzEisubWlsZW5hLmJyb2tlci52MS5EZWxldGVHcm91cE9mZnNldHNSZXF1ZXN0GiwubWlsZW5hLmJyb2tlci52MS5EZWxldGVHcm91cE9mZnNldHNSZXNwb25zZRJaCgtGaW5kT2Zmc2V0cxIkLm1pbGVuYS5icm9rZXIudjEuRmluZE9mZnNldHNSZXF1ZXN0GiUubWlsZW5hLmJyb2tlci52MS5GaW5kT2Zmc2V0c1Jlc3BvbnNlEmYKD0xpc3RSZXBsaWNhTG9ncxIoLm1pbGVuYS5icm9rZXIudjEuTGlzdFJlcGxpY2FMb2dzUmVxdWVzdBopLm1pbGVuYS5icm9rZXIudjEuTGlzdFJlcGxpY2FMb2dzUmVzcG9uc2UScgoTRGVzY3JpYmVSZXBsaWNhTG9ncxIsLm1pbGVuYS5icm9rZXIudjEuRGVzY3JpYmVSZXBsaWNhTG9nc1JlcXVlc3QaLS5taWxlbmEuYnJva2VyLnYxLkRlc2NyaWJlUmVwbGljYUxvZ3NSZXNwb25zZRJpChBMaXN0VG9waWNDb25maWdzEikubWlsZW5hLmJyb2tlci52MS5MaXN0VG9waWNDb25maWdzUmVxdWVzdBoqLm1pbGVuYS5icm9rZXIudjEuTGlzdFRvcGljQ29uZmlnc1Jlc3BvbnNlEnUKFEdldFJlcGxpY2F0aW9uQ29uZmlnEi0ubWlsZW5hLmJyb2tlci52MS5HZXRSZXBsaWNhdGlvbkNvbmZpZ1JlcXVlc3QaLi5taWxlbmEuYnJva2VyLnYxLkdldFJlcGxpY2F0aW9uQ29uZmlnUmVzcG9uc2ViBnByb3RvMw", [file_milena_broker_v1_broker_state]);
 
 /**
  * Request for one page of the groups that the broker coordinates.
@@ -104,6 +106,13 @@ export type ListedGroup = Message<"milena.broker.v1.ListedGroup"> & {
    * @generated from field: string state = 3;
    */
   state: string;
+
+  /**
+   * Group type as Kafka names it: `classic`, `consumer`, `share` or `streams`.
+   *
+   * @generated from field: string type = 4;
+   */
+  type: string;
 };
 
 /**
@@ -167,6 +176,13 @@ export type DescribeGroupResponse = Message<"milena.broker.v1.DescribeGroupRespo
    * @generated from field: repeated milena.broker.v1.GroupMember members = 4;
    */
   members: GroupMember[];
+
+  /**
+   * Group type as Kafka names it: `classic`, `consumer`, `share` or `streams`.
+   *
+   * @generated from field: string type = 5;
+   */
+  type: string;
 };
 
 /**
@@ -385,6 +401,13 @@ export type GroupOffset = Message<"milena.broker.v1.GroupOffset"> & {
    * @generated from field: string metadata = 4;
    */
   metadata: string;
+
+  /**
+   * Set only for a share group: the number of records that are neither acknowledged nor archived; -1 if it is unknown.
+   *
+   * @generated from field: optional sint64 share_lag = 5;
+   */
+  shareLag?: bigint | undefined;
 };
 
 /**
@@ -393,6 +416,83 @@ export type GroupOffset = Message<"milena.broker.v1.GroupOffset"> & {
  */
 export const GroupOffsetSchema: GenMessage<GroupOffset> = /*@__PURE__*/
   messageDesc(file_milena_broker_v1_broker_admin, 11);
+
+/**
+ * Request for the offsets of several groups.
+ *
+ * @generated from message milena.broker.v1.BatchGetGroupOffsetsRequest
+ */
+export type BatchGetGroupOffsetsRequest = Message<"milena.broker.v1.BatchGetGroupOffsetsRequest"> & {
+  /**
+   * Group ids.
+   *
+   * @generated from field: repeated string group_ids = 1;
+   */
+  groupIds: string[];
+};
+
+/**
+ * Describes the message milena.broker.v1.BatchGetGroupOffsetsRequest.
+ * Use `create(BatchGetGroupOffsetsRequestSchema)` to create a new message.
+ */
+export const BatchGetGroupOffsetsRequestSchema: GenMessage<BatchGetGroupOffsetsRequest> = /*@__PURE__*/
+  messageDesc(file_milena_broker_v1_broker_admin, 12);
+
+/**
+ * The offsets of the first groups of the request.
+ *
+ * @generated from message milena.broker.v1.BatchGetGroupOffsetsResponse
+ */
+export type BatchGetGroupOffsetsResponse = Message<"milena.broker.v1.BatchGetGroupOffsetsResponse"> & {
+  /**
+   * One entry per group, in request order. The caller must request the remaining groups again.
+   *
+   * @generated from field: repeated milena.broker.v1.OffsetsOfGroup groups = 1;
+   */
+  groups: OffsetsOfGroup[];
+};
+
+/**
+ * Describes the message milena.broker.v1.BatchGetGroupOffsetsResponse.
+ * Use `create(BatchGetGroupOffsetsResponseSchema)` to create a new message.
+ */
+export const BatchGetGroupOffsetsResponseSchema: GenMessage<BatchGetGroupOffsetsResponse> = /*@__PURE__*/
+  messageDesc(file_milena_broker_v1_broker_admin, 13);
+
+/**
+ * All offsets of one group.
+ *
+ * @generated from message milena.broker.v1.OffsetsOfGroup
+ */
+export type OffsetsOfGroup = Message<"milena.broker.v1.OffsetsOfGroup"> & {
+  /**
+   * Kafka error code, e.g. NOT_COORDINATOR; 0 on success.
+   *
+   * @generated from field: sint32 error_code = 1;
+   */
+  errorCode: number;
+
+  /**
+   * Human-readable error message; empty on success.
+   *
+   * @generated from field: string error_message = 2;
+   */
+  errorMessage: string;
+
+  /**
+   * The offsets, without their metadata strings.
+   *
+   * @generated from field: repeated milena.broker.v1.GroupOffset offsets = 3;
+   */
+  offsets: GroupOffset[];
+};
+
+/**
+ * Describes the message milena.broker.v1.OffsetsOfGroup.
+ * Use `create(OffsetsOfGroupSchema)` to create a new message.
+ */
+export const OffsetsOfGroupSchema: GenMessage<OffsetsOfGroup> = /*@__PURE__*/
+  messageDesc(file_milena_broker_v1_broker_admin, 14);
 
 /**
  * Request to commit offsets of one topic on behalf of a group.
@@ -427,7 +527,7 @@ export type CommitGroupOffsetsRequest = Message<"milena.broker.v1.CommitGroupOff
  * Use `create(CommitGroupOffsetsRequestSchema)` to create a new message.
  */
 export const CommitGroupOffsetsRequestSchema: GenMessage<CommitGroupOffsetsRequest> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_admin, 12);
+  messageDesc(file_milena_broker_v1_broker_admin, 15);
 
 /**
  * An offset in one partition. The enclosing request names the topic.
@@ -455,7 +555,7 @@ export type PartitionOffset = Message<"milena.broker.v1.PartitionOffset"> & {
  * Use `create(PartitionOffsetSchema)` to create a new message.
  */
 export const PartitionOffsetSchema: GenMessage<PartitionOffset> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_admin, 13);
+  messageDesc(file_milena_broker_v1_broker_admin, 16);
 
 /**
  * Confirms that the offsets were committed.
@@ -470,7 +570,7 @@ export type CommitGroupOffsetsResponse = Message<"milena.broker.v1.CommitGroupOf
  * Use `create(CommitGroupOffsetsResponseSchema)` to create a new message.
  */
 export const CommitGroupOffsetsResponseSchema: GenMessage<CommitGroupOffsetsResponse> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_admin, 14);
+  messageDesc(file_milena_broker_v1_broker_admin, 17);
 
 /**
  * Request to delete a group's committed offsets for a topic.
@@ -505,7 +605,7 @@ export type DeleteGroupOffsetsRequest = Message<"milena.broker.v1.DeleteGroupOff
  * Use `create(DeleteGroupOffsetsRequestSchema)` to create a new message.
  */
 export const DeleteGroupOffsetsRequestSchema: GenMessage<DeleteGroupOffsetsRequest> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_admin, 15);
+  messageDesc(file_milena_broker_v1_broker_admin, 18);
 
 /**
  * Confirms that the offsets were deleted.
@@ -520,7 +620,7 @@ export type DeleteGroupOffsetsResponse = Message<"milena.broker.v1.DeleteGroupOf
  * Use `create(DeleteGroupOffsetsResponseSchema)` to create a new message.
  */
 export const DeleteGroupOffsetsResponseSchema: GenMessage<DeleteGroupOffsetsResponse> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_admin, 16);
+  messageDesc(file_milena_broker_v1_broker_admin, 19);
 
 /**
  * Request to look up offsets by timestamp in partitions of a topic.
@@ -555,7 +655,7 @@ export type FindOffsetsRequest = Message<"milena.broker.v1.FindOffsetsRequest"> 
  * Use `create(FindOffsetsRequestSchema)` to create a new message.
  */
 export const FindOffsetsRequestSchema: GenMessage<FindOffsetsRequest> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_admin, 17);
+  messageDesc(file_milena_broker_v1_broker_admin, 20);
 
 /**
  * The offsets found for a timestamp.
@@ -577,7 +677,7 @@ export type FindOffsetsResponse = Message<"milena.broker.v1.FindOffsetsResponse"
  * Use `create(FindOffsetsResponseSchema)` to create a new message.
  */
 export const FindOffsetsResponseSchema: GenMessage<FindOffsetsResponse> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_admin, 18);
+  messageDesc(file_milena_broker_v1_broker_admin, 21);
 
 /**
  * Request for one page of the broker's replica logs.
@@ -605,7 +705,7 @@ export type ListReplicaLogsRequest = Message<"milena.broker.v1.ListReplicaLogsRe
  * Use `create(ListReplicaLogsRequestSchema)` to create a new message.
  */
 export const ListReplicaLogsRequestSchema: GenMessage<ListReplicaLogsRequest> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_admin, 19);
+  messageDesc(file_milena_broker_v1_broker_admin, 22);
 
 /**
  * One page of the broker's replica logs.
@@ -626,7 +726,7 @@ export type ListReplicaLogsResponse = Message<"milena.broker.v1.ListReplicaLogsR
  * Use `create(ListReplicaLogsResponseSchema)` to create a new message.
  */
 export const ListReplicaLogsResponseSchema: GenMessage<ListReplicaLogsResponse> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_admin, 20);
+  messageDesc(file_milena_broker_v1_broker_admin, 23);
 
 /**
  * Request to describe the logs of specific partitions.
@@ -647,7 +747,7 @@ export type DescribeReplicaLogsRequest = Message<"milena.broker.v1.DescribeRepli
  * Use `create(DescribeReplicaLogsRequestSchema)` to create a new message.
  */
 export const DescribeReplicaLogsRequestSchema: GenMessage<DescribeReplicaLogsRequest> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_admin, 21);
+  messageDesc(file_milena_broker_v1_broker_admin, 24);
 
 /**
  * The logs of the requested partitions that have a replica on this broker.
@@ -668,7 +768,7 @@ export type DescribeReplicaLogsResponse = Message<"milena.broker.v1.DescribeRepl
  * Use `create(DescribeReplicaLogsResponseSchema)` to create a new message.
  */
 export const DescribeReplicaLogsResponseSchema: GenMessage<DescribeReplicaLogsResponse> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_admin, 22);
+  messageDesc(file_milena_broker_v1_broker_admin, 25);
 
 /**
  * Offsets and size of the log of one partition replica.
@@ -746,7 +846,7 @@ export type ReplicaLog = Message<"milena.broker.v1.ReplicaLog"> & {
  * Use `create(ReplicaLogSchema)` to create a new message.
  */
 export const ReplicaLogSchema: GenMessage<ReplicaLog> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_admin, 23);
+  messageDesc(file_milena_broker_v1_broker_admin, 26);
 
 /**
  * The offset at which the records of a leader epoch begin in a log (KIP-101).
@@ -774,7 +874,7 @@ export type EpochStart = Message<"milena.broker.v1.EpochStart"> & {
  * Use `create(EpochStartSchema)` to create a new message.
  */
 export const EpochStartSchema: GenMessage<EpochStart> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_admin, 24);
+  messageDesc(file_milena_broker_v1_broker_admin, 27);
 
 /**
  * Request for the configs of a topic.
@@ -803,7 +903,7 @@ export type ListTopicConfigsRequest = Message<"milena.broker.v1.ListTopicConfigs
  * Use `create(ListTopicConfigsRequestSchema)` to create a new message.
  */
 export const ListTopicConfigsRequestSchema: GenMessage<ListTopicConfigsRequest> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_admin, 25);
+  messageDesc(file_milena_broker_v1_broker_admin, 28);
 
 /**
  * The configuration of a topic.
@@ -824,7 +924,7 @@ export type ListTopicConfigsResponse = Message<"milena.broker.v1.ListTopicConfig
  * Use `create(ListTopicConfigsResponseSchema)` to create a new message.
  */
 export const ListTopicConfigsResponseSchema: GenMessage<ListTopicConfigsResponse> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_admin, 26);
+  messageDesc(file_milena_broker_v1_broker_admin, 29);
 
 /**
  * A topic config with its effective value.
@@ -859,7 +959,7 @@ export type TopicConfigValue = Message<"milena.broker.v1.TopicConfigValue"> & {
  * Use `create(TopicConfigValueSchema)` to create a new message.
  */
 export const TopicConfigValueSchema: GenMessage<TopicConfigValue> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_admin, 27);
+  messageDesc(file_milena_broker_v1_broker_admin, 30);
 
 /**
  * Requests the replication settings of a broker.
@@ -874,7 +974,7 @@ export type GetReplicationConfigRequest = Message<"milena.broker.v1.GetReplicati
  * Use `create(GetReplicationConfigRequestSchema)` to create a new message.
  */
 export const GetReplicationConfigRequestSchema: GenMessage<GetReplicationConfigRequest> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_admin, 28);
+  messageDesc(file_milena_broker_v1_broker_admin, 31);
 
 /**
  * The replication settings in a broker's own configuration, without dynamic configs.
@@ -937,7 +1037,7 @@ export type GetReplicationConfigResponse = Message<"milena.broker.v1.GetReplicat
  * Use `create(GetReplicationConfigResponseSchema)` to create a new message.
  */
 export const GetReplicationConfigResponseSchema: GenMessage<GetReplicationConfigResponse> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_admin, 29);
+  messageDesc(file_milena_broker_v1_broker_admin, 32);
 
 /**
  * Served by every broker on its inter-broker listener. An error that affects the entire request, such as
@@ -987,6 +1087,46 @@ export const BrokerAdminService: GenService<{
     methodKind: "unary";
     input: typeof ListGroupOffsetsRequestSchema;
     output: typeof ListGroupOffsetsResponseSchema;
+  },
+  /**
+   * Returns all offsets of the first groups of a list: at least one group, and as many as fit in one response.
+   *
+   * @generated from rpc milena.broker.v1.BrokerAdminService.BatchGetGroupOffsets
+   */
+  batchGetGroupOffsets: {
+    methodKind: "unary";
+    input: typeof BatchGetGroupOffsetsRequestSchema;
+    output: typeof BatchGetGroupOffsetsResponseSchema;
+  },
+  /**
+   * Lists all configs of this broker or of a group with their effective values on this broker.
+   *
+   * @generated from rpc milena.broker.v1.BrokerAdminService.ListConfigs
+   */
+  listConfigs: {
+    methodKind: "unary";
+    input: typeof ListConfigsRequestSchema;
+    output: typeof ListConfigsResponseSchema;
+  },
+  /**
+   * Lists the log directories of this broker.
+   *
+   * @generated from rpc milena.broker.v1.BrokerAdminService.ListLogDirectories
+   */
+  listLogDirectories: {
+    methodKind: "unary";
+    input: typeof ListLogDirectoriesRequestSchema;
+    output: typeof ListLogDirectoriesResponseSchema;
+  },
+  /**
+   * Returns the size of this broker's replica logs, by topic.
+   *
+   * @generated from rpc milena.broker.v1.BrokerAdminService.GetTopicSizes
+   */
+  getTopicSizes: {
+    methodKind: "unary";
+    input: typeof GetTopicSizesRequestSchema;
+    output: typeof GetTopicSizesResponseSchema;
   },
   /**
    * Commits offsets on behalf of a group. Fails with NON_EMPTY_GROUP if the group has members.

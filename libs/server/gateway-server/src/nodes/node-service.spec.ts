@@ -1,0 +1,67 @@
+import {
+  callBrokerNodeRpc,
+  listAttachedNodesRpc,
+  relayNodeCallRpc,
+  getNodeRpc,
+  setLogLevelRpc,
+  type NodeCall,
+} from '@milena/cluster-protocol';
+import type { MetadataRecord } from '@milena/metadata';
+import { failure, success } from '@milena/model';
+import { broker, GatewayFixture, served, testUuid } from '../testing/gateway-fixture';
+
+const controller = (controllerId: number): MetadataRecord => ({
+  type: 'RegisterControllerRecord',
+  controllerId,
+  incarnationId: testUuid(controllerId),
+  listeners: [{ name: 'CONTROLLER', host: `controller${controllerId}`, port: 9093, securityProtocol: 'PLAINTEXT' }],
+  features: [],
+});
+
+/** Responds to the calls for the nodes `ids`. */
+const nodes =
+  (...ids: number[]) =>
+  ({ nodeId, method }: NodeCall) => {
+    if (!ids.includes(nodeId)) return failure('RESOURCE_NOT_FOUND', 'not here');
+    if (method === setLogLevelRpc.method) return success(setLogLevelRpc.encodeResponse('info'));
+    return success(
+      getNodeRpc.encodeResponse({ nodeId, roles: [], version: '1', startTimeMs: 0, hostname: '', logLevel: 'info' }),
+    );
+  };
+
+/** Broker 1, controller 101 and its attached shim 7 are running. Broker 2 and controller 102 are down. */
+async function cluster(keys: Record<string, string> = {}, records: readonly MetadataRecord[] = []) {
+  const fixture = new GatewayFixture(keys);
+  fixture.log.commit([broker(1), broker(2), controller(101), controller(102), ...records]);
+  await fixture.pollReadiness(2);
+  fixture.server('broker1', 9094, served(callBrokerNodeRpc, nodes(1)));
+  const attached = served(listAttachedNodesRpc, () => success([{ nodeId: 7, roles: ['zookeeper'] }]));
+  fixture.server('controller101', 9093, attached, served(relayNodeCallRpc, nodes(101, 7)));
+  return fixture;
+}
+
+it('lists registered and attached nodes, and names those that are down', async () => {
+  const fixture = await cluster();
+  expect(await fixture.call('NodeService/ListNodes')).toMatchObject({
+    nodes: [{ name: 'nodes/1' }, { name: 'nodes/7' }, { name: 'nodes/101' }],
+    unreachable: ['nodes/2', 'nodes/102'],
+  });
+  expect((await fixture.call('NodeService/GetNode', { name: 'nodes/8' })).failure?.code).toBe('RESOURCE_NOT_FOUND');
+});
+
+it('requires CLUSTER_ACTION to change the log level of a controller, as Kafka does', async () => {
+  const acl = {
+    type: 'AccessControlEntryRecord',
+    resourceType: 'CLUSTER',
+    resourceName: 'kafka-cluster',
+    patternType: 'LITERAL',
+    principal: 'User:*',
+    host: '*',
+    operation: 'ALTER_CONFIGS',
+    permissionType: 'ALLOW',
+  } as const;
+  const fixture = await cluster({ 'authorizer.class.name': 'any' }, [acl]);
+  const set = (name: string) => fixture.call('NodeService/SetLogLevel', { name, logLevel: 'DEBUG' });
+  expect(await set('nodes/1')).toEqual({ previousLogLevel: 'info' });
+  expect((await set('nodes/101')).failure?.code).toBe('CLUSTER_AUTHORIZATION_FAILED');
+});
