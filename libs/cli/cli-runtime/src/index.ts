@@ -13,4 +13,12 @@ export { keyValues } from './definitions/key-value';
 export { count, countOrNone, nodeId, nonNegativeInteger, outputOption, repeated } from './definitions/option-kinds';
 export { partitionNumber, placement } from './definitions/partition-numbers';
 export { type ProgramContext } from './definitions/program-context';
-export { dataText, printObject, printRows, tableText, type Column, type OutputFormat } from './output/printer';
+export {
+  dataText,
+  printable,
+  printObject,
+  printRows,
+  tableText,
+  type Column,
+  type OutputFormat,
+} from './output/printer';

@@ -1,5 +1,5 @@
 import { timestampDate, timestampFromMs } from '@bufbuild/protobuf/wkt';
-import { dataText, type GatewayOptions, type OutputFormat } from '@milena/cli-runtime';
+import { dataText, printable, type GatewayOptions, type OutputFormat } from '@milena/cli-runtime';
 import { allPages, messageJson, withGateway } from '@milena/cli-runtime/gateway';
 import { MetadataLogRecordSchema, MetadataService, type MetadataLogRecord } from '@milena/proto';
 import { parsePoint } from './metadata-at';
@@ -126,6 +126,5 @@ function json(record: MetadataLogRecord) {
 
 function recordLine({ offset, epoch, time, type, summary, fromSnapshot }: MetadataLogRecord): string {
   const place = `${String(offset).padStart(8)}  ${String(epoch).padStart(4)}  ${time && timestampDate(time).toISOString()}`;
-  // Clients choose the names and values in a summary, so it must not control the terminal.
-  return `${place}  ${type}  ${summary.replace(/\p{Cc}/gu, '?')}${fromSnapshot ? '  (snapshot)' : ''}\n`;
+  return `${place}  ${type}  ${printable(summary)}${fromSnapshot ? '  (snapshot)' : ''}\n`;
 }

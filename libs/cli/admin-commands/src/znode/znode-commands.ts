@@ -8,7 +8,7 @@ export async function getZnode(path: string, options: GatewayOptions): Promise<v
   const { znode } = await withGateway(options, (gateway) => gateway.client(ZnodeService).getZnode({ path }));
   if (znode === undefined) return;
   if (options.output !== 'table') return printMessage(options.output, ZnodeSchema, znode);
-  const acl = znode.acl.map(({ scheme, id, permissions }) => `${scheme}:${printable(id)}:${permissions}`).join();
+  const acl = znode.acl.map(({ scheme, id, permissions }) => `${scheme}:${id}:${permissions}`).join();
   const stat = messageJson(ZnodeSchema, znode)['stat'] as object;
   await printObject('table', { path, data: dataCell(znode.data), acl, ...stat });
 }
@@ -66,7 +66,7 @@ export async function listWatches(
     ZnodeWatchSchema,
     pages.flatMap(({ watches }) => watches),
     [
-      { heading: 'PATH', cell: (watch) => printable(watch.path) },
+      { heading: 'PATH', cell: (watch) => watch.path },
       { heading: 'KIND', cell: ({ kind }) => kind },
       { heading: 'SESSION', cell: ({ sessionId }) => sessionId },
       { heading: 'SHIM', cell: ({ shim }) => shim },
@@ -84,10 +84,5 @@ function warnOfUnreachable(pages: readonly { readonly unreachable: readonly stri
 function dataCell(data: Uint8Array | undefined): string {
   if (data === undefined) return 'null';
   const bytes = Buffer.from(data);
-  return isUtf8(bytes) ? printable(bytes.toString()) : `base64:${bytes.toString('base64')}`;
-}
-
-/** Escapes control characters, because clients choose the text and it must not control the terminal. */
-function printable(text: string): string {
-  return text.replace(/\p{Cc}/gu, (character) => `\\x${character.charCodeAt(0).toString(16).padStart(2, '0')}`);
+  return isUtf8(bytes) ? bytes.toString() : `base64:${bytes.toString('base64')}`;
 }

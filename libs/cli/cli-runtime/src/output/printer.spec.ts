@@ -22,6 +22,11 @@ describe('the printer', () => {
     expect(tableText([], columns)).toBe('TOPIC  PARTITIONS\n');
   });
 
+  it('escapes control characters, so that a cell can neither control the terminal nor forge a row', () => {
+    const columns = [{ heading: 'GROUP', cell: (id: string) => id }];
+    expect(tableText(['a\x1b[2J\nb'], columns)).toBe('GROUP\na\\x1b[2J\\x0ab\n');
+  });
+
   it('prints a list as one JSON text, as a line of JSON per item, or as YAML', async () => {
     expect(await dataText('json', rows)).toBe(`${JSON.stringify(rows)}\n`);
     expect(await dataText('ndjson', rows)).toBe(

@@ -44,14 +44,19 @@ export async function dataText(format: Exclude<OutputFormat, 'table'>, data: unk
 
 /**
  * Renders a table without borders, so that it is easy to grep. Columns are padded to their widest cell and two spaces
- * apart.
+ * apart. Control characters are escaped.
  */
 export function tableText<Row>(rows: readonly Row[], columns: readonly Column<Row>[]): string {
   const lines = [
     columns.map(({ heading }) => heading),
-    ...rows.map((row) => columns.map(({ cell }) => `${cell(row)}`)),
+    ...rows.map((row) => columns.map(({ cell }) => printable(`${cell(row)}`))),
   ];
   const widths = columns.map((_, index) => lines.reduce((most, line) => Math.max(most, line[index]?.length ?? 0), 0));
   const padded = (line: readonly string[]) => line.map((cell, index) => cell.padEnd(widths[index] ?? 0));
   return `${lines.map((line) => padded(line).join('  ').trimEnd()).join('\n')}\n`;
+}
+
+/** Escapes control characters. Clients choose group ids, paths and other texts, which must not control the terminal. */
+export function printable(text: string): string {
+  return text.replace(/\p{Cc}/gu, (character) => `\\x${character.charCodeAt(0).toString(16).padStart(2, '0')}`);
 }
