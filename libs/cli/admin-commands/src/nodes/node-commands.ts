@@ -3,6 +3,7 @@ import { printMessage, printMessages, withGateway } from '@milena/cli-runtime/ga
 import { NodeSchema, NodeService } from '@milena/proto';
 import type { ListOptions } from '../list-options';
 import { listRows } from '../list-rows';
+import { timeCell } from '../time-cell';
 
 /** `milena node list`. */
 export async function listNodes(options: ListOptions): Promise<void> {
@@ -18,7 +19,7 @@ export async function listNodes(options: ListOptions): Promise<void> {
     { heading: 'ROLES', cell: ({ roles }) => roles.join() },
     { heading: 'HOST', cell: ({ hostname }) => hostname },
     { heading: 'VERSION', cell: ({ version }) => version },
-    { heading: 'STARTED', cell: ({ startTime }) => new Date(Number(startTime?.seconds ?? 0) * 1000).toISOString() },
+    { heading: 'STARTED', cell: ({ startTime }) => timeCell(startTime) },
     { heading: 'LOG LEVEL', cell: ({ logLevel }) => logLevel },
   ]);
 }

@@ -1,8 +1,9 @@
 import type { MessageShape } from '@bufbuild/protobuf';
-import { timestampDate, timestampFromMs } from '@bufbuild/protobuf/wkt';
+import { timestampFromMs } from '@bufbuild/protobuf/wkt';
 import { CommandFailure, type Column, type GatewayOptions } from '@milena/cli-runtime';
 import { printMessages, withGateway } from '@milena/cli-runtime/gateway';
 import { AdminRecordSchema, IsolationLevel, RecordService } from '@milena/proto';
+import { timeCell } from '../time-cell';
 
 const CELL_CHARACTERS_MAX = 100;
 const PAGE_SIZE_MAX = 1_000;
@@ -25,7 +26,7 @@ type FoundRecord = MessageShape<typeof AdminRecordSchema>;
 const COLUMNS: readonly Column<FoundRecord>[] = [
   { heading: 'PARTITION', cell: ({ partition }) => String(partition) },
   { heading: 'OFFSET', cell: ({ offset }) => String(offset) },
-  { heading: 'TIME', cell: ({ time }) => (time === undefined ? '-' : timestampDate(time).toISOString()) },
+  { heading: 'TIME', cell: ({ time }) => timeCell(time) },
   { heading: 'KEY', cell: (record) => cellOf(record, record.keyData.value) },
   { heading: 'VALUE', cell: (record) => cellOf(record, record.valueData.value) },
 ];

@@ -7,7 +7,7 @@ import {
   ProducerSchema,
   type HangingTransaction,
 } from '@milena/proto';
-import { timeCell } from './time-cell';
+import { timeCell } from '../time-cell';
 
 const partitionName = ({ topic, partition }: TopicPartition): string => `topics/${topic}/partitions/${partition}`;
 

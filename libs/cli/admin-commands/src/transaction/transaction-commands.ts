@@ -1,7 +1,7 @@
 import { CommandFailure, type GatewayOptions } from '@milena/cli-runtime';
 import { allPages, printMessage, printMessages, withGateway } from '@milena/cli-runtime/gateway';
 import { AdminTransactionSchema, AdminTransactionService, AdminTransactionStateSchema } from '@milena/proto';
-import { timeCell } from './time-cell';
+import { timeCell } from '../time-cell';
 
 interface ListOptions extends GatewayOptions {
   readonly state?: readonly string[];

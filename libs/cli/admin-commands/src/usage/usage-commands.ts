@@ -8,7 +8,7 @@ import {
   TopicSchema,
   TopicService,
 } from '@milena/proto';
-import { sizeText } from '../balancing/size-text';
+import { sizeText } from '../size-text';
 import type { ListOptions } from '../list-options';
 import { listRows } from '../list-rows';
 

@@ -2,6 +2,7 @@ import { isUtf8 } from 'node:buffer';
 import { printObject, type GatewayOptions } from '@milena/cli-runtime';
 import { allPages, messageJson, printMessage, printMessages, withGateway } from '@milena/cli-runtime/gateway';
 import { ZnodeSchema, ZnodeService, ZnodeSessionSchema, ZnodeWatchSchema } from '@milena/proto';
+import { warnOfUnreachable } from '../warn-of-unreachable';
 
 /** `milena znode get`. */
 export async function getZnode(path: string, options: GatewayOptions): Promise<void> {
@@ -73,12 +74,6 @@ export async function listWatches(
     ],
   );
   warnOfUnreachable(pages);
-}
-
-function warnOfUnreachable(pages: readonly { readonly unreachable: readonly string[] }[]): void {
-  const nodes = [...new Set(pages.flatMap(({ unreachable }) => unreachable))];
-  if (nodes.length > 0)
-    process.stderr.write(`milena: the list may be incomplete; no response from ${nodes.join(', ')}\n`);
 }
 
 function dataCell(data: Uint8Array | undefined): string {
