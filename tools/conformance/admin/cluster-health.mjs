@@ -56,7 +56,7 @@ async function checkBrokerCommands(gateway) {
   );
   const unknown = await cli('broker', 'unregister', '9', ...gateway);
   expect(unknown.code !== 0 && /^milena: BROKER_ID_NOT_REGISTERED: .*\n$/.test(unknown.stderr), unknown.stderr);
-  await milenaJson('broker', 'unregister', '2', '--validate-only', ...gateway);
+  await milenaJson('broker', 'unregister', '2', '--dry-run', ...gateway);
   deepStrictEqual((await milenaJson('cluster', 'describe', ...gateway)).brokerCount, 2);
 }
 

@@ -1,13 +1,17 @@
-import type { GatewayOptions } from '@milena/cli-runtime';
-import { allPages, printMessages, withGateway } from '@milena/cli-runtime/gateway';
+import { printMessages, withGateway } from '@milena/cli-runtime/gateway';
 import { AdminReplicaLogSchema, BrokerService } from '@milena/proto';
+import type { ListOptions } from '../list-options';
+import { listRows } from '../list-rows';
 
 /** `milena broker replicas`. */
-export async function listReplicas(id: number, options: GatewayOptions): Promise<void> {
-  const pages = await withGateway(options, (gateway) =>
-    allPages((page) => gateway.client(BrokerService).listReplicaLogs({ parent: `brokers/${id}`, ...page })),
+export async function listReplicas(id: number, options: ListOptions): Promise<void> {
+  const logs = await withGateway(options, (gateway) =>
+    listRows(
+      options,
+      (page) => gateway.client(BrokerService).listReplicaLogs({ parent: `brokers/${id}`, ...page }),
+      (page) => page.replicaLogs,
+    ),
   );
-  const logs = pages.flatMap(({ replicaLogs }) => replicaLogs);
   await printMessages(options.output, AdminReplicaLogSchema, logs, [
     { heading: 'TOPIC', cell: (log) => log.topic },
     { heading: 'PARTITION', cell: (log) => log.partition },

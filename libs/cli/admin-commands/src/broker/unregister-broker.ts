@@ -3,12 +3,12 @@ import { withGateway } from '@milena/cli-runtime/gateway';
 import { BrokerService } from '@milena/proto';
 
 export interface UnregisterOptions extends GatewayOptions {
-  readonly validateOnly?: boolean;
+  readonly dryRun?: boolean;
 }
 
 /** `milena broker unregister`. */
 export async function unregisterBroker(id: number, options: UnregisterOptions): Promise<void> {
-  const { validateOnly = false, output } = options;
+  const { dryRun: validateOnly = false, output } = options;
   await withGateway(options, (gateway) =>
     gateway.client(BrokerService).unregisterBroker({ name: `brokers/${id}`, validateOnly }),
   );

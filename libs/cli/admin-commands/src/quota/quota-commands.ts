@@ -1,6 +1,8 @@
 import { CommandFailure, keyValues, type GatewayOptions } from '@milena/cli-runtime';
-import { allPages, printMessage, printMessages, withGateway } from '@milena/cli-runtime/gateway';
+import { printMessage, printMessages, withGateway } from '@milena/cli-runtime/gateway';
 import { QuotaSchema, QuotaService } from '@milena/proto';
+import type { ListOptions } from '../list-options';
+import { listRows } from '../list-rows';
 
 /** The options of `milena quota set` and `milena quota delete`. */
 export interface QuotaOptions extends GatewayOptions {
@@ -14,29 +16,28 @@ export interface QuotaOptions extends GatewayOptions {
 }
 
 /** `milena quota list`. */
-export async function listQuotas(options: GatewayOptions): Promise<void> {
-  const pages = await withGateway(options, (gateway) =>
-    allPages((page) => gateway.client(QuotaService).listQuotas(page)),
+export async function listQuotas(options: ListOptions): Promise<void> {
+  const quotas = await withGateway(options, (gateway) =>
+    listRows(
+      options,
+      (page) => gateway.client(QuotaService).listQuotas(page),
+      (page) => page.quotas,
+    ),
   );
   const part = (name = '', isDefault = false): string => (isDefault ? '<default>' : name || '-');
-  await printMessages(
-    options.output,
-    QuotaSchema,
-    pages.flatMap(({ quotas }) => quotas),
-    [
-      { heading: 'USER', cell: ({ entity }) => part(entity?.user, entity?.defaultUser) },
-      { heading: 'CLIENT-ID', cell: ({ entity }) => part(entity?.clientId, entity?.defaultClientId) },
-      { heading: 'IP', cell: ({ entity }) => part(entity?.ip, entity?.defaultIp) },
-      {
-        heading: 'LIMITS',
-        cell: ({ limits }) =>
-          Object.entries(limits)
-            .map((pair) => pair.join('='))
-            .sort()
-            .join(' '),
-      },
-    ],
-  );
+  await printMessages(options.output, QuotaSchema, quotas, [
+    { heading: 'USER', cell: ({ entity }) => part(entity?.user, entity?.defaultUser) },
+    { heading: 'CLIENT-ID', cell: ({ entity }) => part(entity?.clientId, entity?.defaultClientId) },
+    { heading: 'IP', cell: ({ entity }) => part(entity?.ip, entity?.defaultIp) },
+    {
+      heading: 'LIMITS',
+      cell: ({ limits }) =>
+        Object.entries(limits)
+          .map((pair) => pair.join('='))
+          .sort()
+          .join(' '),
+    },
+  ]);
 }
 
 /** `milena quota set`. */

@@ -1,5 +1,6 @@
-import { adminCommand, commandGroup, type GatewayOptions } from '@milena/cli-runtime';
+import { adminCommand, commandGroup } from '@milena/cli-runtime';
 import { Option, type Command } from 'commander';
+import { addListOptions, type ListOptions } from '../list-options';
 import type { QuotaOptions } from './quota-commands';
 
 const commands = () => import('./quota-commands.js');
@@ -7,12 +8,15 @@ const commands = () => import('./quota-commands.js');
 /** `milena quota`. */
 export function addQuotaCommands(program: Command): void {
   const quota = commandGroup(program, 'quota', 'Manage client quotas');
-  adminCommand(quota, {
+  const list = adminCommand(quota, {
     name: 'list',
     description: 'List the quotas of users, client ids and IP addresses',
     methods: ['QuotaService/ListQuotas'],
     examples: [['List all quotas', 'milena quota list']],
-  }).action(async (options: GatewayOptions) => (await commands()).listQuotas(options));
+  });
+  addListOptions(list, 'user, client_id, ip').action(async (options: ListOptions) =>
+    (await commands()).listQuotas(options),
+  );
   addEntityOptions(
     adminCommand(quota, {
       name: 'set',
