@@ -36,7 +36,9 @@ export function clusterParts(gateway: GatewayClient): readonly BundlePart[] {
       return { items: brokers.map((each) => messageJson(AdminBrokerSchema, each)), nextPageToken };
     }),
     listPart('topics.ndjson', async (page) => {
-      const { topics, nextPageToken } = await gateway.client(TopicService).listTopics({ ...STALE, ...page });
+      const { topics, nextPageToken } = await gateway
+        .client(TopicService)
+        .listTopics({ ...STALE, ...page, includeInternal: true });
       return { items: topics.map((each) => messageJson(TopicSchema, each)), nextPageToken };
     }),
     listPart('metadata-state.ndjson', async (page) => {
