@@ -1,16 +1,14 @@
-import { timestampMs, type Timestamp } from '@bufbuild/protobuf/wkt';
+import type { Timestamp } from '@bufbuild/protobuf/wkt';
 import type { ControllerHistory } from '@milena/metadata-history';
 import { success, type Result } from '@milena/model';
 import { invalidField } from '../invalid-field';
+import { requestedTime } from '../timestamp-field';
 
 /** A oneof of a request that holds an offset or a time. */
 interface Position {
   readonly case: string | undefined;
   readonly value?: bigint | Timestamp | undefined;
 }
-
-/** The seconds of the last valid google.protobuf.Timestamp, in the year 9999. */
-const SECONDS_MAX = 253_402_300_799n;
 
 /**
  * Resolves a position to an offset; undefined if it is unset. A time resolves to the first record that was written at
@@ -27,8 +25,8 @@ export async function offsetOf(
     if (value < 0n) return invalidField(field, 'must not be negative');
     return success(Math.min(Number(value), Number.MAX_SAFE_INTEGER - 1));
   }
-  if (value.seconds < 0n || value.seconds > SECONDS_MAX || value.nanos < 0)
-    return invalidField(field, 'must be a time from 1970 to 9999');
-  const retained = await history.describe(timestampMs(value) + afterMs);
+  const time = requestedTime(value, field);
+  if (!time.ok) return time;
+  const retained = await history.describe(time.value + afterMs);
   return retained.ok ? success(retained.value.offsetAtTime) : retained;
 }

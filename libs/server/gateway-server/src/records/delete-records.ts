@@ -4,7 +4,8 @@ import type { RecordService } from '@milena/proto';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { invalidField } from '../invalid-field';
-import { logRanges, requestedTime, TopicLeaders } from './topic-leaders';
+import { logRanges, TopicLeaders } from './topic-leaders';
+import { requestedTime } from '../timestamp-field';
 
 /** Timeout of the call to a leader, which writes to its disk for each partition. */
 const CALL_TIMEOUT_MS = 15_000;

@@ -5,7 +5,8 @@ import { encodeBatch, partitionOfKey, type NewRecord } from '@milena/record-batc
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { invalidField } from '../invalid-field';
-import { logRanges, requestedTime, TopicLeaders } from './topic-leaders';
+import { logRanges, TopicLeaders } from './topic-leaders';
+import { requestedTime } from '../timestamp-field';
 
 /** How long a leader waits for its in-sync replicas. */
 const ACKS_TIMEOUT_MS = 15_000;

@@ -3,7 +3,7 @@ import type { AdminRecordSchema } from '@milena/proto';
 import type { LazyRecord } from '@milena/record-batch';
 import { timestampMessage } from '../timestamp';
 import type { RecordTest } from './record-filter';
-import { TIMESTAMP_MS_MAX } from './topic-leaders';
+import { isTimestamp } from '../timestamp-field';
 
 /** A page ends at this size. With one more record of the largest size, it fits gRPC's default limit of 4 MiB. */
 const PAGE_BYTES = 1024 * 1024;
@@ -59,7 +59,7 @@ export class RecordPage {
     this.records.push({
       partition,
       offset: BigInt(record.offset),
-      ...(timestamp >= 0 && timestamp <= TIMESTAMP_MS_MAX && { time: timestampMessage(timestamp) }),
+      ...(isTimestamp(timestamp) && { time: timestampMessage(timestamp) }),
       sizeBytes,
       ...(contentOmitted ? { contentOmitted } : contentOf(record)),
     });

@@ -1,4 +1,3 @@
-import { timestampMs, type Timestamp } from '@bufbuild/protobuf/wkt';
 import { getLogRangesRpc, type PartitionResults, type Rpc, type TopicAccess } from '@milena/cluster-protocol';
 import type { TopicImage } from '@milena/metadata';
 import { errorInfo, failure, NO_NODE, success, type Failure, type Result } from '@milena/model';
@@ -13,18 +12,10 @@ const RETRY_TIMEOUT_MS = 5_000;
 const RETRY_BACKOFF_MS = 100;
 /** Maximum number of partitions in one request, because a broker handles a request without yielding. */
 export const PARTITIONS_PER_REQUEST = 100;
-/** The last millisecond of the year 9999, which is the end of the range of google.protobuf.Timestamp. */
-export const TIMESTAMP_MS_MAX = 253_402_300_799_999;
 
 /** Whether the same request can succeed after a leader change or a wait. */
 export function isTransient({ code }: Failure): boolean {
   return errorInfo(code).retriable || code === 'BROKER_NOT_AVAILABLE' || code === 'BROKER_ID_NOT_REGISTERED';
-}
-
-/** Reads the request field `field` as milliseconds since the Unix epoch. */
-export function requestedTime(time: Timestamp, field: string): Result<number> {
-  const ms = timestampMs(time);
-  return ms >= 0 && ms <= TIMESTAMP_MS_MAX ? success(ms) : invalidField(field, 'must be in the years 1970 to 9999');
 }
 
 /** One call to a partition leader: the RPC, and its request for some of the leader's partitions. */

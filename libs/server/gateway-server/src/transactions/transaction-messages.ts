@@ -3,9 +3,7 @@ import { AdminTransactionState as State } from '@milena/proto';
 import type { Access } from '@milena/security';
 import { brokerName, partitionName, transactionName } from '../resource-name';
 import { timestampMessage } from '../timestamp';
-
-/** The end of the year 9999, the last time that a google.protobuf.Timestamp can have. */
-const TIMESTAMP_MAX_MS = 253_402_300_799_999;
+import { isTimestamp } from '../timestamp-field';
 
 /** Kafka's name of each transaction state. */
 export const STATE_NAMES: ReadonlyMap<State, string> = new Map([
@@ -47,5 +45,3 @@ export function producerMessage(producer: PartitionProducer) {
     ...(currentTxnStartOffset >= 0 && { transactionStartOffset: BigInt(currentTxnStartOffset) }),
   };
 }
-
-const isTimestamp = (ms: number): boolean => ms >= 0 && ms <= TIMESTAMP_MAX_MS;
