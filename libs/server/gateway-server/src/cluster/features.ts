@@ -10,6 +10,7 @@ import { invalidEnum, invalidField } from '../invalid-field';
 import { pageOf, requestedPage, type PageFields } from '../paging';
 import type { ReadFields } from '../read-metadata';
 import { featureName, parseFeatureName } from '../resource-name';
+import { metadataOffsetField } from '../metadata-offset-field';
 
 interface FeatureMessage {
   readonly name: string;
@@ -72,7 +73,7 @@ export async function updateFeature(
   if (!metadata.ok) return metadata;
   const feature = featureIn(metadata.value.image, parsed.value);
   if (!feature.ok) return feature;
-  return success({ ...feature.value, ...(metadataOffset < 0 ? {} : { metadataOffset: BigInt(metadataOffset) }) });
+  return success({ ...feature.value, ...metadataOffsetField(metadataOffset) });
 }
 
 const UPGRADE_TYPES: ReadonlyMap<FeatureDirection, FeatureUpgradeType> = new Map([

@@ -4,6 +4,7 @@ import { failure, success, type Result } from '@milena/model';
 import type { AdminCall } from '../admin-method';
 import { configChanges } from '../config-changes';
 import type { GatewayContext } from '../gateway-context';
+import { metadataOffsetField } from '../metadata-offset-field';
 
 type UpdateFields = Parameters<typeof configChanges>[0] & { readonly name: string; readonly validateOnly: boolean };
 
@@ -23,5 +24,5 @@ export async function updateConfigs(
   const { resources: results, metadataOffset } = response.value;
   const result = results[0]?.result ?? failure('UNKNOWN_SERVER_ERROR', `the controller returned no result for ${name}`);
   if (!result.ok) return { ok: false, error: { ...result.error, about: { [resource.type.toLowerCase()]: name } } };
-  return success(metadataOffset < 0 ? {} : { metadataOffset: BigInt(metadataOffset) });
+  return success(metadataOffsetField(metadataOffset));
 }

@@ -6,6 +6,7 @@ import { adminMethods, type AdminCall, type AdminMethod } from '../admin-method'
 import type { GatewayContext } from '../gateway-context';
 import { invalidField } from '../invalid-field';
 import { listQuery, type ListFields } from '../lists/list-query';
+import { metadataOffsetField } from '../metadata-offset-field';
 
 const FIELDS: ListFields<ClientQuota> = {
   user: { type: 'string', of: ({ entity }) => entity.user ?? '' },
@@ -74,7 +75,7 @@ async function alter(
   if (!response.ok) return response;
   const { outcomes, metadataOffset } = response.value;
   for (const outcome of outcomes) if (!outcome.ok) return outcome;
-  return success(metadataOffset < 0 ? {} : { metadataOffset: BigInt(metadataOffset) });
+  return success(metadataOffsetField(metadataOffset));
 }
 
 /** Converts an entity message. The controller checks the combination of its parts and the IP address. */

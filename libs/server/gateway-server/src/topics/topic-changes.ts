@@ -14,6 +14,7 @@ import type { GatewayContext, MetadataChange } from '../gateway-context';
 import { invalidField } from '../invalid-field';
 import { parseTopicName, topicName } from '../resource-name';
 import { aboutTopic, findTopic, ofTopic, topicMessage, type TopicMessage } from './topic-message';
+import { metadataOffsetField } from '../metadata-offset-field';
 
 type Request<Name extends keyof typeof TopicService.method> = AdminRequest<typeof TopicService, Name>;
 
@@ -190,5 +191,5 @@ function onlyOutcome<Response extends MetadataChange, T>(
   }
   if (!result.ok) return ofTopic(result.error, topic);
   const { metadataOffset } = reply.value;
-  return success({ value: result.value, offset: metadataOffset < 0 ? {} : { metadataOffset: BigInt(metadataOffset) } });
+  return success({ value: result.value, offset: metadataOffsetField(metadataOffset) });
 }

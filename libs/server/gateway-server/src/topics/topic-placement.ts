@@ -22,6 +22,7 @@ import { invalidEnum, invalidField } from '../invalid-field';
 import { reassignmentMessage, type ReassignmentMessage } from './list-reassignments';
 import { parseTopicName, partitionName } from '../resource-name';
 import { findTopic, ofTopic } from './topic-message';
+import { metadataOffsetField } from '../metadata-offset-field';
 
 type Request<Name extends keyof typeof TopicService.method> = AdminRequest<typeof TopicService, Name>;
 
@@ -178,7 +179,7 @@ function outcomesOf(
     const { code, message } = result.error;
     failures.push({ partition: partitionName({ topic, partition }), reason: code, message });
   }
-  return success({ done, failures, offset: metadataOffset < 0 ? {} : { metadataOffset: BigInt(metadataOffset) } });
+  return success({ done, failures, offset: metadataOffsetField(metadataOffset) });
 }
 
 function aboutPartition(error: Failure, partition: { readonly topic: string; readonly partition: number }) {
