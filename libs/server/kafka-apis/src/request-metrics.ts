@@ -1,5 +1,6 @@
 import { errorName } from '@milena/model';
 import type { Counter, Distribution, Meter } from '@milena/platform';
+import { forEachErrorCode } from './errors-in';
 
 const PREFIX = 'kafka_network_requestmetrics';
 
@@ -14,6 +15,7 @@ export class RequestMetrics {
   readonly #throttleTime: Distribution;
   readonly #requestsByVersion: (Counter | undefined)[] = [];
   readonly #errorsByCode = new Map<number, Counter>();
+  readonly #countError = (code: number): void => this.#errorsOf(code).add(1);
 
   constructor(
     private readonly meter: Meter,
@@ -46,17 +48,8 @@ export class RequestMetrics {
   }
 
   /** Counts every error code in a response and in its nested arrays. NONE counts too, as in Kafka. */
-  recordErrors(struct: object): void {
-    for (const field in struct) {
-      const value = (struct as Record<string, unknown>)[field];
-      if (typeof value === 'number') {
-        if (field === 'errorCode' || field === 'partitionErrorCode' || field === 'acknowledgeErrorCode')
-          this.#errorsOf(value).add(1);
-      } else if (Array.isArray(value)) {
-        // All elements have one type, so an array of numbers, strings or buffers ends at its first element.
-        for (let index = 0; isStruct(value[index]); index++) this.recordErrors(value[index] as object);
-      }
-    }
+  recordErrors(response: object): void {
+    forEachErrorCode(response, this.#countError);
   }
 
   #errorsOf(code: number): Counter {
@@ -68,10 +61,6 @@ export class RequestMetrics {
     }
     return counter;
   }
-}
-
-function isStruct(value: unknown): boolean {
-  return typeof value === 'object' && value !== null && !ArrayBuffer.isView(value);
 }
 
 /** Returns a function that gives the metrics of an API by its name. An API has series only once it has been used. */
