@@ -1,7 +1,7 @@
 import type { TxnMarkerEntry } from '@milena/cluster-protocol';
 import type { ErrorName } from '@milena/model';
 import type { Span, TraceContext, Tracer } from '@milena/platform';
-import { partitionAttributes } from './partition-attributes';
+import { partitionSetAttributes } from './partition-set-attributes';
 import type { TransactionTrace } from './transaction-trace';
 
 /** The outcome of a marker request: one error code for each marker, or none at all if there was no response. */
@@ -45,7 +45,7 @@ export function spanOfMarkerAppend(
 ): MarkerErrors {
   const { nodeId, ends, parent } = request;
   if (parent === undefined || !tracer.isOn) return append();
-  const attributes = partitionAttributes(ends.flatMap(({ partitions }) => partitions));
+  const attributes = partitionSetAttributes(ends.flatMap(({ partitions }) => partitions));
   const span = tracer.startSpan(`append markers on broker ${nodeId}`, { parent, attributes });
   return append().then((errors) => {
     span.end(errors.find((error) => error !== 'NONE'));

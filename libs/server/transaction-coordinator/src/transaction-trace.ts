@@ -1,7 +1,7 @@
 import type { Result } from '@milena/model';
 import { clipAttribute, type Platform, type Span, type SpanOptions, type Timer } from '@milena/platform';
 import type { Transaction } from '@milena/transactions';
-import { partitionAttributes } from './partition-attributes';
+import { partitionSetAttributes } from './partition-set-attributes';
 
 /** Maximum number of `add partitions` spans in a trace. A producer may add each partition on its own. */
 const ADD_SPANS_MAX = 20;
@@ -57,7 +57,7 @@ export class TransactionTrace {
   /** Records the write of PrepareCommit or PrepareAbort. */
   onDecided(outcome: TransactionOutcome, { partitions, version }: Transaction, committed: Committed): void {
     this.#outcome = outcome;
-    const attributes = { 'milena.transaction.outcome': outcome, ...partitionAttributes(partitions) };
+    const attributes = { 'milena.transaction.outcome': outcome, ...partitionSetAttributes(partitions) };
     for (const [name, value] of Object.entries(attributes)) this.#root.setAttribute(name, value);
     // Only EndTxn reveals the client's version.
     if (ERRORS[outcome] === undefined) this.#root.setAttribute('milena.transaction.version', version);

@@ -5,7 +5,7 @@ import type { SpanAttributes } from '@milena/platform';
 const TOPICS_MAX = 10;
 
 /** Describes partitions as span attributes: their topics, their number, and the partition if there is only one. */
-export function partitionAttributes(topics: readonly TopicPartitions[]): SpanAttributes {
+export function partitionSetAttributes(topics: readonly TopicPartitions[]): SpanAttributes {
   const names = new Set(topics.map(({ topic }) => topic));
   const indexes = topics.flatMap(({ partitions }) => partitions);
   return {
