@@ -1,6 +1,6 @@
 import { BALANCING_LEVEL, METADATA_VERSION_FEATURE, type MetadataImage, type MoveLimits } from '@milena/metadata';
 import { failure, type Result } from '@milena/model';
-import { hasBalancingRecords } from '../cluster/feature-levels';
+import { BALANCING_UPGRADE_ADVICE, hasBalancingRecords } from '../cluster/feature-levels';
 
 /** Upper bound of `concurrentMovesMax`, because the changes to all moves in flight form one batch. */
 const CONCURRENT_MOVES_MAX = 1_000;
@@ -13,7 +13,7 @@ export function unsupportedError(image: MetadataImage): Result<never> | undefine
   const why =
     level === 0
       ? 'are not available in ZooKeeper mode; move replicas with `milena topic reassign`'
-      : `need metadata.version ${BALANCING_LEVEL}, but the cluster is at ${level}; run \`milena features upgrade metadata.version=${BALANCING_LEVEL}\``;
+      : `need metadata.version ${BALANCING_LEVEL}, but the cluster is at ${level}; ${BALANCING_UPGRADE_ADVICE}`;
   return failure('UNSUPPORTED_VERSION', `balancing, maintenance mode and decommissioning ${why}`);
 }
 

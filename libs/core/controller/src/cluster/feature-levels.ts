@@ -21,6 +21,12 @@ export function hasBalancingRecords(image: MetadataImage): boolean {
   return image.featureLevel(METADATA_VERSION_FEATURE) >= BALANCING_LEVEL;
 }
 
+/**
+ * What an operator must do to get the level of `hasBalancingRecords`. The controller cannot check gateways and shims,
+ * and an older one cannot read the new records.
+ */
+export const BALANCING_UPGRADE_ADVICE = `upgrade every node, including gateways and shims, and then run \`milena features upgrade metadata.version=${BALANCING_LEVEL}\`, which cannot be undone`;
+
 /** The feature levels that one node supports. A level can be finalized only if every node supports it. */
 export interface FeatureSupport {
   /** Name of the node in error messages, such as `broker 1` or `controller 101`. */

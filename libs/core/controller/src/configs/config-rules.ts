@@ -11,7 +11,7 @@ import {
 } from '@milena/config-schema';
 import { BALANCING_LEVEL, type ConfigResource, type MetadataImage } from '@milena/metadata';
 import { failure, success, unreachable, type Result } from '@milena/model';
-import { hasBalancingRecords } from '../cluster/feature-levels';
+import { BALANCING_UPGRADE_ADVICE, hasBalancingRecords } from '../cluster/feature-levels';
 import { isElrEnabled, MIN_ISR_KEY } from '../partitions/partition-rules';
 import { topicNameError } from '../topics/topic-name';
 
@@ -123,7 +123,7 @@ function cordonError(image: MetadataImage, entries: ReadonlyMap<string, string>)
   if (!hasBalancingRecords(image)) {
     return failure(
       'INVALID_CONFIG',
-      `cordoned.log.dirs needs KRaft mode with metadata.version ${BALANCING_LEVEL} (4.3-IV0)`,
+      `cordoned.log.dirs needs KRaft mode with metadata.version ${BALANCING_LEVEL} (4.3-IV0); in KRaft mode, ${BALANCING_UPGRADE_ADVICE}`,
     );
   }
   if (value === '*' || !value.split(',').some((entry) => entry.trim() === '*')) return undefined;

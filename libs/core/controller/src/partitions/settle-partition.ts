@@ -13,8 +13,7 @@ export interface UnsettledPartition {
 /**
  * Reconciles a partition's leader and ISR with the state of its brokers. Idempotent; returns undefined if nothing needs
  * to change. Inactive replicas leave the ISR if it has other members, leadership moves off an inactive broker or one in
- * maintenance mode, and an
- * offline partition gets a leader if a replica qualifies.
+ * maintenance mode, and an offline partition gets a leader if a replica qualifies.
  *
  * A replica whose log directory is offline leaves the ISR and loses its eligibility. Its directory id is retained until
  * the broker reports a new directory or the replica is in sync again, so that a clean election can choose only the disk
