@@ -296,6 +296,7 @@ export class FakeBroker {
       replicaLogs: { list: () => [], find: () => undefined },
       logDirectories: {
         describe: () => this.logDirectories,
+        condition: () => ({ isAnyFull: false, offlineCount: 0 }),
         alterReplicaLogDir: (topicPartition, path) => this.onPlaced(topicPartition, path),
       },
       producerIds: { next: () => this.nextProducerId() },
