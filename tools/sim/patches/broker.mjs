@@ -151,7 +151,7 @@ export const BROKER_BUGS = [
     profile: 'cluster',
     patches: [
       {
-        file: 'replica-logs.ts',
+        file: 'replica-manager/src/replica-logs.ts',
         find: 'logOf(partition)',
         replace: '{ ...logOf(partition), lastEpoch: 0, logEndOffset: offset(1) } satisfies ReplicaLogState',
       },
