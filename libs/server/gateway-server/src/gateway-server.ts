@@ -15,6 +15,7 @@ import {
 import { Authorizer, type AdmitChange, type Audit } from '@milena/security';
 import type { AdminCaller, UnaryMethod } from './admin-method';
 import { balanceService } from './balancing/balance-service';
+import { Planner } from './balancing/planner';
 import { BrokerCalls } from './broker-calls';
 import { brokerService } from './cluster/broker-service';
 import { clusterService } from './cluster/cluster-service';
@@ -125,7 +126,9 @@ export class GatewayServer {
       admitChange,
       metadata: () => this.#metadata(),
     };
-    const methods = SERVICES.flatMap((service) => service(context));
+    // One planner for all services, because it limits the plans that a gateway holds in memory.
+    const planner = new Planner(context);
+    const methods = SERVICES.flatMap((service) => service(context, planner));
     this.methods = methods.flatMap((method) => ('handle' in method ? [guarded(method, guarding)] : []));
     this.#openStreams = new OpenStreams(server, platform.meter);
     const streaming = { ...guarding, timers: platform.timers, streams: this.#openStreams };

@@ -9,12 +9,12 @@ import { balanceField } from './balance-message';
 import { BalancePlans } from './balance-plans';
 import { balancingOutcome } from './balancing-outcome';
 import { moveLimits } from './move-limits';
-import { Planner } from './planner';
+import type { Planner } from './planner';
 import { startBalance } from './start-balance';
 
 /** The handlers of BalanceService. The gateway plans; the active controller executes. */
-export function balanceService(context: GatewayContext): readonly AdminMethod[] {
-  const plans = new BalancePlans(new Planner(context));
+export function balanceService(context: GatewayContext, planner: Planner): readonly AdminMethod[] {
+  const plans = new BalancePlans(planner);
   return adminMethods(BalanceService, {
     async planBalance(_request, call) {
       const plan = await plans.create(call);

@@ -1,7 +1,7 @@
 import { success, type Result } from '@milena/model';
 import { TopicService } from '@milena/proto';
 import { adminMethods, type AdminCall, type AdminMethod } from '../admin-method';
-import { Planner } from '../balancing/planner';
+import type { Planner } from '../balancing/planner';
 import { setReplicationFactor } from '../balancing/set-replication-factor';
 import type { GatewayContext } from '../gateway-context';
 import { listReassignments } from './list-reassignments';
@@ -14,8 +14,7 @@ import { listPartitions } from './topic-partitions';
 import { cancelReassignments, electLeaders, reassignPartitions } from './topic-placement';
 
 /** The handlers of TopicService. Reads are served from the gateway's image; writes go to the active controller. */
-export function topicService(context: GatewayContext): readonly AdminMethod[] {
-  const planner = new Planner(context);
+export function topicService(context: GatewayContext, planner: Planner): readonly AdminMethod[] {
   return adminMethods(TopicService, {
     createTopic: (request, call) => createTopic(context, request, call),
     getTopic: (request, call) => getTopic(context, request, call),
