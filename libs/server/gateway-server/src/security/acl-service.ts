@@ -5,9 +5,19 @@ import { AclService } from '@milena/proto';
 import { adminMethods, type AdminCall, type AdminMethod } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { invalidField } from '../invalid-field';
-import { pageOf, requestedPage } from '../paging';
+import { listQuery, type ListFields } from '../lists/list-query';
 
 const DISABLED = failure('SECURITY_DISABLED', 'no authorizer is configured');
+
+const FIELDS: ListFields<Acl> = {
+  resource_type: { type: 'string', of: (acl) => acl.resourceType },
+  resource_name: { type: 'string', of: (acl) => acl.resourceName },
+  pattern_type: { type: 'string', of: (acl) => acl.patternType },
+  principal: { type: 'string', of: (acl) => acl.principal },
+  host: { type: 'string', of: (acl) => acl.host },
+  operation: { type: 'string', of: (acl) => acl.operation },
+  permission_type: { type: 'string', of: (acl) => acl.permissionType },
+};
 
 function wanted(given: Readonly<Record<keyof Acl, string>> | undefined, { access }: AdminCall): Result<Acl> {
   if (!access.isChecked) return DISABLED;
@@ -34,10 +44,9 @@ export function aclService(context: GatewayContext): readonly AdminMethod[] {
     async listAcls(request, { access }) {
       const metadata = access.isChecked ? context.metadata() : DISABLED;
       if (!metadata.ok) return metadata;
-      const page = requestedPage(request, 'acls');
-      if (!page.ok) return page;
-      const behind = metadata.value.image.acls.toSeq().filter((_, key) => key > (page.value.after ?? ''));
-      const { items, nextPageToken } = pageOf(behind.sortBy((_, key) => key).values(), page.value, aclKey);
+      const query = listQuery(request, { listing: 'acls', fields: FIELDS, key: (acl) => [aclKey(acl)] });
+      if (!query.ok) return query;
+      const { items, nextPageToken } = query.value.page(metadata.value.image.acls.values());
       return success({ acls: [...items], nextPageToken });
     },
     async createAcl(request, call) {

@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file milena/admin/v1/acl.proto.
  */
 export const file_milena_admin_v1_acl: GenFile = /*@__PURE__*/
-  fileDesc("ChltaWxlbmEvYWRtaW4vdjEvYWNsLnByb3RvEg9taWxlbmEuYWRtaW4udjEilgEKA0FjbBIVCg1yZXNvdXJjZV90eXBlGAEgASgJEhUKDXJlc291cmNlX25hbWUYAiABKAkSFAoMcGF0dGVybl90eXBlGAMgASgJEhEKCXByaW5jaXBhbBgEIAEoCRIMCgRob3N0GAUgASgJEhEKCW9wZXJhdGlvbhgGIAEoCRIXCg9wZXJtaXNzaW9uX3R5cGUYByABKAkiOAoPTGlzdEFjbHNSZXF1ZXN0EhEKCXBhZ2Vfc2l6ZRgBIAEoBRISCgpwYWdlX3Rva2VuGAIgASgJIk8KEExpc3RBY2xzUmVzcG9uc2USIgoEYWNscxgBIAMoCzIULm1pbGVuYS5hZG1pbi52MS5BY2wSFwoPbmV4dF9wYWdlX3Rva2VuGAIgASgJIjUKEENyZWF0ZUFjbFJlcXVlc3QSIQoDYWNsGAEgASgLMhQubWlsZW5hLmFkbWluLnYxLkFjbCI2ChFDcmVhdGVBY2xSZXNwb25zZRIhCgNhY2wYASABKAsyFC5taWxlbmEuYWRtaW4udjEuQWNsIjUKEERlbGV0ZUFjbFJlcXVlc3QSIQoDYWNsGAEgASgLMhQubWlsZW5hLmFkbWluLnYxLkFjbCITChFEZWxldGVBY2xSZXNwb25zZTKKAgoKQWNsU2VydmljZRJUCghMaXN0QWNscxIgLm1pbGVuYS5hZG1pbi52MS5MaXN0QWNsc1JlcXVlc3QaIS5taWxlbmEuYWRtaW4udjEuTGlzdEFjbHNSZXNwb25zZSIDkAIBElIKCUNyZWF0ZUFjbBIhLm1pbGVuYS5hZG1pbi52MS5DcmVhdGVBY2xSZXF1ZXN0GiIubWlsZW5hLmFkbWluLnYxLkNyZWF0ZUFjbFJlc3BvbnNlElIKCURlbGV0ZUFjbBIhLm1pbGVuYS5hZG1pbi52MS5EZWxldGVBY2xSZXF1ZXN0GiIubWlsZW5hLmFkbWluLnYxLkRlbGV0ZUFjbFJlc3BvbnNlYgZwcm90bzM");
+  fileDesc("ChltaWxlbmEvYWRtaW4vdjEvYWNsLnByb3RvEg9taWxlbmEuYWRtaW4udjEilgEKA0FjbBIVCg1yZXNvdXJjZV90eXBlGAEgASgJEhUKDXJlc291cmNlX25hbWUYAiABKAkSFAoMcGF0dGVybl90eXBlGAMgASgJEhEKCXByaW5jaXBhbBgEIAEoCRIMCgRob3N0GAUgASgJEhEKCW9wZXJhdGlvbhgGIAEoCRIXCg9wZXJtaXNzaW9uX3R5cGUYByABKAkiWgoPTGlzdEFjbHNSZXF1ZXN0EhEKCXBhZ2Vfc2l6ZRgBIAEoBRISCgpwYWdlX3Rva2VuGAIgASgJEg4KBmZpbHRlchgDIAEoCRIQCghvcmRlcl9ieRgEIAEoCSJPChBMaXN0QWNsc1Jlc3BvbnNlEiIKBGFjbHMYASADKAsyFC5taWxlbmEuYWRtaW4udjEuQWNsEhcKD25leHRfcGFnZV90b2tlbhgCIAEoCSI1ChBDcmVhdGVBY2xSZXF1ZXN0EiEKA2FjbBgBIAEoCzIULm1pbGVuYS5hZG1pbi52MS5BY2wiNgoRQ3JlYXRlQWNsUmVzcG9uc2USIQoDYWNsGAEgASgLMhQubWlsZW5hLmFkbWluLnYxLkFjbCI1ChBEZWxldGVBY2xSZXF1ZXN0EiEKA2FjbBgBIAEoCzIULm1pbGVuYS5hZG1pbi52MS5BY2wiEwoRRGVsZXRlQWNsUmVzcG9uc2UyigIKCkFjbFNlcnZpY2USVAoITGlzdEFjbHMSIC5taWxlbmEuYWRtaW4udjEuTGlzdEFjbHNSZXF1ZXN0GiEubWlsZW5hLmFkbWluLnYxLkxpc3RBY2xzUmVzcG9uc2UiA5ACARJSCglDcmVhdGVBY2wSIS5taWxlbmEuYWRtaW4udjEuQ3JlYXRlQWNsUmVxdWVzdBoiLm1pbGVuYS5hZG1pbi52MS5DcmVhdGVBY2xSZXNwb25zZRJSCglEZWxldGVBY2wSIS5taWxlbmEuYWRtaW4udjEuRGVsZXRlQWNsUmVxdWVzdBoiLm1pbGVuYS5hZG1pbi52MS5EZWxldGVBY2xSZXNwb25zZWIGcHJvdG8z");
 
 /**
  * An ACL binding: allows or denies a principal an operation on a resource. Values are spelled as in kafka-acls.sh.
@@ -97,6 +97,22 @@ export type ListAclsRequest = Message<"milena.admin.v1.ListAclsRequest"> & {
    * @generated from field: string page_token = 2;
    */
   pageToken: string;
+
+  /**
+   * Returns only the ACLs that match (AIP-160), e.g. `principal = "User:alice" AND resource_type = TOPIC`. Fields:
+   * `resource_type`, `resource_name`, `pattern_type`, `principal`, `host`, `operation`, `permission_type`. The filter
+   * compares the ACL's own values; UserService.ExplainAccess finds the ACL that applies to a request.
+   *
+   * @generated from field: string filter = 3;
+   */
+  filter: string;
+
+  /**
+   * Sort order (AIP-132) by the fields of `filter`, e.g. `principal, resource_name desc`. Default: by resource.
+   *
+   * @generated from field: string order_by = 4;
+   */
+  orderBy: string;
 };
 
 /**
@@ -113,7 +129,7 @@ export const ListAclsRequestSchema: GenMessage<ListAclsRequest> = /*@__PURE__*/
  */
 export type ListAclsResponse = Message<"milena.admin.v1.ListAclsResponse"> & {
   /**
-   * The ACLs, sorted by resource.
+   * The ACLs, in the requested order.
    *
    * @generated from field: repeated milena.admin.v1.Acl acls = 1;
    */
