@@ -101,18 +101,6 @@ interface Named {
   readonly name?: string;
   readonly parent?: string;
   readonly topic?: Named;
-  readonly topics?: readonly Named[];
-}
-
-/** Removes topic configs from a response unless the caller has DESCRIBE_CONFIGS on the topic. */
-function withoutForbiddenConfigs(response: Named, request: Named, access: Access): Named {
-  const shown = (one: Named, { name = '' } = one) =>
-    access.may('DESCRIBE_CONFIGS', 'TOPIC', topicOf(name)) ? one : { ...one, configs: {} };
-  return {
-    ...('configs' in response && request.name !== undefined ? shown(response, request) : response),
-    ...(response.topic && { topic: shown(response.topic) }),
-    ...(response.topics && { topics: response.topics.map((each) => shown(each)) }),
-  };
 }
 
 export interface GuardOptions {
@@ -189,9 +177,7 @@ export function guarded({ method, handle: response }: UnaryMethod, options: Guar
       const { access } = admitted.value;
       const outcome = await response(request, { ...caller, access });
       admitted.value.audit(outcome);
-      return outcome.ok
-        ? success({ ...withoutForbiddenConfigs(outcome.value as Named, request as Named, access) })
-        : outcome;
+      return outcome;
     },
   };
 }

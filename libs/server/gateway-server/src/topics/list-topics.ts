@@ -1,5 +1,5 @@
 import { isInternalTopic } from '@milena/metadata';
-import { success } from '@milena/model';
+import { failure, success } from '@milena/model';
 import type { TopicService } from '@milena/proto';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
@@ -27,19 +27,23 @@ export async function listTopics(
   const listing = `topics?include_internal=${includeInternal}`;
   const query = listQuery(request, { listing, fields: FIELDS, key: ({ topic }) => [topic.name] });
   if (!query.ok) return query;
+  const selectsBySize = query.value.uses('size_bytes') || query.value.uses('disk_bytes');
+  // Kafka reports sizes only in DescribeLogDirs. A filter or an order would reveal them too.
+  const denial = includeSizes || selectsBySize ? call.access.denial('DESCRIBE', 'CLUSTER') : undefined;
+  if (denial !== undefined)
+    return failure(denial, `${call.principal} needs DESCRIBE on the cluster to read the sizes of topics`);
   const metadata = await context.read(request, call);
   if (!metadata.ok) return metadata;
   const { image } = metadata.value;
   const visible = [...image.topics()]
     .filter(({ name }) => (includeInternal || !isInternalTopic(name)) && call.access.may('DESCRIBE', 'TOPIC', name))
     .map((topic) => ({ topic }));
-  const selectsBySize = query.value.uses('size_bytes') || query.value.uses('disk_bytes');
   const all = selectsBySize ? await withSizes(context, image, visible, call) : { topics: visible, unreachable: [] };
   const { items, nextPageToken } = query.value.page(all.topics);
   const page =
     includeSizes && !selectsBySize ? await withSizes(context, image, items, call) : { ...all, topics: items };
   const topics = page.topics.map(({ topic, sizeBytes, diskBytes }) => ({
-    ...topicMessage(image, topic),
+    ...topicMessage(image, topic, call.access),
     ...(sizeBytes === undefined ? {} : { sizeBytes: BigInt(sizeBytes) }),
     ...(diskBytes === undefined ? {} : { diskBytes: BigInt(diskBytes) }),
   }));

@@ -59,7 +59,7 @@ export async function createTopic(
   const { value: created, offset } = outcome.value;
   const charged = context.mutationQuota(call.principal, created.partitions - partitions, 'made');
   if (!charged.ok) return charged;
-  const message = createdMessage(context, name.value, created, wanted.configs);
+  const message = createdMessage(context, name.value, created, wanted.configs, call);
   return success({ topic: message, ...offset });
 }
 
@@ -72,10 +72,12 @@ function createdMessage(
   name: string,
   { topicId, partitions, replicationFactor }: CreatedTopic,
   configs: Readonly<Record<string, string>>,
+  { access }: AdminCall,
 ): TopicMessage {
   const metadata = context.metadata();
   const topic = metadata.ok ? metadata.value.image.topicByName(name) : undefined;
-  if (metadata.ok && topic !== undefined && topic.id === topicId) return topicMessage(metadata.value.image, topic);
+  if (metadata.ok && topic !== undefined && topic.id === topicId)
+    return topicMessage(metadata.value.image, topic, access);
   return { name: topicName(name), uid: topicId ?? '', partitionCount: partitions, replicationFactor, configs };
 }
 
@@ -137,17 +139,17 @@ export async function addPartitions(
   const response = await context.change(createPartitionsRpc, { topics: [wanted], validateOnly }, call);
   const outcome = onlyOutcome(response, parsed.value, ({ topics }) => topics[0]?.result);
   if (!outcome.ok) return outcome;
-  const topic = currentTopic(context, name);
+  const topic = currentTopic(context, name, call);
   if (!topic.ok) return topic;
   return success({ topic: { ...topic.value, partitionCount: count }, ...outcome.value.offset });
 }
 
-function currentTopic(context: GatewayContext, name: string): Result<TopicMessage> {
+function currentTopic(context: GatewayContext, name: string, { access }: AdminCall): Result<TopicMessage> {
   const metadata = context.metadata();
   if (!metadata.ok) return metadata;
   const { image } = metadata.value;
   const topic = findTopic(image, name, 'name');
-  return topic.ok ? success(topicMessage(image, topic.value)) : topic;
+  return topic.ok ? success(topicMessage(image, topic.value, access)) : topic;
 }
 
 export async function updateTopicConfigs(
@@ -170,7 +172,7 @@ export async function updateTopicConfigs(
   );
   const outcome = onlyOutcome(response, parsed.value, ({ resources }) => resources[0]?.result);
   if (!outcome.ok) return outcome;
-  const topic = currentTopic(context, name);
+  const topic = currentTopic(context, name, call);
   return topic.ok ? success({ configs: topic.value.configs ?? {}, ...outcome.value.offset }) : topic;
 }
 

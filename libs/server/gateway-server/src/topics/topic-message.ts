@@ -2,20 +2,23 @@ import type { MessageInitShape } from '@bufbuild/protobuf';
 import { isInternalTopic, type MetadataImage, type TopicImage } from '@milena/metadata';
 import { failure, success, type Failure, type Result } from '@milena/model';
 import type { TopicSchema } from '@milena/proto';
+import type { Access } from '@milena/security';
 import { parseTopicName, topicName } from '../resource-name';
 
 /** The fields of the admin API's Topic message. */
 export type TopicMessage = MessageInitShape<typeof TopicSchema>;
 
-/** Converts a topic of a metadata image to an admin API message. */
-export function topicMessage(image: MetadataImage, topic: TopicImage): TopicMessage {
+/** Converts a topic of a metadata image to an admin API message. Its configs need DESCRIBE_CONFIGS on the topic. */
+export function topicMessage(image: MetadataImage, topic: TopicImage, access: Access): TopicMessage {
   const { id, name, partitionCount } = topic;
   return {
     name: topicName(name),
     uid: id,
     partitionCount,
     replicationFactor: topic.partition(0)?.replicas.length ?? 0,
-    configs: Object.fromEntries(image.config({ type: 'TOPIC', name })),
+    configs: access.may('DESCRIBE_CONFIGS', 'TOPIC', name)
+      ? Object.fromEntries(image.config({ type: 'TOPIC', name }))
+      : {},
     internal: isInternalTopic(name),
   };
 }

@@ -43,9 +43,12 @@ export async function listPartitions(
     leaderId: state.leader,
   }));
   const { logs, unreachable } = await leaderLogs(context, includeLogs ? requested : [], call);
+  // Kafka reports offsets to a caller who may describe the topic, but sizes only in DescribeLogDirs.
+  const showsSizes = call.access.may('DESCRIBE', 'CLUSTER');
   const partitions = items.map(({ index, state }) => {
     const topicPartition = { topic: topic.value.name, partition: index };
-    return partitionMessage(topicPartition, state, logs.get(partitionKey(topicPartition)));
+    const log = logs.get(partitionKey(topicPartition));
+    return partitionMessage(topicPartition, state, log && { ...log, sizeInBytes: showsSizes ? log.sizeInBytes : 0 });
   });
   return success({ partitions, nextPageToken, unreachable });
 }

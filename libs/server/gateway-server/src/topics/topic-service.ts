@@ -42,5 +42,5 @@ async function getTopic(
   if (!metadata.ok) return metadata;
   const { image } = metadata.value;
   const topic = findTopic(image, name, 'name');
-  return topic.ok ? success({ topic: topicMessage(image, topic.value) }) : topic;
+  return topic.ok ? success({ topic: topicMessage(image, topic.value, call.access) }) : topic;
 }

@@ -276,6 +276,7 @@ export type ListTopicsRequest = Message<"milena.admin.v1.ListTopicsRequest"> & {
 
   /**
    * If true, also queries the brokers for `size_bytes` and `disk_bytes`. A size in `filter` or `order_by` implies it.
+   * Requires DESCRIBE on the cluster, as Kafka's DescribeLogDirs does.
    *
    * @generated from field: bool include_sizes = 7;
    */
@@ -663,7 +664,7 @@ export type PartitionLog = Message<"milena.admin.v1.PartitionLog"> & {
   logEndOffset: bigint;
 
   /**
-   * Total size of the leader's log segments, in bytes.
+   * Total size of the leader's log segments, in bytes. 0 unless the caller has DESCRIBE on the cluster.
    *
    * @generated from field: int64 size_bytes = 4;
    */
