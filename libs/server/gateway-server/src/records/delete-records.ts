@@ -23,7 +23,7 @@ export async function deleteRecords(
 ): AdminResponse<typeof RecordService, 'deleteRecords'> {
   const { range, partitionIndexes, validateOnly } = request;
   if (range.case === undefined || range.value === false)
-    return invalidField('range', 'set before_offset or before_time, or set all to true');
+    return invalidField('before_offset', 'set before_offset or before_time, or set all to true');
   if (range.case === 'beforeOffset' && partitionIndexes.length === 0)
     return invalidField(
       'partition_indexes',
