@@ -147,6 +147,10 @@ function unregistration(image: MetadataImage, state: BrokerModeState): readonly 
 
 function reversal(image: MetadataImage, balance: Balance, defaults: ControllerDefaults): readonly MetadataRecord[] {
   const batch = new MoveBatch(image, balance, defaults);
-  for (const move of image.startedMoves.values()) batch.revert(move);
-  return [...batch.records, { type: 'BalanceRecord', ...batch.balance, state: 'CANCELLED' }];
+  const continuing = [...image.startedMoves.values()].filter((move) => !batch.revert(move)).length;
+  const detail =
+    continuing === 0
+      ? balance.detail
+      : `${balance.detail}; ${continuing} reassignment(s) continue, because the ISR needs their new replicas`;
+  return [...batch.records, { type: 'BalanceRecord', ...batch.balance, state: 'CANCELLED', detail }];
 }

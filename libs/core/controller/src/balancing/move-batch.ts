@@ -71,15 +71,17 @@ export class MoveBatch {
 
   /**
    * Cancels the reassignment of a started move. If the partition depends on a new replica, the reassignment continues
-   * instead, outside the balance.
+   * instead, outside the balance. Returns whether the move has ended.
    */
-  revert(move: BalanceMove): void {
+  revert(move: BalanceMove): boolean {
     const live = this.#live(move);
-    if (this.follow(move) || live === undefined || dependsOn(live, live.state.addingReplicas)) return;
+    if (this.follow(move) || live === undefined) return true;
+    if (dependsOn(live, live.state.addingReplicas)) return false;
     const { replicas, isr } = cancelledReassignment(live.state);
     // The reassignment has reordered the replicas, so restore the preferred leader as well.
     const ordered = [...move.from.filter((id) => replicas.includes(id)), ...without(replicas, move.from)];
     this.#change(live, { replicas: ordered, isr, addingReplicas: [], removingReplicas: [] }, 'ONLINE');
+    return true;
   }
 
   /** Why a move could not complete now, as a sentence; undefined if it could. Such a move would only occupy a slot. */

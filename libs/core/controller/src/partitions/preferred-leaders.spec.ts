@@ -1,4 +1,5 @@
 import { emptyImage, type PartitionState } from '@milena/metadata';
+import { modeRecord } from '../balancing/mode-record';
 import { clusterWith, rulesWith } from '../testing/partition-fixture';
 import { Scenario } from '../testing/scenario';
 import { partitionRules } from './partition-rules';
@@ -48,6 +49,12 @@ describe('preferred leaders', () => {
   it('are not elected while the imbalance is within the percentage', () => {
     expect(run(unbalanced(2), 20)).toEqual([]);
     expect(run(unbalanced(3), 20)).not.toEqual([]);
+  });
+
+  it('are not elected while they are being decommissioned', () => {
+    const scenario = unbalanced(5);
+    scenario.append([modeRecord(1, 'DECOMMISSIONING')]);
+    expect(run(scenario, 10)).toEqual([]);
   });
 
   it('are not elected while they are fenced', () => {

@@ -54,7 +54,7 @@ export class PreferredLeaders {
       }
       const { topic, partition } = next.value;
       const before = topicNow(topic.id)?.partition(partition);
-      if (before === undefined) continue;
+      if (before === undefined || prefersLeavingBroker(image, before)) continue;
       const rules = rulesOf(topic.name);
       if (this.#phase === 'counting') this.#count(before, rules);
       else if (isMisplaced(before, rules) && this.#isUnbalanced(before.replicas[0])) {
@@ -85,6 +85,11 @@ export class PreferredLeaders {
     const balance = brokerId === undefined ? undefined : this.#balances.get(brokerId);
     return balance !== undefined && balance.misplaced * 100 > balance.preferred * this.percentage;
   }
+}
+
+/** A broker that is being decommissioned gets no leaderships back: it may have been in maintenance mode until then. */
+function prefersLeavingBroker(image: MetadataImage, { replicas: [preferred] }: PartitionState): boolean {
+  return preferred !== undefined && image.brokerMode(preferred)?.mode === 'DECOMMISSIONING';
 }
 
 function isMisplaced({ replicas, isr, leader }: PartitionState, rules: PartitionRules): boolean {
