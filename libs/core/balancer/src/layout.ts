@@ -46,6 +46,8 @@ export interface Layout {
   /** The racks of the open brokers. */
   readonly racks: readonly number[];
   readonly topics: readonly Topic[];
+  /** The number of partitions with a reassignment in progress. */
+  readonly reassigningCount: number;
   readonly loadBefore: ReadonlyMap<Broker, Load>;
   readonly budget: StepBudget;
 }

@@ -172,7 +172,10 @@ describe('planBalance', () => {
     ];
     const found = plan({ brokers: [...brokers(2), { id: 3, state: 'fenced' }], topics: { a: pinned } });
     expect(found.moves).toEqual([]);
-    expect(found.obstacles).toEqual([expect.stringContaining('Broker 3 is fenced')]);
+    expect(found.obstacles).toEqual([
+      expect.stringContaining('Broker 3 is fenced'),
+      expect.stringContaining('1 partition(s) are being reassigned'),
+    ]);
   });
 
   it('replaces the replicas of an unregistered broker', () => {

@@ -33,8 +33,10 @@ export function* planBalance(request: PlanRequest): Steps<Plan> {
   return yield* writePlan(layout, [...obstacles, ...leftOut(layout)]);
 }
 
-function leftOut({ brokers }: Layout): string[] {
-  return brokers.flatMap(({ id, state }) =>
+function leftOut({ brokers, reassigningCount }: Layout): string[] {
+  const closed = brokers.flatMap(({ id, state }) =>
     LEFT_OUT[state] === undefined ? [] : [`Broker ${id} ${LEFT_OUT[state]}.`],
   );
+  const reassigning = `${reassigningCount} partition(s) are being reassigned: the plan counts them as if they had moved already.`;
+  return reassigningCount === 0 ? closed : [...closed, reassigning];
 }

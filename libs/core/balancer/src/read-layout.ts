@@ -25,12 +25,14 @@ export function* readLayout(request: PlanRequest): Steps<Layout> {
   const inactive = image.brokers().flatMap((broker) => (isActiveBroker(broker) ? [] : [broker.id]));
 
   const topics: Topic[] = [];
+  let reassigningCount = 0;
   for (const topicImage of image.topics()) {
     const topic: Topic = { image: topicImage, partitions: [], counts: new Map() };
     topics.push(topic);
     for (const { replicas, addingReplicas, removingReplicas, leader } of topicImage.partitions()) {
       const index = topic.partitions.length;
       const isReassigning = addingReplicas.length > 0 || removingReplicas.length > 0;
+      if (isReassigning) reassigningCount++;
       const from = isReassigning ? replicas.filter((id) => !removingReplicas.includes(id)) : replicas;
       // A reassignment completes only when all its target replicas are in sync, including those that do not move.
       const pinned = isReassigning || leader === NO_NODE || from.some((id) => inactive.includes(id));
@@ -44,7 +46,15 @@ export function* readLayout(request: PlanRequest): Steps<Layout> {
   const brokers = [...byId.values()].sort((left, right) => left.id - right.id);
   const loadBefore = new Map(brokers.map((broker) => [broker, loadOf(broker)]));
   const open = brokers.filter(({ state }) => state === 'open');
-  return { brokers, open, racks: [...new Set(open.map(({ rack }) => rack))], topics, loadBefore, budget };
+  return {
+    brokers,
+    open,
+    racks: [...new Set(open.map(({ rack }) => rack))],
+    topics,
+    reassigningCount,
+    loadBefore,
+    budget,
+  };
 }
 
 function stateOf(broker: BrokerRegistration | undefined, request: PlanRequest): BrokerState {

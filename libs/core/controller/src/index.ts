@@ -27,7 +27,7 @@ export {
   type BrokerHeartbeatResponse,
 } from './cluster/broker-heartbeat';
 export { registerLiveBroker } from './cluster/register-live-broker';
-export { partitionRules } from './partitions/partition-rules';
+export { minInsyncReplicasOf, partitionRules } from './partitions/partition-rules';
 export type { ReplicaLogEnd } from './partitions/most-complete-log';
 export { recoverLeader, replicasToCompare } from './partitions/recover-leader';
 export { PreferredLeaders } from './partitions/preferred-leaders';

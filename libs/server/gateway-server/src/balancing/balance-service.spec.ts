@@ -1,12 +1,13 @@
 import { listReplicaLogsRpc, setBrokerModeRpc, startBalanceRpc } from '@milena/cluster-protocol';
 import type { SetBrokerModeRequest, StartBalanceRequest } from '@milena/controller';
 import type { MetadataRecord } from '@milena/metadata';
-import { NO_OFFSET, success, ZERO_OFFSET } from '@milena/model';
+import { NO_OFFSET, success, ZERO_OFFSET, ZERO_UUID } from '@milena/model';
 import { broker, GatewayFixture, served, topic } from '../testing/gateway-fixture';
 
 interface Plan {
   readonly name: string;
   readonly moveCount: number;
+  readonly warnings: readonly string[];
 }
 
 const accepted = success({ result: success(null), metadataOffset: NO_OFFSET });
@@ -41,6 +42,22 @@ describe('BalanceService', () => {
       brokers: [{ before: { sizeBytes: '15000' }, after: { sizeBytes: '10000' } }, {}, {}],
       warnings: [expect.stringContaining('Broker(s) 2, 3 did not report')],
     });
+  });
+
+  it('warns that a copy interrupts acks=all for a topic with fewer replicas than min.insync.replicas', async () => {
+    const config = { type: 'ConfigRecord', resourceType: 'TOPIC', resourceName: 'orders' } as const;
+    const warningsWith = async (value: string) =>
+      (await (await cluster(6, { ...config, name: 'min.insync.replicas', value })).plan()).warnings.join();
+    expect(await warningsWith('3')).toContain('Topic(s) orders have fewer replicas than min.insync.replicas');
+    expect(await warningsWith('2')).not.toContain('min.insync.replicas');
+  });
+
+  it('warns that a plan cannot be executed during a decommission', async () => {
+    const limits = { concurrentMovesMax: 1, throttleBytesPerSecond: 0 };
+    const progress = { totalMoves: 1, totalBytes: 0, completedMoves: 0, skippedMoves: 0, completedBytes: 0 };
+    const balance = { id: ZERO_UUID, reason: 'DECOMMISSION', state: 'RUNNING', startedAtMs: 0, detail: '' } as const;
+    const { plan } = await cluster(1, { type: 'BalanceRecord', ...balance, ...limits, ...progress });
+    expect((await plan()).warnings).toContainEqual(expect.stringContaining('A decommission is in progress'));
   });
 
   it('executes the moves that it listed, even if a new plan would differ', async () => {

@@ -8,6 +8,7 @@ import { ReadConsistency, type BalancePlanSchema } from '@milena/proto';
 import type { AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { partitionSizes } from './partition-sizes';
+import { planWarnings } from './plan-warnings';
 
 /** Maximum number of plans that are computed at the same time. Each holds a copy of the cluster's replica assignment. */
 const PLANS_IN_PROGRESS_MAX = 2;
@@ -57,7 +58,7 @@ export class Planner {
 
 function computedPlan(image: MetadataImage, plan: Plan, unreachable: readonly number[]): ComputedPlan {
   const moves = plan.moves.slice(0, BALANCE_MOVES_MAX);
-  const warnings = [...plan.obstacles];
+  const warnings = [...plan.obstacles, ...planWarnings(image, moves)];
   if (unreachable.length > 0) {
     warnings.push(`Broker(s) ${unreachable.join(', ')} did not report log sizes, so the sizes may be too low.`);
   }
