@@ -137,6 +137,8 @@ async function decommission(cluster) {
 
 /** Maintenance mode cannot free the leader of a partition with one replica, until the topic has a second one. */
 async function maintain(cluster) {
+  const { stdout } = await admin(cluster, ['broker', 'decommission', '4', '--undo']);
+  expect(stdout.includes('no decommission to undo'), `--undo for a broker that stays: ${stdout}`);
   const maintenance = ['broker', 'maintenance', '4', '--wait', '-o', 'json'];
   const blocked = await admin(cluster, maintenance, { anyExit: true });
   expect(

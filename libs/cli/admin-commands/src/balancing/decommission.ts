@@ -41,14 +41,18 @@ async function start(gateway: GatewayClient, ids: readonly number[], options: De
 }
 
 async function undo(gateway: GatewayClient, ids: readonly number[], { output }: GatewayOptions): Promise<void> {
+  // Read first: afterwards, GetBroker would fail for a broker that has not registered again yet.
+  const brokers = await Promise.all(ids.map((id) => getBroker(gateway, id)));
   for (const id of ids) await gateway.client(BrokerService).recommissionBroker({ name: `brokers/${id}` });
-  // GetBroker would fail for a broker that has not registered again yet.
   await printRows(
     output,
-    ids.map((brokerId) => ({ brokerId, recommissioned: true })),
+    brokers.map(({ brokerId, decommission }) => ({ brokerId, recommissioned: decommission !== undefined })),
     [
       { heading: 'BROKER', cell: ({ brokerId }) => brokerId },
-      { heading: 'RESULT', cell: () => 'recommissioned' },
+      {
+        heading: 'RESULT',
+        cell: ({ recommissioned }) => (recommissioned ? 'recommissioned' : 'no decommission to undo'),
+      },
     ],
   );
 }

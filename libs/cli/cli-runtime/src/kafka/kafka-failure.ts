@@ -19,7 +19,6 @@ const HINTS: Partial<Record<ErrorName, string>> = {
   GROUP_ID_NOT_FOUND: 'list groups with milena group list',
   NON_EMPTY_GROUP: 'stop its members first; milena group describe lists them',
   INVALID_CONFIG: 'docs/reference/configuration.md lists the keys and what they accept',
-  INVALID_REPLICATION_FACTOR: 'check the number of brokers with milena broker list',
   NOT_CONTROLLER: 'check with milena quorum describe that a majority of controllers is running',
   REQUEST_TIMED_OUT: 'check with milena quorum describe that a majority of controllers is running',
 };
