@@ -27,3 +27,4 @@ export { replicationConfig } from './replication-config';
 export { unsupportedSecurity } from './security/unsupported-security';
 export { isStatelessRoleSet } from './stateless-roles';
 export { REASSIGNMENT_THROTTLE_KEY } from './keys/topic-throttle-keys';
+export { cordonedLogDirsProblem, cordons } from './cordoned-log-dirs';

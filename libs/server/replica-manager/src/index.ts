@@ -25,4 +25,3 @@ export type { MarkerEntry } from './produce/write-markers';
 export { compare, type ReplicaLogs } from './replica-logs';
 export type { ReplicaManager } from './replica-manager';
 export { partitionAttributes } from './tracing/partition-attributes';
-export { cordons } from './log-dirs/cordons';

@@ -1,9 +1,10 @@
-import { listConfigsRpc } from '@milena/cluster-protocol';
-import { describeClusterConfigEntries, withSourceIds } from '@milena/config-schema';
-import { success, type Result } from '@milena/model';
+import { listConfigsRpc, listLogDirectoriesRpc } from '@milena/cluster-protocol';
+import { cordonedLogDirsProblem, describeClusterConfigEntries, withSourceIds } from '@milena/config-schema';
+import { failure, success, type Result } from '@milena/model';
 import { ReadConsistency, type BrokerService } from '@milena/proto';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import { unknownBroker } from '../broker-calls';
+import { configChanges } from '../config-changes';
 import type { GatewayContext } from '../gateway-context';
 import { invalidField } from '../invalid-field';
 import { parseBrokerName } from '../resource-name';
@@ -42,7 +43,30 @@ export async function updateBrokerConfigs(
   const metadata = await context.read({ readConsistency: ReadConsistency.LINEARIZABLE }, call);
   if (!metadata.ok) return metadata;
   if (metadata.value.image.broker(id.value) === undefined) return unknownBroker(id.value);
-  return updateConfigs(context, { type: 'BROKER', name: String(id.value) }, request, call);
+  const checked = await checkCordonedDirs(context, id.value, request, call);
+  return checked.ok ? updateConfigs(context, { type: 'BROKER', name: String(id.value) }, request, call) : checked;
+}
+
+/** Rejects a misspelt path, which would cordon nothing. Only the broker knows its paths, so it must be running. */
+async function checkCordonedDirs(
+  context: GatewayContext,
+  brokerId: number,
+  request: AdminRequest<Service, 'updateBrokerConfigs'>,
+  call: AdminCall,
+): Promise<Result<null>> {
+  const changes = configChanges(request);
+  if (!changes.ok) return changes;
+  const { value = '' } =
+    changes.value.find(({ name, operation }) => name === 'cordoned.log.dirs' && operation !== 'SUBTRACT') ?? {};
+  if (value === '' || value === '*') return success(null);
+  const directories = await context.callBroker(brokerId, listLogDirectoriesRpc, {}, call);
+  if (!directories.ok) return directories;
+  const problem = cordonedLogDirsProblem(
+    value,
+    String(brokerId),
+    directories.value.map(({ path }) => path),
+  );
+  return problem === undefined ? success(null) : failure('INVALID_REQUEST', problem);
 }
 
 function parseTarget(name: string, field: string): Result<number | 'default'> {

@@ -1,6 +1,6 @@
+import { cordonedLogDirsProblem } from '@milena/config-schema';
 import type { ConfigResource } from '@milena/metadata';
 import { failure, type Result } from '@milena/model';
-import { cordons } from '@milena/replica-manager';
 import type { NodeRequestContext, RequestContext } from '../api-handler';
 
 /**
@@ -16,10 +16,8 @@ export function checkCordonedDirs(
   const value = entries.findLast(({ name }) => name === 'cordoned.log.dirs')?.value?.trim() ?? '';
   if (value === '') return undefined;
   const paths = context.broker.logDirectories.describe().map(({ path }) => path);
-  const unknown = value.split(',').find((entry) => !paths.some((path) => cordons(entry.trim(), path)));
-  if (unknown === undefined) return undefined;
-  const known = `the log directories of broker ${resource.name} are ${paths.join()}`;
-  return failure('INVALID_REQUEST', `invalid entry '${unknown.trim()}' in cordoned.log.dirs: ${known}`);
+  const problem = cordonedLogDirsProblem(value, resource.name, paths);
+  return problem === undefined ? undefined : failure('INVALID_REQUEST', problem);
 }
 
 function isOfBroker(context: NodeRequestContext): context is RequestContext {

@@ -1,7 +1,7 @@
+import { cordons } from '@milena/config-schema';
 import type { PartitionLog } from '@milena/log-store';
 import { topicPartitionName, ZERO_UUID, type TopicPartition, type Uuid } from '@milena/model';
 import type { BrokerDirectory } from './broker-directory';
-import { cordons } from './cordons';
 
 /** Maximum number of preferred log directories remembered for replicas not yet hosted. The oldest is evicted first. */
 const PREFERRED_DIRECTORIES_MAX = 10_000;
