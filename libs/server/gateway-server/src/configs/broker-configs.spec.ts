@@ -1,5 +1,5 @@
 import { incrementalAlterConfigsRpc, listLogDirectoriesRpc } from '@milena/cluster-protocol';
-import { success } from '@milena/model';
+import { NO_OFFSET, success } from '@milena/model';
 import { broker, GatewayFixture, served } from '../testing/gateway-fixture';
 
 it('changes no config of an unregistered broker, and cordons no path that the broker does not have', async () => {
@@ -11,7 +11,10 @@ it('changes no config of an unregistered broker, and cordons no path that the br
     served(listLogDirectoriesRpc, () => success([directory])),
   );
   fixture.controller(incrementalAlterConfigsRpc, ({ resources }) =>
-    success({ resources: resources.map(({ resource }) => ({ resource, result: success(null) })), metadataOffset: -1 }),
+    success({
+      resources: resources.map(({ resource }) => ({ resource, result: success(null) })),
+      metadataOffset: NO_OFFSET,
+    }),
   );
   const cordon = (name: string, path: string) =>
     fixture.call('BrokerService/UpdateBrokerConfigs', { name, set: { 'cordoned.log.dirs': path } });

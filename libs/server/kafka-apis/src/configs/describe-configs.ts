@@ -132,6 +132,7 @@ function lineResponse(line: DescribedConfig, { includeSynonyms, includeDocumenta
       ? line.synonyms.map(({ name, value, source }) => ({ name, value: value ?? null, source: CONFIG_SOURCES[source] }))
       : [],
     configType: line.type === undefined ? UNKNOWN_TYPE : TYPE_NUMBERS[line.type],
-    documentation: includeDocumentation ? (line.doc ?? null) : null,
+    // Kafka leaves the field of a logger at its default, the empty string.
+    documentation: line.source === 'logger' ? '' : includeDocumentation ? (line.doc ?? null) : null,
   };
 }
