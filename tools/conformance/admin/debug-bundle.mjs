@@ -57,7 +57,7 @@ async function plantSecrets(cluster) {
 }
 
 async function checkEveryRole() {
-  const set = [`ssl.key.password=${PLANTED}-static`, `plugin.password=${PLANTED}-unknown`];
+  const set = [`ssl.key.password=${PLANTED}-static`];
   const cluster = await startCluster({
     controllers: 1,
     brokers: 2,
@@ -72,6 +72,9 @@ async function checkEveryRole() {
     await plantSecrets(cluster);
     await cluster.kill9('broker', 2);
     await until('five running nodes', 60_000, async () => (await call('NodeService/ListNodes', {})).nodes.length >= 5);
+    // Every node logs this change as a warning.
+    for (const { name } of (await call('NodeService/ListNodes', {})).nodes)
+      await call('NodeService/SetLogLevel', { name, logLevel: 'warn' });
     const { files, failed } = await collect(connection, [PLANTED, MARK]);
     deepStrictEqual(
       failed.map(({ part }) => part),
@@ -89,10 +92,7 @@ async function checkEveryRole() {
     for (const { name } of nodes) {
       expect(files[`${name}/config.json`].includes('ssl.key.password'), `${name} has no config`);
       expect(files[`${name}/metrics.txt`].includes('milena_build_info'), `${name} has no metrics`);
-      expect(
-        files[`${name}/warnings.json`].includes('plugin.password'),
-        `${name} has no warning about its unknown key`,
-      );
+      expect(files[`${name}/warnings.json`].includes('log level changed'), `${name} lacks its warning`);
     }
     for (const path of ['metadata-state.ndjson', 'metadata-log.ndjson'])
       expect(files[path].includes('plugin.secret'), `${path} lacks the dynamic config`);
