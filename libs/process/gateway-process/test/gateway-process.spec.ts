@@ -6,7 +6,7 @@ import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { create, createFileRegistry, fromBinary, toBinary } from '@bufbuild/protobuf';
-import { FileDescriptorProtoSchema } from '@bufbuild/protobuf/wkt';
+import { FileDescriptorProtoSchema, FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt';
 import { loadConfig, type NodeConfig } from '@milena/config';
 import { ConnectionAdmission, DEFAULT_ADMISSION_LIMITS } from '@milena/connection-admission';
 import { emptyImage, encodeMetadataRecord, type MetadataRecord } from '@milena/metadata';
@@ -371,7 +371,12 @@ describe('a gateway process', () => {
     const registries = responses.map((response) => {
       const encoded = response.case === 'fileDescriptorResponse' ? response.value.fileDescriptorProto : [];
       const files = encoded.map((bytes) => fromBinary(FileDescriptorProtoSchema, bytes));
-      return createFileRegistry(files[0]!, (name) => files.find((file) => file.name === name));
+      // The registry needs each file after its imports. Its own resolver misorders a file that is imported twice.
+      const importsFirst = (file: (typeof files)[number]): typeof files => [
+        ...file.dependency.flatMap((imported) => importsFirst(files.find(({ name }) => name === imported)!)),
+        file,
+      ];
+      return createFileRegistry(create(FileDescriptorSetSchema, { file: [...new Set(importsFirst(files[0]!))] }));
     });
     const cluster = registries[0]!.getMessage('milena.admin.v1.Cluster')!;
     expect(cluster.field['features']).toMatchObject({ fieldKind: 'map' });
