@@ -1,6 +1,5 @@
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
-import { request as httpRequest, type IncomingHttpHeaders } from 'node:http';
 import { connect as connectHttp2 } from 'node:http2';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -33,6 +32,7 @@ import { createAdminConnect } from '../src/admin-connect';
 import { createAdminHttpServer } from '../src/admin-http-server';
 import { identifyCallers } from '../src/identify-callers';
 import { GatewayProcess } from '../src/gateway-process';
+import { http, rawHttp } from './http-client';
 
 const TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAABQ' as Uuid;
 const RECORDS: readonly MetadataRecord[] = [
@@ -115,41 +115,6 @@ function leaderForReaders(): GrpcServer {
   );
   server.unary(methodPath(ControllerService.method.createTopics), () => new Promise(() => undefined));
   return server;
-}
-
-interface HttpResponse {
-  readonly status: number;
-  readonly headers: IncomingHttpHeaders;
-  readonly text: string;
-}
-
-function http(
-  { host, port }: Endpoint,
-  path: string,
-  body?: string,
-  headers: Record<string, string> = { 'content-type': 'application/json' },
-): Promise<HttpResponse> {
-  return new Promise((resolve, reject) => {
-    const method = body === undefined ? 'GET' : 'POST';
-    const sent = httpRequest({ host, port, path, method, headers, agent: false }, (response) => {
-      let text = '';
-      response.on('data', (chunk: Buffer) => (text += chunk.toString()));
-      response.on('end', () => resolve({ status: response.statusCode ?? 0, headers: response.headers, text }));
-    });
-    sent.on('error', reject);
-    sent.end(body);
-  });
-}
-
-/** Sends raw bytes to a server and returns all that it responds until it closes the connection. */
-function rawHttp({ host, port }: Endpoint, bytes: string): Promise<string> {
-  return new Promise((resolve) => {
-    let text = '';
-    const socket = connect({ host, port }, () => socket.write(bytes));
-    socket.on('data', (chunk) => (text += chunk.toString()));
-    socket.on('close', () => resolve(text));
-    socket.on('error', () => resolve(text));
-  });
 }
 
 describe('a gateway process', () => {
