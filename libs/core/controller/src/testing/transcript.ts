@@ -102,13 +102,8 @@ function run(scenario: Scenario, [command, target = '', ...words]: readonly stri
     case 'failover':
       scenario.sessions.restart(scenario.image, scenario.nowMs);
       return [];
-    case 'topic': {
-      const assignments = words.map((word, partition) => ({ partition, brokerIds: word.split(',').map(Number) }));
-      const [created] = scenario.createTopics([{ name: target, assignments }]).topics;
-      return created?.result.ok === true
-        ? formatRecords(scenario)
-        : outcome(created?.result ?? failure('INVALID_REQUEST', ''));
-    }
+    case 'topic':
+      return createTopic(scenario, target, words);
     case 'partitions': {
       const [count, ...replicas] = words;
       const assignments = replicas.length === 0 ? undefined : replicas.map((word) => word.split(',').map(Number));
@@ -139,6 +134,14 @@ function commandNamed(name = '') {
 
 function changed(scenario: Scenario, result: Result<null>): string[] {
   return result.ok ? formatRecords(scenario) : outcome(result);
+}
+
+function createTopic(scenario: Scenario, name: string, replicas: readonly string[]): string[] {
+  const assignments = replicas.map((word, partition) => ({ partition, brokerIds: word.split(',').map(Number) }));
+  const [created] = scenario.createTopics([{ name, assignments }]).topics;
+  return created?.result.ok === true
+    ? formatRecords(scenario)
+    : outcome(created?.result ?? failure('INVALID_REQUEST', ''));
 }
 
 function wait(scenario: Scenario, ms: number): string[] {
