@@ -82,6 +82,16 @@ const CLAIMS: readonly Claim[] = [
       NodeRelayService: 'CallNode ListAttachedNodes',
     },
   ],
+  [
+    'a user of the admin API whose ACLs and quotas apply',
+    ['gateway'],
+    {
+      BrokerRecordService: 'GetLogRanges AppendBatches ReadBatches AdvanceLogStarts',
+      TransactionAdminService:
+        'ListTransactions DescribeTransaction ListProducers ListOpenTransactions AbortTransaction',
+      AuthorizerService: 'GetAuthorizerConfig',
+    },
+  ],
   ['a gateway or shim', ['gateway', 'zookeeper'], { NodeRelayService: 'AttachNode' }],
   ['a reader of the metadata log', ['gateway'], { HistoryService: 'DescribeHistory ReadHistory ReadHistorySnapshot' }],
   ['no identity', SERVICE_ROLES, { RaftService: 'DescribeQuorum DescribeReplica ReadIndex ConfirmUnformatted' }],
