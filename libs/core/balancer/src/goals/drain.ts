@@ -28,18 +28,32 @@ export function* drain(layout: Layout, image: MetadataImage, selects: (replica: 
   });
 }
 
-/** Replaces all leaving replicas of the partition, or none. Returns the reason if none. */
+/** Replaces all replicas of the partition that leave in this plan, or none. Returns the reason if none. */
 function replaceLeaving(layout: Layout, partition: Partition): string | undefined {
   const { topic, replicas, index } = partition;
   if (topic.image.partition(index)?.leader === NO_NODE) return 'there is no leader to copy from';
-  const staying = replicas.filter((replica) => !isLeaving(replica));
+  const leaving = leavingNow(partition);
+  const staying = replicas.filter((replica) => !leaving.includes(replica));
   const chosen = chooseBrokers(layout, topic, staying, replicas.length - staying.length);
   if (!chosen.ok) return chosen.error.message;
   assign(
     partition,
-    replicas.map((replica) => (isLeaving(replica) ? (chosen.value.shift() ?? replica) : replica)),
+    replicas.map((replica) => (leaving.includes(replica) ? (chosen.value.shift() ?? replica) : replica)),
   );
   return undefined;
+}
+
+/**
+ * The leaving replicas to replace in this plan. A reassignment in progress may have added a replica that the ISR needs.
+ * The controller drops that replica only after the reassignment completes, which another leaving replica can prevent for
+ * ever. The other replicas are therefore replaced first, and the next plan replaces the rest.
+ */
+function leavingNow({ topic, replicas, index }: Partition): readonly Broker[] {
+  const leaving = replicas.filter(isLeaving);
+  const state = topic.image.partition(index);
+  if (state === undefined) return leaving;
+  const first = leaving.filter(({ id }) => !(state.addingReplicas.includes(id) && state.isr.includes(id)));
+  return first.length > 0 ? first : leaving;
 }
 
 /** The move of such a partition is planned, because it copies the data. It completes when the broker is back. */

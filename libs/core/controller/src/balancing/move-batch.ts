@@ -95,8 +95,11 @@ export class MoveBatch {
     const kept = without(state.replicas, state.addingReplicas).filter((id) => move.to.includes(id));
     const [lagging] = without(kept, state.isr);
     if (lagging !== undefined) return `partition ${name} waits for its replica on broker ${lagging} to catch up`;
-    const isBound = dependsOn(live, without(state.addingReplicas, move.to));
-    return isBound ? `partition ${name} waits for another reassignment` : undefined;
+    // An ELR member on a decommissioning broker may never return, and the leader has all of its committed records.
+    const dropped = without(state.addingReplicas, move.to).filter(
+      (id) => state.isr.includes(id) || this.#image.brokerMode(id)?.mode !== 'DECOMMISSIONING',
+    );
+    return dependsOn(live, dropped) ? `partition ${name} waits for another reassignment` : undefined;
   }
 
   #complete(live: LiveMove, target: PartitionTarget): void {
