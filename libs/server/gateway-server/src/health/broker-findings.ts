@@ -5,7 +5,7 @@ import { agreeing, named, type BrokerReports, type Finding } from './finding';
 /** A problem that a broker may have. */
 interface BrokerCheck {
   readonly code: Finding['code'];
-  readonly applies: (broker: BrokerRegistration, reports: BrokerReports) => boolean;
+  readonly applies: (broker: BrokerRegistration, reports: BrokerReports, image: MetadataImage) => boolean;
   /** The rest of the sentence after `Broker 1`, and after `Brokers 1 and 2`. */
   readonly problem: readonly [singular: string, plural: string];
   readonly action: string;
@@ -50,12 +50,21 @@ const CHECKS: readonly BrokerCheck[] = [
     problem: ['is in controlled shutdown.', 'are in controlled shutdown.'],
     action: 'Start each broker again once it has stopped.',
   },
+  {
+    code: 'BROKER_IN_MAINTENANCE',
+    applies: ({ id }, _, image) => image.brokerMode(id)?.mode === 'MAINTENANCE',
+    problem: [
+      'is in maintenance mode, so other brokers lead its partitions and a balance moves no replicas to it.',
+      'are in maintenance mode, so other brokers lead their partitions and a balance moves no replicas to them.',
+    ],
+    action: 'When the work on a broker is done, run `milena broker maintenance ID --off`.',
+  },
 ];
 
-/** Describes the brokers that are inactive, do not respond or have a disk problem, and replica moves that are stalled. */
+/** Describes the brokers that are inactive, in maintenance mode, unreachable or have a disk problem, and stalled moves. */
 export function brokerFindings(image: MetadataImage, reports: BrokerReports): readonly Finding[] {
   const found = CHECKS.flatMap(({ code, applies, problem, action }): readonly Finding[] => {
-    const ids = image.brokers().flatMap((broker) => (applies(broker, reports) ? [broker.id] : []));
+    const ids = image.brokers().flatMap((broker) => (applies(broker, reports, image) ? [broker.id] : []));
     if (ids.length === 0) return [];
     const sentence = `${named('Broker', ids)} ${agreeing(ids.length, ...problem)}`;
     return [{ code, problem: sentence, action, resources: ids.map(brokerName) }];

@@ -65,6 +65,15 @@ describe('GetClusterHealth', () => {
     expect(await health()).toEqual({ status: 'STATUS_HEALTHY' });
   });
 
+  it('names a broker that is in maintenance mode', async () => {
+    const limits = { concurrentMovesMax: 0, throttleBytesPerSecond: 0 };
+    const mode = { brokerId: 2, mode: 'MAINTENANCE', initialReplicas: 0, directoryIds: [], stall: '' } as const;
+    expect(await health({ records: [{ type: 'BrokerModeRecord', ...mode, ...limits }] })).toMatchObject({
+      status: 'STATUS_DEGRADED',
+      findings: [{ code: 'BROKER_IN_MAINTENANCE', resources: ['brokers/2'] }],
+    });
+  });
+
   it('reports rejected writes first, then their cause', async () => {
     const records = [
       broker(2, { fenced: true }),

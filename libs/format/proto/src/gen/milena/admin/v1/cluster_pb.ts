@@ -231,7 +231,7 @@ export type HealthFinding = Message<"milena.admin.v1.HealthFinding"> & {
    * Kind of the problem, for programs. In order of severity: `NO_ACTIVE_CONTROLLER`, `GATEWAY_NOT_CAUGHT_UP`,
    * `NO_ACTIVE_BROKER`, `PARTITIONS_OFFLINE`, `PARTITIONS_UNDER_MIN_ISR`, `DISK_FULL`, `LOG_DIRECTORY_OFFLINE`,
    * `BROKER_FENCED`, `BROKER_UNREACHABLE`, `CONTROLLER_BEHIND`, `PARTITIONS_UNDER_REPLICATED`, `BROKER_SHUTTING_DOWN`,
-   * `MOVES_STALLED`, `INTERNAL_TOPIC_REPLICATION`. Later releases may add codes.
+   * `BROKER_IN_MAINTENANCE`, `MOVES_STALLED`, `INTERNAL_TOPIC_REPLICATION`. Later releases may add codes.
    *
    * @generated from field: string code = 1;
    */
@@ -358,7 +358,7 @@ export enum ClusterHealth_Status {
   UNSPECIFIED = 0,
 
   /**
-   * All replicas of every partition are in sync, and every registered broker is active.
+   * All replicas of every partition are in sync, and every registered broker is active and not in maintenance mode.
    *
    * @generated from enum value: STATUS_HEALTHY = 1;
    */
