@@ -36,7 +36,7 @@ export interface ConfigSetOptions extends ClusterOptions {
   /** Keys to reset to their defaults. */
   readonly delete: readonly string[];
   /** Validate the change without applying it. */
-  readonly validateOnly?: true;
+  readonly dryRun?: true;
 }
 
 interface ConfigRow {
@@ -103,7 +103,7 @@ export async function setConfig(
   if (changes.length === 0) throw new CommandFailure(2, 'nothing to change: specify key=value or --delete key');
   await withCluster(options, async (cluster) => {
     const client = await brokerForConfig(cluster, resource, name);
-    await alterConfigs(client, { resource, name, changes, validateOnly: options.validateOnly === true });
+    await alterConfigs(client, { resource, name, changes, validateOnly: options.dryRun === true });
   });
   const rows = changes.map(({ name: key, value, change }) => ({
     key,
@@ -113,7 +113,7 @@ export async function setConfig(
   await printRows(options.output, rows, [
     { heading: 'KEY', cell: ({ key }) => key },
     { heading: 'VALUE', cell: ({ value }) => value ?? '-' },
-    { heading: options.validateOnly === true ? 'WOULD BE' : 'DONE', cell: ({ change }) => change },
+    { heading: options.dryRun === true ? 'WOULD BE' : 'DONE', cell: ({ change }) => change },
   ]);
 }
 

@@ -11,7 +11,7 @@ const UPGRADE_TYPES = { upgrade: 1, safeDowngrade: 2, unsafeDowngrade: 3 } as co
 /** Options of `features upgrade` and `features downgrade`. */
 export interface FeatureChangeOptions extends ClusterOptions {
   readonly unsafe?: true;
-  readonly validateOnly?: true;
+  readonly dryRun?: true;
 }
 
 interface FeatureRow {
@@ -49,7 +49,7 @@ export async function changeFeatures(
     return { feature: name, maxVersionLevel: Number(value), upgradeType };
   });
   await withCluster(options, async ({ any }) => {
-    const body = { timeoutMs: TIMEOUT_MS, featureUpdates, validateOnly: options.validateOnly === true };
+    const body = { timeoutMs: TIMEOUT_MS, featureUpdates, validateOnly: options.dryRun === true };
     const response = await any.request(updateFeatures, body, BOUNDS);
     throwOnError('features', response.errorCode, response.errorMessage);
     await printFeatures(any, options);

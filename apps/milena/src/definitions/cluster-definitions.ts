@@ -9,6 +9,9 @@ import type { ReassignOptions } from '../commands/reassign-commands';
 import type { RestartCheckOptions } from '../commands/restart-check';
 import type { CreateOptions } from '../commands/topic-commands';
 
+/** The former name of `--dry-run`, which existing scripts use. */
+const validateOnly = (): Option => new Option('--validate-only').implies({ dryRun: true }).hideHelp();
+
 /** `milena topic`. */
 export function addTopic(program: Command): void {
   const topic = program.command('topic').description('Manage topics, partitions and replica assignments');
@@ -84,14 +87,16 @@ export function addFeatures(program: Command): void {
   );
   clusterCommand(features, 'upgrade', 'Upgrade feature levels atomically')
     .argument('<feature=level...>', 'Features and their new levels')
-    .option('--validate-only', 'Validate the change without applying it')
+    .option('--dry-run', 'Validate the change without applying it')
+    .addOption(validateOnly())
     .action(async (words: string[], options: FeatureChangeOptions) =>
       (await commands()).changeFeatures('upgrade', words, options),
     );
   clusterCommand(features, 'downgrade', 'Downgrade feature levels atomically')
     .argument('<feature=level...>', 'Features and their new levels; level 0 disables a feature')
     .option('--unsafe', 'Allow a downgrade that loses metadata')
-    .option('--validate-only', 'Validate the change without applying it')
+    .option('--dry-run', 'Validate the change without applying it')
+    .addOption(validateOnly())
     .action(async (words: string[], options: FeatureChangeOptions) =>
       (await commands()).changeFeatures('downgrade', words, options),
     );
@@ -171,7 +176,8 @@ export function addConfig(program: Command): void {
     .argument('<name>', 'Topic name, group id, broker id, or "default" for the defaults of all brokers')
     .argument('[key=value...]', 'Config values to set')
     .option('--delete <key>', 'Reset a key to its default; repeatable', repeated, [])
-    .option('--validate-only', 'Validate the change without applying it')
+    .option('--dry-run', 'Validate the change without applying it')
+    .addOption(validateOnly())
     .action(async (kind: ConfigResource, name: string, settings: string[], options: ConfigSetOptions) =>
       (await commands()).setConfig(kind, name, settings, options),
     );

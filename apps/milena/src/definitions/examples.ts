@@ -74,7 +74,7 @@ const EXAMPLES: Readonly<Record<string, readonly Example[]>> = {
   'features describe': [['Show the feature levels', 'milena features describe']],
   'features upgrade': [['Upgrade the metadata version', 'milena features upgrade metadata.version=29']],
   'features downgrade': [
-    ['Check whether a downgrade is possible', 'milena features downgrade metadata.version=28 --validate-only'],
+    ['Check whether a downgrade is possible', 'milena features downgrade metadata.version=28 --dry-run'],
   ],
   init: [
     ['Create a secured node that listens on loopback', 'milena init cluster'],

@@ -1,7 +1,8 @@
-import { CommandFailure, type GatewayOptions } from '@milena/cli-runtime';
+import type { GatewayOptions } from '@milena/cli-runtime';
 import { allPages, printMessage, printMessages, withGateway } from '@milena/cli-runtime/gateway';
 import { AdminTransactionSchema, AdminTransactionService, AdminTransactionStateSchema } from '@milena/proto';
 import { timeCell } from '../time-cell';
+import { warnOfUnreachable } from '../warn-of-unreachable';
 
 interface ListOptions extends GatewayOptions {
   readonly state?: readonly string[];
@@ -44,9 +45,7 @@ export async function listTransactions({
       { heading: 'COORDINATOR', cell: (each) => each.coordinator },
     ],
   );
-  const unreachable = [...new Set(pages.flatMap((page) => page.unreachable))];
-  if (unreachable.length > 0)
-    throw new CommandFailure(1, `the list is incomplete; unavailable: ${unreachable.join(', ')}`);
+  warnOfUnreachable(pages);
 }
 
 /** `milena transaction describe`. */
