@@ -16,6 +16,13 @@ const partitionCount = 10_000;
 /** For the exceptions of docs/reference/request-costs.md: a request that takes about 100 ms, and one that opens or deletes many logs. */
 const largeRequest = { allowedMs: 250 };
 const manyLogs = { allowedMs: 1_500, tries: 1 };
+const OK = 0;
+const INVALID_ARGUMENT = 3;
+const NOT_FOUND = 5;
+const FAILED_PRECONDITION = 9;
+const ABORTED = 10;
+/** For a request that the state of the cluster rules out. Other cases check the exact code. */
+const REJECTED = [INVALID_ARGUMENT, NOT_FOUND, FAILED_PRECONDITION, ABORTED];
 const times = (count, make) => Array.from({ length: count }, (_, index) => make(index));
 
 /** Sends one message on a new connection and returns the gRPC status code and message. */
@@ -75,20 +82,96 @@ function metadataRequests(admin) {
   ];
 }
 
+/** The requests of UserService, QuotaService and TransactionService, while the topic of 10,000 partitions exists. */
+function clientRequests(admin) {
+  const page = 'page of 1,000';
+  const pageSize = 1_000;
+  const name = 'users/alice';
+  const entity = { user: 'x'.repeat(200), clientId: 'x'.repeat(200) };
+  const partition = 'topics/small/partitions/0';
+  const access = { principal: 'User:alice', operation: 'READ', resourceType: 'TOPIC', resourceName: 'large' };
+  const producerIds = times(10_000, (index) => `${index}`);
+  const abort = { name: partition, transactionStartOffset: '0' };
+  return [
+    admin('UserService/SetUserPassword', 'both mechanisms', { name, password: 'x'.repeat(200) }),
+    admin('UserService/ListUsers', page, { pageSize }),
+    admin('UserService/GetUser', 'both mechanisms', { name }),
+    admin('UserService/DeleteUser', 'validation only', { name, validateOnly: true }),
+    admin('UserService/GetCaller', page, { pageSize }),
+    admin('UserService/ExplainAccess', 'one topic', access),
+    admin('QuotaService/SetQuota', 'user and client id', { entity, limits: { producer_byte_rate: 1_000_000 } }),
+    admin('QuotaService/ListQuotas', page, { pageSize }),
+    admin('QuotaService/DeleteQuota', 'validation only', { entity, validateOnly: true }),
+    admin('TransactionService/ListTransactions', '10,000 producer ids', { pageSize, producerIds }),
+    admin('TransactionService/GetTransaction', 'unknown id', { name: 'transactions/x' }, { code: NOT_FOUND }),
+    admin('TransactionService/ListProducers', page, { parent: partition, pageSize }),
+    admin('TransactionService/FindHangingTransactions', '10,000 partitions', { parent: 'topics/-', minIdleMs: '0' }),
+    admin('TransactionService/AbortHangingTransaction', 'no open transaction', abort, { code: REJECTED }),
+  ];
+}
+
+/** The requests about nodes and their configs, while the topic of 10,000 partitions exists. */
+function nodeRequests(admin, brokerId) {
+  const page = 'page of 1,000';
+  const pageSize = 1_000;
+  const name = `nodes/${brokerId}`;
+  const broker = `brokers/${brokerId}`;
+  const unknownKeys = { delete: times(10_000, (index) => `k${index}`), validateOnly: true };
+  const keys = '10,000 unknown keys';
+  return [
+    admin('NodeService/ListNodes', page, { pageSize }),
+    admin('NodeService/GetNode', 'a broker', { name }),
+    admin('NodeService/GetNodeDiagnostics', 'broker with 10,000 partitions', { name }),
+    admin('NodeService/SetLogLevel', 'a broker', { name, logLevel: 'info' }),
+    admin('BrokerService/ListBrokerConfigs', page, { parent: broker, pageSize }),
+    admin(
+      'BrokerService/UpdateBrokerConfigs',
+      keys,
+      { name: broker, ...unknownKeys },
+      { code: [OK, INVALID_ARGUMENT] },
+    ),
+    admin('BrokerService/ListLogDirectories', '10,000 partitions', { parent: 'brokers/-', pageSize }),
+    admin('GroupService/ListGroupConfigs', page, { parent: 'groups/large', pageSize }),
+    admin(
+      'GroupService/UpdateGroupConfigs',
+      keys,
+      { name: 'groups/large', ...unknownKeys },
+      { code: [OK, INVALID_ARGUMENT] },
+    ),
+    admin('ClusterService/WatchClusterHealth', '10,000 partitions', {}),
+  ];
+}
+
+/** The requests that move replicas and leaders. The cluster has one broker, so they read every partition and move none. */
+function balancingRequests(admin, brokerId) {
+  const all = '10,000 partitions';
+  const name = `brokers/${brokerId}`;
+  const plan = 'balancePlans/12-5f3a9c01';
+  const rejected = { code: REJECTED };
+  return [
+    admin('BalanceService/PlanBalance', all, {}),
+    admin('BalanceService/ListPlannedMoves', 'unknown plan', { parent: plan, pageSize: 1_000 }, rejected),
+    admin('BalanceService/ExecuteBalance', 'unknown plan', { plan }, rejected),
+    admin('BalanceService/GetBalance', 'no balance', {}, { code: [OK, NOT_FOUND] }),
+    admin('BalanceService/CancelBalance', 'no balance', {}, rejected),
+    admin('TopicService/SetReplicationFactor', all, { name: 'topics/large', replicationFactor: 1 }),
+    admin('BrokerService/StartBrokerMaintenance', all, { name }),
+    admin('BrokerService/EndBrokerMaintenance', all, { name }),
+    admin('BrokerService/DecommissionBroker', 'the only broker', { name }, rejected),
+    admin('BrokerService/RecommissionBroker', all, { name }),
+  ];
+}
+
 /** Returns the requests, which must be sent in order. */
 export function grpcRequests(cluster, methods) {
   const listener = (role, name) => cluster.listener(role, cluster.ids(role)[0], name);
   const gateway = listener('gateway', 'GRPC');
   const [brokerId] = cluster.ids('broker');
-  const OK = 0;
-  const INVALID_ARGUMENT = 3;
-  const NOT_FOUND = 5;
-  const FAILED_PRECONDITION = 9;
 
   async function sendAdmin(api, json, expectedCode = OK) {
     const { input } = methods.get(api);
     const status = await call(gateway, `/${adminPackage}.${api}`, toBinary(input, fromJson(input, json)));
-    expect(status.code === expectedCode, `status ${status.code}: ${status.message.slice(0, 300)}`);
+    expect([expectedCode].flat().includes(status.code), `status ${status.code}: ${status.message.slice(0, 300)}`);
   }
   const admin = (api, request, json, { code = OK, ...more } = /** @type {Record<string, any>} */ ({})) => ({
     api,
@@ -277,6 +360,9 @@ export function grpcRequests(cluster, methods) {
     admin('AclService/ListAcls', page, { pageSize }),
     admin('AclService/DeleteAcl', 'name of 1,900 characters', { acl }),
     ...metadataRequests(admin),
+    ...clientRequests(admin),
+    ...nodeRequests(admin, brokerId),
+    ...balancingRequests(admin, brokerId),
     admin('TopicService/DeleteTopic', all, { name }, manyLogs),
     betweenNodes(
       'ControllerService',
