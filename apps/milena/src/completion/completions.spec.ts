@@ -23,7 +23,7 @@ describe('completion', () => {
       expect.arrayContaining(['dev', 'produce', 'topic', 'group', 'completion']),
     );
     expect((await complete('')).words).not.toContain('demo-traffic');
-    expect((await complete('topic', 'de')).words).toEqual(['describe', 'delete']);
+    expect((await complete('topic', 'de')).words).toEqual(['describe', 'delete', 'delete-records']);
     expect((await complete('topic', 'describ', '')).words).toContain('list');
   });
 
@@ -54,7 +54,7 @@ describe('completion', () => {
     expect((await complete('broker', 'describe', '--bootstrap-server=b:2', '')).requested).toEqual(['broker@b:2']);
     expect((await complete('config', 'get', 'topic', '')).requested).toEqual(['topic@default']);
     expect((await complete('config', 'get', 'broker', '')).requested).toEqual(['broker@default']);
-    expect(await complete('config', 'get', '')).toEqual({ words: ['topic', 'broker'], requested: [] });
+    expect(await complete('config', 'get', '')).toEqual({ words: ['topic', 'broker', 'group'], requested: [] });
     expect(await complete('topic', 'create', '')).toEqual({ words: [], requested: [] });
   });
 });

@@ -38,6 +38,7 @@ describe('Fetch', () => {
         minBytes: 1,
         maxBytes: 1_000_000,
         isolation: 'uncommitted',
+        isDebugging: false,
         entries: [
           {
             topicPartition: { topic: EVENTS.name, partition: 0 },
