@@ -10,7 +10,7 @@ import type { RestartCheckOptions } from '../commands/restart-check';
 import type { CreateOptions } from '../commands/topic-commands';
 
 /** The former name of `--dry-run`, which existing scripts use. */
-const validateOnly = (): Option => new Option('--validate-only').implies({ dryRun: true }).hideHelp();
+const validateOnly = (): Option => new Option('--validate-only', 'Same as --dry-run').implies({ dryRun: true });
 
 /** `milena topic`. */
 export function addTopic(program: Command): void {
