@@ -35,8 +35,14 @@ async function kcatRows({ cluster }, ...args) {
   return records.map((r) => [r.partition, r.offset, r.ts, r.key, r.payload, r.headers ?? []]).sort(byPlace);
 }
 
-function rowOf({ partition, offset, time, key = null, value = null, headers = [] }) {
-  return [partition, Number(offset), Date.parse(time), key, value, headers.flatMap((h) => [h.key, h.value ?? null])];
+/** Returns the last columns of a row, which a record has before it is produced: [key, value, headers]. */
+function contentOf(record) {
+  const { key = null, value = null, headers = [] } = record;
+  return [key, value, headers.flatMap((h) => [h.key, h.value ?? null])];
+}
+
+function rowOf(record) {
+  return [record.partition, Number(record.offset), Date.parse(record.time), ...contentOf(record)];
 }
 
 async function gatewayRows({ call }, request = {}) {
@@ -89,7 +95,7 @@ async function compareReads(context) {
   const all = await kcatRows(context);
   for (const [index, { partition, offset }] of results.entries()) {
     const row = all.find((each) => each[0] === partition && each[1] === Number(offset));
-    expectSame(`record ${index} as kcat reads it`, row?.slice(3), rowOf(records[index]).slice(3));
+    expectSame(`record ${index} as kcat reads it`, row?.slice(3), contentOf(records[index]));
   }
   const partitionsOf = Map.groupBy(all, (row) => row[3]);
   for (const index of range(100))
