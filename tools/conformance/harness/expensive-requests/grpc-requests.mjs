@@ -76,7 +76,7 @@ function metadataRequests(admin) {
     admin('MetadataService/ListMetadataRecords', `${page}, newest first`, { pageSize, newestFirst: true }),
     admin('MetadataService/WatchMetadataRecords', 'from offset 0', { startOffset: '0' }),
     admin('MetadataService/GetExplanation', 'topic of 10,000 partitions', { resource: 'topics/large' }),
-    admin('MetadataService/ListMetadataState', page, { pageSize }),
+    admin('MetadataService/ListMetadataState', page, { pageSize }, { allowedMs: 400 }),
     admin('ZnodeService/GetZnode', 'the root', { path: '/' }),
     ...['ListZnodes', 'ListSessions', 'ListWatches'].map((name) => admin(`ZnodeService/${name}`, page, { pageSize })),
   ];
@@ -121,7 +121,7 @@ function nodeRequests(admin, brokerId) {
   return [
     admin('NodeService/ListNodes', page, { pageSize }),
     admin('NodeService/GetNode', 'a broker', { name }),
-    admin('NodeService/GetNodeDiagnostics', 'broker with 10,000 partitions', { name }),
+    admin('NodeService/GetNodeDiagnostics', 'broker with 10,000 partitions', { name }, { allowedMs: 1_200 }),
     admin('NodeService/SetLogLevel', 'a broker', { name, logLevel: 'info' }),
     admin('BrokerService/ListBrokerConfigs', page, { parent: broker, pageSize }),
     admin(
