@@ -19,6 +19,7 @@ import { createNodeAttachment, createObserverNode, type ServiceNode, type RoleOp
 import { createAdminConnect } from './admin-connect';
 import { serveAdminGrpc } from './admin-grpc';
 import { createAdminHttpServer, type AdminHttpServer } from './admin-http-server';
+import { compressPageTokens } from './compress-page-tokens';
 import { identifyCallers } from './identify-callers';
 /** How often the gateway checks whether it follows a live quorum. */
 const HEALTH_INTERVAL_MS = 50;
@@ -101,8 +102,9 @@ export class GatewayProcess {
       startsTraces: true,
       health: this.#health,
     });
-    serveAdminGrpc(this.#grpc, this.#gateway, identifyGrpc);
-    const handle = createAdminConnect(this.#gateway, identifyCallers(this.#gateway, security, 'HTTP'), outputs);
+    const api = { methods: this.#gateway.methods.map(compressPageTokens), streams: this.#gateway.streams };
+    serveAdminGrpc(this.#grpc, api, identifyGrpc);
+    const handle = createAdminConnect(api, identifyCallers(this.#gateway, security, 'HTTP'), outputs);
     this.#http = createAdminHttpServer({
       ...admin.http,
       reject: (request, response) => hosts.http.reject(request, response),

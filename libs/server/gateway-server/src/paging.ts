@@ -1,19 +1,9 @@
-import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib';
 import { crc32c } from '@milena/bytes';
 import { success, type Result } from '@milena/model';
 import { invalidField } from './invalid-field';
 
 const DEFAULT_SIZE = 100;
 const MAX_SIZE = 1000;
-/**
- * A longer token is compressed. Clients choose group and transactional ids of up to 32,767 bytes, which a key may hold
- * twice and with JSON escapes, and the token must still fit in an admin request of 128 KiB.
- */
-const PLAIN_TOKEN_BYTES_MAX = 4096;
-/** Starts a compressed token. The character is not in the base64url alphabet. */
-const COMPRESSED = '~';
-/** Bounds the decompression of a forged token. */
-const TOKEN_BYTES_MAX = 1024 * 1024;
 const CHECKSUM_BYTES = 4;
 
 /** The pagination fields of a list request (AIP-158). */
@@ -80,27 +70,15 @@ function tokenOf(key: string, listing: string): string {
   const token = Buffer.alloc(CHECKSUM_BYTES + bytes.length);
   token.writeUInt32BE(checksum(bytes, listing));
   bytes.copy(token, CHECKSUM_BYTES);
-  if (token.length <= PLAIN_TOKEN_BYTES_MAX) return token.toString('base64url');
-  // The default quality would hold the event loop for hundreds of milliseconds.
-  const compressed = brotliCompressSync(token, { params: { [constants.BROTLI_PARAM_QUALITY]: 4 } });
-  return COMPRESSED + compressed.toString('base64url');
+  return token.toString('base64url');
 }
 
 /** Extracts the key from a page token; undefined if the token is invalid. */
 function keyIn(text: string, listing: string): string | undefined {
-  const token = tokenBytes(text);
-  if (token === undefined || token.length < CHECKSUM_BYTES) return undefined;
+  const token = Buffer.from(text, 'base64url');
+  if (token.length < CHECKSUM_BYTES) return undefined;
   const bytes = token.subarray(CHECKSUM_BYTES);
   return token.readUInt32BE() === checksum(bytes, listing) ? bytes.toString() : undefined;
-}
-
-function tokenBytes(text: string): Buffer | undefined {
-  if (!text.startsWith(COMPRESSED)) return Buffer.from(text, 'base64url');
-  try {
-    return brotliDecompressSync(Buffer.from(text.slice(1), 'base64url'), { maxOutputLength: TOKEN_BYTES_MAX });
-  } catch {
-    return undefined;
-  }
 }
 
 function checksum(key: Buffer, listing: string): number {
