@@ -6,7 +6,7 @@ export { environmentEntries } from './environment-entries';
 export { propertiesText, readProperties } from './properties-file';
 export { resolveConfigVariables } from './resolve-config-variables';
 export { serviceArguments } from './service-arguments';
-export type { ZookeeperConfig } from './zookeeper-config';
+export { zookeeperConfig, type ZookeeperConfig } from './zookeeper-config';
 export { saslFindings, STANDARD_AUTHORIZER } from './check-security';
 export type { ListenerSecurity } from './listener-security';
 export { servicesUseTls } from './service-security';

@@ -1,0 +1,1 @@
+export { withZookeeper, zookeeperFailure } from './with-zookeeper';
