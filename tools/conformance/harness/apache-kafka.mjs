@@ -87,7 +87,7 @@ async function startNode({ id, port, controllerPort }, { folder, voters, set, ja
   };
 }
 
-function isOpen(port) {
+export function isOpen(port) {
   return new Promise((resolve) => {
     const socket = connect(port, host, () => (socket.destroy(), resolve(true)));
     socket.on('error', () => resolve(false));

@@ -48,6 +48,8 @@ const goClients = () => cached('go-clients', ...fingerprint('client-matrix', (na
 export const python = () => join(venv, 'bin', 'python');
 /** Class path of Apache Kafka's own tools. */
 export const kafkaClassPath = () => join(jars('kafka-tools'), '*');
+/** Class path of Apache Kafka 3.9, the last version with ZooKeeper, and of its ZooKeeper. */
+export const kafka3ClassPath = () => join(jars('kafka-3'), '*');
 /** Class path of Kafka Streams. */
 export const streamsClassPath = () => join(jars('kafka-streams'), '*');
 /** Class path of Apache Flink with its connector to Kafka. */
@@ -166,6 +168,7 @@ const providers = {
     writeFileSync(stamp, '');
   },
   kafkaTools: () => copyJars('kafka-tools'),
+  kafka3: () => copyJars('kafka-3'),
   kafkaStreams: () => copyJars('kafka-streams'),
   flink: () => copyJars('flink'),
   connect: () => copyJars('connect'),
