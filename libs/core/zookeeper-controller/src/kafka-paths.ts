@@ -1,4 +1,5 @@
 import type { ConfigResource, ConfigResourceType } from '@milena/metadata';
+import { ACL_KINDS, ACL_PATHS, CLIENTS_PATH, IPS_PATH, SCRAM_SECRET_PATH, USERS_PATH } from './client-paths';
 
 /** Parent znode of the registrations of live brokers. */
 export const BROKERS_PATH = '/brokers/ids';
@@ -28,6 +29,13 @@ export const CONFIG_PATHS: Readonly<Record<ConfigResourceType, string>> = {
   GROUP: '/config/groups',
 };
 
+/** Parent znodes of the change notifications for configs, and for the ACLs of each pattern type. */
+export const NOTIFICATION_PATHS = {
+  CONFIG: '/config/changes',
+  LITERAL: '/kafka-acl-changes',
+  PREFIXED: '/kafka-acl-extended-changes',
+} as const;
+
 /** Roots of the subtrees that hold all cluster metadata. `loadCluster` needs each of them in full. */
 export const CLUSTER_SUBTREES: readonly string[] = [
   BROKERS_PATH,
@@ -36,6 +44,11 @@ export const CLUSTER_SUBTREES: readonly string[] = [
   FEATURE_PATH,
   PRODUCER_IDS_PATH,
   ...Object.values(CONFIG_PATHS),
+  USERS_PATH,
+  CLIENTS_PATH,
+  IPS_PATH,
+  SCRAM_SECRET_PATH,
+  ...Object.values(ACL_PATHS),
 ];
 
 /** Znodes without data that every broker creates at startup if they are missing, parents first. */
@@ -47,8 +60,14 @@ export const PERSISTENT_PATHS: readonly string[] = [
   BROKER_SEQUENCE_PATH,
   TOPICS_PATH,
   '/config',
-  '/config/changes',
+  ...Object.values(NOTIFICATION_PATHS),
   ...Object.values(CONFIG_PATHS),
+  USERS_PATH,
+  CLIENTS_PATH,
+  IPS_PATH,
+  '/kafka-acl-extended',
+  ...Object.values(ACL_PATHS),
+  ...ACL_KINDS.keys(),
   CORRUPT_CONFIG_PATH,
   PRODUCER_IDS_PATH,
 ];

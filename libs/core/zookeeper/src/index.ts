@@ -17,6 +17,8 @@ export {
   readFeatureBody,
   readProducerIdBlockBody,
 } from './bodies/settings-bodies';
+export { aclBody, aclChangeBody, aclWord, readAclBody, type AclResource } from './bodies/acl-bodies';
+export { readScramText, scramText } from './bodies/scram-text';
 export { readTopicBody, topicBody, type PartitionAssignment } from './bodies/topic-body';
 export { callTo } from './client/call-to';
 export { ClientSession, type ClientCredentials, type SessionEnd } from './client/client-session';

@@ -1,7 +1,9 @@
 import type { MetadataRecord, RegisterBrokerRecord } from '@milena/metadata';
 import { NO_OFFSET, type Uuid } from '@milena/model';
 import { BROKERS_PATH } from '../kafka-paths';
+import { aclRecords } from './acl-records';
 import { CorruptZnode, tryReadZnode, type ClusterZnodes } from './cluster-znodes';
+import { entityRecords, entityZnodes } from './entity-records';
 import { registeredBroker } from './registered-broker';
 import { configRecords, featureRecords, producerIdRecords } from './setting-records';
 import { topicRecords } from './topic-records';
@@ -10,7 +12,10 @@ import { topicRecords } from './topic-records';
 export interface LoadedCluster {
   /** The metadata as snapshot records. */
   readonly records: readonly MetadataRecord[];
-  /** Corrupt znodes that were skipped. Such a broker counts as offline; such a config falls back to the defaults. */
+  /**
+   * Corrupt znodes that were skipped. Such a broker counts as offline, such a config or quota falls back to the
+   * defaults, and such a SCRAM credential authenticates no client.
+   */
   readonly leftOut: readonly CorruptZnode[];
 }
 
@@ -18,7 +23,7 @@ export interface LoadedCluster {
  * Converts the znodes that a new controller read into metadata records. A change that the previous controller left
  * incomplete is loaded as either complete or never started; `recoveryWrites` must make ZooKeeper match before
  * anything else is written or pushed. Throws `CorruptZnode` for essential metadata: topics, feature levels, producer
- * ids.
+ * ids, ACLs.
  */
 export function loadCluster(znodes: ClusterZnodes, newTopicId: () => Uuid): LoadedCluster {
   const leftOut: CorruptZnode[] = [];
@@ -35,8 +40,9 @@ export function loadCluster(znodes: ClusterZnodes, newTopicId: () => Uuid): Load
   const topics = [...topicRecords(znodes, { liveBrokers, newTopicId })];
   const topicNames = new Set(topics.flatMap((record) => (record.type === 'TopicRecord' ? [record.name] : [])));
   const configs = intact(configRecords(znodes, (name) => topicNames.has(name))).flat();
+  const clients = [...intact([...entityZnodes(znodes)].flatMap(entityRecords)), ...aclRecords(znodes)];
   return {
-    records: [...featureRecords(znodes), ...brokers, ...topics, ...configs, ...producerIdRecords(znodes)],
+    records: [...featureRecords(znodes), ...brokers, ...topics, ...configs, ...clients, ...producerIdRecords(znodes)],
     leftOut,
   };
 }
