@@ -160,6 +160,8 @@ export const int16List = scalarList<number>('int16');
 export const int32List = scalarList<number>('int32');
 /** Array of 64-bit integers, each clamped to the safe integers. */
 export const int64ClampedList = scalarList<number>('int64Clamped');
+/** Array of 128-bit ids. */
+export const uuidList = scalarList<Uuid>('uuid');
 /** Array of strings. */
 export const stringList = scalarList<string>('string');
 

@@ -1,5 +1,23 @@
 export type { Api, RequestInputOf, RequestOf, ResponseInputOf, ResponseOf } from './api';
 export type { Field, Fields, Message, MessageInput } from './field';
+export {
+  array,
+  bool,
+  bytes,
+  float64,
+  int16,
+  int32,
+  int32List,
+  int64,
+  int64Clamped,
+  int8,
+  string,
+  stringList,
+  uint16,
+  uuid,
+  uuidList,
+} from './field';
+export { defineRecordSchema, type RecordSchema } from './records/record-schema';
 export { joinFrame, type Frame } from './frame';
 export { readRequestHeader, type RequestHeader } from './request-header';
 export { includesVersion } from './version-range';

@@ -1,0 +1,1 @@
+export { decodeKafkaRecord, encodeKafkaRecord, type KafkaRecord, type KafkaRecordOf } from './kafka-record';
