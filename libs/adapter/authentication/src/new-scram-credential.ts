@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import type { ScramCredential } from '@milena/metadata';
-import { deriveScramKeys, scramHashes } from '@milena/platform-node';
+import { deriveScramKeys, scramHashes } from '@milena/platform-node/scram-keys';
 import { SCRAM_SHAPE } from './decoy-credentials';
 
 /** Derives a SCRAM credential from a password, with a random salt. The hashing runs outside the event loop. */
