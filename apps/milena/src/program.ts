@@ -1,4 +1,5 @@
 import { addAdminCommands } from '@milena/admin-commands';
+import { addAdopt } from '@milena/adopt-commands';
 import { prepareConnections, type ProgramContext } from '@milena/cli-runtime';
 import { MILENA_VERSION } from '@milena/model';
 import { Command, Help } from 'commander';
@@ -39,6 +40,7 @@ export function createProgram(context: ProgramContext): Command {
   addMetadata(program);
   addAdminCommands(program);
   addServer(program, context);
+  addAdopt(program, context);
   addCompletion(program, context);
   prepareConnections(program, context);
   addExamples(program);

@@ -131,6 +131,10 @@ const EXAMPLES: Readonly<Record<string, readonly Example[]>> = {
       `milena storage format ${CONFIG} ${CLUSTER_ID} --no-initial-controllers`,
     ],
   ],
+  adopt: [
+    ['Plan the adoption of a stopped Kafka node', `milena adopt --plan adoption ${CONFIG}`],
+    ['Adopt the nodes of this machine', 'milena adopt --plan adoption --execute'],
+  ],
   'storage info': [['Show the ids of a formatted node', `milena storage info ${CONFIG}`]],
   'storage random-uuid': [['Generate a cluster id', 'milena storage random-uuid']],
   completion: [

@@ -46,8 +46,10 @@ export {
   ownMetaProperties,
   readMetaProperties,
   UnusableLogDirectory,
+  writeMetaProperties,
   type MetaProperties,
 } from './storage/meta-properties';
+export { writeInitialSnapshot } from './storage/write-initial-snapshot';
 export {
   BOOTSTRAP_CHECKPOINT_FILE,
   readBootstrapCheckpoint,

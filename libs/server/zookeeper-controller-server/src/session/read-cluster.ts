@@ -11,13 +11,16 @@ import {
 import { pipelineCalls } from '@milena/zookeeper-driver';
 import type { NodeSession } from './node-session';
 
+/** A broker's session, or that of a command. */
+type Session = Pick<NodeSession, 'request'>;
+
 /** Matches /brokers/topics/T/partitions/P, which has no data and only the child `state`. */
 const PARTITION = /^\/brokers\/topics\/[^/]+\/partitions\/[^/]+$/;
 /** Placeholder data and Stat for znodes that are known to exist and need not be read. */
 const UNREAD = { data: undefined, stat: { czxid: 0, mzxid: 0, version: 0 } } as const;
 
 /** Reads all znodes that a controller needs, with one request per partition. Resolves to undefined if a read fails. */
-export async function readCluster(session: NodeSession): Promise<ClusterZnodes | undefined> {
+export async function readCluster(session: Session): Promise<ClusterZnodes | undefined> {
   const found: FoundZnode[] = [];
   for (let paths = CLUSTER_SUBTREES; paths.length > 0;) {
     const partitions = paths.filter((path) => PARTITION.test(path));
@@ -37,7 +40,7 @@ export async function readCluster(session: NodeSession): Promise<ClusterZnodes |
 
 /** Reads the live brokers and sets a child watch on /brokers/ids. Resolves to undefined if a read fails. */
 export async function readBrokers(
-  session: NodeSession,
+  session: Session,
   onCorrupt: (znode: CorruptZnode) => void,
 ): Promise<readonly RegisterBrokerRecord[] | undefined> {
   const children = await session.request(callTo.getChildren(BROKERS_PATH, { watch: true }));
@@ -55,13 +58,13 @@ export async function readBrokers(
   });
 }
 
-function readAll(session: NodeSession, paths: readonly string[]) {
+function readAll(session: Session, paths: readonly string[]) {
   return callForEachPath(session, paths, (path) => callTo.getData(path));
 }
 
 /** Runs one call per path, skipping znodes that have been deleted. Resolves to undefined on any other error. */
 async function callForEachPath<Response>(
-  session: NodeSession,
+  session: Session,
   paths: readonly string[],
   callOf: (path: string) => ZookeeperCall<Response>,
 ): Promise<readonly (readonly [string, Response])[] | undefined> {

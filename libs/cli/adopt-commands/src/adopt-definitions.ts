@@ -1,0 +1,22 @@
+import { repeated, type ProgramContext } from '@milena/cli-runtime';
+import type { Command } from 'commander';
+import type { AdoptOptions } from './adopt-options';
+
+/** Adds `milena adopt`, which works on the log directories of a stopped Apache Kafka cluster. */
+export function addAdopt(program: Command, { environment }: ProgramContext): void {
+  program
+    .command('adopt')
+    .description('Turn a stopped Apache Kafka cluster into a Milena cluster in place; a dry run unless --execute')
+    .requiredOption('--plan <directory>', 'Plan directory: written with --config, read without it')
+    .option('--config <file>', "Kafka's server.properties; repeat it for every broker and controller", repeated, [])
+    .option('--controllers <voters>', 'From ZooKeeper: the brokers that also become controllers, as id@host:port,...')
+    .option(
+      '--controller-dir <directory>',
+      'From KRaft: a copy of the metadata.log.dir of a controller on another machine; repeatable',
+      repeated,
+      [],
+    )
+    .option('--set <key=value>', 'Set a key in every new configuration file; repeatable', repeated, [])
+    .option('--execute', 'Adopt the nodes whose log directories are on this machine', false)
+    .action(async (options: AdoptOptions) => (await import('./adopt.js')).adopt(options, environment));
+}

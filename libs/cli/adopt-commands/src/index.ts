@@ -1,0 +1,1 @@
+export { addAdopt } from './adopt-definitions';
