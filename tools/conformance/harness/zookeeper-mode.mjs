@@ -116,12 +116,14 @@ class ZookeeperModeCluster extends Cluster {
  * see all of them. Takes the other options of `startCluster` as they are, but for kinds of processes that this mode has not.
  * @param {Pick<import('./cluster.mjs').ClusterOptions, 'brokers' | 'set' | 'env' | 'log'> & {
  *   startZookeeper?: () => Promise<{ address: string, stop(): unknown }>,
+ *   extraListeners?: string[],
  * }} [options]
  */
 export async function startZookeeperMode({
   startZookeeper = startApacheZookeeper,
   brokers = 3,
   set = [],
+  extraListeners = [],
   env = {},
   log,
 } = {}) {
@@ -132,13 +134,14 @@ export async function startZookeeperMode({
   const processes = [];
   for (let id = 1; id <= brokers; id += 1) {
     const listeners = {};
-    for (const name of ['PLAINTEXT', 'INTERNAL', 'monitor']) listeners[name] = `${host}:${await reservePort()}`;
+    const names = ['PLAINTEXT', 'INTERNAL', ...extraListeners];
+    for (const name of [...names, 'monitor']) listeners[name] = `${host}:${await reservePort()}`;
     const config = join(data, `broker-${id}.properties`);
     writeProperties(config, {
       'broker.id': `${id}`,
       'zookeeper.connect': address,
       'zookeeper.session.timeout.ms': '6000',
-      listeners: `PLAINTEXT://${listeners.PLAINTEXT},INTERNAL://${listeners.INTERNAL}`,
+      listeners: names.map((name) => `${name}://${listeners[name]}`).join(),
       'monitor.listeners': `HTTP://${listeners.monitor}`,
       'log.dirs': join(data, `broker-${id}`),
       ...Object.fromEntries(set.map((setting) => setting.split(/=(.*)/s, 2))),

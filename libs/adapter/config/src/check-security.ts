@@ -7,7 +7,10 @@ import { servicesUseTls } from './service-security';
 type Key = Parameters<ServerConfig['origin']>[0];
 type Finding = readonly [key: Key, message: string];
 
-/** The only supported value of `authorizer.class.name`. */
+/** The class name of Kafka's authorizer for ZooKeeper mode. In Milena it selects the same authorizer. */
+const ACL_AUTHORIZER = 'kafka.security.authorizer.AclAuthorizer';
+
+/** The only supported value of `authorizer.class.name` in KRaft mode. */
 export const STANDARD_AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer';
 const MECHANISMS = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512', 'OAUTHBEARER'];
 const LOGIN_MODULES = ['PlainLoginModule', 'ScramLoginModule', 'OAuthBearerLoginModule', 'DigestLoginModule'];
@@ -34,10 +37,8 @@ function* nodeFindings({ server, zookeeper }: NodeConfig): Iterable<Finding> {
     if (!SECURITY_PROTOCOLS.some((each) => each === protocol))
       yield [MAP, `${name}:${protocol}: the security protocol must be one of ${SECURITY_PROTOCOLS.join(', ')}`];
   const authorizer = server.string('authorizer.class.name');
-  if (authorizer !== '' && zookeeper !== undefined)
-    yield ['authorizer.class.name', 'ACLs are not supported in ZooKeeper mode'];
-  else if (![STANDARD_AUTHORIZER, ''].includes(authorizer))
-    yield ['authorizer.class.name', `must be ${STANDARD_AUTHORIZER}`];
+  const supported = zookeeper === undefined ? [STANDARD_AUTHORIZER] : [ACL_AUTHORIZER, STANDARD_AUTHORIZER];
+  if (![...supported, ''].includes(authorizer)) yield ['authorizer.class.name', `must be ${supported.join(' or ')}`];
 }
 
 function* serviceListenerFindings(config: NodeConfig): Iterable<Finding> {

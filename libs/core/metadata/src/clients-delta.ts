@@ -11,11 +11,20 @@ import type {
 } from './metadata-record';
 import { scramCredentialKey } from './scram-credential';
 
+/** A record that changes a client quota, a SCRAM credential or an ACL. */
+export type ClientRecord =
+  | ClientQuotaRecord
+  | UserScramCredentialRecord
+  | RemoveUserScramCredentialRecord
+  | AccessControlEntryRecord
+  | RemoveAccessControlEntryRecord;
+
 type Clients = Pick<ImageContents, 'clientQuotas' | 'scramCredentials' | 'acls'>;
 
 /** The part of a metadata delta that holds client quotas, SCRAM credentials and ACLs. */
 export class ClientsDelta {
-  hasChanged = false;
+  /** The replayed records, in order. */
+  readonly records: ClientRecord[] = [];
   readonly #clientQuotas: Clients['clientQuotas'];
   /** Stays the same object unless it is changed: see `MetadataImage.scramCacheKey`. */
   #scramCredentials: Clients['scramCredentials'];
@@ -36,28 +45,31 @@ export class ClientsDelta {
     };
   }
 
-  changeQuota({ entity, key, value }: ClientQuotaRecord): void {
+  changeQuota(record: ClientQuotaRecord): void {
+    const { entity, key, value } = record;
     const entityKey = quotaEntityKey(entity);
     const before = this.#clientQuotas.get(entityKey)?.limits ?? Map<string, number>();
     const limits = value === undefined ? before.delete(key) : before.set(key, value);
     if (limits.isEmpty()) this.#clientQuotas.delete(entityKey);
     else this.#clientQuotas.set(entityKey, { entity, limits });
-    this.hasChanged = true;
+    this.records.push(record);
   }
 
-  changeAcl({ type, ...acl }: AccessControlEntryRecord | RemoveAccessControlEntryRecord): void {
+  changeAcl(record: AccessControlEntryRecord | RemoveAccessControlEntryRecord): void {
+    const { type, ...acl } = record;
     this.#acls =
       type === 'AccessControlEntryRecord' ? this.#acls.set(aclKey(acl), acl) : this.#acls.delete(aclKey(acl));
-    this.hasChanged = true;
+    this.records.push(record);
   }
 
-  setCredential({ type: _type, ...credential }: UserScramCredentialRecord): void {
+  setCredential(record: UserScramCredentialRecord): void {
+    const { type: _type, ...credential } = record;
     this.#scramCredentials = this.#scramCredentials.set(scramCredentialKey(credential), credential);
-    this.hasChanged = true;
+    this.records.push(record);
   }
 
   removeCredential(record: RemoveUserScramCredentialRecord): void {
     this.#scramCredentials = this.#scramCredentials.delete(scramCredentialKey(record));
-    this.hasChanged = true;
+    this.records.push(record);
   }
 }

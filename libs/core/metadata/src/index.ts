@@ -49,7 +49,14 @@ export {
   UnsupportedMetadataRecord,
 } from './codec/metadata-record-codec';
 export { registerBrokerMessage, unregisterBrokerMessage } from './codec/broker-records';
-export { userScramCredentialMessage } from './codec/client-records';
+export type { ClientRecord } from './clients-delta';
+export {
+  accessControlEntryMessage,
+  clientQuotaMessage,
+  removeAccessControlEntryMessage,
+  removeUserScramCredentialMessage,
+  userScramCredentialMessage,
+} from './codec/client-records';
 export { configMessage, featureLevelMessage } from './codec/cluster-records';
 export { partitionMessage, removeTopicMessage, topicMessage } from './codec/topic-records';
 export {

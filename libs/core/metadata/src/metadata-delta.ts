@@ -1,6 +1,6 @@
 import { invariant, unreachable, type Offset, type Uuid } from '@milena/model';
 import { balancingAfter, type BalancingImage } from './balancing/balancing-image';
-import { ClientsDelta } from './clients-delta';
+import { ClientsDelta, type ClientRecord } from './clients-delta';
 import type { ConfigResource } from './config-resource';
 import { imageChanges, type ImageChanges } from './image-changes';
 import { emptyImage, MetadataImage, type OpenTransaction, type Provenance } from './metadata-image';
@@ -84,7 +84,12 @@ export class MetadataDelta {
 
   /** Whether client quotas, SCRAM credentials or ACLs changed. */
   get clientsChanged(): boolean {
-    return this.#comparison()?.clients ?? this.#clients.hasChanged;
+    return this.#comparison()?.clients ?? this.#clients.records.length > 0;
+  }
+
+  /** The replayed records of client quotas, SCRAM credentials and ACLs, in order. */
+  get clientRecords(): readonly ClientRecord[] {
+    return this.#clients.records;
   }
 
   /** Whether a broker's mode or the balance changed. */

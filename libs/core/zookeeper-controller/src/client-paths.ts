@@ -19,8 +19,13 @@ const DEFAULT_ENTITY = '<default>';
 type AclKind = Pick<Acl, 'patternType' | 'resourceType'>;
 
 /** Returns the parent znode of the ACLs of one pattern type and resource type, such as `/kafka-acl/Topic`. */
-export function aclTypePath({ patternType, resourceType }: AclKind): string {
+function aclTypePath({ patternType, resourceType }: AclKind): string {
   return `${ACL_PATHS[patternType]}/${aclWord(resourceType)}`;
+}
+
+/** Returns the path of the znode that holds an ACL. As in Kafka, the resource name is not encoded. */
+export function aclPath(acl: Acl): string {
+  return `${aclTypePath(acl)}/${acl.resourceName}`;
 }
 
 /** Every combination of pattern type and resource type, by `aclTypePath`. */

@@ -4,6 +4,7 @@ export {
   CLUSTER_SUBTREES,
   CONTROLLER_EPOCH_PATH,
   CONTROLLER_PATH,
+  NOTIFICATION_PATHS,
   PERSISTENT_PATHS,
 } from './kafka-paths';
 export { ClusterZnodes, CorruptZnode, type FoundZnode } from './load/cluster-znodes';

@@ -11,6 +11,7 @@ export {
 export { partitionStateBody, readPartitionStateBody, type PartitionStateBody } from './bodies/partition-state-body';
 export {
   configBody,
+  configChangeBody,
   featureBody,
   producerIdBlockBody,
   readConfigBody,

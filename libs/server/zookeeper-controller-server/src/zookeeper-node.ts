@@ -13,8 +13,10 @@ import { ControllerLog } from './controller/controller-log';
 import { FailoverTrace } from './controller/failover-trace';
 import { followLiveBrokers } from './controller/live-brokers';
 import type { ControllerLeadership, WonEpoch, WrittenChange } from './controller/controller-leadership';
+import { purgeNotifications } from './controller/purge-notifications';
 import { NO_QUORUM } from './log-without-quorum';
 import { AllPushes } from './push/all-pushes';
+import { CLIENT_RECORDS_FEATURE } from './push/client-records-feature';
 import { PushedMetadataLog } from './push/pushed-metadata-log';
 import { BrokerZnode } from './session/broker-znode';
 import { NodeSession } from './session/node-session';
@@ -84,7 +86,8 @@ class RunningNode implements ZookeeperNode {
 
   constructor(private readonly options: ZookeeperNodeOptions) {
     const { platform, nodeId, clusterId, server, serviceHost, zookeeper, listeners, rack } = options;
-    this.metadataLog = new PushedMetadataLog(nodeId, platform, serviceHost);
+    const needsAcls = server.string('authorizer.class.name') !== '';
+    this.metadataLog = new PushedMetadataLog(nodeId, platform, serviceHost, { needsAcls });
     for (const { method } of [describeQuorumRpc, addVoterRpc, removeVoterRpc, updateVoterRpc]) {
       serviceHost.unary(method, () => Promise.resolve(NO_QUORUM));
     }
@@ -101,7 +104,7 @@ class RunningNode implements ZookeeperNode {
     this.#znode = new BrokerZnode({
       platform,
       nodeId,
-      body: { listeners, features: [], ...(rack === undefined ? {} : { rack }) },
+      body: { listeners, features: [CLIENT_RECORDS_FEATURE], ...(rack === undefined ? {} : { rack }) },
       acl,
       holderTimeoutMs: HOLDER_TIMEOUT_FACTOR * zookeeper.timeoutMs,
     });
@@ -208,6 +211,7 @@ class RunningNode implements ZookeeperNode {
     followLiveBrokers({ session, leadership, controller: this.#controller, defaults, logger }).catch(
       this.options.onFatal,
     );
+    purgeNotifications(session, leadership).catch(this.options.onFatal);
     return leadership;
   }
 }

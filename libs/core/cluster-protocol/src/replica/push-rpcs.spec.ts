@@ -8,6 +8,17 @@ import { stopReplicaRpc } from './stop-replica-rpc';
 import { updateMetadataRpc } from './update-metadata-rpc';
 
 const topicId = uuidFromBytes(Buffer.alloc(16, 1));
+const acl = {
+  resourceType: 'TOPIC',
+  resourceName: 't',
+  patternType: 'PREFIXED',
+  principal: 'User:a',
+  host: '*',
+  operation: 'READ',
+  permissionType: 'DENY',
+} as const;
+const user = { user: 'a', mechanism: 'SCRAM-SHA-256' } as const;
+const keys = { salt: Buffer.of(1), storedKey: Buffer.of(2), serverKey: Buffer.of(3), iterations: 4096 };
 const records: readonly PushedRecord[] = [
   {
     type: 'RegisterBrokerRecord',
@@ -41,12 +52,18 @@ const records: readonly PushedRecord[] = [
   { type: 'RemoveTopicRecord', topicId },
   { type: 'ConfigRecord', resourceType: 'TOPIC', resourceName: 't', name: 'retention.ms', value: '1' },
   { type: 'ConfigRecord', resourceType: 'TOPIC', resourceName: 't', name: 'retention.bytes' },
+  { type: 'ClientQuotaRecord', entity: { user: null, 'client-id': 'c' }, key: 'producer_byte_rate', value: 1 },
+  { type: 'UserScramCredentialRecord', ...user, ...keys },
+  { type: 'RemoveUserScramCredentialRecord', ...user },
+  { type: 'AccessControlEntryRecord', ...acl },
+  { type: 'RemoveAccessControlEntryRecord', ...acl },
 ];
 const facts = {
   controllerId: 1,
   controllerEpoch: 2,
   brokerId: 3,
   brokerEpoch: offset(2 ** 40),
+  hasClientRecords: true,
   sequence: 4,
   isFull: true,
   isLast: false,

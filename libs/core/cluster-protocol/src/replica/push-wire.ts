@@ -1,13 +1,18 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
 import { MalformedInput } from '@milena/bytes';
 import {
+  accessControlEntryMessage,
+  clientQuotaMessage,
   configMessage,
   featureLevelMessage,
   partitionMessage,
   registerBrokerMessage,
+  removeAccessControlEntryMessage,
   removeTopicMessage,
+  removeUserScramCredentialMessage,
   topicMessage,
   unregisterBrokerMessage,
+  userScramCredentialMessage,
 } from '@milena/metadata';
 import { unreachable, type Result } from '@milena/model';
 import type { Push, PushedRecord as WireRecord, PushSchema } from '@milena/proto';
@@ -52,6 +57,7 @@ function pushFromWire(type: PushType, push: Push | undefined): PushRequest {
     brokerId: naturalFromWire(push.brokerId, 'broker id'),
     brokerEpoch: offsetFromWire(push.brokerEpoch),
     sequence: naturalFromWire(push.sequence, 'sequence'),
+    hasClientRecords: push.hasClientRecords,
     isFull: push.isFull,
     isLast: push.isLast,
     metadataOffset: offsetFromWire(push.metadataOffset),
@@ -75,6 +81,16 @@ function recordToWire(record: PushedRecord) {
       return { case: 'removeTopic', value: removeTopicMessage.toMessage(record) } as const;
     case 'ConfigRecord':
       return { case: 'config', value: configMessage.toMessage(record) } as const;
+    case 'ClientQuotaRecord':
+      return { case: 'clientQuota', value: clientQuotaMessage.toMessage(record) } as const;
+    case 'UserScramCredentialRecord':
+      return { case: 'userScramCredential', value: userScramCredentialMessage.toMessage(record) } as const;
+    case 'RemoveUserScramCredentialRecord':
+      return { case: 'removeUserScramCredential', value: removeUserScramCredentialMessage.toMessage(record) } as const;
+    case 'AccessControlEntryRecord':
+      return { case: 'acl', value: accessControlEntryMessage.toMessage(record) } as const;
+    case 'RemoveAccessControlEntryRecord':
+      return { case: 'removeAcl', value: removeAccessControlEntryMessage.toMessage(record) } as const;
     default:
       return unreachable(record);
   }
@@ -96,6 +112,16 @@ function recordFromWire(record: WireRecord['record']): PushedRecord {
       return removeTopicMessage.fromMessage(record.value);
     case 'config':
       return configMessage.fromMessage(record.value);
+    case 'clientQuota':
+      return clientQuotaMessage.fromMessage(record.value);
+    case 'userScramCredential':
+      return userScramCredentialMessage.fromMessage(record.value);
+    case 'removeUserScramCredential':
+      return removeUserScramCredentialMessage.fromMessage(record.value);
+    case 'acl':
+      return accessControlEntryMessage.fromMessage(record.value);
+    case 'removeAcl':
+      return removeAccessControlEntryMessage.fromMessage(record.value);
     default:
       throw new MalformedInput('a pushed record has an unknown type');
   }

@@ -11,9 +11,14 @@ export function hasControllerRecords(image: MetadataImage): boolean {
 /** The metadata.version level (4.2-IV1) that adds client quota and SCRAM credential records. */
 const CLIENT_RECORDS_LEVEL = 29;
 
-/** Whether metadata.version allows client quota and SCRAM credential records. */
+/** Whether the cluster is in ZooKeeper mode. A KRaft controller sets metadata.version before it handles any request. */
+export function isZookeeperMode(image: MetadataImage): boolean {
+  return image.featureLevel(METADATA_VERSION_FEATURE) === 0;
+}
+
+/** Whether the cluster can store client quota and SCRAM credential records. */
 export function hasClientRecords(image: MetadataImage): boolean {
-  return image.featureLevel(METADATA_VERSION_FEATURE) >= CLIENT_RECORDS_LEVEL;
+  return isZookeeperMode(image) || image.featureLevel(METADATA_VERSION_FEATURE) >= CLIENT_RECORDS_LEVEL;
 }
 
 /** Whether metadata.version allows cordoned log directories, broker modes and balances. */

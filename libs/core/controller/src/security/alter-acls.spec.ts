@@ -34,6 +34,14 @@ describe('alterAcls', () => {
     expect(alter(new Scenario({}, { elr: false }), { creations: [reads('a')] })).toBe('UNSUPPORTED_VERSION');
   });
 
+  it('accepts in ZooKeeper mode only what the znodes of Kafka 3.9 can hold', () => {
+    const scenario = new Scenario({}, { elr: false });
+    scenario.append([{ type: 'FeatureLevelRecord', name: 'metadata.version', featureLevel: 0 }]);
+    for (const acl of [...['a/b', '..', 'a\n', '\u{1f600}'].map(reads), { ...reads('a'), host: '10.0.0.0/8' }])
+      expect(alter(scenario, { creations: [acl] })).toBe('INVALID_REQUEST');
+    expect(alter(scenario, { creations: ['*', 'é .'].map(reads) })).toEqual([]);
+  });
+
   it('accepts a CIDR host from acl.version 2 on', () => {
     const scenario = new Scenario({}, { elr: false });
     const creations = [{ ...reads('a'), host: '10.0.0.0/8' }];

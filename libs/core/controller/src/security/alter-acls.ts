@@ -7,6 +7,7 @@ import {
   type MetadataRecord,
 } from '@milena/metadata';
 import { failure, NO_OFFSET, success, type ErrorName, type Offset, type Result } from '@milena/model';
+import { isZookeeperMode } from '../cluster/feature-levels';
 import { ACL_FEATURE } from '../cluster/feature-names';
 import { decide, type Decision } from '../decision';
 
@@ -36,16 +37,31 @@ function rejected(code: Exclude<ErrorName, 'NONE'>, message: string): Decision<A
   return decide([], { deleted: failure(code, message), metadataOffset: NO_OFFSET });
 }
 
+/** Matches what ZooKeeper rejects as the name of a znode. */
+const NOT_A_ZNODE_NAME = /[/\p{Cc}\ud800-\uf8ff\ufff0-\u{10ffff}]|^\.\.?$/u;
+
+/** The reason why an ACL cannot be stored in the znodes of Kafka 3.9; undefined if it can. */
+function znodeError({ resourceName, host, operation }: Acl): string | undefined {
+  if (NOT_A_ZNODE_NAME.test(resourceName))
+    return `in ZooKeeper mode, the resource name ${JSON.stringify(resourceName)} must be a valid znode name`;
+  if (host.includes('/')) return 'an ACL with a CIDR host is not supported in ZooKeeper mode';
+  return operation === 'TWO_PHASE_COMMIT' ? `${operation} is not supported in ZooKeeper mode` : undefined;
+}
+
 /**
  * Deletes and creates ACLs. Fails with UNSUPPORTED_VERSION if `acl.version` is below 1 (below 2 for a CIDR host), and
- * with POLICY_VIOLATION if a size limit is exceeded.
+ * with POLICY_VIOLATION if a size limit is exceeded. ZooKeeper mode needs no feature, and fails with INVALID_REQUEST for
+ * an ACL that znodes cannot hold.
  */
 export function alterAcls(
   image: MetadataImage,
   { deletions, creations }: AlterAclsRequest,
 ): Decision<AlterAclsResponse> {
   const { acls } = image;
-  if (image.featureLevel(ACL_FEATURE) < 1)
+  if (isZookeeperMode(image)) {
+    const why = creations.map(znodeError).find((each) => each !== undefined);
+    if (why !== undefined) return rejected('INVALID_REQUEST', why);
+  } else if (image.featureLevel(ACL_FEATURE) < 1)
     return rejected('UNSUPPORTED_VERSION', `ACLs require the feature ${ACL_FEATURE} at level 1 or higher`);
   if (image.featureLevel(ACL_FEATURE) < 2 && creations.some(({ host }) => host.includes('/')))
     return rejected('UNSUPPORTED_VERSION', `an ACL with a CIDR host requires the feature ${ACL_FEATURE} at level 2`);

@@ -12,24 +12,25 @@ import type {
   RemoveUserScramCredentialRecord,
   UserScramCredentialRecord,
 } from '../metadata-record';
-import { recordMessage, type EmbeddableRecordMessage, type RecordMessage } from './record-message';
+import { recordMessage, type EmbeddableRecordMessage } from './record-message';
 import { quotaEntityOnWire, scramMechanismOnWire } from './wire-values';
 
 /** Protobuf codec of ClientQuotaRecord. */
-export const clientQuotaMessage: RecordMessage<ClientQuotaRecord> = recordMessage(
-  ClientQuotaRecordSchema,
-  ({ entity, key, value }: ClientQuotaRecord) => ({
-    entity: quotaEntityOnWire.toWire(entity),
-    key,
-    ...(value === undefined ? {} : { value }),
-  }),
-  ({ entity, key, value }) => ({
-    type: 'ClientQuotaRecord',
-    entity: quotaEntityOnWire.fromWire(entity),
-    key,
-    ...(value === undefined ? {} : { value }),
-  }),
-);
+export const clientQuotaMessage: EmbeddableRecordMessage<ClientQuotaRecord, typeof ClientQuotaRecordSchema> =
+  recordMessage(
+    ClientQuotaRecordSchema,
+    ({ entity, key, value }: ClientQuotaRecord) => ({
+      entity: quotaEntityOnWire.toWire(entity),
+      key,
+      ...(value === undefined ? {} : { value }),
+    }),
+    ({ entity, key, value }) => ({
+      type: 'ClientQuotaRecord',
+      entity: quotaEntityOnWire.fromWire(entity),
+      key,
+      ...(value === undefined ? {} : { value }),
+    }),
+  );
 
 /** Protobuf codec of UserScramCredentialRecord. */
 export const userScramCredentialMessage: EmbeddableRecordMessage<
@@ -58,7 +59,10 @@ export const userScramCredentialMessage: EmbeddableRecordMessage<
 );
 
 /** Protobuf codec of RemoveUserScramCredentialRecord. */
-export const removeUserScramCredentialMessage: RecordMessage<RemoveUserScramCredentialRecord> = recordMessage(
+export const removeUserScramCredentialMessage: EmbeddableRecordMessage<
+  RemoveUserScramCredentialRecord,
+  typeof RemoveUserScramCredentialRecordSchema
+> = recordMessage(
   RemoveUserScramCredentialRecordSchema,
   ({ user, mechanism }: RemoveUserScramCredentialRecord) => ({
     name: user,
@@ -72,14 +76,20 @@ export const removeUserScramCredentialMessage: RecordMessage<RemoveUserScramCred
 );
 
 /** Protobuf codec of AccessControlEntryRecord. */
-export const accessControlEntryMessage: RecordMessage<AccessControlEntryRecord> = recordMessage(
+export const accessControlEntryMessage: EmbeddableRecordMessage<
+  AccessControlEntryRecord,
+  typeof AccessControlEntrySchema
+> = recordMessage(
   AccessControlEntrySchema,
   (record: AccessControlEntryRecord) => numberedAcl(record),
   (message) => ({ type: 'AccessControlEntryRecord', ...readAcl(message) }),
 );
 
 /** Protobuf codec of RemoveAccessControlEntryRecord. */
-export const removeAccessControlEntryMessage: RecordMessage<RemoveAccessControlEntryRecord> = recordMessage(
+export const removeAccessControlEntryMessage: EmbeddableRecordMessage<
+  RemoveAccessControlEntryRecord,
+  typeof AccessControlEntrySchema
+> = recordMessage(
   AccessControlEntrySchema,
   (record: RemoveAccessControlEntryRecord) => numberedAcl(record),
   (message) => ({ type: 'RemoveAccessControlEntryRecord', ...readAcl(message) }),

@@ -35,9 +35,7 @@ export class BrokerPushes {
     const { delta, image } = change;
     const isFull = this.#pushedImage !== delta.base;
     this.#pushedImage = image;
-    const records = isFull
-      ? fullImageRecords(image, this.#route.brokerId)
-      : changedRecords(change, this.#route.brokerId);
+    const records = isFull ? fullImageRecords(image, this.#route) : changedRecords(change, this.#route);
     const request = (parcel: PushBatch, isLast: boolean): PushRequest => {
       const metadataOffset = image.provenance.offset;
       return { ...this.#route, ...parcel, sequence: this.#sequence++, isFull, isLast, metadataOffset };

@@ -20,12 +20,16 @@ const ORDER: readonly PushedRecord['type'][] = [
   'ConfigRecord',
 ];
 
-/** Sorts the records of one change into replay order; partitions are sorted by topic id and index. */
+/**
+ * Sorts the records of one change into replay order; partitions are sorted by topic id and index. Quotas, SCRAM
+ * credentials and ACLs come last and retain their order, because one change may delete an ACL and create it again.
+ */
 export function inLogOrder(records: readonly PushedRecord[]): readonly PushedRecord[] {
-  return ORDER.flatMap((type) => {
+  const sorted = ORDER.flatMap((type) => {
     const ofType = records.filter((record) => record.type === type);
     return type === 'PartitionRecord' ? (ofType as PartitionRecord[]).sort(byTopicPartition) : ofType;
   });
+  return [...sorted, ...records.filter(({ type }) => !ORDER.includes(type))];
 }
 
 function byTopicPartition(left: PartitionRecord, right: PartitionRecord): number {

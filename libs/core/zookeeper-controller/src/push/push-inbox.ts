@@ -39,6 +39,7 @@ const NO_OP_RECORD: MetadataRecord = { type: 'NoOpRecord' };
  */
 export class PushInbox {
   readonly #brokerId: number;
+  readonly #needsAcls: boolean;
   #controllerEpoch = NO_EPOCH;
   #brokerEpoch: Offset = NO_OFFSET;
   #sequence = 0;
@@ -50,7 +51,9 @@ export class PushInbox {
   /** Response to the last request, cached in case it is retried. */
   #lastResponse: Result<undefined> = success(undefined);
 
-  constructor(brokerId: number) {
+  /** `needsAcls` is set for a broker with an authorizer, which must not mistake an old controller's image for one without ACLs. */
+  constructor(brokerId: number, { needsAcls = false } = {}) {
+    this.#needsAcls = needsAcls;
     this.#brokerId = brokerId;
   }
 
@@ -61,7 +64,8 @@ export class PushInbox {
 
   /**
    * Accepts a push request, and returns the change if the request completes one. Fails with STALE_CONTROLLER_EPOCH,
-   * STALE_BROKER_EPOCH, OUT_OF_ORDER_SEQUENCE_NUMBER if earlier requests are missing, or INVALID_RECORD if the change
+   * STALE_BROKER_EPOCH, UNSUPPORTED_VERSION if ACLs are needed and not pushed,
+   * OUT_OF_ORDER_SEQUENCE_NUMBER if earlier requests are missing, or INVALID_RECORD if the change
    * does not apply to the current image; the next request must then start a full image.
    */
   take(request: PushRequest): Result<PushedChange | undefined> {
@@ -92,6 +96,11 @@ export class PushInbox {
       const message = `stale epoch ${brokerEpoch} for broker ${brokerId}; the current epoch is ${this.#brokerEpoch}`;
       return reject('STALE_BROKER_EPOCH', message);
     }
+    if (this.#needsAcls && !request.hasClientRecords)
+      return reject(
+        'UNSUPPORTED_VERSION',
+        `broker ${brokerId} has an authorizer, and controller ${controllerId} is too old to send ACLs`,
+      );
     const isNew = controllerEpoch > this.#controllerEpoch || brokerEpoch > this.#brokerEpoch;
     const next = isNew ? 0 : this.#sequence;
     const isExpected = sequence === next ? isFull || (!isNew && this.#isCurrent) : sequence === next - 1;

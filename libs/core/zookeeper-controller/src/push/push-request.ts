@@ -1,4 +1,5 @@
 import type {
+  ClientRecord,
   ConfigRecord,
   FeatureLevelRecord,
   PartitionRecord,
@@ -23,7 +24,8 @@ export type PushedRecord =
   | TopicRecord
   | PartitionRecord
   | RemoveTopicRecord
-  | ConfigRecord;
+  | ConfigRecord
+  | ClientRecord;
 
 /** Sender and recipient of a push request, with their epochs. */
 export interface PushRoute {
@@ -32,6 +34,8 @@ export interface PushRoute {
   readonly brokerId: number;
   /** Epoch of the broker incarnation that the request is for. */
   readonly brokerEpoch: Offset;
+  /** Whether quotas, SCRAM credentials and ACLs are pushed. False if the controller or the broker is too old for them. */
+  readonly hasClientRecords: boolean;
 }
 
 /**

@@ -53,7 +53,13 @@ class TestBroker {
   }
 
   #pushesOf(controllerEpoch: number): BrokerPushes {
-    const route = { controllerId: 1, controllerEpoch, brokerId: this.#id, brokerEpoch: offset(10 + this.#id) };
+    const route = {
+      controllerId: 1,
+      controllerEpoch,
+      brokerId: this.#id,
+      brokerEpoch: offset(10 + this.#id),
+      hasClientRecords: true,
+    };
     return new BrokerPushes(route, RECORDS_MAX);
   }
 
@@ -74,7 +80,7 @@ function contents(image: MetadataImage): readonly MetadataRecord[] {
 
 describe('brokers that receive pushed changes', () => {
   it("converge on the controller's image despite missed, late and stale requests", () => {
-    const happening = fc.record({ kind: fc.nat(8), topic: fc.nat(3), partition: fc.nat(5), how: fc.nat(99) });
+    const happening = fc.record({ kind: fc.nat(11), topic: fc.nat(3), partition: fc.nat(5), how: fc.nat(99) });
     const scenario = fc.array(fc.tuple(happening, fc.nat(9), fc.nat(99)), { minLength: 5, maxLength: 40, size: 'max' });
     fc.assert(
       fc.property(scenario, (happenings) => {
@@ -98,5 +104,15 @@ describe('brokers that receive pushed changes', () => {
       }),
       { seed: SEED, numRuns: 60 },
     );
+  });
+
+  it('get no quota, credential or ACL if they are too old to decode them', () => {
+    const controller = new TestController(new ZnodeStore());
+    const route = { controllerId: 1, controllerEpoch: 1, brokerId: 1, brokerEpoch: offset(11) };
+    const pushes = new BrokerPushes({ ...route, hasClientRecords: false });
+    for (const kind of [9, 10]) {
+      const change = controller.write(recordsOf(controller.image, { kind, topic: 0, partition: 0, how: 2 }, 0));
+      expect([...pushes.requests(change)].flatMap(({ records }) => records)).toEqual([]);
+    }
   });
 });

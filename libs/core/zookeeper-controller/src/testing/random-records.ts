@@ -1,4 +1,4 @@
-import type { MetadataImage, MetadataRecord, PartitionState, TopicImage } from '@milena/metadata';
+import type { MetadataImage, MetadataRecord, PartitionState, QuotaEntity, TopicImage } from '@milena/metadata';
 import { producerId, uuidFromBytes, ZERO_OFFSET, ZERO_UUID } from '@milena/model';
 
 /** A random cluster event: its kind, topic and partition, and a number that selects the variant. */
@@ -24,6 +24,8 @@ export function recordsOf(
   const index = topic === undefined ? 0 : happening.partition % topic.partitionCount;
   const state = topic?.partition(index);
   if (kind === 0) return clusterRecords(image, how);
+  if (kind === 9) return aclRecords(image, happening);
+  if (kind > 9) return entityRecords(image, happening);
   if (topic === undefined || state === undefined) return newTopic(name, how, serial);
   const change = { type: 'PartitionChangeRecord', topicId: topic.id, partitionId: index } as const;
   switch (kind) {
@@ -51,6 +53,43 @@ function clusterRecords(image: MetadataImage, how: number): readonly MetadataRec
     { type: 'FeatureLevelRecord', name: `f${how % 2}`, featureLevel: how % 3 },
     { type: 'ProducerIdsRecord', brokerId: 1, brokerEpoch: ZERO_OFFSET, nextProducerId },
     { type: 'ConfigRecord', resourceType: resource.type, resourceName: resource.name, ...config(how) },
+  ];
+}
+
+const NAMES = ['a', 'CN=b c,O=*', '<default>', 'clients'];
+
+/** Deletes some ACLs and creates two, which may be among the deleted ones. */
+function aclRecords(image: MetadataImage, { topic, partition, how }: RandomClusterEvent): readonly MetadataRecord[] {
+  const deleted = [...image.acls.values()].filter((_, index) => (index + how) % 3 === 0);
+  const created = (['READ', 'ALTER_CONFIGS'] as const).map((operation) => ({
+    resourceType: how % 2 === 0 ? ('TOPIC' as const) : ('TRANSACTIONAL_ID' as const),
+    resourceName: NAMES[topic] ?? '*',
+    patternType: partition < 4 ? ('LITERAL' as const) : ('PREFIXED' as const),
+    ...{ principal: 'User:a', host: '*', operation },
+    permissionType: how < 50 ? ('ALLOW' as const) : ('DENY' as const),
+  }));
+  return [
+    ...deleted.map((acl) => ({ type: 'RemoveAccessControlEntryRecord' as const, ...acl })),
+    ...created.map((acl) => ({ type: 'AccessControlEntryRecord' as const, ...acl })),
+  ];
+}
+
+/** Removes some quotas, sets one, and sets or removes a SCRAM credential or the SCRAM secret. */
+function entityRecords(image: MetadataImage, { topic, partition, how }: RandomClusterEvent): readonly MetadataRecord[] {
+  const name = how % 5 === 0 ? null : (NAMES[topic] ?? 'a');
+  const ip = name === null ? null : '::1';
+  const entities: QuotaEntity[] = [{ user: name }, { 'client-id': name }, { ip }, { user: name, 'client-id': null }];
+  const entity = entities[partition] ?? { user: name, 'client-id': 'x/y' };
+  const removed = [...image.clientQuotas()].filter((_, index) => (index + how) % 3 === 0);
+  const key = (each: QuotaEntity) => (each.ip === undefined ? 'producer_byte_rate' : 'connection_creation_rate');
+  const user = { user: name ?? '', mechanism: 'SCRAM-SHA-512' } as const;
+  const keys = { salt: Buffer.alloc(how % 3), storedKey: Buffer.of(how), serverKey: Buffer.of(1, how) };
+  return [
+    ...removed.map((quota) => ({ type: 'ClientQuotaRecord' as const, entity: quota.entity, key: key(quota.entity) })),
+    { type: 'ClientQuotaRecord', entity, key: key(entity), value: how === 7 ? 2 ** 63 : how + 1 },
+    how % 2 === 0
+      ? { type: 'UserScramCredentialRecord', ...user, ...keys, iterations: 4096 + how }
+      : { type: 'RemoveUserScramCredentialRecord', ...user },
   ];
 }
 

@@ -2,11 +2,14 @@ import { controllerEpochBody, type MultiRequest, type TransactionStep, type Zook
 import { ClusterZnodes, type FoundZnode } from '../load/cluster-znodes';
 import { CONTROLLER_EPOCH_PATH, PERSISTENT_PATHS } from '../kafka-paths';
 
+const SEQUENTIAL = 2;
+
 /** In-memory znodes with only the semantics that a controller relies on: versions, parents and atomic multis. */
 export class ZnodeStore {
   #znodes: ReadonlyMap<string, FoundZnode>;
   /** Last zxid. Starts above the czxids that callers pass to `put`. */
   #zxid = 100;
+  #sequence = 0;
 
   /** Creates the znodes that the first broker of a cluster would create, with /controller_epoch at version 0. */
   constructor() {
@@ -38,7 +41,8 @@ export class ZnodeStore {
   }
 
   #take(znodes: Map<string, FoundZnode>, step: TransactionStep): ZookeeperError | undefined {
-    const { path } = step;
+    const isSequential = 'flags' in step && step.flags === SEQUENTIAL;
+    const path = isSequential ? `${step.path}${this.#sequence++}` : step.path;
     const known = znodes.get(path);
     if ('flags' in step) {
       if (known !== undefined) return 'NodeExists';

@@ -1,6 +1,8 @@
 import type { MetadataDelta, MetadataImage, PartitionState, TopicImage } from '@milena/metadata';
 import { configBody, featureBody, producerIdBlockBody } from '@milena/zookeeper';
 import { configPath, FEATURE_PATH, PRODUCER_IDS_PATH, topicPath } from '../kafka-paths';
+import { clientWrites } from './client-writes';
+import { configNotification } from './notifications';
 import { partitionCreation, stateUpdates, topicCreation, topicData, topicDeletion } from './topic-writes';
 import { creation, deletion, update, type WriteContext, type WriteGroup } from './write-group';
 
@@ -27,6 +29,7 @@ export function* changeWrites({ delta, image }: ImageChange, context: WriteConte
     else yield* topicCreation(after, image.config({ type: 'TOPIC', name: after.name }), context);
   }
   yield* configChanges({ delta, image }, context);
+  yield* clientWrites({ base: delta.base, image, records: delta.clientRecords }, context);
   if (delta.featuresChanged) yield [update(FEATURE_PATH, featureBody(image.features()))];
   const [first, next] = [delta.base.nextProducerId, image.nextProducerId];
   if (next === first) return;
@@ -69,14 +72,17 @@ function assignmentText({ replicas, addingReplicas, removingReplicas }: Partitio
 function* configChanges({ delta, image }: ImageChange, context: WriteContext): Iterable<WriteGroup> {
   for (const resource of delta.changedConfigs) {
     const [path, config] = [configPath(resource), image.config(resource)];
+    // Kafka 3.x has no group configs, and so no handler for their notifications.
+    const notified = resource.type === 'GROUP' ? [] : [configNotification(path, context)];
     if (resource.type === 'TOPIC') {
       const id = image.topicByName(resource.name)?.id;
-      if (id !== undefined && delta.base.topicById(id) !== undefined) yield [update(path, configBody(config))];
+      if (id !== undefined && delta.base.topicById(id) !== undefined)
+        yield [update(path, configBody(config)), ...notified];
       continue;
     }
     const wasSet = delta.base.config(resource).size > 0;
     if (config.size === 0) {
-      if (wasSet) yield [deletion(path)];
-    } else yield [wasSet ? update(path, configBody(config)) : creation(path, configBody(config), context)];
+      if (wasSet) yield [deletion(path), ...notified];
+    } else yield [wasSet ? update(path, configBody(config)) : creation(path, configBody(config), context), ...notified];
   }
 }

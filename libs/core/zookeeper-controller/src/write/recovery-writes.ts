@@ -1,6 +1,8 @@
 import type { ConfigResourceType, MetadataImage, TopicImage } from '@milena/metadata';
 import { configBody, featureBody, partitionStateBody, readTopicBody, type TransactionStep } from '@milena/zookeeper';
+import { ACL_KINDS, aclPath } from '../client-paths';
 import { CorruptZnode, tryReadZnode, type ClusterZnodes, type FoundZnode } from '../load/cluster-znodes';
+import { entityRecords, entityZnodes } from '../load/entity-records';
 import { configOf } from '../load/setting-records';
 import {
   CONFIG_PATHS,
@@ -14,6 +16,7 @@ import {
   statePath,
   topicPath,
 } from '../kafka-paths';
+import { entityZnodeData } from './client-znodes';
 import { topicData } from './topic-writes';
 import { creation, deletion, update, type WriteContext, type WriteGroup } from './write-group';
 
@@ -33,6 +36,7 @@ export function* recoveryWrites(
   }
   for (const topic of image.topics()) yield* topicCompletion(topic, found, context);
   yield* configCompletion(image, found, context);
+  yield* clientCompletion(image, found, context);
 }
 
 function* topicCompletion(topic: TopicImage, found: ClusterZnodes, context: WriteContext): Iterable<WriteGroup> {
@@ -67,6 +71,25 @@ function* configCompletion(image: MetadataImage, found: ClusterZnodes, context: 
       if (!retained.has(path)) yield [...copies, deletion(path)];
       else if (isCorrupt) yield [...copies, update(path, configBody(new Map()))];
     }
+  }
+}
+
+/** Does the same as `configCompletion` for quotas and SCRAM credentials, and removes ACL znodes that are empty. */
+function* clientCompletion(image: MetadataImage, found: ClusterZnodes, context: WriteContext): Iterable<WriteGroup> {
+  const retained = entityZnodeData(image, () => true);
+  for (const znode of entityZnodes(found)) {
+    const { path } = znode;
+    const isCorrupt = entityRecords(znode).some((each) => each instanceof CorruptZnode);
+    const name = path.slice('/config/'.length).replaceAll('/', ':');
+    const copies = isCorrupt ? [corruptZnodeCopy(znode, name, context)] : [];
+    const data = retained.get(path);
+    if (data === undefined) yield [...copies, deletion(path)];
+    else if (isCorrupt) yield [...copies, update(path, data)];
+  }
+  const withAcls = new Set([...image.acls.values()].map(aclPath));
+  for (const parent of ACL_KINDS.keys()) {
+    for (const path of found.children(parent).map((name) => `${parent}/${name}`))
+      if (!withAcls.has(path)) yield [deletion(path)];
   }
 }
 

@@ -1,4 +1,4 @@
-import { imageRecords, type MetadataImage } from '@milena/metadata';
+import { imageRecords, quotaEntityKey, type MetadataImage } from '@milena/metadata';
 import fc from 'fast-check';
 import { isSameImage } from '@milena/metadata/testing';
 import { loadCluster } from '../load/load-cluster';
@@ -9,7 +9,7 @@ import { recoveryWrites } from './recovery-writes';
 import { openZnodes } from '../znode-acl';
 
 const SEED = 20261221;
-const happening = fc.record({ kind: fc.nat(8), topic: fc.nat(3), partition: fc.nat(5), how: fc.nat(99) });
+const happening = fc.record({ kind: fc.nat(11), topic: fc.nat(3), partition: fc.nat(5), how: fc.nat(99) });
 const noTopicId = () => {
   throw new Error('every topic has an id');
 };
@@ -49,6 +49,12 @@ function itemsOf(image: MetadataImage): ReadonlyMap<string, string> {
     } else if (record.type === 'TopicRecord') items.set(record.topicId, record.name);
     else if (record.type === 'FeatureLevelRecord') items.set(record.name, String(record.featureLevel));
     else if (record.type === 'ProducerIdsRecord') items.set(record.type, String(record.nextProducerId));
+    else if (record.type === 'AccessControlEntryRecord')
+      items.set(JSON.stringify(Object.entries(record).sort()), 'exists');
+    else if (record.type === 'ClientQuotaRecord')
+      items.set(quotaEntityKey(record.entity) + record.key, String(record.value));
+    else if (record.type === 'UserScramCredentialRecord')
+      items.set(record.mechanism + record.user, String(record.iterations));
   }
   return items;
 }

@@ -13,12 +13,18 @@ export interface WriteContext {
 }
 
 const PERSISTENT = 0;
+const PERSISTENT_SEQUENTIAL = 2;
 /** Expected version that matches any znode version. */
 const ANY_VERSION = -1;
 
 /** Returns the operation that creates a persistent znode. */
 export function creation(path: string, data: Buffer | undefined, { acl }: WriteContext): TransactionStep {
   return { operation: 'create', path, data, acl: acl(path), flags: PERSISTENT };
+}
+
+/** Returns the operation that creates a persistent znode, whose name ZooKeeper completes with a sequence number. */
+export function sequentialCreation(path: string, data: Buffer, { acl }: WriteContext): TransactionStep {
+  return { operation: 'create', path, data, acl: acl(path), flags: PERSISTENT_SEQUENTIAL };
 }
 
 /** Returns the operation that sets the data of a znode, optionally conditional on its version. */

@@ -20,6 +20,11 @@ export function readConfigBody(data: Buffer | undefined): ResourceConfig {
   return required(readJsonBody(data), 'config', mapOf(text));
 }
 
+/** Encodes a notification under /config/changes, version 2. `entityPath` is relative to /config, such as `users/a`. */
+export function configChangeBody(entityPath: string): Buffer {
+  return jsonBody({ version: 2, entity_path: entityPath });
+}
+
 /** Encodes /feature, version 2: the finalized feature levels. */
 export function featureBody(features: FeatureLevels): Buffer {
   const levels = features.map(([name, level]) => [name, { max_version_level: level }]);

@@ -3,6 +3,7 @@ import type { BrokerRegistration } from '@milena/metadata';
 import type { Failure, Result } from '@milena/model';
 import type { Channel, Connector, Platform, TraceContext } from '@milena/platform';
 import { BrokerPushes, type ImageChange, type PushRequest } from '@milena/zookeeper-controller';
+import { CLIENT_RECORDS_FEATURE } from './client-records-feature';
 import { PushTraces } from './push-traces';
 
 /** A metadata change and the trace context of the request that caused it. */
@@ -41,7 +42,8 @@ export class BrokerPusher {
     private readonly options: BrokerPusherOptions,
   ) {
     const { connector, controllerId, controllerEpoch, listenerName, platform } = options;
-    const route = { controllerId, controllerEpoch, brokerId: broker.id, brokerEpoch: broker.epoch };
+    const hasClientRecords = broker.features.some(({ name }) => name === CLIENT_RECORDS_FEATURE.name);
+    const route = { controllerId, controllerEpoch, brokerId: broker.id, brokerEpoch: broker.epoch, hasClientRecords };
     this.#pushes = new BrokerPushes(route);
     this.traces = new PushTraces(platform.tracer, broker);
     const listener = broker.listeners.find(({ name }) => name === listenerName);

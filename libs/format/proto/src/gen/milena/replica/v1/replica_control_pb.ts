@@ -7,7 +7,7 @@
 
 import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
-import type { ConfigRecord, FeatureLevelRecord, PartitionRecord, RegisterBrokerRecord, RemoveTopicRecord, TopicRecord, UnregisterBrokerRecord } from "../../metadata/v1/records_pb";
+import type { AccessControlEntry, ClientQuotaRecord, ConfigRecord, FeatureLevelRecord, PartitionRecord, RegisterBrokerRecord, RemoveTopicRecord, RemoveUserScramCredentialRecord, TopicRecord, UnregisterBrokerRecord, UserScramCredentialRecord } from "../../metadata/v1/records_pb";
 import { file_milena_metadata_v1_records } from "../../metadata/v1/records_pb";
 import type { Message } from "@bufbuild/protobuf";
 
@@ -15,7 +15,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file milena/replica/v1/replica_control.proto.
  */
 export const file_milena_replica_v1_replica_control: GenFile = /*@__PURE__*/
-  fileDesc("CidtaWxlbmEvcmVwbGljYS92MS9yZXBsaWNhX2NvbnRyb2wucHJvdG8SEW1pbGVuYS5yZXBsaWNhLnYxIsYDCgxQdXNoZWRSZWNvcmQSQwoPcmVnaXN0ZXJfYnJva2VyGAEgASgLMigubWlsZW5hLm1ldGFkYXRhLnYxLlJlZ2lzdGVyQnJva2VyUmVjb3JkSAASRwoRdW5yZWdpc3Rlcl9icm9rZXIYAiABKAsyKi5taWxlbmEubWV0YWRhdGEudjEuVW5yZWdpc3RlckJyb2tlclJlY29yZEgAEj8KDWZlYXR1cmVfbGV2ZWwYAyABKAsyJi5taWxlbmEubWV0YWRhdGEudjEuRmVhdHVyZUxldmVsUmVjb3JkSAASMAoFdG9waWMYBCABKAsyHy5taWxlbmEubWV0YWRhdGEudjEuVG9waWNSZWNvcmRIABI4CglwYXJ0aXRpb24YBSABKAsyIy5taWxlbmEubWV0YWRhdGEudjEuUGFydGl0aW9uUmVjb3JkSAASPQoMcmVtb3ZlX3RvcGljGAYgASgLMiUubWlsZW5hLm1ldGFkYXRhLnYxLlJlbW92ZVRvcGljUmVjb3JkSAASMgoGY29uZmlnGAcgASgLMiAubWlsZW5hLm1ldGFkYXRhLnYxLkNvbmZpZ1JlY29yZEgAQggKBnJlY29yZCLfAQoEUHVzaBIVCg1jb250cm9sbGVyX2lkGAEgASgFEhgKEGNvbnRyb2xsZXJfZXBvY2gYAiABKAUSEQoJYnJva2VyX2lkGAMgASgFEhQKDGJyb2tlcl9lcG9jaBgEIAEoAxIQCghzZXF1ZW5jZRgFIAEoBRIPCgdpc19mdWxsGAYgASgIEg8KB2lzX2xhc3QYByABKAgSFwoPbWV0YWRhdGFfb2Zmc2V0GAggASgDEjAKB3JlY29yZHMYCSADKAsyHy5taWxlbmEucmVwbGljYS52MS5QdXNoZWRSZWNvcmQiPAoTTGVhZGVyQW5kSXNyUmVxdWVzdBIlCgRwdXNoGAEgASgLMhcubWlsZW5hLnJlcGxpY2EudjEuUHVzaCJBChRMZWFkZXJBbmRJc3JSZXNwb25zZRISCgplcnJvcl9jb2RlGAEgASgREhUKDWVycm9yX21lc3NhZ2UYAiABKAkiPgoVVXBkYXRlTWV0YWRhdGFSZXF1ZXN0EiUKBHB1c2gYASABKAsyFy5taWxlbmEucmVwbGljYS52MS5QdXNoIkMKFlVwZGF0ZU1ldGFkYXRhUmVzcG9uc2USEgoKZXJyb3JfY29kZRgBIAEoERIVCg1lcnJvcl9tZXNzYWdlGAIgASgJIjsKElN0b3BSZXBsaWNhUmVxdWVzdBIlCgRwdXNoGAEgASgLMhcubWlsZW5hLnJlcGxpY2EudjEuUHVzaCJAChNTdG9wUmVwbGljYVJlc3BvbnNlEhIKCmVycm9yX2NvZGUYASABKBESFQoNZXJyb3JfbWVzc2FnZRgCIAEoCTK9AgoVUmVwbGljYUNvbnRyb2xTZXJ2aWNlEl8KDExlYWRlckFuZElzchImLm1pbGVuYS5yZXBsaWNhLnYxLkxlYWRlckFuZElzclJlcXVlc3QaJy5taWxlbmEucmVwbGljYS52MS5MZWFkZXJBbmRJc3JSZXNwb25zZRJlCg5VcGRhdGVNZXRhZGF0YRIoLm1pbGVuYS5yZXBsaWNhLnYxLlVwZGF0ZU1ldGFkYXRhUmVxdWVzdBopLm1pbGVuYS5yZXBsaWNhLnYxLlVwZGF0ZU1ldGFkYXRhUmVzcG9uc2USXAoLU3RvcFJlcGxpY2ESJS5taWxlbmEucmVwbGljYS52MS5TdG9wUmVwbGljYVJlcXVlc3QaJi5taWxlbmEucmVwbGljYS52MS5TdG9wUmVwbGljYVJlc3BvbnNlYgZwcm90bzM", [file_milena_metadata_v1_records]);
+  fileDesc("CidtaWxlbmEvcmVwbGljYS92MS9yZXBsaWNhX2NvbnRyb2wucHJvdG8SEW1pbGVuYS5yZXBsaWNhLnYxIqcGCgxQdXNoZWRSZWNvcmQSQwoPcmVnaXN0ZXJfYnJva2VyGAEgASgLMigubWlsZW5hLm1ldGFkYXRhLnYxLlJlZ2lzdGVyQnJva2VyUmVjb3JkSAASRwoRdW5yZWdpc3Rlcl9icm9rZXIYAiABKAsyKi5taWxlbmEubWV0YWRhdGEudjEuVW5yZWdpc3RlckJyb2tlclJlY29yZEgAEj8KDWZlYXR1cmVfbGV2ZWwYAyABKAsyJi5taWxlbmEubWV0YWRhdGEudjEuRmVhdHVyZUxldmVsUmVjb3JkSAASMAoFdG9waWMYBCABKAsyHy5taWxlbmEubWV0YWRhdGEudjEuVG9waWNSZWNvcmRIABI4CglwYXJ0aXRpb24YBSABKAsyIy5taWxlbmEubWV0YWRhdGEudjEuUGFydGl0aW9uUmVjb3JkSAASPQoMcmVtb3ZlX3RvcGljGAYgASgLMiUubWlsZW5hLm1ldGFkYXRhLnYxLlJlbW92ZVRvcGljUmVjb3JkSAASMgoGY29uZmlnGAcgASgLMiAubWlsZW5hLm1ldGFkYXRhLnYxLkNvbmZpZ1JlY29yZEgAEj0KDGNsaWVudF9xdW90YRgIIAEoCzIlLm1pbGVuYS5tZXRhZGF0YS52MS5DbGllbnRRdW90YVJlY29yZEgAEk4KFXVzZXJfc2NyYW1fY3JlZGVudGlhbBgJIAEoCzItLm1pbGVuYS5tZXRhZGF0YS52MS5Vc2VyU2NyYW1DcmVkZW50aWFsUmVjb3JkSAASWwoccmVtb3ZlX3VzZXJfc2NyYW1fY3JlZGVudGlhbBgKIAEoCzIzLm1pbGVuYS5tZXRhZGF0YS52MS5SZW1vdmVVc2VyU2NyYW1DcmVkZW50aWFsUmVjb3JkSAASNQoDYWNsGAsgASgLMiYubWlsZW5hLm1ldGFkYXRhLnYxLkFjY2Vzc0NvbnRyb2xFbnRyeUgAEjwKCnJlbW92ZV9hY2wYDCABKAsyJi5taWxlbmEubWV0YWRhdGEudjEuQWNjZXNzQ29udHJvbEVudHJ5SABCCAoGcmVjb3JkIvsBCgRQdXNoEhUKDWNvbnRyb2xsZXJfaWQYASABKAUSGAoQY29udHJvbGxlcl9lcG9jaBgCIAEoBRIRCglicm9rZXJfaWQYAyABKAUSFAoMYnJva2VyX2Vwb2NoGAQgASgDEhAKCHNlcXVlbmNlGAUgASgFEg8KB2lzX2Z1bGwYBiABKAgSDwoHaXNfbGFzdBgHIAEoCBIXCg9tZXRhZGF0YV9vZmZzZXQYCCABKAMSMAoHcmVjb3JkcxgJIAMoCzIfLm1pbGVuYS5yZXBsaWNhLnYxLlB1c2hlZFJlY29yZBIaChJoYXNfY2xpZW50X3JlY29yZHMYCiABKAgiPAoTTGVhZGVyQW5kSXNyUmVxdWVzdBIlCgRwdXNoGAEgASgLMhcubWlsZW5hLnJlcGxpY2EudjEuUHVzaCJBChRMZWFkZXJBbmRJc3JSZXNwb25zZRISCgplcnJvcl9jb2RlGAEgASgREhUKDWVycm9yX21lc3NhZ2UYAiABKAkiPgoVVXBkYXRlTWV0YWRhdGFSZXF1ZXN0EiUKBHB1c2gYASABKAsyFy5taWxlbmEucmVwbGljYS52MS5QdXNoIkMKFlVwZGF0ZU1ldGFkYXRhUmVzcG9uc2USEgoKZXJyb3JfY29kZRgBIAEoERIVCg1lcnJvcl9tZXNzYWdlGAIgASgJIjsKElN0b3BSZXBsaWNhUmVxdWVzdBIlCgRwdXNoGAEgASgLMhcubWlsZW5hLnJlcGxpY2EudjEuUHVzaCJAChNTdG9wUmVwbGljYVJlc3BvbnNlEhIKCmVycm9yX2NvZGUYASABKBESFQoNZXJyb3JfbWVzc2FnZRgCIAEoCTK9AgoVUmVwbGljYUNvbnRyb2xTZXJ2aWNlEl8KDExlYWRlckFuZElzchImLm1pbGVuYS5yZXBsaWNhLnYxLkxlYWRlckFuZElzclJlcXVlc3QaJy5taWxlbmEucmVwbGljYS52MS5MZWFkZXJBbmRJc3JSZXNwb25zZRJlCg5VcGRhdGVNZXRhZGF0YRIoLm1pbGVuYS5yZXBsaWNhLnYxLlVwZGF0ZU1ldGFkYXRhUmVxdWVzdBopLm1pbGVuYS5yZXBsaWNhLnYxLlVwZGF0ZU1ldGFkYXRhUmVzcG9uc2USXAoLU3RvcFJlcGxpY2ESJS5taWxlbmEucmVwbGljYS52MS5TdG9wUmVwbGljYVJlcXVlc3QaJi5taWxlbmEucmVwbGljYS52MS5TdG9wUmVwbGljYVJlc3BvbnNlYgZwcm90bzM", [file_milena_metadata_v1_records]);
 
 /**
  * A metadata record that the controller pushes to a broker. Broker and partition records hold the complete state, not a
@@ -85,6 +85,46 @@ export type PushedRecord = Message<"milena.replica.v1.PushedRecord"> & {
      */
     value: ConfigRecord;
     case: "config";
+  } | {
+    /**
+     * A client quota that is set or removed.
+     *
+     * @generated from field: milena.metadata.v1.ClientQuotaRecord client_quota = 8;
+     */
+    value: ClientQuotaRecord;
+    case: "clientQuota";
+  } | {
+    /**
+     * A SCRAM credential that is set.
+     *
+     * @generated from field: milena.metadata.v1.UserScramCredentialRecord user_scram_credential = 9;
+     */
+    value: UserScramCredentialRecord;
+    case: "userScramCredential";
+  } | {
+    /**
+     * A SCRAM credential that is deleted.
+     *
+     * @generated from field: milena.metadata.v1.RemoveUserScramCredentialRecord remove_user_scram_credential = 10;
+     */
+    value: RemoveUserScramCredentialRecord;
+    case: "removeUserScramCredential";
+  } | {
+    /**
+     * An ACL that is created.
+     *
+     * @generated from field: milena.metadata.v1.AccessControlEntry acl = 11;
+     */
+    value: AccessControlEntry;
+    case: "acl";
+  } | {
+    /**
+     * An ACL that is deleted.
+     *
+     * @generated from field: milena.metadata.v1.AccessControlEntry remove_acl = 12;
+     */
+    value: AccessControlEntry;
+    case: "removeAcl";
   } | { case: undefined; value?: undefined };
 };
 
@@ -164,6 +204,14 @@ export type Push = Message<"milena.replica.v1.Push"> & {
    * @generated from field: repeated milena.replica.v1.PushedRecord records = 9;
    */
   records: PushedRecord[];
+
+  /**
+   * True if the pushes include quotas, SCRAM credentials and ACLs, which requires that the broker registered the feature
+   * acl.version. A broker with an authorizer rejects other pushes with UNSUPPORTED_VERSION.
+   *
+   * @generated from field: bool has_client_records = 10;
+   */
+  hasClientRecords: boolean;
 };
 
 /**
@@ -340,8 +388,8 @@ export const ReplicaControlService: GenService<{
     output: typeof LeaderAndIsrResponseSchema;
   },
   /**
-   * Sends the metadata that the broker only caches: brokers, features, configs, topics, and partitions of other
-   * brokers.
+   * Sends the metadata that the broker only caches: brokers, features, configs, quotas, SCRAM credentials, ACLs,
+   * topics, and partitions of other brokers.
    *
    * @generated from rpc milena.replica.v1.ReplicaControlService.UpdateMetadata
    */
