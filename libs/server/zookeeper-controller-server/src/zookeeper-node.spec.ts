@@ -1,4 +1,5 @@
 import {
+  alterClientQuotasRpc,
   createPartitionsRpc,
   createTopicsRpc,
   deleteTopicsRpc,
@@ -70,6 +71,23 @@ class Cluster {
 }
 
 describe('brokers in ZooKeeper mode', () => {
+  it('push a quota to every broker, and delete its change notification after a while', async () => {
+    const cluster = await Cluster.started();
+    const { fixture } = cluster;
+    const notifications = async () => {
+      const children = await fixture.time.resolve(fixture.operator().request(callTo.getChildren('/config/changes')));
+      return children.ok ? children.value.names : children.error;
+    };
+    const entries = [{ entity: { user: 'alice' }, alterations: [{ key: 'producer_byte_rate', value: 1024 }] }];
+    const request = { principal: 'User:admin', entries, validateOnly: false, timeoutMs: 5_000 };
+    await fixture.call(fixture.controller()?.id ?? 0, alterClientQuotasRpc, request);
+    await fixture.until('all brokers have the quota', () => ALL.every((id) => cluster.known(id).includes('alice')));
+    await fixture.time.advance(60_000);
+    expect(await notifications()).toEqual(['config_change_0000000000']);
+    await fixture.time.advance(61_000);
+    expect(await notifications()).toEqual([]);
+  });
+
   it('elect one controller, which creates, extends and deletes topics', async () => {
     const cluster = await Cluster.started();
     const { fixture } = cluster;
