@@ -70,7 +70,12 @@ async function kafkaNode(changes: Readonly<Record<string, string | Buffer>> = {}
   }
   for (const dir of ['/', '/a', '/b']) await disk.fsyncDirectory(dir);
   const platform = { disk, clock: createVirtualTime().clock, random: createSeededRandom(1) };
-  return { disk, crash, adopt: () => adoptNode(platform, plan, node), check: () => reportText(checkNode(disk, plan, node)) };
+  return {
+    disk,
+    crash,
+    adopt: () => adoptNode(platform, plan, node),
+    check: () => reportText(checkNode(disk, plan, node)),
+  };
 }
 
 type TestDisk = Awaited<ReturnType<typeof kafkaNode>>['disk'];
@@ -84,34 +89,38 @@ function expectAdopted(disk: TestDisk): void {
   expect(readMetaProperties(disk, '/a')).toEqual({ clusterId: 'cluster', nodeId: 1, directoryId });
   expect(readMetaProperties(disk, '/b')).toMatchObject({ clusterId: 'cluster', nodeId: 1 });
   expect(readTextFile(disk, '/b/.kafka_cleanshutdown')).toBe('{"version":0,"brokerEpoch":1}');
-  expect(disk.list('/a/__cluster_metadata-0')).toEqual(['00000000000000000002-0000000001.checkpoint', 'quorum-state']);
+  const snapshot = '00000000000000000002-0000000001.checkpoint';
+  expect(disk.list('/a/__cluster_metadata-0')).toEqual([snapshot, 'quorum-state']);
   // The snapshot also has a header and a footer.
-  expect([...storedRecords(disk, '/a')]).toHaveLength(records.length + 2);
+  expect([...storedRecords(disk, `/a/__cluster_metadata-0/${snapshot}`)]).toHaveLength(records.length + 2);
 }
 
-it.each(['lose-unsynced', 'keep'] as const)('can be repeated after a crash (%s) at any disk operation', async (mode) => {
-  const states = new Set<string>();
-  for (let operations = 0, isDone = false; !isDone; operations += 1) {
-    const { disk, crash, adopt, check } = await kafkaNode();
-    crash.operationsLeft = operations;
-    isDone = await adopt().then(
-      () => true,
-      () => false,
-    );
-    crash.operationsLeft = Infinity;
-    disk.crash(mode);
-    const state = nodeState(disk, node);
-    states.add(state);
-    if (state === 'kafka') expectKafkaFiles(disk, (path) => path);
-    else if (state === 'adopted') expectAdopted(disk);
-    else expect(() => readMetaProperties(disk, '/a')).toThrow(UnusableLogDirectory);
-    expect(check()).toBe('');
-    await adopt();
-    disk.crash('lose-unsynced');
-    expectAdopted(disk);
-  }
-  expect([...states]).toEqual(['kafka', 'adopting', 'adopted']);
-});
+it.each(['lose-unsynced', 'keep'] as const)(
+  'can be repeated after a crash (%s) at any disk operation',
+  async (mode) => {
+    const states = new Set<string>();
+    for (let operations = 0, isDone = false; !isDone; operations += 1) {
+      const { disk, crash, adopt, check } = await kafkaNode();
+      crash.operationsLeft = operations;
+      isDone = await adopt().then(
+        () => true,
+        () => false,
+      );
+      crash.operationsLeft = Infinity;
+      disk.crash(mode);
+      const state = nodeState(disk, node);
+      states.add(state);
+      if (state === 'kafka') expectKafkaFiles(disk, (path) => path);
+      else if (state === 'adopted') expectAdopted(disk);
+      else expect(() => readMetaProperties(disk, '/a')).toThrow(UnusableLogDirectory);
+      expect(check()).toBe('');
+      await adopt();
+      disk.crash('lose-unsynced');
+      expectAdopted(disk);
+    }
+    expect([...states]).toEqual(['kafka', 'adopting', 'adopted']);
+  },
+);
 
 it('does not change a node on which Milena has run', async () => {
   const { disk, adopt } = await kafkaNode();

@@ -56,7 +56,9 @@ it.each<[ConfigResourceType, string, string, RegExp]>([
 
 it("keeps Kafka's levels of the features that govern partition data, and enables ACLs", () => {
   const { records } = adopt([], { 'metadata.version': 21, 'transaction.version': 1 });
-  const levels = records.flatMap((each) => (each.type === 'FeatureLevelRecord' ? [[each.name, each.featureLevel]] : []));
+  const levels = records.flatMap((each) =>
+    each.type === 'FeatureLevelRecord' ? [[each.name, each.featureLevel]] : [],
+  );
   expect(levels).toContainEqual(['transaction.version', 1]);
   expect(levels).toContainEqual(['acl.version', 2]);
   expect(levels).not.toContainEqual(['metadata.version', 21]);

@@ -13,7 +13,12 @@ function convert(properties: Readonly<Record<string, string>>) {
 
 it("makes a broker with Kafka's defaults a combined node with the same listener, directory and ACLs", () => {
   const authorizer = { 'authorizer.class.name': 'kafka.security.authorizer.AclAuthorizer' };
-  const { properties, report } = convert({ 'broker.id': '1', 'zookeeper.connect': 'zk', 'vendor.key': 'x', ...authorizer });
+  const { properties, report } = convert({
+    'broker.id': '1',
+    'zookeeper.connect': 'zk',
+    'vendor.key': 'x',
+    ...authorizer,
+  });
   expect(properties).toMatchObject({
     'node.id': '1',
     'process.roles': 'broker,controller',

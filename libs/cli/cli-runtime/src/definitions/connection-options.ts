@@ -11,6 +11,7 @@ const ADDRESS_OPTIONS = { brokers: 'bootstrapServer', controllers: 'bootstrapCon
 
 /** Why a command cannot use `-b`, and what to use instead, by the name of the command or of its group. */
 const LOCAL_COMMANDS: Readonly<Record<string, string>> = {
+  adopt: 'works on the log directories of a stopped cluster',
   dev: 'starts a cluster of its own; use --any-port if the default ports are taken',
   lab: 'starts clusters of its own',
   server: 'runs a node; set listeners and controller.quorum.bootstrap.servers in its configuration',
