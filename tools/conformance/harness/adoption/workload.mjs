@@ -10,6 +10,9 @@ const workload = (...args) =>
 /** Writes idempotent, compacted, committed and aborted records whose values start with `label`, and commits offsets. */
 export const writeRecords = ({ bootstrap }, label) => workload('write', bootstrap, label);
 
+/** Creates, deletes, grows and configures topics, writes to the new partitions, and adds an ACL for User:bob. */
+export const changeMetadata = ({ bootstrap }) => workload('change', bootstrap, '');
+
 /** Creates topics, ACLs, a SCRAM user and a quota, and writes the first records. */
 export async function populate(cluster) {
   await workload('create', cluster.bootstrap, '');

@@ -1,6 +1,7 @@
-"""Writes to a cluster, or prints what it holds as JSON.  workload.py create|write|read BOOTSTRAP ARGUMENT
+"""Writes to a cluster, or prints what it holds as JSON.  workload.py create|write|change|read BOOTSTRAP ARGUMENT
 
-create: topics, ACLs and a SCRAM user.  write LABEL: records and group offsets.  read SASL_BOOTSTRAP: everything.
+create: topics, ACLs and a SCRAM user.  write LABEL: records and group offsets.
+change: creates, deletes, grows and configures topics, and adds an ACL.  read SASL_BOOTSTRAP: everything.
 """
 import json
 import sys
@@ -33,7 +34,7 @@ def wait_for_full_isr():
 def create():
     wait_for_full_isr()
     compacted = {'cleanup.policy': 'compact', 'segment.ms': '100', 'min.cleanable.dirty.ratio': '0.01'}
-    topics = [a.NewTopic('plain', 3, 3, config={'retention.ms': '-1'}), a.NewTopic('transactional', 3, 3)]
+    topics = [a.NewTopic('plain', 3, 3, config={'retention.ms': '-1'}), a.NewTopic('transactional', 3, 3), a.NewTopic('deleted', 1, 3), a.NewTopic('grown', 1, 2)]
     results(admin.create_topics([*topics, a.NewTopic('compacted', 1, 3, config=compacted)]))
     acls = [(a.ResourceType.TOPIC, 'plain', a.ResourcePatternType.LITERAL), (a.ResourceType.GROUP, 'alice-', a.ResourcePatternType.PREFIXED)]
     results(admin.create_acls([a.AclBinding(*acl, 'User:alice', '*', a.AclOperation.READ, a.AclPermissionType.ALLOW) for acl in acls]))
@@ -64,6 +65,23 @@ def write():
     assert len(consumer.consume(300, TIMEOUT)) == 300
     consumer.commit(asynchronous=False)
     consumer.close()
+
+
+def change():
+    wait_for_full_isr()
+    results(admin.delete_topics(['deleted']))
+    results(admin.create_topics([a.NewTopic('created', 2, 2)]))
+    results(admin.create_partitions([a.NewPartitions('grown', 2)]))
+    retention = a.ConfigEntry('retention.ms', '86400000', incremental_operation=a.AlterConfigOpType.SET)
+    results(admin.incremental_alter_configs([a.ConfigResource('topic', 'plain', incremental_configs=[retention])]))
+    results(admin.create_acls([a.AclBinding(a.ResourceType.TOPIC, 'created', a.ResourcePatternType.LITERAL, 'User:bob', '*', a.AclOperation.READ, a.AclPermissionType.ALLOW)]))
+    time.sleep(2)  # until every broker has the new partitions, so that the producer does not see old metadata
+    errors = []
+    producer = Producer({**base, 'enable.idempotence': True, 'on_delivery': lambda error, _: error and errors.append(error)})
+    for topic in ['created', 'grown']:
+        for index in range(20):
+            producer.produce(topic, f'{topic}-{index}', partition=index % 2)
+    assert producer.flush(TIMEOUT) == 0 and not errors, errors
 
 
 def records(topic, count, settings):
@@ -105,4 +123,4 @@ def read():
     }))
 
 
-{'create': create, 'write': write, 'read': read}[command]()
+{'create': create, 'write': write, 'change': change, 'read': read}[command]()

@@ -1,0 +1,111 @@
+// Acceptance of `milena adopt`: Apache Kafka writes, Milena adopts and writes more, and Kafka takes everything back.
+import { deepStrictEqual } from 'node:assert';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { kafkaTool } from '../clients/kafka-tools.mjs';
+import { metadataOf } from '../clients/kcat.mjs';
+import { Cluster, milena, root } from '../cluster.mjs';
+import { expect, run, until } from '../process.mjs';
+import { KafkaCluster } from './kafka-cluster.mjs';
+import { changeMetadata, populate, readEverything, writeRecords } from './workload.mjs';
+
+const page = readFileSync(join(root, 'docs', 'migrate', 'from-apache-kafka.md'), 'utf8');
+
+/**
+ * Runs the whole round trip.
+ * @param {'zookeeper' | 'kraft'} mode
+ * @param {(text: string) => void} note
+ */
+export async function adoptAndUndo(mode, note) {
+  const folder = mkdtempSync(join(tmpdir(), 'milena-adoption-'));
+  const kafka = await KafkaCluster.open(folder, mode);
+  const adopted = adoptedCluster(kafka);
+  try {
+    await kafka.start();
+    await populate(kafka);
+    const before = await readEverything(kafka);
+    await kafka.stop();
+    await adopt(kafka);
+    for (const { id } of kafka.nodes) adopted.restart('broker', id);
+    await adopted.seesBrokers(3, 120_000);
+    deepStrictEqual(await readEverything(kafka), before);
+    await expectQuota(kafka);
+    const running = await manual(kafka, /--undo.*--execute/, { anyExit: true });
+    expect(running.code === 1 && /in use/.test(running.stdout + running.stderr), 'the undo accepted a running cluster');
+    const written = await useMilena(kafka, adopted);
+    await undo(kafka);
+    await kafka.start();
+    // The ACL that was created in Milena does not go back, as the dry run said.
+    deepStrictEqual(await readEverything(kafka), { ...written, acls: before.acls });
+    await expectQuota(kafka);
+    await writeRecords(kafka, 'kafka-again');
+    const last = await readEverything(kafka);
+    const plain = last.records.plain.length;
+    expect(plain === written.records.plain.length + 300, `topic plain has ${plain} records after Kafka wrote again`);
+    note(`${count(before)} records adopted, ${count(written)} returned to Kafka, all at the same offsets`);
+  } catch (error) {
+    throw new Error(`${error.message}\n${adopted.recentLog()}`, { cause: error });
+  } finally {
+    await kafka.kill();
+    await adopted.stop();
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+const count = ({ records }) => Object.values(records).flat().length;
+
+function adoptedCluster({ folder, nodes, bootstrap }) {
+  const processes = nodes.map(({ id }) => {
+    const argv = [process.execPath, milena, 'server', '--config', join(folder, 'adoption', `node-${id}.properties`)];
+    return { role: 'broker', id, argv, cwd: root };
+  });
+  return new Cluster({ ready: { bootstrap, processes }, data: folder, errors: [] });
+}
+
+/** Runs the first `milena adopt` command of the manual page that matches `pattern`, in the cluster's directory. */
+function manual({ folder, nodes }, pattern, options = {}) {
+  const lines = page.replace(/ \\\n\s*/g, ' ').split('\n').map((line) => line.trim());
+  const command = lines.find((line) => line.startsWith('milena adopt ') && pattern.test(line));
+  expect(command !== undefined, `the manual has no command that matches ${pattern}`);
+  const voters = nodes.map(({ id, controllerPort }) => `${id}@127.0.0.1:${controllerPort}`).join(',');
+  const args = command.replace(/--controllers \S+/, `--controllers ${voters}`).replace(/kafka-(\d)\.properties/g, 'server-$1.properties').split(/\s+/).slice(1);
+  return run(process.execPath, [milena, ...args], { cwd: folder, timeoutMs: 120_000, ...options });
+}
+
+async function adopt(kafka) {
+  await manual(kafka, kafka.mode === 'zookeeper' ? /--config.*--controllers/ : /^(?!.*--controller).*--config/);
+  await manual(kafka, /^(?!.*--(undo|config)).*--execute/);
+}
+
+/** Writes before and after a leader change, changes metadata, and stops the cluster. Returns what the cluster holds. */
+async function useMilena(kafka, adopted) {
+  await writeRecords(kafka, 'milena');
+  const leaderOf = async () => (await metadataOf(kafka.bootstrap, 'plain')).topics[0].partitions[0].leader;
+  const former = await leaderOf();
+  adopted.signal('broker', former, 'SIGTERM');
+  await adopted.exited('broker', former, 60_000);
+  await until('another leader', 60_000, async () => ![former, -1].includes(await leaderOf().catch(() => -1)));
+  await writeRecords(kafka, 'after-leader-change');
+  adopted.restart('broker', former);
+  await changeMetadata(kafka);
+  const written = await readEverything(kafka);
+  for (const { id } of kafka.nodes) adopted.signal('broker', id, 'SIGTERM');
+  for (const { id } of kafka.nodes) await adopted.exited('broker', id, 120_000);
+  return written;
+}
+
+async function undo(kafka) {
+  const { stdout } = await manual(kafka, /--undo(?!.*--execute)/);
+  const lost = stdout.split('\n').filter((line) => /only in Milena|applies again|returns to/.test(line));
+  expect(lost.length === 1 && lost[0].includes('User:bob'), `the dry run must list only the new ACL:\n${stdout}`);
+  await manual(kafka, /--undo.*--execute/);
+  await manual(kafka, /--undo.*--execute/);
+  const again = await manual(kafka, /^(?!.*--(undo|config)).*--execute/, { anyExit: true });
+  expect(again.code === 1, 'a plan from before the undo was executed again');
+}
+
+async function expectQuota({ bootstrap }) {
+  const users = await kafkaTool('kafka-configs', bootstrap, '--describe', '--user', 'alice');
+  expect(users.includes('producer_byte_rate=1048576'), `the quota is missing: ${users}`);
+}
