@@ -1,6 +1,7 @@
 import { adoptAndUndo } from '../harness/adoption/round-trip.mjs';
 
-export const title = 'Milena adopts three brokers of Apache Kafka 3.9 with ZooKeeper, and Kafka serves every record after an undo';
+export const title =
+  'Milena adopts three brokers of Apache Kafka 3.9 with ZooKeeper, and Kafka serves every record after an undo';
 export const needs = ['kcat', 'python', 'kafkaTools', 'kafka3'];
 export const tier = 'full';
 export const timeoutMs = 600_000;

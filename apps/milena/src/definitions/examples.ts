@@ -134,6 +134,7 @@ const EXAMPLES: Readonly<Record<string, readonly Example[]>> = {
   adopt: [
     ['Plan the adoption of a stopped Kafka node', `milena adopt --plan adoption ${CONFIG}`],
     ['Adopt the nodes of this machine', 'milena adopt --plan adoption --execute'],
+    ['List what an undo would not give back to Kafka', 'milena adopt --undo --plan adoption'],
   ],
   'storage info': [['Show the ids of a formatted node', `milena storage info ${CONFIG}`]],
   'storage random-uuid': [['Generate a cluster id', 'milena storage random-uuid']],

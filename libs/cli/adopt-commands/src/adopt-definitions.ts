@@ -17,6 +17,7 @@ export function addAdopt(program: Command, { environment }: ProgramContext): voi
       [],
     )
     .option('--set <key=value>', 'Set a key in every new configuration file; repeatable', repeated, [])
-    .option('--execute', 'Adopt the nodes whose log directories are on this machine', false)
+    .option('--undo', 'Give the log directories of a stopped, adopted cluster back to Kafka', false)
+    .option('--execute', 'Change the nodes whose log directories are on this machine', false)
     .action(async (options: AdoptOptions) => (await import('./adopt.js')).adopt(options, environment));
 }

@@ -9,5 +9,6 @@ export interface AdoptOptions {
   readonly controllerDir: readonly string[];
   /** `key=value` items. */
   readonly set: readonly string[];
+  readonly undo: boolean;
   readonly execute: boolean;
 }

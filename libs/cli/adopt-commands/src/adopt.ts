@@ -13,12 +13,17 @@ import { withLocks } from './node/with-locks';
 import { configPath, readPlan, type AdoptionPlan } from './plan/adoption-plan';
 import { readKafkaNodes } from './plan/kafka-node';
 import { makePlan } from './plan/make-plan';
+import { undoAdoption } from './undo/undo';
+import { isMetadataReturned } from './undo/undo-directory';
 
 /** `milena adopt`: plans if Kafka's configuration files are given, checks this machine's nodes, and adopts them. */
 export async function adopt(options: AdoptOptions, environment: NodeJS.ProcessEnv): Promise<void> {
   const platform = createNodePlatform({ logger: silentLogger, tracer: noTracer, meter: noMeter });
   const absolute = { ...options, plan: resolve(options.plan) };
   try {
+    if (options.undo) return await undoAdoption(platform.disk, absolute);
+    if (isMetadataReturned(platform.disk, absolute.plan))
+      throw new CommandFailure(1, `the adoption in ${absolute.plan} was undone; use a new plan directory`);
     await applyPlan(platform, await planOf(platform, absolute, environment), absolute, environment);
   } catch (cause) {
     if (!(cause instanceof DiskError)) throw cause;

@@ -65,16 +65,23 @@ function adoptedCluster({ folder, nodes, bootstrap }) {
 
 /** Runs the first `milena adopt` command of the manual page that matches `pattern`, in the cluster's directory. */
 function manual({ folder, nodes }, pattern, options = {}) {
-  const lines = page.replace(/ \\\n\s*/g, ' ').split('\n').map((line) => line.trim());
+  const lines = page
+    .replace(/ \\\n\s*/g, ' ')
+    .split('\n')
+    .map((line) => line.trim());
   const command = lines.find((line) => line.startsWith('milena adopt ') && pattern.test(line));
   expect(command !== undefined, `the manual has no command that matches ${pattern}`);
   const voters = nodes.map(({ id, controllerPort }) => `${id}@127.0.0.1:${controllerPort}`).join(',');
-  const args = command.replace(/--controllers \S+/, `--controllers ${voters}`).replace(/kafka-(\d)\.properties/g, 'server-$1.properties').split(/\s+/).slice(1);
+  const args = command
+    .replace(/--controllers \S+/, `--controllers ${voters}`)
+    .split(/\s+/)
+    .slice(1);
   return run(process.execPath, [milena, ...args], { cwd: folder, timeoutMs: 120_000, ...options });
 }
 
 async function adopt(kafka) {
   await manual(kafka, kafka.mode === 'zookeeper' ? /--config.*--controllers/ : /^(?!.*--controller).*--config/);
+  await manual(kafka, /--plan \S+$/);
   await manual(kafka, /^(?!.*--(undo|config)).*--execute/);
 }
 

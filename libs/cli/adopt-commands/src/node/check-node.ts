@@ -10,6 +10,7 @@ import { KEPT_DIRECTORY, nodeDirectories, nodeState, readAdoption, readIdentity 
 /** Checks that the directories of a node on this machine can be adopted with the plan. Writes nothing. */
 export function checkNode(disk: Disk, plan: AdoptionPlan, node: PlannedNode): readonly Finding[] {
   const state = nodeState(disk, node);
+  if (state === 'undoing') return [blocker(`the undo of node ${node.nodeId} is incomplete; run it again`)];
   if (state === 'adopting' || state === 'adopted') {
     const dirs = state === 'adopted' ? [node.metadataDir] : nodeDirectories(node);
     const isSamePlan = dirs.every((dir) => readAdoption(disk, dir).planId === plan.id);

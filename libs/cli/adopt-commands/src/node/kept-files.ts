@@ -15,6 +15,8 @@ export const META_PROPERTIES = 'meta.properties';
 export const ADOPTION_FILE = 'adoption.json';
 /** The content of meta.properties during the adoption. Both Kafka and Milena reject its version. */
 export const IN_PROGRESS = 'version=adoption-in-progress\n';
+/** The content of meta.properties during an undo. */
+export const UNDO_IN_PROGRESS = 'version=undo-in-progress\n';
 
 /** What was decided for a log directory before its first change, so that a repeated adoption decides the same. */
 export interface DirectoryAdoption {
@@ -32,7 +34,7 @@ export interface DirectoryIdentity {
 }
 
 /** `elsewhere`: the node's directories are not on this machine. `kafka`: nothing of Kafka's has been replaced. */
-export type NodeState = 'elsewhere' | 'kafka' | 'adopting' | 'adopted';
+export type NodeState = 'elsewhere' | 'kafka' | 'adopting' | 'adopted' | 'undoing';
 
 /** All directories of a node, the metadata log directory first. */
 export function nodeDirectories({ metadataDir, dataDirs }: PlannedNode): readonly string[] {
@@ -68,6 +70,7 @@ export function nodeState(disk: Disk, { nodeId, metadataDir }: PlannedNode): Nod
   const identity = readIdentity(disk, metadataDir) ?? readIdentity(disk, `${metadataDir}/${KEPT_DIRECTORY}`);
   if (text === undefined || identity?.nodeId !== nodeId) return 'elsewhere';
   if (text === IN_PROGRESS) return 'adopting';
+  if (text === UNDO_IN_PROGRESS) return 'undoing';
   // Only Milena writes a checksum.
   return text.startsWith('#crc32c=') ? 'adopted' : 'kafka';
 }

@@ -15,7 +15,7 @@ export function readZookeeperSource(connect: string, configFile: string): Promis
     const znodes = await readCluster(session);
     if (znodes === undefined)
       throw new CommandFailure(1, `failed to read Kafka's znodes from ${connect}; check the connection and their ACLs`);
-    const { records, leftOut } = load(znodes);
+    const { records, leftOut } = loadZnodes(znodes);
     const running = znodes.children('/brokers/ids');
     const deleted = znodes.children('/admin/delete_topics');
     return {
@@ -34,7 +34,8 @@ export function readZookeeperSource(connect: string, configFile: string): Promis
   });
 }
 
-function load(znodes: ClusterZnodes): LoadedCluster {
+/** Converts Kafka's znodes to records. Throws a CommandFailure for a corrupt topic, or one without an id. */
+export function loadZnodes(znodes: ClusterZnodes): LoadedCluster {
   try {
     return loadCluster(znodes, () => {
       const hint = 'run Kafka once with inter.broker.protocol.version 2.8 or later';

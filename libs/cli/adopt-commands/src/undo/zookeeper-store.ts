@@ -1,0 +1,54 @@
+import { undoDelta } from '@milena/adoption-undo';
+import { CommandFailure } from '@milena/cli-runtime';
+import { zookeeperFailure } from '@milena/cli-runtime/zookeeper';
+import { callTo, readClusterIdBody, readControllerEpochBody } from '@milena/zookeeper';
+import {
+  changeWrites,
+  CONTROLLER_EPOCH_PATH,
+  intoMultis,
+  recoveryWrites,
+  type WriteGroup,
+  type ZnodeAcl,
+} from '@milena/zookeeper-controller';
+import { readCluster } from '@milena/zookeeper-controller-server';
+import type { ZookeeperSession } from '@milena/zookeeper-driver';
+import { loadZnodes } from '../source/read-zookeeper-source';
+import { imageOf, type KafkaStore } from './kafka-store';
+
+const TOPIC_ZNODE = /^\/(brokers\/topics|config\/topics|admin\/delete_topics)\//;
+
+/**
+ * Reads Kafka's metadata from ZooKeeper. Throws a CommandFailure if a Kafka broker is running. Every write checks the
+ * version of /controller_epoch, so it fails once a Kafka controller has been elected.
+ */
+export async function zookeeperStore(session: ZookeeperSession, clusterId: string, acl: ZnodeAcl): Promise<KafkaStore> {
+  const epoch = await session.request(callTo.getData(CONTROLLER_EPOCH_PATH));
+  if (!epoch.ok) throw zookeeperFailure(CONTROLLER_EPOCH_PATH, epoch.error);
+  const cluster = await session.request(callTo.getData('/cluster/id'));
+  if (!cluster.ok) throw zookeeperFailure('/cluster/id', cluster.error);
+  if (readClusterIdBody(cluster.value.data) !== clusterId)
+    throw new CommandFailure(1, `/cluster/id in ZooKeeper is not ${clusterId}, the id of the adopted cluster`);
+  const znodes = await readCluster(session);
+  if (znodes === undefined)
+    throw new CommandFailure(1, "failed to read Kafka's znodes; check the connection and their ACLs");
+  const image = imageOf(loadZnodes(znodes).records);
+  const [running] = image.brokers();
+  if (running !== undefined) throw new CommandFailure(1, `Kafka broker ${running.id} is running; stop it`);
+  const context = { controllerId: 0, controllerEpoch: readControllerEpochBody(epoch.value.data), acl };
+  return {
+    image,
+    async write(records) {
+      const delta = undoDelta(image, records);
+      // An interrupted undo may have left a topic half created or half deleted.
+      const isOfTopic = (group: WriteGroup) => group.every(({ path }) => TOPIC_ZNODE.test(path));
+      const unfinished = [...recoveryWrites(image, znodes, context)].filter(isOfTopic);
+      const groups = [...unfinished, ...changeWrites({ delta, image: delta.apply() }, context)];
+      const multis = intoMultis(groups, epoch.value.stat.version);
+      if (!multis.ok) throw new CommandFailure(1, multis.error.message);
+      for (const multi of multis.value) {
+        const written = await session.request(callTo.transaction(multi));
+        if (!written.ok) throw zookeeperFailure('failed to write metadata to ZooKeeper', written.error);
+      }
+    },
+  };
+}

@@ -1,0 +1,3 @@
+export { planUndo } from './plan-undo';
+export { completeReplicas } from './returned-partition';
+export { undoDelta } from './undo-delta';

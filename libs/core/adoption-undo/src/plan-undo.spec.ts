@@ -1,0 +1,121 @@
+import {
+  createDelta,
+  emptyImage,
+  type MetadataImage,
+  type MetadataRecord,
+  type PartitionRecord,
+} from '@milena/metadata';
+import { offset, producerId, ZERO_OFFSET, ZERO_UUID } from '@milena/model';
+import { planUndo } from './plan-undo';
+import { undoDelta } from './undo-delta';
+
+const [FIRST, SECOND] = ['AAAAAAAAAAAAAAAAAAAAEA', 'AAAAAAAAAAAAAAAAAAAAEQ'];
+
+function applied(base: MetadataImage, records: readonly MetadataRecord[]): MetadataImage {
+  const delta = createDelta(base);
+  for (const [index, record] of records.entries()) delta.replay(record, offset(base.provenance.offset + 1 + index), 0);
+  return delta.apply();
+}
+
+function topic(state: Partial<PartitionRecord> = {}, topicId = FIRST): MetadataRecord[] {
+  const replicas = state.replicas ?? [1, 2, 3];
+  const directories = replicas.map(() => ZERO_UUID);
+  const stopped = { isr: [1], leader: -1, leaderEpoch: 4, partitionEpoch: 7, addingReplicas: [], removingReplicas: [] };
+  return [
+    { type: 'TopicRecord', name: 'orders', topicId },
+    {
+      type: 'PartitionRecord',
+      topicId,
+      partitionId: 0,
+      replicas,
+      directories,
+      leaderRecoveryState: 'RECOVERED',
+      ...stopped,
+      ...state,
+    },
+  ];
+}
+
+const config = (name: string, value: string): MetadataRecord => ({
+  type: 'ConfigRecord',
+  resourceType: 'TOPIC',
+  resourceName: 'orders',
+  name,
+  value,
+});
+const acl = (principal: string): MetadataRecord => ({
+  type: 'AccessControlEntryRecord',
+  resourceType: 'TOPIC',
+  resourceName: 'orders',
+  patternType: 'LITERAL',
+  operation: 'READ',
+  permissionType: 'ALLOW',
+  host: '*',
+  principal,
+});
+
+/** Plans an undo, and checks that a repetition has nothing left to write. */
+function undo(inKafka: readonly MetadataRecord[], inMilena: readonly MetadataRecord[]) {
+  const [kafka, milena] = [applied(emptyImage, inKafka), applied(emptyImage, inMilena)];
+  const sources = { kafka, milena, adopted: kafka, brokerIds: [1, 2, 3] };
+  const plan = planUndo(sources);
+  const after = undoDelta(kafka, plan.records).apply();
+  expect(planUndo({ ...sources, kafka: after }).records).toEqual([]);
+  return { ...plan, after };
+}
+
+describe('planUndo', () => {
+  it.each([
+    ['the leader', { leader: 2, isr: [1, 2] }, [2]],
+    ['the ISR', { isr: [3, 2] }, [3, 2]],
+    ['the last leader among the eligible replicas', { isr: [], elr: [2, 3], lastKnownElr: [3] }, [3]],
+    ['the eligible replicas', { isr: [], elr: [2], lastKnownElr: [3] }, [2]],
+  ])('lets Kafka elect only %s, in a leader epoch above that of the logs', (_, state, isr) => {
+    const { after, blockers } = undo(topic(), topic({ ...state, leaderEpoch: 20, partitionEpoch: 50 }));
+    expect(after.partition(FIRST, 0)).toMatchObject({ leader: -1, isr, elr: [], leaderEpoch: 21, partitionEpoch: 8 });
+    expect(blockers).toEqual([]);
+  });
+
+  it('replaces a topic that was created again under its name, with its configs', () => {
+    const retention = config('retention.ms', '5');
+    const { after } = undo([...topic(), retention], [...topic({}, SECOND), retention]);
+    expect(after.topicByName('orders')?.id).toBe(SECOND);
+    expect(after.configValue({ type: 'TOPIC', name: 'orders' }, 'retention.ms')).toBe('5');
+  });
+
+  it('removes a topic config that was removed, but not one that Milena does not know', () => {
+    const { after } = undo([...topic(), config('retention.ms', '5'), config('vendor.key', 'x')], topic());
+    expect([...after.config({ type: 'TOPIC', name: 'orders' }).keys()]).toEqual(['vendor.key']);
+  });
+
+  it('keeps Kafka from allocating the producer ids that Milena allocated', () => {
+    const block: MetadataRecord = {
+      type: 'ProducerIdsRecord',
+      brokerId: 1,
+      brokerEpoch: ZERO_OFFSET,
+      nextProducerId: producerId(5000),
+    };
+    expect(undo(topic(), [...topic(), block]).after.nextProducerId).toBe(5000);
+  });
+
+  it('lists the ACLs that were added or removed', () => {
+    expect(undo([acl('User:a'), acl('User:b')], [acl('User:b'), acl('User:c')]).lost).toEqual([
+      expect.stringMatching(/User:c .* only in Milena/),
+      expect.stringMatching(/User:a .* applies again/),
+    ]);
+  });
+
+  it.each([
+    [{ replicas: [1, 4] }, 'broker 4'],
+    [{ addingReplicas: [3] }, 'being reassigned'],
+    [{ isr: [] }, 'no replica that is known to be complete'],
+  ])('blocks on a partition with %j', (state, text) => {
+    expect(undo(topic(), topic(state)).blockers).toEqual([expect.stringContaining(text)]);
+  });
+
+  it('never deletes a topic that Milena did not adopt', () => {
+    const kafka = applied(emptyImage, topic());
+    const plan = planUndo({ kafka, milena: emptyImage, adopted: emptyImage, brokerIds: [1] });
+    expect(plan).toMatchObject({ records: [], blockers: [expect.stringContaining("topic 'orders'")] });
+  });
+});

@@ -1,0 +1,87 @@
+import { topicKey } from '@milena/config-schema';
+import type { MetadataImage, MetadataRecord, TopicImage } from '@milena/metadata';
+import { ZERO_OFFSET } from '@milena/model';
+import { lostChanges } from './lost-changes';
+import { completeReplicas, returnedPartition } from './returned-partition';
+
+/** The metadata of both systems at the time of an undo. */
+export interface UndoSources {
+  readonly milena: MetadataImage;
+  /** Kafka's metadata as it is stored now, which includes the writes of an interrupted undo. */
+  readonly kafka: MetadataImage;
+  /** The metadata as it was adopted. */
+  readonly adopted: MetadataImage;
+  /** The brokers whose log directories go back to Kafka. */
+  readonly brokerIds: readonly number[];
+}
+
+/** What `milena adopt --undo` writes to Kafka's metadata, and what it cannot write. */
+export interface UndoPlan {
+  /** The records that bring Kafka's topics, partitions, topic configs and producer ids up to date, in replay order. */
+  readonly records: readonly MetadataRecord[];
+  /** Sentences that name the metadata changes that do not go back. */
+  readonly lost: readonly string[];
+  /** Sentences that say why Kafka could lose records. The undo must not run unless this is empty. */
+  readonly blockers: readonly string[];
+}
+
+/** Plans an undo. Once the records are applied to Kafka's metadata, a second plan has no records. */
+export function planUndo({ milena, kafka, adopted, brokerIds }: UndoSources): UndoPlan {
+  const records: MetadataRecord[] = [];
+  const blockers: string[] = [];
+  // Deletions come first, because a topic may have been created again under the same name.
+  for (const { id, name } of kafka.topics()) {
+    if (milena.topicById(id) !== undefined) continue;
+    if (adopted.topicById(id) !== undefined) records.push({ type: 'RemoveTopicRecord', topicId: id });
+    else blockers.push(`topic '${name}' was created in Kafka after the adoption; remove it from Kafka's metadata`);
+  }
+  for (const topic of milena.topics()) {
+    for (const record of topicRecords(topic, kafka)) records.push(record);
+    for (const record of configRecords(topic, { milena, kafka })) records.push(record);
+    for (const blocker of partitionBlockers(topic, brokerIds)) blockers.push(blocker);
+  }
+  const { nextProducerId } = milena;
+  if (nextProducerId > kafka.nextProducerId) {
+    records.push({ type: 'ProducerIdsRecord', brokerId: brokerIds[0] ?? 0, brokerEpoch: ZERO_OFFSET, nextProducerId });
+  }
+  return { records, lost: lostChanges(milena, kafka), blockers };
+}
+
+function* topicRecords(topic: TopicImage, kafka: MetadataImage): Iterable<MetadataRecord> {
+  const { id: topicId, name } = topic;
+  if (kafka.topicById(topicId) === undefined) yield { type: 'TopicRecord', name, topicId };
+  for (const [partitionId, state] of [...topic.partitions()].entries()) {
+    const returned = returnedPartition(state, kafka.partition(topicId, partitionId));
+    if (returned !== undefined) yield { type: 'PartitionRecord', topicId, partitionId, ...returned };
+  }
+}
+
+/** Topic configs go back because a stale `retention.ms` or `cleanup.policy` would make Kafka delete records. */
+function* configRecords(
+  topic: TopicImage,
+  { milena, kafka }: Pick<UndoSources, 'milena' | 'kafka'>,
+): Iterable<MetadataRecord> {
+  const resource = { type: 'TOPIC', name: topic.name } as const;
+  const now = milena.config(resource);
+  const before = kafka.topicById(topic.id) === undefined ? new Map<string, string>() : kafka.config(resource);
+  const record = { type: 'ConfigRecord', resourceType: 'TOPIC', resourceName: topic.name } as const;
+  for (const [name, value] of now) if (before.get(name) !== value) yield { ...record, name, value };
+  // A key that Milena does not know was left out by the adoption, not removed by an operator.
+  for (const name of before.keys()) if (!now.has(name) && topicKey(name) !== undefined) yield { ...record, name };
+}
+
+function* partitionBlockers(topic: TopicImage, brokerIds: readonly number[]): Iterable<string> {
+  for (const [index, state] of [...topic.partitions()].entries()) {
+    const partition = `partition ${topic.name}-${index}`;
+    const added = state.replicas.find((id) => !brokerIds.includes(id));
+    if (added !== undefined) {
+      yield `${partition} has a replica on broker ${added}, which was not adopted from Kafka; start Milena and move it`;
+    }
+    if (state.addingReplicas.length + state.removingReplicas.length > 0) {
+      yield `${partition} is being reassigned; start Milena and finish or cancel the reassignment`;
+    }
+    if (completeReplicas(state).length === 0) {
+      yield `${partition} has no replica that is known to be complete; start Milena and wait until it has a leader`;
+    }
+  }
+}
