@@ -26,7 +26,8 @@ export const STREAMS_VERSION_FEATURE = 'streams.version';
  * - group.version: 1 enables the KIP-848 protocol.
  * - share.version: 1 enables share groups (KIP-932), 2 their dead-letter queues (KIP-1191).
  * - streams.version: 1 enables streams groups (KIP-1071).
- * - znodes.version (Milena only): 1 allows znodes and ZooKeeper sessions in the metadata log.
+ * - znodes.version (Milena only): 1 allows znodes and ZooKeeper sessions in the metadata log, 2 raising the sequence
+ * counter of a znode.
  * - acl.version (Milena only): 1 allows ACLs, 2 ACLs with a CIDR host (in Kafka: metadata.version 4.4-IV1).
  */
 export const SUPPORTED_FEATURES: readonly SupportedFeature[] = [
@@ -37,6 +38,6 @@ export const SUPPORTED_FEATURES: readonly SupportedFeature[] = [
   { name: GROUP_VERSION_FEATURE, minLevel: 0, maxLevel: 1 },
   { name: SHARE_VERSION_FEATURE, minLevel: 0, maxLevel: 2 },
   { name: STREAMS_VERSION_FEATURE, minLevel: 0, maxLevel: 1 },
-  { name: 'znodes.version', minLevel: 0, maxLevel: 1 },
+  { name: 'znodes.version', minLevel: 0, maxLevel: 2 },
   { name: 'acl.version', minLevel: 0, maxLevel: 2 },
 ];

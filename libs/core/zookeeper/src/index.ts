@@ -83,6 +83,6 @@ export type {
   WriteZnodesRequest,
   WriteZnodesResponse,
 } from './writes/write-requests';
-export { createAccessCheck, SUPER_USER, type AccessCheck } from './writes/access';
+export { createAccessCheck, normalizeAcl, SUPER_USER, type AccessCheck } from './writes/access';
 export { decideWrites, DEFAULT_CHANGE_BYTES_MAX, sessionState } from './writes/decide-writes';
 export { decideAttach, decideExpiry, decideZnodeExpiry } from './writes/decide-sessions';

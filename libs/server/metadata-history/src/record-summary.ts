@@ -11,6 +11,7 @@ const ZNODE_VERBS = {
   delete: 'was deleted',
   data: 'got new data',
   acl: 'got a new ACL',
+  sequence: 'got a higher sequence counter',
 } as const;
 const MOVE_VERBS = { PENDING: 'was planned', STARTED: 'started', ENDED: 'ended' } as const;
 

@@ -27,6 +27,7 @@ const WRITES: ReadonlySet<Operation | undefined> = new Set<Operation>([
   'delete',
   'setData',
   'setAcl',
+  'raiseSequence',
   'multi',
   'closeSession',
 ]);

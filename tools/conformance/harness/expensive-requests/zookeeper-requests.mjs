@@ -122,6 +122,7 @@ export async function zookeeperRequests(address) {
     entry('getData', '1 MB, 1,000 ACL entries, depth 200', encode('getData', { path: large })),
     entry('setAcl', '1,000 ACL entries', encode('setACL', { path: large, acl: longAcl })),
     entry('getAcl', '1,000 ACL entries', encode('getACL', { path: large })),
+    entry('raiseSequence', 'path of 1 MiB', encode('raiseSequence', { path: longPath, counter: 1 }), { error: -102 }),
     entry('delete', 'path of 1 MiB', encode('delete', { path: longPath }), { error: -101 }),
     entry('exists', 'watch on a path of 1 MiB', encode('exists', { path: longPath, watch: 1 }), { error: -101 }),
     entry('addWatch', 'recursive, path of 1 MiB', encode('addWatch', { path: longPath, mode: 1 })),

@@ -103,6 +103,8 @@ function changeToWire(
       return { path, change: { case: 'data', value: dataToWire(change.data) } };
     case 'acl':
       return { path, change: { case: 'acl', value: { entries: [...change.acl] } } };
+    case 'sequence':
+      return { path, change: { case: 'childrenCreated', value: change.childrenCreated } };
   }
 }
 
@@ -124,6 +126,8 @@ function changeFromWire({ path, change }: ZnodeChangeMessage): ZnodeChange {
       return { kind: 'data', path, data: dataFromWire(change.value) };
     case 'acl':
       return { kind: 'acl', path, acl: aclFromWire(change.value) };
+    case 'childrenCreated':
+      return { kind: 'sequence', path, childrenCreated: change.value };
     case undefined:
       throw new MalformedInput(`the change of znode ${path} has no operation`);
   }

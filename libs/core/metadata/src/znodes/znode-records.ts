@@ -28,7 +28,8 @@ export type ZnodeChange =
     }
   | { readonly kind: 'delete'; readonly path: string }
   | { readonly kind: 'data'; readonly path: string; readonly data: Buffer | undefined }
-  | { readonly kind: 'acl'; readonly path: string; readonly acl: readonly AclEntry[] };
+  | { readonly kind: 'acl'; readonly path: string; readonly acl: readonly AclEntry[] }
+  | { readonly kind: 'sequence'; readonly path: string; readonly childrenCreated: number };
 
 /**
  * The znode changes of one request. They share one zxid: the record's offset plus one. In a snapshot, it carries only

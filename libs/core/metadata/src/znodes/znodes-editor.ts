@@ -104,6 +104,9 @@ export class ZnodesEditor<Image> {
       case 'data':
         events?.push({ type: 'NodeDataChanged', path });
         return this.#setData(path, change.data, moment);
+      case 'sequence':
+        this.#edit(path).znode.childrenCreated = change.childrenCreated;
+        return;
       case 'acl': {
         const { znode } = this.#edit(path);
         this.#sizeInBytes += aclBytes(change) - aclBytes(znode);

@@ -1,6 +1,6 @@
 import type { AclEntry } from '@milena/metadata';
 import type { ByteReader } from '@milena/bytes';
-import { OPEN_ACL } from '../protocol/acl';
+import { OPEN_ACL, readAcl } from '../protocol/acl';
 import { readOptionalBytes, readText, readTexts } from '../jute/jute-reader';
 import type { MultiRequest, TransactionStep, WatchableRead } from '../protocol/request';
 import type { ZnodeStat } from '../protocol/znode-stat';
@@ -67,6 +67,19 @@ export const callTo = {
   setAcl(path: string, acl: readonly AclEntry[], version = ANY_VERSION): ZookeeperCall<ZnodeStat> {
     const request = { operation: 'setAcl', path, acl, version } as const;
     return { request, readResult: (body) => ({ ok: true, value: readStat(body) }) };
+  },
+
+  /** Returns the ACL of a znode. Without the admin permission, the hash in a `digest` entry is replaced by `x`. */
+  getAcl(path: string): ZookeeperCall<readonly AclEntry[]> {
+    return { request: { operation: 'getAcl', path }, readResult: (body) => ({ ok: true, value: readAcl(body) }) };
+  },
+
+  /** Raises the sequence counter of a znode in a shim; see `RaiseSequenceRequest`. */
+  raiseSequence(path: string, counter: number): ZookeeperCall<undefined> {
+    return {
+      request: { operation: 'raiseSequence', path, counter },
+      readResult: () => ({ ok: true, value: undefined }),
+    };
   },
 
   /** Fails a multi if the znode is missing or has a different version. ZooKeeper accepts it only inside a multi. */

@@ -150,7 +150,8 @@ export class ClientSession {
       if ('watch' in request && request.watch && result.ok) this.#watches.add(request, error === 0);
       onResult(result);
     };
-    if (this.#requests.offer({ packet, isRead: 'watch' in request, onReply, onFailure })) this.#sendWaiting();
+    const isRead = 'watch' in request || request.operation === 'getAcl';
+    if (this.#requests.offer({ packet, isRead, onReply, onFailure })) this.#sendWaiting();
     else onFailure('ThrottledOp');
   }
 

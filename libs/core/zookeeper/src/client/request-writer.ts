@@ -68,6 +68,9 @@ export function writeRequestBody(writer: ByteWriter, request: ClientRequest): vo
       writeText(writer, request.path);
       writeAcl(writer, request.acl);
       return writer.int32(request.version);
+    case 'raiseSequence':
+      writeText(writer, request.path);
+      return writer.int32(request.counter);
     case 'multi':
       return writeSteps(writer, request.steps);
     case 'multiRead':

@@ -15,7 +15,12 @@ export type ZookeeperResult<Value> =
   | { readonly ok: false; readonly error: ZookeeperError; readonly step?: number };
 
 /** The requests that can be submitted to a client session. */
-export type CallRequest = WatchableRead | TransactionStep | SetAclRequest | MultiRequest | RequestOf<'closeSession'>;
+export type CallRequest =
+  | WatchableRead
+  | TransactionStep
+  | SetAclRequest
+  | MultiRequest
+  | RequestOf<'getAcl' | 'raiseSequence' | 'closeSession'>;
 
 /** A request and the parser of its response. Paths are relative to the session's chroot. */
 export interface ZookeeperCall<Response> {

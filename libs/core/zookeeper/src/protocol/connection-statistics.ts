@@ -13,6 +13,7 @@ const ABBREVIATIONS: Readonly<Record<Operation | 'createSession', string | undef
   setData: 'SETD',
   getAcl: 'GETA',
   setAcl: 'SETA',
+  raiseSequence: 'RSEQ',
   getChildren: 'GETC',
   getChildren2: 'GETC',
   sync: 'SYNC',

@@ -28,6 +28,8 @@ export const OPERATION_IDS = {
   setWatches2: 105,
   addWatch: 106,
   whoAmI: 107,
+  /** Milena's own operation, far from ZooKeeper's opcodes. */
+  raiseSequence: 10_000,
   closeSession: -11,
 } as const;
 

@@ -65,6 +65,8 @@ export function readRequest(operation: Operation, reader: ByteReader): Zookeeper
       return readMultiRead(reader);
     case 'setAcl':
       return { operation, path: readText(reader), acl: readAcl(reader), version: reader.int32() };
+    case 'raiseSequence':
+      return { operation, path: readText(reader), counter: reader.int32() };
     default:
       return readStep(operation, reader);
   }

@@ -100,6 +100,17 @@ export interface SetAclRequest {
   readonly version: number;
 }
 
+/**
+ * Raises the number that the next sequential child of a znode gets; a counter is never lowered. ZooKeeper has no such
+ * operation. Only a super user may send it. The reply has no body.
+ */
+export interface RaiseSequenceRequest {
+  readonly operation: 'raiseSequence';
+  readonly path: string;
+  /** From 0 to 2^31 - 1. With 0, the request only checks that it would be allowed, and the znode need not exist. */
+  readonly counter: number;
+}
+
 /** An operation that is allowed in a multi. */
 export type TransactionStep = CreateRequest | VersionedRequest | SetDataRequest;
 
@@ -127,6 +138,7 @@ export type ZookeeperRequest =
   | AddWatchRequest
   | TransactionStep
   | SetAclRequest
+  | RaiseSequenceRequest
   | MultiRequest
   | MultiReadRequest;
 

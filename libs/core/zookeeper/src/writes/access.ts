@@ -13,13 +13,17 @@ const ENTRIES_MAX = 1_000;
  */
 export const SUPER_USER: ClientIdentity = { scheme: 'super', user: '' };
 
+export function isSuperUser(identities: readonly ClientIdentity[]): boolean {
+  return identities.some(({ scheme }) => scheme === SUPER_USER.scheme);
+}
+
 /** Whether an ACL grants a permission to any of the identities. As in ZooKeeper, an empty ACL allows everything. */
 export function isAllowed(
   acl: readonly AclEntry[],
   permission: keyof typeof PERMISSIONS,
   identities: readonly ClientIdentity[],
 ): boolean {
-  if (acl.length === 0 || identities.some(({ scheme }) => scheme === SUPER_USER.scheme)) return true;
+  if (acl.length === 0 || isSuperUser(identities)) return true;
   const bit = PERMISSIONS[permission];
   return acl.some((entry) => (entry.permissions & bit) !== 0 && names(entry, identities));
 }
@@ -85,8 +89,8 @@ function isPossible({ scheme, id }: AclEntry, identities: readonly ClientIdentit
       return isRange(id);
     case 'sasl':
     case 'x509':
-      // As in ZooKeeper, these schemes are unavailable without SASL or TLS.
-      return id !== '' && identities.some((known) => known.scheme === scheme);
+      // As in ZooKeeper, these schemes are unavailable without SASL or TLS. A super user copies the ACLs of others.
+      return id !== '' && (isSuperUser(identities) || identities.some((known) => known.scheme === scheme));
     default:
       return false;
   }

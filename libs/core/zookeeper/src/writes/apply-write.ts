@@ -3,7 +3,7 @@ import { operationOf } from '../protocol/operation';
 import type { Reply, StepResult } from '../protocol/reply';
 import type { RequestOf, ZookeeperRequest } from '../protocol/request';
 import { readRequest, readRequestHeader } from '../protocol/request-reader';
-import { decideSetAcl, decideStep, type StepContext } from './decide-step';
+import { decideRaiseSequence, decideSetAcl, decideStep, type StepContext } from './decide-step';
 import type { ZnodeDraft } from './znode-draft';
 
 /** A parsed write request. `request` is undefined if the body is malformed. */
@@ -38,6 +38,10 @@ export function applyWrite(draft: ZnodeDraft, request: ParsedWrite['request'], c
       return replyOf(draft, decideStep(draft, request, context));
     case 'setAcl':
       return replyOf(draft, decideSetAcl(draft, request, context));
+    case 'raiseSequence': {
+      const rejection = decideRaiseSequence(draft, request, context);
+      return rejection === undefined ? { kind: 'nothing' } : replyOf(draft, rejection);
+    }
     case 'multi':
       return applyMulti(draft, request, context);
     default:

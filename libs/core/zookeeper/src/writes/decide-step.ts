@@ -10,7 +10,7 @@ import { isZnodePath } from '../tree/znode-path';
 import { ClientZnode } from '../tree/client-znode';
 import { exceedsQuota } from '../tree/quota';
 import { znodeStat } from '../tree/znode';
-import { normalizeAcl, type AccessCheck } from './access';
+import { isSuperUser, normalizeAcl, type AccessCheck } from './access';
 import type { ZnodeDraft } from './znode-draft';
 
 /** Maximum TTL of a znode: ZooKeeper stores it in five bytes. */
@@ -31,6 +31,8 @@ export interface StepContext {
   readonly mount: KafkaMount;
   /** Whether a change that exceeds a hard quota fails. */
   readonly enforcesQuota: boolean;
+  /** Whether every node can apply the change of a sequence counter (`znodes.version` 2). */
+  readonly raisesSequences: boolean;
 }
 
 /** The result of a rejected write operation. */
@@ -188,6 +190,23 @@ function setAcl(draft: ZnodeDraft, request: RequestOf<'setAcl'>, context: StepCo
   if (!isVersion(request.version, found.aversion)) return rejected('BadVersion');
   if (!draft.make({ kind: 'acl', path: request.path, acl })) return rejected('QuotaExceeded');
   return { step: 'setAcl', stat: statOf(draft, request.path) };
+}
+
+/** Raises the sequence counter of a znode. Returns undefined on success. */
+export function decideRaiseSequence(
+  draft: ZnodeDraft,
+  { path, counter }: RequestOf<'raiseSequence'>,
+  context: StepContext,
+): RejectedStep | undefined {
+  if (!context.raisesSequences) return rejected('Unimplemented');
+  if (!isZnodePath(path) || counter < 0) return rejected('BadArguments');
+  // An ACL is not enough: most znodes are open to everyone, and a counter at its maximum breaks every lock below it.
+  if (!isSuperUser(context.identities) || context.mount.isReserved(path)) return rejected('NoAuth');
+  if (counter === 0) return undefined;
+  const found = storeSharedParents(draft, path, context) ?? existing(draft, path, 'admin', context);
+  if ('step' in found) return found;
+  if (found.childrenCreated >= counter) return undefined;
+  return draft.make({ kind: 'sequence', path, childrenCreated: counter }) ? undefined : rejected('QuotaExceeded');
 }
 
 function existing(

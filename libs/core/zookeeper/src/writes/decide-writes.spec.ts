@@ -3,6 +3,8 @@ import { createDelta, emptyImage, type MetadataImage, type MetadataRecord } from
 import { offset } from '@milena/model';
 import { writeAcl } from '../protocol/acl';
 import { writeBytes, writeText } from '../jute/jute-writer';
+import { encodeRequest } from '../client/request-writer';
+import { SUPER_USER } from './access';
 import { decideAttach } from './decide-sessions';
 import { decideWrites } from './decide-writes';
 
@@ -140,5 +142,33 @@ describe('requests that change znodes', () => {
       create(`/${'a'.repeat(10_000)}`),
     );
     expect(errors.map(({ error }) => error)).toEqual([-102, 0, -125]);
+  });
+});
+
+describe('raiseSequence', () => {
+  function raise(log: WritesFixture, path: string, counter: number, { isSuper = true, raisesSequences = true } = {}) {
+    const packets = [encodeRequest(1, { operation: 'raiseSequence', path, counter })];
+    const clients = [{ session: log.attach(), identities: isSuper ? [SUPER_USER] : [], packets }];
+    const settings = { nowMs: 5, sizeInBytesMax: 10_000, lastZxid: 0, raisesSequences };
+    const decision = decideWrites(log.image.znodes, { clients }, settings);
+    return decision.respond(log.take(decision.records)).clients[0]!.packets[0]!.readInt32BE(12);
+  }
+
+  it('raises a counter and never lowers it', () => {
+    const log = new WritesFixture();
+    expect([raise(log, '/config', 2_000_000_000), raise(log, '/config', 5)]).toEqual([0, 0]);
+    expect(log.image.znodes.existing('/config').childrenCreated).toBe(2_000_000_000);
+  });
+
+  it.each([
+    ['a client that is not a super user', '/', 5, { isSuper: false }, -102],
+    ['a cluster whose nodes may not know the change', '/', 5, { raisesSequences: false }, -6],
+    ["a path of Kafka's metadata", '/brokers/ids', 0, {}, -102],
+    ['a negative counter', '/', -1, {}, -8],
+    ['a missing znode', '/missing', 5, {}, -101],
+  ])('rejects %s', (_, path, counter, options, error) => {
+    const log = new WritesFixture();
+    expect(raise(log, path, counter, options)).toBe(error);
+    expect(log.image.znodes.existing('/').childrenCreated).toBe(0);
   });
 });

@@ -25,6 +25,8 @@ export interface WriteSettings {
   readonly changeBytesMax?: number;
   /** Whether a change that exceeds a hard quota fails (ZooKeeper's `enforceQuota`). Default: false. */
   readonly enforcesQuota?: boolean;
+  /** Whether the raiseSequence operation is enabled (`znodes.version` 2). Default: false. */
+  readonly raisesSequences?: boolean;
   /** zxid of the latest change before the decision. */
   readonly lastZxid: number;
 }
@@ -48,14 +50,16 @@ export function sessionState(znodes: ZnodesImage, { sessionId, attachment }: Cli
 export function decideWrites(
   before: ZnodesImage,
   { clients, kafkaChroot }: WriteZnodesRequest,
-  { nowMs, sizeInBytesMax, changeBytesMax = DEFAULT_CHANGE_BYTES_MAX, enforcesQuota = false, lastZxid }: WriteSettings,
+  settings: WriteSettings,
 ): WriteDecision {
+  const { nowMs, sizeInBytesMax, changeBytesMax = DEFAULT_CHANGE_BYTES_MAX, lastZxid } = settings;
+  const { enforcesQuota = false, raisesSequences = false } = settings;
   const draft = new WritesDraft(before, nowMs, { sizeInBytesMax, changeBytesMax });
   const mount = new KafkaMount(kafkaChroot).effectiveFor(before);
   const decided: DecidedClient[] = [];
   for (const client of clients) {
     if (decided.length > 0 && draft.changeBytes + bytesOf(client) > SHARED_BYTES_MAX) break;
-    decided.push(draft.decide(client, { mount, enforcesQuota }));
+    decided.push(draft.decide(client, { mount, enforcesQuota, raisesSequences }));
   }
   const { records } = draft;
   return {
@@ -112,7 +116,7 @@ class WritesDraft {
   /** Processes the requests of one client. Requests after a closeSession are dropped. */
   decide(
     { session, identities, packets }: ClientWrites,
-    rules: Pick<StepContext, 'mount' | 'enforcesQuota'>,
+    rules: Pick<StepContext, 'mount' | 'enforcesQuota' | 'raisesSequences'>,
   ): DecidedClient {
     const state = sessionState(this.znodes, session);
     if (state !== 'live') return { sessionState: state, replies: [] };

@@ -21,7 +21,7 @@ const FINAL_LEVELS = [
   { name: METADATA_VERSION_FEATURE, level: 29 },
   { name: METADATA_VERSION_FEATURE, level: 30 },
   { name: ELR_FEATURE, level: 1 },
-  { name: ZNODES_FEATURE, level: 1 },
+  { name: ZNODES_FEATURE, level: 2 },
 ] as const;
 /** The highest feature levels that the old software version supports. */
 const OLD_LEVELS: Readonly<Record<string, number>> = { [METADATA_VERSION_FEATURE]: 28, [ELR_FEATURE]: 0 };

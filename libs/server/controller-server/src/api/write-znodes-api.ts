@@ -1,8 +1,12 @@
 import { writeZnodesRpc } from '@milena/cluster-protocol';
+import { ZNODES_FEATURE } from '@milena/controller';
 import { failure } from '@milena/model';
 import { decideWrites, isKafkaChroot, type WriteZnodesRequest, type WriteZnodesResponse } from '@milena/zookeeper';
 import { CONTROLLER_LIMITS } from '../controller-server-options';
 import type { ControllerApi } from './controller-api';
+
+/** The level of `znodes.version` from which every node can apply the change of a sequence counter. */
+const SEQUENCES_LEVEL = 2;
 
 /** The controller's handler of WriteZnodes requests, which carry the write operations of ZooKeeper clients. */
 export const writeZnodesApi: ControllerApi<WriteZnodesRequest, WriteZnodesResponse> = {
@@ -24,6 +28,7 @@ export const writeZnodesApi: ControllerApi<WriteZnodesRequest, WriteZnodesRespon
             sizeInBytesMax: zookeeper.sizeInBytesMax,
             changeBytesMax: zookeeper.changeBytesMax,
             enforcesQuota: zookeeper.enforcesQuota,
+            raisesSequences: image.featureLevel(ZNODES_FEATURE) >= SEQUENCES_LEVEL,
             lastZxid: zookeeper.lastZxid(image),
           });
           return { records, respond: (appended) => respond(appended?.baseOffset) };

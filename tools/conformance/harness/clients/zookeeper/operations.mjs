@@ -26,6 +26,7 @@ const single = {
   ping: [11, {}, {}],
   getChildren2: [12, reading, { children: texts, stat }],
   check: [13, versioned, {}],
+  raiseSequence: [10_000, { path: text, counter: int }, {}],
   create2: [15, creation, created],
   reconfig: [16, { joining: text, leaving: text, members: text, config: long }, { data: bytes, stat }],
   checkWatches: [17, { path: text, type: int }, {}],
