@@ -1,6 +1,7 @@
 import { addAdminCommands } from '@milena/admin-commands';
 import { addAdopt } from '@milena/adopt-commands';
 import { prepareConnections, type ProgramContext } from '@milena/cli-runtime';
+import { addMigrateCommands } from '@milena/migrate-commands';
 import { MILENA_VERSION } from '@milena/model';
 import { Command, Help } from 'commander';
 import { addBroker, addConfig, addFeatures, addGroup, addTopic } from './definitions/cluster-definitions';
@@ -39,6 +40,7 @@ export function createProgram(context: ProgramContext): Command {
   addQuorum(program, context);
   addMetadata(program);
   addAdminCommands(program);
+  addMigrateCommands(program);
   addServer(program, context);
   addAdopt(program, context);
   addCompletion(program, context);

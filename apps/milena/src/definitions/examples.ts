@@ -26,6 +26,17 @@ const EXAMPLES: Readonly<Record<string, readonly Example[]>> = {
     ['Print the records since a time', 'milena consume orders --offset 2026-01-31T12:00:00Z'],
     ['Consume in a group, printing partition, offset and value', "milena consume orders -g billing -f '%p %o %v\\n'"],
   ],
+  'migrate offsets': [
+    ['Show the offsets that would be committed', 'milena migrate offsets --zookeeper zk-1:2181/kafka --dry-run'],
+    ['Commit the offsets of one group', 'milena migrate offsets billing --zookeeper zk-1:2181/kafka'],
+  ],
+  'migrate znodes': [
+    ['Copy all znodes', 'milena migrate znodes --from zk-1:2181 --to shim-1:2281 --to-config admin.properties'],
+    [
+      'Compare one subtree with its copy',
+      'milena migrate znodes --from zk-1:2181/app --to shim-1:2281/app --to-config admin.properties --verify',
+    ],
+  ],
   'topic create': [
     ['Create a replicated topic', 'milena topic create orders --partitions 6 --replication-factor 3'],
     ['Create a compacted topic', 'milena topic create customers --config cleanup.policy=compact'],

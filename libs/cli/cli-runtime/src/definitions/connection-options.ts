@@ -14,6 +14,7 @@ const LOCAL_COMMANDS: Readonly<Record<string, string>> = {
   adopt: 'works on the log directories of a stopped cluster',
   dev: 'starts a cluster of its own; use --any-port if the default ports are taken',
   lab: 'starts clusters of its own',
+  'migrate znodes': 'connects only to ZooKeeper and a shim; use --from and --to',
   server: 'runs a node; set listeners and controller.quorum.bootstrap.servers in its configuration',
   init: 'only writes local files; use --host for the address of the new node',
   certificate: 'only writes local files; run it where the directory of milena init is',

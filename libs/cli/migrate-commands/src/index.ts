@@ -1,0 +1,1 @@
+export { addMigrateCommands } from './add-migrate-commands';
