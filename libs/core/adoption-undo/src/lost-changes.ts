@@ -17,6 +17,16 @@ export function lostChanges(milena: MetadataImage, kafka: MetadataImage): readon
   return changes;
 }
 
+/** Describes the feature levels that were raised since the adoption. They select the formats of the internal topics. */
+export function raisedFeatures(milena: MetadataImage, adopted: MetadataImage): readonly string[] {
+  return milena
+    .features()
+    .filter(([name, level]) => level > adopted.featureLevel(name))
+    .map(
+      ([name, level]) => `feature ${name} was raised to ${level}; Kafka may be unable to load what was written with it`,
+    );
+}
+
 function settingsOf(image: MetadataImage): ReadonlyMap<string, string> {
   const settings = new Map<string, string>();
   for (const record of imageRecords(image)) {

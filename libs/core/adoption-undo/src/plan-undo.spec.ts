@@ -113,6 +113,11 @@ describe('planUndo', () => {
     expect(undo(topic(), topic(state)).blockers).toEqual([expect.stringContaining(text)]);
   });
 
+  it('lists a feature level that was raised', () => {
+    const raised: MetadataRecord = { type: 'FeatureLevelRecord', name: 'group.version', featureLevel: 1 };
+    expect(undo([], [raised]).lost).toEqual([expect.stringContaining('group.version was raised to 1')]);
+  });
+
   it('never deletes a topic that Milena did not adopt', () => {
     const kafka = applied(emptyImage, topic());
     const plan = planUndo({ kafka, milena: emptyImage, adopted: emptyImage, brokerIds: [1] });

@@ -1,7 +1,7 @@
 import { topicKey } from '@milena/config-schema';
 import type { MetadataImage, MetadataRecord, TopicImage } from '@milena/metadata';
 import { ZERO_OFFSET } from '@milena/model';
-import { lostChanges } from './lost-changes';
+import { lostChanges, raisedFeatures } from './lost-changes';
 import { completeReplicas, returnedPartition } from './returned-partition';
 
 /** The metadata of both systems at the time of an undo. */
@@ -44,7 +44,7 @@ export function planUndo({ milena, kafka, adopted, brokerIds }: UndoSources): Un
   if (nextProducerId > kafka.nextProducerId) {
     records.push({ type: 'ProducerIdsRecord', brokerId: brokerIds[0] ?? 0, brokerEpoch: ZERO_OFFSET, nextProducerId });
   }
-  return { records, lost: lostChanges(milena, kafka), blockers };
+  return { records, lost: [...lostChanges(milena, kafka), ...raisedFeatures(milena, adopted)], blockers };
 }
 
 function* topicRecords(topic: TopicImage, kafka: MetadataImage): Iterable<MetadataRecord> {

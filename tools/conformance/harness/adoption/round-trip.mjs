@@ -104,7 +104,7 @@ async function useMilena(kafka, adopted) {
 
 async function undo(kafka) {
   const { stdout } = await manual(kafka, /--undo(?!.*--execute)/);
-  const lost = stdout.split('\n').filter((line) => /only in Milena|applies again|returns to/.test(line));
+  const lost = stdout.split('\n').filter((line) => /only in Milena|applies again|returns to|was raised/.test(line));
   expect(lost.length === 1 && lost[0].includes('User:bob'), `the dry run must list only the new ACL:\n${stdout}`);
   await manual(kafka, /--undo.*--execute/);
   await manual(kafka, /--undo.*--execute/);
