@@ -25,7 +25,9 @@ def wait_for_full_isr():
     while True:
         metadata = admin.list_topics(timeout=TIMEOUT)
         partitions = [each for topic in metadata.topics.values() for each in topic.partitions.values()]
-        if len(metadata.brokers) == 3 and all(p.leader >= 0 and len(p.isrs) == len(p.replicas) for p in partitions):
+        # A new controller in ZooKeeper mode announces the brokers before it announces any topic.
+        has_topics = command == 'create' or 'plain' in metadata.topics
+        if has_topics and len(metadata.brokers) == 3 and all(p.leader >= 0 and len(p.isrs) == len(p.replicas) for p in partitions):
             return metadata
         assert time.monotonic() < deadline, [(p.leader, p.replicas, p.isrs) for p in partitions]
         time.sleep(0.3)
