@@ -118,6 +118,16 @@ describe('planUndo', () => {
     expect(undo([], [raised]).lost).toEqual([expect.stringContaining('group.version was raised to 1')]);
   });
 
+  it.each(['', '2'])("blocks if a retention config of the broker '%s' was set, changed or deleted", (resourceName) => {
+    const set = (value: string, name = 'log.retention.ms'): MetadataRecord[] => [
+      { type: 'ConfigRecord', resourceType: 'BROKER', resourceName, name, value },
+    ];
+    expect(undo([], set('-1')).blockers).toEqual([expect.stringContaining('delete log.retention.ms')]);
+    for (const now of [set('-1'), []])
+      expect(undo(set('5'), now).blockers).toEqual([expect.stringContaining('set log.retention.ms to 5')]);
+    expect(undo(set('5'), [...set('5'), ...set('9', 'message.max.bytes')]).blockers).toEqual([]);
+  });
+
   it('never deletes a topic that Milena did not adopt', () => {
     const kafka = applied(emptyImage, topic());
     const plan = planUndo({ kafka, milena: emptyImage, adopted: emptyImage, brokerIds: [1] });

@@ -2,6 +2,7 @@ import { topicKey } from '@milena/config-schema';
 import type { MetadataImage, MetadataRecord, TopicImage } from '@milena/metadata';
 import { ZERO_OFFSET } from '@milena/model';
 import { lostChanges, raisedFeatures } from './lost-changes';
+import { retentionBlockers } from './retention-blockers';
 import { completeReplicas, returnedPartition } from './returned-partition';
 
 /** The metadata of both systems at the time of an undo. */
@@ -28,7 +29,7 @@ export interface UndoPlan {
 /** Plans an undo. Once the records are applied to Kafka's metadata, a second plan has no records. */
 export function planUndo({ milena, kafka, adopted, brokerIds }: UndoSources): UndoPlan {
   const records: MetadataRecord[] = [];
-  const blockers: string[] = [];
+  const blockers = [...retentionBlockers(milena, kafka, brokerIds)];
   // Deletions come first, because a topic may have been created again under the same name.
   for (const { id, name } of kafka.topics()) {
     if (milena.topicById(id) !== undefined) continue;
