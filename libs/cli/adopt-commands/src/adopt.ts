@@ -6,7 +6,7 @@ import { createNodePlatform } from '@milena/platform-node';
 import type { AdoptOptions } from './adopt-options';
 import { isBlocker, note, reportText } from './finding';
 import { adoptNode } from './node/adopt-node';
-import { checkNewConfig } from './node/check-new-config';
+import { checkNewConfig, loadNewConfig } from './node/check-new-config';
 import { checkNode } from './node/check-node';
 import { nodeState } from './node/kept-files';
 import { withLocks } from './node/with-locks';
@@ -63,6 +63,10 @@ async function applyPlan(
   const local = plan.nodes.filter((node) => nodeState(disk, node) !== 'elsewhere');
   const elsewhere = plan.nodes.filter((node) => !local.includes(node));
   const pending = local.filter((node) => nodeState(disk, node) !== 'adopted');
+  const serverOf = (nodeId: number) => {
+    const loaded = loadNewConfig(configPath(options.plan, nodeId), environment);
+    return loaded.ok ? loaded.config.server : undefined;
+  };
   await withLocks(disk, pending, options.execute, async (inUse) => {
     // A blocker of the plan may be an error in a new configuration file, which would be reported twice.
     const configured = plan.findings.some(isBlocker) ? [] : pending;
@@ -72,11 +76,14 @@ async function applyPlan(
         note(`node ${nodeId} is not in ${metadataDir} on this machine; run this plan on the machine that has it`),
       ),
       ...configured.flatMap(({ nodeId }) => checkNewConfig(configPath(options.plan, nodeId), environment)),
-      ...(inUse.length > 0 ? inUse : local.flatMap((node) => checkNode(disk, plan, node))),
+      ...(inUse.length > 0 ? inUse : local.flatMap((node) => checkNode(disk, plan, node, serverOf(node.nodeId)))),
     ];
     process.stdout.write(reportText(findings));
     const blockers = findings.filter(isBlocker).length;
     if (blockers > 0) throw new CommandFailure(1, `the adoption has ${blockers} blocker(s); no node was changed`);
+    // Only the plan can be made on a machine without nodes. Otherwise a disk that is not mounted would pass the dry run.
+    if (local.length === 0 && (options.execute || options.config.length === 0))
+      throw new CommandFailure(3, 'no node of the plan has its log directories on this machine');
     if (!options.execute) {
       const checked = local.map(({ nodeId }) => nodeId).join(', ') || 'none';
       process.stdout.write(
@@ -84,7 +91,6 @@ async function applyPlan(
       );
       return;
     }
-    if (local.length === 0) throw new CommandFailure(3, 'no node of the plan has its log directories on this machine');
     for (const node of local) {
       await adoptNode(platform, plan, node);
       const command = `milena server --config ${configPath(options.plan, node.nodeId)}`;

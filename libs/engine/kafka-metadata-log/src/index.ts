@@ -1,2 +1,2 @@
 export { appendKafkaMetadata } from './append-kafka-metadata';
-export { readKafkaMetadata } from './read-kafka-metadata';
+export { readKafkaLogEnd, readKafkaMetadata } from './read-kafka-metadata';

@@ -49,3 +49,12 @@ export function readKafkaMetadata(disk: Disk, directories: readonly string[]): R
     return logFailure('read', error);
   }
 }
+
+/** Returns the end of one `__cluster_metadata-0` directory without replaying it. Fails like `readKafkaMetadata`. */
+export function readKafkaLogEnd(disk: Disk, directory: string): Result<OffsetAndEpoch> {
+  try {
+    return success(openKafkaLog(disk, directory).end);
+  } catch (error) {
+    return logFailure('read', error);
+  }
+}

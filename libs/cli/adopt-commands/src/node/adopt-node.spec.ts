@@ -1,6 +1,7 @@
+import { resolveServerConfig } from '@milena/config-schema';
 import { readTextFile, replaceFile } from '@milena/log-store';
 import { encodeMetadataRecord, type MetadataRecord } from '@milena/metadata';
-import { ZERO_OFFSET, ZERO_UUID, type TimestampMs, type Uuid } from '@milena/model';
+import { offset, ZERO_OFFSET, ZERO_UUID, type TimestampMs, type Uuid } from '@milena/model';
 import { createMemoryDisk, createSeededRandom, createVirtualTime } from '@milena/platform/testing';
 import { readMetaProperties, storedRecords, UnusableLogDirectory } from '@milena/raft-driver';
 import { encodeBatch } from '@milena/record-batch';
@@ -152,6 +153,39 @@ it('rejects a node that ran after the plan, crashed, or is running', async () =>
   let report = '';
   await withLocks(disk, [node], false, (inUse) => Promise.resolve(void (report = reportText(inUse))));
   expect(report).toMatch(/BLOCKER.*node 1 is running/);
+});
+
+it("rejects a plan that was made from an old copy of a controller's log", async () => {
+  const { disk } = await kafkaNode({ [`/a/__cluster_metadata-0/${SEGMENT}`]: batch() });
+  const check = (end: number) =>
+    reportText(checkNode(disk, { ...plan, kafkaLogEnd: { offset: offset(end), epoch: 3 } }, node));
+  expect(check(0)).toMatch(/BLOCKER.*records that the plan lacks/);
+  expect(check(1)).toBe('');
+});
+
+it.each([
+  [{}, 1, /^BLOCKER.*would delete it with retention.ms=604800000/],
+  [{}, 30, /^$/],
+  [{ 'log.retention.hours': '-1' }, 1, /^$/],
+  [{ 'log.retention.hours': '720' }, 1, /^$/],
+  [{ 'log.cleanup.policy': 'compact' }, 1, /^$/],
+])('checks the retention %j of 30 days old records that were written on day %d', async (settings, day, expected) => {
+  const { disk } = await kafkaNode();
+  const dayMs = 86_400_000;
+  disk.setModifiedMs(`/b/orders-0/${SEGMENT}`, day * dayMs);
+  disk.setModifiedMs('/b/.kafka_cleanshutdown', 30 * dayMs);
+  const entries = Object.entries({
+    'node.id': '1',
+    'process.roles': 'broker,controller',
+    'controller.listener.names': 'CONTROLLER',
+    'controller.quorum.voters': '1@localhost:9093',
+    ...settings,
+  });
+  const resolved = resolveServerConfig(
+    entries.map(([key, text]) => ({ key, text, origin: { source: 'file', place: key } })),
+  );
+  if (!resolved.ok) throw new Error(JSON.stringify(resolved.problems));
+  expect(reportText(checkNode(disk, { ...plan, readAtMs: 31 * dayMs }, node, resolved.config))).toMatch(expected);
 });
 
 it('leaves the directories of another node with the same paths alone', async () => {

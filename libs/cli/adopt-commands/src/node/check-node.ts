@@ -1,5 +1,7 @@
+import type { ServerConfig } from '@milena/config-schema';
+import { readKafkaLogEnd } from '@milena/kafka-metadata-log';
 import { CLEAN_SHUTDOWN_FILE } from '@milena/log-store';
-import { isUuid, ZERO_UUID } from '@milena/model';
+import { compareLogEnds, isUuid, ZERO_UUID } from '@milena/model';
 import type { Disk } from '@milena/platform';
 import { metadataDir, QUORUM_STATE_FILE } from '@milena/raft-driver';
 import { blocker, type Finding } from '../finding';
@@ -7,8 +9,16 @@ import type { AdoptionPlan, PlannedNode } from '../plan/adoption-plan';
 import { checkReplicas } from './check-replicas';
 import { KEPT_DIRECTORY, nodeDirectories, nodeState, readAdoption, readIdentity } from './kept-files';
 
-/** Checks that the directories of a node on this machine can be adopted with the plan. Writes nothing. */
-export function checkNode(disk: Disk, plan: AdoptionPlan, node: PlannedNode): readonly Finding[] {
+/**
+ * Checks that the directories of a node on this machine can be adopted with the plan. `server` is the node's new
+ * configuration, if that is valid. Writes nothing.
+ */
+export function checkNode(
+  disk: Disk,
+  plan: AdoptionPlan,
+  node: PlannedNode,
+  server?: ServerConfig,
+): readonly Finding[] {
   const state = nodeState(disk, node);
   if (state === 'undoing') return [blocker(`the undo of node ${node.nodeId} is incomplete; run it again`)];
   if (state === 'adopting' || state === 'adopted') {
@@ -18,7 +28,19 @@ export function checkNode(disk: Disk, plan: AdoptionPlan, node: PlannedNode): re
   }
   const problems = nodeDirectories(node).flatMap((dir) => directoryProblem(disk, plan, node, dir) ?? []);
   if (problems.length > 0) return problems.map((text) => blocker(`node ${node.nodeId}: ${text}`));
-  return node.isBroker ? checkReplicas(disk, plan, node) : [];
+  const unread = unreadMetadata(disk, plan, node);
+  if (unread !== undefined) return [blocker(`node ${node.nodeId}: ${unread}`)];
+  return node.isBroker ? checkReplicas(disk, plan, node, server) : [];
+}
+
+/** File times do not reveal a plan that was made from an old copy of a controller's log, or on a clock that is ahead. */
+function unreadMetadata(disk: Disk, { kafkaLogEnd }: AdoptionPlan, node: PlannedNode): string | undefined {
+  if (kafkaLogEnd === undefined || !node.isController) return undefined;
+  const dir = metadataDir(node.metadataDir);
+  const own = readKafkaLogEnd(disk, dir);
+  if (!own.ok) return own.error.message;
+  if (compareLogEnds(own.value, kafkaLogEnd) <= 0) return undefined;
+  return `${dir} has records that the plan lacks; copy the logs of the stopped controllers and make the plan again`;
 }
 
 function directoryProblem(disk: Disk, plan: AdoptionPlan, node: PlannedNode, dir: string): string | undefined {

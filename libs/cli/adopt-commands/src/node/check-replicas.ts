@@ -1,14 +1,26 @@
 import { MalformedInput } from '@milena/bytes';
-import { parseLeaderEpochCheckpoint, readTextFile, scanHeaders } from '@milena/log-store';
-import { isInternalTopic, type PartitionRecord } from '@milena/metadata';
+import type { ServerConfig } from '@milena/config-schema';
+import { CLEAN_SHUTDOWN_FILE, parseLeaderEpochCheckpoint, readTextFile, scanHeaders } from '@milena/log-store';
+import { isInternalTopic, type MetadataRecord, type PartitionRecord } from '@milena/metadata';
 import { parseTopicPartition, type Uuid } from '@milena/model';
 import type { Disk } from '@milena/platform';
 import { blocker, note, type Finding } from '../finding';
 import { planRecords, type AdoptionPlan, type PlannedNode } from '../plan/adoption-plan';
+import { imageOf } from '../undo/kafka-store';
+import { overdueRetention } from './overdue-retention';
+
+const SEGMENT_NAME = /^\d{20}\.log(\.swap)?$/;
 
 /** Compares a broker's partition directories with the plan, and reads the header of every batch in them. */
-export function checkReplicas(disk: Disk, plan: AdoptionPlan, node: PlannedNode): readonly Finding[] {
-  const assigned = assignedPartitions(plan, node.nodeId);
+export function checkReplicas(
+  disk: Disk,
+  plan: AdoptionPlan,
+  node: PlannedNode,
+  server: ServerConfig | undefined,
+): readonly Finding[] {
+  const records = planRecords(plan);
+  const assigned = assignedPartitions(records, node.nodeId);
+  const broker = server && { image: imageOf(records), nodeId: node.nodeId, server };
   const found = new Set<string>();
   const findings: Finding[] = [];
   for (const logDir of node.dataDirs) {
@@ -21,11 +33,15 @@ export function checkReplicas(disk: Disk, plan: AdoptionPlan, node: PlannedNode)
       const partition = assigned.get(name);
       const topicId = /topic_id: (\S+)/.exec(readTextFile(disk, `${dir}/partition.metadata`) ?? '')?.[1];
       if (partition === undefined || (topicId ?? partition.topicId) !== partition.topicId)
-        findings.push(note(`${dir} is not a replica of broker ${node.nodeId}; Milena does not serve it`));
+        findings.push(
+          note(`${dir} is not a replica of broker ${node.nodeId}; Milena renames it to *-stray and does not serve it`),
+        );
       else if (found.has(name)) findings.push(blocker(`${dir}: another log directory has the same partition`));
       else found.add(name);
       const problem = logProblem(disk, dir, { topic, partition: found.has(name) ? partition : undefined });
       if (problem !== undefined) findings.push(blocker(problem));
+      else if (broker !== undefined && found.has(name))
+        findings.push(...retentionFindings(disk, broker, { logDir, dir, topic }));
     }
   }
   for (const [name, { isr }] of assigned) {
@@ -37,10 +53,31 @@ export function checkReplicas(disk: Disk, plan: AdoptionPlan, node: PlannedNode)
   return findings;
 }
 
-function assignedPartitions(plan: AdoptionPlan, nodeId: number): ReadonlyMap<string, PartitionRecord> {
+function retentionFindings(
+  disk: Disk,
+  broker: Parameters<typeof overdueRetention>[0],
+  { logDir, dir, topic }: { readonly logDir: string; readonly dir: string; readonly topic: string },
+): readonly Finding[] {
+  const oldest = disk
+    .list(dir)
+    .filter((name) => SEGMENT_NAME.test(name))
+    .sort()[0];
+  if (oldest === undefined) return [];
+  const path = `${dir}/${oldest}`;
+  const { maxTimestamp } = scanSegment(disk, path);
+  if (maxTimestamp === undefined) return [];
+  const stoppedMs = disk.modifiedMs(`${logDir}/${CLEAN_SHUTDOWN_FILE}`);
+  const retentionMs = overdueRetention(broker, topic, { maxTimestamp, modifiedMs: disk.modifiedMs(path), stoppedMs });
+  if (retentionMs === undefined) return [];
+  const hint =
+    'set log.retention.* and log.cleanup.policy as Kafka had them, or run Kafka until it has deleted the segment';
+  return [blocker(`Kafka retained ${path}, and Milena would delete it with retention.ms=${retentionMs}; ${hint}`)];
+}
+
+function assignedPartitions(records: readonly MetadataRecord[], nodeId: number): ReadonlyMap<string, PartitionRecord> {
   const topics = new Map<Uuid, string>();
   const assigned = new Map<string, PartitionRecord>();
-  for (const record of planRecords(plan)) {
+  for (const record of records) {
     if (record.type === 'TopicRecord') topics.set(record.topicId, record.name);
     if (record.type === 'PartitionRecord' && record.replicas.includes(nodeId))
       assigned.set(`${topics.get(record.topicId)}-${record.partitionId}`, record);
@@ -60,9 +97,9 @@ function logProblem(
     const lastEpoch = epochs ? (parseLeaderEpochCheckpoint(epochs).at(-1)?.epoch ?? -1) : -1;
     if (partition !== undefined && lastEpoch >= partition.leaderEpoch)
       return `${dir} has leader epoch ${lastEpoch}, which is newer than the metadata of the plan; make the plan again`;
-    for (const name of disk.list(dir).filter((each) => /^\d{20}\.log(\.swap)?$/.test(each))) {
+    for (const name of disk.list(dir).filter((each) => SEGMENT_NAME.test(each))) {
       path = `${dir}/${name}`;
-      if (hasCompressedBatch(disk, path) && isInternalTopic(topic))
+      if (scanSegment(disk, path).isCompressed && isInternalTopic(topic))
         return `${path} has a compressed batch, which Milena's coordinators cannot load`;
     }
     return undefined;
@@ -72,13 +109,17 @@ function logProblem(
   }
 }
 
-/** Scans a segment to its end. Throws MalformedInput for a batch that is not in format v2. */
-function hasCompressedBatch(disk: Disk, path: string): boolean {
+/** Scans a segment to its end; an empty one has no `maxTimestamp`. Throws MalformedInput for a batch that is not in format v2. */
+function scanSegment(disk: Disk, path: string): { isCompressed: boolean; maxTimestamp: number | undefined } {
   const file = disk.open(path, { readOnly: true });
   try {
     let isCompressed = false;
-    for (const { header } of scanHeaders(file, 0, file.size())) isCompressed ||= header.compression !== 'none';
-    return isCompressed;
+    let maxTimestamp: number | undefined;
+    for (const { header } of scanHeaders(file, 0, file.size())) {
+      isCompressed ||= header.compression !== 'none';
+      maxTimestamp = Math.max(maxTimestamp ?? -1, header.maxTimestamp);
+    }
+    return { isCompressed, maxTimestamp };
   } finally {
     file.close();
   }

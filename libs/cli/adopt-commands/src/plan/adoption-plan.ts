@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { CommandFailure } from '@milena/cli-runtime';
 import { readTextFile, replaceFile } from '@milena/log-store';
 import { decodeMetadataRecord, type MetadataRecord } from '@milena/metadata';
-import { offset } from '@milena/model';
+import { offset, type OffsetAndEpoch } from '@milena/model';
 import type { Disk } from '@milena/platform';
 import type { VoterEntry } from '@milena/record-batch';
 import { reportText, type Finding } from '../finding';
@@ -33,6 +33,8 @@ export interface AdoptionPlan {
   readonly id: string;
   /** When the metadata was read, in milliseconds since 1970. A node that ran later invalidates the plan. */
   readonly readAtMs: number;
+  /** The end of the metadata log that was read, if the source is KRaft. A longer log invalidates the plan. */
+  readonly kafkaLogEnd?: OffsetAndEpoch;
   readonly clusterId: string;
   readonly source: 'zookeeper' | 'kraft';
   /** Kafka's `zookeeper.connect`, if the source is ZooKeeper. */

@@ -14,6 +14,7 @@ import { adoptedRecords, type ConfiguredBroker } from './adopted-records';
 import { configPath, planId, removePlan, writePlan, type AdoptionPlan } from './adoption-plan';
 import { convertConfig } from './convert-config';
 import { listItems, type KafkaNode } from './kafka-node';
+import { weakerSecurity } from './weaker-security';
 
 /** Reads Kafka's metadata and writes the plan directory, even if the plan has blockers. Changes nothing of Kafka's. */
 export async function makePlan(
@@ -33,6 +34,7 @@ export async function makePlan(
   await removePlan(disk, options.plan);
   const findings: Finding[] = [];
   const brokers: ConfiguredBroker[] = [];
+  const hasAcls = source.records.some(({ type }) => type === 'AccessControlEntryRecord');
   let server: ServerConfig | undefined;
   for (const node of nodes) {
     const converted = convertConfig(node, controllers);
@@ -42,6 +44,7 @@ export async function makePlan(
     findings.push(...converted.findings, ...(loaded.ok ? loaded.warnings.map(note) : loaded.problems.map(blocker)));
     if (!node.isBroker) continue;
     if (loaded.ok) server ??= loaded.config.server;
+    if (loaded.ok) findings.push(...weakerSecurity(loaded.config, { hasAcls }));
     // The broker replaces these listeners when it registers, before it is unfenced.
     const listeners = (loaded.ok ? loaded.config.listeners.clients : []).map(
       ({ name, advertised, securityProtocol }) => ({ name, ...advertised, securityProtocol }),
@@ -52,6 +55,7 @@ export async function makePlan(
   const adopted = adoptedRecords(source, brokers, server);
   const content: Omit<AdoptionPlan, 'id'> = {
     readAtMs,
+    ...(source.logEnd && { kafkaLogEnd: source.logEnd }),
     clusterId: source.clusterId,
     ...(zookeeperConnect === undefined ? { source: 'kraft' } : { source: 'zookeeper', zookeeperConnect }),
     nodes: nodes.map(({ nodeId, isBroker, isController, metadataDir, dataDirs }) => ({

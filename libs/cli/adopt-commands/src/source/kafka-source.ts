@@ -1,4 +1,5 @@
 import type { BrokerRegistration, MetadataRecord } from '@milena/metadata';
+import type { OffsetAndEpoch } from '@milena/model';
 import type { VoterEntry } from '@milena/record-batch';
 import type { Finding } from '../finding';
 
@@ -13,5 +14,7 @@ export interface KafkaSource {
   readonly brokers: readonly Pick<BrokerRegistration, 'id' | 'directoryIds'>[];
   /** The voters of a dynamic quorum; otherwise empty. */
   readonly voters: readonly VoterEntry[];
+  /** The end of the metadata log that was read; undefined in ZooKeeper mode. */
+  readonly logEnd?: OffsetAndEpoch;
   readonly findings: readonly Finding[];
 }

@@ -32,7 +32,7 @@ export function readKraftSource(disk: Disk, nodes: readonly KafkaNode[], copies:
     found.map(({ dir }) => metadataDir(dir)),
   );
   if (!read.ok) throw new CommandFailure(1, read.error.message);
-  const { records, features, brokers, voters, notCarriedOver } = read.value;
+  const { records, features, brokers, voters, notCarriedOver, end } = read.value;
   const staticIds = nodes.flatMap(({ properties }) =>
     listItems(properties.get('controller.quorum.voters')).map((item) => Number.parseInt(item, 10)),
   );
@@ -42,5 +42,5 @@ export function readKraftSource(disk: Disk, nodes: readonly KafkaNode[], copies:
     ...notCarriedOver.map(note),
     ...missing.map((id) => blocker(`controller ${id} is a voter; add its configuration file with --config`)),
   ];
-  return { clusterId, records, features, brokers, voters, findings };
+  return { clusterId, records, features, brokers, voters, logEnd: end, findings };
 }
