@@ -12,7 +12,7 @@ import { nodeState } from './node/kept-files';
 import { withLocks } from './node/with-locks';
 import { configPath, readPlan, type AdoptionPlan } from './plan/adoption-plan';
 import { readKafkaNodes } from './plan/kafka-node';
-import { makePlan } from './plan/make-plan';
+import { makePlan, requireSameConfigs } from './plan/make-plan';
 import { undoAdoption } from './undo/undo';
 import { isMetadataReturned } from './undo/undo-directory';
 
@@ -45,8 +45,10 @@ async function planOf(
   const nodes = readKafkaNodes(disk, options.config);
   const begun = nodes.find((node) => ['adopting', 'adopted'].includes(nodeState(disk, node)));
   if (begun !== undefined) {
+    const plan = readPlan(disk, options.plan);
+    requireSameConfigs(disk, nodes, options);
     process.stdout.write(`The adoption of node ${begun.nodeId} has begun, so the existing plan stays unchanged.\n`);
-    return readPlan(disk, options.plan);
+    return plan;
   }
   // The plan contains SCRAM credentials and the passwords of the configuration files.
   mkdirSync(options.plan, { recursive: true, mode: 0o700 });

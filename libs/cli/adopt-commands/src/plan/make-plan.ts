@@ -1,10 +1,10 @@
 import { CommandFailure, keyValues } from '@milena/cli-runtime';
 import { propertiesText } from '@milena/config';
 import type { ServerConfig } from '@milena/config-schema';
-import { replaceFile } from '@milena/log-store';
+import { readTextFile, replaceFile } from '@milena/log-store';
 import { encodeMetadataRecord } from '@milena/metadata';
 import { parseReachableEndpoint, type Endpoint } from '@milena/model';
-import type { Platform } from '@milena/platform';
+import type { Disk, Platform } from '@milena/platform';
 import type { AdoptOptions } from '../adopt-options';
 import { blocker, note, type Finding } from '../finding';
 import { loadNewConfig } from '../node/check-new-config';
@@ -12,7 +12,7 @@ import { readKraftSource } from '../source/read-kraft-source';
 import { readZookeeperSource } from '../source/read-zookeeper-source';
 import { adoptedRecords, type ConfiguredBroker } from './adopted-records';
 import { configPath, planId, removePlan, writePlan, type AdoptionPlan } from './adoption-plan';
-import { convertConfig } from './convert-config';
+import { convertConfig, type ConvertedConfig } from './convert-config';
 import { listItems, type KafkaNode } from './kafka-node';
 import { weakerSecurity } from './weaker-security';
 
@@ -25,7 +25,7 @@ export async function makePlan(
 ): Promise<AdoptionPlan> {
   const { zookeeperConnect, file = '' } = nodes[0] ?? {};
   const controllers = newControllers(nodes, options, zookeeperConnect !== undefined);
-  const overrides = keyValues(options.set, '--set').map(({ name, value }) => [name, value] as const);
+  const overrides = keyValues(options.set, '--set');
   const readAtMs = clock.wallMs();
   const source =
     zookeeperConnect === undefined
@@ -39,7 +39,7 @@ export async function makePlan(
   for (const node of nodes) {
     const converted = convertConfig(node, controllers);
     const path = configPath(options.plan, node.nodeId);
-    await replaceFile(disk, path, propertiesText(Object.fromEntries([...converted.properties, ...overrides])));
+    await replaceFile(disk, path, configText(converted, overrides));
     const loaded = loadNewConfig(path, environment);
     findings.push(...converted.findings, ...(loaded.ok ? loaded.warnings.map(note) : loaded.problems.map(blocker)));
     if (!node.isBroker) continue;
@@ -72,6 +72,24 @@ export async function makePlan(
   const plan = { id: planId(content), ...content };
   await writePlan(disk, options.plan, plan);
   return plan;
+}
+
+/** Throws a CommandFailure if the files and options would give other configuration files than the existing plan has. */
+export function requireSameConfigs(disk: Disk, nodes: readonly KafkaNode[], options: AdoptOptions): void {
+  const controllers = newControllers(nodes, options, nodes[0]?.zookeeperConnect !== undefined);
+  const overrides = keyValues(options.set, '--set');
+  for (const node of nodes) {
+    const path = configPath(options.plan, node.nodeId);
+    if (readTextFile(disk, path) === configText(convertConfig(node, controllers), overrides)) continue;
+    const hint = 'make the change in that file, and run the command with only --plan and --execute';
+    throw new CommandFailure(2, `the adoption has begun, so the changed settings are not written to ${path}; ${hint}`);
+  }
+}
+
+function configText({ properties }: ConvertedConfig, overrides: ReturnType<typeof keyValues>): string {
+  return propertiesText(
+    Object.fromEntries([...properties, ...overrides.map(({ name, value }) => [name, value] as const)]),
+  );
 }
 
 /** Parses `--controllers`, and rejects the options of the other source and keys that the plan depends on. */
