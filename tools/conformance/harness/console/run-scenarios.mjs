@@ -11,12 +11,16 @@ import { openConsole } from './console-tab.mjs';
  *   admin: ReturnType<typeof adminCalls>, cluster: import('../cluster.mjs').Cluster }} Scenario
  */
 
+/** Three brokers allow a decommission only while no topic has three replicas, so this scenario runs before the others. */
+const FIRST = 'brokers';
+
 /** The variable CONSOLE_SCENARIOS selects scenarios, e.g. `topics,groups`. */
 export async function runScenarios(cluster, note) {
   const all = readdirSync(new URL('scenarios', import.meta.url)).map((file) => file.replace(/\.mjs$/, ''));
+  const names = process.env.CONSOLE_SCENARIOS?.split(',') ?? all;
   const url = consoleUrl(cluster);
   await withBrowser(async (browser) => {
-    for (const name of process.env.CONSOLE_SCENARIOS?.split(',') ?? all) {
+    for (const name of names.toSorted((left, right) => Number(right === FIRST) - Number(left === FIRST))) {
       const startedMs = performance.now();
       const { run } = await import(`./scenarios/${name}.mjs`);
       const tab = await openConsole(browser, url);

@@ -7,9 +7,9 @@ import {
   DataTable,
   ErrorNotice,
   Grpcurl,
+  ListTable,
   Loading,
   Notice,
-  QueryView,
   ResourceLink,
   useMay,
   usePagedList,
@@ -133,29 +133,21 @@ function Warnings({ plan }: { readonly plan: BalancePlan }): ReactNode {
 }
 
 function Moves({ plan }: { readonly plan: BalancePlan }): ReactNode {
-  const { query, paging } = usePagedList(
-    listPlannedMoves,
-    { parent: plan.name, pageSize: 20 },
-    { refetchInterval: false },
-  );
+  const list = usePagedList(listPlannedMoves, { parent: plan.name, pageSize: 20 }, { refetchInterval: false });
   return (
     <>
       <div>
         <h3>Moves</h3>
         <p className="muted">The first replica of a partition is its preferred leader.</p>
       </div>
-      <QueryView query={query}>
-        {({ moves }) => (
-          <DataTable
-            label="Planned moves"
-            columns={MOVE_COLUMNS}
-            rows={moves}
-            rowKey={({ partition }) => partition}
-            empty="The plan has no more moves."
-            paging={paging}
-          />
-        )}
-      </QueryView>
+      <ListTable
+        list={list}
+        label="Planned moves"
+        columns={MOVE_COLUMNS}
+        rows={({ moves }) => moves}
+        rowKey={({ partition }) => partition}
+        empty="The plan has no more moves."
+      />
     </>
   );
 }

@@ -4,8 +4,8 @@ import {
   ActionForm,
   Badge,
   Card,
-  DataTable,
   Facts,
+  ListTable,
   Notice,
   QueryView,
   ResourceLink,
@@ -102,21 +102,17 @@ function BalanceCard({ balance }: { readonly balance: Balance }): ReactNode {
 }
 
 function Reassignments(): ReactNode {
-  const { query, paging } = usePagedList(TopicService.method.listReassignments, { parent: 'topics/-' });
+  const list = usePagedList(TopicService.method.listReassignments, { parent: 'topics/-' });
   return (
     <Card title="Moves in progress">
-      <QueryView query={query}>
-        {({ reassignments }) => (
-          <DataTable
-            label="Moves in progress"
-            columns={REASSIGNMENT_COLUMNS}
-            rows={reassignments}
-            rowKey={({ partition }) => partition}
-            empty="No partition is being copied right now."
-            paging={paging}
-          />
-        )}
-      </QueryView>
+      <ListTable
+        list={list}
+        label="Moves in progress"
+        columns={REASSIGNMENT_COLUMNS}
+        rows={({ reassignments }) => reassignments}
+        rowKey={({ partition }) => partition}
+        empty="No partition is being copied right now."
+      />
     </Card>
   );
 }

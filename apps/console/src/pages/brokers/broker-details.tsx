@@ -2,10 +2,9 @@ import { useQuery } from '@connectrpc/connect-query';
 import {
   Badge,
   Card,
-  DataTable,
   Facts,
+  ListTable,
   LogLevel,
-  QueryView,
   Stats,
   ThroughputCharts,
   usePagedList,
@@ -37,7 +36,7 @@ const DIRECTORY_COLUMNS: readonly Column<LogDirectory>[] = [
 
 /** The load, the disks and the process of a broker. */
 export function BrokerDetails({ broker }: { readonly broker: Broker }): ReactNode {
-  const { query, paging } = usePagedList(BrokerService.method.listLogDirectories, {
+  const list = usePagedList(BrokerService.method.listLogDirectories, {
     parent: broker.name,
     pageSize: 200,
   });
@@ -47,24 +46,20 @@ export function BrokerDetails({ broker }: { readonly broker: Broker }): ReactNod
         items={{
           Replicas: formatCount(broker.replicaCount),
           Leaders: formatCount(broker.leaderCount),
-          'Size on disk': formatBytes(diskUse(query.data?.logDirectories ?? [])?.sizeBytes),
+          'Size on disk': formatBytes(diskUse(list.query.data?.logDirectories ?? [])?.sizeBytes),
           Rack: broker.rack || 'None',
         }}
       />
       <ThroughputCharts broker={broker.name} />
       <Card title="Log directories">
-        <QueryView query={query}>
-          {({ logDirectories }) => (
-            <DataTable
-              label="Log directories"
-              columns={DIRECTORY_COLUMNS}
-              rows={logDirectories}
-              rowKey={({ path }) => path}
-              empty="The broker reports no log directory."
-              paging={paging}
-            />
-          )}
-        </QueryView>
+        <ListTable
+          list={list}
+          label="Log directories"
+          columns={DIRECTORY_COLUMNS}
+          rows={({ logDirectories }) => logDirectories}
+          rowKey={({ path }) => path}
+          empty="The broker reports no log directory."
+        />
       </Card>
       <Process broker={broker} />
     </>

@@ -7,8 +7,8 @@ import {
   ResourceLink,
   ThroughputCharts,
   UnreachableNotice,
+  useOrderBy,
   usePagedList,
-  useUrlState,
   type Column,
 } from '@milena/console-kit';
 import { formatByteRate, formatBytes, formatCount, UNKNOWN } from '@milena/console-kit/format';
@@ -43,7 +43,7 @@ const COLUMNS: readonly Column<BrokerRow>[] = [
 
 /** The registered brokers, with what each reports about its disks and its traffic. */
 export function BrokerList(): ReactNode {
-  const orderBy = useUrlState('order', 'broker_id');
+  const orderBy = useOrderBy(COLUMNS, 'broker_id');
   const { query, paging } = usePagedList(BrokerService.method.listBrokers, { orderBy: orderBy[0] });
   const ids = query.data?.brokers.map(({ brokerId }) => brokerId) ?? [];
   const filter = `broker_id >= ${Math.min(...ids)} AND broker_id <= ${Math.max(...ids)}`;

@@ -1,11 +1,11 @@
 import {
   Badge,
   Checkbox,
-  DataTable,
   filterLiteral,
-  QueryView,
+  ListTable,
   SearchField,
   TopicLink,
+  useOrderBy,
   usePagedList,
   useUrlState,
   type Column,
@@ -34,11 +34,11 @@ const COLUMNS: readonly Column<ReplicaLog>[] = [
 export function ReplicaList({ broker }: { readonly broker: string }): ReactNode {
   const [search, setSearch] = useUrlState('search');
   const [leaders, setLeaders] = useUrlState('leaders');
-  const orderBy = useUrlState('order');
+  const orderBy = useOrderBy(COLUMNS);
   const filter = [search && `topic = ${filterLiteral(`*${search.trim()}*`)}`, leaders && 'is_leader = true']
     .filter(Boolean)
     .join(' AND ');
-  const { query, paging } = usePagedList(
+  const list = usePagedList(
     BrokerService.method.listReplicaLogs,
     { parent: broker, filter, orderBy: orderBy[0] },
     { refetchInterval: REFRESH_MS },
@@ -49,19 +49,15 @@ export function ReplicaList({ broker }: { readonly broker: string }): ReactNode 
         <SearchField label="Search topics" value={search} onChange={setSearch} />
         <Checkbox label="Only leaders" value={leaders !== ''} onChange={(isOn) => setLeaders(isOn ? 'true' : '')} />
       </div>
-      <QueryView query={query}>
-        {({ replicaLogs }) => (
-          <DataTable
-            label="Replicas"
-            columns={COLUMNS}
-            rows={replicaLogs}
-            rowKey={({ topic, partition }) => `${topic}/${partition}`}
-            empty={filter === '' ? 'The broker has no replicas.' : 'No replica matches the filter.'}
-            paging={paging}
-            orderBy={orderBy}
-          />
-        )}
-      </QueryView>
+      <ListTable
+        list={list}
+        label="Replicas"
+        columns={COLUMNS}
+        rows={({ replicaLogs }) => replicaLogs}
+        rowKey={({ topic, partition }) => `${topic}/${partition}`}
+        empty={filter === '' ? 'The broker has no replicas.' : 'No replica matches the filter.'}
+        orderBy={orderBy}
+      />
     </>
   );
 }

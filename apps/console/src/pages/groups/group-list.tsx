@@ -6,14 +6,14 @@ import {
   GROUP_STATES,
   GroupLink,
   GroupStateBadge,
+  ListTable,
   Notice,
   OpenById,
-  QueryView,
   SearchField,
   Select,
-  UnreachableNotice,
   useCaller,
   useLocalPages,
+  useOrderBy,
   usePagedList,
   useUrlState,
   type Column,
@@ -43,7 +43,7 @@ export function GroupList(): ReactNode {
   const [type, setType] = useUrlState('type');
   const [state, setState] = useUrlState('state');
   const [lagging, setLagging] = useUrlState('lagging');
-  const orderBy = useUrlState('order', 'group_id');
+  const orderBy = useOrderBy(COLUMNS, 'group_id');
   const filter = [
     search && `group_id = ${filterLiteral(`*${search}*`)}`,
     type && `type = ${filterLiteral(type)}`,
@@ -54,7 +54,7 @@ export function GroupList(): ReactNode {
     .join(' AND ');
   // In the default order, each coordinator sends only one page of its groups.
   const request = { filter, orderBy: orderBy[0] === 'group_id' ? '' : orderBy[0], includeLag: true };
-  const { query, paging } = usePagedList(GroupService.method.listGroups, request);
+  const list = usePagedList(GroupService.method.listGroups, request);
   return (
     <>
       <div className="toolbar">
@@ -63,28 +63,21 @@ export function GroupList(): ReactNode {
         <Select<string> label="State" isLabelHidden options={STATES} value={state} onChange={setState} />
         <Checkbox label="Only with lag" value={lagging !== ''} onChange={(isOn) => setLagging(isOn ? 'true' : '')} />
       </div>
-      <QueryView query={query}>
-        {({ groups, unreachable }) => (
-          <>
-            <UnreachableNotice names={unreachable} />
-            <DataTable
-              label="Groups"
-              columns={COLUMNS}
-              rows={groups}
-              rowKey={({ name }) => name}
-              empty={
-                unreachable.length > 0
-                  ? 'The brokers that responded have no such groups.'
-                  : filter === ''
-                    ? 'The cluster has no groups. A group appears when its first member joins or commits an offset.'
-                    : 'No group matches the filters.'
-              }
-              paging={paging}
-              orderBy={orderBy}
-            />
-          </>
-        )}
-      </QueryView>
+      <ListTable
+        list={list}
+        label="Groups"
+        columns={COLUMNS}
+        rows={({ groups }) => groups}
+        rowKey={({ name }) => name}
+        empty={
+          list.query.data?.unreachable.length
+            ? 'The brokers that responded have no such groups.'
+            : filter === ''
+              ? 'The cluster has no groups. A group appears when its first member joins or commits an offset.'
+              : 'No group matches the filters.'
+        }
+        orderBy={orderBy}
+      />
     </>
   );
 }

@@ -1,13 +1,12 @@
 import {
   ActionButton,
   Checkbox,
-  DataTable,
   filterLiteral,
-  QueryView,
+  ListTable,
   SearchField,
   TopicLink,
-  UnreachableNotice,
   useMay,
+  useOrderBy,
   usePagedList,
   useUrlState,
   type Column,
@@ -22,12 +21,6 @@ export function GroupOffsets({ group, topics }: OffsetFormProps): ReactNode {
   const may = useMay();
   const [search, setSearch] = useUrlState('topic');
   const [lagging, setLagging] = useUrlState('lagging');
-  const orderBy = useUrlState('order');
-  const filter = [search && `topic = ${filterLiteral(`*${search}*`)}`, lagging && 'lag > 0']
-    .filter(Boolean)
-    .join(' AND ');
-  const request = { parent: group.name, filter, orderBy: orderBy[0] };
-  const { query, paging } = usePagedList(GroupService.method.listGroupOffsets, request);
   const columns: readonly Column<GroupOffset>[] = [
     { title: 'Topic', kind: 'text', sortField: 'topic', cell: ({ topic }) => <TopicLink topic={topic} /> },
     { title: 'Partition', kind: 'number', sortField: 'partition', cell: ({ partition }) => partition },
@@ -56,32 +49,31 @@ export function GroupOffsets({ group, topics }: OffsetFormProps): ReactNode {
       ),
     },
   ];
+  const orderBy = useOrderBy(columns);
+  const filter = [search && `topic = ${filterLiteral(`*${search}*`)}`, lagging && 'lag > 0']
+    .filter(Boolean)
+    .join(' AND ');
+  const request = { parent: group.name, filter, orderBy: orderBy[0] };
+  const list = usePagedList(GroupService.method.listGroupOffsets, request);
   return (
     <>
       <div className="toolbar">
         <SearchField label="Search topics" value={search} onChange={setSearch} />
         <Checkbox label="Only with lag" value={lagging !== ''} onChange={(isOn) => setLagging(isOn ? 'true' : '')} />
       </div>
-      <QueryView query={query}>
-        {({ offsets, unreachable }) => (
-          <>
-            <UnreachableNotice names={unreachable} />
-            <DataTable
-              label="Offsets"
-              columns={columns}
-              rows={offsets}
-              rowKey={({ topic, partition }) => `${topic} ${partition}`}
-              empty={
-                filter === ''
-                  ? 'The group has no offsets in the topics that you may see.'
-                  : 'No partition matches the filters.'
-              }
-              paging={paging}
-              orderBy={orderBy}
-            />
-          </>
-        )}
-      </QueryView>
+      <ListTable
+        list={list}
+        label="Offsets"
+        columns={columns}
+        rows={({ offsets }) => offsets}
+        rowKey={({ topic, partition }) => `${topic} ${partition}`}
+        empty={
+          filter === ''
+            ? 'The group has no offsets in the topics that you may see.'
+            : 'No partition matches the filters.'
+        }
+        orderBy={orderBy}
+      />
     </>
   );
 }

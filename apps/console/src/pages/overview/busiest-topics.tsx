@@ -1,5 +1,5 @@
 import { useQuery } from '@connectrpc/connect-query';
-import { Card, DataTable, QueryView, ResourceLink, type Column } from '@milena/console-kit';
+import { Card, ListTable, ResourceLink, type Column } from '@milena/console-kit';
 import { formatByteRate } from '@milena/console-kit/format';
 import { TopicService, type Topic } from '@milena/proto/admin/topic';
 import type { ReactNode } from 'react';
@@ -27,17 +27,14 @@ export function BusiestTopics(): ReactNode {
   const query = useQuery(TopicService.method.listTopics, REQUEST);
   return (
     <Card title="Busiest topics">
-      <QueryView query={query}>
-        {({ topics }) => (
-          <DataTable
-            label="Busiest topics"
-            columns={COLUMNS}
-            rows={topics}
-            rowKey={({ name }) => name}
-            empty="No client is producing or consuming records."
-          />
-        )}
-      </QueryView>
+      <ListTable
+        list={{ query }}
+        label="Busiest topics"
+        columns={COLUMNS}
+        rows={({ topics }) => topics}
+        rowKey={({ name }) => name}
+        empty="No client is producing or consuming records."
+      />
     </Card>
   );
 }

@@ -2,14 +2,14 @@ import {
   ActionButton,
   ActionForm,
   Badge,
-  DataTable,
   filterLiteral,
+  ListTable,
   Notice,
-  QueryView,
   SearchField,
   Select,
   TextField,
   useMay,
+  useOrderBy,
   usePagedList,
   useUrlState,
   type Column,
@@ -41,7 +41,7 @@ export function Acls(): ReactNode {
   const [search, setSearch] = useUrlState('search');
   const [type, setType] = useUrlState('type');
   const [permission, setPermission] = useUrlState('permission');
-  const orderBy = useUrlState('order');
+  const orderBy = useOrderBy(COLUMNS);
   const text = filterLiteral(`*${search}*`);
   const filter = [
     search && `(principal = ${text} OR resource_name = ${text})`,
@@ -50,7 +50,7 @@ export function Acls(): ReactNode {
   ]
     .filter(Boolean)
     .join(' AND ');
-  const { query, paging } = usePagedList(AclService.method.listAcls, { filter, orderBy: orderBy[0] });
+  const list = usePagedList(AclService.method.listAcls, { filter, orderBy: orderBy[0] });
   return (
     <>
       <div className="toolbar">
@@ -73,19 +73,15 @@ export function Acls(): ReactNode {
           <CreateAclForm />
         </ActionButton>
       </div>
-      <QueryView query={query}>
-        {({ acls }) => (
-          <DataTable
-            label="ACLs"
-            columns={COLUMNS}
-            rows={acls}
-            rowKey={(acl) => JSON.stringify(acl)}
-            empty={filter === '' ? 'The cluster has no ACLs.' : 'No ACL matches the filters.'}
-            paging={paging}
-            orderBy={orderBy}
-          />
-        )}
-      </QueryView>
+      <ListTable
+        list={list}
+        label="ACLs"
+        columns={COLUMNS}
+        rows={({ acls }) => acls}
+        rowKey={(acl) => JSON.stringify(acl)}
+        empty={filter === '' ? 'The cluster has no ACLs.' : 'No ACL matches the filters.'}
+        orderBy={orderBy}
+      />
     </>
   );
 }

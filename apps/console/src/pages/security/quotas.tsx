@@ -1,9 +1,8 @@
 import {
   ActionButton,
   ActionForm,
-  DataTable,
   filterLiteral,
-  QueryView,
+  ListTable,
   SearchField,
   Select,
   TextField,
@@ -43,7 +42,7 @@ export function Quotas(): ReactNode {
   const [search, setSearch] = useUrlState('search');
   const filter =
     search && ['user', 'client_id', 'ip'].map((field) => `${field} = ${filterLiteral(`*${search}*`)}`).join(' OR ');
-  const { query, paging } = usePagedList(QuotaService.method.listQuotas, { filter });
+  const list = usePagedList(QuotaService.method.listQuotas, { filter });
   return (
     <>
       <div className="toolbar">
@@ -52,22 +51,20 @@ export function Quotas(): ReactNode {
           <NewLimitForm />
         </ActionButton>
       </div>
-      <QueryView query={query}>
-        {({ quotas }) => (
-          <DataTable
-            label="Quotas"
-            columns={COLUMNS}
-            rows={quotas.flatMap(({ entity = {}, limits }) =>
-              Object.entries(limits)
-                .sort()
-                .map(([key, value]) => ({ entity, key, value })),
-            )}
-            rowKey={({ entity, key }) => JSON.stringify([entity, key])}
-            empty={search === '' ? 'The cluster has no client quotas.' : 'No quota matches the search.'}
-            paging={paging}
-          />
-        )}
-      </QueryView>
+      <ListTable
+        list={list}
+        label="Quotas"
+        columns={COLUMNS}
+        rows={({ quotas }) =>
+          quotas.flatMap(({ entity = {}, limits }) =>
+            Object.entries(limits)
+              .sort()
+              .map(([key, value]) => ({ entity, key, value })),
+          )
+        }
+        rowKey={({ entity, key }) => JSON.stringify([entity, key])}
+        empty={search === '' ? 'The cluster has no client quotas.' : 'No quota matches the search.'}
+      />
     </>
   );
 }

@@ -2,10 +2,9 @@ import { useQuery } from '@connectrpc/connect-query';
 import {
   ActionButton,
   ActionForm,
-  DataTable,
   filterLiteral,
+  ListTable,
   Notice,
-  QueryView,
   SearchField,
   Select,
   TextField,
@@ -34,7 +33,7 @@ export function Users(): ReactNode {
   const isAllowed = useMay()('ALTER', 'CLUSTER');
   const { authorizerEnabled } = useCaller();
   const [search, setSearch] = useUrlState('search');
-  const { query, paging } = usePagedList(listUsers, { filter: search && `user = ${filterLiteral(`*${search}*`)}` });
+  const list = usePagedList(listUsers, { filter: search && `user = ${filterLiteral(`*${search}*`)}` });
   const columns: Column<User>[] = [
     { title: 'User', kind: 'text', cell: userName },
     { title: 'Mechanisms', cell: (user) => mechanismsOf(user).join(', ') },
@@ -55,22 +54,18 @@ export function Users(): ReactNode {
           <PasswordForm />
         </ActionButton>
       </div>
-      <QueryView query={query}>
-        {({ users }) => (
-          <DataTable
-            label="Users"
-            columns={columns}
-            rows={users}
-            rowKey={({ name }) => name}
-            empty={
-              search === ''
-                ? 'The cluster has no SCRAM users. Clients that authenticate with a certificate or a token need none.'
-                : 'No user matches the search.'
-            }
-            paging={paging}
-          />
-        )}
-      </QueryView>
+      <ListTable
+        list={list}
+        label="Users"
+        columns={columns}
+        rows={({ users }) => users}
+        rowKey={({ name }) => name}
+        empty={
+          search === ''
+            ? 'The cluster has no SCRAM users. Clients that authenticate with a certificate or a token need none.'
+            : 'No user matches the search.'
+        }
+      />
     </>
   );
 }

@@ -2,12 +2,10 @@ import {
   ActionButton,
   Badge,
   BrokerLink,
-  DataTable,
-  QueryView,
-  UnreachableNotice,
+  ListTable,
   useMay,
+  useOrderBy,
   usePagedList,
-  useUrlState,
   WhyButton,
   type Column,
 } from '@milena/console-kit';
@@ -19,9 +17,10 @@ import { AddPartitionsForm, ElectLeadersForm, ReplicationFactorForm } from './to
 
 export function PartitionList({ topic }: { readonly topic: Topic }): ReactNode {
   const may = useMay();
-  const orderBy = useUrlState('order', 'index');
+  const columns = partitionColumns(topic, may('DESCRIBE', 'CLUSTER'));
+  const orderBy = useOrderBy(columns, 'index');
   const request = { parent: topic.name, includeLogs: true, orderBy: orderBy[0] };
-  const { query, paging } = usePagedList(TopicService.method.listPartitions, request);
+  const list = usePagedList(TopicService.method.listPartitions, request);
   const mayAdd = may('ALTER', 'TOPIC', topic.name.slice('topics/'.length)) && !topic.internal;
   return (
     <>
@@ -36,27 +35,20 @@ export function PartitionList({ topic }: { readonly topic: Topic }): ReactNode {
           <ElectLeadersForm topic={topic} />
         </ActionButton>
       </div>
-      <QueryView query={query}>
-        {({ partitions, unreachable }) => (
-          <>
-            <UnreachableNotice names={unreachable} />
-            <DataTable
-              label="Partitions"
-              columns={columns(topic, may('DESCRIBE', 'CLUSTER'))}
-              rows={partitions}
-              rowKey={({ index }) => index}
-              empty="The topic has no partitions."
-              paging={paging}
-              orderBy={orderBy}
-            />
-          </>
-        )}
-      </QueryView>
+      <ListTable
+        list={list}
+        label="Partitions"
+        columns={columns}
+        rows={({ partitions }) => partitions}
+        rowKey={({ index }) => index}
+        empty="The topic has no partitions."
+        orderBy={orderBy}
+      />
     </>
   );
 }
 
-function columns(topic: Topic, mayDescribeCluster: boolean): readonly Column<Partition>[] {
+function partitionColumns(topic: Topic, mayDescribeCluster: boolean): readonly Column<Partition>[] {
   const leader = ({ name, leaderId }: Partition): ReactNode => (
     <>
       {leaderId === undefined ? 'none' : mayDescribeCluster ? <BrokerLink id={leaderId} /> : leaderId}{' '}

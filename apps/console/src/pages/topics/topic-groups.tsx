@@ -1,13 +1,4 @@
-import {
-  DataTable,
-  GroupLink,
-  GroupStateBadge,
-  QueryView,
-  UnreachableNotice,
-  usePagedList,
-  useUrlState,
-  type Column,
-} from '@milena/console-kit';
+import { GroupLink, GroupStateBadge, ListTable, useOrderBy, usePagedList, type Column } from '@milena/console-kit';
 import { formatCount } from '@milena/console-kit/format';
 import { GroupService, type Group } from '@milena/proto/admin/group';
 import type { Topic } from '@milena/proto/admin/topic';
@@ -22,24 +13,17 @@ const COLUMNS: readonly Column<Group>[] = [
 
 /** The groups that have committed offsets in a topic. */
 export function TopicGroups({ topic }: { readonly topic: Topic }): ReactNode {
-  const orderBy = useUrlState('order', 'group_id');
-  const { query, paging } = usePagedList(GroupService.method.listGroups, { topic: topic.name, orderBy: orderBy[0] });
+  const orderBy = useOrderBy(COLUMNS, 'group_id');
+  const list = usePagedList(GroupService.method.listGroups, { topic: topic.name, orderBy: orderBy[0] });
   return (
-    <QueryView query={query}>
-      {({ groups, unreachable }) => (
-        <>
-          <UnreachableNotice names={unreachable} />
-          <DataTable
-            label="Groups"
-            columns={COLUMNS}
-            rows={groups}
-            rowKey={({ groupId }) => groupId}
-            empty="No group has committed offsets in this topic."
-            paging={paging}
-            orderBy={orderBy}
-          />
-        </>
-      )}
-    </QueryView>
+    <ListTable
+      list={list}
+      label="Groups"
+      columns={COLUMNS}
+      rows={({ groups }) => groups}
+      rowKey={({ groupId }) => groupId}
+      empty="No group has committed offsets in this topic."
+      orderBy={orderBy}
+    />
   );
 }

@@ -3,14 +3,13 @@ import {
   ActionButton,
   Badge,
   Checkbox,
-  DataTable,
   filterLiteral,
+  ListTable,
   Page,
-  QueryView,
   SearchField,
   TopicLink,
-  UnreachableNotice,
   useMay,
+  useOrderBy,
   usePagedList,
   useUrlState,
   type Column,
@@ -60,11 +59,12 @@ export function TopicList(): ReactNode {
   const may = useMay();
   const [search, setSearch] = useUrlState('q');
   const [internal, setInternal] = useUrlState('internal');
-  const orderBy = useUrlState('order', 'name');
   const showsUsage = may('DESCRIBE', 'CLUSTER');
   const [hidesLag, setHidesLag] = useState(false);
   const showsLag = showsUsage && !hidesLag;
-  const { query, paging } = usePagedList(
+  const columns = [...COLUMNS, ...(showsUsage ? [SIZE] : []), ...RATE_COLUMNS, ...(showsLag ? [LAG] : [])];
+  const orderBy = useOrderBy(columns, 'name');
+  const list = usePagedList(
     TopicService.method.listTopics,
     {
       filter: search && `name = ${filterLiteral(`topics/*${search.trim()}*`)}`,
@@ -77,7 +77,7 @@ export function TopicList(): ReactNode {
     { refetchInterval: REFRESH_MS },
   );
   // The gateway computes no lag in a cluster with too many committed offsets, but it still lists the topics.
-  if (showsLag && query.error?.code === Code.FailedPrecondition) setHidesLag(true);
+  if (showsLag && list.query.error?.code === Code.FailedPrecondition) setHidesLag(true);
   const create = (
     <ActionButton label="Create topic" variant="primary" isAllowed={may('CREATE', 'TOPIC') || may('CREATE', 'CLUSTER')}>
       <CreateTopicForm />
@@ -93,22 +93,15 @@ export function TopicList(): ReactNode {
           onChange={(isOn) => setInternal(isOn ? 'true' : '')}
         />
       </div>
-      <QueryView query={query}>
-        {({ topics, unreachable }) => (
-          <>
-            <UnreachableNotice names={unreachable} />
-            <DataTable
-              label="Topics"
-              columns={[...COLUMNS, ...(showsUsage ? [SIZE] : []), ...RATE_COLUMNS, ...(showsLag ? [LAG] : [])]}
-              rows={topics}
-              rowKey={({ name }) => name}
-              empty={search === '' ? 'There are no topics that you may see.' : 'No topic matches the search.'}
-              paging={paging}
-              orderBy={orderBy}
-            />
-          </>
-        )}
-      </QueryView>
+      <ListTable
+        list={list}
+        label="Topics"
+        columns={columns}
+        rows={({ topics }) => topics}
+        rowKey={({ name }) => name}
+        empty={search === '' ? 'There are no topics that you may see.' : 'No topic matches the search.'}
+        orderBy={orderBy}
+      />
     </Page>
   );
 }

@@ -1,11 +1,9 @@
 import {
   CoordinatorLink,
-  DataTable,
   Empty,
-  QueryView,
+  ListTable,
   Select,
   TextField,
-  UnreachableNotice,
   usePagedList,
   useUrlState,
   type Column,
@@ -41,7 +39,7 @@ export function TransactionList(): ReactNode {
     producerIds: isValid && producer !== '' ? [BigInt(producer)] : [],
     ...(/^\d{1,6}m$/.test(age) && { minDurationMs: BigInt(parseInt(age)) * 60_000n }),
   };
-  const { query, paging } = usePagedList(TransactionService.method.listTransactions, request, { enabled: isValid });
+  const list = usePagedList(TransactionService.method.listTransactions, request, { enabled: isValid });
   const empty =
     state + age + producer === ''
       ? 'There is no transactional id that you may see. One appears when a producer with a transactional.id starts.'
@@ -54,21 +52,14 @@ export function TransactionList(): ReactNode {
         <TextField label="Producer id" value={producer} onChange={setProducer} />
       </div>
       {isValid ? (
-        <QueryView query={query}>
-          {({ transactions, unreachable }) => (
-            <>
-              <UnreachableNotice names={unreachable} />
-              <DataTable
-                label="Transactional ids"
-                columns={COLUMNS}
-                rows={transactions}
-                rowKey={({ name }) => name}
-                empty={empty}
-                paging={paging}
-              />
-            </>
-          )}
-        </QueryView>
+        <ListTable
+          list={list}
+          label="Transactional ids"
+          columns={COLUMNS}
+          rows={({ transactions }) => transactions}
+          rowKey={({ name }) => name}
+          empty={empty}
+        />
       ) : (
         <Empty>A producer id is a whole number of at most 15 digits.</Empty>
       )}

@@ -1,12 +1,4 @@
-import {
-  Badge,
-  DataTable,
-  QueryView,
-  UnreachableNotice,
-  usePagedList,
-  useUrlState,
-  type Column,
-} from '@milena/console-kit';
+import { Badge, ListTable, usePagedList, useUrlState, type Column } from '@milena/console-kit';
 import { formatCount, UNKNOWN } from '@milena/console-kit/format';
 import { ZnodeService, type ZnodeSession } from '@milena/proto/admin/znode';
 import type { ReactNode } from 'react';
@@ -43,7 +35,7 @@ function Ephemerals({
 /** The sessions of ZooKeeper clients, and the watches of the selected one. */
 export function SessionsView(): ReactNode {
   const [selected] = useUrlState('id');
-  const { query, paging } = usePagedList(ZnodeService.method.listSessions, {});
+  const list = usePagedList(ZnodeService.method.listSessions, {});
   const columns: readonly Column<ZnodeSession>[] = [
     {
       title: 'Session',
@@ -63,21 +55,14 @@ export function SessionsView(): ReactNode {
       {selected !== '' && (
         <WatchesCard key={selected} description={`Of session ${selected}.`} selection={{ sessionId: selected }} />
       )}
-      <QueryView query={query}>
-        {({ sessions, unreachable }) => (
-          <>
-            <UnreachableNotice names={unreachable} />
-            <DataTable
-              label="Sessions"
-              columns={columns}
-              rows={sessions}
-              rowKey={({ id }) => id}
-              empty="No ZooKeeper client has a session."
-              paging={paging}
-            />
-          </>
-        )}
-      </QueryView>
+      <ListTable
+        list={list}
+        label="Sessions"
+        columns={columns}
+        rows={({ sessions }) => sessions}
+        rowKey={({ id }) => id}
+        empty="No ZooKeeper client has a session."
+      />
     </>
   );
 }

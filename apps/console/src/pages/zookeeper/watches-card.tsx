@@ -1,4 +1,4 @@
-import { Card, DataTable, QueryView, UnreachableNotice, usePagedList, type Column } from '@milena/console-kit';
+import { Card, ListTable, usePagedList, type Column } from '@milena/console-kit';
 import { ZnodeService, type ZnodeWatch } from '@milena/proto/admin/znode';
 import type { ReactNode } from 'react';
 import { SessionLink, ZnodeLink } from './znode-links';
@@ -16,24 +16,17 @@ interface WatchesCardProps {
 
 /** The watches below a path, or those of a session. */
 export function WatchesCard({ description, selection }: WatchesCardProps): ReactNode {
-  const { query, paging } = usePagedList(ZnodeService.method.listWatches, selection);
+  const list = usePagedList(ZnodeService.method.listWatches, selection);
   return (
     <Card title="Watches" description={description}>
-      <QueryView query={query}>
-        {({ watches, unreachable }) => (
-          <>
-            <UnreachableNotice names={unreachable} />
-            <DataTable
-              label="Watches"
-              columns={COLUMNS}
-              rows={watches}
-              rowKey={(_watch, index) => index}
-              empty="No watch is set."
-              paging={paging}
-            />
-          </>
-        )}
-      </QueryView>
+      <ListTable
+        list={list}
+        label="Watches"
+        columns={COLUMNS}
+        rows={({ watches }) => watches}
+        rowKey={(_watch, index) => index}
+        empty="No watch is set."
+      />
     </Card>
   );
 }

@@ -1,6 +1,5 @@
 import { Code, ConnectError } from '@connectrpc/connect';
 
-export const GATEWAY_UNREACHABLE = 'Gateway unreachable';
 const TITLES: Partial<Record<Code, string>> = {
   [Code.InvalidArgument]: 'Invalid request',
   [Code.NotFound]: 'Not found',
@@ -14,15 +13,26 @@ const TITLES: Partial<Record<Code, string>> = {
   [Code.Unavailable]: 'Unavailable',
 };
 
+/** Whether a call failed before it reached the admin gateway. */
+export function isGatewayUnreachable(error: unknown): boolean {
+  if (!(error instanceof ConnectError)) return false;
+  // fetch() rejects with a TypeError when the connection fails.
+  if (error.cause instanceof TypeError) return true;
+  // The gateway's own errors have details, so this is a status such as 502 from a proxy.
+  return error.code === Code.Unavailable && error.details.length === 0 && error.rawMessage.startsWith('HTTP ');
+}
+
 /** A title and a message for an error of a call, or for any other thrown value. */
 export function describeError(error: unknown): { readonly title: string; readonly message: string } {
-  const { code, rawMessage, cause, details } = ConnectError.from(error);
-  // fetch() rejects with a TypeError when the connection fails.
-  if (error instanceof ConnectError && cause instanceof TypeError)
-    return { title: GATEWAY_UNREACHABLE, message: 'The browser failed to connect to the admin gateway.' };
-  // The gateway's own errors have details, so this is a status such as 502 from a proxy.
-  if (code === Code.Unavailable && details.length === 0 && rawMessage.startsWith('HTTP '))
-    return { title: GATEWAY_UNREACHABLE, message: `The admin gateway is down or overloaded (${rawMessage}).` };
+  const { code, rawMessage, cause } = ConnectError.from(error);
+  if (isGatewayUnreachable(error)) {
+    const message =
+      cause instanceof TypeError
+        ? 'The browser failed to connect to the admin gateway.'
+        : `The admin gateway is down or overloaded (${rawMessage}).`;
+    return { title: 'Gateway unreachable', message };
+  }
+  // Connect gives an oversized request the same code as a rate limit, so only the message tells them apart.
   if (code === Code.ResourceExhausted && rawMessage.includes('readMaxBytes'))
     return { title: 'Request too large', message: 'A request to the admin API must be smaller than 128 KiB.' };
   return { title: TITLES[code] ?? 'Request failed', message: rawMessage };

@@ -23,7 +23,7 @@ export interface Column<T> {
   readonly sortField?: string;
 }
 
-interface DataTableProps<T> {
+export interface DataTableProps<T> {
   /** The accessible name of the table. */
   readonly label: string;
   /** The first column names the row. */

@@ -1,7 +1,7 @@
 import { Code, type ConnectError } from '@connectrpc/connect';
 import type { UseQueryResult } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
-import { describeError, GATEWAY_UNREACHABLE } from '../api/describe-error';
+import { isGatewayUnreachable } from '../api/describe-error';
 import { ErrorNotice, Loading } from './notices';
 
 /** The error of the query's last completed attempt. TanStack Query clears it during a refetch if there is no data. */
@@ -28,9 +28,7 @@ export function QueryView<T>({ query, children }: QueryViewProps<T>): ReactNode 
   return (
     <>
       {/* The banner above every page already reports an unreachable gateway. */}
-      {(query.data === undefined || describeError(error).title !== GATEWAY_UNREACHABLE) && (
-        <ErrorNotice error={error} />
-      )}
+      {(query.data === undefined || !isGatewayUnreachable(error)) && <ErrorNotice error={error} />}
       {query.data !== undefined && !isGone && children(query.data)}
     </>
   );

@@ -1,5 +1,4 @@
 // The brokers: their views, a balance that is cancelled and one that completes, a decommission, and maintenance mode.
-// Three brokers allow a decommission only while no topic has three replicas, so this scenario must be the first one.
 import { expect, run as runCommand } from '../../process.mjs';
 
 const TOPIC = 'brokers-skewed';

@@ -20,11 +20,29 @@ export async function run(scenario) {
   await submitDialog();
   await page.getByText('There are no records at this position.').waitFor();
 
+  await listTopics(scenario);
+  await visit(`/topics/${TOPIC}`);
   await findRecords(scenario);
   await tailAndExport(scenario);
   await tailBurst(scenario);
   await changeTopic(scenario);
   await deleteTopic(scenario);
+}
+
+/** The list survives an unknown order in its URL, and a gateway that computes no lag. @param {Scenario} scenario */
+async function listTopics({ page, visit, withFailedRequests }) {
+  const link = page.getByRole('link', { name: TOPIC });
+  const lagColumn = page.getByRole('columnheader', { name: 'Highest lag' });
+  await visit(`/topics?q=${TOPIC}&order=no_such_field`);
+  await Promise.all([link.waitFor(), lagColumn.waitFor()]);
+  // A real gateway rejects `include_lag` only in a cluster with very many committed offsets.
+  const rejection = { status: 400, json: { code: 'failed_precondition', message: 'Too many offsets.' } };
+  await page.route('**/ListTopics', (route) => route.fulfill(rejection), { times: 1 });
+  await withFailedRequests(async () => {
+    await visit(`/topics?q=${TOPIC}`);
+    await link.waitFor();
+    expect((await lagColumn.count()) === 0, 'the list has a column for the lag that the gateway did not compute');
+  });
 }
 
 /** Fills the fields of the form, by label, and produces the record to partition 0. @param {Scenario} scenario */
