@@ -1,18 +1,23 @@
 import { deepStrictEqual, equal, match, rejects } from 'node:assert/strict';
 import { join } from 'node:path';
 import { gatewayCaller } from '../harness/admin-api-page/run-section.mjs';
+import { withBrowser } from '../harness/browser.mjs';
 import { Cluster, milena, root } from '../harness/cluster.mjs';
+import { consoleUrl } from '../harness/console/admin-calls.mjs';
+import { openConsole } from '../harness/console/console-tab.mjs';
 import { CONTROLLER_IDS, Operator } from '../harness/live-migration/operator.mjs';
 import { milenaExits } from '../harness/page-commands.mjs';
 import { run as runProcess, until } from '../harness/process.mjs';
 import { reservePort, writeProperties } from '../harness/properties.mjs';
 import { startZookeeperMode } from '../harness/zookeeper-mode.mjs';
 
-export const title = 'milena migrate and MigrationService report each phase, a blocker and a ZooKeeper outage';
-export const needs = ['kcat', 'zookeeperTools'];
+export const title =
+  'milena migrate, MigrationService and the web console report each phase, a blocker and a ZooKeeper outage';
+export const needs = ['chromium', 'kcat', 'zookeeperTools'];
 export const tier = 'full';
 export const timeoutMs = 420_000;
 export const covers = [
+  'apps/console/src/pages/zookeeper/migration-view.tsx',
   'libs/cli/migrate-commands/src/kraft/',
   'libs/server/gateway-server/src/cluster/migration-service.ts',
   'libs/server/zookeeper-migration/',
@@ -73,6 +78,18 @@ async function checkZookeeperOutage([zookeeper], call) {
   await until('the finding to disappear', WITHIN_MS, async () => !(await isBlocked()));
 }
 
+const finalizeInConsole = (gateway, migrationId) =>
+  withBrowser(async (browser) => {
+    const { page, visit, check, openDialog, submitDialog } = await openConsole(browser, consoleUrl(gateway));
+    const currentPhase = (hasText) => page.locator('[aria-current=step]', { hasText });
+    await visit('/zookeeper/migration');
+    await currentPhase('Dual write').waitFor();
+    await (await openDialog('Finalize')).getByLabel('to confirm').fill(migrationId);
+    await submitDialog();
+    await currentPhase('Finalized').waitFor();
+    await check();
+  });
+
 export async function run() {
   const brokers = await startZookeeperMode({ brokers: 1 });
   const controllers = await Promise.all(CONTROLLER_IDS.map(freeAddress));
@@ -102,7 +119,8 @@ export async function run() {
     await rejects(call('MigrationService/RollbackMigration'), /INVALID_REQUEST/);
     await checkZookeeperOutage(brokers.zookeeper.servers, call);
 
-    equal((await call('MigrationService/FinalizeMigration')).migration.phase, 'PHASE_FINALIZED');
+    await finalizeInConsole(gateway, (await call('MigrationService/GetMigration')).migration.migrationId);
+    equal((await call('MigrationService/GetMigration')).migration.phase, 'PHASE_FINALIZED');
     await until('/migration to be marked', WITHIN_MS, async () => {
       const { stderr } = await milenaExits(1, forcedRollback);
       return stderr.includes('is finalized');
