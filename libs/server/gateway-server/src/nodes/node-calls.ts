@@ -77,15 +77,18 @@ export class NodeCalls {
   /**
    * Calls a method of `milena.node.v1.NodeService` on one node. Fails with RESOURCE_NOT_FOUND if the node is neither
    * registered nor attached, with BROKER_NOT_AVAILABLE or REQUEST_TIMED_OUT if it does not respond, with
-   * UNSUPPORTED_VERSION if it lacks the method, or with the node's own error.
+   * UNSUPPORTED_VERSION if it lacks the method, or with the node's own error. `timeoutMs` applies to brokers and
+   * controllers; a controller has its own timeout for an attached node.
    */
   async call<Request, Response>(
     nodeId: number,
     rpc: Rpc<Request, Response>,
     request: Request,
     call: AdminCall,
+    timeoutMs = TIMEOUT_MS,
   ): Promise<Result<Response>> {
-    const response = await this.#route({ nodeId, method: rpc.method, request: rpc.encodeRequest(request) }, call);
+    const nodeCall = { nodeId, method: rpc.method, request: rpc.encodeRequest(request) };
+    const response = await this.#route(nodeCall, call, timeoutMs);
     if (response.ok) return decodePeerResponse(rpc, response.value, `node ${nodeId}`);
     return { ok: false, error: { ...response.error, about: { node: nodeName(nodeId), ...response.error.about } } };
   }
@@ -94,16 +97,16 @@ export class NodeCalls {
     this.#channels.close();
   }
 
-  #route(nodeCall: NodeCall, call: AdminCall): Promise<Result<Uint8Array>> {
+  #route(nodeCall: NodeCall, call: AdminCall, timeoutMs: number): Promise<Result<Uint8Array>> {
     const { localNode, brokers } = this.options;
     const { nodeId } = nodeCall;
     if (nodeId === localNode?.identity.nodeId) return localNode.call(nodeCall);
     const image = this.options.image();
     const controller = image.controllers().find(({ id }) => id === nodeId);
     // In a process with both roles, the controller listener opens first: it is up during log recovery.
-    if (controller !== undefined) return this.#send(controller, relayNodeCallRpc, nodeCall, call);
+    if (controller !== undefined) return this.#send(controller, relayNodeCallRpc, nodeCall, call, timeoutMs);
     if (image.broker(nodeId) !== undefined)
-      return brokers.send({ image, brokerId: nodeId }, callBrokerNodeRpc, nodeCall, call);
+      return brokers.send({ image, brokerId: nodeId }, callBrokerNodeRpc, nodeCall, call, timeoutMs);
     return this.#callAttached(image.controllers(), nodeCall, call);
   }
 
@@ -133,8 +136,9 @@ export class NodeCalls {
     rpc: Rpc<Request, Response>,
     request: Request,
     call: AdminCall,
+    timeoutMs = TIMEOUT_MS,
   ): Promise<Result<Response>> {
-    return (await this.#unary(controller, rpc, request, call)).result;
+    return (await this.#unary(controller, rpc, request, call, timeoutMs)).result;
   }
 
   async #unary<Request, Response>(
@@ -142,12 +146,13 @@ export class NodeCalls {
     rpc: Rpc<Request, Response>,
     request: Request,
     { trace }: AdminCall,
+    timeoutMs = TIMEOUT_MS,
   ): Promise<{ readonly result: Result<Response>; readonly hasResponded: boolean }> {
     const peer = `controller ${id}`;
     if (listener === undefined)
       return { result: failure('BROKER_NOT_AVAILABLE', `${peer} has no listener`), hasResponded: false };
     const { host, port } = listener;
-    const options = { timeoutMs: TIMEOUT_MS, ...(trace === undefined ? {} : { trace }) };
+    const options = { timeoutMs, ...(trace === undefined ? {} : { trace }) };
     const outcome = await this.#channels.unary({ host, port }, rpc.method, rpc.encodeRequest(request), options);
     if (outcome.ok) return { result: decodePeerResponse(rpc, outcome.value, peer), hasResponded: true };
     const error = callFailure(outcome.error, 'BROKER_NOT_AVAILABLE', peer);

@@ -1,5 +1,6 @@
 import {
   callBrokerNodeRpc,
+  getDiagnosticsRpc,
   listAttachedNodesRpc,
   relayNodeCallRpc,
   getNodeRpc,
@@ -47,6 +48,27 @@ it('lists registered and attached nodes, and names those that are down', async (
     unreachable: ['nodes/2', 'nodes/102'],
   });
   expect((await fixture.call('NodeService/GetNode', { name: 'nodes/8' })).failure?.code).toBe('RESOURCE_NOT_FOUND');
+});
+
+it.each([
+  ['nodes/2', 'broker2', 9094, callBrokerNodeRpc],
+  ['nodes/102', 'controller102', 9093, relayNodeCallRpc],
+])('waits for the diagnostics of the busy node %s, but not for its identity', async (name, host, port, rpc) => {
+  const fixture = await cluster();
+  const diagnostics = getDiagnosticsRpc.encodeResponse({
+    configs: [],
+    metrics: 'up 1',
+    omittedMetrics: [],
+    warnings: [],
+  });
+  const server = fixture.network.join(host).server(port);
+  server.unary(rpc.method, async () => {
+    await new Promise<void>((resolve) => fixture.time.timers.after(10_000, resolve));
+    return success(rpc.encodeResponse(diagnostics));
+  });
+  server.start();
+  expect(await fixture.call('NodeService/GetNodeDiagnostics', { name })).toMatchObject({ metrics: 'up 1' });
+  expect((await fixture.call('NodeService/GetNode', { name })).failure?.code).toBe('REQUEST_TIMED_OUT');
 });
 
 it('requires CLUSTER_ACTION to change the log level of a controller, as Kafka does', async () => {

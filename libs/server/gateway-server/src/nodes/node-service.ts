@@ -13,6 +13,9 @@ import { adminMethods, type AdminMethod } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { timestampMessage } from '../timestamp';
 
+/** A broker renders its metrics between other work, which takes seconds if it is busy and has many partitions. */
+const DIAGNOSTICS_TIMEOUT_MS = 20_000;
+
 const FIELDS: ListFields<NodeInfo> = {
   node_id: { type: 'number', of: (node) => node.nodeId },
   roles: { type: 'strings', of: (node) => node.roles },
@@ -43,7 +46,7 @@ export function nodeService(context: GatewayContext): readonly AdminMethod[] {
     async getNodeDiagnostics({ name }, call) {
       const id = parseNodeName(name, 'name');
       if (!id.ok) return id;
-      const diagnostics = await context.nodes.call(id.value, getDiagnosticsRpc, {}, call);
+      const diagnostics = await context.nodes.call(id.value, getDiagnosticsRpc, {}, call, DIAGNOSTICS_TIMEOUT_MS);
       return diagnostics.ok ? success(diagnosticsMessage(diagnostics.value)) : diagnostics;
     },
     async setLogLevel(request, call) {
