@@ -45,6 +45,14 @@ export class ElectionLegitimacy {
     this.#candidateEpoch = Math.max(this.#candidateEpoch, epoch);
   }
 
+  /**
+   * Records the epochs of a quorum that ran on the same hosts before they were formatted again. Its requests may still
+   * be in flight, and a controller adopts the epoch of a request.
+   */
+  succeeds(former: ElectionLegitimacy): void {
+    this.wasCandidate(Math.max(former.#highestEpoch, former.#candidateEpoch));
+  }
+
   /** Checks a controller that is seen as the leader of `epoch` for the first time. */
   leads(replica: ReplicaOfVoters, epoch: number, highWatermark: number): void {
     this.#leaders.set(epoch, replica.voterId);

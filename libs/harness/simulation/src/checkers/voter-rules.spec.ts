@@ -97,6 +97,18 @@ describe('R10: a leader', () => {
     expect(world.violation?.invariant).toBe(invariant);
   });
 
+  it.each([
+    [5, undefined],
+    [6, 'R10 only voters elect and lead'],
+  ])('a newly formatted controller adopts epoch %i after the former quorum reached epoch 5', (epoch, invariant) => {
+    const former = setUp().whoVotes;
+    former.wasCandidate(5);
+    const { world, whoVotes } = setUp();
+    whoVotes.succeeds(former);
+    whoVotes.checkEpoch(epoch, { host: 'controller-1', voterId: 1 }, { role: () => 'unattached', votedId: () => -1 });
+    expect(world.violation?.invariant).toBe(invariant);
+  });
+
   it('accepts a new epoch from the previous leader, and then from other nodes', () => {
     const { world, whoVotes } = setUp();
     whoVotes.leads(replica([set(2, 1)]), 4, 10);

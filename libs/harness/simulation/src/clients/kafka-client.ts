@@ -63,6 +63,11 @@ export class KafkaClient {
     return this.#partitions.get(topicPartitionName({ topic, partition }))?.isrNodes ?? [];
   }
 
+  /** Empties the cache of partitions, so that only later Metadata responses count. */
+  forgetPartitions(): void {
+    this.#partitions.clear();
+  }
+
   /** Refreshes the metadata of `topics` from the next bootstrap broker, round-robin. */
   async refresh(topics: readonly string[]): Promise<void> {
     const broker = this.bootstrap[this.#nextBootstrap++ % this.bootstrap.length];

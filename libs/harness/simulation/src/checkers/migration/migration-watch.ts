@@ -16,6 +16,8 @@ interface Attempt {
   readonly prefix: ZookeeperPrefix;
   /** Whether the quorum has committed its copy of ZooKeeper and has not given the cluster back. */
   isInCharge: boolean;
+  /** Whether the migration was rolled back by force. */
+  isAbandoned: boolean;
 }
 
 /**
@@ -45,6 +47,11 @@ export class MigrationWatch {
     return this.#attempt?.isInCharge === true;
   }
 
+  /** Whether the current attempt was rolled back by force. */
+  get isAbandoned(): boolean {
+    return this.#attempt?.isAbandoned === true;
+  }
+
   /** Whether a quorum has claimed ZooKeeper. */
   get isClaimed(): boolean {
     return this.#migration !== undefined;
@@ -67,14 +74,16 @@ export class MigrationWatch {
 
   /** Starts to follow the log of a new quorum. */
   beginAttempt(log: ReferenceMetadata): void {
-    const attempt = { log, prefix: new ZookeeperPrefix(this.world), isInCharge: false };
+    const attempt = { log, prefix: new ZookeeperPrefix(this.world), isInCharge: false, isAbandoned: false };
     this.#attempt = attempt;
     log.watch((records, image) => this.#committed(attempt, records, image));
   }
 
   /** Declares the quorum lost: from now on ZooKeeper has the authoritative metadata. */
   abandonAttempt(): void {
-    if (this.#attempt !== undefined) this.#attempt.isInCharge = false;
+    if (this.#attempt === undefined) return;
+    this.#attempt.isInCharge = false;
+    this.#attempt.isAbandoned = true;
   }
 
   checkAfterEvent(): void {

@@ -62,6 +62,8 @@ export class RecordTraffic {
   async allInSync(partitions: readonly TopicPartition[], replicas: number): Promise<void> {
     const topics = [...new Set(partitions.map(({ topic }) => topic))];
     for (;;) {
+      // A failed refresh would otherwise leave the ISR from before the faults in the cache.
+      this.client.forgetPartitions();
       await this.client.refresh(topics);
       const isFullyInSync = partitions.every(
         (each) => this.client.inSync(each.topic, each.partition).length === replicas,
