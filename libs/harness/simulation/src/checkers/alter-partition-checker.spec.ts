@@ -19,6 +19,14 @@ interface Answered {
 it.each<[string, readonly Answered[], string | undefined]>([
   ['a request that is sent again after its rejection', [{ result: REFUSED }, { result: ACCEPTED }], undefined],
   ['a copy from before the rejection', [{ result: REFUSED }, { result: ACCEPTED, sentMs: -1 }], 'P9'],
+  [
+    'a new proposal that is in flight while one with a stale broker epoch is rejected',
+    [
+      { result: REFUSED, brokerEpoch: 10 },
+      { result: ACCEPTED, sentMs: -1 },
+    ],
+    undefined,
+  ],
   ['a stale broker epoch that is rejected', [{ result: REFUSED, brokerEpoch: 10 }], undefined],
   ['a stale broker epoch that is accepted', [{ result: ACCEPTED, brokerEpoch: 10 }], 'P13'],
 ])('checks %s', (_name, responses, broken) => {

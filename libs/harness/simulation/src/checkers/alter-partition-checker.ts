@@ -27,7 +27,8 @@ export class AlterPartitionChecker {
     for (const [topicIndex, { topicId, partitions }] of verdict.request.topics.entries()) {
       for (const [index, proposal] of partitions.entries()) {
         const result = verdict.response.topics[topicIndex]?.partitions[index]?.result;
-        const members = proposal.newIsr.map(({ brokerId }) => brokerId).join();
+        // A proposal with a newer broker epoch of the same member is a new proposal, and not a copy.
+        const members = proposal.newIsr.map(({ brokerId, brokerEpoch }) => `${brokerId}@${brokerEpoch}`).join();
         const name = `ISR ${members} for ${topicId}-${proposal.partition} in partition epoch ${proposal.partitionEpoch}`;
         if (result?.ok === true) this.#checkAccepted(name, proposal, verdict);
         else if (result?.error.code === 'INELIGIBLE_REPLICA') {
