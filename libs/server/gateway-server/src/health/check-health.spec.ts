@@ -109,6 +109,16 @@ describe('GetClusterHealth', () => {
     });
   });
 
+  it.each([
+    ['suggests', 'with', { isr: [1] }, true],
+    ['does not suggest', 'without', { isr: [], leader: -1 }, false],
+  ])('%s a lower min.insync.replicas for a partition %s a leader', async (_verb, _case, state, isSuggested) => {
+    const records = [topicConfig('orders', 'min.insync.replicas', '2'), change(state)];
+    const { findings = [] } = await health({ records });
+    const finding = findings.find(({ code }) => code === 'PARTITIONS_UNDER_MIN_ISR');
+    expect(finding?.action.includes('min.insync.replicas=1')).toBe(isSuggested);
+  });
+
   const dynamic = (resourceName: string, value: string): MetadataRecord => ({
     type: 'ConfigRecord',
     resourceType: 'BROKER',

@@ -15,12 +15,14 @@ const MIN_ISR = 'min.insync.replicas';
 /** The partitions that have one kind of problem. */
 class Affected {
   count = 0;
+  isAnyOnline = false;
   readonly names: string[] = [];
   readonly topics = new Set<string>();
   readonly #outOfSync = new Set<number>();
 
-  add(topic: string, partition: number, { replicas, isr, addingReplicas }: PartitionState): void {
+  add(topic: string, partition: number, { leader, replicas, isr, addingReplicas }: PartitionState): void {
     this.count += 1;
+    this.isAnyOnline ||= leader !== NO_NODE;
     if (this.names.length < AFFECTED_MAX) this.names.push(partitionName({ topic, partition }));
     this.topics.add(topic);
     for (const id of replicas) if (!isr.includes(id) && !addingReplicas.includes(id)) this.#outOfSync.add(id);
@@ -82,6 +84,10 @@ export function partitionFindings(image: MetadataImage, found: AffectedPartition
   const { offline, underMinIsr, underReplicated } = found;
   const awaited = [...offlinePartitionsByAwaitedBroker(image).keys()];
   const start = awaited.length === 0 ? '' : `Start ${named('broker', awaited)} with the same log directories. `;
+  // A partition without a leader accepts no writes, whatever its min.insync.replicas.
+  const workaround = underMinIsr.isAnyOnline
+    ? ` To accept writes with fewer copies meanwhile, run \`milena config set topic TOPIC ${MIN_ISR}=1\`.`
+    : '';
   return [
     ...offline.finding(
       'PARTITIONS_OFFLINE',
@@ -91,8 +97,7 @@ export function partitionFindings(image: MetadataImage, found: AffectedPartition
     ...underMinIsr.finding(
       'PARTITIONS_UNDER_MIN_ISR',
       `fewer in-sync replicas than ${MIN_ISR}, so producers with acks=all are rejected.`,
-      `Bring the replicas on ${underMinIsr.brokers} back in sync. ` +
-        `To accept writes with fewer copies meanwhile, run \`milena config set topic TOPIC ${MIN_ISR}=1\`.`,
+      `Bring the replicas on ${underMinIsr.brokers} back in sync.${workaround}`,
     ),
     ...underReplicated.finding(
       'PARTITIONS_UNDER_REPLICATED',
