@@ -2,7 +2,7 @@ import { producerId, timestampMs } from '@milena/model';
 import { createMemoryDisk, type MemoryDisk } from '@milena/platform/testing';
 import { encodeTransactionMarker } from '@milena/record-batch';
 import { DEFAULT_LOG_CONFIG } from './log-config';
-import { batch, DIR, idempotent, NOW, open, valueOf } from './testing/log-fixture';
+import { at, batch, DIR, idempotent, logName, NOW, open, valueOf } from './testing/log-fixture';
 
 const ID = producerId(1);
 const filler = (bytes: number) => batch(1, { records: [{ value: Buffer.alloc(bytes) }] });
@@ -42,11 +42,75 @@ describe("a producer's batches before the snapshot", () => {
     expect(await afterStop([[...first(), marker]])).toEqual({ epoch: 1, sequences: [] });
   });
 
+  it('are not read from a segment that the scrubber could not read', async () => {
+    const disk = createMemoryDisk();
+    const log = open(disk);
+    for (const each of first()) valueOf(log.appendAsLeader(each, 0));
+    log.roll();
+    valueOf(log.appendAsLeader(idempotent(1, 2), 0));
+    disk.fail({ operation: 'pread', pathIncludes: logName(0), code: 'EIO', times: Infinity });
+    valueOf(await log.integrity.scan(at(0), () => Promise.resolve(true)));
+    log.truncateTo(at(2));
+    expect(log.producer(ID)?.batches).toMatchObject([{ lastSequence: 1 }]);
+  });
+
   it('do not replace its last batch when corruption hides that batch', async () => {
     const before = [...first(), filler(150_000), filler(150_000)];
     const rot = (disk: MemoryDisk) =>
       disk.flipBits(`${DIR}/00000000000000000000.log`, Buffer.concat(before).length + 16, 0x40);
     const behind = [idempotent(1, 2), filler(150_000), filler(150_000), batch(1, { timestamp: timestampMs(NOW + 1) })];
     expect((await afterStop([[...before, ...behind]], rot)).sequences).toEqual([2]);
+  });
+});
+
+describe('with a closed segment at offset 2 and no snapshot at its end', () => {
+  const BATCH_BYTES = idempotent(1, 0).length;
+  const SEGMENT = `${DIR}/${logName(2)}`;
+  const STOPPED = { config: DEFAULT_LOG_CONFIG, cleanShutdown: true, isCheckpointed: true };
+
+  /** The segment has sequences 0 to 3. A restart after the first two has left a snapshot at offset 4. */
+  async function written(retainsSnapshot: boolean): Promise<MemoryDisk> {
+    const disk = createMemoryDisk();
+    const before = open(disk, STOPPED);
+    valueOf(before.appendAsLeader(batch(2), 0));
+    before.roll();
+    for (const each of [idempotent(1, 0), idempotent(1, 1)]) valueOf(before.appendAsLeader(each, 0));
+    await before.close();
+    // The last batch gets entries in both indexes, so that checking the indexes at startup reads no earlier batch.
+    const tail = [filler(5_000), batch(1, { timestamp: timestampMs(NOW + 1) })];
+    const after = open(disk, STOPPED);
+    for (const each of [idempotent(1, 2), idempotent(1, 3), ...tail]) valueOf(after.appendAsLeader(each, 0));
+    after.roll();
+    await after.close();
+    const isObsolete = (name: string) => name.endsWith('.snapshot') && !(retainsSnapshot && parseInt(name) === 4);
+    for (const name of disk.list(DIR).filter(isObsolete)) disk.removeFile(`${DIR}/${name}`);
+    return disk;
+  }
+
+  const sequencesOf = (disk: MemoryDisk) =>
+    open(disk, STOPPED)
+      .producer(ID)
+      ?.batches.map(({ lastSequence }) => lastSequence);
+
+  it('the batches on both sides of a snapshot are restored', async () => {
+    expect(sequencesOf(await written(true))).toEqual([0, 1, 2, 3]);
+  });
+
+  it.each([
+    ['below', 0x04],
+    ['above', 0x40],
+  ])('a batch whose corrupt base offset is %s the segment is ignored', async (_name, mask) => {
+    const disk = await written(false);
+    disk.flipBits(SEGMENT, 2 * BATCH_BYTES + 7, mask);
+    expect(sequencesOf(disk)).toEqual([0, 1, 3]);
+  });
+
+  it.each([true, false])('the log loads whichever byte is corrupt; offset index retained: %s', async (hasIndex) => {
+    for (let position = 0; position < 4 * BATCH_BYTES; position += 1) {
+      const disk = await written(true);
+      disk.flipBits(SEGMENT, position, 0x40);
+      if (!hasIndex) disk.removeFile(SEGMENT.replace('.log', '.index'));
+      expect([position, open(disk, STOPPED).logEndOffset]).toEqual([position, 8]);
+    }
   });
 });

@@ -48,12 +48,12 @@ export function rebuildProducers(rebuild: ProducerRebuild): void {
 }
 
 /**
- * Yields batches up to the first corrupt one. Corruption in one segment must not prevent the rest of the log from
- * loading.
+ * Yields the results of `scan` until it meets a corrupt batch. Corruption in one segment must not prevent the rest of
+ * the log from loading.
  */
-function* untilCorrupt(scan: () => Iterable<ScannedBatch>): Generator<ScannedBatch, void, undefined> {
+function* untilCorrupt<T>(scan: () => Iterable<T>): Generator<T, void, undefined> {
   try {
-    for (const batch of scan()) yield batch;
+    for (const result of scan()) yield result;
   } catch (error) {
     if (!(error instanceof MalformedInput)) throw error;
   }
@@ -96,10 +96,9 @@ function* headersBefore(end: Offset, segments: SegmentList): Generator<BatchHead
   for (const segment of segments.all.toReversed()) {
     if (segment.baseOffset >= end) continue;
     if (segment.corruptRanges.length > 0) break;
-    // `find` throws at a corrupt header, so it is called only for the segment that contains `end`.
-    const next = segments.all[segments.all.indexOf(segment) + 1];
-    const endsBefore = next !== undefined && next.baseOffset <= end;
-    const to = endsBefore ? segment.size : (segment.find(end)?.position ?? segment.size);
+    // `find` throws at a corrupt header, which the scrubber may not have found yet.
+    const [to] = untilCorrupt(() => [segment.find(end)?.position ?? segment.size]);
+    if (to === undefined) break;
     const wanted = Math.max(0, to - left);
     ranges.unshift({ segment, scan: () => scanHeaders(segment.file, segment.batchStartBefore(wanted), to) });
     left -= to;
