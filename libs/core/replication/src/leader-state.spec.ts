@@ -36,6 +36,7 @@ function fixture(overrides: Partial<LeaderOptions> = {}) {
       state.advanceHighWatermark(end, nowMs);
       return counted;
     },
+    mayThrottle: (replicaId: number) => state.mayThrottle(replicaId, end, nowMs),
     shrink: () => state.proposeShrink(end, nowMs),
     wait(ms: number) {
       nowMs += ms;
@@ -167,6 +168,13 @@ describe('expansion', () => {
     expect(state.follower(2)?.logEndOffset).toBe(100);
   });
 
+  test('fetches from a fenced follower are recorded', () => {
+    const { state, fetch } = fixture({ isEligible: () => false });
+    fetch(2, 60);
+    expect(fetch(2, 100)).toBe(true);
+    expect(state.follower(2)?.logEndOffset).toBe(100);
+  });
+
   test('a follower that has changed its mode rejoins with a lower broker epoch', () => {
     const { state, fetch } = fixture({ isr: [1], isEligible: (_, brokerEpoch) => brokerEpoch === 50 });
     fetch(2, 60, 2 ** 32);
@@ -259,4 +267,24 @@ describe('no ISR change is proposed', () => {
     wait(1);
     expect(shrink()?.newIsr).toMatchObject([{ brokerId: 1 }]);
   });
+});
+
+describe('a replication throttle', () => {
+  test.each([
+    ['delays a follower outside the ISR that lacks committed records', 3, 89, true],
+    ['does not delay a follower that has all committed records', 3, 90, false],
+    ['does not delay an ISR member, for which producers wait', 2, 89, false],
+    ['does not apply to a broker that is not a replica', 4, 89, false],
+  ])('%s', (_name, replicaId, fetchOffset, isDelayed) => {
+    const { fetch, mayThrottle } = fixture({ isr: [1, 2] });
+    fetch(replicaId, fetchOffset);
+    expect(mayThrottle(replicaId)).toBe(isDelayed);
+  });
+});
+
+test('a follower can serve reads from its log start offset to its log end offset (KIP-392)', () => {
+  const state = leader();
+  const fetch = { replicaId: 2, brokerEpoch: 50, logStartOffset: offset(40), fetchOffset: offset(95), nowMs: 0 };
+  state.followerFetched(fetch, offset(100));
+  expect([39, 40, 95, 96].filter((each) => state.follower(2)?.canServe(offset(each)))).toEqual([40, 95]);
 });

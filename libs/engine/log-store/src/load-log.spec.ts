@@ -129,6 +129,18 @@ describe('leader epochs are rebuilt from the batches', () => {
     expect(epochsOf(open(disk, { recoveryPoint: at(40) }))).toEqual([0, 1, 2, 2]);
   });
 
+  it('without moving the start of an epoch that began in an earlier segment', async () => {
+    const disk = createMemoryDisk();
+    const log = open(disk);
+    fill(log, 10);
+    log.roll();
+    fill(log, 10);
+    await log.close();
+    writeFile(disk, EPOCHS, Buffer.from('0\n2\n0 0\n3 30\n'));
+    const recovered = open(disk, { recoveryPoint: at(20) });
+    expect([recovered.epochAt(at(0)), recovered.latestEpoch]).toEqual([0, 0]);
+  });
+
   it('when their checkpoint is missing, and only a segment without its index is recovered', async () => {
     const disk = await written();
     for (const gone of [EPOCHS, path(20, 'index')]) disk.removeFile(gone);
@@ -164,6 +176,34 @@ describe('after a clean shutdown, corruption that the indexes do not reveal is t
     const disk = await rotten(3);
     disk.removeFile(EPOCHS);
     expect(reopened(disk, STOPPED)).toMatchObject({ end: 3, isLossReported: true });
+  });
+});
+
+describe('a corrupt closed segment in a log directory with checkpoints', () => {
+  const EPOCH_AT = 15;
+
+  /** Starts with a flipped bit in the fifth batch of the segment at 20, and without the `removed` files. */
+  async function started(byte: number, removed: readonly string[], options: Partial<PartitionLogOptions> = STOPPED) {
+    const disk = await written();
+    disk.flipBits(path(20), 4 * BATCH_BYTES + byte, 0x40);
+    for (const each of removed) disk.removeFile(each);
+    const { log, end, isLossReported } = reopened(disk, { ...options, isCheckpointed: true });
+    return { end, isLossReported, corrupt: log.integrity.corruptRanges().map(({ from, upTo }) => `${from}..${upTo}`) };
+  }
+
+  it('is not scanned at startup while its indexes are intact', async () => {
+    expect(await started(BATCH_BYTES - 1, [])).toEqual({ end: 60, isLossReported: false, corrupt: [] });
+  });
+
+  it.each([BATCH_BYTES - 1, EPOCH_AT])('stays for repair if an index rebuild finds a flip in byte %i', async (byte) => {
+    expect(await started(byte, [path(20, 'index')])).toEqual({ end: 60, isLossReported: false, corrupt: ['20..40'] });
+  });
+
+  it.each([
+    ['it was not fsynced before a crash', [], { recoveryPoint: at(20) }],
+    ['the leader epochs must be rebuilt from it', [EPOCHS, path(20, 'index')], STOPPED],
+  ])('is truncated if %s', async (_name, removed, options) => {
+    expect(await started(BATCH_BYTES - 1, removed, options)).toEqual({ end: 28, isLossReported: true, corrupt: [] });
   });
 });
 

@@ -348,7 +348,7 @@ describe('a batch with magic 3 at offset 24', () => {
     { count: 1, keepsCrc: false },
     { count: 8, keepsCrc: true },
   ])('%j', (change) => {
-    it.each([{ recoveryPoint: at(25) }, { cleanShutdown: true }])(
+    it.each([{ recoveryPoint: at(25) }, { cleanShutdown: true }, { cleanShutdown: true, isCheckpointed: true }])(
       'fails the start and removes nothing in the durable part of the log: %j',
       async (options) => {
         const disk = await withMagic3(change);

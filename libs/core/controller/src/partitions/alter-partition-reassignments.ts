@@ -1,4 +1,4 @@
-import type { MetadataImage, MetadataRecord, PartitionChangeRecord, PartitionState } from '@milena/metadata';
+import type { MetadataImage, PartitionChangeRecord, PartitionState } from '@milena/metadata';
 import { failure, NO_OFFSET, success, type Failure, type Offset, type Result, type Uuid } from '@milena/model';
 import type { ControllerDefaults } from '../controller-defaults';
 import type { Decision } from '../decision';
@@ -52,7 +52,7 @@ export function alterPartitionReassignments(
   { defaults }: { readonly defaults: ControllerDefaults },
 ): Decision<PartitionOutcomes> {
   const rulesOf = partitionRules(image, defaults);
-  const records: MetadataRecord[] = [];
+  const records: PartitionChangeRecord[] = [];
   const decided = new Set<string>();
   const topics = request.topics.map(({ name, partitions }) => ({
     name,
@@ -70,8 +70,10 @@ export function alterPartitionReassignments(
     }),
   }));
   const named = request.validateOnly ? [] : request.topics.map(({ name }) => image.topicByName(name));
-  records.push(...endedThrottleRecords(image, named, records));
-  return { records, respond: (appended) => ({ topics, metadataOffset: appended?.lastOffset ?? NO_OFFSET }) };
+  return {
+    records: [...records, ...endedThrottleRecords(image, named, records)],
+    respond: (appended) => ({ topics, metadataOffset: appended?.lastOffset ?? NO_OFFSET }),
+  };
 }
 
 interface ReassignmentOptions {

@@ -1,5 +1,6 @@
 import type { PartitionState } from '@milena/metadata';
 import { success, ZERO_UUID } from '@milena/model';
+import { modeRecord } from '../balancing/mode-record';
 import { clusterWith } from '../testing/partition-fixture';
 import { REQUEST_DEFAULTS, idNamed, nameOf, Scenario } from '../testing/scenario';
 import { alterPartition, type AlterPartitionProposal } from './alter-partition';
@@ -73,6 +74,20 @@ describe('an ISR proposal', () => {
   it('changes nothing if it only reorders the members, but does if it replaces one', () => {
     expect(decided({ isr: [2, 1] }, proposal(1, 2))).toMatchObject({ isr: [2, 1], partitionEpoch: 0 });
     expect(decided({ isr: [2, 1] }, proposal(1, 3))).toMatchObject({ isr: [1, 3], partitionEpoch: 1 });
+  });
+
+  it.each([
+    ['hands over to the next in-sync replica', [1, 2, 3], [], 2],
+    ['skips a replica in maintenance mode', [1, 2, 3], [2], 3],
+    ['keeps the leader if it is the only in-sync replica', [1], [], 1],
+  ])('from a leader that resigns %s', (_name, isr, inMaintenance, leader) => {
+    const after = decided({ isr }, { ...proposal(...isr), resigns: true }, (scenario) =>
+      scenario.append(inMaintenance.map((id) => modeRecord(id, 'MAINTENANCE'))),
+    );
+    expect(after).toMatchObject({
+      leader,
+      result: leader === 1 ? { ok: true } : { error: { code: 'NEW_LEADER_ELECTED' } },
+    });
   });
 
   it('from a leader that is still recovering is accepted', () => {

@@ -4,7 +4,7 @@ import {
   partitionAfter,
   type LeaderRecoveryState,
   type MetadataImage,
-  type MetadataRecord,
+  type PartitionChangeRecord,
   type PartitionState,
 } from '@milena/metadata';
 import { failure, success, type Failure, type Offset, NO_OFFSET, type Result, type Uuid } from '@milena/model';
@@ -78,7 +78,7 @@ export function alterPartition(
 ): Decision<Result<AlterPartitionResponse>> {
   const checked = checkBrokerEpoch(image, request);
   if (!checked.ok) return decide([], checked);
-  const records: MetadataRecord[] = [];
+  const records: PartitionChangeRecord[] = [];
   const decided = new Set<string>();
   const topics = request.topics.map(({ topicId, partitions }) => ({
     topicId,
@@ -96,14 +96,11 @@ export function alterPartition(
       return { partition, result: accept(image, topicId, proposal, defaults, records) };
     }),
   }));
-  const completed = records.flatMap((record) =>
-    record.type === 'PartitionChangeRecord' && record.addingReplicas?.length === 0
-      ? [image.topicById(record.topicId)]
-      : [],
-  );
-  records.push(...endedThrottleRecords(image, completed, records));
+  const completed = records
+    .filter(({ addingReplicas }) => addingReplicas?.length === 0)
+    .map(({ topicId }) => image.topicById(topicId));
   return {
-    records,
+    records: [...records, ...endedThrottleRecords(image, completed, records)],
     respond: (appended) => success({ topics, metadataOffset: appended?.lastOffset ?? NO_OFFSET }),
   };
 }
@@ -205,7 +202,7 @@ function accept(
   topicId: Uuid,
   proposal: AlterPartitionProposal,
   defaults: ControllerDefaults,
-  records: MetadataRecord[],
+  records: PartitionChangeRecord[],
 ): Result<AlteredPartition> {
   const before = image.partition(topicId, proposal.partition) as PartitionState;
   const members = new Set(proposal.newIsr.map(({ brokerId }) => brokerId));

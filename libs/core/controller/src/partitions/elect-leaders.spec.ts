@@ -1,4 +1,5 @@
 import { NO_NODE } from '@milena/model';
+import { modeRecord } from '../balancing/mode-record';
 import { fenceBroker } from '../cluster/fence-broker';
 import { clusterWith } from '../testing/partition-fixture';
 import { REQUEST_DEFAULTS, Scenario } from '../testing/scenario';
@@ -90,5 +91,18 @@ describe('elections for partitions led by their second replica', () => {
   it('are limited to one batch', () => {
     const { held, errors } = elected(MAX_CHANGED_PARTITIONS + 1, {});
     expect([held, errors[0]?.at(-1)]).toEqual([MAX_CHANGED_PARTITIONS, 'POLICY_VIOLATION']);
+  });
+});
+
+describe('a preferred leader election whose preferred replica is out of sync', () => {
+  it.each([
+    ['fails instead of replacing a leader in maintenance mode with a third replica', 2, false, 2],
+    ['elects another in-sync replica for a partition without a leader', NO_NODE, true, 3],
+  ])('%s', (_name, leader, ok, newLeader) => {
+    const { scenario } = clusterWith([{ leader, isr: [2, 3] }]);
+    scenario.append([modeRecord(2, 'MAINTENANCE')]);
+    const request = { ...REQUEST_DEFAULTS, electionType: 'PREFERRED', topics: undefined } as const;
+    const { topics } = scenario.commit(electLeaders(scenario.image, request, scenario));
+    expect([topics[0]?.partitions[0]?.result.ok, leaderOf(scenario, 't')]).toEqual([ok, newLeader]);
   });
 });

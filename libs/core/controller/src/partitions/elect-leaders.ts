@@ -65,7 +65,8 @@ export function electLeaders(
       election: electionType,
       uncleanLeader: mostCompleteLog(logs, before.lastKnownElr)?.brokerId,
     });
-    const isOther = electionType === 'PREFERRED' && before.leader !== NO_NODE && record?.leader !== before.replicas[0];
+    // A partition that has a leader may change it only for its preferred replica.
+    const isOther = before.leader !== NO_NODE && record?.leader !== before.replicas[0];
     if (record?.leader === undefined || record.leader === NO_NODE || isOther) return unavailable(electionType, before);
     // Only successful elections count towards the limit.
     held += 1;

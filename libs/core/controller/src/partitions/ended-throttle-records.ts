@@ -1,5 +1,5 @@
 import { REASSIGNMENT_THROTTLE_KEY } from '@milena/config-schema';
-import type { MetadataImage, MetadataRecord, TopicImage } from '@milena/metadata';
+import type { MetadataImage, MetadataRecord, PartitionChangeRecord, TopicImage } from '@milena/metadata';
 
 /**
  * Returns the records that delete `reassignment.throttled.rate` from those of `topics` to which no replica is being
@@ -9,7 +9,7 @@ import type { MetadataImage, MetadataRecord, TopicImage } from '@milena/metadata
 export function endedThrottleRecords(
   image: MetadataImage,
   topics: readonly (TopicImage | undefined)[],
-  changes: readonly MetadataRecord[],
+  changes: readonly PartitionChangeRecord[],
 ): readonly MetadataRecord[] {
   return [...new Set(topics)].flatMap((topic): MetadataRecord[] => {
     if (topic === undefined || !image.config({ type: 'TOPIC', name: topic.name }).has(REASSIGNMENT_THROTTLE_KEY))
@@ -19,11 +19,8 @@ export function endedThrottleRecords(
   });
 }
 
-function isAddingReplicas(topic: TopicImage, changes: readonly MetadataRecord[]): boolean {
+function isAddingReplicas(topic: TopicImage, changes: readonly PartitionChangeRecord[]): boolean {
   const changed = new Map<number, readonly number[] | undefined>();
-  for (const change of changes) {
-    if (change.type === 'PartitionChangeRecord' && change.topicId === topic.id)
-      changed.set(change.partitionId, change.addingReplicas);
-  }
+  for (const change of changes) if (change.topicId === topic.id) changed.set(change.partitionId, change.addingReplicas);
   return [...topic.partitions()].some((state, index) => (changed.get(index) ?? state.addingReplicas).length > 0);
 }

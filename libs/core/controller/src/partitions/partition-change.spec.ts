@@ -55,6 +55,10 @@ describe('an election', () => {
     expect(changed(LEADERLESS, { uncleanAllowed: true }, { election: 'PREFERRED' }).leader).toBe(NO_NODE);
   });
 
+  it('keeps the leader if all in-sync replicas are in maintenance mode', () => {
+    expect(settled({ leader: 2 }, { isInMaintenance: () => true }).leader).toBe(2);
+  });
+
   it('clears the ELR if the new leader alone meets min.insync.replicas', () => {
     expect(changed({ ...LEADERLESS, elr: [2, 3] }, { minInsyncReplicas: 1 })).toMatchObject({ isr: [2], elr: [] });
   });

@@ -83,6 +83,7 @@ describe('with an allowed leader imbalance of 50 percent', () => {
   it('partitions that a broker cannot lead do not count, and a balanced cluster is scanned once', () => {
     expect(steps([{ leader: 2 }, { leader: 2, isr: [2] }])).toEqual([[], []]);
     expect(steps([{ leader: 2 }], rulesWith({ isActive: (id) => id !== 1 }))).toEqual([[]]);
+    expect(steps([{ leader: 2 }], rulesWith({ isInMaintenance: (id) => id === 1 }))).toEqual([[]]);
   });
 
   it('a preferred leader whose log directory is offline is skipped', () => {
