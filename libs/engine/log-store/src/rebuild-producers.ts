@@ -96,9 +96,8 @@ function* headersBefore(end: Offset, segments: SegmentList): Generator<BatchHead
   for (const segment of segments.all.toReversed()) {
     if (segment.baseOffset >= end) continue;
     if (segment.corruptRanges.length > 0) break;
-    // `find` throws at a corrupt header, which the scrubber may not have found yet.
-    const [to] = untilCorrupt(() => [segment.find(end)?.position ?? segment.size]);
-    if (to === undefined) break;
+    // `find` throws at a corrupt header, which the scrubber may not have found yet. The segment is then skipped.
+    const [to = 0] = untilCorrupt(() => [segment.find(end)?.position ?? segment.size]);
     const wanted = Math.max(0, to - left);
     ranges.unshift({ segment, scan: () => scanHeaders(segment.file, segment.batchStartBefore(wanted), to) });
     left -= to;
