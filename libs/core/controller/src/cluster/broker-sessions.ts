@@ -24,6 +24,8 @@ export class BrokerSessions {
   readonly #sessions = new Map<number, BrokerSession>();
   /** The incarnation ids that were registered, by broker id, newest last. */
   readonly #incarnations = new Map<number, readonly Uuid[]>();
+  /** The incarnations that a later one has found in its boot marker, by broker id. */
+  readonly #ended = new Map<number, readonly Uuid[]>();
 
   /** @param sessionTimeoutMs `broker.session.timeout.ms` */
   constructor(readonly sessionTimeoutMs: number) {}
@@ -36,6 +38,7 @@ export class BrokerSessions {
   restart(image: MetadataImage, nowMs: number): void {
     this.#sessions.clear();
     this.#incarnations.clear();
+    this.#ended.clear();
     for (const broker of image.brokers()) this.contact(broker, nowMs);
   }
 
@@ -64,6 +67,12 @@ export class BrokerSessions {
   ): void {
     const ended = former.filter((each) => each !== incarnationId);
     for (const each of [...ended, incarnationId]) this.#remember(id, each);
+    this.#ended.set(id, ended.slice(-INCARNATIONS_MAX));
+  }
+
+  /** Whether a later incarnation has reported that it started after this one, in the same log directories. */
+  hasEnded(id: number, incarnationId: Uuid): boolean {
+    return this.#ended.get(id)?.includes(incarnationId) === true;
   }
 
   /** Whether this controller has seen another incarnation of the broker replace the given one. */

@@ -49,6 +49,8 @@ export interface RegisterBrokerContext {
    * Whether the incarnation is known to have been replaced: its request is then delayed, or from a duplicate process.
    */
   wasReplaced(brokerId: number, incarnationId: Uuid): boolean;
+  /** Whether the broker's latest registration listed the incarnation in its `formerIncarnationIds`. */
+  hasEnded(brokerId: number, incarnationId: Uuid): boolean;
   /**
    * The partitions that the previous incarnation has yet to leave, from the preceding step; absent in the first step.
    */
@@ -234,8 +236,12 @@ function duplicateRegistrationError(
   const holder = image.broker(request.brokerId);
   if (holder === undefined || holder.incarnationId === request.incarnationId) return undefined;
   if (holder.isMigratingZkBroker) return zookeeperHolderError(holder, context);
-  if (!context.isAlive(holder)) return undefined;
+  // A delayed request of a killed process cannot list its successors, so accepting it would make the broker's replicas
+  // ineligible. A process that registers again is excepted: it may still run, next to a copy of its log directories.
+  const isDelayed = request.brokerEpoch === undefined && context.hasEnded(request.brokerId, request.incarnationId);
+  if (!isDelayed && !context.isAlive(holder)) return undefined;
   const wasTakenOver =
+    isDelayed ||
     (request.brokerEpoch !== undefined && request.brokerEpoch < holder.epoch) ||
     context.wasReplaced(request.brokerId, request.incarnationId);
   // A newer process in controlled shutdown still holds the directory, and its data is more recent.

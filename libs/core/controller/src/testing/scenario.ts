@@ -146,7 +146,8 @@ export class Scenario {
     const records: MetadataRecord[] = [];
     for (;;) {
       const wasReplaced = (id: number, incarnation: Uuid) => this.sessions.wasReplaced(id, incarnation);
-      const context = { clusterId: CLUSTER_ID, defaults, isAlive, wasReplaced, limits: this.limits };
+      const hasEnded = (id: number, incarnation: Uuid) => this.sessions.hasEnded(id, incarnation);
+      const context = { clusterId: CLUSTER_ID, defaults, isAlive, wasReplaced, hasEnded, limits: this.limits };
       const step = this.commit(
         registerBroker(this.image, request, vacating === undefined ? context : { ...context, vacating }),
       );

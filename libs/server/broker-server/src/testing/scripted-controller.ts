@@ -99,7 +99,8 @@ export class ScriptedController {
       case registerBrokerRpc.method:
         return this.#call(registerBrokerRpc, bytes, (request) => {
           const isAlive = ({ id }: { readonly id: number }): boolean => alive.has(id);
-          return registered(registerBroker(image, request, { clusterId, defaults, isAlive, wasReplaced: () => false }));
+          const context = { clusterId, defaults, isAlive, wasReplaced: () => false, hasEnded: () => false };
+          return registered(registerBroker(image, request, context));
         });
       case brokerHeartbeatRpc.method:
         this.heartbeats += 1;

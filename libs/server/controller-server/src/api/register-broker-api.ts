@@ -37,6 +37,7 @@ async function register(
       defaults: controller.defaults,
       isAlive: (broker: BrokerRegistration) => controller.sessions.isAlive(broker, nowMs),
       wasReplaced: (id: number, incarnation: Uuid) => controller.sessions.wasReplaced(id, incarnation),
+      hasEnded: (id: number, incarnation: Uuid) => controller.sessions.hasEnded(id, incarnation),
       ...(vacating === undefined ? {} : { vacating }),
     };
     const outcome = controller.submit((image) => registerBroker(image, request, context), {
