@@ -2,6 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { bootstrapEndpoints } from '@milena/cli-runtime/kafka';
 import { silentLogger } from '@milena/platform';
 import { runService } from '@milena/telemetry';
+import { openGroupStream } from '../records/open-group-stream';
 import { recordClientFailure } from '../records/record-client-failure';
 import { DEMO_GROUPS, DEMO_TOPICS, type DemoGroup, type DemoTopic } from './demo-plan';
 import { createDemoTopics } from './demo-topics';
@@ -75,7 +76,7 @@ async function read(group: DemoGroup, bootstrap: string, signal: AbortSignal): P
   const { groupId, topic, workMs } = group;
   const consumer = new Consumer({ clientId: CLIENT_ID, groupId, bootstrapBrokers: bootstrapEndpoints(bootstrap) });
   try {
-    const stream = await consumer.consume({
+    const stream = await openGroupStream(consumer, {
       ...READ_AHEAD,
       topics: [topic],
       mode: 'committed',

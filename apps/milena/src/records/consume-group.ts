@@ -1,4 +1,5 @@
 import type { Consumer } from '@platformatic/kafka';
+import { openGroupStream } from './open-group-stream';
 import type { RecordSink } from './record-sink';
 import type { StartOffset } from './start-offset';
 
@@ -33,13 +34,13 @@ interface Progress {
 
 /**
  * Prints the records of the assigned partitions and commits their offsets, until the sink is full, the end is reached
- * or the signal aborts.
+ * or the signal aborts. Throws the client's error if the consumer fails to rejoin the group.
  */
 export async function consumeGroup(options: ConsumeGroupOptions, sink: RecordSink): Promise<void> {
   const { consumer, topics, start, exitAtEnd, signal } = options;
   const ends = exitAtEnd ? await consumer.listOffsets({ topics: [...topics], timestamp: LATEST }) : undefined;
   const progress: Progress = { reached: new Map(), committed: new Map() };
-  const stream = await consumer.consume({
+  const stream = await openGroupStream(consumer, {
     topics: [...topics],
     mode: 'committed',
     fallbackMode: start.from === 'start' ? 'earliest' : 'latest',
@@ -54,7 +55,12 @@ export async function consumeGroup(options: ConsumeGroupOptions, sink: RecordSin
   const onJoin = () => void endWhenRead().catch(() => undefined);
   consumer.on('consumer:group:join', onJoin);
   signal.addEventListener('abort', end, { once: true });
-  const commit = () => commitReached(consumer, progress).catch(() => undefined);
+  // The client rejoins the group when a commit is rejected. If the rejoin fails, the client stops its heartbeats, but
+  // would continue to fetch partitions that belong to other members.
+  const commit = () =>
+    commitReached(consumer, progress).catch((error: Error) => {
+      if (!consumer.isActive()) stream.destroy(error);
+    });
   const timer = setInterval(() => void commit(), COMMIT_INTERVAL_MS);
   try {
     if (signal.aborted || sink.isFull) end();
@@ -68,11 +74,15 @@ export async function consumeGroup(options: ConsumeGroupOptions, sink: RecordSin
       if (sink.isFull) break;
       if (ends !== undefined && offset + 1n >= (ends.get(topic)?.[partition] ?? 0n)) await endWhenRead();
     }
+    await commitReached(consumer, progress);
+  } catch (error) {
+    // `commit` does not throw, so the caller gets the first error.
+    await commit();
+    throw error;
   } finally {
     clearInterval(timer);
     signal.removeEventListener('abort', end);
     consumer.off('consumer:group:join', onJoin);
-    await commitReached(consumer, progress);
     await stream.close().catch(() => undefined);
   }
 }

@@ -1,0 +1,17 @@
+import type { Consumer } from '@platformatic/kafka';
+
+type ConsumeOptions = Parameters<Consumer['consume']>[0];
+type GroupStream = Awaited<ReturnType<Consumer['consume']>>;
+
+/**
+ * Joins the consumer's group and returns the stream of its records. Iterating the stream throws if a fetch fails, or if
+ * the consumer fails to rejoin the group after a heartbeat.
+ */
+export async function openGroupStream(consumer: Consumer, options: ConsumeOptions): Promise<GroupStream> {
+  const stream = await consumer.consume(options);
+  // The client reports a failed rejoin only as an `error` event, even after `close`. Unhandled, it ends the process.
+  consumer.on('error', (error) => stream.destroy(error));
+  // The stream may fail before the caller iterates it. It then retains the error for the iterator.
+  stream.on('error', () => undefined);
+  return stream;
+}
