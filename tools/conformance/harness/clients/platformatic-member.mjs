@@ -37,15 +37,17 @@ async function consume() {
   consumer.on('consumer:group:join', ({ assignments }) =>
     print({ assigned: assignments?.find((each) => each.topic === topic)?.partitions ?? [] }),
   );
-  const stalled = new Promise((_, reject) => {
+  const failed = new Promise((_, reject) => {
+    // A failed rejoin is an `error` event. The client emits it even after `close`, and unhandled it ends the process.
+    consumer?.on('error', reject);
     consumer?.once('consumer:heartbeat:stalled', ({ lastError }) => {
       reject(new Error('heartbeats have stalled', { cause: lastError }));
     });
   });
   // Avoids an unhandled rejection while the consumer joins the group.
-  stalled.catch(() => undefined);
+  failed.catch(() => undefined);
   const stream = await consumer.consume({ topics: [topic], mode: 'committed', fallbackMode: 'earliest' });
-  await Promise.race([stalled, printAll(stream)]);
+  await Promise.race([failed, printAll(stream)]);
 }
 
 async function printAll(stream) {
