@@ -236,8 +236,9 @@ function duplicateRegistrationError(
   const holder = image.broker(request.brokerId);
   if (holder === undefined || holder.incarnationId === request.incarnationId) return undefined;
   if (holder.isMigratingZkBroker) return zookeeperHolderError(holder, context);
-  // A delayed request of a killed process cannot list its successors, so accepting it would make the broker's replicas
-  // ineligible. A process that registers again is excepted: it may still run, next to a copy of its log directories.
+  // The first registration of a killed process may arrive after that of its successor. Accepting it would look like an
+  // unclean restart, and remove the broker's replicas from the ELR. A re-registration (with a broker epoch) does not
+  // count as delayed: its sender may still be running, if the successor was started on a copy of its log directories.
   const isDelayed = request.brokerEpoch === undefined && context.hasEnded(request.brokerId, request.incarnationId);
   if (!isDelayed && !context.isAlive(holder)) return undefined;
   const wasTakenOver =
