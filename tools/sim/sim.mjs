@@ -44,29 +44,40 @@ const LUCKS = 10;
 const SHARE_PLAYED_MIN = 0.2;
 const CRASH_MODES = ['keep', 'lose-unsynced', 'tear'];
 
-const { values: flags } = parseArgs({
-  options: {
-    seeds: { type: 'string' },
-    from: { type: 'string', default: '1' },
-    minutes: { type: 'string' },
-    seed: { type: 'string' },
-    profile: { type: 'string' },
-    planted: { type: 'boolean', default: false },
-    record: { type: 'boolean', default: false },
-    regressions: { type: 'boolean', default: false },
-    determinism: { type: 'boolean', default: false },
-    bug: { type: 'string' },
-    'crash-points': { type: 'string' },
-    crash: { type: 'string' },
-    at: { type: 'string' },
-    mode: { type: 'string', default: 'keep' },
-    workers: { type: 'string', default: '2' },
-    log: { type: 'string' },
-    shrink: { type: 'boolean', default: false },
-    within: { type: 'string', default: '300' },
-    replay: { type: 'string' },
-  },
-});
+function readFlags() {
+  try {
+    return parseArgs({
+      options: {
+        seeds: { type: 'string' },
+        from: { type: 'string', default: '1' },
+        minutes: { type: 'string' },
+        seed: { type: 'string' },
+        profile: { type: 'string' },
+        planted: { type: 'boolean', default: false },
+        record: { type: 'boolean', default: false },
+        regressions: { type: 'boolean', default: false },
+        determinism: { type: 'boolean', default: false },
+        bug: { type: 'string' },
+        'crash-points': { type: 'string' },
+        crash: { type: 'string' },
+        at: { type: 'string' },
+        mode: { type: 'string', default: 'keep' },
+        workers: { type: 'string', default: '2' },
+        log: { type: 'string' },
+        shrink: { type: 'boolean', default: false },
+        within: { type: 'string', default: '300' },
+        replay: { type: 'string' },
+      },
+    }).values;
+  } catch (error) {
+    console.error(
+      `sim: ${error instanceof Error ? error.message : error}; the options are listed in tools/sim/sim.mjs`,
+    );
+    process.exit(2);
+  }
+}
+
+const flags = readFlags();
 
 function whole(name, fallback) {
   const value = Number(flags[name] ?? fallback);

@@ -105,7 +105,7 @@ describe('with a closed segment at offset 2 and no snapshot at its end', () => {
     expect(sequencesOf(disk)).toEqual([0, 1, 3]);
   });
 
-  it.each([true, false])('the log loads whichever byte is corrupt; offset index retained: %s', async (hasIndex) => {
+  it.each([true, false])('the log loads after a bit flip before the snapshot; with index: %s', async (hasIndex) => {
     for (let position = 0; position < 4 * BATCH_BYTES; position += 1) {
       const disk = await written(true);
       disk.flipBits(SEGMENT, position, 0x40);
