@@ -9,7 +9,7 @@ type GroupStream = Awaited<ReturnType<Consumer['consume']>>;
  */
 export async function openGroupStream(consumer: Consumer, options: ConsumeOptions): Promise<GroupStream> {
   const stream = await consumer.consume(options);
-  // The client reports a failed rejoin only as an `error` event, even after `close`. Unhandled, it ends the process.
+  // The client reports a failed rejoin only as an `error` event. Unhandled, it ends the process.
   consumer.on('error', (error) => stream.destroy(error));
   // The stream may fail before the caller iterates it. It then retains the error for the iterator.
   stream.on('error', () => undefined);

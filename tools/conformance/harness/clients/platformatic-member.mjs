@@ -38,7 +38,7 @@ async function consume() {
     print({ assigned: assignments?.find((each) => each.topic === topic)?.partitions ?? [] }),
   );
   const failed = new Promise((_, reject) => {
-    // A failed rejoin is an `error` event. The client emits it even after `close`, and unhandled it ends the process.
+    // The client reports a failed rejoin only as an `error` event. Unhandled, it ends the process.
     consumer?.on('error', reject);
     consumer?.once('consumer:heartbeat:stalled', ({ lastError }) => {
       reject(new Error('heartbeats have stalled', { cause: lastError }));
