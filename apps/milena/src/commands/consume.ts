@@ -1,11 +1,13 @@
 import { CommandFailure } from '@milena/cli-runtime';
 import { bootstrapEndpoints, recordClientSecurity, type CommandConfig } from '@milena/cli-runtime/kafka';
+import type { Endpoint } from '@milena/model';
 import { consumeGroup } from '../records/consume-group';
-import { consumePartitions } from '../records/consume-partitions';
-import { recordClientFailure } from '../records/record-client-failure';
+import { partitionsReader } from '../records/consume-partitions';
+import { clientErrorText, recordClientFailure } from '../records/record-client-failure';
 import { recordPrinter } from '../records/record-format';
 import { createRecordSink, type RecordSink } from '../records/record-sink';
 import { parseStartOffset } from '../records/start-offset';
+import { withReconnects } from '../records/with-reconnects';
 
 /** Placeholder group id: the client library requires one even if the consumer joins no group. */
 const NO_GROUP = 'milena-cli';
@@ -37,7 +39,7 @@ export async function consumeRecords(topics: readonly string[], options: Consume
   try {
     await consume(topics, options, stopped.signal, sink);
   } catch (error) {
-    throw recordClientFailure(topics.length === 1 ? `topic ${topics[0]}` : `topics ${topics.join(', ')}`, error);
+    throw recordClientFailure(subjectOf(topics), error);
   } finally {
     clearTimeout(timer);
     process.off('SIGINT', stop).off('SIGTERM', stop);
@@ -60,19 +62,23 @@ async function consume(
       '--group cannot be combined with --partition, or with an --offset other than start or end',
     );
   const { Consumer } = await import('@platformatic/kafka');
-  const consumer = new Consumer({
-    clientId: NO_GROUP,
-    groupId: group ?? NO_GROUP,
-    bootstrapBrokers: bootstrapEndpoints(options.bootstrapServer),
-    ...recordClientSecurity(options),
-  });
-  try {
-    if (group !== undefined && 'distance' in start) {
-      await consumeGroup({ consumer, topics, start, exitAtEnd, signal }, sink);
-    } else {
-      await consumePartitions({ consumer, topics, partitions: options.partition, start, exitAtEnd, signal }, sink);
-    }
-  } finally {
-    await consumer.close(true).catch(() => undefined);
-  }
+  const createConsumer = (knownBrokers: readonly Endpoint[]) =>
+    new Consumer({
+      clientId: NO_GROUP,
+      groupId: group ?? NO_GROUP,
+      bootstrapBrokers: [...bootstrapEndpoints(options.bootstrapServer), ...knownBrokers],
+      ...recordClientSecurity(options),
+    });
+  const onReconnect = (error: unknown) =>
+    void process.stderr.write(`milena: ${subjectOf(topics)}: ${clientErrorText(error)}; reconnecting\n`);
+  await withReconnects(
+    { createConsumer, onReconnect, signal },
+    group !== undefined && 'distance' in start
+      ? (consumer) => consumeGroup({ consumer, topics, start, exitAtEnd, signal }, sink)
+      : partitionsReader({ topics, partitions: options.partition, start, exitAtEnd, signal }, sink),
+  );
+}
+
+function subjectOf(topics: readonly string[]): string {
+  return topics.length === 1 ? `topic ${topics[0]}` : `topics ${topics.join(', ')}`;
 }

@@ -6,6 +6,7 @@ import type { StartOffset } from './start-offset';
 const COMMIT_INTERVAL_MS = 1_000;
 const LATEST = -1n;
 const EARLIEST = -2n;
+const NO_EPOCH = -1;
 const SESSION_TIMEOUT_MS = 30_000;
 
 /** Options for consuming as a member of a group. */
@@ -26,7 +27,7 @@ interface Reached {
   readonly leaderEpoch: number;
 }
 
-/** Printed and committed offsets by partition. `reached` is never cleared, so the next commit repeats a failed one. */
+/** The next offset to print and the committed offset, by partition. */
 interface Progress {
   readonly reached: Map<string, Reached>;
   readonly committed: Map<string, bigint>;
@@ -34,7 +35,7 @@ interface Progress {
 
 /**
  * Prints the records of the assigned partitions and commits their offsets, until the sink is full, the end is reached
- * or the signal aborts. Throws the client's error if the consumer fails to rejoin the group.
+ * or the signal aborts. Throws the client's error if a fetch, a commit or a rejoin of the group fails.
  */
 export async function consumeGroup(options: ConsumeGroupOptions, sink: RecordSink): Promise<void> {
   const { consumer, topics, start, exitAtEnd, signal } = options;
@@ -55,12 +56,9 @@ export async function consumeGroup(options: ConsumeGroupOptions, sink: RecordSin
   const onJoin = () => void endWhenRead().catch(() => undefined);
   consumer.on('consumer:group:join', onJoin);
   signal.addEventListener('abort', end, { once: true });
-  // The client rejoins the group when a commit is rejected. If the rejoin fails, the client stops its heartbeats, but
-  // would continue to fetch partitions that belong to other members.
-  const commit = () =>
-    commitReached(consumer, progress).catch((error: Error) => {
-      if (!consumer.isActive()) stream.destroy(error);
-    });
+  // The client has already retried a failed commit. It may have lost its membership, but would continue to fetch.
+  const commit = () => commitReached(consumer, progress).catch((error: Error) => void stream.destroy(error));
+  if (start.from === 'end') stream.on('offsets', () => addStartOffsets(consumer, stream.offsetsCommitted, progress));
   const timer = setInterval(() => void commit(), COMMIT_INTERVAL_MS);
   try {
     if (signal.aborted || sink.isFull) end();
@@ -70,7 +68,7 @@ export async function consumeGroup(options: ConsumeGroupOptions, sink: RecordSin
       // The client library returns undefined for a null key or value.
       const nothing = { key: (key as Buffer | undefined) ?? null, value: (value as Buffer | undefined) ?? null };
       await sink.write({ topic, partition, offset: at, timestamp: time, ...nothing, headers: headerEntries });
-      progress.reached.set(`${partition}@${topic}`, { topic, partition, offset: offset + 1n, leaderEpoch });
+      progress.reached.set(keyOf(topic, partition), { topic, partition, offset: offset + 1n, leaderEpoch });
       if (sink.isFull) break;
       if (ends !== undefined && offset + 1n >= (ends.get(topic)?.[partition] ?? 0n)) await endWhenRead();
     }
@@ -84,6 +82,26 @@ export async function consumeGroup(options: ConsumeGroupOptions, sink: RecordSin
     signal.removeEventListener('abort', end);
     consumer.off('consumer:group:join', onJoin);
     await stream.close().catch(() => undefined);
+  }
+}
+
+/** The key of a partition in `Progress`, and in the offset maps of the client's stream. */
+function keyOf(topic: string, partition: number): string {
+  return `${topic}:${partition}`;
+}
+
+/**
+ * Adds the start offsets of newly assigned partitions to the next commit. Without a committed offset, the next owner of
+ * a partition would start at its new end, and skip the records that were produced meanwhile.
+ */
+function addStartOffsets(consumer: Consumer, starts: ReadonlyMap<string, bigint>, { reached }: Progress): void {
+  for (const { topic, partitions } of consumer.assignments ?? []) {
+    for (const partition of partitions) {
+      const key = keyOf(topic, partition);
+      const offset = starts.get(key);
+      if (offset !== undefined && !reached.has(key))
+        reached.set(key, { topic, partition, offset, leaderEpoch: NO_EPOCH });
+    }
   }
 }
 

@@ -15,7 +15,6 @@ const LATEST = -1n;
 
 /** Options for consuming without a group. */
 export interface ConsumePartitionsOptions {
-  readonly consumer: Consumer;
   readonly topics: readonly string[];
   /** Partitions to read; empty means all. */
   readonly partitions: readonly number[];
@@ -34,12 +33,29 @@ interface Position {
   next: number;
 }
 
-/** Prints the partitions' records until the sink is full, the end is reached or the signal aborts. */
-export async function consumePartitions(options: ConsumePartitionsOptions, sink: RecordSink): Promise<void> {
-  const { consumer, topics, exitAtEnd, signal } = options;
-  // Tracking the topics makes the client find their leaders without joining a group.
-  consumer.topics.trackAll(...topics);
-  const positions = await firstPositions(options);
+/**
+ * Returns a function that prints the partitions' records until the sink is full, the end is reached or the signal
+ * aborts. If a call fails, the next call continues after the last printed record.
+ */
+export function partitionsReader(
+  options: ConsumePartitionsOptions,
+  sink: RecordSink,
+): (consumer: Consumer) => Promise<void> {
+  let positions: readonly Position[] | undefined;
+  return async (consumer) => {
+    // Tracking the topics makes the client find their leaders without joining a group.
+    consumer.topics.trackAll(...options.topics);
+    positions ??= await firstPositions(consumer, options);
+    await printFrom(positions, consumer, options, sink);
+  };
+}
+
+async function printFrom(
+  positions: readonly Position[],
+  consumer: Consumer,
+  { topics, exitAtEnd, signal }: ConsumePartitionsOptions,
+  sink: RecordSink,
+): Promise<void> {
   while (!signal.aborted && !sink.isFull) {
     const wanted = positions.filter(({ next, end }) => !exitAtEnd || next < end);
     if (wanted.length === 0) return;
@@ -58,12 +74,10 @@ export async function consumePartitions(options: ConsumePartitionsOptions, sink:
   }
 }
 
-async function firstPositions({
-  consumer,
-  topics,
-  partitions,
-  start,
-}: ConsumePartitionsOptions): Promise<readonly Position[]> {
+async function firstPositions(
+  consumer: Consumer,
+  { topics, partitions, start }: ConsumePartitionsOptions,
+): Promise<readonly Position[]> {
   const { topics: known } = await consumer.metadata({ topics: [...topics] });
   for (const topic of topics) {
     const count = known.get(topic)?.partitionsCount ?? 0;

@@ -1,4 +1,4 @@
-import { recordClientFailure } from './record-client-failure';
+import { isTransientClientError, recordClientFailure } from './record-client-failure';
 
 describe('errors of the record client', () => {
   it('are reported as the nested Kafka error', () => {
@@ -18,5 +18,21 @@ describe('errors of the record client', () => {
     const { exitCode, message } = recordClientFailure('topic a', thrown);
     expect(exitCode).toBe(1);
     expect(message).toMatch(/^topic a: connect ECONNREFUSED 127.0.0.1:1; check --bootstrap-server/);
+  });
+});
+
+describe('a transient error of the record client', () => {
+  const kafkaError = (apiId: string) => Object.assign(new Error(apiId), { apiId });
+  const connectionError = Object.assign(new Error('Connection closed'), { code: 'PLT_KFK_NETWORK' });
+
+  it.each([
+    ['is a failed connection', [connectionError], true],
+    ['is a retriable Kafka error', [kafkaError('INVALID_FETCH_SESSION_EPOCH')], true],
+    ['is a lost group membership', [kafkaError('UNKNOWN_MEMBER_ID')], true],
+    ['is a leader that is missing from the metadata', [new Error('Cannot find broker with node id 2')], true],
+    ['is not a denial after a failed connection', [connectionError, kafkaError('TOPIC_AUTHORIZATION_FAILED')], false],
+    ['is not a deleted topic', [new Error('Unknown topic a.')], false],
+  ])('%s', (_name, attempts, expected) => {
+    expect(isTransientClientError(new AggregateError(attempts, 'fetch failed.'))).toBe(expected);
   });
 });
