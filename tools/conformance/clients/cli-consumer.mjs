@@ -48,11 +48,16 @@ async function checkTransactions(cluster) {
   } finally {
     await producer.disconnect();
   }
-  for (const mode of [[], ['--group', topic]]) {
-    const args = [milena, 'consume', topic, '--count', '2', '-b', cluster.bootstrap, ...mode];
-    const { stdout } = await runCommand(process.execPath, args);
-    expect(stdout === 'committed-1\ncommitted-2\n', `milena consume ${mode.join(' ')} printed:\n${stdout}`);
-  }
+  const expectOutput = async (args, expected) => {
+    const command = [milena, 'consume', topic, '-b', cluster.bootstrap, ...args];
+    const { stdout: printed } = await runCommand(process.execPath, command);
+    expect(printed === expected, `milena consume ${args.join(' ')} printed:\n${printed}`);
+  };
+  // The last marker is written asynchronously, and `--count` waits for it.
+  for (const args of [['--count', '2'], ['--exit'], ['--exit', '--group', topic]])
+    await expectOutput(args, 'committed-1\ncommitted-2\n');
+  // Only a transaction marker follows the committed offset.
+  await expectOutput(['--exit', '--group', topic], '');
 }
 
 function startConsumer(name, args) {

@@ -39,7 +39,8 @@ export async function consumeRecords(topics: readonly string[], options: Consume
   try {
     await consume(topics, options, stopped.signal, sink);
   } catch (error) {
-    throw recordClientFailure(subjectOf(topics), error);
+    // The timeout may interrupt a reconnect, and still has its own exit code.
+    if (!isLate) throw recordClientFailure(subjectOf(topics), error);
   } finally {
     clearTimeout(timer);
     process.off('SIGINT', stop).off('SIGTERM', stop);

@@ -1,11 +1,10 @@
 import type { Consumer } from '@platformatic/kafka';
-import { openGroupStream } from './open-group-stream';
+import { openGroupStream, type GroupStream } from './open-group-stream';
 import type { RecordSink } from './record-sink';
 import type { StartOffset } from './start-offset';
 
 const COMMIT_INTERVAL_MS = 1_000;
 const LATEST = -1n;
-const EARLIEST = -2n;
 const NO_EPOCH = -1;
 const SESSION_TIMEOUT_MS = 30_000;
 
@@ -49,28 +48,32 @@ export async function consumeGroup(options: ConsumeGroupOptions, sink: RecordSin
     sessionTimeout: SESSION_TIMEOUT_MS,
   });
   const end = () => void stream.close().catch(() => undefined);
-  const endWhenRead = async () => {
-    if (ends !== undefined && (await isRead(options, ends, progress))) end();
+  let isPrinting = false;
+  const endWhenRead = () => {
+    if (ends !== undefined && isRead(stream, ends, progress, isPrinting)) end();
   };
-  // Ignore errors here: at worst the exit is delayed by a rebalance, and the stream fails with the same error.
-  const onJoin = () => void endWhenRead().catch(() => undefined);
-  consumer.on('consumer:group:join', onJoin);
-  signal.addEventListener('abort', end, { once: true });
   // The client has already retried a failed commit. It may have lost its membership, but would continue to fetch.
   const commit = () => commitReached(consumer, progress).catch((error: Error) => void stream.destroy(error));
-  if (start.from === 'end') stream.on('offsets', () => addStartOffsets(consumer, stream.offsetsCommitted, progress));
-  const timer = setInterval(() => void commit(), COMMIT_INTERVAL_MS);
+  // The stream emits `offsets` when it has looked up the start offsets of a new assignment.
+  if (start.from === 'end') stream.on('offsets', () => addStartOffsets(stream, progress));
+  stream.on('offsets', endWhenRead);
+  signal.addEventListener('abort', end, { once: true });
+  const timer = setInterval(() => {
+    void commit();
+    endWhenRead();
+  }, COMMIT_INTERVAL_MS);
   try {
     if (signal.aborted || sink.isFull) end();
-    await endWhenRead();
     for await (const { topic, partition, offset, timestamp, key, value, headerEntries, leaderEpoch } of stream) {
       const [at, time] = [Number(offset), Number(timestamp)];
       // The client library returns undefined for a null key or value.
       const nothing = { key: (key as Buffer | undefined) ?? null, value: (value as Buffer | undefined) ?? null };
+      isPrinting = true;
       await sink.write({ topic, partition, offset: at, timestamp: time, ...nothing, headers: headerEntries });
+      isPrinting = false;
       progress.reached.set(keyOf(topic, partition), { topic, partition, offset: offset + 1n, leaderEpoch });
       if (sink.isFull) break;
-      if (ends !== undefined && offset + 1n >= (ends.get(topic)?.[partition] ?? 0n)) await endWhenRead();
+      if (offset + 1n >= (ends?.get(topic)?.[partition] ?? 0n)) endWhenRead();
     }
     await commitReached(consumer, progress);
   } catch (error) {
@@ -80,7 +83,6 @@ export async function consumeGroup(options: ConsumeGroupOptions, sink: RecordSin
   } finally {
     clearInterval(timer);
     signal.removeEventListener('abort', end);
-    consumer.off('consumer:group:join', onJoin);
     await stream.close().catch(() => undefined);
   }
 }
@@ -94,11 +96,11 @@ function keyOf(topic: string, partition: number): string {
  * Adds the start offsets of newly assigned partitions to the next commit. Without a committed offset, the next owner of
  * a partition would start at its new end, and skip the records that were produced meanwhile.
  */
-function addStartOffsets(consumer: Consumer, starts: ReadonlyMap<string, bigint>, { reached }: Progress): void {
-  for (const { topic, partitions } of consumer.assignments ?? []) {
+function addStartOffsets(stream: GroupStream, { reached }: Progress): void {
+  for (const { topic, partitions } of stream.consumer.assignments ?? []) {
     for (const partition of partitions) {
       const key = keyOf(topic, partition);
-      const offset = starts.get(key);
+      const offset = stream.offsetsCommitted.get(key);
       if (offset !== undefined && !reached.has(key))
         reached.set(key, { topic, partition, offset, leaderEpoch: NO_EPOCH });
     }
@@ -116,24 +118,24 @@ async function commitReached(consumer: Consumer, { reached, committed }: Progres
   for (const [key, { offset }] of due) committed.set(key, offset);
 }
 
-/** Whether the group has read every partition assigned to this member up to `ends`. */
-async function isRead(
-  { consumer, start }: ConsumeGroupOptions,
+/** Whether every partition that is assigned to this member has been printed up to `ends`. */
+function isRead(
+  stream: GroupStream,
   ends: ReadonlyMap<string, readonly bigint[]>,
-  progress: Progress,
-): Promise<boolean> {
-  const mine = consumer.assignments ?? [];
-  if (mine.length === 0) return true;
-  await commitReached(consumer, progress);
-  const topics = mine.map(({ topic, partitions }) => ({ topic, partitions: [...partitions] }));
-  const committed = await consumer.listCommittedOffsets({ topics });
-  const starts = await consumer.listOffsets({ topics: mine.map(({ topic }) => topic), timestamp: EARLIEST });
-  return mine.every(({ topic, partitions }) =>
+  { reached }: Progress,
+  isPrinting: boolean,
+): boolean {
+  // A partition may end with transaction markers or aborted records, which only the fetch position passes. That
+  // position counts only when all fetched records have been printed.
+  const isDrained = !isPrinting && stream.readableLength === 0;
+  return (stream.consumer.assignments ?? []).every(({ topic, partitions }) =>
     partitions.every((partition) => {
-      const end = ends.get(topic)?.[partition] ?? 0n;
-      const at = committed.get(topic)?.[partition] ?? -1n;
-      const first = start.from === 'start' ? (starts.get(topic)?.[partition] ?? 0n) : end;
-      return (at < 0n ? first : at) >= end;
+      const key = keyOf(topic, partition);
+      // The stream has no start offset between a rebalance and the lookup of the committed offsets.
+      const start = stream.offsetsCommitted.get(key);
+      if (start === undefined) return false;
+      const next = isDrained ? stream.offsetsToFetch.get(key) : reached.get(key)?.offset;
+      return (next ?? start) >= (ends.get(topic)?.[partition] ?? 0n);
     }),
   );
 }

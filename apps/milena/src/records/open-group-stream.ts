@@ -1,7 +1,9 @@
 import type { Consumer } from '@platformatic/kafka';
 
 type ConsumeOptions = Parameters<Consumer['consume']>[0];
-type GroupStream = Awaited<ReturnType<Consumer['consume']>>;
+
+/** The records of a group member's partitions, as a readable stream. */
+export type GroupStream = Awaited<ReturnType<Consumer['consume']>>;
 
 /**
  * Joins the consumer's group and returns the stream of its records. Iterating the stream throws if a fetch fails, or if
