@@ -262,6 +262,31 @@ describe('the repair of a compacted log', () => {
     );
   });
 
+  /** One segment with five batches of the same size, at offsets 0, 2, 3, 5 and 6. */
+  async function withGaps(): Promise<Replica> {
+    const disk = createMemoryDisk();
+    const log = open(disk, { config: { ...SMALL, segmentBytes: 1000 }, logger: silentLogger });
+    const writer = new TableWriter();
+    for (const key of 'axbcxxd') await writer.append(log, { rows: [[key, '1']] });
+    log.roll();
+    await compact(log);
+    return { disk, log };
+  }
+
+  it('restores two replicas between which every batch has one intact copy, whichever side of a gap is corrupt', async () => {
+    const original = fileBytes((await withGaps()).disk, logName(0));
+    for (let mask = 0; mask < 2 ** 5; mask += 1) {
+      const [first, second] = [await withGaps(), await withGaps()];
+      for (let index = 0; index < 5; index += 1)
+        flip(mask & (1 << index) ? first : second, (index * original.length) / 5 + 65);
+      for (let round = 0; round < 5; round += 1) {
+        await repair(first, [second], true);
+        await repair(second, [first], true);
+      }
+      for (const { disk } of [first, second]) expect([mask, fileBytes(disk, logName(0))]).toEqual([mask, original]);
+    }
+  });
+
   it('does not bring back a key whose tombstone the source has removed', async () => {
     const [victim, source] = [await table(), await table()];
     await expireTombstones(source);

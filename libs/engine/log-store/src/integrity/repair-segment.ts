@@ -70,14 +70,15 @@ async function identicalPart(
 ): Promise<readonly Replacement[]> {
   const wanted = identicalCopy(reader, range);
   const part = { upTo: range.from, bytes: 0 };
-  const wholeBytes = await fetchCopy(reader.log, sources, wanted, (batches) => {
+  await fetchCopy(reader.log, sources, wanted, (batches) => {
     part.upTo = batches.at(-1)?.header.nextOffset ?? part.upTo;
     part.bytes += batches.reduce((sum, { bytes }) => sum + bytes.length, 0);
   });
-  const isWhole = wholeBytes === range.bytes;
-  if (!isWhole && (part.bytes === 0 || part.bytes === range.bytes || part.upTo === range.upTo)) return [];
-  const { bytes } = part;
-  const upTo = isWhole ? range.upTo : part.upTo;
+  const { bytes, upTo } = part;
+  // The size proves that the copy is complete. A source cannot confirm an offset gap at the end of the range if its own
+  // batch after the gap is corrupt, and it may need this replica to repair that batch.
+  const isWhole = bytes === range.bytes;
+  if (!isWhole && (bytes === 0 || upTo === range.upTo)) return [];
   return [{ position: range.position, bytes, wanted: { ...wanted, upTo }, copyBytes: bytes, isPartial: !isWhole }];
 }
 
