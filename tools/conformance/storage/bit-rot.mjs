@@ -1,7 +1,8 @@
 import { deepStrictEqual } from 'node:assert';
-import { createHash, randomInt } from 'node:crypto';
+import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { commitNumber } from '../../ci/commit.mjs';
 import { batchesIn, flip, HEADER_BYTES, logBytes } from '../harness/bit-rot/segment-bytes.mjs';
 import { metadataOf } from '../harness/clients/kcat.mjs';
 import { monitorPage, valueOf } from '../harness/clients/metrics-page.mjs';
@@ -247,7 +248,7 @@ async function checkLastCopy(cluster) {
 }
 
 export async function run(note) {
-  const seed = process.env.BIT_ROT_SEED ?? `${randomInt(2 ** 31)}`;
+  const seed = process.env.BIT_ROT_SEED ?? `${commitNumber()}`;
   note(`BIT_ROT_SEED=${seed}`);
   const cluster = await startCluster({
     controllers: 1,
