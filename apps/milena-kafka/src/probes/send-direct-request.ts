@@ -16,8 +16,16 @@ export async function sendDirectRequest<A extends Api>(
 ): Promise<ResponseOf<A>> {
   const apiVersion = VERSIONS[api.name] ?? api.versions.max;
   const request = api.encodeRequest({ apiVersion, correlationId: 0, clientId: 'milena-kafka' }, body);
-  const from = { id: 0, listenerName: 'PLAINTEXT', remoteAddress: '127.0.0.1:0', principal: 'User:ANONYMOUS' };
-  const response = await server.handleRequest(request, { ...from, closed: new AbortController().signal }, ONLY_TURN);
+  const connection = {
+    id: 0,
+    listenerName: 'PLAINTEXT',
+    remoteAddress: '127.0.0.1:0',
+    principal: 'User:ANONYMOUS',
+    closed: new AbortController().signal,
+    markAuthenticated() {},
+    closeAfterResponse() {},
+  };
+  const response = await server.handleRequest(request, connection, ONLY_TURN);
   return api.decodeResponse(apiVersion, joinFrame(response ?? [])).body as ResponseOf<A>;
 }
 

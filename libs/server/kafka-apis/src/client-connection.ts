@@ -11,7 +11,7 @@ export interface ClientConnection {
   /** Aborted when the connection closes, after which no response can be delivered. */
   readonly closed: AbortSignal;
   /** Marks the connection as authenticated, which lifts the listener's limits for unauthenticated clients. */
-  admit?(): void;
+  markAuthenticated(): void;
   /** Closes the connection after the response to the current request has been sent. */
-  dismiss?(): void;
+  closeAfterResponse(): void;
 }

@@ -22,6 +22,9 @@ export function serveKafkaClients(host: ServiceHost, handle: RequestHandler): vo
       remoteAddress: peer,
       principal: 'User:ANONYMOUS',
       closed: closing.signal,
+      // The simulated listener has no SASL, which alone calls these methods.
+      markAuthenticated() {},
+      closeAfterResponse() {},
     };
     const requests = new RequestPipeline<Buffer, Frame | undefined>({
       capacity: REQUESTS_MAX,

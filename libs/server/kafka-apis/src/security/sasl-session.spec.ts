@@ -39,6 +39,20 @@ describe('a connection to a listener with SASL', () => {
     await expect(logIn('alice')).rejects.toThrow('has failed');
   });
 
+  it.each([
+    ['alice', 'markAuthenticated'],
+    ['', 'closeAfterResponse'],
+  ])('reports the authentication of "%s" to its listener with %s', async (user, expected) => {
+    const { broker, logIn } = fixture();
+    const calls: string[] = [];
+    broker.reconnect({
+      markAuthenticated: () => void calls.push('markAuthenticated'),
+      closeAfterResponse: () => void calls.push('closeAfterResponse'),
+    });
+    await logIn(user);
+    expect(calls).toEqual([expected]);
+  });
+
   it('does not expire when connections.max.reauth.ms is negative', async () => {
     const { broker, logIn, send } = fixture({ sessionMs: -1 });
     await logIn('alice');

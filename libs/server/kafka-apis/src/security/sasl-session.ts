@@ -94,14 +94,14 @@ export class SaslSession {
     this.#endsAtMs = clock.monotonicMs() + lifetimeMs;
     this.#authenticated ??= { ...this.connection, principal };
     this.#exchange = undefined;
-    this.connection.admit?.();
+    this.connection.markAuthenticated();
     return success(lifetimeMs < Infinity ? lifetimeMs : 0);
   }
 
   #fail(code: Exclude<ErrorName, 'NONE'>, message: string): Result<never> {
     this.#hasFailed = true;
     this.#exchange = undefined;
-    this.connection.dismiss?.();
+    this.connection.closeAfterResponse();
     return failure(code, message);
   }
 }

@@ -68,6 +68,8 @@ export const CLIENT: ClientConnection = {
   remoteAddress: '127.0.0.1:5000',
   principal: 'User:alice',
   closed: new AbortController().signal,
+  markAuthenticated() {},
+  closeAfterResponse() {},
 };
 
 function listenersOf(brokerId: number): readonly BrokerListener[] {
@@ -252,8 +254,8 @@ export class FakeBroker {
   }
 
   /** Sends later requests on a new connection. */
-  reconnect(): void {
-    this.#connection = { ...CLIENT };
+  reconnect(overrides: Partial<ClientConnection> = {}): void {
+    this.#connection = { ...CLIENT, ...overrides };
   }
 
   /** Applies records to the metadata image immediately. Returns the offset of the last one. */

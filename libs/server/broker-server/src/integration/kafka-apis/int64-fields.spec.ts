@@ -46,6 +46,8 @@ async function startBroker() {
     remoteAddress: '127.0.0.1:1',
     principal: 'User:ANONYMOUS',
     closed: new AbortController().signal,
+    markAuthenticated() {},
+    closeAfterResponse() {},
   };
   const deriveScramKeys = () => ({ storedKey: Buffer.alloc(32), serverKey: Buffer.alloc(32) });
   /** Sends a request with `value` in place of the placeholder. Rejects if the broker would close the connection. */
