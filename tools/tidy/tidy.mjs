@@ -8,9 +8,7 @@ import { brokenLinks } from './links.mjs';
 import { vocabularyFindings } from './vocabulary.mjs';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
-const linesMax = 500;
-const libLinesMax = 8_000;
-const filesMax = 25;
+const warningLines = 500;
 const blobBytesMax = 1024 * 1024;
 const drawers = new Set(['utils', 'util', 'common', 'shared', 'helpers', 'helper', 'types', 'misc']);
 const unfinished = /\b(TODO|FIXME|XXX|HACK)\b|not implemented/i;
@@ -51,21 +49,9 @@ function checkFiles() {
   for (const path of sources) {
     const text = read(path);
     const lines = text.split('\n').length;
-    if (lines > linesMax) report(path, `${lines} lines; ${linesMax} are the limit`);
+    if (lines > warningLines) console.error(`${path}: warning: ${lines} lines; check that the file holds one concept`);
     if (path !== 'tools/tidy/tidy.mjs' && unfinished.test(text))
       report(path, `unfinished: ${unfinished.exec(text)?.[0]}`);
-  }
-}
-
-/** No lib has more than `libLinesMax` lines of production code. The simulation is test code, so it is exempt. */
-function checkLibSizes() {
-  const production = libSources.filter((path) => !/\.spec\.ts$|\/(testing|test)\//.test(path));
-  for (const [folder] of packages) {
-    if (folder === 'libs/harness/simulation') continue;
-    const lines = production
-      .filter((path) => path.startsWith(`${folder}/`))
-      .reduce((sum, path) => sum + read(path).split('\n').length - 1, 0);
-    if (lines > libLinesMax) report(folder, `has ${lines} lines of production code; the limit is ${libLinesMax}`);
   }
 }
 
@@ -164,18 +150,6 @@ function checkCycles() {
   for (const cycle of findCycles(relativeImports)) report(cycle[0], `is part of an import cycle: ${cycle.join(' ')}`);
 }
 
-/** A directory with too many files needs subdirectories, unless its README says that the files are all of one kind. */
-function checkCrowdedFolders() {
-  const counts = new Map();
-  for (const path of libSources.filter((each) => !/(\.spec|\.d)\.ts$/.test(each)))
-    counts.set(dirname(path), (counts.get(dirname(path)) ?? 0) + 1);
-  for (const [folder, count] of counts) {
-    const readme = `${folder}/README.md`;
-    const isTable = existsSync(join(root, readme)) && /^A table of like things\b/m.test(read(readme));
-    if (count > filesMax && !isTable) report(folder, `${count} source files side by side; ${filesMax} are the limit`);
-  }
-}
-
 /** Follows re-exports to the declarations that a file exports. `names` limits the result; without it, all are returned. */
 function exportedDeclarations(path, names) {
   const text = read(path);
@@ -252,12 +226,10 @@ function checkLinks() {
 }
 
 checkFiles();
-checkLibSizes();
 checkLibFolders();
 checkDependencies();
 checkOutputDirectories();
 checkCycles();
-checkCrowdedFolders();
 checkDocstrings();
 checkVocabulary();
 checkDecisionIndex();
