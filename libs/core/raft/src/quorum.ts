@@ -293,6 +293,7 @@ export class Quorum {
       epoch,
       leader,
       fetchDeadlineMs: nowMs + this.settings.fetchTimeoutMs,
+      stallGraceEndMs: -Infinity,
       hasFetched: false,
       readRound: undefined,
       isLeaderSuspect: false,

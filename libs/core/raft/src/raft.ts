@@ -17,6 +17,7 @@ import { failPendingReads } from './replication/read-index';
 import { restoreVoters } from './voters/restore-voters';
 import { dropSnapshotOfFormerLeader } from './snapshots/snapshot-fetching';
 import { snapshotInstalled, snapshotRejected } from './snapshots/snapshot-install';
+import { postponeTimeoutsAfterStall } from './stalls';
 import { abortVoterChange } from './voters/voter-changes';
 import type { VoterSet } from './voters/voter-set';
 
@@ -223,6 +224,7 @@ export class Raft {
   private input<T>(handle: (context: RaftContext) => T): T {
     invariant(this.isStarted, 'start() must be called before any other input');
     const { context } = this;
+    postponeTimeoutsAfterStall(context, this.nextTickMs);
     const result = handle(context);
     if (this.isStopped) return result;
     this.nextTickMs = pollRole(context);

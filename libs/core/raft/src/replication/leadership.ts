@@ -127,7 +127,7 @@ export function pollLeader(context: RaftContext, leader: Leader): number {
  * Returns the check-quorum deadline: the leader resigns unless a majority has fetched by then (KAFKA-15489). Infinity
  * for the only voter.
  */
-function checkQuorumDeadlineMs(context: RaftContext, leader: Leader): number {
+export function checkQuorumDeadlineMs(context: RaftContext, leader: Leader): number {
   const voters = context.history.latest;
   const contacts = voters.voters
     .map(({ key }) => {
@@ -135,7 +135,8 @@ function checkQuorumDeadlineMs(context: RaftContext, leader: Leader): number {
       return progress === undefined ? Infinity : (progress.lastContactMs ?? leader.sinceMs);
     })
     .sort((left, right) => right - left);
-  return (contacts[voters.majority - 1] ?? Infinity) + 1.5 * context.settings.fetchTimeoutMs;
+  const deadlineMs = (contacts[voters.majority - 1] ?? Infinity) + 1.5 * context.settings.fetchTimeoutMs;
+  return Math.max(deadlineMs, leader.stallGraceEndMs);
 }
 
 /** Sends BeginQuorumEpoch to voters that are not fetching (KAFKA-16926). Returns the time of the next poll. */

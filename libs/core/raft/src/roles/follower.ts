@@ -13,6 +13,8 @@ export interface Follower {
   readonly leader: KnownLeader;
   /** When the fetch timeout expires. Reset by every successful fetch. */
   fetchDeadlineMs: number;
+  /** The end of the time that the leader got to respond after this replica's last stall (stalls.ts). */
+  stallGraceEndMs: number;
   /** Whether a fetch from this leader has succeeded in this epoch. If so, the follower rejects pre-votes. */
   hasFetched: boolean;
   /** The highest read round received from this leader (read-index.ts). */

@@ -82,6 +82,8 @@ export class Leader {
   readRound = 0;
   /** Pending ReadIndex requests by request id, in arrival order. */
   readonly reads = new Map<number, PendingRead>();
+  /** The end of the time that the voters got to fetch after this replica's last stall (stalls.ts). */
+  stallGraceEndMs = -Infinity;
   /** The voter set change in progress, if any. */
   change: VoterChange | undefined;
   /** What static voters have reported to this leader with UpdateVoter, by node id. */

@@ -23,12 +23,17 @@ export class EventQueue {
     this.events.splice(low, 0, event);
   }
 
+  /** Advances time by `ms` without running any event. The events that became due run late. */
+  skip(ms: number): void {
+    this.nowMs += ms;
+  }
+
   /** Advances time by `ms`, running every event that becomes due. Calls `afterEach` after each event. */
   run(ms: number, afterEach: () => void = () => undefined): void {
     const untilMs = this.nowMs + ms;
     for (let next = this.events[0]; next !== undefined && next.atMs <= untilMs; next = this.events[0]) {
       this.events.shift();
-      this.nowMs = next.atMs;
+      this.nowMs = Math.max(this.nowMs, next.atMs);
       next.run();
       afterEach();
     }
