@@ -46,7 +46,7 @@ async function planOf(
   const begun = nodes.find((node) => ['adopting', 'adopted'].includes(nodeState(disk, node)));
   if (begun !== undefined) {
     const plan = readPlan(disk, options.plan);
-    requireSameConfigs(disk, nodes, options);
+    requireSameConfigs(disk, nodes, options, plan.kafkaMajorVersion);
     process.stdout.write(`The adoption of node ${begun.nodeId} has begun, so the existing plan stays unchanged.\n`);
     return plan;
   }

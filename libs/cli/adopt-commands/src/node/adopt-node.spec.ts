@@ -38,6 +38,7 @@ const plan: AdoptionPlan = {
   readAtMs: 1000,
   clusterId: 'cluster',
   source: 'kraft',
+  kafkaMajorVersion: 4,
   nodes: [node],
   voters: [],
   records: records.map((record) => Buffer.from(encodeMetadataRecord(record)).toString('base64')),

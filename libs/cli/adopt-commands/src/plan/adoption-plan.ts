@@ -6,6 +6,7 @@ import { offset, type OffsetAndEpoch } from '@milena/model';
 import type { Disk } from '@milena/platform';
 import type { VoterEntry } from '@milena/record-batch';
 import { reportText, type Finding } from '../finding';
+import type { KafkaMajorVersion } from './kafka-defaults';
 
 const PLAN_FILE = 'plan.json';
 const PLAN_VERSION = 1;
@@ -37,6 +38,8 @@ export interface AdoptionPlan {
   readonly kafkaLogEnd?: OffsetAndEpoch;
   readonly clusterId: string;
   readonly source: 'zookeeper' | 'kraft';
+  /** Decides which of Kafka's defaults the new configuration files state. */
+  readonly kafkaMajorVersion: KafkaMajorVersion;
   /** Kafka's `zookeeper.connect`, if the source is ZooKeeper. */
   readonly zookeeperConnect?: string;
   readonly nodes: readonly PlannedNode[];

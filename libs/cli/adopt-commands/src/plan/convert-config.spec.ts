@@ -7,6 +7,7 @@ function convert(properties: Readonly<Record<string, string>>) {
   const converted = convertConfig(
     { ...node, zookeeperConnect: 'zk', properties: new Map(Object.entries(properties)) },
     new Map([[1, { host: 'one', port: 9093 }]]),
+    3,
   );
   return { properties: Object.fromEntries(converted.properties), report: reportText(converted.findings) };
 }

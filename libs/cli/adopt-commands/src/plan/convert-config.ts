@@ -2,10 +2,12 @@ import { STANDARD_AUTHORIZER } from '@milena/config';
 import { serverKey, unsupportedSecurity } from '@milena/config-schema';
 import { endpointText, type Endpoint } from '@milena/model';
 import { note, type Finding } from '../finding';
+import { carriedOverDefaults, type KafkaMajorVersion } from './kafka-defaults';
 import { listItems, type KafkaNode } from './kafka-node';
 
 const CONTROLLER = 'CONTROLLER';
 const PROTOCOL_MAP = 'listener.security.protocol.map';
+const TIMESTAMP_DIFFERENCE = 'log.message.timestamp.difference.max.ms';
 const KAFKA_PROTOCOL_MAP = 'PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT,SASL_SSL:SASL_SSL';
 const ZOOKEEPER_AUTHORIZERS = ['kafka.security.authorizer.AclAuthorizer', 'kafka.security.auth.SimpleAclAuthorizer'];
 /** Keys of ZooKeeper mode, and those of Kafka 2.x that `listeners` replaces. */
@@ -22,13 +24,20 @@ export interface ConvertedConfig {
  * Converts Kafka's configuration of a node. `controllers` are the new voters by id if the source is ZooKeeper. Security
  * settings that Milena does not support are retained, so that the validation of the new file rejects them.
  */
-export function convertConfig(node: KafkaNode, controllers: ReadonlyMap<number, Endpoint>): ConvertedConfig {
+export function convertConfig(
+  node: KafkaNode,
+  controllers: ReadonlyMap<number, Endpoint>,
+  version: KafkaMajorVersion,
+): ConvertedConfig {
   const properties = new Map<string, string>();
   const findings: Finding[] = [];
-  for (const [key, text] of node.properties) {
+  for (const [key, text] of kafkaProperties(node, version)) {
     if (REPLACED_KEY.test(key)) continue;
     if (isRetained(key, text)) properties.set(key, text);
     else findings.push(note(`${node.file}: ${key} is not supported and is left out`));
+  }
+  for (const { key, value } of node.isBroker ? carriedOverDefaults(version) : []) {
+    if (!properties.has(key)) properties.set(key, value);
   }
   properties.set('node.id', `${node.nodeId}`);
   if (!properties.has('log.dirs') && !properties.has('log.dir'))
@@ -45,6 +54,19 @@ export function convertConfig(node: KafkaNode, controllers: ReadonlyMap<number, 
     properties.set('inter.broker.listener.name', 'PLAINTEXT');
   if (node.zookeeperConnect !== undefined) addQuorum(properties, node.nodeId, controllers);
   return { properties, findings };
+}
+
+/** The entries of Kafka's file, with Kafka 3's limit on the timestamp difference as the two keys that replace it. */
+export function kafkaProperties({ properties }: KafkaNode, version: KafkaMajorVersion): ReadonlyMap<string, string> {
+  const differenceMs = properties.get(TIMESTAMP_DIFFERENCE);
+  if (differenceMs === undefined || version > 3) return properties;
+  const converted = new Map([
+    ['log.message.timestamp.before.max.ms', differenceMs],
+    ['log.message.timestamp.after.max.ms', differenceMs],
+    ...properties,
+  ]);
+  converted.delete(TIMESTAMP_DIFFERENCE);
+  return converted;
 }
 
 function isRetained(key: string, text: string): boolean {

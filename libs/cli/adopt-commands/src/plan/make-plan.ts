@@ -6,13 +6,14 @@ import { encodeMetadataRecord } from '@milena/metadata';
 import { parseReachableEndpoint, type Endpoint } from '@milena/model';
 import type { Disk, Platform } from '@milena/platform';
 import type { AdoptOptions } from '../adopt-options';
-import { blocker, note, type Finding } from '../finding';
+import { blocker, note } from '../finding';
 import { loadNewConfig } from '../node/check-new-config';
 import { readKraftSource } from '../source/read-kraft-source';
 import { readZookeeperSource } from '../source/read-zookeeper-source';
 import { adoptedRecords, type ConfiguredBroker } from './adopted-records';
 import { configPath, planId, removePlan, writePlan, type AdoptionPlan } from './adoption-plan';
-import { convertConfig, type ConvertedConfig } from './convert-config';
+import { convertConfig, kafkaProperties, type ConvertedConfig } from './convert-config';
+import { defaultFindings, kafkaMajorVersion, type KafkaMajorVersion } from './kafka-defaults';
 import { listItems, type KafkaNode } from './kafka-node';
 import { weakerSecurity } from './weaker-security';
 
@@ -32,12 +33,15 @@ export async function makePlan(
       ? readKraftSource(disk, nodes, options.controllerDir)
       : await readZookeeperSource(zookeeperConnect, file);
   await removePlan(disk, options.plan);
-  const findings: Finding[] = [];
+  const version = kafkaMajorVersion(source);
+  const isSet = (node: KafkaNode, key: string): boolean =>
+    kafkaProperties(node, version).has(key) || overrides.some(({ name }) => name === key);
+  const findings = [...defaultFindings(nodes, version, isSet)];
   const brokers: ConfiguredBroker[] = [];
   const hasAcls = source.records.some(({ type }) => type === 'AccessControlEntryRecord');
   let server: ServerConfig | undefined;
   for (const node of nodes) {
-    const converted = convertConfig(node, controllers);
+    const converted = convertConfig(node, controllers, version);
     const path = configPath(options.plan, node.nodeId);
     await replaceFile(disk, path, configText(converted, overrides));
     const loaded = loadNewConfig(path, environment);
@@ -57,6 +61,7 @@ export async function makePlan(
     readAtMs,
     ...(source.logEnd && { kafkaLogEnd: source.logEnd }),
     clusterId: source.clusterId,
+    kafkaMajorVersion: version,
     ...(zookeeperConnect === undefined ? { source: 'kraft' } : { source: 'zookeeper', zookeeperConnect }),
     nodes: nodes.map(({ nodeId, isBroker, isController, metadataDir, dataDirs }) => ({
       nodeId,
@@ -75,12 +80,17 @@ export async function makePlan(
 }
 
 /** Throws a CommandFailure if the files and options would give other configuration files than the existing plan has. */
-export function requireSameConfigs(disk: Disk, nodes: readonly KafkaNode[], options: AdoptOptions): void {
+export function requireSameConfigs(
+  disk: Disk,
+  nodes: readonly KafkaNode[],
+  options: AdoptOptions,
+  version: KafkaMajorVersion,
+): void {
   const controllers = newControllers(nodes, options, nodes[0]?.zookeeperConnect !== undefined);
   const overrides = keyValues(options.set, '--set');
   for (const node of nodes) {
     const path = configPath(options.plan, node.nodeId);
-    if (readTextFile(disk, path) === configText(convertConfig(node, controllers), overrides)) continue;
+    if (readTextFile(disk, path) === configText(convertConfig(node, controllers, version), overrides)) continue;
     const hint = 'make the change in that file, and run the command with only --plan and --execute';
     throw new CommandFailure(2, `the adoption has begun, so the changed settings are not written to ${path}; ${hint}`);
   }
