@@ -34,7 +34,7 @@ export interface Partition {
   readonly from: readonly number[];
   /** The replicas after the moves planned so far, preferred leader first. Changed only by `assign`. */
   replicas: readonly Broker[];
-  /** Whether the partition must not be moved for the sake of balance, because the move could not complete now. */
+  /** Whether the partition must not be moved for the sake of balance: it is offline, moving, or short of a replica. */
   pinned: boolean;
 }
 

@@ -22,7 +22,7 @@ const LEFT_OUT: Partial<Record<BrokerState, string>> = {
  */
 export function* planBalance(request: PlanRequest): Steps<Plan> {
   const layout = yield* readLayout(request);
-  const obstacles = yield* drain(layout, request.image, isLeaving);
+  const obstacles = yield* drain(layout, isLeaving);
   yield* spreadOverRacks(layout);
   yield* evenTopics(layout, 'all');
   yield* evenTotals(layout, 'all');

@@ -29,6 +29,11 @@ describe('planDecommission', () => {
     expect(obstacles).toEqual([expect.stringMatching(/orders-0 and 1 more: broker 2 is .* belongs in its rack/)]);
   });
 
+  it('does not wait for a fenced broker that keeps its replica', () => {
+    const found = plan([a1, { ...b2, state: 'fenced' }], { replicas: [9, 2], isr: [9] });
+    expect(found).toMatchObject({ moves: [{ to: [1, 2] }], obstacles: [] });
+  });
+
   it('reports a partition without a leader', () => {
     const { moves, obstacles } = plan([a1], { replicas: [9], leader: -1 });
     expect(moves).toEqual([]);

@@ -12,7 +12,7 @@ import { writePlan } from './write-plan';
  */
 export function* planDecommission(request: PlanRequest): Steps<Plan> {
   const layout = yield* readLayout(request);
-  const obstacles = yield* drain(layout, request.image, ({ state }) => state === 'decommissioning');
+  const obstacles = yield* drain(layout, ({ state }) => state === 'decommissioning');
   yield* evenTopics(layout, 'planned');
   yield* evenTotals(layout, 'planned');
   yield* evenLeaders(layout, 'planned');

@@ -36,7 +36,7 @@ export function* readLayout(request: PlanRequest): Steps<Layout> {
       if (isReassigning) reassigningCount++;
       if (leader === NO_NODE) offlineCount++;
       const from = isReassigning ? replicas.filter((id) => !removingReplicas.includes(id)) : replicas;
-      // A reassignment completes only when all its target replicas are in sync, including those that do not move.
+      // A partition that is short of a replica is not given the load of a copy merely to even out the brokers.
       const pinned = isReassigning || leader === NO_NODE || from.some((id) => inactive.includes(id));
       const bytes = sizeOf?.(topicImage, index) ?? 0;
       const partition: Partition = { topic, index, bytes, from, replicas: [], pinned };

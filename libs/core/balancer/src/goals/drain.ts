@@ -1,4 +1,3 @@
-import { isActiveBroker, type MetadataImage } from '@milena/metadata';
 import { NO_NODE } from '@milena/model';
 import { chooseBrokers } from '../choose-broker';
 import { assign, isLeaving, type Broker, type Layout, type Partition } from '../layout';
@@ -8,13 +7,13 @@ import type { Steps } from '../steps';
  * Replaces the replicas on decommissioning and unregistered brokers, in the partitions that have a replica for which
  * `selects` is true. Returns one sentence for each reason why partitions cannot be moved now.
  */
-export function* drain(layout: Layout, image: MetadataImage, selects: (replica: Broker) => boolean): Steps<string[]> {
+export function* drain(layout: Layout, selects: (replica: Broker) => boolean): Steps<string[]> {
   const stuck = new Map<string, { readonly first: Partition; count: number }>();
   for (const { partitions } of layout.topics) {
     for (const partition of partitions) {
       if (layout.budget.endsStep(1)) yield;
       if (!partition.replicas.some(selects)) continue;
-      const reason = replaceLeaving(layout, partition) ?? awaitedReplica(image, partition);
+      const reason = replaceLeaving(layout, partition);
       partition.pinned = reason !== undefined;
       if (reason === undefined) continue;
       const entry = stuck.get(reason) ?? { first: partition, count: 0 };
@@ -54,10 +53,4 @@ function leavingNow({ topic, replicas, index }: Partition): readonly Broker[] {
   if (state === undefined) return leaving;
   const first = leaving.filter(({ id }) => !(state.addingReplicas.includes(id) && state.isr.includes(id)));
   return first.length > 0 ? first : leaving;
-}
-
-/** The move of such a partition is planned, because it copies the data. It completes when the broker is back. */
-function awaitedReplica(image: MetadataImage, { replicas }: Partition): string | undefined {
-  const down = replicas.find(({ id, state }) => state !== 'open' && !isActiveBroker(image.broker(id)));
-  return down && `the replica on broker ${down.id} must be in sync, and that broker is fenced or shutting down`;
 }

@@ -16,7 +16,6 @@ import { decommissionLimits } from './decommission-limits';
 import { modeRecord } from './mode-record';
 import { MoveBatch } from './move-batch';
 import { placementLimits } from './placement-limits';
-import { UnderReplicationScan } from './under-replication-scan';
 
 /** The pause between two plannings, in ms. The second part keeps a stalled decommission to a tenth of a core. */
 const REPLAN_PAUSE = { baseMs: 1_000, perStepMs: 10 };
@@ -55,7 +54,6 @@ export class BalanceExecutor {
   #run: BalanceRun | undefined;
   #planning: Planning | undefined;
   #planAtMs = -Infinity;
-  readonly #scan = new UnderReplicationScan();
 
   /** Whether the next step should follow at once, because a plan is being computed. */
   get isPlanning(): boolean {
@@ -89,11 +87,8 @@ export class BalanceExecutor {
       wanted?.reason === this.#planning?.reason && isSameList(wanted?.brokerIds ?? [], this.#planning?.brokerIds ?? []);
     if (!isCurrent) this.#planning = undefined;
     if (wanted === undefined || context.nowMs < this.#planAtMs) return [];
-    if (this.#planning === undefined && wanted.reason === 'BROKER_JOINED') {
-      // A new broker gets one plan, and a plan that is made while another broker is down would be uneven.
-      const scanned = this.#scan.step(image);
-      if (scanned === undefined || scanned.laggingBroker !== undefined) return [];
-    }
+    // A new broker gets one plan, and a plan that is made while another broker is down would be uneven.
+    if (this.#planning === undefined && wanted.reason === 'BROKER_JOINED' && hasInactiveReplicas(image)) return [];
     const planner = wanted.reason === 'DECOMMISSION' ? planDecommission : planBalance;
     const planning = (this.#planning ??= {
       ...wanted,
@@ -124,6 +119,10 @@ function wantedPlan(image: MetadataImage): Pick<Planning, 'reason' | 'brokerIds'
   if (leaving.length > 0) return { reason: 'DECOMMISSION', brokerIds: leaving };
   const joined = idsIn('JOINING').filter((id) => isActiveBroker(image.broker(id)));
   return joined.length > 0 ? { reason: 'BROKER_JOINED', brokerIds: joined } : undefined;
+}
+
+function hasInactiveReplicas(image: MetadataImage): boolean {
+  return image.brokers().some((broker) => image.hostedPartitionCount(broker.id) > 0 && !isActiveBroker(broker));
 }
 
 function modeAfterPlanning(state: BrokerModeState | undefined, { moves, obstacles }: Plan): readonly MetadataRecord[] {

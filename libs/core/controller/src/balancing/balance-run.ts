@@ -63,5 +63,5 @@ function stallOf(
   const [pending] = image.pendingMoves.values();
   if (obstacles[0] !== undefined || pending === undefined) return obstacles[0] ?? '';
   if (laggingBroker === undefined) return batch.obstacle(pending) ?? '';
-  return `paused while broker ${laggingBroker} has replicas that are out of sync; if that broker is gone, decommission it`;
+  return `paused while broker ${laggingBroker} has replicas that are catching up`;
 }

@@ -4,6 +4,7 @@ import type { ControllerDefaults } from '../controller-defaults';
 import { partitionChange, type PartitionTarget } from '../partitions/partition-change';
 import { partitionRules, type PartitionRules } from '../partitions/partition-rules';
 import {
+  awaitedReplicas,
   cancelledReassignment,
   isReassigning,
   reassignmentTo,
@@ -63,7 +64,7 @@ export class MoveBatch {
     if ((isPaused && !isRecovery) || this.obstacle(move) !== undefined) return;
     const assignment = reassignmentTo(state, move.to);
     const target = { ...assignment, isr: state.isr.filter((id) => assignment.replicas.includes(id)) };
-    if (move.to.every((id) => state.isr.includes(id))) return this.#complete(live, target);
+    if (awaitedReplicas(assignment).every((id) => state.isr.includes(id))) return this.#complete(live, target);
     this.#change(live, target, 'ONLINE');
     this.records.push({ type: 'BalanceMoveRecord', move, state: 'STARTED' });
     this.inFlight += 1;
@@ -90,10 +91,11 @@ export class MoveBatch {
     if (live === undefined) return undefined;
     const { name, state, rules } = live;
     if (state.leader === NO_NODE) return `partition ${name} has no leader`;
-    const down = move.to.find((id) => !rules.isActive(id));
+    const assignment = reassignmentTo(state, move.to);
+    const awaited = awaitedReplicas(assignment);
+    const down = awaited.find((id) => !rules.isActive(id));
     if (down !== undefined) return `partition ${name} waits for broker ${down}; restart or decommission that broker`;
-    const kept = without(state.replicas, state.addingReplicas).filter((id) => move.to.includes(id));
-    const [lagging] = without(kept, state.isr);
+    const lagging = without(awaited, assignment.addingReplicas).find((id) => !state.isr.includes(id));
     if (lagging !== undefined) return `partition ${name} waits for its replica on broker ${lagging} to catch up`;
     // An ELR member on a decommissioning broker may never return, and the leader has all of its committed records.
     const dropped = without(state.addingReplicas, move.to).filter(

@@ -1,11 +1,13 @@
-import type { MetadataImage, PartitionState } from '@milena/metadata';
+import { hasDirectory, isActiveBroker, type MetadataImage, type PartitionState } from '@milena/metadata';
+import { NO_NODE, ZERO_UUID } from '@milena/model';
 
 /** Partitions examined per step: a few milliseconds of work. */
 const PARTITIONS_PER_STEP = 10_000;
 
 /**
- * Repeatedly scans all partitions, in steps, for replicas that are out of sync for a reason other than a reassignment
- * or a decommission. A balance pauses while there are any, so that recovery gets the bandwidth.
+ * Repeatedly scans all partitions, in steps, for replicas that are catching up for a reason other than a reassignment
+ * or a decommission. A balance pauses while there are any, so that recovery gets the bandwidth. A replica that cannot
+ * fetch, because its broker, its log directory or its leader is down, needs no bandwidth and may never return.
  */
 export class UnderReplicationScan {
   #states: Iterator<PartitionState> | undefined;
@@ -26,9 +28,12 @@ export class UnderReplicationScan {
         this.#lowest = Infinity;
         break;
       }
-      const { replicas, isr, addingReplicas, removingReplicas } = next.value;
-      for (const id of replicas) {
+      const { leader, replicas, directories, isr, addingReplicas, removingReplicas } = next.value;
+      if (leader === NO_NODE) continue;
+      for (const [index, id] of replicas.entries()) {
         if (isr.includes(id) || addingReplicas.includes(id) || removingReplicas.includes(id)) continue;
+        const broker = image.broker(id);
+        if (!isActiveBroker(broker) || !hasDirectory(broker, directories[index] ?? ZERO_UUID)) continue;
         if (image.brokerMode(id)?.mode !== 'DECOMMISSIONING') this.#lowest = Math.min(this.#lowest, id);
       }
     }

@@ -43,7 +43,7 @@ export interface PartitionOutcomes {
 
 /**
  * Starts, replaces and cancels reassignments; partitions fail independently. A reassignment completes immediately if
- * all target replicas are in sync, otherwise with the partition change that adds the last of them to the ISR. Target
+ * its `awaitedReplicas` are in sync, otherwise with the partition change that adds the last of them to the ISR. Adding
  * replicas may be on fenced brokers: the reassignment waits for them.
  */
 export function alterPartitionReassignments(

@@ -46,7 +46,7 @@ interface Leadership extends Pick<
 /**
  * Builds the record for any partition change, like Kafka's PartitionChangeBuilder; undefined if nothing changes. The
  * steps, in order:
- * 1. A reassignment completes if all target replicas are in the target ISR; removing replicas are dropped (KIP-455).
+ * 1. A reassignment completes if its `awaitedReplicas` are in the target ISR; removing replicas are dropped (KIP-455).
  * 2. ELR (KIP-966): while the ISR is below min.insync.replicas, the high watermark does not advance, so replicas that
  * leave the ISR stay eligible unless they may have lost records. A large enough ISR clears the ELR.
  * 3. Election, see `electLeader`. A leader elected from the ELR becomes the only ISR member. So does an unclean leader;

@@ -53,6 +53,7 @@ function violationsIn(state: PartitionState): string[] {
   const { replicas, isr, elr, leader, addingReplicas, removingReplicas, directories } = state;
   // An unclean leader is the only ISR member. If that completes a reassignment, the next partition change applies it.
   const isRecovering = state.leaderRecoveryState === 'RECOVERING';
+  const awaited = addingReplicas.length < removingReplicas.length ? targetReplicas(state) : addingReplicas;
   const rules: readonly (readonly [boolean, string])[] = [
     [replicas.length > 0 && new Set(replicas).size === replicas.length, 'replicas are no set'],
     [directories.length === replicas.length, 'directories do not match'],
@@ -61,7 +62,7 @@ function violationsIn(state: PartitionState): string[] {
     [[...isr, ...elr].every((id) => replicas.includes(id)), 'ISR or ELR outside the replicas'],
     [leader === NO_NODE || isr.includes(leader), 'leader not in ISR'],
     [
-      isRecovering || !isReassigning(state) || !targetReplicas(state).every((id) => isr.includes(id)),
+      isRecovering || !isReassigning(state) || !awaited.every((id) => isr.includes(id)),
       'complete, and still in progress',
     ],
   ];

@@ -35,8 +35,18 @@ export function reassignmentTo(before: PartitionAssignment, target: readonly num
 }
 
 /**
- * The replicas and ISR after completing the reassignment; undefined if none is in progress or a target replica is not
- * yet in `isr`.
+ * The replicas that must be in the ISR for the reassignment to complete, by the rule of Kafka's
+ * PartitionReassignmentReplicas: the adding replicas, or all target replicas if the replication factor shrinks. In the
+ * first case an in-sync replica replaces each removed one, so a replica that stays may be down.
+ */
+export function awaitedReplicas(assignment: PartitionAssignment): readonly number[] {
+  const { addingReplicas, removingReplicas } = assignment;
+  return addingReplicas.length < removingReplicas.length ? targetReplicas(assignment) : addingReplicas;
+}
+
+/**
+ * The replicas and ISR after completing the reassignment; undefined if none is in progress or one of the
+ * `awaitedReplicas` is not yet in `isr`.
  */
 export function completedReassignment(
   assignment: PartitionAssignment,
@@ -44,7 +54,7 @@ export function completedReassignment(
 ): EndedReassignment | undefined {
   if (!isReassigning(assignment)) return undefined;
   const replicas = targetReplicas(assignment);
-  const isComplete = replicas.length > 0 && replicas.every((id) => isr.includes(id));
+  const isComplete = replicas.length > 0 && awaitedReplicas(assignment).every((id) => isr.includes(id));
   return isComplete ? { replicas, isr: without(isr, assignment.removingReplicas) } : undefined;
 }
 
