@@ -44,4 +44,10 @@ export class TopicImage {
     const { first, count } = this.#entry;
     for (let row = first; row < first + count; row++) yield partitionInRow(this.#partitions, this.#lists, row);
   }
+
+  /** The number of replicas of partition 0. During a reassignment, which adds replicas for a while, that of its target. */
+  get replicationFactor(): number {
+    const state = this.partition(0);
+    return state === undefined ? 0 : state.replicas.length - state.removingReplicas.length;
+  }
 }

@@ -79,8 +79,8 @@ served:
     notes: Supports topics, brokers, groups and client metrics subscriptions. As in Kafka, it cannot change broker loggers
   CreatePartitions:
     notes: >-
-      Internal topics get INVALID_TOPIC_EXCEPTION, because their partition count determines where each key is stored. A topic with
-      a reassignment in progress gets REASSIGNMENT_IN_PROGRESS
+      Internal topics get INVALID_TOPIC_EXCEPTION, because their partition count determines where each key is stored. During a
+      reassignment, new partitions get the replication factor of its target
   DeleteRecords:
     partial: true
     notes: >-

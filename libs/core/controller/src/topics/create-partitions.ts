@@ -1,7 +1,7 @@
 import { isInternalTopic, type MetadataImage, type MetadataRecord, type TopicImage } from '@milena/metadata';
 import { failure, NO_OFFSET, success, type Offset, type Result } from '@milena/model';
 import type { Decision } from '../decision';
-import { isReassigning } from '../partitions/reassignment';
+import { targetReplicas } from '../partitions/reassignment';
 import { MAX_NEW_PARTITIONS } from './create-topics';
 import { manualAssignmentError } from './manual-assignment';
 import { newPartitionRecords } from './new-topic-records';
@@ -77,11 +77,6 @@ function addedReplicas(
   if (isInternalTopic(name)) {
     return failure('INVALID_TOPIC_EXCEPTION', `cannot add partitions to internal topic '${name}'`);
   }
-  const states = [...topic.partitions()];
-  const moving = states.findIndex(isReassigning);
-  if (moving >= 0) {
-    return failure('REASSIGNMENT_IN_PROGRESS', `partition ${name}-${moving} is being reassigned`);
-  }
   const current = topic.partitionCount;
   if (count <= current) {
     return failure(
@@ -93,7 +88,7 @@ function addedReplicas(
   if (added > left) {
     return failure('POLICY_VIOLATION', `more than ${MAX_NEW_PARTITIONS} new partitions in one request`);
   }
-  const replicationFactor = topic.partition(0)?.replicas.length ?? 0;
+  const { replicationFactor } = topic;
   if (assignments !== undefined) {
     if (assignments.length !== added) {
       return invalid(`${added} partition(s) would be added, but ${assignments.length} assignment(s) were given`);
@@ -107,7 +102,7 @@ function addedReplicas(
   }
   const brokers = placementBrokers(image, replicationFactor);
   if (!brokers.ok) return brokers;
-  const placed = states.map(({ replicas }) => replicas);
+  const placed = [...topic.partitions()].map(targetReplicas);
   const assignment = placeReplicas({ partitions: added, replicationFactor, brokers: brokers.value, draw, placed });
   return success({ topic, assignment });
 }

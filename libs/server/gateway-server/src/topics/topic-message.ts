@@ -15,7 +15,7 @@ export function topicMessage(image: MetadataImage, topic: TopicImage, access: Ac
     name: topicName(name),
     uid: id,
     partitionCount,
-    replicationFactor: topic.partition(0)?.replicas.length ?? 0,
+    replicationFactor: topic.replicationFactor,
     configs: access.may('DESCRIBE_CONFIGS', 'TOPIC', name)
       ? Object.fromEntries(image.config({ type: 'TOPIC', name }))
       : {},
