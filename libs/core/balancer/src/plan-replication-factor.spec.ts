@@ -20,8 +20,9 @@ describe('planReplicationFactor', () => {
     ]);
   });
 
-  it('removes a replica outside the ISR first, even at the cost of a rack', () => {
-    expect(change(2, [{ replicas: [1, 2, 3], isr: [1, 3] }])).toEqual([[1, 3]]);
+  it('removes a replica outside the ISR first, unless that costs a rack', () => {
+    expect(change(3, [{ replicas: [1, 2, 3, 4], isr: [1, 3, 4] }])).toEqual([[1, 3, 4]]);
+    expect(change(2, [{ replicas: [1, 2, 3], isr: [1, 3] }])).toEqual([[1, 2]]);
   });
 
   it('keeps the leader and both racks', () => {

@@ -18,7 +18,7 @@ interface ReplicationFactorRequest extends PlanRequest {
 
 /**
  * Plans the moves that give every partition of a topic `replicationFactor` replicas. A move only adds or only removes
- * replicas. It never removes the leader, and removes replicas outside the ISR first.
+ * replicas. It never removes the leader, keeps as many racks as it can, and then removes replicas outside the ISR first.
  *
  * Errors: INVALID_REPLICATION_FACTOR (below 1, lowered below `minInsyncReplicas`, or too few brokers),
  * BROKER_NOT_AVAILABLE (a broker that is needed is away), REASSIGNMENT_IN_PROGRESS and LEADER_NOT_AVAILABLE.
@@ -73,7 +73,13 @@ function resized(
     const removed = mostDispensable(replicas, partition, state);
     replicas = replicas.filter((replica) => replica !== removed);
   }
-  return success(replicas);
+  // A reassignment that removes replicas completes only when all others are in sync.
+  const down = replicas.find((replica) => replica.state === 'fenced');
+  if (down === undefined) return success(replicas);
+  return failure(
+    'BROKER_NOT_AVAILABLE',
+    `broker ${down.id} is fenced or shutting down, and partition ${index} needs its replica`,
+  );
 }
 
 function mostDispensable(
@@ -81,11 +87,13 @@ function mostDispensable(
   { topic }: Partition,
   { leader, isr }: PartitionState,
 ): Broker | undefined {
+  const staying = replicas.filter((replica) => !isLeaving(replica));
+  const mostInRack = Math.max(0, ...staying.map(({ rack }) => rackCount(staying, rack)));
   const reasonsToRemove: readonly ((replica: Broker) => number | boolean)[] = [
     ({ id }) => id !== leader,
+    (replica) => isLeaving(replica) || rackCount(staying, replica.rack) === mostInRack,
     ({ id }) => !isr.includes(id),
     isLeaving,
-    ({ rack }) => rackCount(replicas, rack),
     (replica) => replica !== replicas[0],
     (replica) => topicCount(topic, replica),
     (replica) => replica.replicas,

@@ -51,6 +51,30 @@ describe('placing replicas', () => {
     );
   });
 
+  it('ranks racks above fencing, and fencing above everything else', () => {
+    const broker = fc.record({ rack: fc.constantFrom('a', 'b', 'c', 'd'), usable: fc.boolean() });
+    const cluster = fc.array(broker, { minLength: 1, maxLength: 9 }).filter((all) => all.some(({ usable }) => usable));
+    fc.assert(
+      fc.property(cluster, fc.nat(), fc.nat(), (states, factor, seed) => {
+        const brokers = states.map((state, id) => ({ ...state, id }));
+        const replicationFactor = 1 + (factor % brokers.length);
+        for (const ids of placeReplicas({ brokers, partitions: 6, replicationFactor, draw: drawFrom(seed) })) {
+          const chosen = ids.map((id) => brokers[id]!);
+          const inRack = (rack: string) => chosen.filter((each) => each.rack === rack).length;
+          expect(chosen[0]!.usable).toBe(true);
+          for (const other of brokers.filter(({ id }) => !ids.includes(id))) {
+            for (const { rack, usable } of chosen) {
+              // By how much the racks would be more even if `other` had this replica.
+              const gain = rack === other.rack ? 0 : inRack(rack) - inRack(other.rack) - 1;
+              expect(gain).toBeLessThan(other.usable && !usable ? 0 : 1);
+            }
+          }
+        }
+      }),
+      { seed: 9, numRuns: 300 },
+    );
+  });
+
   it('spreads leaders evenly, and replicas nearly so', () => {
     fc.assert(
       fc.property(evenCluster, ({ seed, brokers, partitions, replicationFactor }) => {
@@ -63,7 +87,7 @@ describe('placing replicas', () => {
     );
   });
 
-  it('makes no fenced broker a leader, and gives it replicas only when there are too few others', () => {
+  it('makes no fenced broker a leader, and gives it replicas only when a rack or the replication factor needs it', () => {
     const brokers = [1, 2, 3, 4].map((id) => ({ id, rack: `r${id}`, usable: id <= 2 }));
     const placed = placeReplicas({ brokers, partitions: 20, replicationFactor: 3, draw: drawFrom(1) });
     for (const [leader, second, third] of placed) {

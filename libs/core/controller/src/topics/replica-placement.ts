@@ -4,8 +4,8 @@ export interface PlacementBroker {
   /** The broker's rack. All brokers without a rack count as one additional rack. */
   readonly rack?: string;
   /**
-   * False if fenced or in controlled shutdown: the broker gets no leaders, and replicas only if there are too few
-   * others.
+   * False if fenced or in controlled shutdown: the broker gets no leaders, and replicas only if its rack or the
+   * replication factor needs them.
    */
   readonly usable: boolean;
   /** A broker in maintenance mode gets replicas, but becomes a preferred leader only if no other broker is usable. */
@@ -30,9 +30,10 @@ interface Candidate extends PlacementBroker {
 
 /**
  * Chooses the replicas of each new partition of a topic, preferred leader first. Leaders are spread over the usable
- * brokers so that their counts differ by at most one. Followers prefer usable brokers, then the racks with the fewest
- * replicas of the partition, then the brokers with the fewest replicas of the topic. Ties are broken randomly, so that
- * partitions do not form fixed groups of brokers and topics do not all start on the same broker.
+ * brokers so that their counts differ by at most one. Followers prefer the racks with the fewest replicas of the
+ * partition, then usable brokers, then the brokers with the fewest replicas of the topic. As in Kafka, racks come first:
+ * an outage ends, but the assignment stays. Ties are broken randomly, so that partitions do not form fixed groups of
+ * brokers and topics do not all start on the same broker.
  */
 export function placeReplicas({
   partitions,
@@ -59,8 +60,8 @@ export function placeReplicas({
     while (chosen.length < replicationFactor) {
       const next = smallest(candidates, draw, [
         (each) => (chosen.includes(each) ? 1 : 0),
-        (each) => (each.usable ? 0 : 1),
         (each) => racks.get(each.rack) ?? 0,
+        (each) => (each.usable ? 0 : 1),
         ({ replicas }) => replicas,
       ]);
       racks.set(next.rack, (racks.get(next.rack) ?? 0) + 1);
