@@ -6,7 +6,6 @@ import { offset, type OffsetAndEpoch } from '@milena/model';
 import type { Disk } from '@milena/platform';
 import type { VoterEntry } from '@milena/record-batch';
 import { reportText, type Finding } from '../finding';
-import type { KafkaMajorVersion } from './kafka-defaults';
 
 const PLAN_FILE = 'plan.json';
 const PLAN_VERSION = 1;
@@ -16,6 +15,9 @@ export const ADOPTED_BROKER_EPOCH = offset(1);
 
 /** Where the new metadata log starts. Broker epochs are offsets, so later registrations get higher epochs. */
 export const ADOPTED_SNAPSHOT_ID = { offset: offset(2), epoch: 1 };
+
+/** The major version of the adopted Kafka cluster. Kafka 2.8 counts as 3. */
+export type KafkaMajorVersion = 3 | 4;
 
 /** A node of the cluster with its roles after the adoption. All paths are absolute. */
 export interface PlannedNode {

@@ -2,7 +2,8 @@ import { STANDARD_AUTHORIZER } from '@milena/config';
 import { serverKey, unsupportedSecurity } from '@milena/config-schema';
 import { endpointText, type Endpoint } from '@milena/model';
 import { note, type Finding } from '../finding';
-import { carriedOverDefaults, type KafkaMajorVersion } from './kafka-defaults';
+import type { KafkaMajorVersion } from './adoption-plan';
+import { carriedOverDefaults } from './kafka-defaults';
 import { listItems, type KafkaNode } from './kafka-node';
 
 const CONTROLLER = 'CONTROLLER';

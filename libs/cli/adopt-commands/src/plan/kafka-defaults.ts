@@ -1,10 +1,8 @@
 import { serverKey } from '@milena/config-schema';
 import { note, type Finding } from '../finding';
 import type { KafkaSource } from '../source/kafka-source';
+import type { KafkaMajorVersion } from './adoption-plan';
 import type { KafkaNode } from './kafka-node';
-
-/** The major version of the adopted Kafka cluster. Kafka 2.8 counts as 3. */
-export type KafkaMajorVersion = 3 | 4;
 
 /** A config whose default in Kafka differs from Milena's. */
 interface KafkaDefault {

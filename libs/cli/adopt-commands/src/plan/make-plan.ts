@@ -11,9 +11,9 @@ import { loadNewConfig } from '../node/check-new-config';
 import { readKraftSource } from '../source/read-kraft-source';
 import { readZookeeperSource } from '../source/read-zookeeper-source';
 import { adoptedRecords, type ConfiguredBroker } from './adopted-records';
-import { configPath, planId, removePlan, writePlan, type AdoptionPlan } from './adoption-plan';
+import { configPath, planId, removePlan, writePlan, type AdoptionPlan, type KafkaMajorVersion } from './adoption-plan';
 import { convertConfig, kafkaProperties, type ConvertedConfig } from './convert-config';
-import { defaultFindings, kafkaMajorVersion, type KafkaMajorVersion } from './kafka-defaults';
+import { defaultFindings, kafkaMajorVersion } from './kafka-defaults';
 import { listItems, type KafkaNode } from './kafka-node';
 import { weakerSecurity } from './weaker-security';
 
