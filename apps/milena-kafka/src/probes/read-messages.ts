@@ -1,7 +1,14 @@
 import { fetch } from '@milena/kafka-protocol';
 import type { TopicPartition } from '@milena/model';
 import type { Compressor } from '@milena/platform';
-import { BATCH_HEADER_BYTES, batchesOf, decodeRecords, replaceRecords, type BatchView } from '@milena/record-batch';
+import {
+  BATCH_HEADER_BYTES,
+  batchesOf,
+  decodeRecords,
+  replaceRecords,
+  STORED_RECORDS_BYTES_MAX,
+  type BatchView,
+} from '@milena/record-batch';
 import type { Message } from '../api/kafka';
 import type { Cluster } from '../cluster/cluster';
 import { sendDirectRequest, requireSuccess } from './send-direct-request';
@@ -10,7 +17,6 @@ import { noSuchTopic, partitionsOf } from './partitions';
 
 const FETCH = { maxWaitMs: 0, minBytes: 0, isolationLevel: 1 } as const;
 const PAGE_BYTES = 2 ** 20;
-const RECORDS_BYTES_MAX = 2 ** 28;
 
 /** A reader's state: the next offset of each partition, and the remaining time to wait. */
 export interface Reading {
@@ -41,7 +47,11 @@ export async function* committedBatches(cluster: Cluster, at: TopicPartition, fr
 
 async function recordsOf({ header: { compression }, bytes }: BatchView, compressor: Compressor) {
   if (compression === 'none') return decodeRecords(bytes);
-  const records = await compressor.decompress(compression, bytes.subarray(BATCH_HEADER_BYTES), RECORDS_BYTES_MAX);
+  const records = await compressor.decompress(
+    compression,
+    bytes.subarray(BATCH_HEADER_BYTES),
+    STORED_RECORDS_BYTES_MAX,
+  );
   if (typeof records === 'string') throw new Error(`cannot decompress a ${compression} batch: ${records}`);
   return decodeRecords(replaceRecords(bytes, 'none', records));
 }

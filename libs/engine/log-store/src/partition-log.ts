@@ -194,7 +194,7 @@ export class PartitionLog {
 
   /**
    * Appends batches from the partition leader (or Raft leader) unchanged. CRCs are verified, and offsets must increase
-   * from the log end offset. Errors: CORRUPT_MESSAGE, OFFSET_OUT_OF_RANGE, RECORD_LIST_TOO_LARGE, KAFKA_STORAGE_ERROR.
+   * from the log end offset. Errors: CORRUPT_MESSAGE, OFFSET_OUT_OF_RANGE, KAFKA_STORAGE_ERROR.
    */
   appendAsFollower(batches: Buffer): Result<LogAppend> {
     return this.#guarded(() => appendAsFollower(this.log, batches));

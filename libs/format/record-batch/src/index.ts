@@ -26,6 +26,7 @@ export {
   type RejectedRecord,
 } from './check-records';
 export { findRecord, type RecordOffsetAndTimestamp } from './find-record';
+export { STORED_RECORDS_BYTES_MAX } from './stored-records-limit';
 export { replaceRecords } from './replace-records';
 export { walkRecords, type WalkedRecord } from './record-walk';
 export { chooseRecords, deleteHorizonOf, emptyBatch, retainRecords, type RetainedRecords } from './retain-records';

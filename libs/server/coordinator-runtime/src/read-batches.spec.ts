@@ -26,7 +26,7 @@ test('aborted records stay hidden if compaction drops their index entry during t
   log.abortedTransactionsAsync = async (...range) => {
     await log.compact({
       ...{ upTo, now: timestamp, deleteRetentionMs: 1000, offsetMapBytesMax: 4096, offsetMapLoadFactor: 0.9 },
-      ...{ hashSeed: 1, recordsBytesMax: 4096, compressor: memoryCompressor, pause: () => Promise.resolve(true) },
+      ...{ hashSeed: 1, compressor: memoryCompressor, pause: () => Promise.resolve(true) },
     });
     return lookUp(...range);
   };

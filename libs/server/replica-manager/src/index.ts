@@ -14,7 +14,7 @@ export type {
   OffsetSpec,
 } from './partition/offset-query';
 export { onDisk } from './partition/on-disk';
-export { openRecords } from './partition/open-records';
+export { openStoredRecords } from './partition/open-records';
 export { Partition } from './partition/partition';
 export { observers, type PartitionObserver } from './partition/partition-observer';
 export type { RecordDeletion } from './partition/record-deletion';

@@ -13,8 +13,6 @@ export interface CompactionRequest {
   readonly offsetMapLoadFactor: number;
   /** Secret per-process seed of the key hash in `OffsetMap`. */
   readonly hashSeed: number;
-  /** Maximum decompressed size of the records of one batch. */
-  readonly recordsBytesMax: number;
   readonly compressor: Compressor;
   /**
    * Called after each slice of work with the bytes read and written in it, to let other work run. Compaction continues

@@ -1,6 +1,6 @@
 import { MalformedInput } from '@milena/bytes';
 import type { Offset } from '@milena/model';
-import { BATCH_HEADER_BYTES, type BatchHeader } from '@milena/record-batch';
+import { BATCH_HEADER_BYTES, STORED_RECORDS_BYTES_MAX, type BatchHeader } from '@milena/record-batch';
 import { findBoundary } from '../disk-reads/find-boundary';
 import { readVerified } from '../disk-reads/read-verified';
 import { viewOf } from '../disk-reads/run-read';
@@ -127,8 +127,7 @@ export class CompactionRun {
   #open({ compression, baseOffset, recordCount }: BatchHeader, batch: Buffer): Buffer | Promise<Buffer> {
     const records = batch.subarray(BATCH_HEADER_BYTES);
     if (compression === 'none' || recordCount === 0) return records;
-    const { compressor, recordsBytesMax } = this.request;
-    const opened = compressor.decompress(compression, records, recordsBytesMax);
+    const opened = this.request.compressor.decompress(compression, records, STORED_RECORDS_BYTES_MAX);
     const checked = (found: Awaited<typeof opened>): Buffer => {
       if (Buffer.isBuffer(found)) return found;
       throw new MalformedInput(`cannot decompress the batch at offset ${baseOffset}: ${found}`);

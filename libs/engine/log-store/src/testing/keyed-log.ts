@@ -79,7 +79,6 @@ export async function compact(log: PartitionLog, overrides: Partial<CompactionRe
       offsetMapBytesMax: 1 << 16,
       offsetMapLoadFactor: 0.9,
       hashSeed: 1,
-      recordsBytesMax: 1 << 20,
       compressor: memoryCompressor,
       pause: () => Promise.resolve(true),
       ...overrides,

@@ -3,11 +3,16 @@ import { MalformedInput } from '@milena/bytes';
 import type { StoredBatches } from '@milena/cluster-protocol';
 import { failure, success, type Result, type TopicPartition } from '@milena/model';
 import type { Platform } from '@milena/platform';
-import { BATCH_HEADER_BYTES, batchesOf, lazyRecords, verifyCrc, type BatchView } from '@milena/record-batch';
+import {
+  BATCH_HEADER_BYTES,
+  batchesOf,
+  lazyRecords,
+  STORED_RECORDS_BYTES_MAX,
+  verifyCrc,
+  type BatchView,
+} from '@milena/record-batch';
 import type { RecordPage } from './record-page';
 
-/** Maximum size of a batch after decompression. It equals the brokers' default limit for produced batches. */
-const DECOMPRESSED_BYTES_MAX = 64 * 1024 * 1024;
 /** How long a scan may block the event loop, plus the time for one record. */
 const SLICE_MS = 5;
 /** How long one scan may make the others wait. */
@@ -77,12 +82,12 @@ export class BatchScanner {
     const { compression } = batch.header;
     const bytes = batch.bytes.subarray(BATCH_HEADER_BYTES);
     if (compression === 'none') return bytes;
-    const records = await this.platform.compressor.decompress(compression, bytes, DECOMPRESSED_BYTES_MAX);
+    const records = await this.platform.compressor.decompress(compression, bytes, STORED_RECORDS_BYTES_MAX);
     if (typeof records !== 'string') return records;
     const problem =
       records === 'corrupt'
         ? `is not valid ${compression} data`
-        : `exceeds ${DECOMPRESSED_BYTES_MAX} bytes uncompressed`;
+        : `exceeds ${STORED_RECORDS_BYTES_MAX} bytes uncompressed`;
     throw new MalformedInput(`the batch ${problem}; ${skipping(batch)}`);
   }
 

@@ -104,15 +104,16 @@ describe('ListRecords', () => {
     expect((await allPages(fixture, 'ListRecords', {})).flatMap(valuesOf)).toEqual(['committed']);
   });
 
-  it('returns the records before a decompression bomb, and then an error that shows how to skip it', async () => {
+  it('returns the records of a batch of any size, and for an unreadable batch an error that shows how to skip it', async () => {
     const { fixture, logs } = await cluster();
-    const compressed = async (batch: Buffer, records = batch.subarray(BATCH_HEADER_BYTES)) =>
-      replaceRecords(batch, 'gzip', await memoryCompressor.compress('gzip', records));
+    const compressed = async (batch: Buffer) =>
+      replaceRecords(batch, 'gzip', await memoryCompressor.compress('gzip', batch.subarray(BATCH_HEADER_BYTES)));
     logs[0].append(await compressed(batchOf(['a'])));
-    logs[0].append(await compressed(batchOf(['b']), Buffer.alloc(65 << 20)));
-    const [first, second] = await allPages(fixture, 'ListRecords', {});
-    expect(valuesOf(first!)).toEqual(['a']);
-    expect(second?.failure?.message).toMatch(/exceeds 67108864 bytes uncompressed; start at offset 2/);
+    logs[0].append(await compressed(batchOf(['b', 'x'.repeat(65 << 20)])));
+    logs[0].append(replaceRecords(batchOf(['c']), 'gzip', Buffer.from('no gzip')));
+    const pages = await allPages(fixture, 'ListRecords', {});
+    expect(pages.at(-1)?.failure?.message).toMatch(/is not valid gzip data; start at offset 4/);
+    expect(pages.slice(0, -1).flatMap(valuesOf).slice(0, 2)).toEqual(['a', 'b']);
   });
 
   it('returns binary data as bytes, and omits oversized content and timestamps that JSON cannot hold', async () => {

@@ -151,7 +151,6 @@ export class LogCleaner {
         offsetMapBytesMax: config.number('log.cleaner.dedupe.buffer.size') / config.number('log.cleaner.threads'),
         offsetMapLoadFactor: config.number('log.cleaner.io.buffer.load.factor'),
         hashSeed: random.uint32(),
-        recordsBytesMax: settings.recordsBytesMax,
         compressor,
         pause: (bytes) =>
           directory.diskSpace.allowsCompaction() ? this.#throttler.pause(bytes) : Promise.resolve(false),

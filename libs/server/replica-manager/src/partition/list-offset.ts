@@ -4,7 +4,7 @@ import type { TimestampedOffset } from '@milena/log-store';
 import type { Compressor } from '@milena/platform';
 import { findRecord, readBatchHeader, type RecordOffsetAndTimestamp } from '@milena/record-batch';
 import type { OffsetQueryResult, OffsetQuery } from './offset-query';
-import { openRecords } from './open-records';
+import { openStoredRecords } from './open-records';
 import type { Partition } from './partition';
 import { retriableIfCorrupt } from './read-records';
 
@@ -77,9 +77,7 @@ async function searchCompressedBatches(
     const { compressedBatch } = found;
     if (compressedBatch === undefined) return { ok: true, value: found };
     const header = readBatchHeader(compressedBatch);
-    const { compression } = header;
-    const { recordsBytesMax } = partition.settings;
-    const records = await openRecords(compressedBatch, { compressor, compression, recordsBytesMax });
+    const records = await openStoredRecords({ header, bytes: compressedBatch }, compressor);
     if (!records.ok) return { ok: true, value: found };
     const wanted = spec === 'max-timestamp' ? header.maxTimestamp : spec;
     const { logStartOffset } = partition.log;

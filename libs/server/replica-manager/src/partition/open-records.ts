@@ -1,11 +1,11 @@
 import { failure, success, type Result } from '@milena/model';
 import type { Compressor, DecompressionFailure, InlineDecompression } from '@milena/platform';
-import { BATCH_HEADER_BYTES, type Compression } from '@milena/record-batch';
+import { BATCH_HEADER_BYTES, STORED_RECORDS_BYTES_MAX, type BatchView, type Compression } from '@milena/record-batch';
 
 export interface OpenRecordsOptions {
   readonly compressor: Compressor;
   readonly compression: Compression;
-  /** Maximum decompressed size of the records, from the topic's settings. */
+  /** Maximum decompressed size of the records. */
   readonly recordsBytesMax: number;
   /** Set only by a caller that has finished with a synchronous result before anything else is decompressed. */
   readonly inline?: InlineDecompression | undefined;
@@ -29,4 +29,12 @@ export function openRecords(
   };
   const records = compressor.decompress(compression, bytes, recordsBytesMax, inline);
   return records instanceof Promise ? records.then(opened) : opened(records);
+}
+
+/** Returns the uncompressed records of a batch from a log, to which the topic's limits on producers do not apply. */
+export function openStoredRecords(
+  { header: { compression }, bytes }: BatchView,
+  compressor: Compressor,
+): Result<Buffer> | Promise<Result<Buffer>> {
+  return openRecords(bytes, { compressor, compression, recordsBytesMax: STORED_RECORDS_BYTES_MAX });
 }

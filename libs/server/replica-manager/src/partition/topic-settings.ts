@@ -20,7 +20,7 @@ export interface TopicSettings {
   readonly log: LogConfig;
   readonly minInsyncReplicas: number;
   readonly messageBytesMax: number;
-  /** Maximum decompressed size of the records in one batch. */
+  /** Maximum decompressed size of the records in a produced batch. It never applies to stored batches. */
   readonly recordsBytesMax: number;
   /** Whether `cleanup.policy` includes `compact`, so that every record must have a key. */
   readonly isCompacted: boolean;

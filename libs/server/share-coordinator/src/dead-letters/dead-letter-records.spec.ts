@@ -12,7 +12,6 @@ test.each([
   const records = corruption(encodeBatch(batch));
   const partition = {
     topicPartition: { topic: 'events', partition: 0 },
-    settings: { recordsBytesMax: 1_000 },
     log: { logEndOffset: 1, readAsync: () => Promise.resolve(success({ records })) },
   } as unknown as DeadLetterSource['partition'];
   const source = { groupId: 'g', partition, copies: true, compressor: memoryCompressor };

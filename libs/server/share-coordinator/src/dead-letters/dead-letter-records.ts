@@ -2,7 +2,7 @@ import { MalformedInput } from '@milena/bytes';
 import type { Offset } from '@milena/model';
 import type { Compressor } from '@milena/platform';
 import { batchesOf, decodeRecords, replaceRecords, type NewRecord } from '@milena/record-batch';
-import { openRecords, type Partition } from '@milena/replica-manager';
+import { openStoredRecords, type Partition } from '@milena/replica-manager';
 import type { UndeliverableRecords } from '@milena/share-partitions';
 
 /** Maximum dead-letter records per batch when keys and values are not copied. */
@@ -85,8 +85,7 @@ async function readBatches(
   const read = await partition.log.readAsync(range);
   const batches = read.ok ? [...batchesOf(read.value.records)] : [];
   for (const { bytes, header } of batches) {
-    const { recordsBytesMax } = partition.settings;
-    const opened = await openRecords(bytes, { compressor, compression: header.compression, recordsBytesMax });
+    const opened = await openStoredRecords({ header, bytes }, compressor);
     if (!opened.ok) continue;
     const records = decodeRecords(header.compression === 'none' ? bytes : replaceRecords(bytes, 'none', opened.value));
     for (const { offset, key, value } of records) contents.set(offset, { key, value });
