@@ -53,17 +53,18 @@ async function restart(cluster: TestCluster, brokerId: number, endOffset: number
 
 const stateOf = (cluster: TestCluster) => cluster.controller(101).committedImage().topicByName('orders')?.partition(0);
 
-async function beat(cluster: TestCluster, seconds: number): Promise<void> {
+async function beat(cluster: TestCluster, seconds: number, brokerIds = [1, 2]): Promise<void> {
   for (let second = 0; second < seconds; second++) {
-    for (const brokerId of [1, 2]) await cluster.heartbeat(101, brokerId);
+    for (const brokerId of brokerIds) await cluster.heartbeat(101, brokerId);
     await cluster.time.advance(1_000);
   }
 }
 
-it('finds the replica that has every acknowledged record by comparing logs, and logs and counts the election', async () => {
-  const cluster = await afterPowerFailure('1', { 1: 80, 2: 81 });
-  await cluster.time.advance(3_000);
-  expect(stateOf(cluster)).toMatchObject({ leader: 2, leaderRecoveryState: 'RECOVERED' });
+it('elects the longest log, not the last known leader, once every replica is back, and logs and counts the election', async () => {
+  const cluster = await afterPowerFailure('1000', { 1: 80, 2: 81 });
+  await restart(cluster, 3, 40);
+  await beat(cluster, 1);
+  expect(stateOf(cluster)).toMatchObject({ leader: 2, leaderRecoveryState: 'RECOVERING' });
   expect([101, 102].map((nodeId) => cluster.total(nodeId, COMPARED))).toEqual([1, 0]);
   const reported = cluster.logger.lines.filter(({ message }) =>
     message.startsWith('elected leaders for offline partitions by comparing replica logs'),
@@ -71,18 +72,23 @@ it('finds the replica that has every acknowledged record by comparing logs, and 
   expect(reported).toMatchObject([{ facts: { elections: 1, partitions: ['orders-0 to 2'] } }]);
 });
 
-describe('without flush.messages=1 and with unclean.leader.election.enable=false', () => {
-  it('waits for the eligible replica for as long as it is down', async () => {
-    const cluster = await afterPowerFailure('1000', { 1: 80, 2: 81 });
-    await beat(cluster, 100);
-    expect(stateOf(cluster)).toMatchObject({ leader: -1, elr: [3] });
-  });
+describe('with unclean.leader.election.enable=false', () => {
+  it.each(['1', '1000'])(
+    'waits for the eligible replica for as long as it is down: flush.messages=%s',
+    async (flush) => {
+      const cluster = await afterPowerFailure(flush, { 1: 80, 2: 81 });
+      await beat(cluster, 100);
+      expect(stateOf(cluster)).toMatchObject({ leader: -1, elr: [3] });
+    },
+  );
 
-  it('elects the longest log, not the last known leader, once every replica is back', async () => {
+  it('elects the last known leader, as Kafka does, if it is active but never reports its log', async () => {
     const cluster = await afterPowerFailure('1000', { 1: 80, 2: 81 });
-    await restart(cluster, 3, 40);
-    await beat(cluster, 1);
-    expect(stateOf(cluster)).toMatchObject({ leader: 2, leaderRecoveryState: 'RECOVERING' });
+    await cluster.startBroker(101, 3, { incarnationId: id(53) });
+    await beat(cluster, (2 * SESSION_TIMEOUT_MS) / 1_000 - 1, [1, 2, 3]);
+    expect(stateOf(cluster)).toMatchObject({ leader: -1 });
+    await beat(cluster, 5, [1, 2, 3]);
+    expect(stateOf(cluster)).toMatchObject({ leader: 3, leaderRecoveryState: 'RECOVERING' });
   });
 
   it('waits for a replica that is down although the last known leader is back, and names it', async () => {

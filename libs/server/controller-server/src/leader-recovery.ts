@@ -1,6 +1,6 @@
 import { decide, partitionRules, recoverLeader, replicasToCompare } from '@milena/controller';
 import type { MetadataRecord } from '@milena/metadata';
-import { NO_NODE, topicPartitionName } from '@milena/model';
+import { NO_NODE, topicPartitionName, type TopicPartition } from '@milena/model';
 import type { Timer } from '@milena/platform';
 import { CONTROLLER_LIMITS } from './controller-server-options';
 import type { ActingController } from './acting-controller';
@@ -17,6 +17,8 @@ const NAMES_MAX = 10;
  */
 export class LeaderRecovery {
   readonly #offlineLog = new OfflinePartitionsLog();
+  /** Since when the logs of each partition have been requested without an election, by partition name. */
+  #comparedSinceMs = new Map<string, number>();
   #next: { readonly timer: Timer; readonly dueMs: number } | undefined;
   #isRunning = false;
   /** Incremented when this controller stops being active, which ends the run in progress. */
@@ -36,6 +38,7 @@ export class LeaderRecovery {
 
   stop(): void {
     this.#generation += 1;
+    this.#comparedSinceMs.clear();
     this.#next?.timer.cancel();
     this.#next = undefined;
   }
@@ -62,6 +65,9 @@ export class LeaderRecovery {
     if (this.#isRunning) return this.#runWithin(CONTROLLER_LIMITS.recoveryDelayMs);
     const generation = this.#generation;
     const comparisons = this.#comparisons();
+    const nowMs = this.controller.nowMs();
+    const names = comparisons.map(topicPartitionName);
+    this.#comparedSinceMs = new Map(names.map((name) => [name, this.#comparedSinceMs.get(name) ?? nowMs]));
     if (comparisons.length > 0) {
       this.#isRunning = true;
       const reported = await requestReplicaLogs(this.controller, comparisons);
@@ -85,6 +91,16 @@ export class LeaderRecovery {
     });
   }
 
+  /**
+   * Whether to stop waiting for logs. A broker that has died is fenced within a session timeout, which ends the comparison. One
+   * that stays active for twice as long without reporting its log cannot be reached, for example because of a firewall.
+   */
+  #isOverdue(partition: TopicPartition): boolean {
+    const nowMs = this.controller.nowMs();
+    const sinceMs = this.#comparedSinceMs.get(topicPartitionName(partition)) ?? nowMs;
+    return nowMs - sinceMs >= 2 * this.controller.sessions.sessionTimeoutMs;
+  }
+
   async #elect(comparisons: readonly LogComparison[], reported: ReportedLogs): Promise<void> {
     const controller = this.controller;
     const names: string[] = [];
@@ -98,7 +114,8 @@ export class LeaderRecovery {
           const state = topic?.partition(partitionId);
           if (topic === undefined || state === undefined) return [];
           const logs = reported(image, comparison);
-          const record = recoverLeader({ topicId: topic.id, partitionId, state }, logs, rulesOf(name));
+          const isOverdue = this.#isOverdue(comparison);
+          const record = recoverLeader({ topicId: topic.id, partitionId, state }, { logs, isOverdue }, rulesOf(name));
           if (record === undefined) return [];
           names.push(`${topicPartitionName(comparison)} to ${record.leader}`);
           return [record];

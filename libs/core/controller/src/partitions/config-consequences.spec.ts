@@ -2,7 +2,7 @@ import type { ConfigRecord } from '@milena/metadata';
 import { clusterWith } from '../testing/partition-fixture';
 import { Scenario } from '../testing/scenario';
 import { configConsequences } from './config-consequences';
-import { MIN_ISR_KEY, partitionRules, UNCLEAN_ELECTION_KEY } from './partition-rules';
+import { MIN_ISR_KEY, UNCLEAN_ELECTION_KEY } from './partition-rules';
 import { SWEEP_STEP } from './partition-sweep';
 
 function set(resourceName: string, name: string, value: string): ConfigRecord {
@@ -43,13 +43,4 @@ it.each([
   const { image, defaults } = clusterWith(partitions, new Scenario({ uncleanLeaderElection: was })).scenario;
   const { unfinished } = configConsequences(image, [set('t', UNCLEAN_ELECTION_KEY, 'true')], defaults);
   expect(unfinished !== undefined).toBe(isUnfinished);
-});
-
-it.each([
-  ['1', true],
-  ['2', false],
-])('flush.messages=%s means fsync before acknowledging: %s', (value, syncsFirst) => {
-  const { scenario } = clusterWith([{}]);
-  scenario.append([set('t', 'flush.messages', value)]);
-  expect(partitionRules(scenario.image, scenario.defaults)('t').syncsFirst).toBe(syncsFirst);
 });

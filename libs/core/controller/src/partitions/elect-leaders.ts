@@ -4,9 +4,10 @@ import type { ControllerDefaults } from '../controller-defaults';
 import type { Decision } from '../decision';
 import { MAX_CHANGED_PARTITIONS, type PartitionOutcome, type PartitionOutcomes } from './alter-partition-reassignments';
 import type { ElectionKind } from './elect-leader';
-import { mostCompleteLog, type ReplicaLogEnd } from './most-complete-log';
+import type { ReplicaLogEnd } from './most-complete-log';
 import { partitionChange } from './partition-change';
 import { partitionRules } from './partition-rules';
+import { uncleanCandidate } from './recover-leader';
 
 /** PREFERRED: the first replica, if it is in sync. UNCLEAN: the most complete active replica of an offline partition. */
 export type ElectionType = Exclude<ElectionKind, 'ONLINE'>;
@@ -24,7 +25,7 @@ export interface ElectLeadersRequest {
 /** The inputs of `electLeaders` other than the image and the request. */
 export interface ElectLeadersContext {
   readonly defaults: ControllerDefaults;
-  /** The logs that the replicas of an offline partition reported. Without any, the first active replica is elected. */
+  /** The logs that the replicas of an offline partition reported. See `uncleanCandidate`. */
   readonly logsOf?: (partition: TopicPartition) => readonly ReplicaLogEnd[];
 }
 
@@ -63,7 +64,7 @@ export function electLeaders(
       before,
       rules,
       election: electionType,
-      uncleanLeader: mostCompleteLog(logs, before.lastKnownElr)?.brokerId,
+      uncleanLeader: uncleanCandidate(before, logs, rules),
     });
     // A partition that has a leader may change it only for its preferred replica.
     const isOther = before.leader !== NO_NODE && record?.leader !== before.replicas[0];

@@ -13,6 +13,7 @@ const chosen = (...logs: readonly (readonly number[])[]) =>
   mostCompleteLog(
     logs.map((epochs, index) => reportOf(index + 1, epochs)),
     [1],
+    1,
   );
 
 it.each([
@@ -36,35 +37,39 @@ it.each([
     ],
     1,
   ],
-])('is certain about %s', (_name, logs, brokerId) => {
-  expect(chosen(...logs)).toEqual({ brokerId, isCertain: true });
+])('chooses %s', (_name, logs, brokerId) => {
+  expect(chosen(...logs)).toBe(brokerId);
 });
 
-it('is not certain when two logs continue the last known ELR differently, and takes the later epoch', () => {
-  expect(chosen([0], [0, 0, 0], [0, 1])).toEqual({ brokerId: 3, isCertain: false });
+it('chooses the later epoch when two logs continue the last known ELR differently', () => {
+  expect(chosen([0], [0, 0, 0], [0, 1])).toBe(3);
 });
 
-it('is not certain when the reported epochs do not reach back far enough', () => {
-  expect(mostCompleteLog([reportOf(1, [0]), reportOf(2, [0, 1, 2], 2)], [1])).toEqual({
-    brokerId: 2,
-    isCertain: false,
-  });
+it('chooses a longer log whose reported epochs do not reach back far enough', () => {
+  expect(mostCompleteLog([reportOf(1, [0]), reportOf(2, [0, 1, 2], 2)], [1], 1)).toBe(2);
+});
+
+it.each([
+  ['a flipped bit in the last known ELR', [1, 2]],
+  ['a deposed leader outside it', []],
+])('does not prefer a shorter log for its later epoch, which may come from %s', (_name, lastKnownElr) => {
+  expect(mostCompleteLog([reportOf(1, [4, 4, 4]), reportOf(2, [4, 5])], lastKnownElr, 1)).toBe(1);
 });
 
 it.each([
   ['the last known ELR over an equal log before it', [[0], [0]], [2], 2],
   ['the longer of two logs of the last known ELR', [[0], [0, 0]], [1, 2], 2],
   ['the longest log without a last known ELR', [[0], [0, 0, 0], [0, 0]], [], 2],
-])('is certain about %s', (_name, logs, lastKnownElr, brokerId) => {
+])('chooses %s', (_name, logs, lastKnownElr, brokerId) => {
   const reports = logs.map((epochs, index) => reportOf(index + 1, epochs));
-  expect(mostCompleteLog(reports, lastKnownElr)).toEqual({ brokerId, isCertain: true });
+  expect(mostCompleteLog(reports, lastKnownElr, lastKnownElr[0] ?? 1)).toBe(brokerId);
 });
 
 it('chooses nothing from no logs', () => {
-  expect(mostCompleteLog([], [1])).toBeUndefined();
+  expect(mostCompleteLog([], [1], 1)).toBeUndefined();
 });
 
-it('is certain only of a log that has every committed record that any replica still has', () => {
+it('chooses a log with every committed record of the last known ELR, and of a single other replica', () => {
   const replica = fc.record({
     isKnown: fc.boolean(),
     had: fc.nat(6),
@@ -89,8 +94,11 @@ it('is certain only of a log that has every committed record that any replica st
         const best = mostCompleteLog(
           logs.map((epochs, brokerId) => reportOf(brokerId, epochs)),
           known,
+          known[0],
         );
-        if (best?.isCertain === true) expect(counts[best.brokerId]).toBe(Math.max(...counts));
+        // The logs of two other replicas may continue the last known ELR differently, and either may be the committed one.
+        const compared = known.length > 0 && replicas.length - known.length === 1 ? counts.keys() : known;
+        for (const brokerId of compared) expect(counts[best!]).toBeGreaterThanOrEqual(counts[brokerId]!);
       },
     ),
     { numRuns: 2_000 },

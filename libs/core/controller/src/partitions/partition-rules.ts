@@ -25,8 +25,6 @@ export interface PartitionRules {
   readonly minInsyncReplicas: number;
   /** `unclean.leader.election.enable` of the topic: whether to risk losing records rather than stay offline. */
   readonly uncleanAllowed: boolean;
-  /** Whether `flush.messages=1`, so that all in-sync replicas fsync a record before it is acknowledged. */
-  readonly syncsFirst: boolean;
   isRegistered(brokerId: number): boolean;
   /** Whether a broker is registered, unfenced and not in controlled shutdown, as a leader must be. */
   isActive(brokerId: number): boolean;
@@ -58,7 +56,7 @@ export function partitionRules(
     if (last?.topic === topic) return last.rules;
     const minInsyncReplicas = minInsyncReplicasOf(image, topic, defaults);
     const uncleanAllowed = uncleanElectionAllowed(image, topic, defaults);
-    const rules = { ...shared, minInsyncReplicas, uncleanAllowed, syncsFirst: syncsBeforeAcknowledging(image, topic) };
+    const rules = { ...shared, minInsyncReplicas, uncleanAllowed };
     last = { topic, rules };
     return rules;
   };
@@ -103,16 +101,6 @@ export function minInsyncReplicasOf(
   const value = Number(configured(image, topic, MIN_ISR_KEY));
   if (Number.isSafeInteger(value)) return value;
   return isElrEnabled(image) ? 1 : defaults.minInsyncReplicas;
-}
-
-/**
- * Whether every record is fsynced before it is acknowledged. Static broker settings are unknown here and do not count.
- */
-function syncsBeforeAcknowledging(image: MetadataImage, topic: string): boolean {
-  const value =
-    image.configValue({ type: 'TOPIC', name: topic }, 'flush.messages') ??
-    image.configValue({ type: 'BROKER', name: '' }, 'log.flush.interval.messages');
-  return Number(value) === 1;
 }
 
 /** Parses a stored boolean config value, accepting the same spellings as validation does. */

@@ -8,9 +8,10 @@ import { recoverLeader, replicasToCompare } from './recover-leader';
 interface Failure {
   readonly ends: readonly ReplicaLogEnd[];
   readonly state?: Partial<PartitionState>;
-  readonly syncsFirst?: boolean;
+  readonly isOverdue?: boolean;
   readonly uncleanAllowed?: boolean;
-  readonly minInsyncReplicas?: number;
+  /** The active brokers. Default: those that have reported a log. */
+  readonly active?: readonly number[];
 }
 
 const LEADERLESS = { leader: NO_NODE, isr: [], elr: [3], lastKnownElr: [3, 1] };
@@ -22,70 +23,26 @@ const end = (brokerId: number, lastEpoch: number, endOffset: number): ReplicaLog
   epochStarts: [],
 });
 
-function recovered({ ends, state = {}, syncsFirst = true, uncleanAllowed = false, minInsyncReplicas = 2 }: Failure) {
+function recovered({ ends, state = {}, isOverdue = false, uncleanAllowed = false, active }: Failure) {
   const before = stateWith({ ...LEADERLESS, ...state });
-  const isActive = (id: number) => ends.some(({ brokerId }) => brokerId === id);
-  const rules = rulesWith({ minInsyncReplicas, syncsFirst, uncleanAllowed, isActive });
-  const found = recoverLeader({ topicId: 'topic', partitionId: 0, state: before }, ends, rules);
+  const isActive = (id: number) => (active ?? ends.map(({ brokerId }) => brokerId)).includes(id);
+  const partition = { topicId: 'topic', partitionId: 0, state: before };
+  const found = recoverLeader(partition, { logs: ends, isOverdue }, rulesWith({ uncleanAllowed, isActive }));
   if (found === undefined) return undefined;
   const { leader, isr, elr, leaderRecoveryState } = partitionAfter(before, found);
   return { leader, isr, elr, leaderRecoveryState };
 }
 
-describe('a partition whose records are synced before they are acknowledged', () => {
-  it.each([64, 65, 70])('is not led by a deposed leader of a later epoch, whose log ends at %i', (endOffset) => {
-    expect(recovered({ ends: [end(1, 0, 66), end(2, 1, endOffset)] })).toMatchObject({ leader: 1 });
-  });
-
-  it('is led by the longest log that extends a log known to have had every record', () => {
-    const state = { lastKnownElr: [3, 1, 2] };
-    expect(recovered({ ends: [end(1, 5, 100), end(2, 6, 80)], state })).toMatchObject({ leader: 2 });
-    expect(recovered({ ends: [end(1, 6, 80), end(2, 6, 81)] })).toMatchObject({ leader: 2 });
-    expect(recovered({ ends: [end(1, 6, 81), end(2, 6, 81)] })).toMatchObject({ leader: 1 });
-  });
-
-  it('gets a clean election, and eligible replicas stay eligible', () => {
-    expect(recovered({ ends: [end(1, 6, 80), end(2, 6, 81)] })).toEqual({
-      leader: 2,
-      isr: [2],
-      elr: [3],
-      leaderRecoveryState: 'RECOVERED',
-    });
-  });
-
-  it('waits until enough replicas are back to cover every acknowledged record', () => {
-    expect(recovered({ ends: [end(2, 6, 81)] })).toBeUndefined();
-    expect(recovered({ ends: [end(1, 6, 80), end(2, 6, 81)], minInsyncReplicas: 1 })).toBeUndefined();
-    expect(recovered({ ends: [end(1, 6, 81)], minInsyncReplicas: 3 })).toMatchObject({ leader: 1 });
-  });
-
-  it('waits for a last leader that crashed with every record', () => {
-    const failure = { ends: [end(1, 5, 60), end(2, 6, 81)], state: { elr: [], lastKnownElr: [3] } };
-    expect(recovered(failure)).toBeUndefined();
-  });
-
-  it('ignores an empty log next to non-empty ones, but allows an empty partition', () => {
-    expect(recovered({ ends: [end(1, 6, 80), end(2, -1, 0)] })).toBeUndefined();
-    expect(recovered({ ends: [end(1, -1, 0), end(2, -1, 0)] })).toMatchObject({ leader: 1 });
-  });
-
-  it('is unchanged while it has a leader or an electable replica', () => {
-    const ends = [end(1, 6, 80), end(2, 6, 81)];
-    expect(recovered({ ends, state: { leader: 1, isr: [1], elr: [] } })).toBeUndefined();
-    expect(recovered({ ends, state: { elr: [1] } })).toBeUndefined();
-  });
-});
-
 it.each([
   ['an eligible replica is down', {}],
   ['the last known leader is down', { elr: [], lastKnownElr: [3] }],
   ['no replica is known to be complete', { elr: [], lastKnownElr: [] }],
-])('no leader is elected without flush.messages=1 when %s', (_name, state) => {
-  expect(recovered({ ends: [end(1, 6, 80), end(2, 6, 81)], syncsFirst: false, state })).toBeUndefined();
+])('no leader is elected when %s', (_name, state) => {
+  expect(recovered({ ends: [end(1, 6, 80), end(2, 6, 81)], isOverdue: true, state })).toBeUndefined();
 });
 
-describe('after an unclean shutdown of every replica, without flush.messages=1', () => {
-  const failure = { syncsFirst: false, state: { elr: [], lastKnownElr: [3, 1] } };
+describe('after an unclean shutdown of every replica', () => {
+  const failure = { state: { elr: [], lastKnownElr: [3, 1] } };
   const ends = [end(1, 6, 80), end(2, 6, 81), end(3, 6, 40)];
 
   it('the longest log is elected once all replicas are back, and the election counts as unclean', () => {
@@ -106,8 +63,33 @@ describe('after an unclean shutdown of every replica, without flush.messages=1',
     expect(recovered({ ...failure, uncleanAllowed: true, state, ends: ends.slice(0, 1) })).toBeUndefined();
   });
 
-  it('no leader is elected when the logs do not show which of them is the most complete', () => {
-    expect(recovered({ ...failure, ends: [end(1, 6, 80), end(2, 7, 81), end(3, 6, 40)] })).toBeUndefined();
+  it('a leader is elected even if two logs continue the last known ELR differently', () => {
+    const diverged = [end(1, 6, 80), end(2, 7, 81), end(3, 6, 40)];
+    expect(recovered({ state: { elr: [], lastKnownElr: [3] }, ends: diverged })).toMatchObject({ leader: 2 });
+  });
+
+  it.each([
+    ['no broker', [], 3],
+    ['all but the last known leader', [1, 2], 3],
+    ['all but a follower', [1, 3], 1],
+  ])('if %s reported a log, the election waits until the others are overdue', (_name, reporting, leader) => {
+    const partial = {
+      ...failure,
+      active: [1, 2, 3],
+      ends: ends.filter(({ brokerId }) => reporting.some((id) => id === brokerId)),
+    };
+    expect(recovered(partial)).toBeUndefined();
+    expect(recovered({ ...partial, isOverdue: true })).toMatchObject({ leader });
+  });
+
+  it('no leader is elected without logs and without a last known leader', () => {
+    const state = { elr: [], lastKnownElr: [] };
+    expect(recovered({ state, active: [1, 2, 3], ends: [], isOverdue: true })).toBeUndefined();
+  });
+
+  it('an unclean election does not pass over the replica that Kafka elects because its report is late', () => {
+    const late = { state: { lastKnownElr: [3] }, uncleanAllowed: true, active: [1, 2], ends: [end(2, 6, 10)] };
+    expect(recovered(late)).toMatchObject({ leader: 1 });
   });
 
   it('unclean.leader.election.enable=true elects the longest log of those that are back', () => {
@@ -119,46 +101,19 @@ describe('after an unclean shutdown of every replica, without flush.messages=1',
   });
 });
 
-describe('logs are compared', () => {
-  const rules = rulesWith({ syncsFirst: true, isActive: (id) => id !== 3 });
-
-  it.each([
-    ['of those that are there', {}, rules, [1, 2]],
-    ['not without flush.messages=1', {}, { ...rules, syncsFirst: false }, []],
-    ['not without ELR', {}, { ...rules, elrEnabled: false, uncleanAllowed: true }, []],
-    ['not while somebody leads', { leader: 3, isr: [3] }, rules, []],
-    ['not while one in sync is there', { isr: [2] }, rules, []],
-    [
-      'not of so few that they prove nothing, as when one has another disk',
-      {},
-      { ...rules, hasDirectory: (id: number) => id === 1 },
-      [],
-    ],
-  ])('%s', (_name, state, given, compared) => {
-    expect(replicasToCompare(stateWith({ ...LEADERLESS, ...state }), given)).toEqual(compared);
-  });
-
-  it('only once enough replicas have responded', () => {
-    const partition = { topicId: 'topic', partitionId: 0, state: stateWith({ ...LEADERLESS, elr: [] }) };
-    expect(recoverLeader(partition, [end(1, 7, 10)], rules)).toBeUndefined();
-  });
-});
-
-describe('logs of which none is known to have had every record', () => {
-  it.each([
-    ['a move was cancelled whose new replica had acknowledged', { replicas: [1, 3] }, [end(1, 7, 10)]],
-    ['both are being added, and have a part', { addingReplicas: [1, 2] }, [end(1, 7, 10), end(2, 7, 5)]],
-    ['both are being added, and have nothing', { addingReplicas: [1, 2] }, [end(1, -1, 0), end(2, -1, 0)]],
-    ['the one that has them crashed too', { elr: [] }, [end(1, 7, 10), end(2, 7, 5)]],
-  ])('prove nothing, however many: %s', (_name, state, ends) => {
-    expect(recovered({ state: { ...state, lastKnownElr: [3] }, ends })).toBeUndefined();
-  });
-
-  it('elect no leader even when no broker is left to wait for', () => {
-    expect(recovered({ state: { elr: [], lastKnownElr: [] }, ends: [end(1, 7, 10), end(2, 7, 5)] })).toBeUndefined();
-  });
-});
-
-it('no leader is elected when the replica that had every record is back with an empty log', () => {
-  expect(recovered({ state: { elr: [], lastKnownElr: [2] }, ends: [end(1, 7, 10), end(2, -1, 0)] })).toBeUndefined();
+it.each([
+  ['when all replicas are online', {}, {}, [1, 2, 3]],
+  ['not while a replica is down', {}, { isActive: (id: number) => id !== 3 }, []],
+  ['not while a replica has another disk', {}, { hasDirectory: (id: number) => id !== 3 }, []],
+  [
+    'of the active replicas for an unclean election',
+    {},
+    { uncleanAllowed: true, isActive: (id: number) => id !== 3 },
+    [1, 2],
+  ],
+  ['not without ELR', {}, { elrEnabled: false, uncleanAllowed: true }, []],
+  ['not while the partition has a leader', { leader: 3, isr: [3] }, {}, []],
+  ['not while an eligible replica is active', { elr: [2] }, {}, []],
+])('logs are compared %s', (_name, state, rules, compared) => {
+  expect(replicasToCompare(stateWith({ ...LEADERLESS, elr: [], ...state }), rulesWith(rules))).toEqual(compared);
 });

@@ -15,55 +15,48 @@ export function replicasToCompare(state: PartitionState, rules: PartitionRules):
   const online = onlineReplicas(state, rules);
   if (online.some((id) => (isr.length === 0 ? elr : isr).includes(id))) return [];
   if (rules.uncleanAllowed) return replicas.filter((id) => rules.isActive(id));
-  return online.length < (rules.syncsFirst ? logsNeeded(state, rules) : replicas.length) ? [] : online;
+  return online.length < replicas.length ? [] : online;
+}
+
+/** The outcome of requesting the logs of `replicasToCompare`. */
+export interface ComparedLogs {
+  readonly logs: readonly ReplicaLogEnd[];
+  /** Whether the controller has stopped waiting for the active brokers that have not reported their logs. */
+  readonly isOverdue: boolean;
 }
 
 /**
- * Elects a leader for an offline partition by comparing the logs of `replicasToCompare` (decision 35). Returns undefined when
- * the partition must stay offline. The first of these rules that applies decides:
- *
- * 1. With `flush.messages=1`, a replica that provably has every acknowledged record is elected. This election is clean.
- * 2. When every replica has reported its log, the one that has every committed record that any replica still has is elected.
- *    This election counts as unclean, because all replicas may have lost the same records.
- * 3. With `unclean.leader.election.enable=true`, the most complete of the reported logs is elected.
+ * Elects the most complete log of an offline partition (decision 35). Returns undefined when the partition must stay offline.
+ * The election needs every replica to be back, unless `unclean.leader.election.enable=true`. It counts as unclean, because all
+ * replicas may have lost the same records.
  */
 export function recoverLeader(
   { topicId, partitionId, state }: UnsettledPartition,
-  reported: readonly ReplicaLogEnd[],
+  { logs: reported, isOverdue }: ComparedLogs,
   rules: PartitionRules,
 ): PartitionChangeRecord | undefined {
   const compared = replicasToCompare(state, rules);
   if (compared.length === 0) return undefined;
   const logs = compared.flatMap((id) => reported.filter(({ brokerId }) => brokerId === id));
-  const online = onlineReplicas(state, rules);
-  const intact = logs.filter(({ brokerId }) => online.includes(brokerId));
-  const change = { topicId, partitionId, before: state, rules };
-  const proven = provenLeader(state, intact, rules);
-  if (proven !== undefined) return partitionChange({ ...change, target: { isr: [proven] } });
-  const best = mostCompleteLog(logs, state.lastKnownElr);
-  const losesNoCopy = best?.isCertain === true && intact.length === state.replicas.length;
-  if (!losesNoCopy && !rules.uncleanAllowed) return undefined;
-  return partitionChange({ ...change, election: 'UNCLEAN', uncleanLeader: best?.brokerId });
+  const hasEnough = logs.length === compared.length || (isOverdue && state.lastKnownElr.length > 0);
+  if (!hasEnough && !rules.uncleanAllowed) return undefined;
+  const uncleanLeader = uncleanCandidate(state, logs, rules);
+  return partitionChange({ topicId, partitionId, before: state, rules, election: 'UNCLEAN', uncleanLeader });
 }
 
 /**
- * The replica that provably has every acknowledged record, if any. The proof needs `flush.messages=1` and `replicas -
- * min.insync.replicas + 1` logs, including that of a replica which was eligible until it crashed. Counting alone is not
- * enough after a reassignment or an increase of `min.insync.replicas`.
+ * The replica for an unclean election. Kafka elects the last known leader, which is first in the last known ELR, or else the
+ * first replica in the assignment. That replica is passed over only if `logs` show that another one has more records.
  */
-function provenLeader(
+export function uncleanCandidate(
   state: PartitionState,
   logs: readonly ReplicaLogEnd[],
   rules: PartitionRules,
 ): number | undefined {
-  // An empty log next to non-empty ones may be on a replaced disk, so it proves nothing.
-  const written = logs.filter(({ endOffset }) => endOffset > 0);
-  const counted = written.length === 0 ? logs : written;
-  if (!rules.syncsFirst || counted.length < logsNeeded(state, rules)) return undefined;
-  const complete = counted.find(({ brokerId }) => state.lastKnownElr.includes(brokerId));
-  // A longer log is preferred, in case the disk of the complete replica has lost records that were synced.
-  const best = mostCompleteLog(counted, state.lastKnownElr);
-  return complete !== undefined && best?.isCertain === true ? best.brokerId : complete?.brokerId;
+  const online = onlineReplicas(state, rules);
+  const defaultId = [...state.lastKnownElr, ...state.replicas].find((id) => online.includes(id));
+  if (defaultId !== undefined && logs.every(({ brokerId }) => brokerId !== defaultId)) return defaultId;
+  return mostCompleteLog(logs, state.lastKnownElr, defaultId);
 }
 
 /** The replicas whose broker is active and has the log directory that holds the replica. */
@@ -72,9 +65,4 @@ function onlineReplicas({ replicas, directories }: PartitionState, rules: Partit
     const directory = directories[index];
     return directory !== undefined && rules.isActive(id) && rules.hasDirectory(id, directory);
   });
-}
-
-/** The number of replicas that must include one that was in the ISR when any given record was acknowledged. */
-function logsNeeded({ replicas }: PartitionState, { minInsyncReplicas }: PartitionRules): number {
-  return replicas.length - Math.min(minInsyncReplicas, replicas.length) + 1;
 }

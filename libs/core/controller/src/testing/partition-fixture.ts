@@ -26,7 +26,6 @@ export function rulesWith(changes: Partial<PartitionRules> = {}): PartitionRules
     elrEnabled: true,
     minInsyncReplicas: 2,
     uncleanAllowed: false,
-    syncsFirst: false,
     isRegistered: () => true,
     isActive: () => true,
     isInMaintenance: () => false,

@@ -14,8 +14,7 @@ const ELR_FEATURE = 'eligible.leader.replicas.version';
  * the ISR has at least `min.insync.replicas` members.
  * - P11: a new leader comes from the ISR or the ELR, unless the topic allows unclean elections or an operator requested
  * one; then the leader is marked RECOVERING. So is a leader that is chosen from all replicas once the ISR and the ELR
- * are empty. With fewer replicas, an election by comparing logs needs the proof of decision 35. P1 and P10 check that
- * both chose the right replica.
+ * are empty. P1 and P10 check that the comparison of their logs (decision 35) chose the right replica.
  * - P13: a fenced broker leads no partition.
  */
 export class PartitionRules {
@@ -77,17 +76,13 @@ export class PartitionRules {
     }
     if (isReassignmentHandover(was, now)) return this.world.mark('a reassignment took the leader away');
     if (isMaintenanceHandover(was, now, after)) return;
-    const isMarkedUnclean = now.leaderRecoveryState === 'RECOVERING' && was.leaderRecoveryState !== 'RECOVERING';
-    if (!isMarkedUnclean && isProvable(was, after, topicName)) {
-      return this.world.mark('a leader was found by comparing logs');
-    }
     const were = `the ISR was ${was.isr.join(', ') || 'empty'}, the ELR ${was.elr.join(', ') || 'empty'}`;
     const text = `${topicName}-${partition} is led by ${now.leader}; ${were}`;
     const isLeaderless = was.leader === NO_NODE && was.isr.length + was.elr.length === 0;
+    const isCompared = isLeaderless && now.replicas.every((id) => after.broker(id)?.fenced === false);
+    if (isCompared) this.world.mark('a leader was found by comparing logs');
     const isPermitted =
-      (isLeaderless && now.replicas.every((id) => after.broker(id)?.fenced === false)) ||
-      configured(after, topicName, UNCLEAN_KEY) === 'true' ||
-      this.demands.covers(topicName, partition);
+      isCompared || configured(after, topicName, UNCLEAN_KEY) === 'true' || this.demands.covers(topicName, partition);
     if (!isPermitted) this.world.report('P11 clean election', text);
     else if (now.leaderRecoveryState !== 'RECOVERING')
       this.world.report('P11 unclean leaders are marked RECOVERING', text);
@@ -130,21 +125,6 @@ function isReassignmentHandover(was: PartitionState, now: PartitionState): boole
 function isMaintenanceHandover(was: PartitionState, now: PartitionState, after: MetadataImage): boolean {
   const isClean = now.isr.includes(was.leader) && now.leaderRecoveryState === 'RECOVERED';
   return isClean && after.brokerMode(was.leader)?.mode === 'MAINTENANCE' && was.replicas.includes(now.leader);
-}
-
-/** Whether comparing the logs of the unfenced replicas of an offline partition can prove that one of them is complete. */
-function isProvable(
-  { leader, replicas, lastKnownElr }: PartitionState,
-  after: MetadataImage,
-  topicName: string,
-): boolean {
-  const present = replicas.filter((id) => after.broker(id)?.fenced === false);
-  return (
-    leader === NO_NODE &&
-    configured(after, topicName, 'flush.messages') === '1' &&
-    present.some((id) => lastKnownElr.includes(id)) &&
-    present.length > replicas.length - Math.min(configuredMinIsr(after, topicName), replicas.length)
-  );
 }
 
 interface Election {
