@@ -12,6 +12,7 @@ command -v strace >/dev/null || packages+=(strace)
 python3 -c 'import ensurepip' 2>/dev/null || packages+=(python3-venv)
 command -v java >/dev/null || packages+=(openjdk-17-jdk-headless)
 command -v mvn >/dev/null || packages+=(maven)
+command -v mkfs.xfs >/dev/null || packages+=(xfsprogs)
 command -v go >/dev/null || packages+=(golang)
 { command -v cc && [ -e /usr/include/dlfcn.h ]; } >/dev/null || packages+=(gcc libc6-dev)
 if [ "${1:-}" = --containers ]; then

@@ -10,6 +10,7 @@ import { checkMachine, hasCgroupsV1, installKubernetes, kubernetesPackages } fro
 import { run } from './process.mjs';
 import { limitReads, slowDiskUnsupported } from './slow-disk.mjs';
 import { mountSmallDisk } from './small-disk.mjs';
+import { mountXfsVolume } from './xfs-volume.mjs';
 
 const cache = join(root, '.milena', 'conformance');
 /** Clients, and the codecs that some of them find installed or not. */
@@ -221,6 +222,7 @@ const providers = {
     });
   },
   mount: async () => (await mountSmallDisk(1)).remove(),
+  xfs: async () => (await mountXfsVolume()).remove(),
   slowDisk: async () => limitReads([], 1).remove(),
   failingDisk: () =>
     once(join(failingDisk(), '..'), async (into) => {

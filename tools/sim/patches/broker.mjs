@@ -167,8 +167,8 @@ export const BROKER_BUGS = [
     patches: [
       {
         file: 'replica-manager/src/replica-logs.ts',
-        find: 'logOf(partition)',
-        replace: '{ ...logOf(partition), lastEpoch: 0, logEndOffset: offset(1) } satisfies ReplicaLogState',
+        find: 'logOf(lookup.partition)',
+        replace: '{ ...logOf(lookup.partition), lastEpoch: 0, logEndOffset: offset(1) } satisfies ReplicaLogState',
       },
     ],
   },

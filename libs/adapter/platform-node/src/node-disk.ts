@@ -17,7 +17,6 @@ import {
 } from 'node:fs';
 import { promisify } from 'node:util';
 import type { Disk, OpenOptions } from '@milena/platform';
-import { bootId } from './boot-id';
 import { diskCall, diskError, systemCode } from './disk-call';
 import { fileLockHolder, takeFileLock } from './file-lock';
 import { NodeFile } from './node-file';
@@ -82,7 +81,6 @@ export const nodeDisk: Disk = {
   },
   lock: takeFileLock,
   lockHolder: fileLockHolder,
-  bootId: () => bootId(),
   async fsyncDirectory(dir, { urgent = false } = {}) {
     try {
       const descriptor = openSync(dir, constants.O_RDONLY | constants.O_DIRECTORY);

@@ -7,7 +7,6 @@ export type { FetchedRecords } from './disk-reads/read-batches';
 export { openPartitionLog } from './open-partition-log';
 export type { RecoveryRules } from './recovery-rules';
 export type { LogDirectory } from './directory/log-directory';
-export type { IntactIncarnations } from './checkpoints/boot-marker';
 export type { CheckpointedOffset } from './checkpoints/offset-checkpoint';
 export type { MissingRecords } from './checkpoints/missing-records';
 export { openLogDirectory } from './directory/open-log-directory';

@@ -33,19 +33,19 @@ async function written(disk = createMemoryDisk()): Promise<MemoryDisk> {
 }
 
 function reopened(disk: MemoryDisk, options: Partial<PartitionLogOptions> = {}) {
-  let isLossReported = false;
-  const log = open(disk, { ...options, beforeLoss: () => (isLossReported = true) });
-  return { log, end: log.logEndOffset, recoveryPoint: log.recoveryPoint, isLossReported, ...log.recovery };
+  const log = open(disk, options);
+  const isQuarantined = disk.list(DIR).some((each) => each.endsWith('.quarantined'));
+  return { log, end: log.logEndOffset, recoveryPoint: log.recoveryPoint, isQuarantined, ...log.recovery };
 }
 
-describe('recovery reports data loss', () => {
+describe('recovery quarantines what it removes', () => {
   it.each([8, 9])('for a bit flip in the length, magic, CRC or records of batch %i of ten', async (index) => {
     const bytes = [8, 9, 10, 11, MAGIC_AT, 20, BATCH_BYTES - 1];
     for (const [byte, bit] of bytes.flatMap((each) => [0, 1, 2, 3, 4, 5, 6, 7].map((one) => [each, one] as const))) {
       const disk = await written();
       disk.flipBits(path(40), index * BATCH_BYTES + byte, 1 << bit);
-      const { end, isLossReported } = reopened(disk);
-      expect({ byte, bit, end, isLossReported }).toEqual({ byte, bit, end: 40 + 2 * index, isLossReported: true });
+      const { end, isQuarantined } = reopened(disk);
+      expect({ byte, bit, end, isQuarantined }).toEqual({ byte, bit, end: 40 + 2 * index, isQuarantined: true });
     }
   });
 
@@ -53,7 +53,7 @@ describe('recovery reports data loss', () => {
     for (let missing = 1; missing < BATCH_BYTES; missing += 1) {
       const disk = await written();
       corruptFile(disk, name(40), (bytes) => bytes.subarray(0, -missing));
-      expect(reopened(disk)).toMatchObject({ end: 58, isLossReported: false });
+      expect(reopened(disk)).toMatchObject({ end: 58, isQuarantined: false });
     }
   });
 
@@ -62,31 +62,31 @@ describe('recovery reports data loss', () => {
     empty.writeInt32BE(49 + 256, 8);
     empty.writeUInt32BE(crc32c(empty.subarray(21)), 17);
     corruptFile(disk, name(40), (bytes) => Buffer.concat([bytes, empty]));
-    expect(reopened(disk)).toMatchObject({ end: 60, isLossReported: true });
+    expect(reopened(disk)).toMatchObject({ end: 60, isQuarantined: true });
   });
 
   it('for a complete but invalid header, and for a batch whose offset decreases', async () => {
-    for (const tail of [Buffer.alloc(61), batch(2, { baseOffset: at(59), partitionLeaderEpoch: 2 })]) {
+    for (const tail of [Buffer.alloc(61, 1), batch(2, { baseOffset: at(59), partitionLeaderEpoch: 2 })]) {
       const disk = await written();
       corruptFile(disk, name(40), (bytes) => Buffer.concat([bytes, tail]));
-      expect(reopened(disk)).toMatchObject({ end: 60, isLossReported: true });
+      expect(reopened(disk)).toMatchObject({ end: 60, isQuarantined: true });
     }
   });
 
   it.each([
     [10, true],
     [0, false],
-  ])('for a segment of %i batches after a torn one: %s', async (batches, isLossReported) => {
+  ])('for a segment of %i batches after a torn one: %s', async (batches, isQuarantined) => {
     const disk = await written();
     corruptFile(disk, name(20), (bytes) => Buffer.concat([bytes, Buffer.alloc(5)]));
     corruptFile(disk, name(40), (bytes) => bytes.subarray(0, batches * BATCH_BYTES));
-    expect(reopened(disk)).toMatchObject({ end: 40, isLossReported, truncatedBytes: 5 + batches * BATCH_BYTES });
+    expect(reopened(disk)).toMatchObject({ end: 40, isQuarantined, truncatedBytes: 5 + batches * BATCH_BYTES });
   });
 
   it('for everything after a segment that overlaps the previous one', async () => {
     const disk = await written();
     writeFile(disk, path(30), Buffer.alloc(0));
-    expect(reopened(disk)).toMatchObject({ end: 40, isLossReported: true });
+    expect(reopened(disk)).toMatchObject({ end: 40, isQuarantined: true });
   });
 });
 
@@ -169,13 +169,13 @@ describe('after a clean shutdown, corruption that the indexes do not reveal is t
   const large = () => batch(1, { records: [{ value: Buffer.alloc(600_000) }] });
 
   it('at the end of the log', async () => {
-    expect(reopened(await rotten(5), STOPPED)).toMatchObject({ end: 5, isLossReported: true });
+    expect(reopened(await rotten(5), STOPPED)).toMatchObject({ end: 5, isQuarantined: true });
   });
 
   it('while rebuilding the leader epochs', async () => {
     const disk = await rotten(3);
     disk.removeFile(EPOCHS);
-    expect(reopened(disk, STOPPED)).toMatchObject({ end: 3, isLossReported: true });
+    expect(reopened(disk, STOPPED)).toMatchObject({ end: 3, isQuarantined: true });
   });
 });
 
@@ -187,23 +187,23 @@ describe('a corrupt closed segment in a log directory with checkpoints', () => {
     const disk = await written();
     disk.flipBits(path(20), 4 * BATCH_BYTES + byte, 0x40);
     for (const each of removed) disk.removeFile(each);
-    const { log, end, isLossReported } = reopened(disk, { ...options, isCheckpointed: true });
-    return { end, isLossReported, corrupt: log.integrity.corruptRanges().map(({ from, upTo }) => `${from}..${upTo}`) };
+    const { log, end, isQuarantined } = reopened(disk, { ...options, isCheckpointed: true });
+    return { end, isQuarantined, corrupt: log.integrity.corruptRanges().map(({ from, upTo }) => `${from}..${upTo}`) };
   }
 
   it('is not scanned at startup while its indexes are intact', async () => {
-    expect(await started(BATCH_BYTES - 1, [])).toEqual({ end: 60, isLossReported: false, corrupt: [] });
+    expect(await started(BATCH_BYTES - 1, [])).toEqual({ end: 60, isQuarantined: false, corrupt: [] });
   });
 
   it.each([BATCH_BYTES - 1, EPOCH_AT])('stays for repair if an index rebuild finds a flip in byte %i', async (byte) => {
-    expect(await started(byte, [path(20, 'index')])).toEqual({ end: 60, isLossReported: false, corrupt: ['20..40'] });
+    expect(await started(byte, [path(20, 'index')])).toEqual({ end: 60, isQuarantined: false, corrupt: ['20..40'] });
   });
 
   it.each([
     ['it was not fsynced before a crash', [], { recoveryPoint: at(20) }],
     ['the leader epochs must be rebuilt from it', [EPOCHS, path(20, 'index')], STOPPED],
   ])('is truncated if %s', async (_name, removed, options) => {
-    expect(await started(BATCH_BYTES - 1, removed, options)).toEqual({ end: 28, isLossReported: true, corrupt: [] });
+    expect(await started(BATCH_BYTES - 1, removed, options)).toEqual({ end: 28, isQuarantined: true, corrupt: [] });
   });
 });
 

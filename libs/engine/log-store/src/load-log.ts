@@ -273,10 +273,7 @@ class LogLoader {
       bytes: invalidBytes,
       recoveryPoint,
     });
-    if (!isTornAppend(segment.file, validBytes)) {
-      this.options.beforeLoss?.();
-      quarantine(this.options, segment, validBytes);
-    }
+    if (!isTornAppend(segment.file, validBytes)) quarantine(this.options, segment, validBytes);
     segment.truncate(validBytes, end);
     this.#truncatedBytes += invalidBytes;
     return false;
@@ -288,7 +285,6 @@ class LogLoader {
     for (const segment of dropped.toReversed()) {
       recoveryRules?.beforeCut(this.#end, segment.path('log'));
       this.#truncatedBytes += segment.size;
-      if (segment.size > 0) this.options.beforeLoss?.();
       logger.warn('removing segment beyond the recovered log end offset', {
         directory: dir,
         baseOffset: segment.baseOffset,

@@ -42,11 +42,6 @@ export interface PartitionLogOptions {
    * the error.
    */
   readonly onFailed?: (error: DiskError) => void;
-  /**
-   * Called before recovery discards more than the torn tail of an append, that is, before it drops data that had been
-   * written.
-   */
-  readonly beforeLoss?: () => void;
 }
 
 /** The outcome of recovery when a log was opened. */

@@ -35,11 +35,6 @@ export interface Disk {
   /** Describes the holder of the lock on `path` for error messages (`process 4711`); undefined if it is not locked. */
   lockHolder(path: string): string | undefined;
   fsyncDirectory(dir: string, options?: SyncOptions): Promise<void>;
-  /**
-   * Identifies the current boot of the machine. While it is unchanged the page cache has survived, so all written data
-   * is still readable, synced or not, even if the writing process crashed.
-   */
-  bootId(): string;
 }
 
 /** Total and free space of a disk, in bytes. */

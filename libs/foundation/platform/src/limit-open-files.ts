@@ -32,7 +32,6 @@ export function limitOpenFiles(disk: Disk, openMax: number): Disk {
     list: (dir) => withFreeDescriptor(() => disk.list(dir)),
     isDirectory: (path) => disk.isDirectory(path),
     space: (path) => disk.space(path),
-    bootId: () => disk.bootId(),
     makeDirectory: (path) => disk.makeDirectory(path),
     rename: (from, to) => disk.rename(from, to),
     modifiedMs: (path) => disk.modifiedMs(path),

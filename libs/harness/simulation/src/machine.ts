@@ -120,11 +120,6 @@ export class Machine {
     return this.#diskErrors.hasFailedSync;
   }
 
-  /** Whether a process has ever started while the disk was full. */
-  get hasStartedFull(): boolean {
-    return this.#diskErrors.hasStartedFull;
-  }
-
   /**
    * Sets an observer that is called before each disk change and each sent message. A crash in it prevents that effect.
    */
@@ -175,8 +170,9 @@ export class Machine {
     incarnation.alive = false;
     incarnation.time.end();
     incarnation.network.crash();
-    this.disk.crash(mode);
-    this.stateStores.crash(mode);
+    const diskMode = this.hasDroppedVolume ? 'prefix' : mode;
+    this.disk.crash(diskMode);
+    this.stateStores.crash(diskMode);
     this.#diskErrors.ended();
     this.decay.ended();
   }
@@ -229,6 +225,16 @@ export class Machine {
   /** Fails the next read of a matching file. The process must exit unless it can do without the data. */
   failNextRead(file: SyncedFile): void {
     if (this.#incarnation !== undefined) this.#diskErrors.failNextRead(file);
+  }
+
+  /** Drops the volume under the running process. However the process ends, only a prefix of its unsynced data remains. */
+  dropVolume(): void {
+    if (this.#incarnation !== undefined) this.#diskErrors.dropVolume();
+  }
+
+  /** Whether the volume has dropped out under the current process. */
+  get hasDroppedVolume(): boolean {
+    return this.#diskErrors.hasDroppedVolume;
   }
 
   /** Stalls the disk: no sync or asynchronous read completes for `forMs`. */

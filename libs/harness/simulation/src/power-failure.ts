@@ -36,7 +36,6 @@ export async function playPowerFailure(
   world.mark('all brokers lost power and one kept its log');
   for (const { machine, loss, downMs } of plans) {
     machine.crash(machine === intact.machine ? 'keep' : loss);
-    machine.disk.reboot();
     world.time.timers.after(downMs, () => machine.start());
   }
   await run(Math.max(...plans.map(({ downMs }) => downMs)));

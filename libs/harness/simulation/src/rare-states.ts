@@ -64,6 +64,7 @@ const OF_ZOOKEEPER_MODE = [
 /** Rare states of replicas and of the coordinators that store their state in them. */
 const OF_REPLICAS = [
   'a leader was found by comparing logs',
+  'a volume dropped out under a running broker',
   'all brokers lost power and one kept its log',
   'a replica cut off what its leader does not have',
   'a machine took records with it that it had not synced',

@@ -43,7 +43,7 @@ export async function openLogs(platform: Platform, config: NodeConfig): Promise<
 
 /** Closes log directories that the broker never used, so that the next start finds them in the same state. */
 export async function closeLogs({ logDirectories }: Pick<OpenedLogs, 'logDirectories'>): Promise<void> {
-  for (const { logs } of logDirectories) await logs.close(logs.intactIncarnations.brokerEpoch);
+  for (const { logs } of logDirectories) await logs.close(logs.cleanShutdownEpoch);
 }
 
 async function formatAndOpenDirectory(

@@ -8,7 +8,7 @@ import { BrokerRegistrar } from './broker-registrar';
 const DUPLICATE_ID_TIMEOUT_MS = 3_000;
 const REQUEST = {
   ...{ principal: '', clusterId: ZERO_UUID, brokerId: 1, incarnationId: ZERO_UUID, previousBrokerEpoch: -1 },
-  ...{ listeners: [], features: [], logDirectories: [], formerIncarnationIds: [] },
+  ...{ listeners: [], features: [], logDirectories: [] },
 };
 
 it.each([

@@ -194,12 +194,8 @@ describe('a broker that crashes', () => {
     return fixture.partition;
   }
 
-  test('loses no records if only its process was killed, and leads in state RECOVERED', async () => {
-    expect(await afterDeath('process')).toMatchObject({ leader: 1, leaderRecoveryState: 'RECOVERED' });
-  });
-
-  test('may lose records in a power failure, and leads in state RECOVERING', async () => {
-    expect(await afterDeath('power')).toMatchObject({ leader: 1, leaderRecoveryState: 'RECOVERING' });
+  test.each(['process', 'power'] as const)('may have lost records, and leads in state RECOVERING: %s', async (mode) => {
+    expect(await afterDeath(mode)).toMatchObject({ leader: 1, leaderRecoveryState: 'RECOVERING' });
   });
 });
 

@@ -30,7 +30,7 @@ import {
   type MetadataLog,
 } from '@milena/raft-driver';
 import {
-  intactIncarnationsOf,
+  cleanShutdownEpochOf,
   observers,
   BrokerReplicas,
   type BrokerDirectory,
@@ -180,7 +180,6 @@ export class BrokerServer {
    * stopped first.
    */
   start(): Promise<void> {
-    for (const { logs } of this.options.logDirectories) logs.beginIncarnation(this.#incarnationId);
     this.#groups.start();
     this.#transactions.start();
     this.#shares.start();
@@ -244,7 +243,8 @@ export class BrokerServer {
     await this.#groups.stop();
     await this.#transactions.stop();
     await this.#shares.stop();
-    await this.#closeDirectories(brokerEpoch < 0 ? undefined : brokerEpoch);
+    // A broker that never registered has not written to its logs, so its previous clean shutdown still counts.
+    await this.#closeDirectories(brokerEpoch < 0 ? this.#cleanShutdownEpoch : brokerEpoch);
     this.options.platform.logger.info('broker stopped');
   }
 
@@ -336,9 +336,13 @@ export class BrokerServer {
     );
   }
 
+  get #cleanShutdownEpoch(): number | undefined {
+    const { logDirectories, unopenedDirectories = [] } = this.options;
+    return cleanShutdownEpochOf(logDirectories, unopenedDirectories.length > 0);
+  }
+
   #createRegistrar(principal: string): Registrar {
-    const { platform, config, metadataLog, lifecycleChannel, logDirectories, unopenedDirectories = [] } = this.options;
-    const intactIncarnations = intactIncarnationsOf(logDirectories, unopenedDirectories.length > 0);
+    const { platform, config, metadataLog, lifecycleChannel, logDirectories } = this.options;
     const { nodeId, clusterId, listeners, rack, server } = config;
     return new BrokerRegistrar({
       ...platform,
@@ -354,8 +358,7 @@ export class BrokerServer {
         features: SUPPORTED_FEATURES,
         ...(rack === undefined ? {} : { rack }),
         logDirectories: logDirectories.map(({ id }) => id),
-        previousBrokerEpoch: intactIncarnations.brokerEpoch ?? -1,
-        formerIncarnationIds: intactIncarnations.incarnationIds,
+        previousBrokerEpoch: this.#cleanShutdownEpoch ?? -1,
       },
     });
   }

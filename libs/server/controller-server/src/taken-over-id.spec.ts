@@ -1,5 +1,5 @@
 import { registerBrokerRpc } from '@milena/cluster-protocol';
-import { id, registration, SESSION_TIMEOUT_MS, TestCluster } from './testing/test-cluster';
+import { id, registration, TestCluster } from './testing/test-cluster';
 
 /** Controller 101 leads; a copy of live broker 1 took its id over; 102 becomes the active controller. */
 async function takenOver({ isUnfenced = true } = {}) {
@@ -40,20 +40,5 @@ describe('the newer of two copies of a broker, after the next controller took ov
     const { cluster, older, newer, holder } = await takenOver({ isUnfenced: false });
     expect(await cluster.call(102, registerBrokerRpc, older)).toMatchObject(TAKEN_OVER);
     expect(holder()).toBe(newer.incarnationId);
-  });
-});
-
-describe('a registration of an incarnation that its successor has listed as a former one', () => {
-  it.each([
-    ['is rejected as delayed, even after the successor has died', {}, TAKEN_OVER],
-    ['is accepted then if it is a re-registration', { brokerEpoch: 0 }, { response: { ok: true } }],
-  ])('%s', async (_name, fields, expected) => {
-    const cluster = new TestCluster();
-    cluster.quorum.elect(101);
-    await cluster.time.advance(10);
-    const former = registration(1, fields);
-    await cluster.startBroker(101, 1, { incarnationId: id(9), formerIncarnationIds: [former.incarnationId] });
-    await cluster.time.advance(SESSION_TIMEOUT_MS + 500);
-    expect(await cluster.call(101, registerBrokerRpc, former)).toMatchObject(expected);
   });
 });

@@ -1,7 +1,7 @@
 export { BrokerReplicas } from './broker-replicas';
 export type { FetchEntry, FetchOutcome, FetchRequest } from './fetch/fetch-request';
 export { BrokerDirectory, type OpenedDirectory } from './log-dirs/broker-directory';
-export { intactIncarnationsOf } from './log-dirs/intact-incarnations';
+export { cleanShutdownEpochOf } from './log-dirs/clean-shutdown-epoch';
 export type { DescribedReplica, DirectoryState, LogDirectories } from './log-dirs/log-directories';
 export { Throttler } from './log-dirs/throttler';
 export type { CurrentLeader } from './partition/current-leader';

@@ -14,21 +14,17 @@ export interface ReplicaLogs {
 }
 
 export function createReplicaLogs(hosted: HostedPartitions): ReplicaLogs {
-  const stateOf = (partition: Partition): ReplicaLogState => ({
-    ...logOf(partition),
-    isWhole: partition.isWhole,
-  });
   return {
     list(after, limit) {
       const found = [...hosted.all()].filter(
         ({ topicPartition }) => after === undefined || compare(topicPartition, after) > 0,
       );
       found.sort((left, right) => compare(left.topicPartition, right.topicPartition));
-      return found.slice(0, limit).map(stateOf);
+      return found.slice(0, limit).map(logOf);
     },
     find(topicPartition) {
       const lookup = hosted.find(topicPartition, undefined);
-      return lookup.found ? { ...stateOf(lookup.partition), epochStarts: epochStartsOf(lookup.partition) } : undefined;
+      return lookup.found ? { ...logOf(lookup.partition), epochStarts: epochStartsOf(lookup.partition) } : undefined;
     },
   };
 }

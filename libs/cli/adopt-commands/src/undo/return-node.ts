@@ -9,7 +9,7 @@ import { updatedKafkaLog } from './undo-directory';
 
 /** The coordinators' state stores, which are derived from the internal topics. Kafka does not start beside them. */
 const STATE_STORES = ['.coordinator-state', '.transaction-state', '.share-state'];
-const MILENA_FILES = ['.milena_boot', 'forgotten-folders'];
+const MILENA_FILES = ['forgotten-folders'];
 
 /** Prevents both Kafka and Milena from starting on a node until `returnNode` has completed. */
 export function guardNode(disk: Disk, node: PlannedNode): Promise<void> {

@@ -24,7 +24,6 @@ const logs = [
     sizeInBytes: 1234,
     isLeader: true,
     lastEpoch: 3,
-    isWhole: true,
   },
 ];
 const member = {

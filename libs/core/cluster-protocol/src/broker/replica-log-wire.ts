@@ -14,11 +14,6 @@ export interface ReplicaLogState {
   readonly isLeader: boolean;
   /** Leader epoch of the last record; -1 if the log is empty. Undefined if the broker's version does not report it. */
   readonly lastEpoch?: number;
-  /**
-   * False if an unclean machine shutdown may have lost records and nothing has been appended since. Only older
-   * controllers read it: during a rolling upgrade they would take a missing value as a reason for an unclean election.
-   */
-  readonly isWhole?: boolean;
   /** The last leader epochs that have records in the log, newest first. The controller compares logs by them (decision 35). */
   readonly epochStarts?: readonly { readonly epoch: number; readonly startOffset: Offset }[];
 }
@@ -33,7 +28,6 @@ export function replicaLogToWire(state: ReplicaLogState) {
     sizeBytes: BigInt(state.sizeInBytes),
     isLeader: state.isLeader,
     ...(state.lastEpoch === undefined ? {} : { lastEpoch: state.lastEpoch }),
-    isWhole: state.isWhole ?? false,
     epochStarts: (state.epochStarts ?? []).map(({ epoch, startOffset }) => ({
       epoch,
       startOffset: BigInt(startOffset),
@@ -54,7 +48,6 @@ export function replicaLogFromWire(message: WireReplicaLog): ReplicaLogState {
     sizeInBytes: offsetFromWire(message.sizeBytes),
     isLeader: message.isLeader,
     ...(message.lastEpoch === undefined ? {} : { lastEpoch: naturalOrNoneFromWire(message.lastEpoch, 'epoch') }),
-    isWhole: message.isWhole,
     ...(epochStarts.length === 0 ? {} : { epochStarts }),
   };
 }

@@ -77,7 +77,6 @@ const CASES = [
     rack: 'a',
     logDirectories: [id],
     previousBrokerEpoch: -1,
-    formerIncarnationIds: ['OzNYGJBrTPWiBNZpsvGO3w'],
   }),
   ...responses(registerBrokerRpc, success({ brokerEpoch: 12 }), failure('DUPLICATE_BROKER_REGISTRATION', 'held')),
   ...requests(brokerHeartbeatRpc, {

@@ -23,7 +23,6 @@ export const registerBrokerRpc = defineRpc(
       logDirs: [...request.logDirectories],
       previousBrokerEpoch: BigInt(request.previousBrokerEpoch),
       ...(request.brokerEpoch === undefined ? {} : { brokerEpoch: BigInt(request.brokerEpoch) }),
-      formerIncarnationIds: [...(request.formerIncarnationIds ?? [])],
     }),
     fromWire: (message): RegisterBrokerRequest => ({
       principal: message.principal,
@@ -36,7 +35,6 @@ export const registerBrokerRpc = defineRpc(
       logDirectories: message.logDirs.map(uuidFromWire),
       previousBrokerEpoch: offsetOrNoneFromWire(message.previousBrokerEpoch),
       ...(message.brokerEpoch === undefined ? {} : { brokerEpoch: offsetFromWire(message.brokerEpoch) }),
-      formerIncarnationIds: message.formerIncarnationIds.map(uuidFromWire),
     }),
   },
   {

@@ -51,15 +51,6 @@ describe('broker sessions', () => {
     expect(sessions.wasReplaced(1, former.incarnationId)).toBe(false);
   });
 
-  it('remember incarnations that never registered, whose requests may arrive late', () => {
-    const { sessions, broker } = setUp();
-    const unheard = 'EBESExQVFhcYGRobHB0eHw';
-    sessions.contact(broker(1), 0);
-    sessions.recordFormerIncarnations(broker(1), [unheard]);
-    expect(sessions.wasReplaced(1, unheard)).toBe(true);
-    expect(sessions.wasReplaced(1, broker(1).incarnationId)).toBe(false);
-  });
-
   it('do not expire for fenced brokers', () => {
     const { scenario, expired } = setUp();
     scenario.fence(1);

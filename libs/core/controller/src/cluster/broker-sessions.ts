@@ -24,8 +24,6 @@ export class BrokerSessions {
   readonly #sessions = new Map<number, BrokerSession>();
   /** The incarnation ids that were registered, by broker id, newest last. */
   readonly #incarnations = new Map<number, readonly Uuid[]>();
-  /** The incarnations that a later one has found in its boot marker, by broker id. */
-  readonly #ended = new Map<number, readonly Uuid[]>();
 
   /** @param sessionTimeoutMs `broker.session.timeout.ms` */
   constructor(readonly sessionTimeoutMs: number) {}
@@ -38,7 +36,6 @@ export class BrokerSessions {
   restart(image: MetadataImage, nowMs: number): void {
     this.#sessions.clear();
     this.#incarnations.clear();
-    this.#ended.clear();
     for (const broker of image.brokers()) this.contact(broker, nowMs);
   }
 
@@ -58,21 +55,6 @@ export class BrokerSessions {
     session.contactMs = Math.max(session.contactMs, nowMs);
     session.metadataOffset = Math.max(session.metadataOffset, metadataOffset ?? NO_OFFSET);
     this.#sessions.set(id, session);
-  }
-
-  /** Records the incarnations of a broker that ended before the given one. Their requests may still be in flight. */
-  recordFormerIncarnations(
-    { id, incarnationId }: Pick<BrokerRegistration, 'id' | 'incarnationId'>,
-    former: readonly Uuid[],
-  ): void {
-    const ended = former.filter((each) => each !== incarnationId);
-    for (const each of [...ended, incarnationId]) this.#remember(id, each);
-    this.#ended.set(id, ended.slice(-INCARNATIONS_MAX));
-  }
-
-  /** Whether a later incarnation has reported that it started after this one, in the same log directories. */
-  hasEnded(id: number, incarnationId: Uuid): boolean {
-    return this.#ended.get(id)?.includes(incarnationId) === true;
   }
 
   /** Whether this controller has seen another incarnation of the broker replace the given one. */

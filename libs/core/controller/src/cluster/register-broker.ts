@@ -27,8 +27,6 @@ export interface RegisterBrokerRequest {
   readonly logDirectories: readonly Uuid[];
   /** Broker epoch of the previous incarnation if it shut down cleanly; otherwise -1. */
   readonly previousBrokerEpoch: number;
-  /** Earlier incarnations that were killed but lost no writes, because the machine did not reboot. */
-  readonly formerIncarnationIds: readonly Uuid[];
   /** Broker epoch of this same process's previous registration; absent on its first registration. */
   readonly brokerEpoch?: number;
 }
@@ -49,8 +47,6 @@ export interface RegisterBrokerContext {
    * Whether the incarnation is known to have been replaced: its request is then delayed, or from a duplicate process.
    */
   wasReplaced(brokerId: number, incarnationId: Uuid): boolean;
-  /** Whether the broker's latest registration listed the incarnation in its `formerIncarnationIds`. */
-  hasEnded(brokerId: number, incarnationId: Uuid): boolean;
   /**
    * The partitions that the previous incarnation has yet to leave, from the preceding step; absent in the first step.
    */
@@ -70,10 +66,9 @@ export type RegistrationStep =
  * A new registration ends the previous incarnation: its leaderships are moved and it leaves every ISR that has other
  * members. Replicas whose log directory is no longer registered have lost their records and are ineligible until they
  * have caught up. With ELR, this applies to all replicas of the broker, unless the previous incarnation shut down
- * cleanly (`previousBrokerEpoch`, KIP-966) or was killed without a reboot (`formerIncarnationIds`). These changes are
- * written no later than the registration, because afterwards the image no longer shows that the broker may have lost
- * records. If they exceed one batch, the previous incarnation is first fenced and removed from its partitions in
- * several steps.
+ * cleanly (`previousBrokerEpoch`, KIP-966). These changes are written no later than the registration, because afterwards
+ * the image no longer shows that the broker may have lost records. If they exceed one batch, the previous incarnation is
+ * first fenced and removed from its partitions in several steps.
  *
  * A broker id is taken over immediately if its holder is not alive, is in controlled shutdown, or shares a log
  * directory with the request: directories are locked, so the newer process is the owner. All other requests get
@@ -94,7 +89,7 @@ export function registerBroker(
   }
   const after = { id: brokerId, fenced: true, inControlledShutdown: false, directoryIds: logDirectories };
   const { defaults, vacating, limits } = context;
-  const isLossy = existing === undefined || !hasAllWritesOf(request, existing);
+  const isLossy = existing?.epoch !== request.previousBrokerEpoch;
   const options = { defaults, isLossy, ...(limits === undefined ? {} : { limits }) };
   const { records, unfinished } =
     vacating === undefined
@@ -111,14 +106,6 @@ export function registerBroker(
       value: { kind: 'registered', brokerEpoch: appended?.baseOffset ?? NO_OFFSET },
     }),
   };
-}
-
-/** Whether the broker's log directories still contain all writes of its previous incarnation. */
-function hasAllWritesOf(
-  { previousBrokerEpoch, formerIncarnationIds }: RegisterBrokerRequest,
-  { epoch, incarnationId }: BrokerRegistration,
-): boolean {
-  return epoch === previousBrokerEpoch || formerIncarnationIds.includes(incarnationId);
 }
 
 function fencingOf({ id, epoch }: BrokerRegistration): MetadataRecord {
@@ -236,13 +223,8 @@ function duplicateRegistrationError(
   const holder = image.broker(request.brokerId);
   if (holder === undefined || holder.incarnationId === request.incarnationId) return undefined;
   if (holder.isMigratingZkBroker) return zookeeperHolderError(holder, context);
-  // The first registration of a killed process may arrive after that of its successor. Accepting it would look like an
-  // unclean restart, and remove the broker's replicas from the ELR. A re-registration (with a broker epoch) does not
-  // count as delayed: its sender may still be running, if the successor was started on a copy of its log directories.
-  const isDelayed = request.brokerEpoch === undefined && context.hasEnded(request.brokerId, request.incarnationId);
-  if (!isDelayed && !context.isAlive(holder)) return undefined;
+  if (!context.isAlive(holder)) return undefined;
   const wasTakenOver =
-    isDelayed ||
     (request.brokerEpoch !== undefined && request.brokerEpoch < holder.epoch) ||
     context.wasReplaced(request.brokerId, request.incarnationId);
   // A newer process in controlled shutdown still holds the directory, and its data is more recent.

@@ -130,7 +130,6 @@ export class Scenario {
       ...(rack === undefined ? {} : { rack }),
       logDirectories: dir.split(',').map(idNamed),
       previousBrokerEpoch: clean ? this.epochOf(brokerId) : -1,
-      formerIncarnationIds: [],
       ...(formerEpoch === undefined ? {} : { brokerEpoch: formerEpoch }),
     };
     const outcome = this.#registerInSteps(request);
@@ -146,8 +145,7 @@ export class Scenario {
     const records: MetadataRecord[] = [];
     for (;;) {
       const wasReplaced = (id: number, incarnation: Uuid) => this.sessions.wasReplaced(id, incarnation);
-      const hasEnded = (id: number, incarnation: Uuid) => this.sessions.hasEnded(id, incarnation);
-      const context = { clusterId: CLUSTER_ID, defaults, isAlive, wasReplaced, hasEnded, limits: this.limits };
+      const context = { clusterId: CLUSTER_ID, defaults, isAlive, wasReplaced, limits: this.limits };
       const step = this.commit(
         registerBroker(this.image, request, vacating === undefined ? context : { ...context, vacating }),
       );

@@ -141,7 +141,7 @@ describe.each(['stopped', 'killed'] as const)('the log directory of a %s broker'
     disk.removeDirectory('/data/orders-0');
     for (let start = 0; start < 2; start += 1) {
       const directory = await startAgain(disk);
-      expect(directory.intactIncarnations.brokerEpoch).toBeUndefined();
+      expect(directory.cleanShutdownEpoch).toBeUndefined();
       expect(directory.missingRecords(ORDERS)?.path).toBe('/data/orders-0/missing-records');
       await directory.close();
     }

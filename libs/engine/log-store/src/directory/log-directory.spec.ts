@@ -28,7 +28,7 @@ describe('log directory', () => {
     disk.crash();
 
     const reopened = await openDirectory(disk, time);
-    expect([reopened.wasCleanShutdown, reopened.intactIncarnations.brokerEpoch]).toEqual([true, 77]);
+    expect([reopened.wasCleanShutdown, reopened.cleanShutdownEpoch]).toEqual([true, 77]);
     expect(disk.exists('/data/.kafka_cleanshutdown')).toBe(false);
     const orders = reopened.get(ORDERS)!;
     expect([orders.logStartOffset, orders.logEndOffset, orders.recoveryPoint]).toEqual([25, 60, 60]);
@@ -107,7 +107,7 @@ describe('log directory', () => {
     fill(log, 10);
     disk.crash();
     const reopened = await openDirectory(disk, time);
-    expect([reopened.wasCleanShutdown, reopened.intactIncarnations.brokerEpoch]).toEqual([false, undefined]);
+    expect([reopened.wasCleanShutdown, reopened.cleanShutdownEpoch]).toEqual([false, undefined]);
     expect(reopened.get(ORDERS)!.logEndOffset).toBeGreaterThanOrEqual(20);
     expect(reopened.get(ORDERS)?.topicId).toBe(TOPIC_ID);
   });
@@ -123,81 +123,44 @@ describe('log directory', () => {
     expect(log.topicId).toBe(TOPIC_ID);
   });
 
-  describe('after the process is killed', () => {
-    /** Sets up the log directory of broker incarnation `first`, with two batches that were never fsynced. */
-    async function killed(change: (disk: MemoryDisk, directory: LogDirectory) => void = () => {}) {
-      const disk = createMemoryDisk();
-      const time = createVirtualTime();
-      const directory = await openDirectory(disk, time);
-      fill(valueOf(directory.getOrCreate(ORDERS, TOPIC_ID)), 2);
-      directory.beginIncarnation('first');
-      change(disk, directory);
-      const next = async (incarnation?: string) => {
-        const reopened = await openDirectory(disk, time);
-        if (incarnation !== undefined) reopened.beginIncarnation(incarnation);
-        return [...reopened.intactIncarnations.incarnationIds, reopened.lostNothing];
-      };
-      return { disk, time, next };
-    }
+  describe('the clean shutdown epoch', () => {
     const segment = '/data/orders-0/00000000000000000000.log';
 
-    it('reports no data loss as long as the machine stays up, however often the process is killed', async () => {
-      const { disk, next } = await killed();
+    /** Writes two batches, applies `end`, and returns the epoch that the next start finds. */
+    async function epochAfter(end: (disk: MemoryDisk, directory: LogDirectory) => unknown) {
+      const disk = createMemoryDisk();
+      const time = createVirtualTime();
+      await (await openDirectory(disk, time)).close(7);
+      const directory = await openDirectory(disk, time);
+      fill(valueOf(directory.getOrCreate(ORDERS, TOPIC_ID)), 2);
+      await end(disk, directory);
       disk.crash('keep');
-      expect(await next('second')).toEqual(['first', true]);
-      disk.crash('keep');
-      expect(await next()).toEqual(['first', 'second', true]);
-      disk.crash('prefix');
-      expect(await next()).toEqual([false]);
+      return (await openDirectory(disk, time)).cleanShutdownEpoch;
+    }
+
+    it('is unknown after a kill, although the page cache has every record', async () => {
+      expect(await epochAfter(() => undefined)).toBeUndefined();
     });
 
-    it('reports no data loss even if the disk is full at every start', async () => {
-      const { disk, next } = await killed((before) => before.setCapacity(0));
-      const incarnations = Array.from({ length: 20 }, (_, index) => `${index}`.padStart(22, 'A'));
-      for (const incarnation of incarnations) {
-        disk.crash('keep');
-        await next(incarnation);
-      }
-      disk.crash('keep');
-      expect(await next()).toEqual([...incarnations.slice(-16), true]);
-    });
-
-    it('assumes data loss only once for a corrupt boot marker', async () => {
-      const { disk, next } = await killed((before) =>
-        before.open('/data/.milena_boot').pwrite(Buffer.alloc(5_000, 'x'), 0),
-      );
-      disk.crash('keep');
-      expect(await next('second')).toEqual([false]);
-      disk.crash('keep');
-      expect(await next()).toEqual(['second', true]);
-    });
-
-    it('retains everything except the append that was in progress', async () => {
-      const { disk, next } = await killed((before) => {
-        const file = before.open(segment);
-        file.truncate(file.size() - 1);
+    it('is unknown after a shutdown on a volume that has dropped out', async () => {
+      const epoch = await epochAfter(async (disk, directory) => {
+        disk.fail({ operation: 'fdatasync', code: 'EIO', pathIncludes: '.log', times: 1 });
+        await expect(directory.close(8)).rejects.toMatchObject({ code: 'EIO' });
       });
-      disk.crash('keep');
-      expect(await next()).toEqual(['first', true]);
+      expect(epoch).toBeUndefined();
     });
 
-    it('assumes data loss if a batch is corrupt or a write had failed', async () => {
-      const corrupt = await killed((disk) => disk.flipBits(segment, 70, 1));
-      corrupt.disk.crash('keep');
-      expect(await corrupt.next()).toEqual([false]);
-      const failed = await killed((_, directory) => directory.deleteBootMarker());
-      failed.disk.crash('keep');
-      expect(await failed.next()).toEqual([false]);
-    });
-
-    it('reports no data loss for an incarnation that shut down cleanly before the reboot', async () => {
-      const { disk, time } = await killed();
-      disk.crash('keep');
-      await (await openDirectory(disk, time)).close(8);
-      disk.crash('lose-unsynced');
-      expect((await openDirectory(disk, time)).intactIncarnations).toEqual({ brokerEpoch: 8, incarnationIds: [] });
-      disk.crash('keep');
-      expect((await openDirectory(disk, time)).intactIncarnations).toEqual({ brokerEpoch: 8, incarnationIds: [] });
+    it.each([
+      ['nothing', 8, (size: number) => size],
+      ['a part of its last batch', undefined, (size: number) => size - 1],
+      ['its last batch', undefined, (size: number) => size / 2],
+    ])('if a log loses %s after a clean shutdown, is %s', async (_name, expected, sizeAfter) => {
+      const epoch = await epochAfter(async (disk, directory) => {
+        await directory.close(8);
+        const file = disk.open(segment);
+        file.truncate(sizeAfter(file.size()));
+      });
+      expect(epoch).toBe(expected);
     });
   });
 

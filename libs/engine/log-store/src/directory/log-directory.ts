@@ -22,7 +22,6 @@ import {
   type Timer,
   type Timers,
 } from '@milena/platform';
-import { BOOT_MARKER_FILE, writeBootMarker, type IntactIncarnations } from '../checkpoints/boot-marker';
 import { CLEAN_SHUTDOWN_FILE, writeCleanShutdown } from '../checkpoints/clean-shutdown-file';
 import type { DirectoryCheckpoints } from '../checkpoints/directory-checkpoints';
 import type { CheckpointedOffset } from '../checkpoints/offset-checkpoint';
@@ -78,7 +77,7 @@ export interface LoadedDirectory {
   readonly logs: ReadonlyMap<string, PartitionLog>;
   readonly highWatermarks: ReadonlyMap<string, Offset>;
   readonly wasCleanShutdown: boolean;
-  readonly intactIncarnations: IntactIncarnations;
+  readonly cleanShutdownEpoch: number | undefined;
   /** Directories of deleted partitions and of interrupted moves that still have to be removed. */
   readonly deletedDirs: readonly string[];
   /** Partitions whose move into this log directory was interrupted. */
@@ -126,42 +125,12 @@ export class LogDirectory {
     return this.loaded.wasCleanShutdown;
   }
 
-  /** The earlier broker incarnations whose writes are all still in this log directory. */
-  get intactIncarnations(): IntactIncarnations {
-    return this.loaded.intactIncarnations;
-  }
-
   /**
-   * Whether the log directory was known, when it was opened, to contain all writes of an earlier broker incarnation.
+   * The broker epoch of the last shutdown, if it was clean and no log has lost data since (KIP-966). Nothing else proves
+   * that the logs are complete (decision 70).
    */
-  get lostNothing(): boolean {
-    const { brokerEpoch, incarnationIds } = this.intactIncarnations;
-    return brokerEpoch !== undefined || incarnationIds.length > 0;
-  }
-
-  /**
-   * Records a new broker incarnation in the boot marker. Call it before the broker registers. If the process is killed
-   * while the machine stays up, the next incarnation then knows that no write was lost.
-   */
-  beginIncarnation(incarnationId: Uuid): void {
-    const { brokerEpoch, incarnationIds } = this.intactIncarnations;
-    writeBootMarker(this.options, { brokerEpoch, incarnationIds: [...incarnationIds, incarnationId] });
-  }
-
-  /**
-   * Deletes the boot marker after a failed write or fsync, because the page cache may have dropped data even without a
-   * reboot.
-   */
-  deleteBootMarker(): void {
-    const { disk, logger, path } = this.options;
-    try {
-      disk.removeFile(`${path}/${BOOT_MARKER_FILE}`);
-    } catch (error) {
-      logger.error(
-        'failed to delete boot marker: the next start may wrongly assume that this log directory lost no writes',
-        { path, error },
-      );
-    }
+  get cleanShutdownEpoch(): number | undefined {
+    return this.loaded.cleanShutdownEpoch;
   }
 
   get(topicPartition: TopicPartition): PartitionLog | undefined {

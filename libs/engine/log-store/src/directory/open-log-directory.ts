@@ -8,7 +8,6 @@ import {
   type Result,
   type TopicPartition,
 } from '@milena/model';
-import { BOOT_MARKER_FILE, NO_INTACT_INCARNATIONS, readBootMarker, writeBootMarker } from '../checkpoints/boot-marker';
 import { CLEAN_SHUTDOWN_FILE, takeCleanShutdown } from '../checkpoints/clean-shutdown-file';
 import { DirectoryCheckpoints, type CheckpointKind } from '../checkpoints/directory-checkpoints';
 import { MissingRecords } from '../checkpoints/missing-records';
@@ -57,23 +56,11 @@ export async function openLogDirectory(given: LogDirectoryOptions): Promise<Resu
     const read = (kind: CheckpointKind) =>
       wasCleanShutdown ? checkpoints.read(kind) : retired.withoutStaleEntries(checkpoints.read(kind));
     const holder: { directory?: LogDirectory } = {};
-    let intactIncarnations = readBootMarker(disk, path);
-    if (shutdown !== undefined) {
-      intactIncarnations = { ...intactIncarnations, brokerEpoch: shutdown.brokerEpoch };
-      // The clean shutdown marker is deleted now. Copy its epoch to the boot marker in case the process is killed
-      // before it registers.
-      writeBootMarker(options, intactIncarnations);
-    }
-    // A broker that lost records must not register as one that has them all.
-    const beforeLoss = (): void => {
-      intactIncarnations = NO_INTACT_INCARNATIONS;
-      // Delete the boot marker first: after a kill, the next start would find a valid log and trust the marker.
-      disk.removeFile(`${path}/${BOOT_MARKER_FILE}`);
-    };
     const onRecoveryPointLowered = (): void => holder.directory?.checkpointSoon();
-    const found = openPartitions(options, read, wasCleanShutdown, { onRecoveryPointLowered, beforeLoss });
+    const found = openPartitions(options, read, wasCleanShutdown, { onRecoveryPointLowered });
     const losses = [...found.logs.values()].filter((log) => log.recovery.lostDurableData);
-    if (losses.length > 0) beforeLoss();
+    // A broker that lost records must not register as one that has them all.
+    const isIntact = losses.length === 0 && [...found.logs.values()].every((log) => log.recovery.truncatedBytes === 0);
     // After a crash, a non-empty log may end below its checkpointed recovery point merely because it was truncated.
     const isCertain = (log: PartitionLog): boolean => wasCleanShutdown || log.logEndOffset === log.logStartOffset;
     for (const log of losses.filter(isCertain)) await markMissingRecords(options, log);
@@ -84,7 +71,7 @@ export async function openLogDirectory(given: LogDirectoryOptions): Promise<Resu
       retired,
       highWatermarks: read('replication'),
       wasCleanShutdown,
-      intactIncarnations,
+      cleanShutdownEpoch: isIntact ? shutdown?.brokerEpoch : undefined,
     });
     holder.directory = directory;
     const strays = wasCleanShutdown ? [] : [...directory.logs()].filter((log) => isStray(directory, log));
@@ -132,7 +119,7 @@ function openPartitions(
   options: LogDirectoryOptions,
   read: DirectoryCheckpoints['read'],
   cleanShutdown: boolean,
-  events: Pick<PartitionLogOptions, 'onRecoveryPointLowered' | 'beforeLoss'>,
+  events: Pick<PartitionLogOptions, 'onRecoveryPointLowered'>,
 ): LoadedPartitions {
   const { disk, clock, logger, path, config } = options;
   const recoveryPoints = read('recovery-point');

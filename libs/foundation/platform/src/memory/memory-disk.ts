@@ -59,7 +59,6 @@ export class MemoryDisk implements Disk {
   readonly #random: SeededRandom;
   #incarnation: DiskIncarnation = { alive: true, locks: new Set() };
   #capacityBytes = Infinity;
-  #boots = 1;
   /** The syncs and reads that wait while the disk is stalled; undefined if it is not stalled. */
   #stalled: (() => void)[] | undefined;
 
@@ -74,13 +73,7 @@ export class MemoryDisk implements Disk {
   crash(mode: CrashMode = 'lose-unsynced'): void {
     this.#incarnation.alive = false;
     this.#incarnation = { alive: true, locks: new Set() };
-    if (mode !== 'keep') this.reboot();
     this.#root.crash(mode, this.#random);
-  }
-
-  /** Changes the boot id and loses nothing. After `crash('keep')`, this is a power failure that came after the writeback. */
-  reboot(): void {
-    this.#boots += 1;
   }
 
   /** Injects a fault into future calls. */
@@ -112,10 +105,6 @@ export class MemoryDisk implements Disk {
   /** Erases everything, as if the disk were replaced. Call it only while no process uses the disk. */
   wipe(): void {
     this.#root = new MemoryDirectory();
-  }
-
-  bootId(): string {
-    return `boot ${this.#boots}`;
   }
 
   /** Sets the disk size. A write beyond it stores the part that fits and then fails with ENOSPC. */

@@ -8,6 +8,7 @@ import type { World } from '../world';
 
 const DOWN_MS_MAX = 2000;
 const METADATA_DIRECTORY = '/data/__cluster_metadata-0';
+const VOLUME_OPERATIONS = ['pwrite', 'truncate', 'fdatasync', 'fsyncDirectory', 'rename', 'removeFile'] as const;
 
 /** A broker had no free space for what it must write during log recovery. */
 export class NoSpaceForRecovery extends Error {
@@ -21,7 +22,7 @@ export class NoSpaceForRecovery extends Error {
 export class DiskErrorInjector {
   readonly #random: SeededRandom;
   #isFull = false;
-  #hasStartedFull = false;
+  #hasDroppedVolume = false;
   /** The path whose sync failed in the current process. */
   #failedPath: string | undefined;
   /** The path whose sync failed, set only once the process has received the error. */
@@ -45,7 +46,6 @@ export class DiskErrorInjector {
 
   /** Wraps the disk with the faults that the process sees. Checkers read the underlying disk, without them. */
   seenByProcess(disk: Disk): Disk {
-    this.#hasStartedFull ||= this.#isFull;
     return withFiles(disk, (file) => ({
       ...file,
       fdatasync: (options) =>
@@ -76,14 +76,21 @@ export class DiskErrorInjector {
     });
   }
 
+  /** Fails every write and sync until the process ends, as a file system does after its device has dropped out. */
+  dropVolume(): void {
+    this.world.note(`drop the volume of ${this.machine.host}`);
+    this.#hasDroppedVolume = true;
+    for (const operation of VOLUME_OPERATIONS) this.machine.disk.fail({ operation, code: 'EIO' });
+  }
+
+  /** Whether the volume has dropped out under the current process, so that its unsynced data is lost. */
+  get hasDroppedVolume(): boolean {
+    return this.#hasDroppedVolume;
+  }
+
   /** Whether a sync has failed in the current process. */
   get hasFailedSync(): boolean {
     return this.#failedPath !== undefined;
-  }
-
-  /** Whether a process has ever started while the disk was full. */
-  get hasStartedFull(): boolean {
-    return this.#hasStartedFull;
   }
 
   failNextRead(file: SyncedFile): void {
@@ -136,7 +143,7 @@ export class DiskErrorInjector {
 
   /** Returns the injected fault that caused `error`, if any. */
   #causeOf(error: unknown): 'failed sync' | 'failed read' | 'no space' | undefined {
-    if (this.#failedPath !== undefined) return 'failed sync';
+    if (this.#failedPath !== undefined || this.#hasDroppedVolume) return 'failed sync';
     if (this.#unread !== undefined && error instanceof DiskError && error.path === this.#unread) return 'failed read';
     // A full disk is fatal only for the metadata log, which voters and observers need in full, and for log recovery
     // that must rebuild an index.
@@ -147,6 +154,7 @@ export class DiskErrorInjector {
   /** Clears the faults of a process that has exited. */
   ended(): void {
     this.machine.disk.clearFaults();
+    this.#hasDroppedVolume = false;
     this.#failedPath = undefined;
     this.#reportedPath = undefined;
     this.#failsRead = undefined;

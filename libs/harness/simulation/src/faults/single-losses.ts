@@ -17,6 +17,10 @@ interface Loss {
   readonly rots?: CorruptionKind;
   readonly replica?: number;
   readonly position?: number;
+  /** If set, the volume drops out this long before the process ends, and the machine stays up. */
+  readonly droppedMs?: number;
+  /** Whether the broker is asked to shut down cleanly on the dropped volume. */
+  readonly shutsDown?: boolean;
   readonly downMs: number;
   /** How long after the restart the broker reaches only controllers, so that it is registered but cannot catch up. */
   readonly aloneMs?: number;
@@ -31,8 +35,8 @@ export interface SingleLossesOptions {
 }
 
 /**
- * Cuts the power or corrupts a log of one broker at a time, and only while every partition has another running ISR
- * member, which has all acknowledged records. The next loss waits until the controller knows that the last victim may
+ * Cuts the power, drops the volume or corrupts a log of one broker at a time, and only while every partition has another
+ * running ISR member, which has all acknowledged records. The next loss waits until the controller knows that the last victim may
  * have lost records. Without syncing, Kafka guarantees no more than that.
  */
 export class SingleLosses {
@@ -58,7 +62,10 @@ export class SingleLosses {
 
   heal(): void {
     this.#healed = true;
-    for (const { machine } of this.options.brokers) machine.start();
+    for (const { machine } of this.options.brokers) {
+      if (machine.hasDroppedVolume) machine.crash('keep');
+      machine.start();
+    }
   }
 
   /** Whether other brokers have all records that this broker may lose. */
@@ -91,8 +98,14 @@ export class SingleLosses {
       mode,
       downMs,
       ...alone,
-      ...(this.#random.chance(0.4) && this.#drawCorruption()),
+      ...(this.#random.chance(0.4) ? this.#drawCorruption() : this.#drawDroppedVolume()),
     };
+  }
+
+  #drawDroppedVolume(): Partial<Loss> {
+    const random = this.#random;
+    if (random.chance(0.5)) return {};
+    return { mode: 'keep', droppedMs: random.chance(0.5) ? 0 : random.below(500), shutsDown: random.chance(0.5) };
   }
 
   /**
@@ -104,12 +117,27 @@ export class SingleLosses {
     return random.chance(0.5) ? { ...rot, mode: 'keep' } : rot;
   }
 
-  #perform({ host, mode, downMs, aloneMs = 0, rots, replica = 0, position = 0 }: Loss): void {
+  #perform(loss: Loss): void {
     const { brokers, world } = this.options;
-    const broker = brokers.find(({ machine }) => machine.host === host);
+    const broker = brokers.find(({ machine }) => machine.host === loss.host);
     if (broker === undefined || !this.#isTolerated(broker)) return;
     const { nodeId, machine } = broker;
     this.#victim = { nodeId, epoch: this.options.image().broker(nodeId)?.epoch ?? -1 };
+    // A broker that is still starting could register with its dropped volume, which would look like the end of this loss.
+    if (loss.droppedMs === undefined) return this.#crash(broker, loss);
+    if (!broker.isHealthy) return this.#crash(broker, { ...loss, mode: 'lose-unsynced' });
+    world.mark('a volume dropped out under a running broker');
+    machine.dropVolume();
+    if (loss.shutsDown === true) void broker.stop();
+    world.time.timers.after(loss.droppedMs, () => {
+      if (machine.hasDroppedVolume) this.#crash(broker, loss);
+      else machine.start();
+    });
+  }
+
+  #crash(broker: BrokerNode, { host, mode, downMs, aloneMs = 0, rots, replica = 0, position = 0 }: Loss): void {
+    const { world } = this.options;
+    const { machine } = broker;
     const dirs = broker.replicas().map(({ dir }) => dir);
     const dir = dirs[Math.floor(replica * dirs.length)];
     machine.crash(mode);

@@ -184,7 +184,6 @@ export class FakeBroker {
       features: this.#features,
       logDirectories: [this.#directory],
       previousBrokerEpoch: this.#previousEpoch,
-      formerIncarnationIds: [],
     });
     if (response?.ok !== true || incarnationId !== this.#incarnation) return;
     if (isHeld) world.mark('a broker took over its own registration');

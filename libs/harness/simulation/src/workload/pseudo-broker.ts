@@ -28,7 +28,6 @@ export function startPseudoBroker(
       features: SUPPORTED_FEATURES,
       logDirectories: [directory],
       previousBrokerEpoch: -1,
-      formerIncarnationIds: [],
     });
     const outcome = await controllers.unary(registerBrokerRpc.method, request, CALL_TIMEOUT_MS);
     if (!outcome.ok) return undefined;

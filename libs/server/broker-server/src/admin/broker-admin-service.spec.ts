@@ -96,7 +96,6 @@ describe('BrokerAdminService: logs and configs', () => {
       highWatermark: 3,
       sizeInBytes: expect.any(Number),
       lastEpoch: 0,
-      isWhole: true,
     };
     expect(await callBroker(fixture, 1, listReplicaLogsRpc, { limit: 10 })).toEqual({
       logs: [{ ...log, isLeader: true }],

@@ -37,7 +37,6 @@ async function register(
       defaults: controller.defaults,
       isAlive: (broker: BrokerRegistration) => controller.sessions.isAlive(broker, nowMs),
       wasReplaced: (id: number, incarnation: Uuid) => controller.sessions.wasReplaced(id, incarnation),
-      hasEnded: (id: number, incarnation: Uuid) => controller.sessions.hasEnded(id, incarnation),
       ...(vacating === undefined ? {} : { vacating }),
     };
     const outcome = controller.submit((image) => registerBroker(image, request, context), {
@@ -47,7 +46,6 @@ async function register(
     const broker = controller.latestImage.broker(request.brokerId);
     if (controller.isActive && broker?.incarnationId === request.incarnationId) {
       controller.sessions.contact(broker, nowMs);
-      controller.sessions.recordFormerIncarnations(broker, request.formerIncarnationIds);
     }
     const result = await outcome;
     if (!result.ok) return result;

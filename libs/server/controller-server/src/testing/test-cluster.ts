@@ -207,7 +207,6 @@ export function registration(brokerId: number, overrides: Partial<RegisterBroker
     features: SUPPORTED_FEATURES,
     logDirectories: [id(200 + brokerId)],
     previousBrokerEpoch: -1,
-    formerIncarnationIds: [],
     ...overrides,
   };
 }

@@ -31,7 +31,6 @@ describe('BalanceService', () => {
       topicPartition: { topic: 'orders', partition },
       sizeInBytes: 10,
       isLeader: true,
-      isWhole: true,
     }));
     const list = served(listReplicaLogsRpc, ({ after, limit }) =>
       success({ logs: logs.slice((after?.partition ?? -1) + 1).slice(0, limit) }),

@@ -93,7 +93,6 @@ export class DiskReserve {
       list: (dir) => disk.list(dir),
       isDirectory: (path) => disk.isDirectory(path),
       space: (path) => disk.space(path),
-      bootId: () => disk.bootId(),
       makeDirectory: (path) => this.#withFreeSpace(() => disk.makeDirectory(path)),
       rename: (from, to) => this.#withFreeSpace(() => disk.rename(from, to)),
       modifiedMs: (path) => disk.modifiedMs(path),

@@ -39,6 +39,5 @@ export class BrokerDirectory {
   fail(error: Error): void {
     this.#failure = error;
     this.diskSpace.close();
-    this.logs.deleteBootMarker();
   }
 }

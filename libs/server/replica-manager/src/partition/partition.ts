@@ -45,8 +45,6 @@ export class Partition {
   /** Produce requests with acks=1 that wait for `localAckEnd`. */
   readonly localAcks = new AckQueue();
   readonly #options: PartitionOptions<Partition>;
-  /** The log end offset when the partition was opened, if records may have been lost before; otherwise undefined. */
-  readonly #unverifiedEndOffset: Offset | undefined;
   #directory: BrokerDirectory;
   #log: PartitionLog;
   #acknowledged: AcknowledgedEnd;
@@ -70,7 +68,6 @@ export class Partition {
     this.topicId = topicId;
     this.#directory = directory;
     this.#log = this.#watched(log);
-    this.#unverifiedEndOffset = directory.logs.lostNothing ? undefined : log.logEndOffset;
     this.#settings = settings;
     this.#missingRecords = options.missingRecords;
     this.#highWatermark = maxOffset(log.logStartOffset, minOffset(options.highWatermark, log.logEndOffset));
@@ -105,11 +102,6 @@ export class Partition {
 
   get log(): PartitionLog {
     return this.#log;
-  }
-
-  /** Whether the log is known to have been intact when the broker started, or its end offset has changed since. */
-  get isWhole(): boolean {
-    return this.log.logEndOffset !== this.#unverifiedEndOffset;
   }
 
   /** Whether records that this replica used to have are missing from its log. */

@@ -1,0 +1,49 @@
+// A thinly provisioned XFS volume on a loop device, which can drop out or run out of backing space. Needs root.
+import { statfsSync, truncateSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { run } from './process.mjs';
+import { mountSmallDisk } from './small-disk.mjs';
+
+/** mkfs.xfs needs 300 MB. The image is sparse. */
+const sizeMiB = 512;
+const MiB = 1024 * 1024;
+
+/** Formats and mounts an empty volume at `folder`. */
+export async function mountXfsVolume() {
+  const backing = await mountSmallDisk(sizeMiB);
+  const image = join(backing.folder, 'image');
+  const folder = join(backing.folder, 'mounted');
+  const mount = () => run('mount', ['--mkdir', '-o', 'loop', image, folder]);
+  try {
+    writeFileSync(image, '');
+    truncateSync(image, sizeMiB * MiB);
+    await run('mkfs.xfs', ['-q', image]);
+    await mount();
+  } catch (error) {
+    await backing.remove();
+    throw new Error(`an XFS volume cannot be mounted, which takes root and xfsprogs: ${error.message}`);
+  }
+  return {
+    folder,
+    /** Writes everything back, as the kernel does about every 30 seconds. */
+    sync: () => run('sync', ['--file-system', folder]),
+    /** FS_IOC_SHUTDOWN without a flush: unsynced data is lost, and every call fails with EIO until `remount`. */
+    drop: () => run('xfs_io', ['-x', '-c', 'shutdown', folder]),
+    /** Uses up the backing space until `remount`. The volume still reports free space and accepts writes, but syncs fail. */
+    async exhaust() {
+      const { blocks, bfree, bsize } = statfsSync(backing.folder);
+      await backing.resize(Math.ceil(((blocks - bfree) * bsize) / MiB));
+      await run('dd', ['if=/dev/zero', `of=${join(backing.folder, 'filler')}`, 'bs=4096'], { anyExit: true });
+    },
+    /** Mounts the volume again, without a reboot. No process may have a file open on it. */
+    async remount() {
+      await run('umount', [folder]);
+      await backing.resize(sizeMiB);
+      await mount();
+    },
+    async remove() {
+      await run('umount', ['-l', folder], { anyExit: true });
+      await backing.remove();
+    },
+  };
+}
