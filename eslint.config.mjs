@@ -3,6 +3,7 @@ import nx from '@nx/eslint-plugin';
 import prettier from 'eslint-config-prettier';
 import { builtinRules } from 'eslint/use-at-your-own-risk';
 import tseslint from 'typescript-eslint';
+import { requiredCallbacks } from './tools/lint/required-callbacks.mjs';
 import { uncheckedResult } from './tools/lint/unchecked-result.mjs';
 
 const layers = ['foundation', 'format', 'core', 'engine', 'server'];
@@ -118,7 +119,10 @@ export default tseslint.config(
   {
     files: ['{libs,apps}/**/*.{ts,tsx}'],
     extends: [...tseslint.configs.recommended, prettier],
-    plugins: { '@nx': nx, house: { rules: { 'unchecked-result': uncheckedResult } } },
+    plugins: {
+      '@nx': nx,
+      house: { rules: { 'unchecked-result': uncheckedResult, 'required-callbacks': requiredCallbacks } },
+    },
     languageOptions: { parserOptions: { projectService: true, tsconfigRootDir: import.meta.dirname } },
     rules: {
       '@nx/enforce-module-boundaries': [
@@ -139,6 +143,7 @@ export default tseslint.config(
       '@typescript-eslint/no-unused-vars': ['error', { argsIgnorePattern: '^_', varsIgnorePattern: '^_' }],
       '@typescript-eslint/consistent-type-imports': ['error', { fixStyle: 'inline-type-imports' }],
       'house/unchecked-result': 'error',
+      'house/required-callbacks': 'error',
       'no-restricted-syntax': ['error', ...houseSyntax],
       eqeqeq: 'error',
       'max-lines-per-function': ['error', { max: 70, skipBlankLines: true, skipComments: true }],
@@ -194,6 +199,18 @@ export default tseslint.config(
     // The values that a fixture is set up with also appear in the expectations of the spec.
     files: ['**/*.spec.ts', '**/test/**/*.ts', '**/testing/**/*.ts'],
     rules: { 'house/unchecked-result': 'off' },
+  },
+  {
+    // The hooks of fakes and of the simulation are set by the few scenarios that need them. The compiler rejects an
+    // unknown prop of a React component.
+    files: [
+      '**/*.spec.ts',
+      '**/{test,testing}/**/*.ts',
+      'libs/foundation/platform/src/memory/**',
+      'libs/harness/**',
+      '**/*.tsx',
+    ],
+    rules: { 'house/required-callbacks': 'off' },
   },
   {
     // Specs read transcripts and golden files from testdata, and may print; a describe block is not a function to read.

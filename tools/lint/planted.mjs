@@ -27,6 +27,25 @@ const planted = [
       }`,
   },
   {
+    rule: 'house/required-callbacks',
+    path: 'libs/foundation/platform/src/bounded-queue.ts',
+    text: `
+      import type { Logger } from './logger';
+      type Audit = (event: string) => void;
+      export interface PlantedOptions {
+        admit?(): void; // refused
+        readonly onClosed?: () => void; // refused
+        readonly audit?: Audit | undefined; // refused
+        readonly logger?: Logger; // refused
+        readonly onOpened: (() => void) | undefined;
+        readonly names?: readonly string[];
+        readonly limits?: { readonly bytesMax: number };
+      }
+      export class Planted {
+        readonly onDone?: () => void; // refused
+      }`,
+  },
+  {
     rule: '@nx/enforce-module-boundaries',
     // The import of group-coordinator makes no cycle, so only the tags can reject it.
     path: 'libs/server/share-coordinator/src/broker-shares.ts',

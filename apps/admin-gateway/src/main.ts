@@ -5,6 +5,7 @@ runServiceProcess({
   service: 'admin-gateway',
   role: 'gateway',
   create: (parts) => new GatewayProcess(parts),
+  identify: undefined,
   argv: process.argv,
   environment: process.env,
 });

@@ -7,4 +7,5 @@ runServiceProcess({
   create: createControllerProcess,
   argv: process.argv,
   environment: process.env,
+  identify: undefined,
 });

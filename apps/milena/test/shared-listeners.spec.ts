@@ -71,6 +71,14 @@ function tlsAs(name?: string, more: ConnectionOptions = {}): Required<Pick<Clien
   return { tls: { options } };
 }
 
+function connectorFor({ tls }: ClientSecurity) {
+  return createGrpcConnector({
+    tls: tls && { ...tls, serverUri: undefined, onFailed() {} },
+    tracer: undefined,
+    meter: undefined,
+  });
+}
+
 async function client(endpoint: Endpoint, security: ClientSecurity = {}): Promise<KafkaClient> {
   const connected = await connectToBroker(endpoint, TIMEOUT_MS, security);
   opened.push(connected);
@@ -78,8 +86,8 @@ async function client(endpoint: Endpoint, security: ClientSecurity = {}): Promis
 }
 
 /** `ok`, the gRPC status, or `closed` if the server sent neither. */
-async function call(endpoint: Endpoint, method: string, { tls }: ClientSecurity = {}): Promise<string> {
-  const channel = createGrpcConnector({ ...(tls && { tls }) }).connect(endpoint, 'spec');
+async function call(endpoint: Endpoint, method: string, security: ClientSecurity = {}): Promise<string> {
+  const channel = connectorFor(security).connect(endpoint, 'spec');
   const outcome = await channel.unary(method, new Uint8Array(), { timeoutMs: TIMEOUT_MS });
   channel.close();
   if (outcome.ok) return 'ok';
@@ -173,7 +181,7 @@ describe('the only listener of a broker serves clients and replication', () => {
 it('the controller listener denies a Raft fetch as a voter to a certificate without the controller role', async () => {
   cluster = new InProcessCluster(TLS_KEYS);
   await dir.issue('shim', { roles: ['zookeeper'] });
-  const channel = createGrpcConnector(tlsAs('shim')).connect(await cluster.startController(), 'spec');
+  const channel = connectorFor(tlsAs('shim')).connect(await cluster.startController(), 'spec');
   opened.push(channel);
   const errorAs = async (id: number): Promise<unknown> => {
     const piece = { epoch: 1_000, snapshotId: { offset: offset(1), epoch: 1 }, position: 0, maxBytes: 1 };

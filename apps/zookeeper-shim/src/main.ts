@@ -5,6 +5,7 @@ runServiceProcess({
   service: 'zookeeper-shim',
   role: 'zookeeper',
   create: (parts) => new ZookeeperProcess(parts),
+  identify: undefined,
   argv: process.argv,
   environment: process.env,
 });

@@ -97,7 +97,7 @@ export class BrokerNode {
     const listener = new KafkaListener({
       ...{ name, host: HOST, port: this.#port, logger, meter },
       limits: connectionLimits(server),
-      admission: new ConnectionAdmission({ listener: name, limits, logger, meter }),
+      admission: new ConnectionAdmission({ listener: name, limits, logger, meter, ipThrottleMs: () => 0 }),
       handle: async (frame, connection, turn) => {
         const broker = this.server ?? (await activity.until(() => this.server ?? 'the broker is not ready'));
         if (incarnation.isOver) return undefined;
@@ -109,6 +109,7 @@ export class BrokerNode {
           activity.notifyWaiters();
         }
       },
+      handshake: undefined,
     });
     return listener;
   }
@@ -118,7 +119,7 @@ export class BrokerNode {
     const platform = { ...base.platform, clock: time, timers: incarnation.timers(time) };
     // Disable retention until the topic's own configuration is known.
     const config = { ...DEFAULT_LOG_CONFIG, retentionMs: undefined, retentionBytes: undefined };
-    const logs = await openLogDirectory({ ...platform, path: base.dir, config });
+    const logs = await openLogDirectory({ ...platform, path: base.dir, config, verify: undefined });
     if (!logs.ok) throw new Error(logs.error.message);
     this.logs = logs.value;
     const channel = () => createActiveControllerChannel({ ...base, bootstrap: [CONTROLLER] });
@@ -140,7 +141,15 @@ export class BrokerNode {
       logDirectories: [{ ...base.directory, logs: logs.value }],
       stateDir: base.dir,
       requestHandler: (context) =>
-        createApiHandler(context, { deriveScramKeys, logins: (name) => (name === SASL_LISTENER ? logins : undefined) }),
+        createApiHandler(context, {
+          deriveScramKeys,
+          logins: (name) => (name === SASL_LISTENER ? logins : undefined),
+          logging: undefined,
+          audit() {},
+          admitChange: () => true,
+        }),
+      registrar: undefined,
+      onConfigured() {},
     });
   }
 }

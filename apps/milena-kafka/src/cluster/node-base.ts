@@ -70,11 +70,12 @@ export async function createNodeBase(around: ClusterEnvironment, { nodeId, serve
   };
   const metadataLog = createRaftDriver({
     ...{ ...storage, platform, connector, onFatal, logDir: dir, locksLogDir: false },
-    ...(isVoter ? { role: 'voter', serviceHost, endpoint: CONTROLLER } : { role: 'observer' }),
+    ...(isVoter ? { role: 'voter', serviceHost, endpoint: CONTROLLER } : { role: 'observer', serviceHost: undefined }),
     staticVoters: [],
     bootstrapServers: [CONTROLLER],
     ...metadataLogConfig(server),
     reserveBytes: 0,
+    voterAccess: undefined,
   });
   const directory = { id: storage.directoryId, isNew: formatted?.written === true };
   return { platform, dir, directory, place, connector, serviceHost, metadataLog, onFatal };

@@ -29,6 +29,7 @@ export async function expireMembers(
           clientId,
           clientHost: '',
           memberEpoch: LEAVE_GROUP_MEMBER_EPOCH,
+          mayDescribe: undefined,
         }));
     if (error !== 'NONE') throw new Error(`cannot remove member ${memberId} from group ${groupId}: ${error}`);
   }

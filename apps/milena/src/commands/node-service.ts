@@ -35,12 +35,11 @@ export function createNodeService(parts: ServiceParts): Service {
   let isStopping = false;
   return {
     isReady: () => services.every((service) => service.isReady()),
-    whyNotReady: () => services.find((service) => !service.isReady())?.whyNotReady?.(),
-    ...(replica?.checkRestart && {
-      checkRestart: replica.checkRestart.bind(replica),
-      whyNotInSync: () =>
-        isStopping ? 'the node is stopping' : (base.controller?.whyNotInSync?.() ?? broker?.whyNotInSync()),
-    }),
+    whyNotReady: () => services.find((service) => !service.isReady())?.whyNotReady(),
+    checkRestart: replica?.checkRestart?.bind(replica),
+    whyNotInSync:
+      replica &&
+      (() => (isStopping ? 'the node is stopping' : (base.controller?.whyNotInSync?.() ?? broker?.whyNotInSync()))),
     async start() {
       // The broker's lock on the log directory also protects the metadata log in it.
       await broker?.open();

@@ -13,7 +13,8 @@ export interface ReadinessProbe {
 
 /** Creates a probe that calls the gRPC health service of another process. */
 export function createHealthProbe(endpoint: Endpoint, security?: ClientSecurity): ReadinessProbe {
-  const channel = createGrpcConnector(security).connect(endpoint, 'health');
+  const tls = security?.tls && { ...security.tls, serverUri: undefined, onFailed() {} };
+  const channel = createGrpcConnector({ tls, tracer: undefined, meter: undefined }).connect(endpoint, 'health');
   const client = createServiceClient(channel, Health);
   return {
     async isReady() {

@@ -48,7 +48,7 @@ export interface AuditLogOptions {
   readonly principalBytesPerHour: number;
   readonly logger: Logger;
   /** A monotonic clock. */
-  readonly nowMs?: () => number;
+  readonly nowMs: () => number;
 }
 
 /**
@@ -70,7 +70,7 @@ export class AuditLog {
   #needsRecovery = true;
 
   /** Throws when the file cannot be written, or when another node uses it. */
-  constructor({ file, principalBytesPerHour, logger, nowMs = () => performance.now() }: AuditLogOptions) {
+  constructor({ file, principalBytesPerHour, logger, nowMs }: AuditLogOptions) {
     this.#file = file;
     this.#logger = logger;
     this.#nowMs = nowMs;

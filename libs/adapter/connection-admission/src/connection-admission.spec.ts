@@ -35,7 +35,14 @@ function fixture(keys: Record<string, string>, options: Partial<ConnectionAdmiss
     counter: (_name, _help, labels) => ({ add: () => void rejected.push(labels?.['reason']) }),
   };
   const limits = admissionLimits(resolved.config, 10_000);
-  const admission = new ConnectionAdmission({ listener: 'L', limits, logger: silentLogger, meter, ...options });
+  const admission = new ConnectionAdmission({
+    listener: 'L',
+    limits,
+    logger: silentLogger,
+    meter,
+    ipThrottleMs: () => 0,
+    ...options,
+  });
   const open = (ip = '10.0.0.1', handshake?: Handshake): FakeSocket => {
     const socket = new FakeSocket(ip);
     admission.admit(socket as unknown as Socket, handshake, (admitted) => (socket.admitted = admitted));

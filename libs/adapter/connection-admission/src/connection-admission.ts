@@ -27,7 +27,7 @@ export interface ConnectionAdmissionOptions {
   /** True if services and clients share the port. */
   readonly isShared?: boolean;
   /** The `connection_creation_rate` quota: 0 admits a connection, any other value holds it that long and then closes it. */
-  readonly ipThrottleMs?: (ip: string) => number;
+  readonly ipThrottleMs: (ip: string) => number;
   readonly logger: Logger;
   readonly meter: Meter;
 }
@@ -136,7 +136,7 @@ export class ConnectionAdmission {
 
   /** Calls `proceed` when the rates allow it. As in Kafka, a client above its quota is held, because it would reconnect at once. */
   #throttle(connection: Connection, proceed: () => void): void {
-    const heldMs = this.options.ipThrottleMs?.(connection.ip) ?? 0;
+    const heldMs = this.options.ipThrottleMs(connection.ip);
     if (heldMs > 0) {
       connection.timer = setTimeout(() => this.#close(connection, 'ip_quota'), heldMs);
       return;

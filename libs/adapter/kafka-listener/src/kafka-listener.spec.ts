@@ -57,7 +57,12 @@ const echo: FrameHandler = (frame) => Promise.resolve(Buffer.from(frame));
 
 function admissionWith(limits: Partial<AdmissionLimits> = {}): ConnectionAdmission {
   const outputs = { logger: silentLogger, meter: noMeter };
-  return new ConnectionAdmission({ listener: 'L', limits: { ...DEFAULT_ADMISSION_LIMITS, ...limits }, ...outputs });
+  return new ConnectionAdmission({
+    listener: 'L',
+    limits: { ...DEFAULT_ADMISSION_LIMITS, ...limits },
+    ...outputs,
+    ipThrottleMs: () => 0,
+  });
 }
 
 /** Creates a handler whose requests the test completes, in any order. */
@@ -82,6 +87,7 @@ describe('a kafka listener', () => {
 
   async function listen(handle: FrameHandler, options: Partial<KafkaListenerOptions> = {}): Promise<void> {
     listener = new KafkaListener({
+      handshake: undefined,
       name: 'PLAINTEXT',
       host: '127.0.0.1',
       port: 0,
@@ -349,6 +355,7 @@ describe('a kafka listener', () => {
       admission: admissionWith(),
       logger: silentLogger,
       meter: noMeter,
+      handshake: undefined,
     });
     await expect(second.start()).rejects.toThrow(ListenFailure);
     await expect(second.start()).rejects.toThrow(

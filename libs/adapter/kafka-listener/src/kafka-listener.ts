@@ -33,7 +33,7 @@ export interface KafkaListenerOptions {
   readonly port: number;
   readonly handle: FrameHandler;
   /** The TLS handshake. Without it, the listener uses plaintext. */
-  readonly handshake?: Handshake | undefined;
+  readonly handshake: Handshake | undefined;
   /** Overrides of DEFAULT_CONNECTION_LIMITS. */
   readonly limits?: Partial<ConnectionLimits>;
   readonly admission: ConnectionAdmission;

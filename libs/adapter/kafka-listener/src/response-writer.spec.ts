@@ -23,6 +23,12 @@ class LateText implements LazyBytes {
     this.read(bytes, 0);
     return bytes.toString();
   }
+
+  availableBytes(position: number): number {
+    return this.length - position;
+  }
+
+  async load(_position: number): Promise<void> {}
 }
 
 /** Text that is available only in pieces of 1000 bytes, each after a `load` that `finishLoad` completes. */
@@ -30,11 +36,11 @@ class TextOnDisk extends LateText {
   finishLoad: ((error?: Error) => void) | undefined;
   #loadedUpTo = 0;
 
-  availableBytes(position: number): number {
+  override availableBytes(position: number): number {
     return Math.min(this.#loadedUpTo, this.length) - position;
   }
 
-  async load(position: number): Promise<void> {
+  override async load(position: number): Promise<void> {
     const error = await new Promise<Error | undefined>((resolve) => (this.finishLoad = resolve));
     if (error !== undefined) throw error;
     this.#loadedUpTo = position + 1000;
@@ -167,6 +173,8 @@ describe('the response writer', () => {
     const { buffers, events, output } = fixture();
     const gone: LazyBytes = {
       length: 10,
+      availableBytes: () => 10,
+      async load() {},
       read() {
         throw new Error('deleted');
       },

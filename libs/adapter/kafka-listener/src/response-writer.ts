@@ -149,7 +149,7 @@ export class ResponseWriter {
     let from = this.#sentOfFirst;
     for (const part of this.#waiting) {
       const left = part.length - from;
-      const available = Buffer.isBuffer(part) ? left : (part.availableBytes?.(from) ?? left);
+      const available = Buffer.isBuffer(part) ? left : part.availableBytes(from);
       bytes += available;
       if (available < left || bytes >= bytesMax) break;
       from = 0;

@@ -27,6 +27,7 @@ function servedConnectionOptions(): Omit<ServedConnectionOptions, 'handle'> {
     onStarved() {},
     onBadRequest() {},
     onReleased() {},
+    authenticate: undefined,
   };
 }
 

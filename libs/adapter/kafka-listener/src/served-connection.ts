@@ -29,7 +29,7 @@ export interface ServedConnectionOptions {
   /** Returns the monotonic time in milliseconds. */
   readonly now: () => number;
   /** Called after SASL or, without SASL, before each request. False means that a connection limit has closed the socket. */
-  readonly authenticate?: () => boolean;
+  readonly authenticate: (() => boolean) | undefined;
   onTraffic(inBytes: number, outBytes: number): void;
   /**
    * Called when the connection stops reading because the listener's request memory is exhausted. `reconsider` resumes

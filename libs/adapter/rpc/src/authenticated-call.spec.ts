@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { connect, type ClientHttp2Session } from 'node:http2';
 import { failure, success } from '@milena/model';
 import { createGrpcServer, type GrpcServer } from './grpc-server';
+import { BARE_SERVER } from './testing/bare-server';
 
 const WHO = '/milena.test.v1.TestService/Who';
 
@@ -11,6 +12,7 @@ describe('a server that authenticates callers', () => {
 
   beforeEach(async () => {
     server = createGrpcServer({
+      ...BARE_SERVER,
       host: '127.0.0.1',
       port: 0,
       identify: ({ authorization }) =>

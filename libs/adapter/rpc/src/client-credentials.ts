@@ -9,9 +9,9 @@ export interface ClientTls {
   /** Returns the TLS options. Called for each connection, so that rotated certificates take effect. */
   readonly options: (host: string) => ConnectionOptions;
   /** Returns the URI that the server's certificate must contain for calls of the method with this path. */
-  readonly serverUri?: (method: string, server: Endpoint) => string;
+  readonly serverUri: ((method: string, server: Endpoint) => string) | undefined;
   /** Called when a server's certificate is rejected. */
-  readonly onFailed?: (facts: { readonly remoteAddress: string; readonly reason: string }) => void;
+  readonly onFailed: (facts: { readonly remoteAddress: string; readonly reason: string }) => void;
 }
 
 /** The server of a connection, and the method that the connection is opened for. */
@@ -29,7 +29,7 @@ export function connectSecurely(
   const all = { ...options(endpoint.host), ...more };
   const socket = connect(serverUri === undefined ? all : requireServerUri(all, serverUri(method, endpoint)));
   return socket.on('error', ({ message }) => {
-    if (socket.authorizationError) onFailed?.({ remoteAddress: endpointText(endpoint), reason: message });
+    if (socket.authorizationError) onFailed({ remoteAddress: endpointText(endpoint), reason: message });
   });
 }
 

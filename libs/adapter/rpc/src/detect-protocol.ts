@@ -12,7 +12,7 @@ const HTTP2_PREFACE = 0x50;
 /** Whether a server accepts TLS, plaintext or both. */
 export interface ServerTlsMode {
   /** The TLS handshake. Without it, the server uses plaintext. */
-  readonly handshake?: Handshake | undefined;
+  readonly handshake: Handshake | undefined;
   /** Whether the server accepts plaintext connections in addition to TLS. */
   readonly takesPlaintext?: boolean;
 }

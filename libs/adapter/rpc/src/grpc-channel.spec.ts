@@ -5,6 +5,7 @@ import { describeChannelContract, MAX_QUEUED_BYTES, type ContractServer } from '
 import { createGrpcConnector } from './grpc-connector';
 import { createGrpcServer, type GrpcServer } from './grpc-server';
 import { waitUntil } from './testing/wait-until';
+import { BARE_SERVER } from './testing/bare-server';
 
 const ECHO = '/milena.test.v1.TestService/Echo';
 
@@ -20,6 +21,7 @@ describeChannelContract('gRPC', () => {
   const servers: GrpcServer[] = [];
   const create = (port: number): GrpcServer => {
     const server = createGrpcServer({
+      ...BARE_SERVER,
       host: '127.0.0.1',
       port,
       maxReceiveBytes: 2 ** 24,
@@ -29,7 +31,12 @@ describeChannelContract('gRPC', () => {
     return server;
   };
   return Promise.resolve({
-    connector: createGrpcConnector({ maxQueuedBytes: MAX_QUEUED_BYTES }),
+    connector: createGrpcConnector({
+      maxQueuedBytes: MAX_QUEUED_BYTES,
+      tls: undefined,
+      tracer: undefined,
+      meter: undefined,
+    }),
     startServer: async (register): Promise<ContractServer> => {
       const first = create(0);
       register(first);
@@ -56,7 +63,7 @@ describeChannelContract('gRPC', () => {
 
 describe('a channel that has no connection yet', () => {
   it('opens one connection for all concurrent calls', async () => {
-    const server = createGrpcServer({ host: '127.0.0.1', port: 0 });
+    const server = createGrpcServer({ ...BARE_SERVER, host: '127.0.0.1', port: 0 });
     const peers = new Set<string>();
     server.unary(ECHO, (request, { peer }) => {
       peers.add(peer);
@@ -114,7 +121,7 @@ describe('a call through an HTTP/2 proxy whose upstream server is down', () => {
 
 describe('a channel whose connection hangs', () => {
   it('opens a new connection for the next call', async () => {
-    const relayed = createGrpcServer({ host: '127.0.0.1', port: 0 });
+    const relayed = createGrpcServer({ ...BARE_SERVER, host: '127.0.0.1', port: 0 });
     relayed.unary(ECHO, (bytes) => Promise.resolve(success(bytes)));
     const target = await relayed.start();
     const accepted: Socket[] = [];

@@ -138,7 +138,7 @@ export class GrpcChannel implements Channel {
     const client = this.#currentClient(method);
     if (!(client instanceof Client)) {
       setImmediate(() => handlers.onClosed(client));
-      return { send() {}, end() {}, cancel() {} };
+      return { send() {}, end() {}, cancel() {}, lend: undefined };
     }
     const onClosed = (failure: ChannelFailure | undefined): void => {
       if (failure !== undefined) this.#dropIfBroken(client, failure);

@@ -10,9 +10,9 @@ import { createRequestCounts } from './request-counts';
 /** Settings of outgoing connections. Times are milliseconds, sizes bytes. */
 export interface GrpcConnectorOptions {
   /** TLS settings. Without them, connections use plaintext. */
-  readonly tls?: ClientTls;
-  readonly tracer?: Tracer;
-  readonly meter?: Meter;
+  readonly tls: ClientTls | undefined;
+  readonly tracer: Tracer | undefined;
+  readonly meter: Meter | undefined;
   /** Keep-alive ping interval of a connection with in-flight calls. Default: 5 s. */
   readonly keepAliveMs?: number;
   /** The connection is closed if a keep-alive ping gets no response within this time. Default: 5 s. */
@@ -50,7 +50,9 @@ function channelOptions(options: GrpcConnectorOptions): ChannelOptions {
 }
 
 /** Creates a Connector that uses gRPC. Each channel has its own connection. */
-export function createGrpcConnector(options: GrpcConnectorOptions = {}): Connector {
+export function createGrpcConnector(
+  options: GrpcConnectorOptions = { tls: undefined, tracer: undefined, meter: undefined },
+): Connector {
   const { tracer = noTracer, meter = noMeter, connectTimeoutMs = 5000, maxQueuedBytes = 64 * MIB } = options;
   const settings = {
     tls: options.tls,

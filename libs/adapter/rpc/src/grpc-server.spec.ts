@@ -4,6 +4,7 @@ import { createRecordingTracer } from '@milena/platform/testing';
 import { createGrpcConnector } from './grpc-connector';
 import { createGrpcServer, listenErrorText, type GrpcServer } from './grpc-server';
 import { waitUntil } from './testing/wait-until';
+import { BARE_SERVER } from './testing/bare-server';
 
 const ECHO = '/milena.test.v1.TestService/Echo';
 const host = '127.0.0.1';
@@ -18,11 +19,15 @@ describe('a gRPC server', () => {
   });
 
   const create = (options: Partial<Parameters<typeof createGrpcServer>[0]> = {}): GrpcServer => {
-    const server = createGrpcServer({ host, port: 0, ...options });
+    const server = createGrpcServer({ ...BARE_SERVER, host, port: 0, ...options });
     stops.push(() => server.stop());
     return server;
   };
-  const connect = (port: number, options: Parameters<typeof createGrpcConnector>[0] = {}, name = host) => {
+  const connect = (
+    port: number,
+    options: Parameters<typeof createGrpcConnector>[0] = { tls: undefined, tracer: undefined, meter: undefined },
+    name = host,
+  ) => {
     const channel = createGrpcConnector(options).connect({ host: name, port }, 'test');
     stops.unshift(() => channel.close());
     return channel;
@@ -41,7 +46,7 @@ describe('a gRPC server', () => {
     const counter: Meter['counter'] = (name, _, { rpc_method: method } = {}) => ({
       add: (amount) => void (sent[`${name} ${method}`] = (sent[`${name} ${method}`] ?? 0) + amount),
     });
-    const channel = connect(port, { meter: { ...noMeter, counter } });
+    const channel = connect(port, { meter: { ...noMeter, counter }, tls: undefined, tracer: undefined });
     await channel.unary(ECHO, Buffer.from('a'), { timeoutMs: 1000 });
     let responses = 0;
     const opened = channel.openStream(stream, { onMessage: () => void (responses += 1), onClosed: () => undefined });
@@ -120,10 +125,10 @@ describe('calls over gRPC', () => {
           void recorded.push(`${name} ${labels?.['rpc_method']} ${labels?.['rpc_status_code']} ${value >= 0}`),
       }),
     };
-    const server = createGrpcServer({ host, port: 0, tracer, meter });
+    const server = createGrpcServer({ ...BARE_SERVER, host, port: 0, tracer, meter });
     server.unary(ECHO, () => Promise.resolve(failure('NOT_CONTROLLER', 'not here')));
     const { port } = await server.start();
-    const channel = createGrpcConnector({ tracer, meter }).connect({ host, port }, 'test');
+    const channel = createGrpcConnector({ tracer, meter, tls: undefined }).connect({ host, port }, 'test');
     const cause = `00-${'a'.repeat(32)}-${'b'.repeat(16)}-01`;
     await channel.unary(ECHO, Buffer.from(''), { timeoutMs: 1000, trace: { traceparent: cause } });
     // Calls such as heartbeats belong to no trace and do not start one.

@@ -56,20 +56,20 @@ export interface GrpcServerOptions extends ServerTlsMode {
   /**
    * Authorizes each call of a registered method. Without it, all calls are allowed. Health and reflection are exempt.
    */
-  readonly admits?: (method: string, caller: CallContext) => boolean;
+  readonly admits: ((method: string, caller: CallContext) => boolean) | undefined;
   /** Decides whether a TLS connection may make calls at all, for a handshake that also accepts clients of a shared protocol. */
-  readonly admitsConnection?: (secured: TlsConnection) => boolean;
+  readonly admitsConnection: ((secured: TlsConnection) => boolean) | undefined;
   /**
    * Authenticates a unary or server-streaming call before its message is read. The handler receives the principal.
    */
-  readonly identify?: AuthenticateCaller;
+  readonly identify: AuthenticateCaller | undefined;
   /** Checks the HTTP/2 headers of every call before any other processing, including health and reflection calls. */
-  readonly checkHeaders?: CheckHeaders;
+  readonly checkHeaders: CheckHeaders | undefined;
   /** The health service to serve alongside the registered methods. */
-  readonly health?: HealthService;
-  readonly logger?: Logger;
-  readonly tracer?: Tracer;
-  readonly meter?: Meter;
+  readonly health: HealthService | undefined;
+  readonly logger: Logger | undefined;
+  readonly tracer: Tracer | undefined;
+  readonly meter: Meter | undefined;
   /**
    * Whether a call without a trace context starts a new trace. True for the admin API; false where heartbeats would
    * dominate.
@@ -247,7 +247,13 @@ class RegisteringServer implements GrpcServer {
 
   #defaultAdmission(): ConnectionAdmission {
     const { meter = noMeter } = this.options;
-    return new ConnectionAdmission({ listener: 'GRPC', limits: DEFAULT_ADMISSION_LIMITS, logger: this.#logger, meter });
+    return new ConnectionAdmission({
+      listener: 'GRPC',
+      limits: DEFAULT_ADMISSION_LIMITS,
+      logger: this.#logger,
+      meter,
+      ipThrottleMs: () => 0,
+    });
   }
 
   /** Passes a new connection to `serveCalls` or to the shared protocol, or closes it. */

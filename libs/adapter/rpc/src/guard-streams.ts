@@ -18,7 +18,8 @@ export type CheckHeaders = (headers: IncomingHttpHeaders) => string | undefined;
 /** The private members of a grpc-js 1.14 server that `guardStreams` uses. */
 interface GrpcServerInternals {
   readonly commonServerOptions?: Record<string, unknown>;
-  _streamHandler?: (interceptors: unknown, stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => void;
+  _streamHandler:
+    ((interceptors: unknown, stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => void) | undefined;
 }
 
 /**

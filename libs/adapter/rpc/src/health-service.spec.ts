@@ -11,6 +11,7 @@ import { createGrpcServer, type GrpcServer } from './grpc-server';
 import { createHealthService, type HealthService } from './health-service';
 import { waitUntil } from './testing/wait-until';
 import { createServiceClient, methodPath } from './typed-service';
+import { BARE_SERVER } from './testing/bare-server';
 
 const SERVICE = 'milena.raft.v1.RaftService';
 
@@ -21,7 +22,7 @@ describe('the health service', () => {
 
   beforeEach(async () => {
     health = createHealthService();
-    server = createGrpcServer({ host: '127.0.0.1', port: 0, health });
+    server = createGrpcServer({ ...BARE_SERVER, host: '127.0.0.1', port: 0, health });
     ({ port } = await server.start());
   });
   afterEach(() => server.stop());

@@ -8,6 +8,7 @@ import { createGrpcConnector } from './grpc-connector';
 import { createGrpcServer, type GrpcServer } from './grpc-server';
 import { createHealthService } from './health-service';
 import { REFLECTION_METHODS } from './reflection/reflection-service';
+import { BARE_SERVER } from './testing/bare-server';
 
 const ECHO = '/milena.test.v1.TestService/Echo';
 const STREAM = '/milena.test.v1.TestService/Stream';
@@ -63,6 +64,7 @@ describe('a server under hostile input', () => {
 
   beforeEach(async () => {
     server = createGrpcServer({
+      ...BARE_SERVER,
       host: '127.0.0.1',
       port: 0,
       maxReceiveBytes: 1_000_000,

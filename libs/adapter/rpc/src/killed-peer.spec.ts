@@ -4,6 +4,7 @@ import type { ChannelFailure } from '@milena/platform';
 import { createGrpcConnector } from './grpc-connector';
 import { createGrpcServer } from './grpc-server';
 import { waitUntil } from './testing/wait-until';
+import { BARE_SERVER } from './testing/bare-server';
 
 const METHOD = '/milena.test.v1.TestService/Stream';
 const host = '127.0.0.1';
@@ -75,7 +76,7 @@ describe('a peer that is killed', () => {
   });
 
   it('is detected immediately by its server: as a reset, not as a clean end', async () => {
-    const server = createGrpcServer({ host, port: 0 });
+    const server = createGrpcServer({ ...BARE_SERVER, host, port: 0 });
     const closed: (ChannelFailure | undefined)[] = [];
     let received = 0;
     server.stream(METHOD, () => ({

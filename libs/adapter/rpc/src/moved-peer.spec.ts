@@ -5,6 +5,7 @@ import type { Channel, UnaryOutcome } from '@milena/platform';
 import { createGrpcConnector, type GrpcConnectorOptions } from './grpc-connector';
 import { createGrpcServer, type GrpcServer } from './grpc-server';
 import { waitUntil } from './testing/wait-until';
+import { BARE_SERVER } from './testing/bare-server';
 
 const WHO = '/milena.test.v1.TestService/Who';
 const WHO_STREAM = '/milena.test.v1.TestService/WhoStream';
@@ -38,7 +39,7 @@ describe('a peer whose name resolves to a new address after a restart', () => {
 
   /** Starts a server that responds with `who`, which defaults to its address. */
   async function serve(host: string, port: number, who = host): Promise<GrpcServer & { readonly port: number }> {
-    const server = createGrpcServer({ host, port });
+    const server = createGrpcServer({ ...BARE_SERVER, host, port });
     server.unary(WHO, () => Promise.resolve(success(Buffer.from(who))));
     server.stream(WHO_STREAM, (stream) => ({ onMessage: () => stream.send(Buffer.from(who)), onClosed() {} }));
     servers.push(server);
@@ -136,7 +137,13 @@ describe('a peer whose name resolves to a new address after a restart', () => {
     });
     await new Promise<void>((resolve) => relay.listen(0, address, resolve));
     const { port } = relay.address() as AddressInfo;
-    const channel = await connected(port, { keepAliveMs: 100, keepAliveTimeoutMs: 100 });
+    const channel = await connected(port, {
+      keepAliveMs: 100,
+      keepAliveTimeoutMs: 100,
+      tls: undefined,
+      tracer: undefined,
+      meter: undefined,
+    });
     for (const socket of sockets) socket.unpipe().pause();
     address = '127.0.0.3';
     await serve(address, port);

@@ -3,6 +3,7 @@ import type { ChannelFailure, ChannelStream } from '@milena/platform';
 import { createGrpcConnector } from './grpc-connector';
 import { createGrpcServer, type GrpcServer } from './grpc-server';
 import { waitUntil } from './testing/wait-until';
+import { BARE_SERVER } from './testing/bare-server';
 
 const METHOD = '/milena.test.v1.TestService/Stream';
 
@@ -17,7 +18,7 @@ describe('a stream at the server', () => {
     closing = [];
     closed = [];
     streams = [];
-    server = createGrpcServer({ host: '127.0.0.1', port: 0, maxQueuedBytes: 1024 * 1024 });
+    server = createGrpcServer({ ...BARE_SERVER, host: '127.0.0.1', port: 0, maxQueuedBytes: 1024 * 1024 });
     server.stream(METHOD, (stream) => {
       streams.push(stream);
       return { onMessage() {}, onClosed: (failure) => void closed.push(failure) };

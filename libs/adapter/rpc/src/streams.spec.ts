@@ -4,6 +4,7 @@ import type { Channel, ChannelFailure, ChannelStream } from '@milena/platform';
 import { createGrpcConnector } from './grpc-connector';
 import { createGrpcServer, type GrpcServer } from './grpc-server';
 import { waitUntil } from './testing/wait-until';
+import { BARE_SERVER } from './testing/bare-server';
 
 const METHOD = '/milena.test.v1.TestService/Stream';
 const MAX_QUEUED_BYTES = 64 * 1024;
@@ -37,11 +38,16 @@ describe('streams between a client and a server', () => {
   let isAnswering = true;
   const sockets = new Set<Socket>();
   const unanswered: (() => void)[] = [];
-  const connector = createGrpcConnector({ maxQueuedBytes: MAX_QUEUED_BYTES });
+  const connector = createGrpcConnector({
+    maxQueuedBytes: MAX_QUEUED_BYTES,
+    tls: undefined,
+    tracer: undefined,
+    meter: undefined,
+  });
   let channel: Channel;
 
   beforeAll(async () => {
-    server = createGrpcServer({ host: '127.0.0.1', port: 0, maxQueuedBytes: MAX_QUEUED_BYTES });
+    server = createGrpcServer({ ...BARE_SERVER, host: '127.0.0.1', port: 0, maxQueuedBytes: MAX_QUEUED_BYTES });
     server.stream(METHOD, (stream) => ({
       onMessage(bytes) {
         const response = (): void => stream.send(bytes);

@@ -44,7 +44,7 @@ export function createMonitorHandler({ metricsPage, service }: MonitorHandlerOpt
   }
 
   function whyNotReady(): string | undefined {
-    return service.isReady() ? undefined : (service.whyNotReady?.() ?? 'not ready');
+    return service.isReady() ? undefined : (service.whyNotReady() ?? 'not ready');
   }
 
   async function metrics({ socket }: IncomingMessage, response: ServerResponse, query: string): Promise<void> {

@@ -13,9 +13,18 @@ describe('the monitor endpoint', () => {
     page = 'up 1\n';
     const handler = createMonitorHandler({
       metricsPage: (names = []) => Promise.resolve({ contentType: 'text/plain', text: `${page}${names.join()}` }),
-      service: { isReady: () => waitsFor === undefined, whyNotReady: () => waitsFor },
+      service: {
+        isReady: () => waitsFor === undefined,
+        whyNotReady: () => waitsFor,
+        whyNotInSync: undefined,
+        checkRestart: undefined,
+      },
     });
-    server = createMonitorServer({ host: '127.0.0.1', port: 0 }, handler);
+    server = createMonitorServer({ host: '127.0.0.1', port: 0 }, handler, {
+      handshake: undefined,
+      logger: undefined,
+      meter: undefined,
+    });
     ({ port } = (await server.start())!);
   });
   afterEach(() => server.stop());
@@ -92,7 +101,11 @@ describe('the monitor endpoint', () => {
   });
 
   it('does not listen if it is stopped while starting', async () => {
-    const other = createMonitorServer({ host: '127.0.0.1', port: 0 }, () => false);
+    const other = createMonitorServer({ host: '127.0.0.1', port: 0 }, () => false, {
+      handshake: undefined,
+      logger: undefined,
+      meter: undefined,
+    });
     const starting = other.start();
     await other.stop();
     expect(await starting).toBeUndefined();

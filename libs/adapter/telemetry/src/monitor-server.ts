@@ -30,9 +30,9 @@ export interface MonitorServer {
 /** Optional parts of a monitor server. */
 interface MonitorServerOptions {
   /** The TLS handshake. Without it, the server uses plaintext. */
-  readonly handshake?: Handshake | undefined;
-  readonly logger?: Logger;
-  readonly meter?: Meter;
+  readonly handshake: Handshake | undefined;
+  readonly logger: Logger | undefined;
+  readonly meter: Meter | undefined;
 }
 
 /**
@@ -42,7 +42,7 @@ interface MonitorServerOptions {
 export function createMonitorServer(
   { host, port }: Endpoint,
   handler: MonitorHandler,
-  { handshake, logger = silentLogger, meter = noMeter }: MonitorServerOptions = {},
+  { handshake, logger = silentLogger, meter = noMeter }: MonitorServerOptions,
 ): MonitorServer {
   const server = createServer({
     maxHeaderSize: HEADER_BYTES_MAX,
@@ -54,7 +54,11 @@ export function createMonitorServer(
   server.maxHeadersCount = HEADERS_MAX;
   limitPipelining(server, PENDING_REQUESTS_MAX);
   const limits = { ...DEFAULT_ADMISSION_LIMITS, connectionsMax: CONNECTIONS_MAX };
-  admitHttp(server, new ConnectionAdmission({ listener: 'MONITOR', limits, logger, meter }), handshake);
+  admitHttp(
+    server,
+    new ConnectionAdmission({ listener: 'MONITOR', limits, logger, meter, ipThrottleMs: () => 0 }),
+    handshake,
+  );
   server.on('request', (request, response) => {
     // Close the connection after the response if the request has a body, so that the body is never read.
     if (Number(request.headers['content-length'] ?? 0) > 0 || request.headers['transfer-encoding'] !== undefined) {

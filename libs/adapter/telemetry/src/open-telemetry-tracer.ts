@@ -11,7 +11,7 @@ export interface OpenTelemetryTracerOptions extends Pick<Tracer, 'admits'> {
   readonly api: OpenTelemetryApi;
   readonly tracer: OpenTelemetry.Tracer;
   /** Absent for a preloaded SDK, whose trace ids Milena cannot choose. A span that joins a trace is then a child. */
-  readonly withTraceId?: WithTraceId;
+  readonly withTraceId: WithTraceId | undefined;
 }
 
 const TRACEPARENT = /^[\da-f]{2}-([\da-f]{32})-([\da-f]{16})-([\da-f]{2})$/;

@@ -3,7 +3,7 @@ import type { Socket } from 'node:net';
 
 /** A socket with the HTTP parser that Node attaches to it. This is undocumented API, as of Node 24. */
 interface Parsed extends Socket {
-  readonly parser?: { onIncoming?: (request: IncomingMessage, keepsAlive: boolean) => number | undefined } | null;
+  readonly parser?: { onIncoming: (request: IncomingMessage, keepsAlive: boolean) => number | undefined } | null;
 }
 
 /**

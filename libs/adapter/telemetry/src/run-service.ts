@@ -9,14 +9,14 @@ export interface Service {
   /** Whether the service is ready. Called for every readiness probe, at any time. */
   isReady(): boolean;
   /** Returns a human-readable line about what the service is waiting for while it is not ready. */
-  whyNotReady?(): string | undefined;
+  whyNotReady(): string | undefined;
   /**
    * Returns what the service is waiting for until it has been in sync once since its start, and undefined from then
-   * on. Absent if the service has no replicas.
+   * on. A service without replicas is in sync when it is ready, and sets this to undefined.
    */
-  whyNotInSync?(): string | undefined;
-  /** Checks whether the service may stop now; the result is served as JSON. Absent if the service may always stop. */
-  checkRestart?(): Promise<{ readonly safe: boolean }>;
+  readonly whyNotInSync: (() => string | undefined) | undefined;
+  /** Checks whether the service may stop now; the result is served as JSON. Undefined if the service may always stop. */
+  readonly checkRestart: (() => Promise<{ readonly safe: boolean }>) | undefined;
 }
 
 export interface RunServiceOptions {

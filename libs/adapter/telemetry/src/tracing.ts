@@ -46,7 +46,10 @@ export function createTracing(options: TracingOptions): Tracing {
   const api = createRequire(__filename)('@opentelemetry/api') as OpenTelemetryApi;
   const admits = createTraceRateLimit({ tracesPerSecond, monotonicMs: () => performance.now(), meter });
   if (variables === undefined)
-    return { tracer: tracerOn({ api, tracer: api.trace.getTracer(service), admits }), stop: async () => {} };
+    return {
+      tracer: tracerOn({ api, tracer: api.trace.getTracer(service), admits, withTraceId: undefined }),
+      stop: async () => {},
+    };
   for (const problem of variables.problems) logger.warn('configuration warning; continuing', { warning: problem });
   try {
     const { tracer, withTraceId, shutdown } = startSpanExport({ service, nodeId, variables, logger });

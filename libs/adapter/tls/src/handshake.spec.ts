@@ -23,7 +23,7 @@ beforeAll(async () => {
 afterAll(() => rmSync(dir, { recursive: true }));
 
 const storesBy = (keys: Readonly<Record<string, string | undefined>>) =>
-  new KeyStores((key) => keys[key], silentLogger, { nowMs: () => nowMs });
+  new KeyStores((key) => keys[key], silentLogger, { nowMs: () => nowMs, checkUris() {} });
 const storesOf = (own?: KeyPair) =>
   storesBy({
     'ssl.keystore.key': own?.key,

@@ -40,7 +40,7 @@ export interface HandshakeOptions {
   readonly principalOf: (subject: string) => string | undefined;
   readonly onRejected: (facts: { readonly remoteAddress: string; readonly reason: string }) => void;
   /** Returns the wall clock time in milliseconds since the Unix epoch. Default: the system clock. */
-  readonly wallMs?: () => number;
+  readonly wallMs: () => number;
 }
 
 /**
@@ -51,7 +51,7 @@ const plainOf = (secure: TLSSocket): Socket => (secure as unknown as { readonly 
 const untrustedReason = ({ authorizationError }: TLSSocket): string =>
   `the client certificate is not trusted: ${String(authorizationError)}`;
 
-function peerOf(socket: TLSSocket, { clientAuth, principalOf, wallMs = Date.now }: HandshakeOptions): TlsPeer | string {
+function peerOf(socket: TLSSocket, { clientAuth, principalOf, wallMs }: HandshakeOptions): TlsPeer | string {
   const shown = socket.getPeerX509Certificate();
   if (shown === undefined || (clientAuth === 'optional' && !socket.authorized))
     return clientAuth === 'required' ? 'the client sent no certificate' : { principal: undefined, uris: [] };

@@ -18,7 +18,10 @@ function load(store: 'keystore' | 'truststore', file: string, overrides: Config 
     [`ssl.${store}.password`]: 'store-secret',
     ...overrides,
   };
-  const { cert, ca } = new KeyStores((key) => config[key], silentLogger).current().options;
+  const { cert, ca } = new KeyStores((key) => config[key], silentLogger, {
+    checkUris() {},
+    nowMs: () => performance.now(),
+  }).current().options;
   const certificates = String(cert ?? ca).match(/-----BEGIN[^]*?END CERTIFICATE-----/g) ?? [];
   return certificates.map((certificate) => new X509Certificate(certificate).subject);
 }

@@ -23,7 +23,7 @@ describe('the expiry of the stores', () => {
     };
     await renew(10);
     let nowMs = 0;
-    const stores = new KeyStores((key) => keys[key], silentLogger, { nowMs: () => (nowMs += 2_000) });
+    const stores = new KeyStores((key) => keys[key], silentLogger, { nowMs: () => (nowMs += 2_000), checkUris() {} });
     const daysLeft = () =>
       stores.expiries().map(({ store, expiresMs }) => [store, Math.round((expiresMs - Date.now()) / 86_400_000)]);
     expect(Object.fromEntries(daysLeft())).toEqual({ keystore: 10, truststore: 100 });

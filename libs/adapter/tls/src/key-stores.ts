@@ -90,9 +90,9 @@ export interface KeyStoresOptions {
    * Called at every load with the URIs in the keystore's certificate, or none without a keystore. Throws to reject the
    * keystore.
    */
-  readonly checkUris?: (uris: readonly string[]) => void;
+  readonly checkUris: (uris: readonly string[]) => void;
   /** Monotonic clock, milliseconds. */
-  readonly nowMs?: () => number;
+  readonly nowMs: () => number;
 }
 
 /**
@@ -110,7 +110,7 @@ export class KeyStores {
   constructor(
     readonly keys: SslKeys,
     private readonly logger: Logger,
-    private readonly options: KeyStoresOptions = {},
+    private readonly options: KeyStoresOptions,
   ) {
     this.#stamp = this.#stampNow();
     this.#loaded = this.#load();
@@ -121,7 +121,7 @@ export class KeyStores {
    * changes.
    */
   current(): LoadedStores {
-    const nowMs = this.options.nowMs?.() ?? performance.now();
+    const nowMs = this.options.nowMs();
     if (nowMs - this.#checkedAtMs < CHECK_INTERVAL_MS) return this.#loaded;
     this.#checkedAtMs = nowMs;
     const stamp = this.#stampNow();
@@ -152,7 +152,7 @@ export class KeyStores {
   #load(): LoadedStores {
     const loaded = load(this.keys);
     const { cert } = loaded.options;
-    this.options.checkUris?.(typeof cert === 'string' ? peerCertificate(new X509Certificate(cert)).uris : []);
+    this.options.checkUris(typeof cert === 'string' ? peerCertificate(new X509Certificate(cert)).uris : []);
     return loaded;
   }
 

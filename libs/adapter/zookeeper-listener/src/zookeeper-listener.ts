@@ -14,7 +14,7 @@ export interface ZookeeperListenerOptions {
   readonly port: number;
   readonly handler: ZookeeperHandler;
   /** TLS handshake for new connections. Without it, the listener is plaintext. */
-  readonly handshake?: Handshake | undefined;
+  readonly handshake: Handshake | undefined;
   /** Overrides of `DEFAULT_LISTENER_LIMITS`. */
   readonly limits?: Partial<ListenerLimits>;
   /** Admission control, shared by all listeners of a server so that connection limits apply across them. */

@@ -70,8 +70,22 @@ describe('a zookeeper listener', () => {
   ): Promise<() => Socket & { received: Buffer; isEnded: boolean }> {
     const outputs = { logger: silentLogger, meter: noMeter };
     const counts = { ...DEFAULT_ADMISSION_LIMITS, connectionsPerIpMax: () => perIpMax };
-    const admission = new ConnectionAdmission({ listener: 'ZOOKEEPER', limits: counts, ...outputs });
-    listener = new ZookeeperListener({ host: HOST, port: 0, handler, limits, admission, requiresSasl, ...outputs });
+    const admission = new ConnectionAdmission({
+      listener: 'ZOOKEEPER',
+      limits: counts,
+      ...outputs,
+      ipThrottleMs: () => 0,
+    });
+    listener = new ZookeeperListener({
+      host: HOST,
+      port: 0,
+      handler,
+      limits,
+      admission,
+      requiresSasl,
+      ...outputs,
+      handshake: undefined,
+    });
     const { port } = await listener.start();
     return () => {
       const socket = Object.assign(connect({ host: HOST, port, allowHalfOpen: true }), {

@@ -11,7 +11,7 @@ export interface PlanRequest {
   /** Ids of the brokers that are expected to stop soon. Like fenced brokers, they get no new replica until they are back. */
   readonly inMaintenance?: ReadonlySet<number>;
   /** The size of one replica of a partition in bytes. Without sizes, disk use is not balanced. */
-  readonly sizeOf?: (topic: TopicImage, partition: number) => number;
+  readonly sizeOf: ((topic: TopicImage, partition: number) => number) | undefined;
 }
 
 /** The reassignment of one partition. A move that only changes the order of the replicas copies nothing. */

@@ -34,7 +34,7 @@ export interface CoordinatorOutputs {
   write(write: RequestedWrite): void;
   count(event: GroupEvent, amount: number): void;
   /** Receives the steps of rebalances, in order with the writes. Undefined if the host does not observe them. */
-  readonly onRebalanceStep?: ((step: RebalanceStep) => void) | undefined;
+  readonly onRebalanceStep: ((step: RebalanceStep) => void) | undefined;
 }
 
 /**

@@ -19,7 +19,7 @@ export interface FlushedLog {
   readonly epochs: LeaderEpochCache;
   readonly metadata: PartitionMetadata;
   readonly logEndOffset: () => Offset;
-  readonly onFailed?: ((error: DiskError) => void) | undefined;
+  readonly onFailed: (error: DiskError) => void;
 }
 
 /**
@@ -98,7 +98,7 @@ export class LogFlusher {
   fail(error: DiskError): void {
     if (this.#failure !== undefined) return;
     this.#failure = error;
-    this.log.onFailed?.(error);
+    this.log.onFailed(error);
   }
 
   /** Reports that `segment` was rolled. The next flush fsyncs its indexes, because recovery will trust them. */

@@ -31,7 +31,7 @@ export interface LogState {
   truncations: number;
   readonly superseded: SupersededSegments;
   readonly reads: DiskReads;
-  onCorruption?: ((corruption: LogCorruption) => void) | undefined;
+  onCorruption: ((corruption: LogCorruption) => void) | undefined;
   /** The offset of the corruption that was logged last. */
   lastCorruptOffset?: Offset;
 }

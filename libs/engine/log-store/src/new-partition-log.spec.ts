@@ -13,7 +13,7 @@ async function openDirectory(disk: MemoryDisk): Promise<LogDirectory> {
   const { clock, timers } = createVirtualTime();
   const random = createSeededRandom(1);
   const options = { disk, clock, timers, random, logger: silentLogger, path: '/data', config: SMALL };
-  return valueOf(await openLogDirectory(options));
+  return valueOf(await openLogDirectory({ ...options, verify: undefined }));
 }
 
 async function created(disk: MemoryDisk): Promise<{ directory: LogDirectory; log: PartitionLog }> {

@@ -39,6 +39,7 @@ export function newPartitionLog(options: PartitionLogOptions & { readonly topicI
     truncations: 0,
     reads: options.reads ?? new DiskReads(),
     superseded: new SupersededSegments(options),
+    onCorruption: undefined,
   };
   return new PartitionLog(state);
 }

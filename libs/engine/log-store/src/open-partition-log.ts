@@ -52,6 +52,7 @@ export function openPartitionLog(options: PartitionLogOptions): PartitionLog {
     truncations: 0,
     reads: options.reads ?? new DiskReads(),
     superseded: new SupersededSegments(options),
+    onCorruption: undefined,
   };
   return new PartitionLog(state);
 }

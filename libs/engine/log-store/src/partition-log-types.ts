@@ -34,14 +34,14 @@ export interface PartitionLogOptions {
   /** Whether the partition directory was just renamed. The first flush then makes the rename durable. */
   readonly isRenamed?: boolean;
   /** Additional checks that the owner of the log applies to each batch during recovery. */
-  readonly recoveryRules?: RecoveryRules;
+  readonly recoveryRules: RecoveryRules | undefined;
   /** Called when a truncation lowers the recovery point, so that the owner can update the checkpoint soon. */
-  readonly onRecoveryPointLowered?: () => void;
+  readonly onRecoveryPointLowered: () => void;
   /**
    * Called once, as soon as the log is marked as failed, even if that happens in the background with no caller to see
    * the error.
    */
-  readonly onFailed?: (error: DiskError) => void;
+  readonly onFailed: (error: DiskError) => void;
 }
 
 /** The outcome of recovery when a log was opened. */
@@ -91,6 +91,7 @@ export interface LogRead {
    * Allocates the result buffer, for example from a pool. It must return at least `bytes` bytes; the result is a view
    * of its start. Default: a new buffer.
    */
+  // eslint-disable-next-line house/required-callbacks -- a read without it returns the same bytes
   readonly allocate?: (bytes: number) => Buffer;
 }
 

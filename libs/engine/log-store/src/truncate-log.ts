@@ -137,5 +137,5 @@ function settle(log: LogState, end: Offset): void {
   log.logStartOffset = minOffset(log.logStartOffset, end);
   log.firstDirtyOffset = minOffset(log.firstDirtyOffset, end);
   if (log.epochs.truncateFromEnd(end)) log.flusher.epochsChanged();
-  if (log.flusher.truncated(end)) log.options.onRecoveryPointLowered?.();
+  if (log.flusher.truncated(end)) log.options.onRecoveryPointLowered();
 }

@@ -19,7 +19,7 @@ export interface ParkOptions {
   readonly appended: boolean;
   readonly timeoutMs: number;
   /** Called just before the response is sent, with the error code, or undefined on success. */
-  onEnd?(error: ErrorName | undefined): void;
+  onEnd(error: ErrorName | undefined): void;
 }
 
 /**
@@ -46,7 +46,7 @@ export class ParkedResponses {
       const finish = (outcome: Result<Response>) => {
         if (!this.#waiting.delete(parked)) return;
         timer.cancel();
-        options.onEnd?.(outcome.ok ? undefined : outcome.error.code);
+        options.onEnd(outcome.ok ? undefined : outcome.error.code);
         resolve(outcome);
       };
       const parked: ParkedResponse = {

@@ -31,7 +31,7 @@ const machine = {
   decode: (values: readonly Buffer[]) => values.map((value) => value[0]!),
 };
 
-const options = { operation: 'add', timeoutMs: 1000 };
+const options = { operation: 'add', timeoutMs: 1000, startTrace: undefined };
 
 interface SetUp {
   readonly maxParked?: number;
@@ -43,7 +43,8 @@ function setUp({ maxParked = 100, tracer = noTracer, memoryOf }: SetUp = {}) {
   const log = new ManualLog();
   const time = createVirtualTime();
   const state = new ReplicatedState({
-    machine: memoryOf === undefined ? machine : { ...machine, memoryOf },
+    machine: { ...machine, memoryOf: memoryOf ?? ((records) => ({ kind: '', cost: records.length })) },
+    changeError: () => undefined,
     log,
     failures: { notLeading: 'NOT_CONTROLLER', outcomeUnknown: 'REQUEST_TIMED_OUT' },
     timers: time.timers,

@@ -14,7 +14,7 @@ export interface ReplicatedStateOptions<State, R, Written = Uint8Array, Read = B
   /** Maximum number of waiting responses, and of uncommitted batches. Further requests are rejected. */
   readonly maxParked: number;
   /** Called before each append with the latest state. If it returns an error, nothing is appended. */
-  readonly changeError?: (state: State, records: readonly R[]) => Failure | undefined;
+  readonly changeError: (state: State, records: readonly R[]) => Failure | undefined;
 }
 
 /** The options of one request. A request with the `callId` of an earlier one is treated as a retry of it. */
@@ -27,7 +27,7 @@ export interface SubmitOptions extends CallOrigin {
    * Starts a trace for a request without `trace`. It is called only if the decision has records. `startMs` is the
    * reading of `Tracer.nowMs` before the decision. A request with neither option makes no spans.
    */
-  readonly startTrace?: ((startMs: number) => TraceContext | undefined) | undefined;
+  readonly startTrace: ((startMs: number) => TraceContext | undefined) | undefined;
 }
 
 /** The state after a batch that this leader appended. It becomes the committed state when that batch commits. */
@@ -105,8 +105,9 @@ export class ReplicatedState<State, R, Written = Uint8Array, Read = Buffer> {
     if (hasRecords) return this.#append(epoch, decision, traced);
     const builtOn = this.#pending.at(-1);
     if (builtOn === undefined) return Promise.resolve({ ok: true, value: decision.respond(undefined) });
-    return this.#parked.park({ offset: builtOn.lastOffset, appended: false, timeoutMs: options.timeoutMs }, () =>
-      decision.respond(undefined),
+    return this.#parked.park(
+      { offset: builtOn.lastOffset, appended: false, timeoutMs: options.timeoutMs, onEnd() {} },
+      () => decision.respond(undefined),
     );
   }
 
@@ -186,7 +187,7 @@ export class ReplicatedState<State, R, Written = Uint8Array, Read = Buffer> {
   #append<Response>(epoch: number, decision: Decision<R, Response>, options: SubmitOptions): Promise<Result<Response>> {
     const { machine, log } = this.options;
     const { records } = decision;
-    const error = this.options.changeError?.(this.#latest, records);
+    const error = this.options.changeError(this.#latest, records);
     if (error !== undefined) return Promise.resolve({ ok: false, error });
     const span = this.#startSpan('append records', options, decision);
     const values = records.map((record) => machine.encode(record));
@@ -211,7 +212,7 @@ export class ReplicatedState<State, R, Written = Uint8Array, Read = Buffer> {
   #remember(callId: string | undefined, records: readonly R[], call: ExecutedCall<State>): void {
     if (callId === undefined) return;
     const { machine } = this.options;
-    this.#calls.note(callId, call, machine.memoryOf?.(records) ?? { kind: '', cost: records.length });
+    this.#calls.note(callId, call, machine.memoryOf(records));
   }
 
   /** Starts the span of one step of a request; undefined if the request belongs to no trace. */

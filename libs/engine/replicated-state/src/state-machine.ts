@@ -21,11 +21,8 @@ export interface StateMachine<State, R, Written = Uint8Array, Read = Buffer> {
   encode(record: R): Written;
   /** Decodes the values of one batch, as written by `encode`. Throws on any other input. */
   decode(values: readonly Read[]): readonly R[];
-  /**
-   * Classifies the call that produced these records for the retry cache. By default, all calls are of one kind and each
-   * record costs 1.
-   */
-  memoryOf?(records: readonly R[]): CallMemory;
+  /** Classifies the call that produced these records for the retry cache. */
+  memoryOf(records: readonly R[]): CallMemory;
 }
 
 /** How a call is accounted for in the cache of recent calls. */

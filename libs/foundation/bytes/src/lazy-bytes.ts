@@ -3,10 +3,10 @@ export interface LazyBytes {
   readonly length: number;
   /** Fills `target` with the bytes from `position` on. Throws if they no longer exist or cannot be read. */
   read(target: Buffer, position: number): void;
-  /** How many bytes from `position` on `read` can provide without waiting for a disk. Default: all. */
-  availableBytes?(position: number): number;
+  /** How many bytes from `position` on `read` can provide without waiting for a disk. */
+  availableBytes(position: number): number;
   /** Makes some bytes from `position` on available, off the event loop. Rejects if they cannot be read. */
-  load?(position: number): Promise<void>;
+  load(position: number): Promise<void>;
 }
 
 /** Returns the bytes as a Buffer, reading them now if they are `LazyBytes`. All of them must be available. */
@@ -22,8 +22,8 @@ export async function loadBytes(bytes: Buffer | LazyBytes): Promise<Buffer> {
   if (Buffer.isBuffer(bytes)) return bytes;
   const loaded = Buffer.allocUnsafe(bytes.length);
   for (let at = 0; at < loaded.length;) {
-    const count = bytes.availableBytes?.(at) ?? loaded.length - at;
-    if (count === 0) await bytes.load?.(at);
+    const count = bytes.availableBytes(at);
+    if (count === 0) await bytes.load(at);
     else bytes.read(loaded.subarray(at, at + count), at);
     at += count;
   }

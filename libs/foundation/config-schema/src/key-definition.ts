@@ -32,6 +32,7 @@ export interface KeyDefinition {
   /**
    * Parser for a value with its own grammar. Its error message continues a sentence that begins with the config name.
    */
+  // eslint-disable-next-line house/required-callbacks -- a column of the key tables, which are checked as literals
   readonly syntax?: (text: string) => Result<unknown>;
   readonly unit?: 'milliseconds' | 'minutes' | 'hours' | 'bytes';
   /**

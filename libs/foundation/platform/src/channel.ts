@@ -92,10 +92,10 @@ export interface ChannelStream {
    */
   send(message: Uint8Array): void;
   /**
-   * Returns a reusable buffer of exactly this size for the next message to send. Only streams with a buffer pool have
-   * it.
+   * Returns a reusable buffer of exactly this size for the next message to send. Undefined if the stream has no
+   * buffer pool.
    */
-  readonly lend?: (bytes: number) => Buffer;
+  readonly lend: ((bytes: number) => Buffer) | undefined;
   /** True if the stream bypasses HTTP/2 (decision 55), and so is not gRPC. */
   readonly isFramed?: boolean;
   /**

@@ -61,6 +61,8 @@ export function createBrokerServers(options: BrokerServersOptions): BrokerServer
   const grpc = createGrpcServer({
     ...peer.bind,
     ...platform,
+    identify: undefined,
+    checkHeaders: undefined,
     ...security.serverOptions(peer.name),
     health,
     maxReceiveBytes: PEER_MESSAGE_BYTES_MAX,
@@ -82,7 +84,7 @@ export function createBrokerServers(options: BrokerServersOptions): BrokerServer
       limits: DEFAULT_BROKER_LIMITS,
     },
     metadataLog,
-    ...(registrar === undefined ? {} : { registrar }),
+    registrar,
     controllerChannel,
     lifecycleChannel,
     controllers: bootstrap,

@@ -11,7 +11,7 @@ import { createObserverNode, type RoleOptions } from '@milena/service-process';
  */
 export interface FollowedMetadata {
   readonly metadataLog: MetadataLog;
-  readonly registrar?: Registrar;
+  readonly registrar: Registrar | undefined;
 }
 
 /** The source of a broker's metadata: the KRaft quorum or, in ZooKeeper mode, the broker that is the controller. */
@@ -55,7 +55,7 @@ export function quorumMetadata({
     platform,
     connector,
     storage: () => Promise.resolve(storage),
-    follow: () => ({ metadataLog }),
+    follow: () => ({ metadataLog, registrar: undefined }),
     start: () => (shared === undefined ? metadataLog.start() : Promise.resolve()),
     stop: () => (shared === undefined ? metadataLog.stop() : Promise.resolve()),
   };

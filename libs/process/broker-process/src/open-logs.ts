@@ -75,7 +75,7 @@ async function openLocked(
   path: string,
   options: Pick<Parameters<typeof openLogDirectory>[0], 'config' | 'checkpointIntervalMs' | 'deleteDelayMs'>,
 ): Promise<LogDirectory> {
-  const opened = await openLogDirectory({ disk, clock, timers, random, logger, path, ...options });
+  const opened = await openLogDirectory({ disk, clock, timers, random, logger, path, verify: undefined, ...options });
   if (opened.ok) return opened.value;
   const holder = disk.lockHolder(`${path}/.lock`);
   throw new Error(holder === undefined ? opened.error.message : `log directory ${path} is in use by ${holder}`);

@@ -52,6 +52,8 @@ export function createControllerProcess(options: ControllerProcessOptions): Cont
   const server = createGrpcServer({
     ...listener.bind,
     ...outputs,
+    identify: undefined,
+    checkHeaders: undefined,
     ...security.serverOptions(listener.name),
     health,
     maxReceiveBytes: Math.max(requestBytesMax, BALANCE_REQUEST_BYTES_MAX),

@@ -50,6 +50,7 @@ export function serveAdminClients(options: AdminClientsOptions): AdminClients {
       logging: options.nodeService,
       audit: security.audit,
       admitChange: security.auditLog.admitChange,
+      logins: () => undefined,
     },
   );
   // The connection creation rate limit must not delay a Raft election.
@@ -64,7 +65,8 @@ export function serveAdminClients(options: AdminClientsOptions): AdminClients {
             new Error('the controller has no known quorum leader, or has not caught up with the metadata log'),
           ),
     limits: connectionLimits(config.server),
-    admission: new ConnectionAdmission({ listener: name, limits, isShared: true, ...platform }),
+    admission: new ConnectionAdmission({ listener: name, limits, isShared: true, ...platform, ipThrottleMs: () => 0 }),
+    handshake: undefined,
   });
   server.share(security.kafkaClients(name, listener.startShared()));
   return {

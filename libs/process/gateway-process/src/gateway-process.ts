@@ -36,13 +36,15 @@ const CONNECTIONS_MAX = { GRPC: 10_000, HTTP: 1_000 };
 
 export interface GatewayProcessOptions extends RoleOptions {
   /** Serves the metrics, health and readiness paths on the HTTP listener. */
-  readonly monitor?: (request: IncomingMessage, response: ServerResponse) => boolean;
+  readonly monitor: ((request: IncomingMessage, response: ServerResponse) => boolean) | undefined;
   /** Directory of the built web console. Default: `console` next to the bundle. */
   readonly consoleDirectory?: string;
 }
 
 /** An admin gateway wired to real sockets and to its own replica of the metadata log. */
 export class GatewayProcess {
+  readonly whyNotInSync = undefined;
+  readonly checkRestart = undefined;
   readonly #node: ServiceNode;
   readonly #attachment: ReturnType<typeof createNodeAttachment>;
   readonly #endpoints: { readonly grpc: Endpoint; readonly http: Endpoint };
@@ -98,6 +100,7 @@ export class GatewayProcess {
         listener,
         limits: admissionLimits(config.server, CONNECTIONS_MAX[listener]),
         ...outputs,
+        ipThrottleMs: () => 0,
       });
     const identifyGrpc = identifyCallers(this.#gateway, security, 'GRPC');
     this.#grpc = createGrpcServer({
@@ -110,6 +113,8 @@ export class GatewayProcess {
       maxReceiveBytes: REQUEST_BYTES_MAX,
       startsTraces: true,
       health: this.#health,
+      admits: undefined,
+      admitsConnection: undefined,
     });
     const api = { methods: this.#gateway.methods.map(compressPageTokens), streams: this.#gateway.streams };
     serveAdminGrpc(this.#grpc, api, identifyGrpc);

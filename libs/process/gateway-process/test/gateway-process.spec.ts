@@ -25,6 +25,7 @@ import {
   TopicService,
 } from '@milena/proto';
 import { createGrpcConnector, createGrpcServer, createServiceClient, methodPath, type GrpcServer } from '@milena/rpc';
+import { BARE_SERVER } from '@milena/rpc/testing';
 import { createAdminConnect } from '../src/admin-connect';
 import { createAdminHttpServer } from '../src/admin-http-server';
 import { identifyCallers } from '../src/identify-callers';
@@ -56,7 +57,7 @@ const JSON_HEADERS = 'host: localhost\r\ncontent-type: application/json\r\nconte
 
 /** A controller that reports the committed offset of this spec's log to readers, and never responds to a change. */
 function leaderForReaders(): GrpcServer {
-  const server = createGrpcServer({ host: '127.0.0.1', port: 0 });
+  const server = createGrpcServer({ ...BARE_SERVER, host: '127.0.0.1', port: 0 });
   const reported = create(ReadIndexResponseSchema, { epoch: 1, leaderId: 101, readIndex: BigInt(RECORDS.length) });
   server.unary(methodPath(RaftService.method.readIndex), () =>
     Promise.resolve(success(toBinary(ReadIndexResponseSchema, reported))),
@@ -305,7 +306,7 @@ describe('a gateway process without a quorum', () => {
     const onFatal = (error: unknown) => {
       throw error;
     };
-    const gateway = new GatewayProcess({ config: configOf(dir, ports), outputs, onFatal });
+    const gateway = new GatewayProcess({ config: configOf(dir, ports), outputs, onFatal, monitor: undefined });
     await gateway.start();
     const channel = connector.connect({ host: '127.0.0.1', port: ports.grpc }, 'spec');
     const health = await createServiceClient(channel, Health).check({}, { timeoutMs: 5_000 });
@@ -325,7 +326,7 @@ describe('a gateway process without a quorum', () => {
       const dir = mkdtempSync(join(tmpdir(), 'milena-gateway-'));
       const ports = { grpc: await reservePort(), http: await reservePort() };
       const config = configOf(dir, ports, ['max.connections.per.ip=2']);
-      const gateway = new GatewayProcess({ config, outputs, onFatal: () => undefined });
+      const gateway = new GatewayProcess({ config, outputs, onFatal: () => undefined, monitor: undefined });
       await gateway.start();
       const at = { host: '127.0.0.1', port: ports[kind] };
       const clients: { close(): void }[] = [];
@@ -361,9 +362,14 @@ describe('a gateway process without a quorum', () => {
     const onFatal = (error: unknown) => {
       throw error;
     };
-    const first = new GatewayProcess({ config: configOf(dir, ports), outputs, onFatal });
+    const first = new GatewayProcess({ config: configOf(dir, ports), outputs, onFatal, monitor: undefined });
     await first.start();
-    const second = new GatewayProcess({ config: configOf(join(dir, '2'), ports), outputs, onFatal });
+    const second = new GatewayProcess({
+      config: configOf(join(dir, '2'), ports),
+      outputs,
+      onFatal,
+      monitor: undefined,
+    });
     await expect(second.start()).rejects.toThrow(`127.0.0.1:${ports.grpc}: the port is already in use`);
     await second.stop();
     await first.stop();
@@ -395,16 +401,20 @@ describe('the callers of a gateway', () => {
     const methods = [{ method: TopicService.method.listTopics, handle: () => Promise.resolve(success({})) }];
     const noMember = () => Promise.resolve(failure('SASL_AUTHENTICATION_FAILED', 'who?'));
     const handle = createAdminConnect({ methods, streams: [] }, noMember, outputs);
-    const admission = new ConnectionAdmission({ listener: 'HTTP', limits: DEFAULT_ADMISSION_LIMITS, ...outputs });
+    const admission = new ConnectionAdmission({
+      listener: 'HTTP',
+      limits: DEFAULT_ADMISSION_LIMITS,
+      ...outputs,
+      ipThrottleMs: () => 0,
+    });
     const served = {
       handle,
       admission,
       reject: () => false,
       monitor: () => false,
-      handshake: undefined,
       logger: silentLogger,
     };
-    const server = createAdminHttpServer({ host: '127.0.0.1', port: 0, ...served });
+    const server = createAdminHttpServer({ handshake: undefined, host: '127.0.0.1', port: 0, ...served });
     const head = 'host: localhost\r\nconnection: close\r\ncontent-type: application/json\r\ncontent-length: 9\r\n';
     const response = await rawHttp(
       await server.start(),

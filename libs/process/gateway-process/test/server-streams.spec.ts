@@ -9,6 +9,7 @@ import { failure, success } from '@milena/model';
 import { noMeter, noTracer, silentLogger } from '@milena/platform';
 import { TopicService } from '@milena/proto';
 import { createGrpcServer, methodPath } from '@milena/rpc';
+import { BARE_SERVER } from '@milena/rpc/testing';
 import { createAdminConnect } from '../src/admin-connect';
 import { serveAdminGrpc } from '../src/admin-grpc';
 import { createAdminHttpServer } from '../src/admin-http-server';
@@ -29,7 +30,7 @@ interface Call {
 }
 
 async function overGrpc(serve: Stream['serve']): Promise<Call> {
-  const server = createGrpcServer({ host, port: 0, identify });
+  const server = createGrpcServer({ ...BARE_SERVER, host, port: 0, identify });
   serveAdminGrpc(server, { methods: [], streams: [{ method, serve }] }, identify);
   const session = connect(`http://${host}:${(await server.start()).port}`).on('error', () => undefined);
   const body = session.request({ ':method': 'POST', ':path': path, 'content-type': 'application/grpc' });
@@ -41,13 +42,18 @@ async function overGrpc(serve: Stream['serve']): Promise<Call> {
 
 async function overConnect(serve: Stream['serve']): Promise<Call> {
   const server = createAdminHttpServer({
+    handshake: undefined,
     host,
     port: 0,
     handle: createAdminConnect({ methods: [], streams: [{ method, serve }] }, identify, outputs),
-    admission: new ConnectionAdmission({ listener: 'HTTP', limits: DEFAULT_ADMISSION_LIMITS, ...outputs }),
+    admission: new ConnectionAdmission({
+      listener: 'HTTP',
+      limits: DEFAULT_ADMISSION_LIMITS,
+      ...outputs,
+      ipThrottleMs: () => 0,
+    }),
     reject: () => false,
     monitor: () => false,
-    handshake: undefined,
     logger: silentLogger,
   });
   const headers = { 'content-type': 'application/connect+json', 'connect-timeout-ms': '3600000' };

@@ -32,6 +32,7 @@ export class NodeSecurity {
       file: config.server.string('audit.log.file') || undefined,
       principalBytesPerHour: config.server.number('audit.log.principal.bytes.per.hour'),
       logger,
+      nowMs: () => performance.now(),
     });
     this.audit = this.auditLog.note;
   }
@@ -42,7 +43,10 @@ export class NodeSecurity {
     if (!hasTls) return undefined;
     return withListenerInErrors(listener, () => {
       const principalOf = this.#principalMapper(listener);
-      const stores = new KeyStores((key) => keys().text(key), this.logger.child({ listener }));
+      const stores = new KeyStores((key) => keys().text(key), this.logger.child({ listener }), {
+        checkUris() {},
+        nowMs: () => performance.now(),
+      });
       this.#storesByListener.set(listener, stores);
       return createHandshake({
         stores,
@@ -50,6 +54,7 @@ export class NodeSecurity {
         ...(protocols && { protocols }),
         principalOf,
         onRejected: this.#onHandshakeFailure(listener),
+        wallMs: Date.now,
       });
     });
   }
@@ -81,7 +86,7 @@ export class NodeSecurity {
         this.logger.warn('inter-broker requests are not authenticated: SASL applies to Kafka clients only', {
           listener,
         });
-      return {};
+      return { handshake: undefined, admits: undefined, admitsConnection: undefined };
     }
     const takesPlaintext = this.config.server.string('inter.service.plaintext') !== 'refused';
     return {
@@ -145,9 +150,9 @@ export class NodeSecurity {
    */
   connectorOptions(): Pick<GrpcConnectorOptions, 'tls'> {
     const listener = callingListener(this.config);
-    if (listener === undefined) return {};
+    if (listener === undefined) return { tls: undefined };
     const stores = withListenerInErrors(listener, () => this.#serviceStores(listener, SERVICE_TLS_VERSION));
-    if (this.config.server.string('inter.service.plaintext') === 'spoken') return {};
+    if (this.config.server.string('inter.service.plaintext') === 'spoken') return { tls: undefined };
     const onFailed = this.#onHandshakeFailure(listener);
     const { zookeeper, quorum } = this.config;
     // During a migration, a broker in ZooKeeper mode calls both kinds of controller.
@@ -173,6 +178,7 @@ export class NodeSecurity {
       protocols: ['h2'],
       principalOf: String,
       onRejected: this.#onHandshakeFailure(listener),
+      wallMs: Date.now,
     });
   }
 
@@ -196,7 +202,7 @@ export class NodeSecurity {
     const keys = this.config.security(listener).keys();
     const text: SslKeys = (key) => (key === 'ssl.enabled.protocols' ? versions : keys.text(key));
     const checkUris = (uris: readonly string[]): void => checkOwnRoles(this.config, listener, uris);
-    const stores = new KeyStores(text, this.logger.child({ listener }), { checkUris });
+    const stores = new KeyStores(text, this.logger.child({ listener }), { checkUris, nowMs: () => performance.now() });
     this.#storesByListener.set(listener, stores);
     return stores;
   }

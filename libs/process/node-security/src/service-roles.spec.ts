@@ -5,6 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { loadConfig } from '@milena/config';
 import { silentLogger, type Channel } from '@milena/platform';
 import { createGrpcConnector, createGrpcServer } from '@milena/rpc';
+import { BARE_SERVER } from '@milena/rpc/testing';
 import { roleUri, type ServiceRole } from '@milena/security';
 import { issueCertificate, createCertificateAuthority } from '@milena/tls';
 import { NodeSecurity } from './node-security';
@@ -74,7 +75,7 @@ const WRITE_MARKERS = '/milena.transaction.v1.TransactionService/WriteMarkers';
 
 /** A channel from `caller` to a listener of `callee` that echoes every request, and the requests that it received. */
 async function connect(caller: NodeSecurity, callee: NodeSecurity, listener: string) {
-  const server = createGrpcServer({ host: HOST, port: 0, ...callee.serverOptions(listener) });
+  const server = createGrpcServer({ ...BARE_SERVER, host: HOST, port: 0, ...callee.serverOptions(listener) });
   const received: Uint8Array[] = [];
   for (const method of [VOTE, READ_INDEX, ALTER_PARTITION, WRITE_MARKERS])
     server.unary(method, (request) => {
@@ -88,7 +89,10 @@ async function connect(caller: NodeSecurity, callee: NodeSecurity, listener: str
     },
     onClosed() {},
   }));
-  const channel = createGrpcConnector(caller.connectorOptions()).connect(await server.start(), 'spec');
+  const channel = createGrpcConnector({ ...caller.connectorOptions(), tracer: undefined, meter: undefined }).connect(
+    await server.start(),
+    'spec',
+  );
   opened.push(
     () => server.stop(),
     () => channel.close(),

@@ -76,7 +76,10 @@ export function createMonitoredService({ config, telemetry, create, onFatal }: M
   let isStopping = false;
   return {
     isReady: () => service.isReady(),
-    whyNotReady: () => service.whyNotReady?.(),
+    whyNotReady: () => service.whyNotReady(),
+    // The monitor handler calls the wrapped service itself.
+    whyNotInSync: undefined,
+    checkRestart: undefined,
     async start() {
       outputs.logger.info('starting', { version: MILENA_VERSION });
       if (server !== undefined && endpoint !== undefined) await open(server, endpoint, isDefault, outputs.logger);

@@ -118,6 +118,8 @@ function createObserver(
     softwareVersion: MILENA_VERSION,
     ...(config.isDiskless ? IN_MEMORY_LOG : metadataLogConfig(config.server)),
     onFatal,
+    serviceHost: undefined,
+    voterAccess: undefined,
   });
 }
 

@@ -31,7 +31,7 @@ export interface ConfiguredService {
   readonly environment: Readonly<Record<string, string | undefined>>;
   readonly create: CreateService;
   /** Set if the service may be configured without a node id. */
-  readonly identify?: Identify;
+  readonly identify: Identify | undefined;
 }
 
 /**
@@ -78,7 +78,7 @@ export interface ServiceProcessOptions {
   readonly service: string;
   readonly role: keyof NodeRoles;
   readonly create: CreateService;
-  readonly identify?: Identify;
+  readonly identify: Identify | undefined;
   /** `process.argv` and `process.env`. */
   readonly argv: readonly string[];
   readonly environment: Readonly<Record<string, string | undefined>>;

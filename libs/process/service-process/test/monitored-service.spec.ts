@@ -52,6 +52,8 @@ describe('createMonitoredService', () => {
       create: (parts) => {
         seen.push(parts);
         return {
+          whyNotInSync: undefined,
+          checkRestart: undefined,
           start: () => Promise.resolve(void events.push('started')),
           stop: () => Promise.resolve(void events.push('stopped')),
           isReady: () => ready,

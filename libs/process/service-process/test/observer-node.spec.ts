@@ -8,6 +8,7 @@ import { noMeter, noTracer, silentLogger } from '@milena/platform';
 import { createNodePlatform, reservePort } from '@milena/platform-node';
 import { formatStorage, readMetaProperties } from '@milena/raft-driver';
 import { createGrpcServer, type GrpcServer } from '@milena/rpc';
+import { BARE_SERVER } from '@milena/rpc/testing';
 import { createObserverNode, type ServiceNode } from '../src/index';
 
 const CLUSTER_ID = '5L6g3nShT-eMCtK--X86sw';
@@ -54,7 +55,7 @@ describe('createObserverNode', () => {
   }
 
   async function startQuorum(): Promise<void> {
-    quorum = createGrpcServer({ host: HOST, port, ...outputs });
+    quorum = createGrpcServer({ ...BARE_SERVER, host: HOST, port, ...outputs });
     const facts = { error: 'NOT_LEADER_OR_FOLLOWER', epoch: 1, leaderId: -1, voters: [], observers: [] } as const;
     const response = { type: 'describeQuorum', clusterId: CLUSTER_ID, ...facts } as const;
     quorum.unary(describeQuorumRpc.method, () => Promise.resolve(success(describeQuorumRpc.encodeResponse(response))));

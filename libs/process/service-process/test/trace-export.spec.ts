@@ -6,6 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { success } from '@milena/model';
 import { createGrpcServer } from '@milena/rpc';
+import { BARE_SERVER } from '@milena/rpc/testing';
 import { noMeter } from '@milena/platform';
 import { createRecordingLogger } from '@milena/platform/testing';
 import { createTracing } from '@milena/telemetry';
@@ -60,7 +61,7 @@ describe('spans exported to a collector', () => {
   }
 
   it('are sent over gRPC when the process exits', async () => {
-    const server = createGrpcServer({ host: '127.0.0.1', port: 0 });
+    const server = createGrpcServer({ ...BARE_SERVER, host: '127.0.0.1', port: 0 });
     const received: string[] = [];
     server.unary(EXPORT, (bytes) => {
       received.push(Buffer.from(bytes).toString('latin1'));

@@ -29,6 +29,8 @@ const DRAIN_MS = 200;
 
 /** A ZooKeeper shim with its listeners and its replica of the metadata log. */
 export class ZookeeperProcess {
+  readonly whyNotInSync = undefined;
+  readonly checkRestart = undefined;
   readonly #node: ServiceNode;
   readonly #attachment: ReturnType<typeof createNodeAttachment>;
   readonly #channel: ActiveControllerChannel & CallSeries;
@@ -62,6 +64,10 @@ export class ZookeeperProcess {
       ...outputs,
       handshake: security.handshake('GRPC', ['h2']),
       health: this.#health,
+      admits: undefined,
+      admitsConnection: undefined,
+      identify: undefined,
+      checkHeaders: undefined,
     });
     const settings = shimSettings(config);
     this.#server = new ZookeeperServer({
@@ -81,7 +87,12 @@ export class ZookeeperProcess {
     });
     options.nodeService?.handle(listShimClientsRpc, (sessions) => success(this.#server.clientAddresses(sessions)));
     options.nodeService?.handle(listShimWatchesRpc, (query) => this.#server.listWatches(query));
-    const admission = new ConnectionAdmission({ listener: 'ZOOKEEPER', limits: clientLimits(config), ...platform });
+    const admission = new ConnectionAdmission({
+      listener: 'ZOOKEEPER',
+      limits: clientLimits(config),
+      ...platform,
+      ipThrottleMs: () => 0,
+    });
     platform.meter.gauge('zookeeper_server_connections', 'Open ZooKeeper connections.', () => admission.openCount);
     const ports = Object.entries({ ZOOKEEPER: endpoints.client, ZOOKEEPER_SECURE: endpoints.secureClient });
     this.#ports = ports.flatMap(([name, endpoint]) =>

@@ -10,7 +10,7 @@ import { noMeter, noTracer, silentLogger } from '@milena/platform';
 import { createNodePlatform, reservePort } from '@milena/platform-node';
 import { createRaftDriver, formatStorage, ownMetaProperties, type RaftDriver } from '@milena/raft-driver';
 import { createGrpcConnector, createGrpcServer, type GrpcServer } from '@milena/rpc';
-import { checkGrpcHealth } from '@milena/rpc/testing';
+import { BARE_SERVER, checkGrpcHealth } from '@milena/rpc/testing';
 import { bodyOf, readChildren, parseConnectResponse, readServerPacket } from '@milena/zookeeper/testing';
 import { SocketClient } from './socket-client';
 import { ZookeeperProcess } from '../src/zookeeper-process';
@@ -68,17 +68,18 @@ describe('a shim process', () => {
       nodeId: 101,
       voters: { kind: 'none' },
     });
-    const server = createGrpcServer({ host: HOST, port: controllerPort, ...outputs });
+    const server = createGrpcServer({ ...BARE_SERVER, host: HOST, port: controllerPort, ...outputs });
     const driver = createRaftDriver({
       ...ownMetaProperties(platform.disk, logDir, { nodeId: 101, configFile: undefined }),
       platform,
       role: 'voter',
       logDir,
-      connector: createGrpcConnector(outputs),
+      connector: createGrpcConnector({ ...outputs, tls: undefined }),
       serviceHost: server,
       endpoint: { host: HOST, port: controllerPort },
       staticVoters: [{ id: 101, endpoint: { host: HOST, port: controllerPort } }],
       onFatal: (error) => fatal.push(error),
+      voterAccess: undefined,
     });
     let epoch = -1;
     driver.subscribe({
@@ -87,6 +88,11 @@ describe('a shim process', () => {
       onLeader: (leading) => (epoch = leading),
       onLeaderChange() {},
       onResigned() {},
+      onCommittedLeaderChange() {},
+      onDelivered() {},
+      onLocalReplayDone: undefined,
+      onElection() {},
+      onReplicaLost() {},
     });
     await server.start();
     await driver.start();

@@ -54,7 +54,7 @@ export interface BrokerServerOptions {
    * Set in ZooKeeper mode, where the metadata log has no history from before the start. If unset, the broker registers
    * with the active controller.
    */
-  readonly registrar?: Registrar;
+  readonly registrar: Registrar | undefined;
   /** Controller endpoints to send quorum requests to while the leader of the metadata log is unknown. */
   readonly controllers?: readonly Endpoint[];
   readonly connector: Connector;
@@ -69,7 +69,7 @@ export interface BrokerServerOptions {
    */
   readonly stateDir: string;
   /** Called with the effective configuration whenever a per-broker or cluster-wide dynamic broker config changes. */
-  readonly onConfigured?: (server: ServerConfig) => void;
+  readonly onConfigured: (server: ServerConfig) => void;
   /** Creates the Kafka API handler: `createApiHandler`, or a fake in specs. */
   readonly requestHandler: RequestHandlerFactory;
   /**
@@ -116,7 +116,10 @@ export class BrokerServer {
     this.#follower = new MetadataFollower({
       platform,
       metadataLog,
-      ...(options.registrar === undefined ? { publishFrom: isOwnRegistration } : {}),
+      onLeaderChange() {},
+      onCommittedLeaderChange() {},
+      onLocalReplayDone: undefined,
+      publishFrom: options.registrar === undefined ? isOwnRegistration : undefined,
       publish: (delta, newest) => this.#published(delta, newest),
       snapshots: { metadataLog, triggers: snapshotTriggers(config.server), logger: platform.logger },
     });
@@ -371,7 +374,7 @@ export class BrokerServer {
     this.#transactions.replicasKnown();
     this.#shares.apply(delta);
     const { config, onConfigured } = this.options;
-    if (onConfigured !== undefined && isServerConfigChanged(delta, config.nodeId)) {
+    if (isServerConfigChanged(delta, config.nodeId)) {
       onConfigured(layeredServerConfig(serverConfigLayers(image, config)));
     }
     const self = image.broker(this.options.config.nodeId);

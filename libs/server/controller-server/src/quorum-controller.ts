@@ -42,6 +42,7 @@ import { ZookeeperControlManager } from './znodes/zookeeper-control-manager';
  * the active controller: it handles requests, tracks broker sessions and fences dead brokers.
  */
 export class QuorumController implements ActingController, MetadataLogListener {
+  readonly onLocalReplayDone = undefined;
   readonly defaults: ControllerDefaults;
   readonly sessions: BrokerSessions;
   readonly fencing: BrokerFencing;
@@ -289,6 +290,8 @@ export class QuorumController implements ActingController, MetadataLogListener {
     this.#options.platform.logger.debug('metadata log leader changed', { ...leader });
     this.#registrar.maybeRegister();
   }
+
+  onCommittedLeaderChange(): void {}
 
   onElection(isOpen: boolean): void {
     this.electionWait.set(isOpen);

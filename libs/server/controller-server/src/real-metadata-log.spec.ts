@@ -72,6 +72,7 @@ class Quorum {
       logDir: DIR,
       endpoint: server.endpoint,
       onFatal,
+      voterAccess: undefined,
     });
     const config = { clusterId: id(1), server: testConfig() };
     const controller = createControllerServer({ ...common, config, metadataLog: driver, onFatal });

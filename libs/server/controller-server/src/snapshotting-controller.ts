@@ -14,6 +14,7 @@ import type { QuorumController } from './quorum-controller';
 
 /** A controller that writes snapshots of its committed image, as every node does for itself (KIP-630). */
 export class SnapshottingController implements MetadataLogListener {
+  readonly onLocalReplayDone = undefined;
   readonly #generator: SnapshotGenerator;
 
   constructor(
@@ -49,6 +50,8 @@ export class SnapshottingController implements MetadataLogListener {
   onLeaderChange(leader: LeaderInfo): void {
     this.controller.onLeaderChange(leader);
   }
+
+  onCommittedLeaderChange(): void {}
 
   onElection(isOpen: boolean): void {
     this.controller.onElection(isOpen);

@@ -43,15 +43,21 @@ export async function compactPages(
   const { store, partition, isCancelled, keysMax = KEYS_MAX } = options;
   const index: KeyIndex = { latest: new Map(), lastPage: -1 };
   let count = 0;
-  const indexed = await store.scan(partition, { from: manifest.firstDirtyPage, isCancelled }, (page) => {
-    for (const { key } of pageRecords(page)) index.latest.set(key.toString('latin1'), count++);
-    index.lastPage = page.number;
-    return index.latest.size < keysMax;
-  });
+  const indexed = await store.scan(
+    partition,
+    { from: manifest.firstDirtyPage, isCancelled, pause: undefined },
+    (page) => {
+      for (const { key } of pageRecords(page)) index.latest.set(key.toString('latin1'), count++);
+      index.lastPage = page.number;
+      return index.latest.size < keysMax;
+    },
+  );
   if (indexed !== 'done') return indexed;
   if (index.lastPage < 0) return 'corrupt';
   const rewriter = new PageRewriter(options, manifest, index);
-  const rewritten = await store.scan(partition, { from: 0, isCancelled }, (page) => rewriter.add(page));
+  const rewritten = await store.scan(partition, { from: 0, isCancelled, pause: undefined }, (page) =>
+    rewriter.add(page),
+  );
   return rewritten === 'done' ? rewriter.result : rewritten;
 }
 

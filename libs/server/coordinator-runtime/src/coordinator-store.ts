@@ -29,7 +29,7 @@ export interface ScanOptions {
   readonly from: number;
   readonly isCancelled: () => boolean;
   /** Awaited between reads. */
-  readonly pause?: () => Promise<void>;
+  readonly pause: (() => Promise<void>) | undefined;
 }
 
 export interface CoordinatorStoreOptions {

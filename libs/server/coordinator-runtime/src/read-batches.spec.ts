@@ -10,6 +10,9 @@ test('aborted records stay hidden if compaction drops their index entry during t
     ...{ disk: createMemoryDisk(), clock: createVirtualTime().clock, logger: silentLogger },
     ...{ dir: '/data/__consumer_offsets-0', topicPartition: { topic: '__consumer_offsets', partition: 0 } },
     ...{ config: DEFAULT_LOG_CONFIG, recoveryPoint: ZERO_OFFSET, cleanShutdown: false },
+    recoveryRules: undefined,
+    onRecoveryPointLowered() {},
+    onFailed() {},
   });
   const timestamp = timestampMs(1);
   const producer = { producerId: producerId(1), producerEpoch: 0, timestamp };

@@ -51,7 +51,10 @@ export abstract class ReplicatedCoordinator<
         replay: (before: Image, { records }) => before.replay(records),
         encode,
         decode: (entries: readonly LogEntry[]) => entries.map(decode),
+        // Coordinator writes have no call ids, so the retry cache stays empty.
+        memoryOf: (records) => ({ kind: '', cost: records.length }),
       },
+      changeError: () => undefined,
       log: this.#log,
       // Clients rediscover the coordinator and retry. Every coordinator request is safe to retry.
       failures: { notLeading: 'NOT_COORDINATOR', outcomeUnknown: 'NOT_COORDINATOR' },

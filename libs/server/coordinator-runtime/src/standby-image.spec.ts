@@ -24,6 +24,9 @@ function openLog(time: VirtualTime, disk = createMemoryDisk(), cleanShutdown = f
     config: DEFAULT_LOG_CONFIG,
     recoveryPoint: ZERO_OFFSET,
     cleanShutdown,
+    recoveryRules: undefined,
+    onRecoveryPointLowered() {},
+    onFailed() {},
   });
 }
 

@@ -63,6 +63,9 @@ class Fixture {
       recoveryPoint: ZERO_OFFSET,
       cleanShutdown: false,
       firstDirtyOffset,
+      recoveryRules: undefined,
+      onRecoveryPointLowered() {},
+      onFailed() {},
     });
   }
 

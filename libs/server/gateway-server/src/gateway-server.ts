@@ -79,8 +79,8 @@ export interface GatewayServerOptions {
   readonly bootstrap: readonly Endpoint[];
   /** The node service of the gateway's own process. */
   readonly localNode?: LocalNode | undefined;
-  readonly audit?: Audit;
-  readonly admitChange?: AdmitChange;
+  readonly audit: Audit;
+  readonly admitChange: AdmitChange;
   readonly newScramCredential: GatewayContext['newScramCredential'];
   /** Resolves when the cluster id is known. */
   readonly clusterId: () => Promise<string>;
@@ -112,6 +112,10 @@ export class GatewayServer {
         for (const [id, name] of delta.deletedTopics) this.#topicNames.remember(id, name);
       },
       snapshots: { metadataLog, triggers: snapshotTriggers(server), logger: platform.logger },
+      publishFrom: undefined,
+      onLeaderChange() {},
+      onCommittedLeaderChange() {},
+      onLocalReplayDone: undefined,
     });
     this.#readiness = new QuorumReadiness({
       metadataLog,
@@ -123,7 +127,7 @@ export class GatewayServer {
     this.#nodes = new NodeCalls({ connector, brokers: this.#brokers, image: () => this.image(), localNode });
     this.#quorum = createQuorumLeaderChannel(options);
     const context = this.#context();
-    const { audit = () => undefined, admitChange = () => true } = options;
+    const { audit, admitChange } = options;
     const guarding = {
       authorizer: new Authorizer(server, audit),
       audit,

@@ -110,7 +110,11 @@ export class ActiveCoordinator extends ReplicatedCoordinator<GroupsImage, Coordi
     const { producerId, producerEpoch, outcome, coordinatorEpoch } = end;
     const record = { type: 'TransactionEnd', producerId, producerEpoch, outcome, coordinatorEpoch } as const;
     const decision = { records: [record], respond: () => undefined };
-    const written = this.state.submit(() => decision, { operation: 'transaction end', timeoutMs });
+    const written = this.state.submit(() => decision, {
+      operation: 'transaction end',
+      timeoutMs,
+      startTrace: undefined,
+    });
     this.highWatermarkMoved();
     const ended = await written;
     return ended.ok ? 'NONE' : ended.error.code;
@@ -132,7 +136,11 @@ export class ActiveCoordinator extends ReplicatedCoordinator<GroupsImage, Coordi
   #write({ operation, records, settled }: RequestedWrite): void {
     const timeoutMs = this.parts.commitTimeoutMs;
     const before = this.state.latest;
-    const written = this.state.submit(() => ({ records, respond: () => undefined }), { operation, timeoutMs });
+    const written = this.state.submit(() => ({ records, respond: () => undefined }), {
+      operation,
+      timeoutMs,
+      startTrace: undefined,
+    });
     void written.then((outcome) => {
       settled(outcome.ok ? undefined : outcome.error.code, this.#now());
       this.#timer.schedule();

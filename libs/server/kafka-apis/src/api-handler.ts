@@ -74,10 +74,6 @@ export interface ApiHandler<A extends Api = Api, Context extends NodeRequestCont
     request: RequestOf<A>,
     context: Context,
   ): Promise<ResponseInputOf<A> | undefined> | ResponseInputOf<A> | undefined;
-  /**
-   * The error response to a version that is advertised but not supported. Needed only by APIs that have such versions.
-   */
-  rejectVersion?(request: RequestOf<A>): ResponseInputOf<A>;
 }
 
 /** A handler that works on a controller as well as on a broker. */

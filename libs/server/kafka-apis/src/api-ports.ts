@@ -33,9 +33,9 @@ export interface LogLevelControl {
 export interface ApiPorts {
   readonly deriveScramKeys: DeriveScramKeys;
   /** Returns the authenticator of a listener, or undefined if it has no SASL. Called once per listener. */
-  readonly logins?: (listener: string) => ListenerAuthenticator | undefined;
-  /** Absent in an embedded broker, whose logger belongs to the application. */
-  readonly logging?: LogLevelControl | undefined;
-  readonly audit?: Audit;
-  readonly admitChange?: AdmitChange;
+  readonly logins: (listener: string) => ListenerAuthenticator | undefined;
+  /** Undefined in an embedded broker, whose logger belongs to the application. */
+  readonly logging: LogLevelControl | undefined;
+  readonly audit: Audit;
+  readonly admitChange: AdmitChange;
 }

@@ -49,7 +49,7 @@ export function createApiDispatcher<Parts extends Omit<Shared, 'advertisedApis'>
   }));
   const shared = { ...parts, advertisedApis };
   const metricsOf = createRequestMetrics(meter);
-  const authorizer = new Authorizer(broker.config.server, (event) => ports.audit?.(event));
+  const authorizer = new Authorizer(broker.config.server, (event) => ports.audit(event));
   const sessionOf = createSaslSessions(broker, ports);
 
   return async (frame, accepted, turn) => {
@@ -115,8 +115,7 @@ async function invokeHandler<Parts>(
   const isCounted = sasl?.isUnauthenticated !== true;
   let problem: string | undefined;
   try {
-    const isServed = apiVersion >= api.servedSince;
-    const answering = isServed ? handler.handle(request, context) : handler.rejectVersion?.(request);
+    const answering = handler.handle(request, context);
     const workMs = decodeMs + clock.monotonicMs() - decodedMs;
     const response = await answering;
     if (span !== undefined) [problem] = errorsIn(response);

@@ -11,7 +11,7 @@ export interface RequestSpan {
   /** Adds attributes. A Fetch is recorded only if its handler calls this, which it does when it returns records. */
   describe(attributes: SpanAttributes): void;
   /** Moves the start of a Fetch span to now, the end of its long poll. */
-  readonly resumed?: () => void;
+  readonly resumed: (() => void) | undefined;
   end(error: string | undefined): void;
 }
 
@@ -34,7 +34,12 @@ export function requestSpan(
     return config.server.boolean('tracing.consumer.fetch.enable') ? fetchSpan(tracer, name, received) : undefined;
   if (tracing === 'never' || (tracing === 'rate-limited' && !tracer.admits(name))) return undefined;
   const span = tracer.startSpan(`kafka ${name}`, { kind: 'server', attributes: attributesOf(name, received) });
-  return { context: span.context, describe: (attributes) => setAll(span, attributes), end: (error) => span.end(error) };
+  return {
+    context: span.context,
+    describe: (attributes) => setAll(span, attributes),
+    end: (error) => span.end(error),
+    resumed: undefined,
+  };
 }
 
 /** Asks the rate limit only at the end, so that empty fetches do not use it up. */

@@ -21,6 +21,10 @@ describe('MetadataFollower', () => {
 
   function follower(options: Partial<MetadataFollowerOptions> = {}): MetadataFollower {
     const made = new MetadataFollower({
+      publishFrom: undefined,
+      onLeaderChange() {},
+      onCommittedLeaderChange() {},
+      onLocalReplayDone: undefined,
       platform: { clock: time.clock, timers: time.timers, tracer },
       metadataLog: log,
       publish: (_, image) => published.push(Array.from(image.topics(), ({ name }) => name).sort()),
@@ -163,13 +167,13 @@ describe('MetadataFollower', () => {
   it('notifies a reader when an end offset is reached, counting control records and open transactions', async () => {
     const made = follower();
     const reads = [1, 2, 4, 5].map((end) => made.waitForEnd(end, 1_000));
-    listener.onCommittedLeaderChange?.({ leaderId: 1, epoch: 1, offset: offset(0), timestamp: timestampMs(0) });
+    listener.onCommittedLeaderChange({ leaderId: 1, epoch: 1, offset: offset(0), timestamp: timestampMs(0) });
     expect([await reads[0], made.appliedEnd]).toEqual([true, 1]);
     listener.onCommitted(batch(1, [topic('orders')]));
     listener.onCommitted(batch(2, [{ type: 'BeginTransactionRecord', name: 'open' }, topic('later')]));
     expect([await reads[1], await reads[2]]).toEqual([true, true]);
     expect(published).toEqual([['orders']]);
-    listener.onDelivered?.(offset(5));
+    listener.onDelivered(offset(5));
     expect(await reads[3]).toBe(true);
     load(snapshot(9, [topic('orders')]));
     expect(await made.waitForEnd(9, 0)).toBe(true);

@@ -51,20 +51,20 @@ export interface MetadataFollowerOptions {
   readonly metadataLog: Pick<MetadataLog, 'subscribe'>;
   /**
    * Nothing is published before a record for which this is true; then everything up to it is published as one delta.
-   * Without it every batch is published.
+   * If undefined, every batch is published.
    */
-  readonly publishFrom?: (record: MetadataRecord) => boolean;
+  readonly publishFrom: ((record: MetadataRecord) => boolean) | undefined;
   readonly publish: MetadataPublisher;
   /** Enables writing snapshots of the published image. */
   readonly snapshots?: SnapshotSettings;
   /**
    * Called on every leader change. Not needed for calls to the active controller, which look up the leader themselves.
    */
-  readonly onLeaderChange?: (leader: LeaderInfo) => void;
+  readonly onLeaderChange: (leader: LeaderInfo) => void;
   /** Called for every committed leader change record, in log order with the published images. */
-  readonly onCommittedLeaderChange?: (change: CommittedLeaderChange) => void;
+  readonly onCommittedLeaderChange: (change: CommittedLeaderChange) => void;
   /** See MetadataLogListener.onLocalReplayDone. */
-  readonly onLocalReplayDone?: () => void;
+  readonly onLocalReplayDone: (() => void) | undefined;
 }
 
 interface DecodedBatch extends Omit<CommittedBatch, 'records'> {
@@ -77,7 +77,7 @@ interface DecodedBatch extends Omit<CommittedBatch, 'records'> {
  * (KIP-868). Applying a traced batch creates a span such as `apply on broker 3` in the batch's trace.
  */
 export class MetadataFollower implements MetadataLogListener {
-  readonly onLocalReplayDone?: () => void;
+  readonly onLocalReplayDone: (() => void) | undefined;
   #image = emptyImage;
   /** Replayed but not yet published. */
   #backlog: MetadataDelta | undefined;
@@ -91,7 +91,7 @@ export class MetadataFollower implements MetadataLogListener {
 
   constructor(private readonly options: MetadataFollowerOptions) {
     this.#isCurrent = options.publishFrom === undefined;
-    if (options.onLocalReplayDone !== undefined) this.onLocalReplayDone = options.onLocalReplayDone;
+    this.onLocalReplayDone = options.onLocalReplayDone;
     if (options.snapshots === undefined) return;
     const { logger, ...settings } = options.snapshots;
     this.#generator = new SnapshotGenerator({
@@ -174,9 +174,13 @@ export class MetadataFollower implements MetadataLogListener {
     span?.end();
   }
 
+  onElection(): void {}
+
+  onReplicaLost(): void {}
+
   onCommittedLeaderChange(change: CommittedLeaderChange): void {
     if (this.#isClosed) return;
-    this.options.onCommittedLeaderChange?.(change);
+    this.options.onCommittedLeaderChange(change);
     this.onDelivered(addOffset(change.offset, 1));
   }
 
@@ -194,7 +198,7 @@ export class MetadataFollower implements MetadataLogListener {
   }
 
   onLeaderChange(leader: LeaderInfo): void {
-    if (!this.#isClosed) this.options.onLeaderChange?.(leader);
+    if (!this.#isClosed) this.options.onLeaderChange(leader);
   }
 
   /** Stops publishing and resolves all pending waits with false. */

@@ -12,6 +12,10 @@ function storyOf(driver: RaftDriver): readonly (string | CommittedLeaderChange)[
     onLeader() {},
     onLeaderChange() {},
     onResigned() {},
+    onDelivered() {},
+    onLocalReplayDone: undefined,
+    onElection() {},
+    onReplicaLost() {},
   };
   driver.subscribe(listener);
   return scenario;
@@ -91,6 +95,10 @@ describe('onDelivered', () => {
       onLeader() {},
       onLeaderChange() {},
       onResigned() {},
+      onCommittedLeaderChange() {},
+      onLocalReplayDone: undefined,
+      onElection() {},
+      onReplicaLost() {},
     });
     await cluster.time.advance(100);
     expect(ends.at(-1)).toBe(driver.highWatermark());

@@ -2,9 +2,7 @@ import { offset } from '@milena/model';
 import { DriverCluster, RecordingListener } from './testing/driver-cluster';
 
 class ReplayingListener extends RecordingListener {
-  onLocalReplayDone(): void {
-    this.events.push('replayed');
-  }
+  override readonly onLocalReplayDone = (): void => void this.events.push('replayed');
 }
 
 const OBSERVER = 10;

@@ -83,17 +83,17 @@ export interface MetadataLogListener {
    * After a snapshot it reports the leader of the snapshot's epoch, unless a later epoch has begun, whose leader change
    * follows in the log.
    */
-  onCommittedLeaderChange?(change: CommittedLeaderChange): void;
+  onCommittedLeaderChange(change: CommittedLeaderChange): void;
   /**
    * Reports that everything before `end` was delivered, including control batches, which may cause no other callback.
    * Called after the batches, usually once for several of them.
    */
-  onDelivered?(end: Offset): void;
+  onDelivered(end: Offset): void;
   /**
-   * A listener with this method does not wait for a leader after a restart: it receives the records that this node's
+   * A listener that supplies this callback does not wait for a leader after a restart: it receives the records that this node's
    * disk marks as committed, and then this call, once. There is no call if the disk has no such records.
    */
-  onLocalReplayDone?(): void;
+  readonly onLocalReplayDone: (() => void) | undefined;
   /**
    * Reports that this node is the leader of `epoch`, the epoch's first record is committed, and everything before its
    * offset, `startOffset`, has been delivered (KAFKA-15345). From now on `append` may be called with this epoch. Work
@@ -106,14 +106,14 @@ export interface MetadataLogListener {
    * knows no successor, or it leads an epoch whose first record is not committed yet. True is always followed by false,
    * after the `onLeader` or `onLeaderChange` that ends the election.
    */
-  onElection?(isOpen: boolean): void;
+  onElection(isOpen: boolean): void;
   /**
    * Reports the loss of leadership after an `onLeader` of the same epoch. Appended but undelivered records may never
    * commit.
    */
   onResigned(epoch: number): void;
   /** Reports that a replica's Fetch stream to this node broke. The reason `reset` suggests that its process died. */
-  onReplicaLost?(replicaId: number, failure: ChannelFailure): void;
+  onReplicaLost(replicaId: number, failure: ChannelFailure): void;
 }
 
 /** The replication progress of one replica of the metadata log, as last seen by the leader. */

@@ -36,9 +36,9 @@ export interface RaftDriverOptions {
   readonly persistsCommittedOffset?: boolean;
   readonly connector: Connector;
   /** The server for the Raft RPCs, which are registered when the driver is created. Required for a voter. */
-  readonly serviceHost?: ServiceHost;
+  readonly serviceHost: ServiceHost | undefined;
   /** Which callers of `serviceHost` may fetch as a voter; all of them by default, as on a listener without TLS. */
-  readonly voterAccess?: VoterAccess | undefined;
+  readonly voterAccess: VoterAccess | undefined;
   /** This node's CONTROLLER listener. Required for a voter. */
   readonly endpoint?: Endpoint;
   /** `controller.quorum.voters`: the voters of a quorum formatted without a voter set (kraft.version 0). */

@@ -242,6 +242,7 @@ class Driver implements RaftDriver {
     const { platform } = this.#options;
     const { dir, ...rest } = parts;
     return {
+      onFetched() {},
       ...rest,
       driver: this.#options,
       restored: readQuorumState(platform.disk, dir) ?? INITIAL_QUORUM_STATE,
@@ -257,7 +258,7 @@ class Driver implements RaftDriver {
     const { platform, role } = this.#options;
     if (role === 'observer') return undefined;
     const { disk, timers } = platform;
-    return CommittedMark.open({ disk, timers, dir, onFatal: (error) => this.#fail(error) });
+    return CommittedMark.open({ disk, timers, dir, onFatal: (error) => this.#fail(error), syncLog: undefined });
   }
 
   #openObserverMark(dir: string, log: PartitionLog): Promise<CommittedMark> {
@@ -305,7 +306,7 @@ class Driver implements RaftDriver {
       onRequestCancelled: (requestId) => this.#pump?.requestCancelled(requestId),
       onReplicaLost: (replicaId, lost) => {
         if (this.#phase !== 'running') return;
-        for (const listener of this.#pump?.listeners ?? []) listener.onReplicaLost?.(replicaId, lost);
+        for (const listener of this.#pump?.listeners ?? []) listener.onReplicaLost(replicaId, lost);
       },
     });
   }

@@ -22,6 +22,6 @@ export interface RaftPumpOptions {
   /** Makes the quorum state durable, in the file format for `kraftVersion`. */
   persist(state: QuorumState, kraftVersion: number): Promise<void>;
   /** Called for each successful Fetch response, after the state machine has handled it. */
-  onFetched?(response: FetchResponse): void;
+  onFetched(response: FetchResponse): void;
   onFatal(error: unknown): void;
 }

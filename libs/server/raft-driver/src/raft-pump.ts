@@ -98,9 +98,7 @@ class Pump implements RaftPump {
     this.#options = options;
     const { driver, log, snapshots } = options;
     const { clock, timers, logger } = driver.platform;
-    const raftLog = createMetadataRaftLog(log, snapshots, {
-      onSnapshotRequested: (id) => this.#snapshots.verify(id),
-    });
+    const raftLog = createMetadataRaftLog(log, snapshots, (id) => this.#snapshots.verify(id));
     const stored = { log: raftLog, restored: options.restored, bootstrap: options.bootstrap };
     this.#raft = raftOfDriver(driver, stored, () => this.#tracing?.election.won());
     this.#leadership = this.#raft.leadership;
@@ -294,7 +292,7 @@ class Pump implements RaftPump {
           this.#input(() => this.#raft.response(request.correlationId, response));
           if (log.logEndOffset < endBefore) this.#delivery.truncated(log.logEndOffset);
           this.#metrics.fetched(Math.max(0, log.logEndOffset - endBefore));
-          if (response.type === 'fetch' && response.error === 'NONE') this.#options.onFetched?.(response);
+          if (response.type === 'fetch' && response.error === 'NONE') this.#options.onFetched(response);
         },
         onFailure: (request, reason) => {
           this.#tracing?.election.failed(request, reason);

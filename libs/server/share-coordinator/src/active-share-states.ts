@@ -53,7 +53,7 @@ export class ActiveShareStates extends ReplicatedCoordinator<ShareStatesImage, S
         const { records, response } = decide(image, moment);
         return { records, respond: () => response };
       },
-      { operation, timeoutMs: writeTimeoutMs },
+      { operation, timeoutMs: writeTimeoutMs, startTrace: undefined },
     );
     // Without followers, the high watermark advanced inside the append, before the state had registered the batch.
     this.highWatermarkMoved();

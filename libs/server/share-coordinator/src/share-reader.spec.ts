@@ -13,6 +13,9 @@ function createFixture() {
     ...{ disk, clock: time.clock, logger: silentLogger },
     ...{ dir: '/data/jobs-0', topicPartition: { topic: 'jobs', partition: 0 } },
     ...{ config: { ...DEFAULT_LOG_CONFIG, tailMs: 0 }, recoveryPoint: ZERO_OFFSET, cleanShutdown: false },
+    recoveryRules: undefined,
+    onRecoveryPointLowered() {},
+    onFailed() {},
   });
   const header = { baseOffset: ZERO_OFFSET, partitionLeaderEpoch: 0, timestamp: timestampMs(0) };
   for (const job of 'abcd') log.appendAsLeader(encodeBatch({ ...header, records: [{ value: Buffer.from(job) }] }), 0);

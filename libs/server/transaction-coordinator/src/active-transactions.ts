@@ -155,7 +155,7 @@ export class ActiveTransactions extends ReplicatedCoordinator<TransactionsImage,
         written = records;
         return { records, respond: () => response };
       },
-      { operation, timeoutMs: WRITE_TIMEOUT_MS },
+      { operation, timeoutMs: WRITE_TIMEOUT_MS, startTrace: undefined },
     );
     for (const record of written) {
       if (record.type !== 'Transaction') continue;

@@ -32,7 +32,7 @@ const HOLDER_TIMEOUT_FACTOR = 1.5;
 /** ZooKeeper connection settings of a broker: address, session timeout, credentials and ACL policy. */
 export interface ZookeeperAccess extends Omit<ZookeeperSessionOptions, 'platform' | 'onWatchEvent' | 'onEnded'> {
   /** ACL policy for new znodes. Default: `openZnodes`. */
-  readonly acl?: ZnodeAcl;
+  readonly acl: ZnodeAcl | undefined;
 }
 
 export interface ZookeeperNodeOptions {

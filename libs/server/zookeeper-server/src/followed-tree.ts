@@ -46,6 +46,8 @@ export class FollowedTree {
       onLocalReplayDone: () => {
         this.#isRestored = true;
       },
+      publishFrom: undefined,
+      onLeaderChange() {},
     });
     this.#follower.start();
   }

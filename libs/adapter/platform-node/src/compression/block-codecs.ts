@@ -11,7 +11,7 @@ interface BlockCodec {
   open(block: Buffer): Promise<unknown>;
   readonly compress: Codec['compress'];
   /** Frees a result of `openSync` that is no longer needed. */
-  readonly release?: (content: Buffer) => void;
+  readonly release: (content: Buffer) => void;
 }
 
 /** The library functions behind a `BlockCodec`. They throw on a corrupt block. */
@@ -37,7 +37,7 @@ function blockCodec({ split, openSync, open, compress, release }: BlockCodec): C
           if (!Buffer.isBuffer(content)) return 'corrupt';
           if (length + content.length > bytesMax) return 'too large';
           length += content.copy(output, length);
-          release?.(content);
+          release(content);
         }
       } catch {
         return 'corrupt';
@@ -56,6 +56,7 @@ function blockCodec({ split, openSync, open, compress, release }: BlockCodec): C
       return joined(contents, bytesMax);
     },
     compress,
+    decompressApart: undefined,
   };
 }
 

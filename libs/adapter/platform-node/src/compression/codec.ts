@@ -29,7 +29,7 @@ export interface Codec {
    * Decompresses in a worker thread with its own heap. Set for codecs in which a few bytes can expand to many megabytes
    * without declaring the size.
    */
-  readonly decompressApart?: Codec['decompress'];
+  readonly decompressApart: Codec['decompress'] | undefined;
   compress(bytes: Buffer, level?: number): Promise<Buffer>;
 }
 

@@ -21,7 +21,7 @@ function setUp() {
   const calls = { frames: 0 };
   const unused = () => Promise.reject(new Error('not called'));
   const openSync = (frame: Buffer) => ((calls.frames += 1), decompressFrameSync(frame));
-  const frames = lz4Codec({ openSync, open: unused, compress: unused });
+  const frames = lz4Codec({ openSync, open: unused, compress: unused, release() {} });
   const blocks = withPlainLz4Frames(frames, { openSizedBlock: (sized) => uncompressSync(sized), release() {} });
   const output = Buffer.alloc(TEXT.length + 1);
   const run = (codec: Codec, frame: Buffer, bytesMax = TEXT.length) => {

@@ -24,7 +24,7 @@ export interface ReusedContextOptions {
   /** The flush mode that makes the decoder report a truncated frame. */
   readonly finishFlush: number;
   /** Prepares the stream for the next frame, after a complete one. */
-  readonly reset?: (engine: zlib.ZlibReset) => void;
+  readonly reset: ((engine: zlib.ZlibReset) => void) | undefined;
   readonly compressSync: (bytes: Buffer) => Buffer;
 }
 

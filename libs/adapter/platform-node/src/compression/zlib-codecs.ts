@@ -104,6 +104,7 @@ export function reusingZstdCodec(): Codec {
     create: () => zlib.createZstdDecompress(),
     finishFlush: zlib.constants.ZSTD_e_end,
     compressSync: (bytes) => zlib.zstdCompressSync(bytes),
+    reset: undefined,
   });
   return decompressInto === undefined ? zstdCodec : { ...zstdCodec, decompressInto };
 }

@@ -11,6 +11,7 @@ function inPlace(open: Work, compress: Work): BlockLibrary {
     openSync: (block) => open(block),
     open: async (block) => open(block),
     compress: async (bytes) => compress(bytes),
+    release() {},
   };
 }
 

@@ -59,4 +59,5 @@ export const scriptZstd: Codec = {
   decompressInto: copyingInto(decompressSync),
   decompress: async (bytes, bytesMax) => decompressSync(bytes, bytesMax),
   compress: async (bytes) => storedFrame(bytes),
+  decompressApart: undefined,
 };

@@ -9,6 +9,7 @@ import { createGrpcServer, type GrpcServer } from '../grpc-server';
 import { waitUntil } from '../testing/wait-until';
 import { FrameReader } from './frame-reader';
 import { END, lengthBytes, PREFACE } from './framing';
+import { BARE_SERVER } from '../testing/bare-server';
 
 const METHOD = '/milena.replica.v1.ReplicaService/Fetch';
 /** More than the kernel accepts in one write. */
@@ -19,7 +20,7 @@ afterEach(() => server?.stop());
 
 async function serve(handler: (stream: ChannelStream, message: Uint8Array) => void) {
   const ends: (ChannelFailure | undefined)[] = [];
-  server = createGrpcServer({ host: '127.0.0.1', port: 0 });
+  server = createGrpcServer({ ...BARE_SERVER, host: '127.0.0.1', port: 0 });
   server.stream(METHOD, (stream) => ({
     onMessage: (message) => handler(stream, message),
     onClosed(failure) {
@@ -81,7 +82,7 @@ describe('a framed stream', () => {
   });
 
   it('to a unary method is closed without a message, so that an older caller keeps using gRPC', async () => {
-    server = createGrpcServer({ host: '127.0.0.1', port: 0 });
+    server = createGrpcServer({ ...BARE_SERVER, host: '127.0.0.1', port: 0 });
     server.unary(METHOD, (value) => Promise.resolve({ ok: true, value }));
     const { closed, messages, channel } = call(await server.start());
     expect([await closed, messages]).toMatchObject([{ reason: 'reset' }, []]);

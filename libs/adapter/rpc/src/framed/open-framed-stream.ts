@@ -71,5 +71,6 @@ export function openFramedStream(call: FramedCall, handlers: StreamHandlers): Ch
     isFramed: true,
     end: () => stream.end(),
     cancel: () => stream.cancel(),
+    lend: undefined,
   };
 }

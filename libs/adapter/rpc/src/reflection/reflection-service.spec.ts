@@ -14,6 +14,7 @@ import { createHealthService } from '../health-service';
 import { REFLECTION_METHODS } from './reflection-service';
 import { methodPath } from '../typed-service';
 import { waitUntil } from '../testing/wait-until';
+import { BARE_SERVER } from '../testing/bare-server';
 
 type Question = ServerReflectionRequest['messageRequest'];
 
@@ -26,7 +27,7 @@ describe.each(REFLECTION_METHODS)('server reflection, %s', (reflectionMethod) =>
   let close: () => void;
 
   beforeEach(async () => {
-    server = createGrpcServer({ host: '127.0.0.1', port: 0, health: createHealthService() });
+    server = createGrpcServer({ ...BARE_SERVER, host: '127.0.0.1', port: 0, health: createHealthService() });
     const unused = () => Promise.reject(new Error('not called'));
     server.unary(methodPath(TopicService.method.listTopics), unused);
     server.stream(methodPath(RaftService.method.fetch), () => ({ onMessage() {}, onClosed() {} }));

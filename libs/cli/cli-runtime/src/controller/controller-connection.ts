@@ -21,7 +21,11 @@ export function controllerConnection({ bootstrapController, commandConfig }: Con
   const { tls } = clientSecurity({ commandConfig });
   return {
     platform: createNodePlatform({ logger: silentLogger, tracer: noTracer, meter: noMeter }),
-    connector: createGrpcConnector({ ...(tls && { tls: { ...tls, serverUri: () => roleUri('controller') } }) }),
+    connector: createGrpcConnector({
+      tls: tls && { ...tls, serverUri: () => roleUri('controller'), onFailed() {} },
+      tracer: undefined,
+      meter: undefined,
+    }),
     bootstrap: bootstrapController.split(',').map((item) => {
       const endpoint = parseEndpoint(item.trim());
       if (endpoint !== undefined) return endpoint;

@@ -58,7 +58,9 @@ function securityOf(keys: ReadonlyMap<string, string>): ClientSecurity {
   const protocol = keys.get('security.protocol')?.toUpperCase() ?? 'PLAINTEXT';
   if (!/^(SASL_)?(SSL|PLAINTEXT)$/.test(protocol))
     throw new Error('security.protocol must be one of PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL');
-  const stores = protocol.endsWith('SSL') && new KeyStores((key) => keys.get(key), silentLogger);
+  const stores =
+    protocol.endsWith('SSL') &&
+    new KeyStores((key) => keys.get(key), silentLogger, { checkUris() {}, nowMs: () => performance.now() });
   const tls = stores && { tls: { options: (host?: string) => clientOptions(stores, host) } };
   if (!protocol.startsWith('SASL')) return { ...tls };
   const mechanism = MECHANISMS.find((each) => each === keys.get('sasl.mechanism'));

@@ -18,8 +18,6 @@ export interface ListQueryOptions<Item> {
   readonly fields: ListFields<Item>;
   /** Returns the values that identify an item. They are the default order, and they break ties of `order_by`. */
   readonly key: (item: Item) => readonly Scalar[];
-  /** Validates the key in a page token, which can be forged. Needed only if the handler reads `range`. */
-  readonly isKey?: (key: Position) => boolean;
 }
 
 /** A validated list request. */
@@ -41,11 +39,13 @@ type Position = readonly (Scalar | null)[];
 /**
  * Validates the `filter`, `order_by` and pagination fields of a list request. A page token holds the position of the
  * page's last item, so items that are added or removed between pages cause no other item to be repeated or skipped.
- * Unknown values sort last in both directions.
+ * Unknown values sort last in both directions. `isKey` validates the key in a page token, which can be forged; only a
+ * handler that reads `range` needs it.
  */
 export function listQuery<Item>(
   request: QueryFields,
-  { listing, fields, key, isKey = () => true }: ListQueryOptions<Item>,
+  { listing, fields, key }: ListQueryOptions<Item>,
+  isKey: (key: Position) => boolean = () => true,
 ): Result<ListQuery<Item>> {
   const filter = parseFilter(request.filter, fields);
   if (!filter.ok) return filter;

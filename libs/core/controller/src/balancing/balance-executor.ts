@@ -92,7 +92,7 @@ export class BalanceExecutor {
     const planner = wanted.reason === 'DECOMMISSION' ? planDecommission : planBalance;
     const planning = (this.#planning ??= {
       ...wanted,
-      steps: planner({ image, ...placementLimits(image) }),
+      steps: planner({ image, ...placementLimits(image), sizeOf: undefined }),
       stepCount: 0,
     });
     planning.stepCount += 1;

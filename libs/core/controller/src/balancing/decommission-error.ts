@@ -16,7 +16,7 @@ export function decommissionError(
   const before = placementLimits(image);
   const limits = { ...before, decommissioning: new Set([...before.decommissioning, brokerId]) };
   const cannot = `Cannot decommission broker ${brokerId}.`;
-  const tooFew = decommissionObstacle({ image, ...limits });
+  const tooFew = decommissionObstacle({ image, ...limits, sizeOf: undefined });
   if (tooFew !== undefined) return failure('INVALID_REPLICATION_FACTOR', `${cannot} ${tooFew}`);
   for (const { topic, partition, state } of image.hostedPartitions(NO_NODE, 'leader')) {
     if (!state.replicas.includes(brokerId)) continue;

@@ -32,7 +32,13 @@ describe('a requested election', () => {
     const scenario = setUp();
     expect(STALE.map((topic) => leaderOf(scenario, topic))).toEqual(STALE.map(() => NO_NODE));
     const request = { principal: 'User:alice', electionType: 'UNCLEAN', topics: undefined } as const;
-    scenario.commit(electLeaders(scenario.image, { ...request, validateOnly: false, timeoutMs: 1000 }, scenario));
+    scenario.commit(
+      electLeaders(
+        scenario.image,
+        { ...request, validateOnly: false, timeoutMs: 1000 },
+        { defaults: scenario.defaults, logsOf: () => [] },
+      ),
+    );
     expect(STALE.map((topic) => leaderOf(scenario, topic))).toEqual(STALE.map(() => 2));
     expect(leaderOf(scenario, 'lost')).toBe(NO_NODE);
   });
@@ -61,7 +67,10 @@ describe('elections for partitions led by their second replica', () => {
   function elected(length: number, requested: Partial<ElectLeadersRequest>) {
     const { scenario } = clusterWith(Array.from({ length }, () => ({ leader: 2 })));
     const request = { ...REQUEST_DEFAULTS, electionType: 'PREFERRED', topics: undefined, ...requested } as const;
-    const { records, respond } = electLeaders(scenario.image, request, scenario);
+    const { records, respond } = electLeaders(scenario.image, request, {
+      defaults: scenario.defaults,
+      logsOf: () => [],
+    });
     const errors = respond(undefined).topics.map(({ partitions }) =>
       partitions.map(({ result }) => (result.ok ? 'NONE' : result.error.code)),
     );
@@ -80,7 +89,9 @@ describe('elections for partitions led by their second replica', () => {
   it('fail if no replica can lead, including the current leader', () => {
     const { scenario } = clusterWith([{ replicas: [4, 5], isr: [5], leader: 5 }]);
     const request = { ...REQUEST_DEFAULTS, electionType: 'PREFERRED', topics: undefined } as const;
-    const { topics } = scenario.commit(electLeaders(scenario.image, request, scenario));
+    const { topics } = scenario.commit(
+      electLeaders(scenario.image, request, { defaults: scenario.defaults, logsOf: () => [] }),
+    );
     expect(topics[0]?.partitions).toMatchObject([{ result: { error: { code: 'PREFERRED_LEADER_NOT_AVAILABLE' } } }]);
   });
 
@@ -102,7 +113,9 @@ describe('a preferred leader election whose preferred replica is out of sync', (
     const { scenario } = clusterWith([{ leader, isr: [2, 3] }]);
     scenario.append([modeRecord(2, 'MAINTENANCE')]);
     const request = { ...REQUEST_DEFAULTS, electionType: 'PREFERRED', topics: undefined } as const;
-    const { topics } = scenario.commit(electLeaders(scenario.image, request, scenario));
+    const { topics } = scenario.commit(
+      electLeaders(scenario.image, request, { defaults: scenario.defaults, logsOf: () => [] }),
+    );
     expect([topics[0]?.partitions[0]?.result.ok, leaderOf(scenario, 't')]).toEqual([ok, newLeader]);
   });
 });

@@ -26,7 +26,7 @@ export interface ElectLeadersRequest {
 export interface ElectLeadersContext {
   readonly defaults: ControllerDefaults;
   /** The logs that the replicas of an offline partition reported. See `uncleanCandidate`. */
-  readonly logsOf?: (partition: TopicPartition) => readonly ReplicaLogEnd[];
+  readonly logsOf: (partition: TopicPartition) => readonly ReplicaLogEnd[];
 }
 
 /**
@@ -57,7 +57,7 @@ export function electLeaders(
     // A request for all partitions has no duplicates, and there may be millions, so do not track them.
     if (requested !== undefined) seen.add(key);
     const rules = rulesOf(name);
-    const logs = (logsOf?.({ topic: name, partition }) ?? []).filter(({ brokerId }) => rules.isActive(brokerId));
+    const logs = logsOf({ topic: name, partition }).filter(({ brokerId }) => rules.isActive(brokerId));
     const record = partitionChange({
       topicId: topic.id,
       partitionId: partition,

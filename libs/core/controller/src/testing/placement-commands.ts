@@ -28,7 +28,9 @@ export function elect(scenario: Scenario, type: string, names: readonly string[]
   const topics = names.map(partitionNamed).map(({ topic, partition }) => ({ name: topic, partitions: [partition] }));
   const electionType = type === 'unclean' ? ('UNCLEAN' as const) : ('PREFERRED' as const);
   const request = { ...REQUEST_DEFAULTS, electionType, topics: names.length === 0 ? undefined : topics };
-  return named(scenario.commit(electLeaders(scenario.image, request, scenario)));
+  return named(
+    scenario.commit(electLeaders(scenario.image, request, { defaults: scenario.defaults, logsOf: () => [] })),
+  );
 }
 
 /** Transcript command: unregisters a broker. */

@@ -4,17 +4,17 @@ import type { GroupContext } from '../group-context';
 import type { ClassicGroup } from './classic-group';
 import type { GroupMember } from './group-member';
 
-/** Options of `persistGroup`: the operation name, assignment overrides and the completion callback. */
+/** Options of `persistGroup`: the operation name, the assignments and the completion callback. */
 export interface GroupPersistence {
   readonly operation: string;
-  /** Supplies assignments that are not yet stored on the members. */
-  assignmentOf?(member: GroupMember): Buffer;
+  /** Returns the assignment to persist, which may not be stored on the member yet. */
+  assignmentOf(member: GroupMember): Buffer;
   settled(error: ErrorName | undefined): void;
 }
 
 /** Writes the group's current state as a GroupMetadata record. */
 export function persistGroup(context: GroupContext, group: ClassicGroup, persistence: GroupPersistence): void {
-  const { operation, assignmentOf = ({ assignment }) => assignment } = persistence;
+  const { operation, assignmentOf } = persistence;
   const record = { type: 'GroupMetadata', groupId: group.groupId, value: persisted(group, assignmentOf) } as const;
   context.outbox.write({ operation, records: [record], settled: (error) => persistence.settled(error) });
 }

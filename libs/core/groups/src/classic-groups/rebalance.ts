@@ -110,6 +110,7 @@ function becomeEmpty(context: GroupContext, group: ClassicGroup): void {
   context.logger.info('group is empty', { groupId, generationId });
   persistGroup(context, group, {
     operation: 'empty group',
+    assignmentOf: ({ assignment }) => assignment,
     settled: (error) => {
       if (error !== undefined)
         context.logger.warn('failed to persist empty group state; continuing with the state in memory', {

@@ -80,5 +80,5 @@ function rejoinWithoutRebalance(
     completeJoinRequest(context, member, failedJoin('', groupWriteError(error)));
     if (group.state === 'Stable') exchange(context, group, member, former);
   };
-  persistGroup(context, group, { operation: 'static member', settled });
+  persistGroup(context, group, { operation: 'static member', assignmentOf: ({ assignment }) => assignment, settled });
 }

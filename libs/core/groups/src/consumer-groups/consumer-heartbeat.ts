@@ -27,7 +27,7 @@ export interface ConsumerHeartbeatRequest {
   readonly topicNames?: readonly string[];
   readonly topicPattern?: string;
   /** Whether the ACLs allow the sender to describe a topic; undefined without an authorizer. */
-  readonly mayDescribe?: MayDescribe;
+  readonly mayDescribe: MayDescribe | undefined;
   readonly serverAssignor?: string;
   /** All partitions that the member owns. */
   readonly owned?: Partitions;

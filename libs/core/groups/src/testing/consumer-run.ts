@@ -109,19 +109,23 @@ export class ConsumerRun {
     };
     client.isWaiting = true;
     client.hasChanges = false;
-    this.#tried.groups.consumerHeartbeat(request, this.#tried.now, ({ error, memberEpoch, assigned }) => {
-      client.isWaiting = false;
-      if (error !== 'NONE') return this.#onError(client, error);
-      client.respondedMs = this.#tried.nowMs;
-      client.epoch = memberEpoch;
-      if (assigned === undefined) return;
-      const places = [...assigned].flatMap(([topicId, partitions]) =>
-        [...partitions].map((each) => `${topicId}|${each}`),
-      );
-      client.hasChanges = places.length !== client.reads.size || places.some((place) => !client.reads.has(place));
-      if (client.hasChanges) client.reads = new Set(places);
-      this.#checkReaders();
-    });
+    this.#tried.groups.consumerHeartbeat(
+      { ...request, mayDescribe: undefined },
+      this.#tried.now,
+      ({ error, memberEpoch, assigned }) => {
+        client.isWaiting = false;
+        if (error !== 'NONE') return this.#onError(client, error);
+        client.respondedMs = this.#tried.nowMs;
+        client.epoch = memberEpoch;
+        if (assigned === undefined) return;
+        const places = [...assigned].flatMap(([topicId, partitions]) =>
+          [...partitions].map((each) => `${topicId}|${each}`),
+        );
+        client.hasChanges = places.length !== client.reads.size || places.some((place) => !client.reads.has(place));
+        if (client.hasChanges) client.reads = new Set(places);
+        this.#checkReaders();
+      },
+    );
   }
 
   #onError(client: Client, error: ErrorName): void {
@@ -165,7 +169,9 @@ export class ConsumerRun {
       clientId: '',
       clientHost: '/',
     };
-    this.#tried.groups.consumerHeartbeat(leaving, this.#tried.now, ({ error }) => this.marks.add(`left ${error}`));
+    this.#tried.groups.consumerHeartbeat({ ...leaving, mayDescribe: undefined }, this.#tried.now, ({ error }) =>
+      this.marks.add(`left ${error}`),
+    );
   }
 
   #readOthers(client: Client): void {

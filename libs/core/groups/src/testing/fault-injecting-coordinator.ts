@@ -98,6 +98,7 @@ export class FaultInjectingCoordinator {
           this.#held.push({ write, image: this.#latest });
         },
         count: () => undefined,
+        onRebalanceStep: undefined,
       },
     });
     coordinator.load(this.now);

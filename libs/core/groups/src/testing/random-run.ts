@@ -275,6 +275,7 @@ export class RandomRun {
           this.#held.push({ write, image: this.#latest });
         },
         count: () => undefined,
+        onRebalanceStep: undefined,
       },
     });
     coordinator.load(this.#now());

@@ -107,7 +107,7 @@ export class Scenario {
   consume(name: string, request: Partial<ConsumerHeartbeatRequest> & { readonly groupId: string }): void {
     const consumer = this.consumer(name);
     const full = { memberId: name, memberEpoch: consumer.epoch, clientId: name, clientHost: `/${name}`, ...request };
-    this.#coordinator.consumerHeartbeat(full, this.#now(), (response) => {
+    this.#coordinator.consumerHeartbeat({ mayDescribe: undefined, ...full }, this.#now(), (response) => {
       if (response.error === 'NONE') consumer.epoch = Math.max(0, response.memberEpoch);
       if (response.assigned !== undefined) consumer.assigned = response.assigned;
       this.lines.push(`${name}: ${shownHeartbeat(response)}`);
@@ -311,7 +311,7 @@ export class Scenario {
       logger: silentLogger,
       image: () => this.#latest,
       newMemberId: (prefix) => `${prefix}-${(this.#memberIds += 1)}`,
-      outputs: { write: (write) => this.#append(write), count: () => undefined },
+      outputs: { write: (write) => this.#append(write), count: () => undefined, onRebalanceStep: undefined },
     });
     coordinator.load(this.#now());
     return coordinator;

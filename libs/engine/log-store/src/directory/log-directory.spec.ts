@@ -233,9 +233,11 @@ describe('log directory', () => {
       config: SMALL,
     };
     const directory = await openDirectory(disk, time);
-    expect(await openLogDirectory(options)).toMatchObject({ error: { code: 'KAFKA_STORAGE_ERROR' } });
+    expect(await openLogDirectory({ ...options, verify: undefined })).toMatchObject({
+      error: { code: 'KAFKA_STORAGE_ERROR' },
+    });
     await directory.close();
-    expect((await openLogDirectory(options)).ok).toBe(true);
+    expect((await openLogDirectory({ ...options, verify: undefined })).ok).toBe(true);
   });
 
   it('modifies nothing when meta.properties fails validation', async () => {
@@ -244,7 +246,9 @@ describe('log directory', () => {
     const random = createSeededRandom(1);
     const verify = () => failure('INCONSISTENT_CLUSTER_ID', 'another cluster');
     const options = { disk, clock, timers, random, logger: silentLogger, path: '/data', config: SMALL, verify };
-    expect(await openLogDirectory(options)).toMatchObject({ error: { code: 'INCONSISTENT_CLUSTER_ID' } });
+    expect(await openLogDirectory({ ...options, verify: undefined })).toMatchObject({
+      error: { code: 'INCONSISTENT_CLUSTER_ID' },
+    });
     expect(disk.lock('/data/.lock')).toBeDefined();
   });
 

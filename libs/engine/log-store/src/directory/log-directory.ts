@@ -52,7 +52,7 @@ export interface LogDirectoryOptions extends Pick<PartitionLogOptions, 'reads'> 
    * Validates meta.properties (node, cluster and directory id) before anything else is modified. A failure aborts
    * startup.
    */
-  readonly verify?: (path: string) => Result<void>;
+  readonly verify: ((path: string) => Result<void>) | undefined;
   /**
    * Interval between checkpoints of recovery points and log start offsets (`log.flush.offset.checkpoint.interval.ms`).
    * Default 60 s; 0 disables it.
@@ -194,7 +194,9 @@ export class LogDirectory {
     const open = disk.exists(dir) ? openPartitionLog : newPartitionLog;
     return open({
       ...{ disk, clock, logger, reads, dir, recoveryPoint: ZERO_OFFSET, cleanShutdown: false, isCheckpointed: true },
+      recoveryRules: undefined,
       onRecoveryPointLowered: () => this.checkpointSoon(),
+      onFailed() {},
       ...known,
       ...log,
     });

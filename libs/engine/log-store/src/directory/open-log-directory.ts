@@ -151,6 +151,8 @@ function openPartitions(
       cleanShutdown,
       isCheckpointed: true,
       ...events,
+      recoveryRules: undefined,
+      onFailed() {},
     });
     found.logs.set(topicPartitionName(topicPartition), log);
     const { scannedSegments, truncatedBytes, lostDurableData } = log.recovery;

@@ -63,6 +63,9 @@ export function open(
   overrides: Partial<PartitionLogOptions> = {},
 ): PartitionLog {
   return openPartitionLog({
+    recoveryRules: undefined,
+    onRecoveryPointLowered() {},
+    onFailed() {},
     disk,
     clock: stillClock,
     logger: silentLogger,
@@ -83,7 +86,7 @@ export async function openDirectory(
 ): Promise<LogDirectory> {
   const random = createSeededRandom(1);
   const base = { disk, clock, timers, random, logger: silentLogger, path: '/data', config: SMALL };
-  return valueOf(await openLogDirectory({ ...base, ...overrides }));
+  return valueOf(await openLogDirectory({ ...base, verify: undefined, ...overrides }));
 }
 
 /** Appends `batches` batches of `records` records each in one epoch. */

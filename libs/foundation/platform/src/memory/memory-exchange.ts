@@ -78,6 +78,7 @@ export class MemoryExchange {
 
   /** The sending half of the caller. */
   readonly callerStream: ChannelStream = {
+    lend: undefined,
     send: (message) => {
       this.rules.sending(this.callerIncarnation.host);
       if (this.#callerSends && this.callerIncarnation.alive) this.#sendUp(message);
@@ -92,6 +93,7 @@ export class MemoryExchange {
 
   /** The sending half of the server. */
   readonly serverStream: ChannelStream = {
+    lend: undefined,
     send: (message) => {
       this.rules.sending(this.serverHost);
       if (this.#serverSends && this.#serverIncarnation?.alive === true) this.#sendDown(message);

@@ -62,6 +62,10 @@ const BROKER_KEYS = {
 /** No client authenticates in the simulation, so the SCRAM keys need no real derivation. */
 const API_PORTS: ApiPorts = {
   deriveScramKeys: (_mechanism, saltedPassword) => ({ storedKey: saltedPassword, serverKey: saltedPassword }),
+  logins: () => undefined,
+  logging: undefined,
+  audit() {},
+  admitChange: () => true,
 };
 
 /** The settings of one incarnation of a broker, as far as an operator changes them between restarts. */
@@ -275,7 +279,7 @@ export class BrokerNode implements WatchedBroker {
       platform,
       config,
       metadataLog: withCheckBeforeBatches(metadataLog, () => this.options.beforeChange?.(this)),
-      ...(registrar && { registrar }),
+      registrar,
       controllerChannel: this.#controllerChannel(incarnation, metadataLog, controllers),
       lifecycleChannel: this.#controllerChannel(incarnation, metadataLog, controllers),
       connector: network.connector,
@@ -290,6 +294,7 @@ export class BrokerNode implements WatchedBroker {
         return createApiHandler({ ...context, groups, shares, transactions }, API_PORTS);
       },
       onFatal,
+      onConfigured() {},
     });
     this.#broker = broker;
     const clients = network.server(KAFKA_PORT);
@@ -310,7 +315,13 @@ export class BrokerNode implements WatchedBroker {
     for (const [index, path] of this.#logDirs.entries()) {
       const config = { ...DEFAULT_LOG_CONFIG, segmentIndexBytes: INDEX_BYTES };
       try {
-        const opened = await openLogDirectory({ ...platform, path, config, checkpointIntervalMs: 2000 });
+        const opened = await openLogDirectory({
+          ...platform,
+          path,
+          config,
+          checkpointIntervalMs: 2000,
+          verify: undefined,
+        });
         if (!opened.ok) throw new Error(opened.error.message);
         logDirectories.push({
           id: this.#directoryIds[index] ?? '',

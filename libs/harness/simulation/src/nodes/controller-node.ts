@@ -255,6 +255,7 @@ export class ControllerNode {
       serviceHost: this.#watched(server),
       bootstrapServers: this.options.bootstrapServers ?? (this.hasNewDisk ? this.options.controllers : undefined) ?? [],
       autoJoin: this.options.autoJoin ?? false,
+      voterAccess: undefined,
       ...(this.options.staticVoters && { staticVoters: this.options.staticVoters().map(asStaticVoter) }),
       endpoint: this.endpoint,
       ...habits.driver,
@@ -275,6 +276,11 @@ export class ControllerNode {
       onLeader: (epoch) => checkers.electionSafety.leads(nodeId, epoch),
       onLeaderChange() {},
       onResigned() {},
+      onCommittedLeaderChange() {},
+      onDelivered() {},
+      onLocalReplayDone: undefined,
+      onElection() {},
+      onReplicaLost() {},
     });
     const onFatal = (error: unknown): void => this.machine.onFatalError(incarnation, error);
     const program = this.options.program?.(this.endpoint.host);

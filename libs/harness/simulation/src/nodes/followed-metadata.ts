@@ -48,6 +48,8 @@ export function followQuorum(controllers: readonly Endpoint[]): FollowMetadata {
       bootstrapServers: controllers,
       logConfig: { segmentBytes: 16 * 1024, segmentIndexBytes: server.number('log.index.size.max.bytes') },
       onFatal,
+      serviceHost: undefined,
+      voterAccess: undefined,
     });
     return { metadataLog, start: () => metadataLog.start() };
   };

@@ -116,6 +116,8 @@ export class ObserverNode {
       bootstrapServers,
       ...habits.driver,
       onFatal: (error) => this.machine.onFatalError(incarnation, error),
+      serviceHost: undefined,
+      voterAccess: undefined,
     });
     const seen = checkers.committedPrefix.follow(`${this.machine.host} of ${Math.round(world.time.nowMs())} ms`);
     driver.subscribe({
@@ -128,9 +130,23 @@ export class ObserverNode {
       onLeader: (epoch) => world.report('R10 only voters lead', `${this.machine.host} leads epoch ${epoch}`),
       onLeaderChange() {},
       onResigned() {},
+      onCommittedLeaderChange() {},
+      onDelivered() {},
+      onLocalReplayDone: undefined,
+      onElection() {},
+      onReplicaLost() {},
     });
     const snapshots = { metadataLog: driver, triggers: habits.triggers, logger: platform.logger };
-    this.#follower = new MetadataFollower({ platform, metadataLog: driver, publish() {}, snapshots });
+    this.#follower = new MetadataFollower({
+      platform,
+      metadataLog: driver,
+      publish() {},
+      snapshots,
+      publishFrom: undefined,
+      onLeaderChange() {},
+      onCommittedLeaderChange() {},
+      onLocalReplayDone: undefined,
+    });
     this.#follower.start();
     this.options.service?.(incarnation, driver);
     driver.start().then(

@@ -211,6 +211,11 @@ export class ZookeeperEnsemble {
           for (const observe of this.#observers) observe(record.changes, this.#writer);
         }
       },
+      onCommittedLeaderChange() {},
+      onDelivered() {},
+      onLocalReplayDone: undefined,
+      onElection() {},
+      onReplicaLost() {},
     };
   }
 }

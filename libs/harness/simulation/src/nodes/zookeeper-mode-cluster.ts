@@ -177,6 +177,6 @@ export class ZookeeperModeCluster {
 
   /** Returns the address and session timeout of the ensemble. */
   access(chroot = CHROOT) {
-    return { address: { servers: this.ensemble.servers, chroot }, timeoutMs: SESSION_MS };
+    return { address: { servers: this.ensemble.servers, chroot }, timeoutMs: SESSION_MS, acl: undefined };
   }
 }

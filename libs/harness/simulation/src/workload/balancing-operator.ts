@@ -62,7 +62,9 @@ export class BalancingOperator {
       await this.#until(
         (now) => !isBalanceActive(now.balance) && brokers.every(({ nodeId }) => isActiveBroker(now.broker(nodeId))),
       );
-      const { moves, obstacles } = finishSteps(planBalance({ image: image(), ...placementLimits(image()) }));
+      const { moves, obstacles } = finishSteps(
+        planBalance({ image: image(), ...placementLimits(image()), sizeOf: undefined }),
+      );
       if (moves.length === 0 && obstacles.length === 0 && !isReassigning(image())) return;
       const balanceId = randomUuid((count) => this.#random.bytes(count));
       await callController(this.#channel, startBalanceRpc, { ...REQUEST, ...this.#limits, balanceId, moves });

@@ -34,6 +34,8 @@ export function createAutoFormatter(config: NodeConfig, security: NodeSecurity, 
 }
 
 class AutoFormatter implements Service {
+  readonly whyNotInSync = undefined;
+  readonly checkRestart = undefined;
   readonly #channels: ChannelCache;
   readonly #node: EmptyNode;
   #running: Promise<void> | undefined;
@@ -45,7 +47,7 @@ class AutoFormatter implements Service {
     private readonly security: NodeSecurity,
     private readonly platform: Platform,
   ) {
-    const connector = createGrpcConnector(security.connectorOptions());
+    const connector = createGrpcConnector({ ...security.connectorOptions(), tracer: undefined, meter: undefined });
     this.#channels = createChannelCache({ connector, purpose: 'auto format' });
     const listener = config.quorum.autoBootstrap ? config.listeners.controller : undefined;
     this.#node = {
@@ -98,6 +100,10 @@ class AutoFormatter implements Service {
       ...bind,
       logger: this.platform.logger,
       health,
+      identify: undefined,
+      checkHeaders: undefined,
+      tracer: undefined,
+      meter: undefined,
       ...this.security.serverOptions(name),
     });
     serveUnformatted(server, { nodeId, incarnationId: candidate.incarnationId, bootstrapServers });

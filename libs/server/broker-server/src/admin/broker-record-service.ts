@@ -87,7 +87,12 @@ function failed(error: ErrorName, message = errorInfo(error).text): Result<never
 
 const getLogRanges: Handler<typeof getLogRangesRpc> = async (request, { broker, topic, topicId }) => {
   const { partitions, readCommitted, timestamp } = request;
-  const common = { topicId, currentLeaderEpoch: NO_EPOCH, isolation: requestedIsolation(readCommitted) };
+  const common = {
+    topicId,
+    currentLeaderEpoch: NO_EPOCH,
+    isolation: requestedIsolation(readCommitted),
+    onResumed: undefined,
+  };
   const lookUp = (spec: OffsetSpec): Promise<readonly OffsetQueryResult[]> => {
     const queries = partitions.map((partition) => ({ ...common, spec, topicPartition: { topic, partition } }));
     return new Promise((resolve) => broker.replicaManager.listOffsets(queries, resolve));
@@ -118,7 +123,7 @@ const appendBatches: Handler<typeof appendBatchesRpc> = async ({ batches, timeou
   }));
   const onWork = (ms: number): void => void call.charge('request_percentage', ms / 10);
   const outcomes = await new Promise<readonly AppendOutcome[]>((resolve) =>
-    broker.replicaManager.append({ acks: -1, timeoutMs, entries, trace, onWork }, resolve),
+    broker.replicaManager.append({ acks: -1, timeoutMs, entries, trace, onWork, onWaiting() {} }, resolve),
   );
   const results = outcomes.map(({ error, message, baseOffset, rejectedRecords }) =>
     error === 'NONE' ? success(offset(baseOffset)) : failed(error, rejectedRecords?.[0]?.message ?? message),
@@ -145,7 +150,7 @@ const readBatches: Handler<typeof readBatchesRpc> = ({ offsets, readCommitted, m
   const request = { entries, maxBytes, minBytes: 0, maxWaitMs: 0, isolation: requestedIsolation(readCommitted) };
   // Lazy records are read inside the callback, before retention or truncation can remove them.
   return new Promise((resolve) =>
-    broker.replicaManager.fetch(request, (outcomes) =>
+    broker.replicaManager.fetch({ ...request, onResumed: undefined }, (outcomes) =>
       resolve(Promise.all(outcomes.map(stored)).then((results) => ({ results }))),
     ),
   );

@@ -190,6 +190,7 @@ export class BrokerFixture {
       onConfigured: (inForce) => connectionsMax.push(inForce.number('max.connections')),
       onFatal: (error) => fatal.push(error),
       staysWithoutLogs: this.options.staysWithoutLogs ?? false,
+      registrar: undefined,
     });
     host.start();
     const broker: FixtureBroker = {
@@ -227,7 +228,7 @@ export class BrokerFixture {
     const logDirectories: OpenedDirectory[] = [];
     const unopenedDirectories: string[] = [];
     for (const [index, path] of this.#directories.entries()) {
-      const opening = openLogDirectory({ ...platform, path, config: DEFAULT_LOG_CONFIG });
+      const opening = openLogDirectory({ ...platform, path, config: DEFAULT_LOG_CONFIG, verify: undefined });
       const opened = await this.time.resolve(opening.catch(() => undefined));
       if (opened?.ok === false) throw new Error(opened.error.message);
       if (opened === undefined) unopenedDirectories.push(path);
@@ -319,7 +320,10 @@ export class BrokerFixture {
         : { producerId: producer.id as never, producerEpoch: 0, baseSequence: producer.sequence }),
     });
     const request = { acks, timeoutMs, entries: [{ topicPartition: PARTITION, batches }], onWaiting, trace };
-    this.broker(id).server.context.replicaManager.append(request, ([outcome]) => (response.outcome = outcome));
+    this.broker(id).server.context.replicaManager.append(
+      { ...request, onWaiting: request.onWaiting ?? (() => {}), onWork() {} },
+      ([outcome]) => (response.outcome = outcome),
+    );
     return response;
   }
 
@@ -352,6 +356,7 @@ export class BrokerFixture {
         isolation: isCommitted ? 'committed' : 'uncommitted',
         location: rack === '' ? undefined : { rack, listenerName: 'PLAINTEXT' },
         entries: [{ topicPartition: PARTITION, ...entry }],
+        onResumed: undefined,
       },
       ([outcome]) => (response.outcome = outcome),
     );

@@ -68,7 +68,9 @@ export class TransactionCoordinatorFixture extends GroupCoordinatorFixture {
     const transaction = { transactionalId: ID, addsPartitions };
     const response = new Promise<AppendOutcome | undefined>((resolve) => {
       const request = { acks: -1, timeoutMs: 30_000, entries, transaction } as const;
-      this.broker(id).server.context.replicaManager.append(request, ([outcome]) => resolve(outcome));
+      this.broker(id).server.context.replicaManager.append({ onWaiting() {}, onWork() {}, ...request }, ([outcome]) =>
+        resolve(outcome),
+      );
     });
     const outcome = await this.time.resolve(response, 60_000);
     if (outcome === undefined) throw new Error('no outcome');
@@ -110,7 +112,7 @@ export class TransactionCoordinatorFixture extends GroupCoordinatorFixture {
       maxBytes: 1 << 20,
     };
     this.broker(id).server.context.replicaManager.fetch(
-      { maxWaitMs, minBytes: 1, maxBytes: 1 << 20, isolation: 'committed', entries: [entry] },
+      { maxWaitMs, minBytes: 1, maxBytes: 1 << 20, isolation: 'committed', entries: [entry], onResumed: undefined },
       ([outcome]) => (response.outcome = outcome),
     );
     return response;

@@ -18,5 +18,5 @@ export interface ControllerObserver {
   onCommitted(change: ObservedChange): void;
   onResigned(): void;
   /** Called before every append in state MIGRATION. An error rejects the change, as one that ZooKeeper cannot hold. */
-  changeError?(change: ObservedChange): Failure | undefined;
+  changeError(change: ObservedChange): Failure | undefined;
 }

@@ -45,7 +45,7 @@ export class MigrationControlManager {
       const isStale = this.driverReason !== undefined && records.some(isFinalization);
       return isAllowedWhileSuspended(image, records) && !isStale ? undefined : suspended;
     }
-    if (image.zkMigration.state !== 'MIGRATION' || this.observer?.changeError === undefined) return undefined;
+    if (image.zkMigration.state !== 'MIGRATION' || this.observer === undefined) return undefined;
     const { offset, epoch } = image.provenance;
     const delta = replayedDelta(image, { records, baseOffset: addOffset(offset, 1), epoch });
     return this.observer.changeError({ delta, image: delta.apply() });

@@ -75,7 +75,7 @@ export class FakeQuorum {
 
   /** Notifies a node that an election has begun or ended. */
   notifyElection(nodeId: number, isOpen: boolean): void {
-    this.#members.get(nodeId)?.listener?.onElection?.(isOpen);
+    this.#members.get(nodeId)?.listener?.onElection(isOpen);
   }
 
   /** Starts all nodes from a snapshot. */
@@ -116,14 +116,14 @@ export class FakeQuorum {
       for (const [nodeId, { listener }] of this.#members) {
         if (this.behind.has(nodeId)) continue;
         listener?.onCommitted({ ...batch, timestamp: timestampMs(0) });
-        listener?.onDelivered?.(offset(batch.lastOffset + 1));
+        listener?.onDelivered(offset(batch.lastOffset + 1));
       }
     }
   }
 
   /** Breaks a replica's stream on the node `serverId`, by default the leader. */
   lose(replicaId: number, reason: ChannelFailure['reason'], serverId = this.leader.leaderId ?? -1): void {
-    this.#members.get(serverId)?.listener?.onReplicaLost?.(replicaId, { reason, message: 'stream broke' });
+    this.#members.get(serverId)?.listener?.onReplicaLost(replicaId, { reason, message: 'stream broke' });
   }
 }
 

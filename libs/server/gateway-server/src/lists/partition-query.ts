@@ -15,19 +15,25 @@ export function partitionQuery<Item extends { readonly topicPartition: TopicPart
   listing: string,
   fields: ListFields<Item>,
 ): Result<PartitionQuery<Item>> {
-  const query = listQuery<Item>(request, {
-    listing,
-    fields: {
-      topic: { type: 'string', of: ({ topicPartition }) => topicPartition.topic },
-      partition: { type: 'number', of: ({ topicPartition }) => topicPartition.partition },
-      ...fields,
+  const query = listQuery<Item>(
+    request,
+    {
+      listing,
+      fields: {
+        topic: { type: 'string', of: ({ topicPartition }) => topicPartition.topic },
+        partition: { type: 'number', of: ({ topicPartition }) => topicPartition.partition },
+        ...fields,
+      },
+      key: ({ topicPartition }) => [topicPartition.topic, topicPartition.partition],
     },
-    key: ({ topicPartition }) => [topicPartition.topic, topicPartition.partition],
-    isKey: ([topic, index]) =>
-      typeof topic === 'string' && typeof index === 'number' && (index & PARTITION_MAX) === index,
-  });
+    isPartitionKey,
+  );
   if (!query.ok) return query;
   const { after, limit = Infinity } = query.value.range ?? {};
   const start = after && { after: { topic: String(after[0]), partition: Number(after[1]) } };
   return success({ ...query.value, needed: { ...start, limit } });
+}
+
+function isPartitionKey([topic, index]: readonly unknown[]): boolean {
+  return typeof topic === 'string' && typeof index === 'number' && (index & PARTITION_MAX) === index;
 }

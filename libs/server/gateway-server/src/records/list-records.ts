@@ -20,7 +20,7 @@ type SearchRequest = AdminRequest<typeof RecordService, 'searchRecords'>;
 
 /** What a search adds to a listing. */
 interface Search {
-  readonly filter?: RecordTest;
+  readonly filter: RecordTest | undefined;
   readonly budgets?: PageLimits;
   readonly timeMs: number;
 }
@@ -35,7 +35,9 @@ export class RecordLister {
   ) {}
 
   async list(request: ListRequest, call: AdminCall): AdminResponse<typeof RecordService, 'listRecords'> {
-    const read = await this.#limited(() => this.#readPage(request, { timeMs: DURATION_MS.default }, call));
+    const read = await this.#limited(() =>
+      this.#readPage(request, { timeMs: DURATION_MS.default, filter: undefined }, call),
+    );
     return read.ok ? success({ records: read.value.page.records, nextPageToken: read.value.nextPageToken }) : read;
   }
 

@@ -70,6 +70,7 @@ export class GatewayFixture {
       controllerChannel: { unary: (method, bytes, _timeoutMs, trace) => this.#unary(method, bytes, trace), close() {} },
       bootstrap: [{ host: 'controller', port: 9093 }],
       clusterId: () => Promise.resolve('cluster'),
+      audit() {},
     });
     this.gateway.start();
   }

@@ -60,7 +60,7 @@ export class ScriptedLog implements Pick<GatewayServerOptions, 'metadataLog'> {
   beginEpoch(leaderId: number, epoch: number): void {
     const change = { leaderId, epoch, offset: offset(this.#end), timestamp: timestampMs(1_700_000_000_123) };
     this.#end += 1;
-    for (const listener of this.#listeners) listener.onCommittedLeaderChange?.(change);
+    for (const listener of this.#listeners) listener.onCommittedLeaderChange(change);
   }
 
   /** Notifies the listeners of the batches that were held back. */

@@ -181,7 +181,7 @@ describe('worker thread time spent on batches', () => {
   const topicData = [{ name: EVENTS.name, partitionData: [{ index: 0, records }] }];
   const pauseAfter = async (broker: FakeBroker, workMs: number, isWasted: boolean) => {
     broker.onAppend = ({ entries, onWork }) => {
-      onWork?.(workMs, isWasted);
+      onWork(workMs, isWasted);
       return entries.map((entry) => appended(entry, 0));
     };
     const request = { acks: 1, timeoutMs: 1000, topicData, transactionalId: null };

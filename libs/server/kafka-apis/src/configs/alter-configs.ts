@@ -15,6 +15,7 @@ export const alterConfigsApi: NodeApiHandler<typeof alterConfigs> = {
       return {
         resourceType,
         resourceName,
+        alterLoggers: undefined,
         change: (resource: ConfigReplacement['resource']) =>
           checkCordonedDirs(context, resource, entries) ?? success({ resource, entries }),
       };

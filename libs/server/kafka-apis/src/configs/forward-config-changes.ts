@@ -18,7 +18,7 @@ export interface RequestedResource<Change> {
   /** Builds the change to send to the controller, or returns the error that prevents sending it. */
   change(resource: ConfigResource): Result<Change>;
   /** Applies the change to this node if the resource is a BROKER_LOGGER. Absent if the API cannot change loggers. */
-  readonly alterLoggers?: () => Result<null>;
+  readonly alterLoggers: (() => Result<null>) | undefined;
 }
 
 interface ChangeRequest<Change> {

@@ -32,12 +32,12 @@ export const consumerGroupHeartbeatApi: ApiHandler<typeof consumerGroupHeartbeat
       await broker.groups.consumerHeartbeat({
         ...changedFields(request),
         ...member,
-        ...(access.isChecked && { mayDescribe: (topic: string) => access.may('DESCRIBE', 'TOPIC', topic) }),
+        mayDescribe: access.isChecked ? (topic) => access.may('DESCRIBE', 'TOPIC', topic) : undefined,
         memberId: request.memberId,
         memberEpoch: request.memberEpoch,
       });
     if (request.memberEpoch === JOINS && request.instanceId === null && error === 'NONE') {
-      const goodbye = { ...member, memberId, memberEpoch: LEAVES };
+      const goodbye = { ...member, memberId, memberEpoch: LEAVES, mayDescribe: undefined };
       disconnectedMembers.joined(goodbye, connection, () => broker.groups.consumerHeartbeat(goodbye));
     }
     return {

@@ -34,14 +34,13 @@ export function guarded<Context extends NodeRequestContext>(
       api: api.name,
       request: withoutSecrets(request),
     } as const;
-    if (context.ports.admitChange?.(change) === false)
+    if (!context.ports.admitChange(change))
       return errorResponseOf(api, context.apiVersion, request, 'THROTTLING_QUOTA_EXCEEDED');
     const response = await handler.handle(request, context);
-    context.ports.audit?.({ ...change, errors: [...new Set(errorsIn(response))] });
+    context.ports.audit({ ...change, errors: [...new Set(errorsIn(response))] });
     return response;
   };
-  const carryOut: Handle = (request, context) =>
-    (permission.isChange && context.ports.audit ? audited : unchecked)(request, context);
+  const carryOut: Handle = permission.isChange ? audited : unchecked;
   const checked = permission.guards.reduceRight<Handle>(
     (next, guard) => (request, context) => guard(request, context, async (allowed) => next(allowed, context)),
     carryOut,

@@ -37,6 +37,7 @@ export const produceApi: ApiHandler<typeof produce> = {
   overlaps: true,
   async handle(request, context) {
     const { broker, apiVersion, connection, trace, turn, throttle } = context;
+    if (apiVersion < produce.servedSince) return rejectVersion(request);
     const image = broker.image();
     const entries = translated(request, image, apiVersion);
     const appendable = entries.flatMap((entry) => (entry.ok ? [entry.value] : []));
@@ -63,13 +64,15 @@ export const produceApi: ApiHandler<typeof produce> = {
     if (acks === 0) return closeOnError(outcomes);
     return response(request, outcomes, new LeaderHints(broker.image(), connection.listenerName));
   },
-  rejectVersion(request) {
-    if (request.acks === 0) throw new CloseConnection('Produce versions below 3 are not supported');
-    const rejection = errorOutcome(failure('UNSUPPORTED_VERSION', 'Produce versions below 3 are not supported'));
-    const outcomes = request.topicData.flatMap(({ partitionData }) => partitionData.map(() => rejection));
-    return response(request, outcomes, undefined);
-  },
 };
+
+/** Responds to a version that is advertised, but not served. */
+function rejectVersion(request: RequestOf<typeof produce>) {
+  if (request.acks === 0) throw new CloseConnection('Produce versions below 3 are not supported');
+  const rejection = errorOutcome(failure('UNSUPPORTED_VERSION', 'Produce versions below 3 are not supported'));
+  const outcomes = request.topicData.flatMap(({ partitionData }) => partitionData.map(() => rejection));
+  return response(request, outcomes, undefined);
+}
 
 /** Maps a transaction coordinator error to one that producers of this version understand. */
 function forVersion(error: ErrorName, version: number): ErrorName {

@@ -112,7 +112,7 @@ export function createSaslSessions(broker: Pick<BrokerContext, 'platform' | 'ima
   const sessions = new WeakMap<ClientConnection, SaslSession>();
   return (connection: ClientConnection): SaslSession | undefined => {
     const { listenerName } = connection;
-    if (!byListener.has(listenerName)) byListener.set(listenerName, ports.logins?.(listenerName));
+    if (!byListener.has(listenerName)) byListener.set(listenerName, ports.logins(listenerName));
     const logins = byListener.get(listenerName);
     if (logins === undefined) return undefined;
     if (!sessions.has(connection)) sessions.set(connection, new SaslSession(logins, connection, broker));

@@ -207,6 +207,10 @@ export class FakeBroker {
     const context = this.#context(config, tracer);
     this.context = Object.assign(context, { throttle: new ClientThrottle(context) });
     this.#handle = createApiHandler(this.context, {
+      logins: () => undefined,
+      logging: undefined,
+      audit() {},
+      admitChange: () => true,
       ...ports,
       deriveScramKeys: (mechanism, saltedPassword) => ({
         storedKey: Buffer.from(`${mechanism} stored ${saltedPassword.toString()}`),

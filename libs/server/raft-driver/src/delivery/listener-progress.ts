@@ -100,7 +100,7 @@ export class ListenerProgress {
   #notifyElection(isOpen: boolean): void {
     if (this.#isElectionOpen === isOpen) return;
     this.#isElectionOpen = isOpen;
-    this.listener.onElection?.(isOpen);
+    this.listener.onElection(isOpen);
   }
 
   /**
@@ -110,7 +110,7 @@ export class ListenerProgress {
     if (this.#nextOffset >= highWatermark) return;
     if (this.#loading !== undefined) this.#takeSteps(this.#loading, SNAPSHOT_STEPS.turn, shouldContinue);
     else if (!this.#beginSnapshot(highWatermark, shouldContinue)) this.#deliverBatches(highWatermark, shouldContinue);
-    if (shouldContinue() && !this.isLoading) this.listener.onDelivered?.(this.#nextOffset);
+    if (shouldContinue() && !this.isLoading) this.listener.onDelivered(this.#nextOffset);
   }
 
   /** Delivers the next chunk of what is known to be committed without a leader: a snapshot, and the log before `committed`. */
@@ -179,11 +179,10 @@ export class ListenerProgress {
     if (unnotified?.epoch !== epoch || leaderId === undefined) return;
     this.#untold = undefined;
     const offset = addOffset(this.#nextOffset, -1);
-    this.listener.onCommittedLeaderChange?.({ leaderId, epoch, offset, timestamp: unnotified.timestamp });
+    this.listener.onCommittedLeaderChange({ leaderId, epoch, offset, timestamp: unnotified.timestamp });
   }
 
   #notifyControlBatch(view: BatchView): void {
-    if (this.listener.onCommittedLeaderChange === undefined) return;
     const change = committedLeaderChange(view);
     if (change === undefined) return;
     this.#untold = undefined;

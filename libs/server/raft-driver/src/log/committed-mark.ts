@@ -110,7 +110,7 @@ export interface CommittedMarkOptions {
   /** The metadata log's directory. */
   readonly dir: string;
   /** Called before each write of the mark, on a node that does not sync its log otherwise. */
-  readonly syncLog?: () => Promise<unknown>;
+  readonly syncLog: (() => Promise<unknown>) | undefined;
   /** Called when a write or sync fails. */
   readonly onFatal: (error: unknown) => void;
 }

@@ -7,20 +7,15 @@ import { voterSet } from './metadata-raft-batches';
 import type { SnapshotStore } from '../snapshots/snapshot-store';
 import { UnusableMetadataLog } from './unusable-metadata-log';
 
-export interface MetadataRaftLogOptions {
-  /** Called when a replica fetches the first chunk of a snapshot. */
-  onSnapshotRequested?(id: OffsetAndEpoch): void;
-}
-
 /**
  * Adapts a log-store partition log and its snapshots to the RaftLog interface. Any storage error throws. Records that
  * were corrupted on disk are neither applied nor sent to other replicas: the node exits, and fetches the lost records
- * again at its next startup.
+ * again at its next startup. `onSnapshotRequested` is called when a replica fetches the first chunk of a snapshot.
  */
 export function createMetadataRaftLog(
   log: PartitionLog,
   snapshots: SnapshotStore,
-  { onSnapshotRequested }: MetadataRaftLogOptions = {},
+  onSnapshotRequested: (id: OffsetAndEpoch) => void = () => {},
 ): RaftLog {
   return {
     startOffset: () => log.logStartOffset,
@@ -51,7 +46,7 @@ export function createMetadataRaftLog(
     oldestSnapshot: () => snapshots.oldest,
     snapshotSize: (id) => snapshots.size(id),
     readSnapshot(id, position, maxBytes) {
-      if (position === 0) onSnapshotRequested?.(id);
+      if (position === 0) onSnapshotRequested(id);
       return snapshots.read(id, position, maxBytes);
     },
     snapshotVoters(id) {

@@ -37,7 +37,7 @@ export interface OpenMetadataLogOptions {
   /** Whether unreadable records can be fetched again from the quorum. */
   readonly mayFetchAgain: boolean;
   /** Called when the log fails; see `PartitionLogOptions.onFailed`. */
-  readonly onFailed?: PartitionLogOptions['onFailed'];
+  readonly onFailed: PartitionLogOptions['onFailed'];
 }
 
 /** The recovered metadata log and its snapshots, ready for the Raft state machine. */
@@ -149,7 +149,8 @@ function openLog(options: OpenMetadataLogOptions, snapshots: readonly OffsetAndE
     recoveryPoint: ZERO_OFFSET,
     cleanShutdown: false,
     recoveryRules: metadataRecoveryRules({ snapshots, mustKeep }),
-    ...(options.onFailed && { onFailed: options.onFailed }),
+    onRecoveryPointLowered() {},
+    onFailed: options.onFailed,
   });
 }
 

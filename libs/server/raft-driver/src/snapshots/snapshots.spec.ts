@@ -179,6 +179,11 @@ describe('snapshots that a node writes', () => {
       onLeader: () => void reported.push('leads'),
       onLeaderChange() {},
       onResigned() {},
+      onCommittedLeaderChange() {},
+      onDelivered() {},
+      onLocalReplayDone: undefined,
+      onElection() {},
+      onReplicaLost() {},
     });
     await cluster.time.advance(50);
     const rest = large.slice(1).map((_, index) => `${index + 1}`);

@@ -71,9 +71,9 @@ async function writeAudit({ disk, clock }: Platform, { dir, ...plan }: RecoveryP
 /** Opens the log as at startup and calls `run`. An unrecoverable log is rejected before anything is written. */
 async function onLog<T>(platform: Platform, dir: string, run: (log: PartitionLog) => Promise<T>): Promise<T> {
   const { disk, timers } = platform;
-  const mark = await CommittedMark.open({ disk, timers, dir, onFatal: () => undefined });
+  const mark = await CommittedMark.open({ disk, timers, dir, onFatal: () => undefined, syncLog: undefined });
   try {
-    const { log } = await openMetadataLog({ platform, dir, logConfig: {}, mark, mayFetchAgain: false });
+    const { log } = await openMetadataLog({ platform, dir, logConfig: {}, mark, mayFetchAgain: false, onFailed() {} });
     try {
       return await run(log);
     } finally {

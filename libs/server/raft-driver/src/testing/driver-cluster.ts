@@ -41,6 +41,7 @@ const LEADING = /^(leader|resigned)/;
 
 /** A listener that records its callbacks in order. */
 export class RecordingListener implements MetadataLogListener {
+  readonly onLocalReplayDone: (() => void) | undefined = undefined;
   readonly batches: CommittedBatch[] = [];
   readonly leaders: LeaderInfo[] = [];
   readonly events: string[] = [];
@@ -89,6 +90,10 @@ export class RecordingListener implements MetadataLogListener {
   get values(): readonly string[] {
     return this.batches.flatMap(({ records }) => records.map((record) => record.toString()));
   }
+
+  onCommittedLeaderChange(): void {}
+
+  onDelivered(): void {}
 }
 
 /** One process of a node. It ends with a stop or a kill; the node's disk outlives it. */
@@ -175,6 +180,7 @@ export class DriverCluster {
     const fatal: unknown[] = [];
     const own = readMetaProperties(this.disk(nodeId), LOG_DIR);
     const driver = createRaftDriver({
+      serviceHost: undefined,
       platform: this.#platform(nodeId, time),
       nodeId,
       directoryId: own?.directoryId ?? '',

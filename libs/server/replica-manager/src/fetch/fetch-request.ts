@@ -36,7 +36,7 @@ export interface FetchRequest {
   /** Whether the sender has the debugging replica id, as Kafka's replica verification tool does. Any follower serves it. */
   readonly isDebugging?: boolean;
   /** Called when the long poll of a delayed fetch ends, before the records are read. */
-  readonly onResumed?: (() => void) | undefined;
+  readonly onResumed: (() => void) | undefined;
 }
 
 /** An aborted transaction, whose records a `read_committed` consumer must skip. */

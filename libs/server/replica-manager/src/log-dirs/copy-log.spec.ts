@@ -10,6 +10,9 @@ function openLog(disk: MemoryDisk): PartitionLog {
     ...{ disk, clock: createVirtualTime().clock, logger: silentLogger },
     ...{ dir: '/data/orders-0', topicPartition: { topic: 'orders', partition: 0 } },
     ...{ config: { ...DEFAULT_LOG_CONFIG, tailMs: 0 }, recoveryPoint: ZERO_OFFSET, cleanShutdown: false },
+    recoveryRules: undefined,
+    onRecoveryPointLowered() {},
+    onFailed() {},
   });
 }
 

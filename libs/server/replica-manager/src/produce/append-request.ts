@@ -41,12 +41,12 @@ export interface AppendRequest {
    * request may be appended. Not called if the response is immediate, or if so many requests wait that further
    * pipelining could get requests rejected.
    */
-  readonly onWaiting?: (() => void) | undefined;
+  readonly onWaiting: () => void;
   /**
    * Called with the compressor's time in ms for each batch that was prepared asynchronously, or that wasted this time
    * because it was too large or corrupt.
    */
-  readonly onWork?: ((ms: number, isWasted: boolean) => void) | undefined;
+  readonly onWork: (ms: number, isWasted: boolean) => void;
 }
 
 /** The produce result for one partition. Results have the same order as the request's entries. */

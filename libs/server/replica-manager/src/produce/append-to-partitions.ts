@@ -43,7 +43,7 @@ export function appendToPartitions(
   if (waits.length === 0 || request.acks === 0) return respond(outcomes);
   const tracedRespond = spanOfWait(context, request, { outcomes, waits }, respond);
   context.pendingAcks.park(outcomes, waits, request.timeoutMs, tracedRespond);
-  if (context.pendingAcks.allowsPipelining) request.onWaiting?.();
+  if (context.pendingAcks.allowsPipelining) request.onWaiting();
 }
 
 interface Appended {

@@ -56,7 +56,7 @@ export function prepareEntries(context: PrepareContext, { entries, onWork }: App
         batches[index] = { ok: false, error: { ...batch.error, records } };
       }
       // Synchronous work is already part of the request's time on the event loop, so only its waste is reported.
-      if (workMs > 0 && (prepared instanceof Promise || isUnreadable(batch))) onWork?.(workMs, isUnreadable(batch));
+      if (workMs > 0 && (prepared instanceof Promise || isUnreadable(batch))) onWork(workMs, isUnreadable(batch));
     };
     if (prepared instanceof Promise) lanes.push(prepared.then(take));
     else take(prepared);

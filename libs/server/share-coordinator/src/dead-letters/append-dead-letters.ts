@@ -17,7 +17,7 @@ export function appendDeadLetters(
 ): Promise<ErrorName> {
   const entry = { topicPartition: { topic, partition }, topicId, batches: batch };
   return new Promise((resolve) =>
-    replicas.append({ acks: -1, timeoutMs, entries: [entry] }, ([outcome]) =>
+    replicas.append({ acks: -1, timeoutMs, entries: [entry], onWaiting() {}, onWork() {} }, ([outcome]) =>
       resolve(outcome?.error ?? 'UNKNOWN_SERVER_ERROR'),
     ),
   );

@@ -94,7 +94,7 @@ export class ControllerLog extends LogWithoutQuorum implements MetadataLog {
       onWritten: (written) => {
         this.end = addOffset(written.batch.lastOffset, 1);
         this.listener?.onCommitted(written.batch);
-        this.listener?.onDelivered?.(this.end);
+        this.listener?.onDelivered(this.end);
         onWritten(written);
       },
     });

@@ -89,7 +89,7 @@ export class PushedMetadataLog extends LogWithoutQuorum implements MetadataLog {
         ...(trace === undefined ? {} : { trace: { parent: trace, nodeName: `broker ${this.nodeId}` } }),
       });
     }
-    this.listener?.onDelivered?.(this.end);
+    this.listener?.onDelivered(this.end);
   }
 }
 

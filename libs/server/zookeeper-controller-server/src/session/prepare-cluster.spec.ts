@@ -36,7 +36,10 @@ describe('preparing a cluster', () => {
 
   it('hides sensitive znodes from unauthenticated clients and denies them writes', async () => {
     const shim = await ShimFixture.started();
-    await shim.time.resolve(prepareCluster(sessionOf(shim, 'kafka'), '/kafka', random, { acl: securedZnodes }), 10_000);
+    await shim.time.resolve(
+      prepareCluster(sessionOf(shim, 'kafka'), '/kafka', random, { acl: securedZnodes, logger: undefined }),
+      10_000,
+    );
     const anonymous = sessionOf(shim);
     const read = (path: string) => shim.time.resolve(anonymous.request(callTo.getData(path)), 10_000);
     expect(await read('/kafka/config/brokers')).toEqual({ ok: false, error: 'NoAuth' });

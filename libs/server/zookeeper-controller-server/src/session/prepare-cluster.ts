@@ -18,9 +18,9 @@ type Wanted = readonly [path: string, data: Buffer | undefined, acl: ZnodeAcl];
 
 export interface PrepareOptions {
   /** ACL policy for new znodes. Default: `openZnodes`. */
-  readonly acl?: ZnodeAcl;
+  readonly acl: ZnodeAcl | undefined;
   /** Logs the reason for each retry. */
-  readonly logger?: Logger;
+  readonly logger: Logger | undefined;
 }
 
 /**
@@ -32,7 +32,7 @@ export async function prepareCluster(
   session: NodeSession,
   chroot: string,
   random: Random,
-  { acl = openZnodes, logger = silentLogger }: PrepareOptions = {},
+  { acl = openZnodes, logger = silentLogger }: PrepareOptions = { acl: undefined, logger: undefined },
 ): Promise<Uuid | undefined> {
   const newId = randomUuid((count) => random.bytes(count));
   const below = (path: string, data?: Buffer): Wanted => [`${chroot}${path}`, data, () => acl(path)];

@@ -129,7 +129,7 @@ export class ZookeeperModeFixture {
     const outputs = { logger, tracer: this.tracer.of(`broker ${id}`), meter: noMeter };
     const stateStores = createMemoryStateStores();
     const platform: Platform = { ...time, ...outputs, random, disk, stateStores, compressor: memoryCompressor };
-    const opening = openLogDirectory({ ...platform, path: '/data', config: DEFAULT_LOG_CONFIG });
+    const opening = openLogDirectory({ ...platform, path: '/data', config: DEFAULT_LOG_CONFIG, verify: undefined });
     const opened = await this.time.resolve(opening);
     if (!opened.ok) throw new Error(opened.error.message);
     const [serviceHost, zookeeper, server] = [process.server(PEER_PORT), new ShimConnector([this.shim]), configOf(id)];
@@ -151,7 +151,7 @@ export class ZookeeperModeFixture {
       server,
       listeners,
       ...(quorum && { quorum }),
-      zookeeper: { connector: zookeeper, address: ZOOKEEPER_ADDRESS, timeoutMs: SESSION_MS },
+      zookeeper: { connector: zookeeper, address: ZOOKEEPER_ADDRESS, timeoutMs: SESSION_MS, acl: undefined },
     });
     const { metadataLog, registrar } = node;
     const channel = () => createActiveControllerChannel({ ...common, metadataLog, bootstrap: quorum ?? [] });
@@ -168,6 +168,7 @@ export class ZookeeperModeFixture {
       logDirectories: [{ id: uuidFromBytes(Buffer.alloc(16, this.#disks.size)), logs: opened.value }],
       stateDir: opened.value.path,
       requestHandler: () => () => Promise.resolve(undefined),
+      onConfigured() {},
     });
     serviceHost.start();
     const started = broker.start();
@@ -235,7 +236,7 @@ export class ZookeeperModeFixture {
     const entries = [{ topicPartition: { topic, partition: 0 }, batches }];
     const { replicaManager } = this.broker(id).server.context;
     return new Promise((resolve, reject) => {
-      replicaManager.append({ acks, timeoutMs: 30_000, entries }, ([outcome]) => {
+      replicaManager.append({ acks, timeoutMs: 30_000, entries, onWaiting() {}, onWork() {} }, ([outcome]) => {
         if (outcome === undefined) reject(new Error('produce found no answer'));
         else resolve(outcome);
       });
@@ -250,7 +251,9 @@ export class ZookeeperModeFixture {
     const request = { maxWaitMs: 0, minBytes: 1, maxBytes: 1 << 20, isolation: 'uncommitted' as const, entries };
     const records = await this.time.resolve(
       new Promise<Buffer>((resolve) => {
-        replicaManager.fetch(request, ([outcome]) => resolve(materializeBytes(outcome?.records ?? Buffer.alloc(0))));
+        replicaManager.fetch({ ...request, onResumed: undefined }, ([outcome]) =>
+          resolve(materializeBytes(outcome?.records ?? Buffer.alloc(0))),
+        );
       }),
     );
     return [...batchesOf(records)].flatMap(({ bytes }) => decodeRecords(bytes).map(({ value }) => String(value)));

@@ -187,7 +187,7 @@ export class MigrationFixture {
     };
     const controller = createControllerServer({ ...common, config: { clusterId, server } });
     const connector = new DelayingConnector([shim]);
-    const zookeeper = { connector, address: ZOOKEEPER_ADDRESS, timeoutMs: SESSION_MS };
+    const zookeeper = { connector, address: ZOOKEEPER_ADDRESS, timeoutMs: SESSION_MS, acl: undefined };
     createMigrationDriver({ ...common, clusterId, server, controller, ...(hasFlag && { zookeeper }) }).start();
     controller.start();
     serviceHost.start();

@@ -75,7 +75,7 @@ export class ShimTestCluster {
     const { change } = this.#log.leaderChange(leaderId);
     const { epoch, zxid } = change;
     const reported = { leaderId, epoch, offset: offset(zxid - 1), timestamp: timestampMs(change.timestampMs) };
-    this.#deliver((listener) => listener.onCommittedLeaderChange?.(reported));
+    this.#deliver((listener) => listener.onCommittedLeaderChange(reported));
   }
 
   register(brokerId: number): void {

@@ -19,7 +19,13 @@ async function setUp({ admits = true, ids = [1], config = {} } = {}) {
     outcomes: () => roots().map(({ attributes, error }) => error ?? attributes['milena.rebalance.outcome']),
     heartbeat: (memberId: string, memberEpoch: number) =>
       brokers.time.resolve(
-        groups.consumerHeartbeat({ ...CLIENT, memberId, memberEpoch, ...(memberEpoch === 0 ? subscription : {}) }),
+        groups.consumerHeartbeat({
+          ...CLIENT,
+          memberId,
+          memberEpoch,
+          ...(memberEpoch === 0 ? subscription : {}),
+          mayDescribe: undefined,
+        }),
       ),
   };
 }

@@ -54,7 +54,13 @@ async function startBroker() {
   async function send<A extends Api>(api: A, apiVersion: number, body: RequestInputOf<A>, value?: bigint) {
     const frame = api.encodeRequest({ apiVersion, correlationId: 1, clientId: 'spec' }, body as never);
     if (value !== undefined) int64Bytes(value).copy(frame, frame.indexOf(int64Bytes(BigInt(PLACEHOLDER))));
-    const handle = createApiHandler(fixture.broker(1).server.context, { deriveScramKeys });
+    const handle = createApiHandler(fixture.broker(1).server.context, {
+      deriveScramKeys,
+      logins: () => undefined,
+      logging: undefined,
+      audit() {},
+      admitChange: () => true,
+    });
     const response = await fixture.time.resolve(handle(frame, connection, { comes: async () => {}, passOn() {} }));
     return api.decodeResponse(apiVersion, joinFrame(response!)).body as ResponseOf<A>;
   }

@@ -63,7 +63,10 @@ async function withOldRecords(directories = ['/data']) {
     const batches = Buffer.from(firstBatches);
     const response: { error?: string | undefined } = {};
     const entries = [{ topicPartition: { topic: OTHER.name, partition: 0 }, batches }];
-    replicaManager.append({ acks, timeoutMs: 30_000, entries }, ([outcome]) => (response.error = outcome?.error));
+    replicaManager.append(
+      { acks, timeoutMs: 30_000, entries, onWaiting() {}, onWork() {} },
+      ([outcome]) => (response.error = outcome?.error),
+    );
     return response;
   };
   const firstBatches = materializeBytes(fixture.fetch(1, 2).outcome?.records ?? Buffer.alloc(0));
@@ -75,7 +78,7 @@ async function withOldRecords(directories = ['/data']) {
     const position = { fetchOffset: offset(0), currentLeaderEpoch: NO_EPOCH, lastFetchedEpoch: NO_EPOCH };
     const entries = topics.map((topic) => ({ ...position, topicPartition: { topic, partition: 0 }, maxBytes: 1000 }));
     const request = { entries, maxWaitMs: 500, minBytes: 1, maxBytes: 10_000, isolation: 'committed' } as const;
-    replicaManager.fetch(request, (outcomes) => (response.outcomes = outcomes));
+    replicaManager.fetch({ ...request, onResumed: undefined }, (outcomes) => (response.outcomes = outcomes));
     return response;
   };
   return { fixture, reads, replicaManager, fetch, produceOther };

@@ -36,7 +36,10 @@ async function write(fixture: BrokerFixture, rows: Rows, id = 1): Promise<void> 
     let outcome: AppendOutcome | undefined;
     const entries = [{ topicPartition: PARTITION, batches }];
     const { replicaManager } = fixture.broker(id).server.context;
-    replicaManager.append({ acks: -1, timeoutMs: 30_000, entries }, ([only]) => (outcome = only));
+    replicaManager.append(
+      { acks: -1, timeoutMs: 30_000, entries, onWaiting() {}, onWork() {} },
+      ([only]) => (outcome = only),
+    );
     await fixture.time.runUntil(() => outcome !== undefined, 60_000);
     expect(outcome?.error).toBe('NONE');
   }
@@ -149,7 +152,13 @@ describe('a compacted topic', () => {
       });
     for (let index = 0; index < 20; index += 1) {
       replicaManager.append(
-        { acks: 1, timeoutMs: 1000, entries: [{ topicPartition: PARTITION, batches: batches() }] },
+        {
+          acks: 1,
+          timeoutMs: 1000,
+          entries: [{ topicPartition: PARTITION, batches: batches() }],
+          onWaiting() {},
+          onWork() {},
+        },
         () => undefined,
       );
     }

@@ -32,7 +32,10 @@ async function setUp(config: Readonly<Record<string, string>> = {}, compressor =
     const outcomes: AppendOutcome[] = [];
     for (const [index, each] of batches.entries()) {
       const entries = [{ topicPartition: PARTITION, batches: each }];
-      replicaManager.append({ acks: 1, timeoutMs: 1000, entries }, ([outcome]) => (outcomes[index] = outcome!));
+      replicaManager.append(
+        { acks: 1, timeoutMs: 1000, entries, onWaiting() {}, onWork() {} },
+        ([outcome]) => (outcomes[index] = outcome!),
+      );
     }
     await fixture.time.runUntil(() => outcomes.filter(Boolean).length === batches.length, 10_000);
     return outcomes;
@@ -86,7 +89,9 @@ describe('produced records', () => {
     const entries = batches.map((each) => ({ topicPartition: PARTITION, batches: each }));
     const received: string[] = [];
     const onWork = (ms: number, isWasted: boolean) => received.push(`${ms} ${isWasted ? 'wasted' : 'spent'}`);
-    fixture.broker(1).server.context.replicaManager.append({ acks: 1, timeoutMs: 1000, entries, onWork }, () => {});
+    fixture
+      .broker(1)
+      .server.context.replicaManager.append({ acks: 1, timeoutMs: 1000, entries, onWork, onWaiting() {} }, () => {});
     await fixture.time.advance(100);
     expect(received).toEqual(['7 spent', '7 spent', '7 wasted', '7 wasted']);
   });
@@ -102,7 +107,9 @@ describe('produced records', () => {
     const entries = batches.map((each) => ({ topicPartition: PARTITION, batches: each }));
     const received: unknown[] = [];
     const onWork = (...call: unknown[]) => received.push(call);
-    fixture.broker(1).server.context.replicaManager.append({ acks: 1, timeoutMs: 1000, entries, onWork }, () => {});
+    fixture
+      .broker(1)
+      .server.context.replicaManager.append({ acks: 1, timeoutMs: 1000, entries, onWork, onWaiting() {} }, () => {});
     expect(received).toEqual([[7, true]]);
   });
 
@@ -137,7 +144,12 @@ describe('produced records', () => {
     const batch = make({ records: [{ value: LONG }] });
     const [gzip, zstd] = [await compressed(batch), await compressed(batch, 'zstd')];
     const entries = Array.from({ length: 50 }, () => ({ topicPartition: PARTITION, batches: Buffer.from(gzip) }));
-    fixture.broker(1).server.context.replicaManager.append({ acks: 1, timeoutMs: 1000, entries }, () => undefined);
+    fixture
+      .broker(1)
+      .server.context.replicaManager.append(
+        { acks: 1, timeoutMs: 1000, entries, onWaiting() {}, onWork() {} },
+        () => undefined,
+      );
     expect(await produceAll(zstd)).toMatchObject([{ error: 'NONE', baseOffset: 50 }]);
     expect(requested.indexOf('zstd')).toBe(2);
   });

@@ -77,7 +77,7 @@ describe('a replica move between log directories', () => {
         records: [{ value: null }],
       });
     const entries = others.map((topicPartition) => ({ topicPartition, batches: batches() }));
-    replicaManager.append({ acks: 1, timeoutMs: 1_000, entries }, () => undefined);
+    replicaManager.append({ acks: 1, timeoutMs: 1_000, entries, onWaiting() {}, onWork() {} }, () => undefined);
     broker.disk(1).space = (path) => ({ totalBytes: 2 ** 30, freeBytes: path === '/data' ? 0 : 2 ** 30 });
     await broker.time.advance(1_000);
     for (const topicPartition of others)

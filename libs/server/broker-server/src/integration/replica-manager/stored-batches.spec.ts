@@ -22,7 +22,10 @@ async function produceCompressed(fixture: BrokerFixture, first: number): Promise
   const entries = [{ topicPartition: PARTITION, batches: replaceRecords(plain, 'gzip', compressed) }];
   let outcome: AppendOutcome | undefined;
   const { replicaManager } = fixture.broker(1).server.context;
-  replicaManager.append({ acks: -1, timeoutMs: 30_000, entries }, ([only]) => (outcome = only));
+  replicaManager.append(
+    { acks: -1, timeoutMs: 30_000, entries, onWaiting() {}, onWork() {} },
+    ([only]) => (outcome = only),
+  );
   await fixture.time.runUntil(() => outcome !== undefined, 60_000);
   return outcome?.error;
 }

@@ -109,7 +109,7 @@ class DeadLetterFixture extends ShareFixture {
     const entries = [{ topicPartition: { topic: DLQ.name, partition: 0 }, ...entry }];
     let records: Buffer = Buffer.alloc(0);
     this.broker(2).server.context.replicaManager.fetch(
-      { maxWaitMs: 0, minBytes: 0, maxBytes: 1 << 20, isolation: 'uncommitted', entries },
+      { maxWaitMs: 0, minBytes: 0, maxBytes: 1 << 20, isolation: 'uncommitted', entries, onResumed: undefined },
       ([outcome]) => (records = materializeBytes(outcome?.records ?? records)),
     );
     return [...batchesOf(records)].flatMap(({ bytes }) =>
