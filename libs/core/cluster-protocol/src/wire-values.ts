@@ -49,3 +49,9 @@ export function hostFromWire(host: string): string {
   if (!/^[^\s\p{Cc}]{1,255}$/u.test(host)) throw new MalformedInput(`invalid host ${JSON.stringify(host)}`);
   return host;
 }
+
+/** Converts the id of a metadata log; 0 stands for an unknown id. Throws MalformedInput if it is out of range. */
+export function logIdFromWire(value: bigint): { logId?: number } {
+  if (value < 0n || !isSafeLong(value)) throw new MalformedInput(`invalid log id ${value}`);
+  return value === 0n ? {} : { logId: Number(value) };
+}

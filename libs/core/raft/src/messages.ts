@@ -112,6 +112,8 @@ export interface FetchResponse extends RaftResponseBase {
   readonly snapshotId?: OffsetAndEpoch;
   /** Sequence number of the latest ReadIndex request in this epoch, if any. The next Fetch request echoes it. */
   readonly readRound?: number;
+  /** Id of the responding replica's log, if it knows it. The driver sets and checks it; the state machine does not. */
+  readonly logId?: number;
   /** Zero or more complete record batches. */
   readonly records: Uint8Array;
 }
@@ -249,6 +251,8 @@ export interface RemoveVoterRequest {
   readonly clusterId?: Uuid;
   /** The voter to remove. The directory id is required. */
   readonly voter: ReplicaKey;
+  /** Set by a controller that wants to take the voter's place: fails with DUPLICATE_VOTER while the voter is running. */
+  readonly onlyIfInactive?: true;
 }
 
 /**

@@ -91,7 +91,8 @@ export class BrokerProcess {
     const { broker, metadataLog } = this.#servers;
     const { directoryFailure } = broker;
     if (directoryFailure !== undefined) return `the log directories are offline: ${directoryFailure.message}`;
-    const { leaderId } = metadataLog.leader();
+    const { leaderId, foreignQuorum } = metadataLog.leader();
+    if (foreignQuorum !== undefined) return foreignQuorum;
     if (leaderId === undefined) return 'the broker has not found an active controller';
     return `the broker is unregistered, fenced, behind on metadata or out of contact with the active controller ${leaderId}`;
   }

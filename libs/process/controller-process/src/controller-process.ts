@@ -151,7 +151,8 @@ export class ControllerProcess {
 
   whyNotReady(): string {
     if (this.#isStopping) return 'the controller is stopping';
-    const { leaderId, epoch } = this.node.metadataLog.leader();
+    const { leaderId, epoch, foreignQuorum } = this.node.metadataLog.leader();
+    if (foreignQuorum !== undefined) return foreignQuorum;
     if (leaderId === undefined) return `the quorum has no leader in epoch ${epoch}`;
     return `the controller is out of contact with leader ${leaderId} of epoch ${epoch}, or has not caught up with it`;
   }

@@ -159,8 +159,9 @@ export class GatewayProcess {
   whyNotReady(): string | undefined {
     if (this.#isReady) return undefined;
     if (this.#isStopping) return 'stopping';
+    const { leaderId, foreignQuorum } = this.#node.metadataLog.leader();
+    if (foreignQuorum !== undefined) return foreignQuorum;
     if (this.#wasReady) return 'no active controller is responding';
-    const { leaderId } = this.#node.metadataLog.leader();
     return leaderId === undefined ? 'no active controller is known' : 'catching up with the metadata log';
   }
 

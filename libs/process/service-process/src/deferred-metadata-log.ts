@@ -1,6 +1,13 @@
 import { failure, invariant, ZERO_OFFSET, type Offset, type OffsetAndEpoch, type Result } from '@milena/model';
 import type { CallOrigin } from '@milena/platform';
-import type { LeaderInfo, MetadataLogListener, QuorumDescription, RaftDriver } from '@milena/raft-driver';
+import {
+  UNKNOWN_IDENTITY,
+  type LeaderInfo,
+  type MetadataLogListener,
+  type QuorumDescription,
+  type RaftDriver,
+  type ReplicaIdentity,
+} from '@milena/raft-driver';
 
 export interface DeferredMetadataLogOptions {
   readonly nodeId: number;
@@ -54,6 +61,10 @@ export class DeferredMetadataLog implements RaftDriver {
 
   leader(): LeaderInfo {
     return this.#log?.leader() ?? { leaderId: undefined, epoch: 0 };
+  }
+
+  identity(): ReplicaIdentity {
+    return this.#log?.identity() ?? UNKNOWN_IDENTITY;
   }
 
   highWatermark(): Offset | undefined {

@@ -130,7 +130,8 @@ export class ZookeeperProcess {
 
   /** Returns the reason why the shim is not ready, or undefined if it is ready. */
   whyNotReady(): string | undefined {
-    return this.#isStopping ? 'stopping' : this.#server.whyNotFollowing();
+    if (this.#isStopping) return 'stopping';
+    return this.#node.metadataLog.leader().foreignQuorum ?? this.#server.whyNotFollowing();
   }
 
   /** Closes the client connections, the metadata log and the listeners. */

@@ -36,6 +36,31 @@ it.each([
     channel: { unary } as ActiveControllerChannel,
     duplicateIdTimeoutMs: DUPLICATE_ID_TIMEOUT_MS,
     controllerEpoch: () => (time.nowMs() < electionMs ? 1 : 2),
+    logId: () => undefined,
   });
   expect((await time.resolve(registrar.register()))?.ok).toBe(isRegistered);
+});
+
+it.each([
+  ['a starting broker gives up', undefined, false],
+  ['a running broker waits for its own quorum', 7, true],
+])('when foreign controllers reject it, %s', async (_name, formerEpoch, isRegistered) => {
+  const time = createVirtualTime();
+  const unary: ActiveControllerChannel['unary'] = (_method, request) => {
+    const controllersLogId = time.nowMs() < 60_000 ? 2 : 1;
+    const isForeign = registerBrokerRpc.decodeRequest(request).logId !== controllersLogId;
+    const response = isForeign ? failure('INCONSISTENT_CLUSTER_ID', '') : success({ brokerEpoch: 7 });
+    return Promise.resolve({ ok: true, value: registerBrokerRpc.encodeResponse(response) });
+  };
+  const registrar = new BrokerRegistrar({
+    clock: time.clock,
+    timers: time.timers,
+    logger: silentLogger,
+    request: REQUEST,
+    channel: { unary } as ActiveControllerChannel,
+    duplicateIdTimeoutMs: DUPLICATE_ID_TIMEOUT_MS,
+    controllerEpoch: () => 1,
+    logId: () => 1,
+  });
+  expect((await time.resolve(registrar.register(formerEpoch), 120_000))?.ok).toBe(isRegistered);
 });

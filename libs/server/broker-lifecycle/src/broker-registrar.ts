@@ -30,6 +30,8 @@ export interface BrokerRegistrarOptions {
   readonly duplicateIdTimeoutMs: number;
   /** Epoch of the active controller, as last known to this broker. */
   readonly controllerEpoch: () => number;
+  /** Id of this broker's copy of the metadata log, if it is known. */
+  readonly logId: () => number | undefined;
 }
 
 /** Registers a broker with the active controller, retrying until it succeeds or gets a non-retriable error. */
@@ -53,11 +55,15 @@ export class BrokerRegistrar implements Registrar {
     let lastError: ErrorName | undefined;
     for (let attempt = 0; !this.#isClosed; attempt++) {
       const sentAtMs = clock.monotonicMs();
-      const outcome = await callController(channel, registerBrokerRpc, request, CALL_TIMEOUT_MS, trace?.());
+      const logId = this.options.logId();
+      const sent = logId === undefined ? request : { ...request, logId };
+      const outcome = await callController(channel, registerBrokerRpc, sent, CALL_TIMEOUT_MS, trace?.());
       if (this.#isClosed) break;
       if (outcome.ok) return success(outcome.value.brokerEpoch);
       const { error } = outcome;
-      if (this.#isFinal(error, sentAtMs)) return outcome;
+      // A running broker keeps serving its partitions until its own quorum is back.
+      const isForeign = error.code === 'INCONSISTENT_CLUSTER_ID' && formerEpoch !== undefined;
+      if (this.#isFinal(error, sentAtMs) && !isForeign) return outcome;
       if (error.code !== lastError)
         logger.warn('failed to register broker, retrying', { error: error.code, message: error.message });
       lastError = error.code;

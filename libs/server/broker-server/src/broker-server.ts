@@ -351,6 +351,7 @@ export class BrokerServer {
       ...platform,
       channel: lifecycleChannel,
       controllerEpoch: () => metadataLog.leader().epoch,
+      logId: () => metadataLog.identity().logId,
       duplicateIdTimeoutMs: server.number('broker.session.timeout.ms') + server.number('broker.heartbeat.interval.ms'),
       request: {
         principal,

@@ -46,6 +46,8 @@ export class ControllerRegistrar {
     }
     const canCall = isActive || options.metadataLog.leader().endpoint !== undefined;
     if (!hasControllerRecords(image) || !canCall) return;
+    // The registration would replace that of the voter, which may be running.
+    if (options.metadataLog.identity().isNodeIdTaken) return this.#checkAgainLater();
     this.#state = 'calling';
     this.#register(isActive).catch(options.onFatal);
   }
@@ -63,8 +65,12 @@ export class ControllerRegistrar {
     if (!outcome.ok)
       platform.logger.debug('failed to register this controller; will retry', { reason: outcome.error.message });
     // Success is detected from the metadata log. Check it again after a pause, and retry if necessary.
+    this.#checkAgainLater();
+  }
+
+  #checkAgainLater(): void {
     this.#state = 'pausing';
-    this.#pause = platform.timers.after(CONTROLLER_LIMITS.registrationPauseMs, () => {
+    this.#pause = this.#controller.options.platform.timers.after(CONTROLLER_LIMITS.registrationPauseMs, () => {
       this.#state = 'unknown';
       this.maybeRegister();
     });

@@ -10,7 +10,10 @@ export type {
   MetadataSnapshot,
   QuorumDescription,
   QuorumLink,
+  ReplicaIdentity,
 } from './metadata-log';
+export { UNKNOWN_IDENTITY } from './metadata-log';
+export { writeLogId } from './log/log-id';
 export {
   SnapshotGenerator,
   snapshotTriggers,

@@ -9,7 +9,23 @@ export interface LeaderInfo {
   readonly epoch: number;
   /** The leader's CONTROLLER listener, when known. */
   readonly endpoint?: Endpoint;
+  /**
+   * Set by `MetadataLog.leader` while this node reaches only controllers that do not have its metadata: says what is
+   * wrong and what to do.
+   */
+  readonly foreignQuorum?: string;
 }
+
+/** What identifies this node's replica of the metadata log. */
+export interface ReplicaIdentity {
+  /** The id that all copies of the log share, and that a newly formatted quorum does not; undefined while unknown. */
+  readonly logId: number | undefined;
+  /** Whether the voter set has this node's id with another directory id. */
+  readonly isNodeIdTaken: boolean;
+}
+
+/** The identity of a replica that has not started or belongs to no quorum. */
+export const UNKNOWN_IDENTITY: ReplicaIdentity = { logId: undefined, isNodeIdTaken: false };
 
 /** The place in a trace for the spans of the work that one node does for a batch. */
 export interface BatchTrace {
@@ -155,6 +171,7 @@ export interface MetadataLog {
   /** Set only on a broker in ZooKeeper mode. */
   readonly quorumLink?: QuorumLink;
   leader(): LeaderInfo;
+  identity(): ReplicaIdentity;
   /** Undefined until this node has learned the high watermark since startup. */
   highWatermark(): Offset | undefined;
   logEndOffset(): Offset;

@@ -10,7 +10,14 @@ import { checkQuorumStateIsCurrent, checkQuorumStateExists } from './storage/che
 import { metadataDir } from './storage/format-storage';
 import { LogRepair, type LostRecords } from './log-repair';
 import { UnusableLogDirectory } from './storage/meta-properties';
-import type { LeaderInfo, MetadataLog, MetadataLogListener, QuorumDescription } from './metadata-log';
+import {
+  UNKNOWN_IDENTITY,
+  type LeaderInfo,
+  type MetadataLog,
+  type MetadataLogListener,
+  type QuorumDescription,
+  type ReplicaIdentity,
+} from './metadata-log';
 import { openMetadataLog, type OpenedMetadataLog } from './log/open-metadata-log';
 import { beginPendingRepair } from './log/pending-repair';
 import { readQuorumState, writeQuorumState } from './storage/quorum-state-file';
@@ -109,6 +116,10 @@ class Driver implements RaftDriver {
 
   leader(): LeaderInfo {
     return this.#pump?.leader() ?? { leaderId: undefined, epoch: 0 };
+  }
+
+  identity(): ReplicaIdentity {
+    return this.#pump?.identity() ?? UNKNOWN_IDENTITY;
   }
 
   highWatermark(): Offset | undefined {

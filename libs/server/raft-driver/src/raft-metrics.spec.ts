@@ -25,6 +25,7 @@ describe('RaftMetrics', () => {
         logEndOffset: () => ZERO_OFFSET,
         logEndEpoch: () => -1,
         votedId: () => -1,
+        hasForeignQuorum: () => false,
         voterCount: () => 3,
       },
     );

@@ -19,6 +19,8 @@ export interface RaftMetricsSource {
   /** The id of the node that this node voted for in the current epoch, or NO_NODE. */
   votedId(): number;
   voterCount(): number;
+  /** See LeaderInfo.foreignQuorum. */
+  hasForeignQuorum(): boolean;
 }
 
 /** Kafka's raft-metrics (KIP-595) for the metadata quorum. A value of -1 means unknown. */
@@ -41,6 +43,11 @@ export class RaftMetrics {
     this.#electionLatency = new RecentValues(clock);
     this.#registerState();
     this.#registerRates();
+    platform.meter.gauge(
+      'milena_quorum_foreign',
+      '1 while this node reaches only controllers of another cluster or with another metadata log, else 0.',
+      () => (source.hasForeignQuorum() ? 1 : 0),
+    );
   }
 
   /** Records a batch that this node appended as leader. */

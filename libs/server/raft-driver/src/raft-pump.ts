@@ -7,6 +7,7 @@ import {
   type QuorumState,
   type RaftEffects,
   type RaftRequest,
+  type OutgoingResponse,
   type Voter,
   type Raft,
   type Appended,
@@ -17,7 +18,8 @@ import { createEffectQueue, type EffectQueue } from './effect-queue';
 import { createGroupFlush, type GroupFlush } from './group-flush';
 import { LeaderContact } from './peers/leader-contact';
 import { leaderInfo } from './delivery/listener-progress';
-import type { LeaderInfo, MetadataLogListener, QuorumDescription } from './metadata-log';
+import type { LeaderInfo, MetadataLogListener, QuorumDescription, ReplicaIdentity } from './metadata-log';
+import { LogId } from './log/log-id';
 import { createMetadataRaftLog } from './log/metadata-raft-log';
 import { quorumDescription } from './quorum-description';
 import { createRaftClient, type RaftClient } from './peers/raft-client';
@@ -47,6 +49,7 @@ export interface RaftPump {
   subscribe(listener: MetadataLogListener): void;
   readonly listeners: readonly MetadataLogListener[];
   leader(): LeaderInfo;
+  identity(): ReplicaIdentity;
   readonly highWatermark: Offset | undefined;
   /** See MetadataLog.kraftVersion. */
   readonly kraftVersion: number;
@@ -81,6 +84,7 @@ class Pump implements RaftPump {
   readonly #snapshots: SnapshotManager;
   readonly #connections: VoterConnections;
   readonly #contact: LeaderContact;
+  readonly #logId: LogId;
   readonly #metrics: RaftMetrics;
   readonly #tracing: RaftTracing | undefined;
   #quorumState: QuorumState;
@@ -97,14 +101,15 @@ class Pump implements RaftPump {
   constructor(options: RaftPumpOptions) {
     this.#options = options;
     const { driver, log, snapshots } = options;
-    const { clock, timers, logger } = driver.platform;
+    const { clock, timers, logger, disk } = driver.platform;
     const raftLog = createMetadataRaftLog(log, snapshots, (id) => this.#snapshots.verify(id));
     const stored = { log: raftLog, restored: options.restored, bootstrap: options.bootstrap };
     this.#raft = raftOfDriver(driver, stored, () => this.#tracing?.election.won());
     this.#leadership = this.#raft.leadership;
     const { clusterId, settings } = driver;
     const { fetchTimeoutMs } = { ...DEFAULT_RAFT_SETTINGS, ...settings };
-    this.#contact = new LeaderContact({ clock, logger, clusterId, fetchTimeoutMs });
+    this.#logId = new LogId({ disk, logger, dir: log.dir, log: raftLog });
+    this.#contact = new LeaderContact({ clock, logger, clusterId, logId: this.#logId, fetchTimeoutMs });
     this.#quorumState = options.restored;
     this.#wantedState = options.restored;
     this.#metrics = this.#measure();
@@ -200,7 +205,16 @@ class Pump implements RaftPump {
   }
 
   leader(): LeaderInfo {
-    return leaderInfo(this.#leadership);
+    const leader = leaderInfo(this.#leadership);
+    const { foreignQuorum } = this.#contact;
+    return foreignQuorum === undefined || this.#leadership.role === 'leader' ? leader : { ...leader, foreignQuorum };
+  }
+
+  identity(): ReplicaIdentity {
+    const { nodeId: id, directoryId } = this.#options.driver;
+    const { voters } = this.#raft;
+    const isNodeIdTaken = voters.voter(id) !== undefined && !voters.includes({ id, directoryId });
+    return { logId: this.#logId.value, isNodeIdTaken };
   }
 
   describe(): QuorumDescription {
@@ -241,6 +255,7 @@ class Pump implements RaftPump {
     await this.#queue.idle();
     await this.#flush.idle();
     await this.#snapshots.idle();
+    await this.#logId.idle();
   }
 
   #call<T>(run: () => T): T {
@@ -285,9 +300,9 @@ class Pump implements RaftPump {
       timers,
       logger,
       handlers: {
-        onResponse: (request, response) => {
+        onResponse: (request, received) => {
+          const response = this.#contact.screen(received);
           this.#tracing?.responded(request, response);
-          this.#contact.recordResponse(response);
           const endBefore = log.logEndOffset;
           this.#input(() => this.#raft.response(request.correlationId, response));
           if (log.logEndOffset < endBefore) this.#delivery.truncated(log.logEndOffset);
@@ -315,6 +330,7 @@ class Pump implements RaftPump {
       logEndOffset: () => log.logEndOffset,
       logEndEpoch: () => log.latestEpoch,
       votedId: () => this.#quorumState.votedId,
+      hasForeignQuorum: () => this.leader().foreignQuorum !== undefined,
       voterCount: () => this.#raft.voters.ids.length,
     });
   }
@@ -366,6 +382,7 @@ class Pump implements RaftPump {
     if (effects.leadership !== undefined) this.#enter(effects.leadership);
     if (effects.highWatermark !== undefined) {
       this.#highWatermark = effects.highWatermark;
+      if (effects.highWatermark > 0) this.#logId.firstBatchCommitted();
       this.#metrics.committed(effects.highWatermark);
       this.#tracing?.committed(effects.highWatermark);
       this.#noteCommitted();
@@ -379,8 +396,16 @@ class Pump implements RaftPump {
 
   #sendOut(effects: RaftEffects): void {
     const tracing = this.#tracing;
-    for (const response of effects.responses) this.#options.service?.respond(tracing?.responding(response) ?? response);
+    for (const each of effects.responses) {
+      const response = this.#withLogId(each);
+      this.#options.service?.respond(tracing?.responding(response) ?? response);
+    }
     for (const request of effects.requests) this.#client.send(tracing?.sending(request) ?? request);
+  }
+
+  #withLogId(outgoing: OutgoingResponse): OutgoingResponse {
+    const { response } = outgoing;
+    return response.type === 'fetch' ? { ...outgoing, response: this.#logId.addTo(response) } : outgoing;
   }
 
   /** Advances the committed mark to the offset that is both committed and on this disk. */

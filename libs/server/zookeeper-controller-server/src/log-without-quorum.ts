@@ -1,5 +1,11 @@
 import { failure, ZERO_OFFSET, type Offset, type Result } from '@milena/model';
-import type { LeaderInfo, MetadataLogListener, QuorumDescription } from '@milena/raft-driver';
+import {
+  UNKNOWN_IDENTITY,
+  type LeaderInfo,
+  type MetadataLogListener,
+  type QuorumDescription,
+  type ReplicaIdentity,
+} from '@milena/raft-driver';
 
 /** The error response to any request about the metadata quorum. */
 export const NO_QUORUM: Result<never> = failure(
@@ -39,6 +45,10 @@ export abstract class LogWithoutQuorum {
 
   logEndOffset(): Offset {
     return this.end ?? ZERO_OFFSET;
+  }
+
+  identity(): ReplicaIdentity {
+    return UNKNOWN_IDENTITY;
   }
 
   kraftVersion(): number {

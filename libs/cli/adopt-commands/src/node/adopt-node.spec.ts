@@ -92,7 +92,7 @@ function expectAdopted(disk: TestDisk): void {
   expect(readMetaProperties(disk, '/b')).toMatchObject({ clusterId: 'cluster', nodeId: 1 });
   expect(readTextFile(disk, '/b/.kafka_cleanshutdown')).toBe('{"version":0,"brokerEpoch":1}');
   const snapshot = '00000000000000000002-0000000001.checkpoint';
-  expect(disk.list('/a/__cluster_metadata-0')).toEqual([snapshot, 'quorum-state']);
+  expect(disk.list('/a/__cluster_metadata-0')).toEqual([snapshot, 'log-id', 'quorum-state']);
   // The snapshot also has a header and a footer.
   expect([...storedRecords(disk, `/a/__cluster_metadata-0/${snapshot}`)]).toHaveLength(records.length + 2);
 }

@@ -1,8 +1,14 @@
 import { CLEAN_SHUTDOWN_FILE, replaceFile, writeCleanShutdown } from '@milena/log-store';
 import { isUuid, randomUuid } from '@milena/model';
 import type { Disk, Platform } from '@milena/platform';
-import { metadataDir, writeInitialSnapshot, writeMetaProperties } from '@milena/raft-driver';
-import { ADOPTED_BROKER_EPOCH, ADOPTED_SNAPSHOT_ID, type AdoptionPlan, type PlannedNode } from '../plan/adoption-plan';
+import { metadataDir, writeInitialSnapshot, writeLogId, writeMetaProperties } from '@milena/raft-driver';
+import {
+  ADOPTED_BROKER_EPOCH,
+  ADOPTED_LOG_ID,
+  ADOPTED_SNAPSHOT_ID,
+  type AdoptionPlan,
+  type PlannedNode,
+} from '../plan/adoption-plan';
 import {
   ADOPTION_FILE,
   IN_PROGRESS,
@@ -39,6 +45,7 @@ export async function adoptNode(platform: Storage, plan: AdoptionPlan, node: Pla
     disk.makeDirectory(dir);
     const records = plan.records.map((text) => Buffer.from(text, 'base64'));
     await writeInitialSnapshot(platform, dir, { id: ADOPTED_SNAPSHOT_ID, voters: plan.voters, records });
+    await writeLogId(disk, dir, ADOPTED_LOG_ID);
     await disk.fsyncDirectory(node.metadataDir);
   }
   for (const dir of node.dataDirs)

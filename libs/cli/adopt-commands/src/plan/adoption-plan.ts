@@ -15,6 +15,8 @@ export const ADOPTED_BROKER_EPOCH = offset(1);
 
 /** Where the new metadata log starts. Broker epochs are offsets, so later registrations get higher epochs. */
 export const ADOPTED_SNAPSHOT_ID = { offset: offset(2), epoch: 1 };
+/** The id of an adopted metadata log, which has no first batch to derive one from. No formatted quorum has this id. */
+export const ADOPTED_LOG_ID = 1;
 
 /** The major version of the adopted Kafka cluster. Kafka 2.8 counts as 3. */
 export type KafkaMajorVersion = 3 | 4;

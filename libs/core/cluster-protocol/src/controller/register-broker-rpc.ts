@@ -2,7 +2,7 @@ import type { RegisterBrokerRequest, RegisterBrokerResponse } from '@milena/cont
 import { listenerToWire, featureToWire, featureFromWire } from '@milena/metadata';
 import { NO_OFFSET, type Result } from '@milena/model';
 import { RegisterBrokerRequestSchema, RegisterBrokerResponseSchema } from '@milena/proto';
-import { naturalFromWire, offsetFromWire, offsetOrNoneFromWire, uuidFromWire } from '../wire-values';
+import { logIdFromWire, naturalFromWire, offsetFromWire, offsetOrNoneFromWire, uuidFromWire } from '../wire-values';
 import { defineRpc } from '../rpc';
 import { listenerFromWire } from './node-on-wire';
 import { outcomeFromWire, outcomeToWire } from './wire-outcome';
@@ -21,6 +21,7 @@ export const registerBrokerRpc = defineRpc(
       features: request.features.map(featureToWire),
       ...(request.rack === undefined ? {} : { rack: request.rack }),
       logDirs: [...request.logDirectories],
+      metadataLogId: BigInt(request.logId ?? 0),
       previousBrokerEpoch: BigInt(request.previousBrokerEpoch),
       ...(request.brokerEpoch === undefined ? {} : { brokerEpoch: BigInt(request.brokerEpoch) }),
     }),
@@ -33,6 +34,7 @@ export const registerBrokerRpc = defineRpc(
       features: message.features.map(featureFromWire),
       ...(message.rack === undefined ? {} : { rack: message.rack }),
       logDirectories: message.logDirs.map(uuidFromWire),
+      ...logIdFromWire(message.metadataLogId),
       previousBrokerEpoch: offsetOrNoneFromWire(message.previousBrokerEpoch),
       ...(message.brokerEpoch === undefined ? {} : { brokerEpoch: offsetFromWire(message.brokerEpoch) }),
     }),

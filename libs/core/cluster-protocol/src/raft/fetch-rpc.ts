@@ -14,7 +14,7 @@ import {
   softwareVersionFromWire,
 } from './raft-wire-values';
 import { snapshotIdFromWire, snapshotIdToWire } from './snapshot-id-wire';
-import { naturalFromWire, offsetFromWire } from '../wire-values';
+import { logIdFromWire, naturalFromWire, offsetFromWire } from '../wire-values';
 
 function divergingEpochFromWire(message: RaftEpochEndOffset | undefined): { divergingEpoch?: DivergingEpoch } {
   if (message === undefined) return {};
@@ -78,6 +78,7 @@ export const raftFetchRpc = defineRaftRpc(
           }),
       ...(response.snapshotId === undefined ? {} : { snapshotId: snapshotIdToWire(response.snapshotId) }),
       readRound: BigInt(response.readRound ?? 0),
+      logId: BigInt(response.logId ?? 0),
       records: response.records as Uint8Array<ArrayBuffer>,
       traces: fetchTracesToWire(response),
     }),
@@ -89,6 +90,7 @@ export const raftFetchRpc = defineRaftRpc(
       ...divergingEpochFromWire(message.divergingEpoch),
       ...(message.snapshotId === undefined ? {} : { snapshotId: snapshotIdFromWire(message.snapshotId) }),
       ...readRoundFromWire(message.readRound),
+      ...logIdFromWire(message.logId),
       records: message.records,
       ...fetchTracesFromWire(message.traces),
     }),

@@ -17,11 +17,13 @@ export const removeVoterRpc = defineRaftRpc(
     toWire: (request: RemoveVoterRequest) => ({
       clusterId: request.clusterId ?? '',
       voter: replicaKeyToWire(request.voter),
+      onlyIfInactive: request.onlyIfInactive ?? false,
     }),
     fromWire: (message): RemoveVoterRequest => ({
       type: 'removeVoter',
       ...clusterIdFromWire(message.clusterId),
       voter: replicaKeyFromWire(message.voter),
+      ...(message.onlyIfInactive ? { onlyIfInactive: true } : {}),
     }),
   },
   {

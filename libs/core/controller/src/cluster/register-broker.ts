@@ -18,6 +18,8 @@ import { hasBalancingRecords } from './feature-levels';
 export interface RegisterBrokerRequest {
   readonly principal: string;
   readonly clusterId: string;
+  /** Id of the broker's copy of the metadata log; absent if it has none yet. */
+  readonly logId?: number;
   readonly brokerId: number;
   /** Random id generated at each start of the broker process. */
   readonly incarnationId: Uuid;
@@ -40,6 +42,8 @@ export interface RegisterBrokerResponse {
 /** The inputs of `registerBroker` other than the image and the request. */
 export interface RegisterBrokerContext {
   readonly clusterId: string;
+  /** Id of the controller's metadata log, if it is known. */
+  readonly logId?: number | undefined;
   readonly defaults: ControllerDefaults;
   /** Whether the registration has contacted the controller within the session timeout. */
   isAlive(broker: BrokerRegistration): boolean;
@@ -146,6 +150,12 @@ function registrationError(
     return errorOf(
       'INCONSISTENT_CLUSTER_ID',
       `broker ${request.brokerId} belongs to cluster ${request.clusterId}, this is cluster ${context.clusterId}`,
+    );
+  }
+  if (request.logId !== undefined && context.logId !== undefined && request.logId !== context.logId) {
+    return errorOf(
+      'INCONSISTENT_CLUSTER_ID',
+      `broker ${request.brokerId} has metadata log ${request.logId}, but the controllers were formatted again and have another metadata log, ${context.logId}; restore their disks or use \`milena quorum recover\``,
     );
   }
   return (

@@ -43,7 +43,7 @@ function wanted(context: RaftContext, role: Follower): VoterChangeRequest | unde
     return sameVoter(entry, { key: entry.key, endpoint, kraftVersions }) ? undefined : update;
   }
   if (!context.autoJoin) return undefined;
-  if (entry !== undefined) return { type: 'removeVoter', clusterId, voter: entry.key };
+  if (entry !== undefined) return { type: 'removeVoter', clusterId, voter: entry.key, onlyIfInactive: true };
   // Shorter than the request timeout, so that the leader responds before this replica gives up.
   const timeoutMs = settings.requestTimeoutMs / 2;
   return { type: 'addVoter', clusterId, voter: self, endpoint, timeoutMs, ackWhenCommitted: false };

@@ -174,3 +174,33 @@ describe('the voter set', () => {
     expect(cluster.send(4, foreign)).toMatchObject({ error: 'INCONSISTENT_CLUSTER_ID', leaderId: -1 });
   });
 });
+
+describe('a controller that wants to replace a voter with its own node id', () => {
+  const replace = (cluster: TestCluster, id: number) => {
+    const voter = { id, directoryId: testDirectory(id) };
+    return cluster.send(cluster.leader!.id, { type: 'removeVoter', voter, onlyIfInactive: true }).error;
+  };
+
+  test('cannot remove a running follower or the leader', () => {
+    const cluster = quorum();
+    cluster.run(10_000);
+    expect(replace(cluster, 1)).toBe('DUPLICATE_VOTER');
+    expect(replace(cluster, 3)).toBe('DUPLICATE_VOTER');
+  });
+
+  test('cannot remove a voter that the leader has not heard because the leader itself stalled', () => {
+    const cluster = quorum();
+    cluster.events.skip(10_000);
+    expect(replace(cluster, 1)).toBe('DUPLICATE_VOTER');
+  });
+
+  test.each([1, 3])('removes dead voter %i after two fetch timeouts, also under a new leader', (id) => {
+    const cluster = quorum();
+    cluster.run(10_000);
+    cluster.node(id).kill({ losesUnflushed: false });
+    cluster.run(3_000);
+    expect(replace(cluster, id)).toBe('DUPLICATE_VOTER');
+    cluster.run(1_500);
+    expect(replace(cluster, id)).toBe('NONE');
+  });
+});

@@ -93,7 +93,7 @@ function validateByType(context: RaftContext, request: VoterChangeRequest): Vote
     case 'addVoter':
       return validateAddVoter(latest, request);
     case 'removeVoter':
-      return validateRemoveVoter(latest, request);
+      return validateRemoveVoter(context, request);
     case 'updateVoter':
       return validateUpdateVoter(context, request);
     default:

@@ -7,7 +7,7 @@ import {
 } from '@milena/metadata';
 import { addOffset, failure, offset, timestampMs, ZERO_OFFSET, type Offset } from '@milena/model';
 import type { Timers } from '@milena/platform';
-import type { CommittedBatch, MetadataLog, MetadataLogListener } from '@milena/raft-driver';
+import { UNKNOWN_IDENTITY, type CommittedBatch, type MetadataLog, type MetadataLogListener } from '@milena/raft-driver';
 
 const EPOCH = 1;
 
@@ -60,6 +60,7 @@ export class ScriptedMetadataLog {
       highWatermark: () => this.#endOffset,
       logEndOffset: () => this.#endOffset,
       append: () => failure('NOT_CONTROLLER', 'a broker only observes'),
+      identity: () => UNKNOWN_IDENTITY,
       kraftVersion: () => 1,
       upgradeKraftVersion: () => failure('NOT_CONTROLLER', 'a broker only observes'),
       resign() {

@@ -34,6 +34,7 @@ async function register(
   for (;;) {
     const context = {
       clusterId: controller.options.config.clusterId,
+      logId: controller.options.metadataLog.identity().logId,
       defaults: controller.defaults,
       isAlive: (broker: BrokerRegistration) => controller.sessions.isAlive(broker, nowMs),
       wasReplaced: (id: number, incarnation: Uuid) => controller.sessions.wasReplaced(id, incarnation),

@@ -10,7 +10,13 @@ import {
   type Result,
 } from '@milena/model';
 import type { CallOrigin, ChannelFailure, Timers, TraceContext } from '@milena/platform';
-import type { LeaderInfo, MetadataLog, MetadataLogListener } from '@milena/raft-driver';
+import {
+  UNKNOWN_IDENTITY,
+  type LeaderInfo,
+  type MetadataLog,
+  type MetadataLogListener,
+  type ReplicaIdentity,
+} from '@milena/raft-driver';
 
 interface Batch {
   readonly baseOffset: Offset;
@@ -160,6 +166,10 @@ export class FakeMetadataLog implements MetadataLog {
 
   subscribe(listener: MetadataLogListener): void {
     this.listener = listener;
+  }
+
+  identity(): ReplicaIdentity {
+    return UNKNOWN_IDENTITY;
   }
 
   kraftVersion(): number {

@@ -6,7 +6,7 @@ import type { GatewayContext } from '../gateway-context';
 import { clusterHealth, healthOf } from './cluster-health';
 import type { BrokerReports, Finding } from './finding';
 import { migrationFindings } from './migration-findings';
-import { GATEWAY_NOT_CAUGHT_UP, noActiveController, voterFindings } from './quorum-findings';
+import { foreignControllers, GATEWAY_NOT_CAUGHT_UP, noActiveController, voterFindings } from './quorum-findings';
 
 const DESCRIBE_QUORUM_TIMEOUT_MS = 3_000;
 
@@ -48,6 +48,8 @@ async function checkQuorum(
     const quorum = await context.quorum.send(describeQuorumRpc, { type: 'describeQuorum' }, limits);
     if (quorum.ok && quorum.value.error === 'NONE') return voterFindings(quorum.value);
   }
+  const { foreignQuorum } = context.leader();
+  if (foreignQuorum !== undefined) return [foreignControllers(foreignQuorum)];
   const unreachable = await Promise.all(
     image.controllers().map(async ({ id }) => {
       const response = await context.nodes.call(id, getNodeRpc, {}, call);

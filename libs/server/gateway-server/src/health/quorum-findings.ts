@@ -31,6 +31,12 @@ export function noActiveController(unreachable: readonly number[]): Finding {
   };
 }
 
+/** Describes controllers that do not have this cluster's metadata. `reason` is `LeaderInfo.foreignQuorum`. */
+export function foreignControllers(reason: string): Finding {
+  const finding = noActiveController([]);
+  return { ...finding, action: `Do not erase or restart the brokers, which still have the metadata: ${reason}.` };
+}
+
 /** Describes the voters that have not caught up with the quorum leader recently. */
 export function voterFindings({ leaderId, voters }: DescribeQuorumResponse): readonly Finding[] {
   // The leader reports its current time as its own last fetch, so that only its clock is compared.

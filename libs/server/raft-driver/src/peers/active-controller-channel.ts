@@ -1,3 +1,4 @@
+import { registerBrokerRpc } from '@milena/cluster-protocol';
 import { endpointText, exponentialBackoffMs, randomUuid, type Endpoint } from '@milena/model';
 import {
   callIdInSeries,
@@ -106,7 +107,10 @@ export function createActiveControllerChannel(
       const remainingMs = deadline - clock.monotonicMs();
       if (closed) return failed({ reason: 'cancelled', message: 'the channel is closed' });
       if (remainingMs <= 0) return failed(timedOut(method, failures.decisive));
-      const endpoint = chooseEndpoint(triedInVain);
+      // Foreign controllers would execute the call in their own cluster. They reject only a registration themselves.
+      const foreignQuorum = method === registerBrokerRpc.method ? undefined : metadataLog.leader().foreignQuorum;
+      if (foreignQuorum !== undefined) failures.add({ reason: 'refused', message: foreignQuorum }, false);
+      const endpoint = foreignQuorum === undefined ? chooseEndpoint(triedInVain) : undefined;
       if (endpoint !== undefined) {
         const callOptions = { ...origin, timeoutMs: Math.min(remainingMs, ATTEMPT_MS_MAX) };
         const outcome = await channels.unary(endpoint, method, request, callOptions);

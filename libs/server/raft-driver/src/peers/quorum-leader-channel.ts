@@ -85,7 +85,8 @@ export function createQuorumLeaderChannel(options: QuorumLeaderChannelOptions): 
     request: Uint8Array,
     call: LeaderCall & { readonly deadlineMs: number },
   ): Promise<Outcome<Response>> {
-    const leader = metadataLog?.leader().endpoint;
+    const { endpoint: leader, foreignQuorum } = metadataLog?.leader() ?? {};
+    if (foreignQuorum !== undefined) return { problem: failure('LEADER_NOT_AVAILABLE', foreignQuorum).error };
     const candidates = [...(leader === undefined ? [] : [leader]), ...bootstrap];
     const silent = new Set<string>();
     let hints = 0;

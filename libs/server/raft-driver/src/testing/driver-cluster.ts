@@ -151,15 +151,22 @@ export class DriverCluster {
   /** Formats the voters' disks and starts them. */
   static async start(options: DriverClusterOptions): Promise<DriverCluster> {
     const cluster = new DriverCluster(options);
-    const random = cluster.#random.fork('directories');
+    await cluster.found();
+    return cluster;
+  }
+
+  /** Formats the voters on empty disks, always with the same cluster id and directory ids, and starts them. */
+  async found(): Promise<void> {
+    const { options } = this;
+    const random = this.#random.fork('directories');
+    for (const nodeId of options.voters) this.disks.delete(nodeId);
     const voters = options.voters.map((voterId) => ({
       voterId,
       directoryId: randomUuid((count) => random.bytes(count)),
       endpoints: [{ name: 'CONTROLLER', ...endpointOf(voterId) }],
     }));
-    for (const nodeId of options.voters) await cluster.#format(nodeId, options.areStatic === true ? undefined : voters);
-    for (const nodeId of options.voters) await cluster.run(nodeId, 'voter');
-    return cluster;
+    for (const nodeId of options.voters) await this.#format(nodeId, options.areStatic === true ? undefined : voters);
+    for (const nodeId of options.voters) await this.run(nodeId, 'voter');
   }
 
   /** Formats a broker's disk, optionally for another cluster, and starts it. It knows only the bootstrap servers. */

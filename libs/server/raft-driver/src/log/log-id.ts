@@ -1,0 +1,90 @@
+import { crc32c } from '@milena/bytes';
+import { readTextFile, replaceFile } from '@milena/log-store';
+import { ZERO_OFFSET } from '@milena/model';
+import type { Disk, Logger } from '@milena/platform';
+import type { FetchResponse, RaftLog } from '@milena/raft';
+import { batchesOf } from '@milena/record-batch';
+
+/** Name of the file, next to the metadata log's segments, that stores the log id after the first batch is deleted. */
+const LOG_ID_FILE = 'log-id';
+
+export interface LogIdOptions {
+  readonly disk: Disk;
+  readonly logger: Logger;
+  /** The metadata log's directory. */
+  readonly dir: string;
+  readonly log: Pick<RaftLog, 'startOffset' | 'endOffset' | 'read'>;
+}
+
+/**
+ * The id of a metadata log: the timestamp of its first batch. It distinguishes two quorums that were formatted with the
+ * same cluster id, whose offsets and epochs look alike (decision 72). No node chooses the id, so all copies of one log
+ * agree on it. A node that does not know the id checks nothing.
+ */
+export class LogId {
+  #committed: number | undefined;
+  #written: Promise<void> = Promise.resolve();
+
+  constructor(private readonly options: LogIdOptions) {
+    const text = readTextFile(options.disk, `${options.dir}/${LOG_ID_FILE}`) ?? '';
+    const id = Number.parseInt(text, 10);
+    // A corrupt file must not make this node reject its own quorum.
+    this.#committed = text === fileContent(id) ? id : undefined;
+  }
+
+  /** The id, once the first batch is known to be committed. */
+  get value(): number | undefined {
+    return this.#committed;
+  }
+
+  /** Adds the id to a response. A new quorum reports it before its first commit, when it already serves fetches. */
+  addTo(response: FetchResponse): FetchResponse {
+    const logId = this.#committed ?? this.#firstTimestamp();
+    return logId === undefined ? response : { ...response, logId };
+  }
+
+  /** Whether the response comes from a node with another log. */
+  isForeign({ logId }: FetchResponse): boolean {
+    return logId !== undefined && this.#committed !== undefined && logId !== this.#committed;
+  }
+
+  /** Learns the id from the leader, because a replica that starts with a snapshot never sees the first batch. */
+  fetched({ logId, highWatermark = ZERO_OFFSET }: FetchResponse): void {
+    if (highWatermark > 0) this.#remember(logId);
+  }
+
+  /** Call when the high watermark is above 0. */
+  firstBatchCommitted(): void {
+    this.#remember(this.#committed ?? this.#firstTimestamp());
+  }
+
+  /** Resolves when no write is in progress. */
+  idle(): Promise<void> {
+    return this.#written;
+  }
+
+  #firstTimestamp(): number | undefined {
+    const { log } = this.options;
+    if (log.startOffset() > 0 || log.endOffset() === 0) return undefined;
+    const [first] = batchesOf(log.read(ZERO_OFFSET, 1));
+    return first?.header.maxTimestamp;
+  }
+
+  #remember(id: number | undefined): void {
+    if (id === undefined || this.#committed !== undefined) return;
+    const { disk, dir, logger } = this.options;
+    this.#committed = id;
+    this.#written = writeLogId(disk, dir, id).catch((error: unknown) =>
+      logger.warn('failed to write the id of the metadata log; the next start learns it again', { error }),
+    );
+  }
+}
+
+/** Durably stores the id of the metadata log in `dir`. Rejects with DiskError. */
+export function writeLogId(disk: Disk, dir: string, id: number): Promise<void> {
+  return replaceFile(disk, `${dir}/${LOG_ID_FILE}`, fileContent(id));
+}
+
+function fileContent(id: number): string {
+  return `${id} ${crc32c(Buffer.from(`${id}`))}\n`;
+}
