@@ -42,8 +42,9 @@ x-controller: &controller
 x-controller-environment: &controller-environment
   <<: *storage
   KAFKA_PROCESS_ROLES: controller
-  # The controllers create a new cluster only if all three volumes are empty.
+  # The controllers create a new cluster only if their volumes and those of the brokers are all empty.
   KAFKA_CONTROLLER_QUORUM_AUTO_BOOTSTRAP: 'true'
+  KAFKA_CONTROLLER_QUORUM_AUTO_BOOTSTRAP_BROKERS: 1,2,3
   KAFKA_LISTENERS: CONTROLLER://:9093
 
 x-broker: &broker
@@ -53,10 +54,7 @@ x-broker: &broker
     context: ..
     dockerfile: docker/Dockerfile
     args: { APP: broker }
-  depends_on: &needs-controllers
-    controller-101: { condition: service_healthy }
-    controller-102: { condition: service_healthy }
-    controller-103: { condition: service_healthy }
+  # No depends_on: at the first start, the controllers become healthy only after they have heard from the brokers.
 
 # Two client listeners: PLAINTEXT is advertised to clients in the Compose network, HOST to clients on this machine.
 x-broker-environment: &broker-environment
@@ -76,7 +74,10 @@ x-shim: &shim
     context: ..
     dockerfile: docker/Dockerfile
     args: { APP: zookeeper-shim }
-  depends_on: *needs-controllers
+  depends_on: &needs-controllers
+    controller-101: { condition: service_healthy }
+    controller-102: { condition: service_healthy }
+    controller-103: { condition: service_healthy }
 
 x-shim-environment: &shim-environment
   <<: *environment

@@ -57,7 +57,8 @@ controller:
   replicas: 3
   # Node id and ordinal of the first pod. Do not change it after the installation.
   firstId: 1001
-  # Whether the controllers create a new cluster when ALL their volumes are empty. Ignored with quorum.bootstrapServers.
+  # Whether the controllers create a new cluster when ALL their volumes and those of this release's brokers are empty.
+  # Ignored with quorum.bootstrapServers.
   autoBootstrap: true
   storage: { size: 10Gi, className: '' }
   resources:

@@ -107,10 +107,11 @@ function checkScalingHook(rendered) {
   );
 }
 
-/** Controllers that join a quorum elsewhere never create a cluster. */
+/** Controllers create a cluster only beside empty brokers, and never if they join a quorum elsewhere. */
 async function checkJoiningControllers(defaults) {
   const joining = await render({ quorum: { bootstrapServers: ['quorum.example.com:9093'] } });
   match(propertiesOf(defaults, 'controller'), /^controller.quorum.auto.bootstrap=true$/m);
+  match(propertiesOf(defaults, 'controller'), /^controller.quorum.auto.bootstrap.brokers=1,2,3$/m);
   match(propertiesOf(joining, 'controller'), /^controller.quorum.auto.bootstrap=false$/m);
 }
 

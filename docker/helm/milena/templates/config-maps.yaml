@@ -10,6 +10,10 @@ data:
     {{- if not $.Values.quorum.bootstrapServers }}
     controller.quorum.bootstrap.servers={{ include "milena.ownControllers" $ }}
     {{- end }}
+    {{- /* Outside milena.properties, so that scaling the brokers does not restart the controllers. */}}
+    {{- if and (eq $service "controller") $.Values.broker.enabled }}
+    controller.quorum.auto.bootstrap.brokers={{ include "milena.ids" (dict "root" $ "service" "broker") | replace " " "," }}
+    {{- end }}
   {{- if eq $service "broker" }}
   {{- /* The hook of the next upgrade or rollback reads from here which brokers it must decommission. */}}
   node-ids: {{ include "milena.ids" $context | quote }}

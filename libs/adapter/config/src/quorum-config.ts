@@ -25,6 +25,8 @@ export interface QuorumConfig {
   readonly autoFormat: boolean;
   /** `controller.quorum.auto.bootstrap`; always false for a node that is not a controller. */
   readonly autoBootstrap: boolean;
+  /** `controller.quorum.auto.bootstrap.brokers`. */
+  readonly autoBootstrapBrokers: readonly number[];
   /** The `controller.quorum.*` timeouts and size limits. */
   readonly settings: QuorumSettings;
 }
@@ -62,6 +64,7 @@ export function quorumConfig(server: ServerConfig, problems: ConfigProblem[]): Q
     voters,
     bootstrap: bootstrap.length > 0 ? bootstrap : voters.map(({ endpoint }) => endpoint),
     ...automation(server, problems),
+    autoBootstrapBrokers: autoBootstrapBrokers(server, problems),
     settings: quorumSettings(server),
   };
 }
@@ -89,6 +92,15 @@ function automation(
   const joinKey = 'controller.quorum.auto.join.enable';
   const autoJoin = server.isGiven(joinKey) ? server.boolean(joinKey) : autoFormat;
   return { autoJoin, autoFormat, autoBootstrap };
+}
+
+function autoBootstrapBrokers(server: ServerConfig, problems: ConfigProblem[]): readonly number[] {
+  const key = 'controller.quorum.auto.bootstrap.brokers';
+  const items = server.list(key);
+  for (const item of items.filter((each) => !/^\d{1,10}$/.test(each))) {
+    problems.push({ origin: server.origin(key), key, message: `must be node ids (got ${JSON.stringify(item)})` });
+  }
+  return items.map(Number);
 }
 
 function quorumSettings(server: ServerConfig): QuorumSettings {

@@ -28,7 +28,8 @@ const [RAFT, CONTROLLER, MIGRATION, BROKER] = [
 
 /** The roles that may call each internal RPC, by method path. */
 export const SERVICE_CALLERS: ReadonlyMap<string, readonly ServiceRole[]> = new Map([
-  ...rows(RAFT, 'Vote BeginQuorumEpoch EndQuorumEpoch UpdateVoter DescribeReplica ConfirmUnformatted', ['controller']),
+  ...rows(RAFT, 'Vote BeginQuorumEpoch EndQuorumEpoch UpdateVoter DescribeReplica', ['controller']),
+  ...rows(RAFT, 'ConfirmUnformatted', ['controller', 'broker']),
   // A fetch with a voter's replica key also needs the controller role, which the Raft service checks (VoterAccess).
   ...rows(RAFT, 'Fetch FetchSnapshot ReadIndex', PROCESS_ROLES),
   ...rows('raft.v1.HistoryService', 'DescribeHistory ReadHistory ReadHistorySnapshot', ['gateway']),

@@ -100,7 +100,8 @@ const CLAIMS: readonly Claim[] = [
   ],
   ['a gateway or shim', ['gateway', 'zookeeper'], { NodeRelayService: 'AttachNode' }],
   ['a reader of the metadata log', ['gateway'], { HistoryService: 'DescribeHistory ReadHistory ReadHistorySnapshot' }],
-  ['no identity', SERVICE_ROLES, { RaftService: 'DescribeQuorum DescribeReplica ReadIndex ConfirmUnformatted' }],
+  ['no identity', SERVICE_ROLES, { RaftService: 'DescribeQuorum DescribeReplica ReadIndex' }],
+  ['an unformatted node', ['controller', 'broker'], { RaftService: 'ConfirmUnformatted' }],
 ];
 
 const pathsOf = (rpcs: Claim[2]): string[] =>

@@ -86,7 +86,15 @@ export const IDENTITY_KEYS = {
     default: 'false',
     scope: 'controller',
     update: 'read-only',
-    doc: 'Whether the controllers found a new cluster with a random ID when every server in controller.quorum.bootstrap.servers confirms that it is unformatted. Requires storage.auto.format, and must be set on all of these controllers.',
+    doc: 'Whether the controllers found a new cluster with a random ID when every server in controller.quorum.bootstrap.servers confirms that it is unformatted, and no node of an existing cluster has contacted them. Requires storage.auto.format, and must be set on all of these controllers.',
+    differs: 'Exists only in Milena.',
+  },
+  'controller.quorum.auto.bootstrap.brokers': {
+    type: 'list',
+    default: '',
+    scope: 'controller',
+    update: 'read-only',
+    doc: 'Comma-separated node IDs of the brokers that must confirm that they are unformatted before controller.quorum.auto.bootstrap founds a cluster. These brokers need storage.auto.format. Without this list, a broker that is down or unreachable cannot prevent the founding of a second cluster.',
     differs: 'Exists only in Milena.',
   },
   'controller.quorum.auto.join.enable': {
@@ -94,7 +102,7 @@ export const IDENTITY_KEYS = {
     default: 'false',
     scope: 'controller',
     update: 'read-only',
-    doc: 'Whether a controller that is not a voter adds itself to the KRaft voter set. A controller whose disk was replaced first removes its old voter entry. If not set, it follows storage.auto.format.',
+    doc: 'Whether a controller that is not a voter adds itself to the KRaft voter set. A controller whose disk was replaced first removes its old voter entry, once that voter has not fetched for twice controller.quorum.fetch.timeout.ms. If not set, it follows storage.auto.format.',
   },
   'controller.quorum.election.timeout.ms': {
     type: 'int',

@@ -14,6 +14,7 @@ import {
 import type { Service } from '@milena/telemetry';
 import { claimEmptyStorage } from './claim-empty-storage';
 import { decideFormat, type EmptyNode, type FormatDecision, type Survey } from './decide-format';
+import { FoundingObjections } from './founding-objections';
 import { serveUnformatted } from './serve-unformatted';
 import { surveyControllers } from './survey-controllers';
 
@@ -91,7 +92,7 @@ class AutoFormatter implements Service {
 
   /** Opens the controller listener, if this node takes part in founding a cluster. */
   async #listen(): Promise<GrpcServer | undefined> {
-    const { listeners, nodeId } = this.config;
+    const { listeners, nodeId, quorum } = this.config;
     const { candidate, bootstrapServers } = this.#node;
     if (candidate === undefined || listeners.controller === undefined) return undefined;
     const { name, bind } = listeners.controller;
@@ -106,7 +107,13 @@ class AutoFormatter implements Service {
       meter: undefined,
       ...this.security.serverOptions(name),
     });
-    serveUnformatted(server, { nodeId, incarnationId: candidate.incarnationId, bootstrapServers });
+    // A running node may spend one request timeout on a dead address before it tries another controller.
+    const listenMs = quorum.settings.requestTimeoutMs + quorum.settings.fetchTimeoutMs;
+    serveUnformatted(server, {
+      self: { nodeId, incarnationId: candidate.incarnationId, bootstrapServers },
+      objections: new FoundingObjections({ brokerIds: quorum.autoBootstrapBrokers, listenMs }),
+      clock: this.platform.clock,
+    });
     await server.start().catch((cause: unknown) => {
       throw new Error(listenErrorText(cause, bind), { cause });
     });
@@ -116,8 +123,8 @@ class AutoFormatter implements Service {
   /** Surveys the controllers until there is a decision. Resolves to undefined if the service is stopped first. */
   async #decide(): Promise<Exclude<FormatDecision, { kind: 'wait' }> | undefined> {
     const { bootstrap, settings } = this.config.quorum;
-    const requestsConfirmation = this.#node.candidate !== undefined;
-    const options = { channels: this.#channels, bootstrap, requestsConfirmation, timeoutMs: settings.requestTimeoutMs };
+    const brokerId = this.config.roles.broker ? this.config.nodeId : undefined;
+    const options = { channels: this.#channels, bootstrap, brokerId, timeoutMs: settings.requestTimeoutMs };
     let previous: Survey = new Map();
     while (!this.#isStopping) {
       const latest = await surveyControllers(options);

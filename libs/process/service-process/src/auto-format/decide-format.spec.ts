@@ -14,6 +14,7 @@ const controller = (id: number): EmptyNode => ({
 });
 const empty = (nodeId: number, more = {}): ControllerState => ({
   ...{ kind: 'unformatted', nodeId, incarnationId: incarnation(nodeId), bootstrapServers: SERVERS },
+  objection: undefined,
   ...more,
 });
 const leader = (voterCount: number, isDynamic = true): ControllerState => ({
@@ -41,6 +42,13 @@ describe('decideFormat', () => {
     const restarted = survey(empty(1), empty(2), empty(3, { incarnationId: incarnation(9) }));
     for (const previous of [survey(), survey(empty(1), FOLLOWER, empty(3)), restarted]) {
       expect(decideFormat(controller(1), latest, previous)).toEqual(waiting('second confirmation'));
+    }
+  });
+
+  it('does not found while any controller objects', () => {
+    const objecting = empty(3, { objection: 'node 1 has a cluster' });
+    for (const node of [controller(1), controller(2), BROKER]) {
+      expect(decide(node, empty(1), empty(2), objecting)).toEqual(waiting('node 1 has a cluster'));
     }
   });
 

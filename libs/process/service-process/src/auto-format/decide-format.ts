@@ -37,7 +37,7 @@ export type FormatDecision =
  *
  * One formatted controller rules out founding. Otherwise only the bootstrap server with the lowest node id founds, after
  * the same processes have confirmed in both surveys that they are unformatted. A process never becomes unformatted
- * again, so all of them were unformatted at one moment between the surveys.
+ * again, so all of them were unformatted at one moment between the surveys. None of them may have an objection.
  */
 export function decideFormat(node: EmptyNode, latest: Survey, previous: Survey): FormatDecision {
   const formatted = [...latest.values()].filter((state) => state.kind === 'formatted');
@@ -68,8 +68,13 @@ function decideFounding({ bootstrapServers, candidate }: EmptyNode, latest: Surv
     if (state?.kind === 'unformatted') confirmed.set(address, state);
     else silent.push(`${address} (${state?.kind === 'unknown' ? state.reason : 'no response'})`);
   }
-  if (candidate === undefined) return wait(`no controller has reported a cluster id: ${silent.join(', ')}`);
-  if (silent.length > 0) return wait(`no confirmation of being unformatted from ${silent.join(', ')}`);
+  if (silent.length > 0) {
+    const what = candidate ? 'no confirmation of being unformatted from' : 'no controller has reported a cluster id:';
+    return wait(`${what} ${silent.join(', ')}`);
+  }
+  const objection = [...confirmed.values()].find((each) => each.objection !== undefined)?.objection;
+  if (objection !== undefined) return wait(objection);
+  if (candidate === undefined) return wait('all controllers are unformatted');
   const problem = misconfiguration(confirmed, bootstrapServers);
   if (problem !== undefined) return wait(problem);
   // Behind a load-balanced address, each controller could otherwise take its own response for that of all.

@@ -7,8 +7,8 @@ import type { ControllerState, Survey } from './decide-format';
 export interface SurveyOptions {
   readonly channels: ChannelCache;
   readonly bootstrap: readonly Endpoint[];
-  /** Whether to send ConfirmUnformatted, which requires the controller role, to a server that reports no cluster. */
-  readonly requestsConfirmation: boolean;
+  /** The id of this node if it is a broker. The controllers that report no cluster learn that it is unformatted. */
+  readonly brokerId: number | undefined;
   /** Timeout of each request, in milliseconds. */
   readonly timeoutMs: number;
 }
@@ -35,13 +35,13 @@ export async function surveyControllers(options: SurveyOptions): Promise<Survey>
 }
 
 async function requestState(endpoint: Endpoint, options: SurveyOptions): Promise<Report> {
-  const { channels, requestsConfirmation, timeoutMs } = options;
+  const { channels, brokerId, timeoutMs } = options;
   const send = (method: string, request: Uint8Array) => channels.unary(endpoint, method, request, { timeoutMs });
   try {
     const quorum = await send(describeQuorumRpc.method, describeQuorumRpc.encodeRequest({ type: 'describeQuorum' }));
     if (quorum.ok) return quorumReport(quorum.value);
-    if (!requestsConfirmation || quorum.error.reason !== 'status') return unknown(quorum.error.message);
-    const confirmation = await send(confirmUnformattedRpc.method, confirmUnformattedRpc.encodeRequest(null));
+    if (quorum.error.reason !== 'status') return unknown(quorum.error.message);
+    const confirmation = await send(confirmUnformattedRpc.method, confirmUnformattedRpc.encodeRequest({ brokerId }));
     if (!confirmation.ok) return unknown(quorum.error.message);
     return { state: { kind: 'unformatted', ...confirmUnformattedRpc.decodeResponse(confirmation.value) } };
   } catch (error) {
