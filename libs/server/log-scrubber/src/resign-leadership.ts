@@ -14,16 +14,19 @@ export interface ResignOptions {
 
 /**
  * Requests that the controller elects another member of the ISR, if this broker leads the partition. Resolves to true if
- * it did. The request proposes the committed ISR at its partition epoch, so it cannot undo a concurrent ISR change.
+ * it did. It first waits for the followers, because the next leader would truncate acks=1 records that it lacks.
+ * The request proposes the committed ISR at its partition epoch, so it cannot undo a concurrent ISR change.
  */
 export async function resignLeadership(options: ResignOptions, partition: Partition): Promise<boolean> {
   const { config, principal, brokerEpoch, controllerChannel } = options;
   const { leaderState, topicId, topicPartition, settings } = partition;
   if (leaderState === undefined || leaderState.isr.length < 2) return false;
+  const { leaderEpoch, partitionEpoch } = leaderState;
+  if (!(await partition.prepareToResign())) return false;
   const proposal = {
     partition: topicPartition.partition,
-    leaderEpoch: leaderState.leaderEpoch,
-    partitionEpoch: leaderState.partitionEpoch,
+    leaderEpoch,
+    partitionEpoch,
     newIsr: leaderState.isr.map((brokerId) => ({ brokerId, brokerEpoch: -1 })),
     leaderRecoveryState: 'RECOVERED' as const,
     minInsyncReplicas: settings.minInsyncReplicas,

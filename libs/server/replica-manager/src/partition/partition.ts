@@ -60,6 +60,8 @@ export class Partition {
   /** The last stable offset that delayed fetches were last notified of. */
   #stableEnd: Offset = ZERO_OFFSET;
   #missingRecords: MissingRecords | undefined;
+  /** The partition epoch in which this broker has last tried to resign as leader. */
+  #resignEpoch: number | undefined;
 
   constructor(options: PartitionOptions<Partition>) {
     const { log, settings, topicPartition, topicId, directory } = options;
@@ -173,7 +175,26 @@ export class Partition {
 
   /** The offset up to which acks=1 is acknowledged. Fast fencing must not lose acknowledged records (decision 65). */
   get localAckEnd(): Offset {
-    return this.#options.allowsFastFencing() ? this.highWatermark : this.acknowledgedEnd;
+    return this.#options.allowsFastFencing() || this.#isResigning ? this.highWatermark : this.acknowledgedEnd;
+  }
+
+  /** Whether the controller may yet accept a request to resign. A new partition epoch invalidates such a request. */
+  get #isResigning(): boolean {
+    const state = this.#resignEpoch === undefined ? undefined : this.leaderState;
+    return state?.hasMinIsr === true && state.partitionEpoch === this.#resignEpoch;
+  }
+
+  /**
+   * Makes acks=1 wait for the high watermark until the partition epoch changes, and waits until the ISR has the records that
+   * were acknowledged before. Resolves to true if another ISR member can now take over without losing any of them.
+   */
+  async prepareToResign(): Promise<boolean> {
+    this.#resignEpoch = this.leaderState?.partitionEpoch;
+    const end = this.log.logEndOffset;
+    if (this.#isResigning && this.highWatermark < end) {
+      await new Promise((settle) => this.replicatedAcks.add(end, { hasResponse: false, settle }, 0));
+    }
+    return this.#isResigning && this.highWatermark >= end;
   }
 
   /** Returns an error if this broker cannot serve as leader in `currentLeaderEpoch`. NO_EPOCH skips the epoch check. */
@@ -391,6 +412,8 @@ export class Partition {
 
   #isrChanged(state: LeaderState): void {
     if (!state.hasMinIsr) this.replicatedAcks.fail('NOT_ENOUGH_REPLICAS_AFTER_APPEND');
+    // The change may have ended an attempt to resign.
+    this.localAcks.reached(this.localAckEnd);
     this.#advance(state);
   }
 

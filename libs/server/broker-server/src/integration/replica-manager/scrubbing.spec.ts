@@ -1,6 +1,7 @@
 import { BrokerFixture, TOPIC } from '../../testing/broker-fixture';
 
 const DIR = `/data/${TOPIC.name}-0`;
+const PARTITION = { topic: TOPIC.name, partition: 0 };
 const FIRST = `${DIR}/${'0'.repeat(20)}.log`;
 const VALUES = ['a', 'b', 'c', 'd'];
 
@@ -41,6 +42,36 @@ describe('the log scrubber', () => {
     expect(fixture.partition).toMatchObject({ leader: 2, isr: [1, 2, 3] });
     expect(firstSegment(fixture, 1)).toEqual(firstSegment(fixture, 2));
     expect(states(fixture, 1)).toEqual([]);
+  });
+
+  test('loses no record that was acknowledged with acks=1 when the leader resigns', async () => {
+    const fixture = await cluster({ 'log.scrubber.enable': 'false', 'broker.fast.fencing.timeout.ms': '0' });
+    for (const id of [2, 3]) fixture.network.block('host1', `host${id}`);
+    expect((await fixture.produced(1, ['before'], { acks: 1 })).error).toBe('NONE');
+    fixture.disk(1).flipBits(FIRST, 65, 1);
+    fixture.fetch(1, 0, { maxWaitMs: 500 });
+    await fixture.time.advance(1000);
+    const during = fixture.produce(1, ['during'], { acks: 1 });
+    await fixture.time.advance(1000);
+    expect([fixture.partition.leader, during.outcome]).toEqual([1, undefined]);
+    fixture.network.healAll();
+    await fixture.time.advance(5000);
+    expect(fixture.partition.leader).toBe(2);
+    expect(during.outcome?.error).toBe('NONE');
+    expect(fixture.broker(2).server.context.replicaLogs.find(PARTITION)?.highWatermark).toBe(VALUES.length + 2);
+  });
+
+  test('acknowledges acks=1 at once again when an ISR change has ended an attempt to resign', async () => {
+    const fixture = await cluster({ 'log.scrubber.enable': 'false', 'broker.fast.fencing.timeout.ms': '0' });
+    for (const id of [2, 3]) fixture.network.block('host1', `host${id}`);
+    await fixture.produced(1, ['before'], { acks: 1 });
+    fixture.disk(1).flipBits(FIRST, 65, 1);
+    fixture.fetch(1, 0, { maxWaitMs: 500 });
+    await fixture.time.advance(1000);
+    const during = fixture.produce(1, ['during'], { acks: 1 });
+    fixture.changePartition({ isr: [1, 2] });
+    await fixture.time.advance(100);
+    expect([fixture.partition.leader, during.outcome?.error]).toEqual([1, 'NONE']);
   });
 
   test('reports a range without a copy, does not pass the leadership around, and repairs it later', async () => {
