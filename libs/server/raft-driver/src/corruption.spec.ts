@@ -85,6 +85,27 @@ describe('a voter whose committed records are corrupt', () => {
     await cluster.everywhere('on two disks', 20_000);
   });
 
+  it('keeps its intact snapshot, which is the last copy if all voters are corrupt, and still has no vote', async () => {
+    const cluster = await committed();
+    const voters = [1, 2, 3];
+    const snapshotsOf = (id: number) =>
+      cluster
+        .disk(id)
+        .list(DIR)
+        .filter((name) => name.endsWith('.checkpoint'));
+    for (const id of voters) await cluster.snapshot(id);
+    const before = voters.map(snapshotsOf);
+    for (const id of voters) cluster.kill(id);
+    for (const id of voters) corruption(cluster, id, '.log');
+    for (let start = 0; start < 2; start += 1) {
+      for (const id of voters) await cluster.run(id, 'voter');
+      await cluster.time.advance(5000);
+      expect(cluster.active()).toBeUndefined();
+      for (const id of voters) cluster.kill(id);
+    }
+    expect(voters.map(snapshotsOf)).toEqual(before);
+  });
+
   it('is not considered intact when its repair is interrupted between the mark and what it may have acknowledged', async () => {
     const cluster = await committed();
     const leader = cluster.active()?.nodeId ?? 0;

@@ -19,7 +19,7 @@ import { continuesSnapshot } from '@milena/raft';
 import type { CommittedMark } from './committed-mark';
 import { createMetadataRaftLog } from './metadata-raft-log';
 import { metadataRecoveryRules, missingRecords } from './metadata-recovery-rules';
-import { isRepairPending, PENDING_REPAIR_FILE } from './pending-repair';
+import { beginPendingRepair, isRepairPending, PENDING_REPAIR_FILE } from './pending-repair';
 import { SnapshotStore } from '../snapshots/snapshot-store';
 import { UnusableMetadataLog } from './unusable-metadata-log';
 import { UnusableSnapshot } from '../snapshots/unusable-snapshot';
@@ -87,11 +87,13 @@ export async function openMetadataLog(options: OpenMetadataLogOptions): Promise<
   }
   for (const error of corrupt.values())
     logger.error('deleting corrupt metadata snapshot; continuing startup without it', { error });
-  const resetsLog = isPrefixLost || hidesLoss(log, mark, usable);
-  snapshots.removeWhere((id) => corrupt.has(id) || resetsLog);
+  // The snapshot may be the last copy, so it stays. Once the log starts at it, only the repair marker shows the loss.
+  const hiddenLoss = hidesLoss(log, mark, usable) ? lostRecords(log, mark, isInRepair) : undefined;
+  if (hiddenLoss !== undefined) await beginPendingRepair(disk, dir);
+  snapshots.removeWhere((id) => corrupt.has(id) || isPrefixLost);
   const raftLog = createMetadataRaftLog(log, snapshots);
   const { latest } = snapshots;
-  const start = resetsLog
+  const start = isPrefixLost
     ? ZERO_OFFSET
     : latest !== undefined && !continuesSnapshot(raftLog, latest)
       ? latest.offset
@@ -107,7 +109,7 @@ export async function openMetadataLog(options: OpenMetadataLogOptions): Promise<
       snapshot: oldest,
     });
   }
-  return { log, snapshots, lost: lostRecords(log, mark, isInRepair) };
+  return { log, snapshots, lost: hiddenLoss ?? lostRecords(log, mark, isInRepair) };
 }
 
 /**
