@@ -46,7 +46,7 @@ export function recoverLeader(
 
 /**
  * The replica for an unclean election. Kafka elects the last known leader, which is first in the last known ELR, or else the
- * first replica in the assignment. That replica is passed over only if `logs` show that another one has more records.
+ * first replica in the assignment. The first online replica in that order is passed over only if `logs` show a longer log.
  */
 export function uncleanCandidate(
   state: PartitionState,

@@ -56,6 +56,13 @@ describe('a broker whose disk fills up', () => {
     expect(full.broker(1).fatal).toEqual([expect.objectContaining({ code: 'EIO' })]);
   });
 
+  it('stops instead of retrying when an fsync fails with ENOSPC, as on a thinly provisioned volume', async () => {
+    const full = await setUp([1], { 'flush.messages': '1' });
+    full.disk(1).fail({ operation: 'fdatasync', code: 'ENOSPC', pathIncludes: '.log', times: 1 });
+    expect((await full.produced(1, ['refused'])).error).toBe('KAFKA_STORAGE_ERROR');
+    expect(full.broker(1).fatal).toEqual([expect.objectContaining({ code: 'ENOSPC' })]);
+  });
+
   it('acknowledges a write that needs an fsync as soon as there is enough free space to complete it', async () => {
     const full = await setUp([1], { 'flush.messages': '1' });
     full.changePartition({ leader: 1 });
