@@ -1,7 +1,7 @@
 import type { GroupsImage, Partitions } from '@milena/group-metadata';
 import type { ErrorName } from '@milena/model';
 import type { Logger } from '@milena/platform';
-import type { ClassicGroup } from './classic-groups/classic-group';
+import { namesProtocol, type ClassicGroup } from './classic-groups/classic-group';
 import { describeGroup, unknownGroup } from './classic-groups/describe-group';
 import { Groups, GROUPS_MAX } from './classic-groups/groups';
 import { heartbeat } from './classic-groups/heartbeat';
@@ -101,7 +101,7 @@ export class GroupCoordinator {
     this.#groups = new Groups(this.#context);
     this.#consumerGroups = new ConsumerGroups(this.#context, this.#groups);
     this.#classicRequests = new ClassicRequests(this.#context, this.#consumerGroups);
-    this.#shareGroups = new ShareGroups(this.#context);
+    this.#shareGroups = new ShareGroups(this.#context, this.#groups);
     this.#streamsGroups = new StreamsGroups(this.#context, this.#groups);
   }
 
@@ -178,15 +178,19 @@ export class GroupCoordinator {
         return reject('INVALID_SESSION_TIMEOUT');
       }
       if (this.#shareGroups.find(groupId) !== undefined) return reject('INCONSISTENT_GROUP_PROTOCOL');
-      const consumers = this.#consumersToJoin(request);
-      if (consumers !== undefined) return this.#classicRequests.joinGroup(consumers, request, respond);
+      const consumers = this.#consumerGroups.edit(groupId);
+      if (consumers?.group.members.isEmpty() === false)
+        return this.#classicRequests.joinGroup(consumers, request, respond);
       const streams = this.#streamsGroups.find(groupId);
       if (streams?.members.isEmpty() === false)
         return reject(memberId === '' ? 'INCONSISTENT_GROUP_PROTOCOL' : 'UNKNOWN_MEMBER_ID');
-      if (streams !== undefined) this.#streamsGroups.removeEmptyGroup(groupId, streams);
       const found = this.#groups.find(groupId);
       if (found === undefined && memberId !== '') return reject('UNKNOWN_MEMBER_ID');
       if (found === undefined && this.#groups.size >= GROUPS_MAX) return reject('COORDINATOR_NOT_AVAILABLE');
+      if (found === undefined && !namesProtocol(request)) return reject('INCONSISTENT_GROUP_PROTOCOL');
+      // An empty group of another type makes way only now, so that a rejected request leaves it in place.
+      if (consumers !== undefined) this.#consumerGroups.deleteEmptyGroup(consumers);
+      if (streams !== undefined) this.#streamsGroups.removeEmptyGroup(groupId, streams);
       const group = found ?? this.#groups.create(groupId);
       joinGroup(this.#context, group, request, respond);
       this.#groups.releaseIfVacant(group);
@@ -292,16 +296,6 @@ export class GroupCoordinator {
       for (const topic of topics) if (this.#deletedTopics.size < DELETED_TOPICS_MAX) this.#deletedTopics.add(topic);
       this.#cleanUpDeletedTopics();
     });
-  }
-
-  /**
-   * Returns the consumer group that a classic member joins. An empty one is deleted, to be replaced by a classic group.
-   */
-  #consumersToJoin({ groupId }: JoinGroupRequest): GroupEdit | undefined {
-    const edit = this.#consumerGroups.edit(groupId);
-    if (edit?.group.members.isEmpty() !== true) return edit;
-    this.#consumerGroups.deleteEmptyGroup(edit);
-    return undefined;
   }
 
   #inGroup(

@@ -40,11 +40,16 @@ export class ShareGroupOffsets {
     return { ok: true, value: { startOffset, leaderEpoch, lag: await this.#lag(key, state.value) } };
   }
 
-  /** Sets a share group's start offsets, creating the group if needed. Returns NON_EMPTY_GROUP if it has members. */
+  /**
+   * Sets a share group's start offsets, creating the group if needed. Errors: NON_EMPTY_GROUP, and GROUP_ID_NOT_FOUND if
+   * a group of another type has the id.
+   */
   async alter(groupId: string, offsets: readonly (SharePartitionId & { startOffset: number })[]): Promise<ErrorName> {
     const { groups, states } = this.options;
     const { error, members, epoch } = await groups.describeShareGroup(groupId);
-    if (error !== 'NONE' && error !== 'GROUP_ID_NOT_FOUND') return error;
+    // Create the group first, so that no share state is written under the id of a group of another type.
+    const groupError = error === 'GROUP_ID_NOT_FOUND' ? await groups.shareStatesInitialized(groupId, new Map()) : error;
+    if (groupError !== 'NONE') return groupError;
     if (members.length > 0) return 'NON_EMPTY_GROUP';
     const partitions = new Map<Uuid, Set<number>>();
     // Each is a write, so only the last offset of a repeated partition is applied.

@@ -149,7 +149,7 @@ export class ClassicGroup {
 
   /** Whether a member with these protocols may join: at least one protocol must be supported by all members. */
   supports(protocolType: string, protocols: readonly GroupProtocol[]): boolean {
-    if (protocolType === '' || protocols.length === 0) return false;
+    if (!namesProtocol({ protocolType, protocols })) return false;
     if (this.members.size === 0) return true;
     return protocolType === this.protocolType && protocols.some(({ name }) => this.#isCommon(name));
   }
@@ -182,4 +182,12 @@ export class ClassicGroup {
       else this.#supporters.set(name, count);
     }
   }
+}
+
+/** Whether a joining member has a protocol type and at least one protocol, which even an empty group requires. */
+export function namesProtocol(member: {
+  readonly protocolType: string;
+  readonly protocols: readonly GroupProtocol[];
+}): boolean {
+  return member.protocolType !== '' && member.protocols.length > 0;
 }

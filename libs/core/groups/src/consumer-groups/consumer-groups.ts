@@ -7,6 +7,7 @@ import { rebalance } from '../classic-groups/rebalance';
 import type { GroupContext } from '../group-context';
 import type { Respond } from '../outbox';
 import { heartbeatProblem, isLeaving } from './check-heartbeat';
+import { downgradeGroup, shouldDowngrade } from './classic/downgrade';
 import { upgradeGroup } from './classic/upgrade';
 import {
   JOIN_GROUP_MEMBER_EPOCH,
@@ -96,7 +97,7 @@ export class ConsumerGroups {
     if (isLeaving(request)) return this.#leave(edit, request, respond);
     const followed = handleHeartbeat(edit, request, this.deadlines);
     if (!followed.ok) return this.#reject(followed, respond);
-    if (classic !== undefined) this.classicGroups.dissolve(classic);
+    if (classic !== undefined) this.#replaceClassicGroup(classic);
     this.#scheduleTimeouts(edit, memberId);
     this.#lookups.beginIfNeeded(edit, request);
     this.respondWhenCommitted(edit, respond, {
@@ -110,6 +111,12 @@ export class ConsumerGroups {
   remove(edit: GroupEdit, memberIds: readonly string[]): void {
     const { consumerGroups, membersMax } = this.context.settings;
     removeMembers(edit, memberIds, { canDowngrade: consumerGroups.canDowngrade, membersMax });
+  }
+
+  /** Downgrades the group if only classic members remain. */
+  maybeDowngrade(edit: GroupEdit): void {
+    const { consumerGroups, membersMax } = this.context.settings;
+    if (shouldDowngrade(edit.group, { canDowngrade: consumerGroups.canDowngrade, membersMax })) downgradeGroup(edit);
   }
 
   /** Deletes an empty consumer group so that a classic group can take its id. The committed offsets remain. */
@@ -183,11 +190,15 @@ export class ConsumerGroups {
     if (classic.state === 'Dead') return failure('COORDINATOR_NOT_AVAILABLE', 'The group is being deleted.');
     if (classic.members.size === 0) return success({ edit, classic });
     const upgraded = upgradeGroup(edit, classic);
-    if (!upgraded.ok) return upgraded;
+    return upgraded.ok ? success({ edit, classic }) : upgraded;
+  }
+
+  /** Takes over the sessions of an upgraded classic group, once the heartbeat that upgrades it is accepted. */
+  #replaceClassicGroup(classic: ClassicGroup): void {
     for (const { memberId, traits } of classic.members.values()) {
-      this.deadlines.resetSessionTimeout(groupId, memberId, traits.sessionTimeoutMs);
+      this.deadlines.resetSessionTimeout(classic.groupId, memberId, traits.sessionTimeoutMs);
     }
-    return success({ edit, classic });
+    this.classicGroups.dissolve(classic);
   }
 
   #leave(edit: GroupEdit, request: ConsumerHeartbeatRequest, respond: Respond<ConsumerHeartbeatResponse>): void {

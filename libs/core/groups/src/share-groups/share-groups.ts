@@ -1,7 +1,7 @@
 import { groupWriteError } from '@milena/coordinator';
 import { NEW_SHARE_GROUP, type Partitions, type ShareGroup } from '@milena/group-metadata';
 import { failure, success, type ErrorName, type Result } from '@milena/model';
-import { GROUPS_MAX } from '../classic-groups/groups';
+import { GROUPS_MAX, type Groups } from '../classic-groups/groups';
 import {
   JOIN_GROUP_MEMBER_EPOCH,
   LEAVE_GROUP_MEMBER_EPOCH,
@@ -19,7 +19,10 @@ import { shareHeartbeatProblem, type ShareHeartbeatRequest } from './share-heart
 export class ShareGroups {
   readonly #deadlines: MemberDeadlines;
 
-  constructor(private readonly context: GroupContext) {
+  constructor(
+    private readonly context: GroupContext,
+    private readonly classicGroups: Groups,
+  ) {
     this.#deadlines = new MemberDeadlines(context, (groupId, memberId) => this.#fenceMember(groupId, memberId));
   }
 
@@ -40,7 +43,7 @@ export class ShareGroups {
     const problem = shareHeartbeatProblem(request);
     if (problem !== undefined) return reject(problem.error, problem.message);
     const { groupId, memberId, memberEpoch } = request;
-    const found = this.#findOrCreate(groupId, memberEpoch);
+    const found = memberEpoch === JOIN_GROUP_MEMBER_EPOCH ? this.#findOrCreate(groupId) : this.#existing(groupId);
     if (!found.ok) return reject(found.error.code, found.error.message);
     const edit = found.value;
     if (memberEpoch === LEAVE_GROUP_MEMBER_EPOCH) {
@@ -62,12 +65,13 @@ export class ShareGroups {
 
   /**
    * Records that the partitions' share state is initialized. Creates the group if needed, as when an admin client sets
-   * its offsets.
+   * its offsets. Responds with GROUP_ID_NOT_FOUND if a group of another type has the id.
    */
   onStatesInitialized(groupId: string, partitions: Partitions, respond: Respond<ErrorName>): void {
-    const edit = new ShareGroupEdit(groupId, this.find(groupId) ?? NEW_SHARE_GROUP, this.#environment(groupId));
-    edit.markInitialized(partitions);
-    this.#write(edit, 'states of a share group', respond);
+    const found = this.#findOrCreate(groupId);
+    if (!found.ok) return this.context.outbox.addResponse(respond, found.error.code);
+    found.value.markInitialized(partitions);
+    this.#write(found.value, 'states of a share group', respond);
   }
 
   /**
@@ -86,15 +90,20 @@ export class ShareGroups {
     this.#write(edit, 'topics of a share group', respond);
   }
 
-  #findOrCreate(groupId: string, memberEpoch: number): Result<ShareGroupEdit> {
-    const persisted = this.context.image().group(groupId);
-    const isNew = persisted === undefined && memberEpoch === JOIN_GROUP_MEMBER_EPOCH;
-    const group = isNew ? NEW_SHARE_GROUP : persisted?.share;
+  #existing(groupId: string): Result<ShareGroupEdit> {
+    const group = this.find(groupId);
     if (group === undefined) return failure('GROUP_ID_NOT_FOUND', `Share group ${groupId} not found.`);
-    if (isNew && this.#deadlines.groupCount >= GROUPS_MAX) {
+    return success(new ShareGroupEdit(groupId, group, this.#environment(groupId)));
+  }
+
+  #findOrCreate(groupId: string): Result<ShareGroupEdit> {
+    // A classic group is not persisted before its first rebalance completes.
+    const exists = this.context.image().group(groupId) !== undefined || this.classicGroups.find(groupId) !== undefined;
+    if (exists) return this.#existing(groupId);
+    if (this.#deadlines.groupCount >= GROUPS_MAX) {
       return failure('COORDINATOR_NOT_AVAILABLE', 'The coordinator has reached its maximum number of groups.');
     }
-    return success(new ShareGroupEdit(groupId, group, this.#environment(groupId)));
+    return success(new ShareGroupEdit(groupId, NEW_SHARE_GROUP, this.#environment(groupId)));
   }
 
   #environment(groupId: string) {

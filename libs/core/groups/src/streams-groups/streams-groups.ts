@@ -136,7 +136,8 @@ export class StreamsGroups {
     const persisted = this.context.image().group(groupId);
     if (persisted?.streams !== undefined) return this.#existing(groupId);
     const classic = this.classicGroups.find(groupId);
-    const isOther = persisted?.consumer !== undefined || (classic !== undefined && classic.members.size > 0);
+    const isOther =
+      (persisted?.consumer ?? persisted?.share) !== undefined || (classic !== undefined && classic.members.size > 0);
     if (isOther) return failure('GROUP_ID_NOT_FOUND', `Group ${groupId} is not a streams group.`);
     if (classic?.state === 'Dead') return failure('COORDINATOR_NOT_AVAILABLE', 'The group is being deleted.');
     if (this.classicGroups.size + this.#deadlines.groupCount >= GROUPS_MAX)

@@ -173,7 +173,9 @@ export class Scenario {
       requiresKnownMemberId: false,
       supportsSkippingAssignment: true,
       ...rest,
-      protocols: rest.protocols?.map((protocol) => ({ ...protocol, metadata })) ?? [{ name: 'range', metadata }],
+      protocols: rest.protocols?.map((protocol) =>
+        protocol.metadata.length > 0 ? protocol : { ...protocol, metadata },
+      ) ?? [{ name: 'range', metadata }],
     };
     this.#coordinator.joinGroup(full, this.#now(), (response) => {
       if (response.memberId !== '') client.memberId = response.memberId;

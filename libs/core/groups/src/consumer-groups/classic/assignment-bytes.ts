@@ -13,6 +13,7 @@ export function assignmentBytes(
     const sorted = [...partitions.keys()].sort((left, right) => left - right);
     return topic === undefined ? [] : [{ topic, partitions: sorted }];
   });
-  const version = subscription.length < 2 ? 0 : Math.min(subscription.readInt16BE(0), consumerAssignment.versionMax);
-  return consumerAssignment.encode(version, { assignedPartitions });
+  // Only a member's first subscription is validated, so this one can have any version.
+  const version = subscription.length < 2 ? 0 : Math.max(0, subscription.readInt16BE(0));
+  return consumerAssignment.encode(Math.min(version, consumerAssignment.versionMax), { assignedPartitions });
 }

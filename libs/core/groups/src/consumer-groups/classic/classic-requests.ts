@@ -40,8 +40,11 @@ export class ClassicRequests {
     if (request.memberId === '' && groupInstanceId === undefined && requiresKnownMemberId) {
       return outbox.addResponse(respond, failedJoin(memberId, 'MEMBER_ID_REQUIRED'));
     }
+    const isReplacing = groupInstanceId !== undefined && edit.group.staticMembers.has(groupInstanceId);
     const joined = joinConsumerGroup(edit, request, memberId);
     if (!joined.ok) return outbox.addResponse(respond, failedJoin(request.memberId, joined.error.code));
+    // Static members that are rolled back to the classic protocol never leave, which would downgrade the group.
+    if (isReplacing) this.groups.maybeDowngrade(edit);
     const { deadlines } = this.groups;
     deadlines.resetSessionTimeout(groupId, memberId, sessionTimeoutMs);
     deadlines.scheduleRebalanceTimeout(groupId, memberId, { timeoutMs: rebalanceTimeoutMs, isNewStep: true });

@@ -12,10 +12,13 @@ import type { GroupEdit } from '../group-edit';
 /** Partitions by topic name, as the consumer protocol lists them. */
 type NamedPartitions = readonly { readonly topic: string; readonly partitions: readonly number[] }[];
 
+/** The protocol name of the client-side assignor of Kafka Streams. */
+const STREAMS_ASSIGNOR = 'stream';
+
 /**
  * Upgrades a classic group to a consumer group (KIP-848) with the same members and assignments. The members keep using
- * the classic protocol. `edit` must be of a new group. Returns GROUP_ID_NOT_FOUND if the upgrade is not allowed or the
- * members are not consumers.
+ * the classic protocol. `edit` must be of a new group. Returns GROUP_ID_NOT_FOUND if the upgrade is not allowed, the
+ * members are not consumers, or they depend on a custom assignor.
  */
 export function upgradeGroup(edit: GroupEdit, classic: ClassicGroup): Result<void> {
   const { members, protocolType, generationId } = classic;
@@ -30,6 +33,13 @@ export function upgradeGroup(edit: GroupEdit, classic: ClassicGroup): Result<voi
   const taken = new Set<string>();
   try {
     const converted = [...members.values()].map((member) => convertMember(member, protocolName, edit.around.topics));
+    // The broker's assignors produce no user data. Kafka Streams needs it, but has none yet during some rebalances.
+    if (protocolName === STREAMS_ASSIGNOR || converted.some(({ hasUserData }) => hasUserData)) {
+      return failure(
+        'GROUP_ID_NOT_FOUND',
+        `Cannot upgrade classic group ${classic.groupId}: its members use a custom assignor (${protocolName}). Use another group id, or switch them to a default assignor first.`,
+      );
+    }
     edit.write({ type: 'ConsumerGroupMetadata', value: { epoch: generationId, topicsHash: 0 } });
     for (const { memberId, member, partitions } of converted) {
       const assigned = new PartitionsBuilder<number>();
@@ -81,11 +91,12 @@ function convertMember(member: GroupMember, protocolName: string | undefined, to
   const { memberId, groupInstanceId, traits, assignment } = member;
   const { clientId, clientHost, rebalanceTimeoutMs, sessionTimeoutMs, protocols } = traits;
   const subscription = consumerSubscription.decode(member.metadataFor(protocolName));
+  const assigned = assignment.length === 0 ? undefined : consumerAssignment.decode(assignment);
   // During a classic rebalance there is no assignment, but cooperative members still own their partitions.
-  const named =
-    assignment.length === 0 ? subscription.ownedPartitions : consumerAssignment.decode(assignment).assignedPartitions;
+  const named = assigned?.assignedPartitions ?? subscription.ownedPartitions;
   return {
     memberId,
+    hasUserData: (assigned?.userData?.length ?? 0) > 0,
     partitions: partitionsByName(named, topics),
     member: {
       ...(groupInstanceId === undefined ? {} : { instanceId: groupInstanceId }),
