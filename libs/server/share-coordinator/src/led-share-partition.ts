@@ -1,6 +1,6 @@
 import type { SharePartitionId } from '@milena/cluster-protocol';
 import { success, type ErrorName, type Result } from '@milena/model';
-import { DeadlineTimer, type Platform } from '@milena/platform';
+import { DeadlineTimer, type Platform, type Timer } from '@milena/platform';
 import type { Partition } from '@milena/replica-manager';
 import {
   SharePartition,
@@ -13,6 +13,9 @@ import {
 import { recordsBetween, ShareReader, type ShareRead } from './share-reader';
 import type { ShareRecordSettings } from './share-record-settings';
 import type { Persister } from './persister';
+
+/** Delay before a failed write that no request waits for is repeated. */
+const WRITE_RETRY_MS = 1_000;
 
 export interface LedSharePartitionOptions {
   readonly platform: Pick<Platform, 'clock' | 'timers' | 'logger'>;
@@ -58,6 +61,7 @@ export class LedSharePartition {
   #leaderEpoch: number;
   #writing: Promise<ErrorName> | undefined;
   #nextWrite: Promise<ErrorName> | undefined;
+  #writeRetry: Timer | undefined;
   #isClosed = false;
 
   constructor(private readonly options: LedSharePartitionOptions) {
@@ -131,8 +135,11 @@ export class LedSharePartition {
     const acquired = shared.acquire({ ...wanted, untilMs, from, batches: read.batches }, limits);
     this.#timer.schedule();
     const [first, last] = [acquired[0], acquired.at(-1)];
-    if (first === undefined || last === undefined) return undefined;
-    return { records: recordsBetween(read, first.firstOffset, last.lastOffset), acquired };
+    if (first !== undefined && last !== undefined)
+      return { records: recordsBetween(read, first.firstOffset, last.lastOffset), acquired };
+    // Only markers or aborted records were passed. No acknowledgement will persist that, and the lag would include them.
+    if (shared.nextOffset > from) void this.#persistInBackground();
+    return undefined;
   }
 
   /** Applies a member's acknowledgements. Resolves once they are persisted. */
@@ -151,13 +158,14 @@ export class LedSharePartition {
   /** Releases the records that a member has acquired. */
   release(memberId: string): void {
     if (this.#shared?.release(memberId, this.options.settings()) !== true) return;
-    void this.#persist();
+    void this.#persistInBackground();
     this.options.onFree();
   }
 
   close(): void {
     this.#isClosed = true;
     this.#timer.close();
+    this.#writeRetry?.cancel();
     this.#reader.close();
     this.#shared = undefined;
   }
@@ -180,8 +188,15 @@ export class LedSharePartition {
     platform.logger.debug('acquisition locks expired; the records are redelivered, or archived at the delivery limit', {
       ...key,
     });
-    void this.#persist();
+    void this.#persistInBackground();
     onFree();
+  }
+
+  /** Persists a change that no request waits for, so that no client would retry a failed write. */
+  async #persistInBackground(): Promise<void> {
+    if ((await this.#persist()) === 'NONE' || this.#isClosed) return;
+    this.#writeRetry?.cancel();
+    this.#writeRetry = this.options.platform.timers.after(WRITE_RETRY_MS, () => void this.#persistInBackground());
   }
 
   /** Persists the current state. One write is in flight at a time; the next one covers all changes made meanwhile. */

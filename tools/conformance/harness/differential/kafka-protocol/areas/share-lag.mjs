@@ -1,0 +1,80 @@
+// The lag of a share group that has consumed a topic which ends with an aborted transaction.
+import { until } from '../../../process.mjs';
+import { newGroup } from '../groups.mjs';
+import { newProducer } from '../producer-ids.mjs';
+import { recordBatch } from '../record-batch.mjs';
+import { newTopic, offsetOf, recordsTo, store } from '../topics.mjs';
+
+const MemberID = 'AAAAAAAAAAAAAAAAAAAAAQ';
+const ACCEPT = 1;
+const GROUP_RESOURCE = 32;
+const TRANSACTIONAL = 0x10;
+
+export async function ask(broker) {
+  const { topic, topicId } = await newTopic(broker, 'share-lag');
+  const GroupID = await newGroup(broker, 'share-lag');
+  const Configs = [
+    { Name: 'share.auto.offset.reset', Op: 0, Value: 'earliest' },
+    { Name: 'share.isolation.level', Op: 0, Value: 'read_committed' },
+  ];
+  await broker.ask('IncrementalAlterConfigs', 1, {
+    Resources: [{ ResourceType: GROUP_RESOURCE, ResourceName: GroupID, Configs }],
+  });
+  await store(broker, topic, recordBatch(['a']));
+  const consumeUpTo = await shareConsumer(broker, { GroupID, topic, topicId });
+  broker.keep('after a record', await consumeUpTo(1));
+  await abortTransaction(broker, topic);
+  broker.keep('after an aborted record and its marker', await consumeUpTo(3));
+}
+
+/** Joins the group. Returns a function that accepts all records until the start offset is `end`, and returns the lag. */
+async function shareConsumer(broker, { GroupID, topic, topicId }) {
+  let MemberEpoch = 0;
+  await until('the partition to be assigned', 30_000, async () => {
+    const body = { GroupID, MemberID, MemberEpoch, SubscribedTopicNames: [topic] };
+    const response = await broker.ask('ShareGroupHeartbeat', 1, body);
+    MemberEpoch = response.MemberEpoch;
+    return response.Assignment?.TopicPartitions?.length === 1;
+  });
+  let epoch = 0;
+  let acquired = [];
+  return (end) =>
+    until(`the share group to reach offset ${end}`, 20_000, async () => {
+      const AcknowledgementBatches = acquired.map(({ FirstOffset, LastOffset }) => {
+        return { FirstOffset, LastOffset, AcknowledgeTypes: [ACCEPT] };
+      });
+      const { Topics } = await broker.ask('ShareFetch', 2, {
+        GroupID,
+        MemberID,
+        ShareSessionEpoch: epoch++,
+        MaxWaitMillis: 100,
+        MaxBytes: 1_000_000,
+        MaxRecords: 10,
+        BatchSize: 10,
+        Topics: [{ TopicID: topicId, Partitions: [{ Partition: 0, AcknowledgementBatches }] }],
+      });
+      acquired = Topics?.[0]?.Partitions[0]?.AcquiredRecords ?? [];
+      const { Groups } = await broker.ask('DescribeShareGroupOffsets', 1, {
+        Groups: [{ GroupID, Topics: [{ Topic: topic, Partitions: [0] }] }],
+      });
+      const { StartOffset, Lag } = Groups[0].Topics[0].Partitions[0];
+      return StartOffset === end && { Lag };
+    });
+}
+
+async function abortTransaction(broker, topic) {
+  const TransactionalID = broker.named('share-lag');
+  await broker.ask('FindCoordinator', 4, { CoordinatorType: 1, CoordinatorKeys: [TransactionalID] });
+  const { ProducerID, ProducerEpoch } = await until('a producer', 30_000, async () => {
+    const response = await broker.ask('InitProducerID', 4, { ...newProducer, TransactionalID });
+    return response.ErrorCode === 0 && response;
+  });
+  const producer = { producerId: ProducerID, producerEpoch: ProducerEpoch, baseSequence: 0 };
+  const batch = recordBatch(['aborted'], { attributes: TRANSACTIONAL, ...producer });
+  await broker.ask('Produce', 12, { ...recordsTo(topic, batch), TransactionID: TransactionalID });
+  await broker.ask('EndTxn', 5, { TransactionalID, ProducerID, ProducerEpoch, Commit: false });
+  await until('the abort marker', 20_000, async () => {
+    const { Topics } = await broker.ask('ListOffsets', 8, offsetOf(topic, -1));
+    return Topics[0].Partitions[0].Offset === 3;
+  });
+}
