@@ -60,6 +60,19 @@ describe('records and groups from the command line', () => {
     expect(await dev.stop()).toBe(0);
   });
 
+  it('does not count deleted records as lag', async () => {
+    const { dev, ready } = await startDev(dir, '--gateways', '1', '--shims', '0');
+    const address = ['-b', ready.bootstrap];
+    await run('milena', 'topic', 'create', 'orders', ...address);
+    await runWithInput('1\n2\n3\n4\n5\n', 'milena', 'produce', 'orders', ...address);
+    await run('milena', 'group', 'reset-offsets', 'billing', 'orders', '--to', '1', ...address);
+    const deletion = ['orders', '-p', '0', '--before-offset', '3', '--admin-server', ready.admin];
+    expect(await run('milena', 'topic', 'delete-records', ...deletion)).toMatchObject({ code: 0 });
+    const described = await run('milena', 'group', 'describe', 'billing', '-o', 'json', ...address);
+    expect(JSON.parse(described.stdout)).toMatchObject([{ lag: 2, offsets: [{ committed: 1, end: 5, lag: 2 }] }]);
+    expect(await dev.stop()).toBe(0);
+  });
+
   it('consumes in a group, resumes from the committed offsets, and shows the lag', async () => {
     const { dev, ready } = await startDev(
       dir,

@@ -3,13 +3,14 @@ import { dataText, printObject, printRows, type Column } from '@milena/cli-runti
 import {
   fetchGroupOffsets,
   kafkaFailure,
+  LOG_ENDS,
   partitionEnds,
   withCluster,
   type ClusterClient,
   type ClusterOptions,
 } from '@milena/cli-runtime/kafka';
 import { consumerAssignment, describeGroups, type ResponseOf } from '@milena/kafka-protocol';
-import type { Int64 } from '@milena/model';
+import { consumerLag, type Int64 } from '@milena/model';
 import { describeGroupOfType, groupType, shareOffsets, type GroupMember } from './group-types';
 
 const CONSUMER = 'consumer';
@@ -141,11 +142,15 @@ async function groupOffsets(
     ),
   );
   const keys = [...new Set([...committed.keys(), ...assigned.keys()])].map(ofKey).sort(byTopicAndPartition);
-  const ends = await partitionEnds(cluster, [...new Set(keys.map(({ topic }) => topic))]);
+  const topics = [...new Set(keys.map(({ topic }) => topic))];
+  const starts = await partitionEnds(cluster, topics, LOG_ENDS.start);
+  const ends = await partitionEnds(cluster, topics);
   return keys.map(({ topic, partition }) => {
     const { offset = null, metadata = '', shareLag } = committed.get(keyOf(topic, partition)) ?? {};
     const end = ends.get(topic)?.get(partition) ?? null;
-    const lag = offset === null || end === null ? null : Math.max(0, end - Number(offset));
+    const logStartOffset = starts.get(topic)?.get(partition);
+    const isKnown = offset !== null && end !== null && logStartOffset !== undefined;
+    const lag = isKnown ? consumerLag(Number(offset), { logStartOffset, highWatermark: end }) : null;
     const memberId = assigned.get(keyOf(topic, partition)) ?? null;
     return {
       topic,

@@ -1,6 +1,7 @@
 export { acknowledgementsOf, type Acknowledgement, type AcknowledgementBatch } from './acknowledgement';
 export type { AcquiredRange, ReadBatch } from './acquire-records';
 export { SharePartition, type UndeliverableRecords, type SharePartitionLimits } from './share-partition';
+export { shareLag } from './share-state/share-lag';
 export { shareKey, type ShareState } from './share-state/share-state';
 export {
   deleteShareState,

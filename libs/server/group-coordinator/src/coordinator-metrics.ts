@@ -1,13 +1,13 @@
 import type { GroupEvent, GroupState } from '@milena/groups';
-import type { TopicPartition } from '@milena/model';
+import { consumerLag, type ReadableOffsets, type TopicPartition } from '@milena/model';
 import type { Meter, MetricSample } from '@milena/platform';
 import type { ActiveCoordinator } from './active-coordinator';
 
 /** The data sources of the group coordinator gauges. */
 export interface CoordinatorMetricsSource {
   readonly coordinators: () => Iterable<ActiveCoordinator>;
-  /** Returns the high watermark of this broker's replica of a partition; undefined if it has none. */
-  readonly highWatermark: (topicPartition: TopicPartition) => number | undefined;
+  /** Returns the offsets of this broker's replica of a partition; undefined if it has none. */
+  readonly replicaLog: (topicPartition: TopicPartition) => ReadableOffsets | undefined;
 }
 
 /** A group's committed offset for a partition, and its lag if this broker has a replica of the partition. */
@@ -109,15 +109,15 @@ function registerProgress(meter: Meter, source: CoordinatorMetricsSource): void 
   );
 }
 
-function progress({ coordinators, highWatermark }: CoordinatorMetricsSource): readonly Progress[] {
+function progress({ coordinators, replicaLog }: CoordinatorMetricsSource): readonly Progress[] {
   const lines: Progress[] = [];
   for (const { committed } of coordinators()) {
     for (const [consumergroup, { offsets }] of committed.entries()) {
       for (const [topic, partitions] of offsets) {
         for (const [partition, value] of partitions) {
           const offset = Number(value.offset);
-          const end = highWatermark({ topic, partition });
-          const lag = end === undefined ? undefined : Math.max(0, end - offset);
+          const log = replicaLog({ topic, partition });
+          const lag = log === undefined ? undefined : consumerLag(offset, log);
           lines.push({ consumergroup, topic, partition, offset, lag });
         }
       }

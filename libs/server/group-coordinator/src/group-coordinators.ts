@@ -95,7 +95,7 @@ export class GroupCoordinators {
     });
     const count = registerCoordinatorMetrics(platform.meter, {
       coordinators: () => this.#partitions.active(),
-      highWatermark: (topicPartition) => replicas().logs.find(topicPartition)?.highWatermark,
+      replicaLog: (topicPartition) => replicas().logs.find(topicPartition),
     });
     this.#settings = groupSettingsOf(config.server);
     this.#environment = new GroupEnvironment(config, options.image);

@@ -192,5 +192,5 @@ served:
   ReadShareGroupStateSummary:
     notes: Same notes as InitializeShareGroupState
   DescribeShareGroupOffsets:
-    notes: The lag is measured from the end of the leader's log
+    notes: The lag does not count records below the log start offset
 missing:

@@ -55,10 +55,9 @@ export function createBrokerShares(options: BrokerSharesOptions): HostedShares {
   const sessions = new ShareSessions(platform.clock, sessionsMax, onLost);
   const fetches = new ShareFetches(platform, partitions);
   const members = new ShareMembers({ configs, sessions, partitions, fetches });
-  const { nodeId, clusterId } = config;
   return {
     groups: new ShareGroupService(groups, states.anywhere),
-    offsets: new ShareGroupOffsets({ nodeId, clusterId, image, groups, states: states.anywhere, peers }),
+    offsets: new ShareGroupOffsets({ image, groups, states: states.anywhere, peers }),
     members,
     states,
     observer: observers([states.observer, partitions]),

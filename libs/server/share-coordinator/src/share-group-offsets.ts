@@ -1,12 +1,13 @@
 import type { BrokerPeers } from '@milena/broker-lifecycle';
-import { offsetForLeaderEpochRpc, type SharePartitionId, type PersistedShareState } from '@milena/cluster-protocol';
+import { describeReplicaLogsRpc, type SharePartitionId, type PersistedShareState } from '@milena/cluster-protocol';
 import type { MetadataImage } from '@milena/metadata';
-import { failure, type ErrorName, type Offset, type Result, type Uuid } from '@milena/model';
+import type { ErrorName, ReadableOffsets, Result, Uuid } from '@milena/model';
+import { shareLag, stateBatchesFromWire } from '@milena/share-partitions';
 import type { ShareGroupCoordinator } from './share-group-coordinator';
 import type { Persister } from './persister';
 
-/** Timeout for fetching a partition's end offset from its leader. */
-const END_TIMEOUT_MS = 2_000;
+/** Timeout for fetching a partition's offsets from its leader. */
+const LEADER_TIMEOUT_MS = 2_000;
 /** The sentinel for an unknown lag or epoch. */
 const UNKNOWN = -1;
 
@@ -15,13 +16,11 @@ export interface ShareGroupOffset {
   /** The first offset that is neither acknowledged nor archived; -1 if the group has not started consuming. */
   readonly startOffset: number;
   readonly leaderEpoch: number;
-  /** The number of records that are neither acknowledged nor archived; -1 if unknown. */
+  /** The number of records that are neither acknowledged, archived nor deleted; -1 if unknown. */
   readonly lag: number;
 }
 
 export interface ShareGroupOffsetsOptions {
-  readonly nodeId: number;
-  readonly clusterId: Uuid;
   readonly image: () => MetadataImage;
   readonly groups: ShareGroupCoordinator;
   readonly states: Persister;
@@ -77,29 +76,21 @@ export class ShareGroupOffsets {
     return groups.shareStatesDeleted(groupId, topicIds);
   }
 
-  async #lag(key: SharePartitionId, { startOffset, deliveryCompleteCount }: PersistedShareState): Promise<number> {
+  async #lag(key: SharePartitionId, state: PersistedShareState): Promise<number> {
+    const { startOffset, deliveryCompleteCount, batches } = state;
     if (startOffset < 0 || deliveryCompleteCount < 0) return UNKNOWN;
-    const end = await this.#endOffset(key);
-    return end.ok ? Math.max(0, end.value - startOffset - deliveryCompleteCount) : UNKNOWN;
+    const log = await this.#leaderLog(key);
+    return log === undefined ? UNKNOWN : shareLag({ startOffset, batches: stateBatchesFromWire(batches) }, log);
   }
 
-  /** Fetches a partition's end offset from its leader. */
-  async #endOffset({ topicId, partition }: SharePartitionId): Promise<Result<number>> {
-    const { image, nodeId, clusterId, peers } = this.options;
-    const known = image().topicById(topicId)?.partition(partition);
-    if (known === undefined) return failure('UNKNOWN_TOPIC_OR_PARTITION', 'The partition does not exist.');
-    const { leader, leaderEpoch } = known;
-    const queries = [{ topicId, partition, currentLeaderEpoch: UNKNOWN, leaderEpoch }];
-    const brokerEpoch = (image().broker(nodeId)?.epoch ?? 0) as Offset;
-    const request = { clusterId, replicaId: nodeId, brokerEpoch, queries };
-    const responded = await peers.call(leader, offsetForLeaderEpochRpc, request, { timeoutMs: END_TIMEOUT_MS });
-    if (!responded.ok) return responded;
-    const [response] = responded.value.responses;
-    if (response?.error !== 'NONE')
-      return failure(
-        response?.error ?? 'UNKNOWN_SERVER_ERROR',
-        'Failed to fetch the end offset from the partition leader.',
-      );
-    return { ok: true, value: response.endOffset };
+  /** Fetches a partition's offsets from its leader; undefined if the leader is not available. */
+  async #leaderLog({ topicId, partition }: SharePartitionId): Promise<ReadableOffsets | undefined> {
+    const { image, peers } = this.options;
+    const topic = image().topicById(topicId);
+    const leader = topic?.partition(partition)?.leader;
+    if (topic === undefined || leader === undefined) return undefined;
+    const request = { partitions: [{ topic: topic.name, partition }] };
+    const response = await peers.call(leader, describeReplicaLogsRpc, request, { timeoutMs: LEADER_TIMEOUT_MS });
+    return response.ok ? response.value.logs.find(({ isLeader }) => isLeader) : undefined;
   }
 }

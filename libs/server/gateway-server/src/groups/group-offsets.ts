@@ -84,7 +84,7 @@ export async function visibleOffsets(
 
 function offsetMessage(item: BrokerGroupOffset, ends: LogEnds): MessageInitShape<typeof GroupOffsetSchema> {
   const { topicPartition, offset, leaderEpoch, metadata } = item;
-  const highWatermark = ends.highWatermarks.get(partitionKey(topicPartition));
+  const highWatermark = ends.logs.get(partitionKey(topicPartition))?.highWatermark;
   const lag = lagOf(item, ends);
   return {
     ...topicPartition,

@@ -258,6 +258,13 @@ describe('the offsets of a group', () => {
     return { fixture, changes };
   }
 
+  it('have a lag that does not count deleted records', async () => {
+    const { fixture } = await start([['orders', 0, 1n]]);
+    expect(await fixture.call('GroupService/ListGroupOffsets', { parent: `groups/${atOne}` })).toMatchObject({
+      offsets: [{ committedOffset: '1', highWatermark: '20', lag: '10' }],
+    });
+  });
+
   it.each([
     ['position', LogPosition.START, 10],
     ['position', LogPosition.END, 20],

@@ -1,7 +1,7 @@
 import { brokerName } from '@milena/admin-requests';
 import type { BrokerGroupOffset } from '@milena/cluster-protocol';
 import type { MetadataImage } from '@milena/metadata';
-import { NO_NODE } from '@milena/model';
+import { consumerLag, NO_NODE, type ReadableOffsets } from '@milena/model';
 import type { AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { partitionKey } from '../partition-key';
@@ -10,13 +10,13 @@ import { leaderLogs } from '../topics/topic-partitions';
 /** Maximum number of partitions that a broker describes in one response. */
 const PARTITIONS_PER_REQUEST = 10_000;
 
-/** The high watermarks of partitions, and the leaders that did not respond. */
+/** The log start offsets and high watermarks of partitions, and the leaders that did not respond. */
 export interface LogEnds {
-  readonly highWatermarks: ReadonlyMap<string, number>;
+  readonly logs: ReadonlyMap<string, ReadableOffsets>;
   readonly unreachable: readonly string[];
 }
 
-/** Queries the leaders for the high watermarks of the partitions of `offsets`, each partition once. */
+/** Queries the leaders for the readable offsets of the partitions of `offsets`, each partition once. */
 export async function logEnds(
   context: GatewayContext,
   image: MetadataImage,
@@ -28,7 +28,7 @@ export async function logEnds(
     const state = image.topicByName(topicPartition.topic)?.partition(topicPartition.partition);
     return { topicPartition, leaderId: state?.leader ?? NO_NODE };
   });
-  const highWatermarks = new Map<string, number>();
+  const logs = new Map<string, ReadableOffsets>();
   const unreachable = new Set<string>();
   for (let from = 0; from < led.length; from += PARTITIONS_PER_REQUEST) {
     const some = led.slice(from, from + PARTITIONS_PER_REQUEST);
@@ -38,10 +38,10 @@ export async function logEnds(
       some.filter(({ leaderId }) => !unreachable.has(brokerName(leaderId))),
       call,
     );
-    for (const [key, { highWatermark }] of found.logs) highWatermarks.set(key, highWatermark);
+    for (const [key, log] of found.logs) logs.set(key, log);
     for (const name of found.unreachable) unreachable.add(name);
   }
-  return { highWatermarks, unreachable: [...unreachable] };
+  return { logs, unreachable: [...unreachable] };
 }
 
 /**
@@ -50,6 +50,6 @@ export async function logEnds(
  */
 export function lagOf({ topicPartition, offset, shareLag }: BrokerGroupOffset, ends: LogEnds): number | undefined {
   if (shareLag !== undefined) return shareLag < 0 ? undefined : shareLag;
-  const highWatermark = ends.highWatermarks.get(partitionKey(topicPartition));
-  return highWatermark === undefined ? undefined : Math.max(0, highWatermark - Number(offset));
+  const log = ends.logs.get(partitionKey(topicPartition));
+  return log === undefined ? undefined : consumerLag(Number(offset), log);
 }

@@ -401,6 +401,14 @@ describe('metrics', () => {
     expect(gauge('kafka_coordinator_group_groupmetadatamanager_numgroups')).toBe(2);
   });
 
+  test('do not count deleted records as lag', async () => {
+    const { fixture, gauge } = measured();
+    await fixture.startGroups(1);
+    await withLag(fixture, [1]);
+    fixture.deleteRecords(1, 2);
+    expect(gauge('kafka_consumergroup_lag_sum')).toEqual([{ labels, value: 1 }]);
+  });
+
   test('report the lag of a partition that this broker only follows', async () => {
     const { fixture, gauge } = measured();
     await fixture.startGroups(1, 2);

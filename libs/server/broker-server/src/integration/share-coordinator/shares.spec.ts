@@ -1,8 +1,9 @@
 import { materializeBytes } from '@milena/bytes';
 import { topicRecords } from '@milena/kafka-apis/testing';
 import { SHARE_VERSION_FEATURE, type MetadataRecord } from '@milena/metadata';
-import { failure, offset } from '@milena/model';
-import { batchesOf, decodeRecords } from '@milena/record-batch';
+import { failure, offset, producerId, timestampMs } from '@milena/model';
+import { batchesOf, decodeRecords, encodeBatch, encodeTransactionMarker } from '@milena/record-batch';
+import type { BrokerReplicas } from '@milena/replica-manager';
 import type { ShareMemberFetch } from '@milena/share-coordinator';
 import type { AcknowledgementBatch } from '@milena/share-partitions';
 import { GroupCoordinatorFixture } from '../../testing/group-coordinator-fixture';
@@ -77,6 +78,36 @@ class ShareFixture extends GroupCoordinatorFixture {
     };
     const response = await this.time.resolve(this.shares(id).members.acknowledge(request), 60_000);
     return response.ok ? response.value.outcomes[0]?.error : response.error.code;
+  }
+}
+
+/** A `read_committed` share group whose member `m` has acquired the five records. */
+class LagFixture extends ShareFixture {
+  async startLag(): Promise<void> {
+    await this.startShares();
+    const config = { name: 'share.isolation.level', value: 'read_committed' };
+    this.log.append([{ type: 'ConfigRecord', resourceType: 'GROUP', resourceName: 'g', ...config }]);
+    await this.time.advance(1_000);
+    await this.join('m');
+    expect(await this.take(1, 'm', 0, { recordsMax: 10, batchSize: 10 })).toEqual([[0, 4, 1]]);
+  }
+
+  /** Appends a transaction of one record, and its marker. */
+  async appendTransaction(outcome: 'commit' | 'abort'): Promise<void> {
+    const header = { producerId: producerId(7), producerEpoch: 0, timestamp: timestampMs(1) };
+    const place = { baseOffset: offset(0), partitionLeaderEpoch: -1, baseSequence: 0 };
+    const records = [{ key: null, value: Buffer.from('t') }];
+    const partition = (this.broker(1).server.context.replicaManager as BrokerReplicas).hosted.byId(TOPIC.id, 0)!;
+    partition.appendAsLeader(encodeBatch({ ...header, ...place, records, isTransactional: true }));
+    partition.appendAsLeader(encodeTransactionMarker({ ...header, outcome, coordinatorEpoch: 0 }));
+    await this.time.advance(1_000);
+  }
+
+  async lag(): Promise<number | string> {
+    await this.time.advance(2_000);
+    const described = this.shares(this.coordinatorId).offsets.describe({ groupId: 'g', ...PLACE });
+    const result = await this.time.resolve(described, 60_000);
+    return result.ok ? result.value.lag : result.error.code;
   }
 }
 
@@ -256,6 +287,45 @@ describe('a share group', () => {
     expect(await brokers.take(1, 'n', 0)).toEqual([[0, 1, 2]]);
     expect(await brokers.take(1, 'm', 2)).toBe('SHARE_SESSION_NOT_FOUND');
     expect(await brokers.take(1, 'o', 0, { closed: connection.signal })).toBe('SHARE_SESSION_NOT_FOUND');
+  });
+});
+
+describe('the lag of a share group', () => {
+  async function caughtUp(): Promise<LagFixture> {
+    const brokers = new LagFixture();
+    await brokers.startLag();
+    expect(await brokers.say(1, 'm', 1, accept(0, 4))).toBe('NONE');
+    return brokers;
+  }
+
+  test('is 0 on a topic that ends with an aborted transaction', async () => {
+    const brokers = await caughtUp();
+    await brokers.appendTransaction('abort');
+    expect(await brokers.lag()).toBe(2);
+    expect(await brokers.take(1, 'm', 2)).toEqual([]);
+    expect(await brokers.lag()).toBe(0);
+  });
+
+  test('is 0 after a commit marker that is read after the last acknowledgement, also if a write fails', async () => {
+    const brokers = await caughtUp();
+    await brokers.appendTransaction('commit');
+    expect(await brokers.take(1, 'm', 2, { recordsMax: 1 })).toEqual([[5, 5, 1]]);
+    expect(await brokers.say(1, 'm', 3, accept(5, 5))).toBe('NONE');
+    const persister = brokers.shares(1).states.anywhere;
+    const write = persister.write.bind(persister);
+    let writes = 0;
+    persister.write = (request) => (++writes > 1 ? write(request) : Promise.resolve('COORDINATOR_NOT_AVAILABLE'));
+    expect(await brokers.take(1, 'm', 4)).toEqual([]);
+    expect(await brokers.lag()).toBe(0);
+  });
+
+  test('counts no deleted record, whether it was acknowledged or not', async () => {
+    const brokers = new LagFixture();
+    await brokers.startLag();
+    expect(await brokers.say(1, 'm', 1, accept(2, 3))).toBe('NONE');
+    expect(await brokers.lag()).toBe(3);
+    brokers.deleteRecords(1, 3);
+    expect(await brokers.lag()).toBe(1);
   });
 });
 
