@@ -182,8 +182,7 @@ export class GroupCoordinator {
       if (consumers?.group.members.isEmpty() === false)
         return this.#classicRequests.joinGroup(consumers, request, respond);
       const streams = this.#streamsGroups.find(groupId);
-      if (streams?.members.isEmpty() === false)
-        return reject(memberId === '' ? 'INCONSISTENT_GROUP_PROTOCOL' : 'UNKNOWN_MEMBER_ID');
+      if (streams?.members.isEmpty() === false) return reject('INCONSISTENT_GROUP_PROTOCOL');
       const found = this.#groups.find(groupId);
       if (found === undefined && memberId !== '') return reject('UNKNOWN_MEMBER_ID');
       if (found === undefined && this.#groups.size >= GROUPS_MAX) return reject('COORDINATOR_NOT_AVAILABLE');

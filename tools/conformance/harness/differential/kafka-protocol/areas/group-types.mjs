@@ -20,6 +20,9 @@ export async function ask(broker) {
       const { Groups } = await broker.ask('ListGroups', 5, {});
       const types = Groups.filter(({ Group }) => Group === group).map(({ GroupType }) => GroupType);
       broker.keep(`${request} to ${type} group`, { ErrorCode, types: types.join() });
+      // A later area lists the streams groups.
+      for (const member of [owner, intruder]) await requests['streams heartbeat'](group, member, -1);
+      await broker.ask('DeleteGroups', 2, { Groups: [group] });
     }
   }
 }

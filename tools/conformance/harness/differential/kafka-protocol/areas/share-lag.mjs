@@ -21,13 +21,13 @@ export async function ask(broker) {
     Resources: [{ ResourceType: GROUP_RESOURCE, ResourceName: GroupID, Configs }],
   });
   await store(broker, topic, recordBatch(['a']));
-  const consumeUpTo = await shareConsumer(broker, { GroupID, topic, topicId });
-  broker.keep('after a record', await consumeUpTo(1));
+  const consumeAll = await shareConsumer(broker, { GroupID, topic, topicId });
+  broker.keep('after a record', await consumeAll());
   await abortTransaction(broker, topic);
-  broker.keep('after an aborted record and its marker', await consumeUpTo(3));
+  broker.keep('after an aborted record and its marker', await consumeAll());
 }
 
-/** Joins the group. Returns a function that accepts all records until the start offset is `end`, and returns the lag. */
+/** Joins the group. Returns a function that accepts all records, and fails unless the lag reaches 0. */
 async function shareConsumer(broker, { GroupID, topic, topicId }) {
   let MemberEpoch = 0;
   await until('the partition to be assigned', 30_000, async () => {
@@ -38,8 +38,8 @@ async function shareConsumer(broker, { GroupID, topic, topicId }) {
   });
   let epoch = 0;
   let acquired = [];
-  return (end) =>
-    until(`the share group to reach offset ${end}`, 20_000, async () => {
+  return () =>
+    until('the lag of the share group to be 0', 20_000, async () => {
       const AcknowledgementBatches = acquired.map(({ FirstOffset, LastOffset }) => {
         return { FirstOffset, LastOffset, AcknowledgeTypes: [ACCEPT] };
       });
@@ -57,8 +57,8 @@ async function shareConsumer(broker, { GroupID, topic, topicId }) {
       const { Groups } = await broker.ask('DescribeShareGroupOffsets', 1, {
         Groups: [{ GroupID, Topics: [{ Topic: topic, Partitions: [0] }] }],
       });
-      const { StartOffset, Lag } = Groups[0].Topics[0].Partitions[0];
-      return StartOffset === end && { Lag };
+      const { Lag } = Groups[0].Topics[0].Partitions[0];
+      return Lag === 0 && { Lag };
     });
 }
 
