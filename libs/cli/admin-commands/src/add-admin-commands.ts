@@ -10,7 +10,7 @@ import { addWhoami } from './whoami/whoami-definition';
 import { addRecordCommands } from './records/record-definitions';
 import { addNodeCommands } from './nodes/node-definitions';
 import { addUsageCommands } from './usage/usage-definitions';
-import { addVerifyCommand } from './verify/verify-definition';
+import { addVerifyCommands } from './verify/verify-definition';
 
 /** Adds the commands that call the admin gateway. Each definition imports its implementation only when it runs. */
 export function addAdminCommands(program: Command): void {
@@ -25,5 +25,5 @@ export function addAdminCommands(program: Command): void {
   addQuotaCommands(program);
   addWhoami(program);
   addRecordCommands(program);
-  addVerifyCommand(program);
+  addVerifyCommands(program);
 }

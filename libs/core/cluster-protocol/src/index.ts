@@ -83,6 +83,7 @@ export { deleteGroupOffsetsRpc, type BrokerDeleteGroupOffsetsRequest } from './b
 export { findOffsetsRpc, type FindOffsetsRequest, type FindOffsetsResponse } from './broker/find-offsets-rpc';
 export type { PartitionOffset } from './broker/partition-offset';
 export type { ReplicaLogState } from './broker/replica-log-wire';
+export { discardCorruptRecordsRpc, type DiscardCorruptRecordsRequest } from './broker/discard-corrupt-records-rpc';
 export {
   readChecksumsRpc,
   type BatchChecksum,

@@ -51,7 +51,7 @@ export const SERVICE_CALLERS: ReadonlyMap<string, readonly ServiceRole[]> = new 
   ...rows(MIGRATION, 'DescribeMigration CheckMigration RollbackMigration FinalizeMigration', ['gateway', 'operator']),
   ...rows(BROKER, 'ListGroups DescribeGroup DeleteGroup ListGroupOffsets', ['gateway']),
   ...rows(BROKER, 'CommitGroupOffsets DeleteGroupOffsets FindOffsets', ['gateway']),
-  ...rows(BROKER, 'ListReplicaLogs ListTopicConfigs ReadChecksums', ['gateway']),
+  ...rows(BROKER, 'ListReplicaLogs ListTopicConfigs ReadChecksums DiscardCorruptRecords', ['gateway']),
   ...rows('broker.v1.BrokerRecordService', 'GetLogRanges AppendBatches ReadBatches AdvanceLogStarts', ['gateway']),
   ...rows(BROKER, 'GetReplicationConfig', ['gateway', 'broker']),
   ...rows('broker.v1.AuthorizerService', 'GetAuthorizerConfig', ['gateway']),

@@ -16,5 +16,6 @@ export { parseLeaderEpochCheckpoint } from './checkpoints/leader-epoch-checkpoin
 export { scanHeaders } from './segments/batch-scan';
 export type { PartitionLog } from './partition-log';
 export type { CorruptRange } from './integrity/corrupt-range';
+export type { DiscardedRange } from './integrity/discard-corrupt';
 export type { CopySource } from './integrity/fetch-copy';
 export type { SegmentScan } from './integrity/log-integrity';

@@ -60,7 +60,8 @@ const CLAIMS: readonly Claim[] = [
       ControllerService: `CreateTopics DeleteTopics CreatePartitions AlterPartitionReassignments ElectLeaders UpdateFeatures
         UnregisterBroker UnregisterController AlterAcls AlterConfigs IncrementalAlterConfigs AlterClientQuotas AlterUserScramCredentials`,
       BrokerAdminService: `ListGroups DescribeGroup DeleteGroup ListGroupOffsets CommitGroupOffsets DeleteGroupOffsets
-        FindOffsets ListReplicaLogs DescribeReplicaLogs ListTopicConfigs GetReplicationConfig ReadChecksums`,
+        FindOffsets ListReplicaLogs DescribeReplicaLogs ListTopicConfigs GetReplicationConfig ReadChecksums
+        DiscardCorruptRecords`,
     },
   ],
   ['an operator of the admin API', ['gateway'], { ControllerService: 'StartBalance CancelBalance SetBrokerMode' }],

@@ -1,7 +1,7 @@
 import { BrokerPeers, isServerConfigChanged, serverConfigLayers, type BrokerConfig } from '@milena/broker-lifecycle';
-import { readRangeRpc, type ReadChecksumsRequest, type ReplicaChecksums } from '@milena/cluster-protocol';
+import { readRangeRpc, type DiscardCorruptRecordsRequest, type ReadChecksumsRequest, type ReplicaChecksums } from '@milena/cluster-protocol';
 import { layeredServerConfig, type ServerConfig } from '@milena/config-schema';
-import type { CopySource } from '@milena/log-store';
+import type { CopySource, DiscardedRange } from '@milena/log-store';
 import type { MetadataDelta, MetadataImage } from '@milena/metadata';
 import { failure, minOffset, success, type Offset, type Result, type Uuid } from '@milena/model';
 import type { Connector, Counter, ServiceHost } from '@milena/platform';
@@ -98,6 +98,15 @@ export class LogScrubber {
     return part;
   }
 
+  /** Gives up the known corrupt records of a replica that no other replica has, for `milena topic discard-corrupt`. */
+  async discardCorrupt({ topicId, partition, validateOnly }: DiscardCorruptRecordsRequest): Promise<Result<readonly DiscardedRange[]>> {
+    const found = this.#find(topicId, partition);
+    if (!found.ok) return found;
+    // Fenced brokers count too: their replicas may have the last copy.
+    const sources = this.#otherReplicas(found.value).map((id) => this.#source(found.value, id));
+    return this.#repairs.discard(found.value, { sources, validateOnly });
+  }
+
   /** Cancels scans and repairs, and resolves when they have stopped. */
   async close(): Promise<void> {
     this.#isClosed = true;
@@ -127,23 +136,29 @@ export class LogScrubber {
     return success(readRangeRpc.encodeResponse(copy.value));
   }
 
-  /** The other replicas whose brokers are not fenced, ISR members first. One that fails is not called again. */
-  #sourcesOf({ topicId, topicPartition: { partition } }: Partition): readonly CopySource[] {
+  /** The other replicas whose brokers are not fenced. */
+  #sourcesOf(partition: Partition): readonly CopySource[] {
+    const unfenced = this.#otherReplicas(partition).filter((id) => this.options.image().broker(id)?.fenced === false);
+    return unfenced.map((id) => this.#source(partition, id));
+  }
+
+  /** The brokers of the other replicas, ISR members first. */
+  #otherReplicas({ topicId, topicPartition }: Partition): readonly number[] {
     const { image, config } = this.options;
-    const { isr = [], replicas = [] } = image().partition(topicId, partition) ?? {};
-    const others = [...new Set([...isr, ...replicas])].filter(
-      (id) => id !== config.nodeId && image().broker(id)?.fenced === false,
-    );
-    return others.map((id): CopySource => {
-      let isFailed = false;
-      return async (from, upTo) => {
-        if (isFailed || this.#isClosed) return undefined;
-        const request = { topicId, partition, from, upTo };
-        const response = await this.#peers.call(id, readRangeRpc, request, { timeoutMs: READ_TIMEOUT_MS });
-        isFailed = !response.ok;
-        return response.ok ? response.value : undefined;
-      };
-    });
+    const { isr = [], replicas = [] } = image().partition(topicId, topicPartition.partition) ?? {};
+    return [...new Set([...isr, ...replicas])].filter((id) => id !== config.nodeId);
+  }
+
+  /** Reads from the replica on another broker. After a failure, the broker is not called again. */
+  #source({ topicId, topicPartition: { partition } }: Partition, id: number): CopySource {
+    let isFailed = false;
+    return async (from, upTo) => {
+      if (isFailed || this.#isClosed) return undefined;
+      const request = { topicId, partition, from, upTo };
+      const response = await this.#peers.call(id, readRangeRpc, request, { timeoutMs: READ_TIMEOUT_MS });
+      isFailed = !response.ok;
+      return response.ok ? response.value : undefined;
+    };
   }
 
   async #resign(partition: Partition): Promise<boolean> {

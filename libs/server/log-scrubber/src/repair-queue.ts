@@ -1,5 +1,5 @@
-import type { CopySource } from '@milena/log-store';
-import type { Offset } from '@milena/model';
+import type { CopySource, DiscardedRange } from '@milena/log-store';
+import { success, type Offset, type Result } from '@milena/model';
 import type { Counter, Timer } from '@milena/platform';
 import type { Partition } from '@milena/replica-manager';
 import type { CorruptionTracker, TrackedRange } from './corruption-tracker';
@@ -7,6 +7,8 @@ import { isOnline, type ScrubberContext } from './scrubber-context';
 
 /** Longest wait that the reads of failed repairs can impose on the next attempt. */
 const RETRY_DELAY_MS_MAX = 600_000;
+/** A discard handles no further segment after this many ranges, which bounds its response. */
+const DISCARDED_RANGES_MAX = 1024;
 
 export interface RepairQueueOptions extends ScrubberContext {
   readonly tracker: CorruptionTracker;
@@ -28,11 +30,14 @@ export class RepairQueue {
   /** The offsets at which reads have failed since the last retry. */
   readonly #failedReads = new Map<Partition, Set<Offset>>();
   readonly #repaired: Counter;
+  readonly #discarded: Counter;
   /** Bytes read for the current segment, unless that led to a repair, and for earlier such ones since the last retry. */
   readonly #wastedBytes = { current: 0, earlier: 0 };
   /** The wait for the next retry: when it began, and the bytes that the failed attempts before it read. */
   #wait: { readonly sinceMs: number; readonly wastedBytes: number; readonly timer: Timer } | undefined;
   #running: Promise<void> | undefined;
+  /** Resolves when the repairs and discards that have been started have ended. */
+  #rewrites: Promise<unknown> = Promise.resolve();
   #isClosed = false;
   readonly #pause = (bytes: number): Promise<boolean> => {
     this.#wastedBytes.current += bytes;
@@ -43,6 +48,10 @@ export class RepairQueue {
     this.#repaired = options.platform.meter.counter(
       'milena_log_corrupt_ranges_repaired_total',
       'Corrupt ranges in log segments that were repaired from other replicas.',
+    );
+    this.#discarded = options.platform.meter.counter(
+      'milena_log_corrupt_ranges_discarded_total',
+      'Corrupt ranges in log segments that were replaced by milena topic discard-corrupt.',
     );
   }
 
@@ -59,6 +68,43 @@ export class RepairQueue {
     if (isKnown || reported.has(at)) return;
     this.#failedReads.set(partition, reported.add(at));
     this.suspect(partition, at);
+  }
+
+  /** Replaces the known corrupt ranges of a partition even where no replica has a copy (decision 73). */
+  discard(
+    partition: Partition,
+    request: { readonly sources: readonly CopySource[]; readonly validateOnly: boolean },
+  ): Promise<Result<readonly DiscardedRange[]>> {
+    return this.#exclusively(async () => {
+      const { log } = partition;
+      const pause = (): Promise<boolean> => Promise.resolve(!this.#isClosed);
+      const discarded: DiscardedRange[] = [];
+      for (const base of new Set(log.integrity.corruptRanges().map((range) => range.segmentBaseOffset))) {
+        const outcome = await log.integrity.discardCorrupt(base, { ...request, pause });
+        if (log.failure !== undefined) partition.diskFailed(log.failure);
+        if (!outcome.ok) return outcome;
+        if (!request.validateOnly) this.#reportDiscarded(partition, outcome.value);
+        if (discarded.push(...outcome.value) >= DISCARDED_RANGES_MAX) break;
+      }
+      return success(discarded);
+    });
+  }
+
+  #reportDiscarded(partition: Partition, ranges: readonly DiscardedRange[]): void {
+    const { platform, replicas } = this.options;
+    this.#discarded.add(ranges.length);
+    for (const { lost, ...range } of ranges) {
+      const lostOffsets = lost.map(({ from, upTo }) => `${from} to ${upTo - 1}`).join(', ');
+      platform.logger.warn('discarded corrupt range', { ...partition.topicPartition, ...range, lostOffsets });
+    }
+    if (partition.log.integrity.corruptRanges().length === 0) replicas.repaired(partition);
+  }
+
+  /** Two rewrites of one segment would share their temporary files. */
+  #exclusively<T>(rewrite: () => Promise<T>): Promise<T> {
+    const done = this.#rewrites.then(rewrite);
+    this.#rewrites = done;
+    return done;
   }
 
   #enqueue(partition: Partition, base: Offset, needsScan: boolean): void {
@@ -82,6 +128,7 @@ export class RepairQueue {
     this.#wait?.timer.cancel();
     this.#wait = undefined;
     await this.#running;
+    await this.#rewrites;
   }
 
   async #run(): Promise<void> {
@@ -90,7 +137,7 @@ export class RepairQueue {
     for (const [partition, segments] of this.#queued) {
       this.#queued.delete(partition);
       for (const [base, needsScan] of segments) {
-        if (!this.#isClosed && isOnline(this.options, partition)) await this.#handle(partition, base, needsScan);
+        await this.#exclusively(() => this.#handle(partition, base, needsScan));
         this.#wastedBytes.earlier += this.#wastedBytes.current;
         this.#wastedBytes.current = 0;
       }
@@ -101,6 +148,7 @@ export class RepairQueue {
   }
 
   async #handle(partition: Partition, base: Offset, needsScan: boolean): Promise<void> {
+    if (this.#isClosed || !isOnline(this.options, partition)) return;
     const { tracker } = this.options;
     const inSegment = (): readonly TrackedRange[] =>
       tracker.rangesOf(partition).filter(({ range }) => range.segmentBaseOffset === base);

@@ -76,10 +76,12 @@ export const readChecksumsRpc = defineRpc(
   },
 );
 
-function rangeToWire({ from, upTo }: { readonly from: Offset; readonly upTo: Offset }) {
+/** Converts the offsets [from, upTo) to the wire format. */
+export function rangeToWire({ from, upTo }: { readonly from: Offset; readonly upTo: Offset }) {
   return { startOffset: BigInt(from), endOffset: BigInt(upTo) };
 }
 
-function rangeFromWire({ startOffset, endOffset }: { readonly startOffset: bigint; readonly endOffset: bigint }) {
+/** Converts a range of offsets from the wire format. */
+export function rangeFromWire({ startOffset, endOffset }: { readonly startOffset: bigint; readonly endOffset: bigint }) {
   return { from: offsetFromWire(startOffset), upTo: offsetFromWire(endOffset) };
 }

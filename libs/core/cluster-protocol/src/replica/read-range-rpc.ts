@@ -14,6 +14,7 @@ interface ReadRangeResponse {
   readonly records: Buffer;
   readonly nextOffset: Offset;
   readonly firstDirtyOffset: Offset;
+  readonly corruptUpTo: Offset | undefined;
 }
 
 /** Reads the first verified, committed batches in [from, upTo) from any replica, to repair a corrupt range. */
@@ -36,15 +37,17 @@ export const readRangeRpc = defineRpc(
   },
   {
     schema: ReadRangeResponseSchema,
-    toWire: ({ records, nextOffset, firstDirtyOffset }: ReadRangeResponse) => ({
+    toWire: ({ records, nextOffset, firstDirtyOffset, corruptUpTo }: ReadRangeResponse) => ({
       records,
       nextOffset: BigInt(nextOffset),
       firstDirtyOffset: BigInt(firstDirtyOffset),
+      ...(corruptUpTo !== undefined && { corruptEndOffset: BigInt(corruptUpTo) }),
     }),
-    fromWire: ({ records, nextOffset, firstDirtyOffset }): ReadRangeResponse => ({
+    fromWire: ({ records, nextOffset, firstDirtyOffset, corruptEndOffset }): ReadRangeResponse => ({
       records: Buffer.from(records),
       nextOffset: offsetFromWire(nextOffset),
       firstDirtyOffset: offsetFromWire(firstDirtyOffset),
+      corruptUpTo: corruptEndOffset === undefined ? undefined : offsetFromWire(corruptEndOffset),
     }),
   },
 );

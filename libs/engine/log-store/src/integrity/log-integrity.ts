@@ -6,6 +6,7 @@ import { rollLog } from '../roll-log';
 import type { LogSegment } from '../segments/log-segment';
 import { checkPart, type CheckedPart } from './check-part';
 import type { CorruptRange } from './corrupt-range';
+import { discardCorrupt, type DiscardedRange, type DiscardRequest } from './discard-corrupt';
 import { IndexCheck } from './index-check';
 import { readCopy, type RangeCopy } from './read-copy';
 import { repairSegment, type RepairRequest } from './repair-segment';
@@ -27,7 +28,7 @@ export interface SegmentScan {
 /**
  * Finds and repairs corruption in one log (decision 66). All reads are off the event loop. A method returns
  * OPERATION_NOT_ATTEMPTED if it was cancelled or the segment changed meanwhile, and KAFKA_STORAGE_ERROR after an I/O
- * error. `at` is any offset in the segment. Calls of `repair` and `rebuildIndexes` must not overlap.
+ * error. `at` is any offset in the segment. Calls of `repair`, `discardCorrupt` and `rebuildIndexes` must not overlap.
  */
 export class LogIntegrity {
   constructor(
@@ -69,10 +70,14 @@ export class LogIntegrity {
     return this.#onSegment(from, (segment) => checkPart(new SegmentReader(this.log, segment, pause), from, upTo));
   }
 
-  /** Reads verified batches for another replica's repair. The caller must limit `upTo` to the high watermark. */
+  /**
+   * Reads verified batches for another replica's repair; none if this log does not have the offsets. The caller must limit
+   * `upTo` to the high watermark.
+   */
   readCopy(from: Offset, upTo: Offset): Promise<Result<RangeCopy>> {
     if (from < this.log.logStartOffset || from >= upTo || upTo > this.log.logEndOffset) {
-      return Promise.resolve(failure('OFFSET_OUT_OF_RANGE', `the log does not have the offsets ${from}..${upTo}`));
+      const { firstDirtyOffset } = this.log;
+      return Promise.resolve(success({ records: Buffer.alloc(0), nextOffset: from, firstDirtyOffset, corruptUpTo: undefined }));
     }
     return this.#onSegment(from, (segment) => readCopy(new SegmentReader(this.log, segment), from, upTo));
   }
@@ -85,6 +90,18 @@ export class LogIntegrity {
       await this.#flush(segment);
       const pause: Pause = async (bytes) => (await request.pause(bytes)) && this.isOpen();
       await repairSegment(this.log, segment, { ...request, pause });
+    });
+  }
+
+  /** Replaces a segment's corrupt ranges even where no replica has a copy (decision 73). Rolls an active segment. */
+  discardCorrupt(at: Offset, request: DiscardRequest): Promise<Result<readonly DiscardedRange[]>> {
+    return this.#onSegment(at, async (segment) => {
+      if (!request.validateOnly) {
+        if (segment === this.log.segments.active) rollLog(this.log);
+        await this.#flush(segment);
+      }
+      const pause: Pause = async (bytes) => (await request.pause(bytes)) && this.isOpen();
+      return discardCorrupt(new SegmentReader(this.log, segment, pause), request);
     });
   }
 

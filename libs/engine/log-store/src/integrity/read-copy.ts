@@ -13,6 +13,8 @@ export interface RangeCopy {
   readonly nextOffset: Offset;
   /** The replica has compacted its log below this offset. */
   readonly firstDirtyOffset: Offset;
+  /** If the copy ends at a corrupt range of the replica, the end of that range. */
+  readonly corruptUpTo: Offset | undefined;
 }
 
 /** Reads the first intact batches of a segment with offsets in [from, upTo). The copy ends at a corrupt range. */
@@ -21,11 +23,11 @@ export async function readCopy(reader: SegmentReader, from: Offset, upTo: Offset
   const batches: Buffer[] = [];
   let bytes = 0;
   let reached = from;
-  const copy = (nextOffset: Offset): RangeCopy => ({ records: Buffer.concat(batches), nextOffset, firstDirtyOffset });
+  const copy = (nextOffset: Offset, corruptUpTo?: Offset): RangeCopy => ({ records: Buffer.concat(batches), nextOffset, firstDirtyOffset, corruptUpTo });
   for await (const part of walkSegment(reader, await startBefore(reader, from))) {
     if (!('header' in part)) {
       if (part.upTo <= from) continue;
-      return copy(reached);
+      return copy(reached, part.upTo);
     }
     const { baseOffset, nextOffset } = part.header;
     if (nextOffset <= from) continue;

@@ -69,7 +69,7 @@ function administered(scripted: Partial<GroupCoordinators>) {
     },
     replicaLogs: { list: unused, find: unused },
     throughput: unused,
-    scrubber: { corruptRanges: unused, readChecksums: unused },
+    scrubber: { corruptRanges: unused, readChecksums: unused, discardCorrupt: unused },
     isReady: () => true,
     waitForMetadataEnd: unused,
   });

@@ -5,6 +5,7 @@ import {
   deleteGroupRpc,
   describeGroupRpc,
   describeReplicaLogsRpc,
+  discardCorruptRecordsRpc,
   findOffsetsRpc,
   getAuthorizerConfigRpc,
   getReplicationConfigRpc,
@@ -58,7 +59,7 @@ export interface BrokerAdminOptions {
   >;
   readonly replicaLogs: ReplicaLogs;
   readonly throughput: (topics: ThroughputTopics) => BrokerThroughput;
-  readonly scrubber: Pick<LogScrubber, 'corruptRanges' | 'readChecksums'>;
+  readonly scrubber: Pick<LogScrubber, 'corruptRanges' | 'readChecksums' | 'discardCorrupt'>;
   readonly isReady: () => boolean;
   /** Waits until the broker has applied the metadata log up to `end` (exclusive). Resolves to false on timeout. */
   readonly waitForMetadataEnd: (end: number, timeoutMs: number) => Promise<boolean>;
@@ -92,6 +93,7 @@ export function serveBrokerAdmin(
     return success({ logs: found.filter((log) => log !== undefined) });
   });
   serve(host, readChecksumsRpc, (request) => scrubber.readChecksums(request));
+  serve(host, discardCorruptRecordsRpc, (request) => scrubber.discardCorrupt(request));
   serve(host, getAuthorizerConfigRpc, () => {
     const { server } = broker.config;
     return success({

@@ -7,10 +7,11 @@ const KINDS = [
     code: 'REPLICA_UNREPAIRABLE',
     isUnrepairable: true,
     state:
-      'The repair has failed, usually because no reachable replica has an intact copy. Without one, consumers cannot read these records.',
+      'The repair has failed, usually because no reachable replica has an intact copy. Without one, consumers cannot read these records, and the coordinator of an internal partition cannot load.',
     action:
       'Start any broker that is down; the repair is retried. Run `milena topic verify TOPIC` for the offsets. ' +
-      'If all replicas are corrupt there, restore the segment from a backup, or move the consumers past the offsets. ' +
+      'If all replicas are corrupt there, restore the segment from a backup, or give up the records: ' +
+      '`milena topic discard-corrupt TOPIC --partition N --dry-run` shows what would be lost. ' +
       'Otherwise search the broker log for `failed to repair corrupt range`.',
   },
   {

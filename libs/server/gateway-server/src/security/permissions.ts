@@ -90,6 +90,7 @@ const PERMISSIONS: ReadonlyMap<string, Permission> = new Map([
   ...all('GetTopic ListPartitions', topic('DESCRIBE')),
   // A verification reads every replica from disk, and may start repairs.
   ...all('VerifyTopic', both(cluster('ALTER'), topic('DESCRIBE'))),
+  ...all('DiscardCorruptRecords', both(cluster('ALTER'), topic('DELETE'))),
   ...all('ListRecords SearchRecords TailRecords', topic('READ')),
   ...all('ProduceRecords', topic('WRITE')),
   ...all('DeleteRecords', topic('DELETE')),

@@ -7,6 +7,7 @@ import type { GatewayContext } from '../gateway-context';
 import { listReassignments } from './list-reassignments';
 import { listTopics } from './list-topics';
 import type { ReadFields } from '../read-metadata';
+import { discardCorruptRecords } from '../verification/discard-corrupt-records';
 import { verifyTopic } from '../verification/verify-topic';
 import { addPartitions, createTopic, deleteTopic, updateTopicConfigs } from './topic-changes';
 import { getTopicConfig, listTopicConfigs } from './topic-configs';
@@ -29,6 +30,7 @@ export function topicService(context: GatewayContext, planner: Planner): readonl
     setReplicationFactor: (request, call) => setReplicationFactor({ context, planner }, request, call),
     electLeaders: (request, call) => electLeaders(context, request, call),
     verifyTopic: (request, call) => verifyTopic(context, request, call),
+    discardCorruptRecords: (request, call) => discardCorruptRecords(context, request, call),
     updateTopicConfigs: (request, call) => updateTopicConfigs(context, request, call),
     getTopicConfig: (request, call) => getTopicConfig(context, request, call),
     listTopicConfigs: (request, call) => listTopicConfigs(context, request, call),

@@ -1,4 +1,4 @@
-import { readChecksumsRpc, type BatchChecksum, type ReplicaChecksums } from '@milena/cluster-protocol';
+import { discardCorruptRecordsRpc, readChecksumsRpc, type BatchChecksum, type ReplicaChecksums } from '@milena/cluster-protocol';
 import { failure, offset, success, type Result } from '@milena/model';
 import { broker, GatewayFixture, served, topic } from '../testing/gateway-fixture';
 import { verifyPartition } from './verify-partition';
@@ -134,5 +134,33 @@ describe('VerifyTopic', () => {
     const stream = fixture.stream('TopicService/VerifyTopic', { parent: 'topics/orders' });
     await fixture.time.advance(60_000);
     expect(calls).toBe(2);
+  });
+});
+
+describe('DiscardCorruptRecords', () => {
+  const METHOD = 'TopicService/DiscardCorruptRecords';
+
+  async function cluster(...reachable: readonly string[]) {
+    const fixture = await GatewayFixture.with([broker(1), broker(2), ...topic('orders', 1, [1, 2])]);
+    const range = { from: offset(4), upTo: offset(6) };
+    const ranges = [{ ...range, bytes: 70, reason: 'CRC mismatch', lost: [range] }];
+    for (const name of reachable) fixture.server(name, 9094, served(discardCorruptRecordsRpc, () => success(ranges)));
+    return fixture;
+  }
+
+  it('reports the lost offsets of every replica', async () => {
+    const fixture = await cluster('broker1', 'broker2');
+    const lost = [{ startOffset: '4', endOffset: '6' }];
+    expect(await fixture.call(METHOD, { parent: 'topics/orders', partitionIndex: 0 })).toMatchObject({
+      ranges: [{ brokerId: 1, lost }, { brokerId: 2, lost }],
+    });
+  });
+
+  it('requires a partition, and names the brokers that were changed before a failure', async () => {
+    const fixture = await cluster('broker1');
+    fixture.network.join('broker2');
+    const errorOf = async (request: object) => JSON.stringify(await fixture.call(METHOD, { parent: 'topics/orders', ...request }));
+    expect(await errorOf({})).toContain('partition_index');
+    expect(await errorOf({ partitionIndex: 0 })).toContain('already discarded on brokers [1]');
   });
 });

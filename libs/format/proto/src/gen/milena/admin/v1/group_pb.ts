@@ -511,7 +511,8 @@ export type GroupOffset = Message<"milena.admin.v1.GroupOffset"> & {
 
   /**
    * Consumer lag: the number of records that the group has not consumed yet or, for a share group, that are neither
-   * acknowledged nor archived. Unset if it is unknown, for example because `high_watermark` is unset.
+   * acknowledged nor archived. Deleted records do not count. Unset if it is unknown, for example because
+   * `high_watermark` is unset.
    *
    * @generated from field: optional int64 lag = 7;
    */

@@ -2,7 +2,8 @@
 // @generated from file milena/admin/v1/verification.proto (package milena.admin.v1, syntax proto3)
 /* eslint-disable */
 
-// The messages of TopicService/VerifyTopic. For the conventions of the admin API, see cluster.proto.
+// The messages of TopicService/VerifyTopic and TopicService/DiscardCorruptRecords. For the conventions of the admin API,
+// see cluster.proto.
 
 import type { GenEnum, GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
 import { enumDesc, fileDesc, messageDesc } from "@bufbuild/protobuf/codegenv2";
@@ -12,7 +13,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file milena/admin/v1/verification.proto.
  */
 export const file_milena_admin_v1_verification: GenFile = /*@__PURE__*/
-  fileDesc("CiJtaWxlbmEvYWRtaW4vdjEvdmVyaWZpY2F0aW9uLnByb3RvEg9taWxlbmEuYWRtaW4udjEiPwoSVmVyaWZ5VG9waWNSZXF1ZXN0Eg4KBnBhcmVudBgBIAEoCRIZChFwYXJ0aXRpb25faW5kZXhlcxgCIAMoBSJQChNWZXJpZnlUb3BpY1Jlc3BvbnNlEjkKCXBhcnRpdGlvbhgBIAEoCzImLm1pbGVuYS5hZG1pbi52MS5QYXJ0aXRpb25WZXJpZmljYXRpb24iqAEKFVBhcnRpdGlvblZlcmlmaWNhdGlvbhINCgVpbmRleBgBIAEoBRI2CghyZXBsaWNhcxgCIAMoCzIkLm1pbGVuYS5hZG1pbi52MS5SZXBsaWNhVmVyaWZpY2F0aW9uEjEKCHByb2JsZW1zGAMgAygLMh8ubWlsZW5hLmFkbWluLnYxLlJlcGxpY2FQcm9ibGVtEhUKDXByb2JsZW1fY291bnQYBCABKAUieAoTUmVwbGljYVZlcmlmaWNhdGlvbhIRCglicm9rZXJfaWQYASABKAUSFAoMc3RhcnRfb2Zmc2V0GAIgASgDEhIKCmVuZF9vZmZzZXQYAyABKAMSFQoNY2hlY2tlZF9ieXRlcxgEIAEoAxINCgVlcnJvchgFIAEoCSLxAQoOUmVwbGljYVByb2JsZW0SMgoEa2luZBgBIAEoDjIkLm1pbGVuYS5hZG1pbi52MS5SZXBsaWNhUHJvYmxlbS5LaW5kEhEKCWJyb2tlcl9pZBgCIAEoBRIbChNzZWdtZW50X2Jhc2Vfb2Zmc2V0GAMgASgDEhQKDHN0YXJ0X29mZnNldBgEIAEoAxISCgplbmRfb2Zmc2V0GAUgASgDEg4KBnJlYXNvbhgGIAEoCSJBCgRLaW5kEhQKEEtJTkRfVU5TUEVDSUZJRUQQABIQCgxLSU5EX0NPUlJVUFQQARIRCg1LSU5EX0RJVkVSR0VEEAJiBnByb3RvMw");
+  fileDesc("CiJtaWxlbmEvYWRtaW4vdjEvdmVyaWZpY2F0aW9uLnByb3RvEg9taWxlbmEuYWRtaW4udjEiPwoSVmVyaWZ5VG9waWNSZXF1ZXN0Eg4KBnBhcmVudBgBIAEoCRIZChFwYXJ0aXRpb25faW5kZXhlcxgCIAMoBSJQChNWZXJpZnlUb3BpY1Jlc3BvbnNlEjkKCXBhcnRpdGlvbhgBIAEoCzImLm1pbGVuYS5hZG1pbi52MS5QYXJ0aXRpb25WZXJpZmljYXRpb24iqAEKFVBhcnRpdGlvblZlcmlmaWNhdGlvbhINCgVpbmRleBgBIAEoBRI2CghyZXBsaWNhcxgCIAMoCzIkLm1pbGVuYS5hZG1pbi52MS5SZXBsaWNhVmVyaWZpY2F0aW9uEjEKCHByb2JsZW1zGAMgAygLMh8ubWlsZW5hLmFkbWluLnYxLlJlcGxpY2FQcm9ibGVtEhUKDXByb2JsZW1fY291bnQYBCABKAUieAoTUmVwbGljYVZlcmlmaWNhdGlvbhIRCglicm9rZXJfaWQYASABKAUSFAoMc3RhcnRfb2Zmc2V0GAIgASgDEhIKCmVuZF9vZmZzZXQYAyABKAMSFQoNY2hlY2tlZF9ieXRlcxgEIAEoAxINCgVlcnJvchgFIAEoCSLxAQoOUmVwbGljYVByb2JsZW0SMgoEa2luZBgBIAEoDjIkLm1pbGVuYS5hZG1pbi52MS5SZXBsaWNhUHJvYmxlbS5LaW5kEhEKCWJyb2tlcl9pZBgCIAEoBRIbChNzZWdtZW50X2Jhc2Vfb2Zmc2V0GAMgASgDEhQKDHN0YXJ0X29mZnNldBgEIAEoAxISCgplbmRfb2Zmc2V0GAUgASgDEg4KBnJlYXNvbhgGIAEoCSJBCgRLaW5kEhQKEEtJTkRfVU5TUEVDSUZJRUQQABIQCgxLSU5EX0NPUlJVUFQQARIRCg1LSU5EX0RJVkVSR0VEEAIidwocRGlzY2FyZENvcnJ1cHRSZWNvcmRzUmVxdWVzdBIOCgZwYXJlbnQYASABKAkSHAoPcGFydGl0aW9uX2luZGV4GAIgASgFSACIAQESFQoNdmFsaWRhdGVfb25seRgDIAEoCEISChBfcGFydGl0aW9uX2luZGV4IlAKHURpc2NhcmRDb3JydXB0UmVjb3Jkc1Jlc3BvbnNlEi8KBnJhbmdlcxgBIAMoCzIfLm1pbGVuYS5hZG1pbi52MS5EaXNjYXJkZWRSYW5nZSLoAQoORGlzY2FyZGVkUmFuZ2USEQoJYnJva2VyX2lkGAEgASgFEhQKDHN0YXJ0X29mZnNldBgCIAEoAxISCgplbmRfb2Zmc2V0GAMgASgDEhUKDWNvcnJ1cHRfYnl0ZXMYBCABKAMSDgoGcmVhc29uGAUgASgJEjkKBGxvc3QYBiADKAsyKy5taWxlbmEuYWRtaW4udjEuRGlzY2FyZGVkUmFuZ2UuTG9zdE9mZnNldHMaNwoLTG9zdE9mZnNldHMSFAoMc3RhcnRfb2Zmc2V0GAEgASgDEhIKCmVuZF9vZmZzZXQYAiABKANiBnByb3RvMw");
 
 /**
  * Request to check the replicas of a topic for corruption.
@@ -244,4 +245,145 @@ export enum ReplicaProblem_Kind {
  */
 export const ReplicaProblem_KindSchema: GenEnum<ReplicaProblem_Kind> = /*@__PURE__*/
   enumDesc(file_milena_admin_v1_verification, 4, 0);
+
+/**
+ * Request to give up the corrupt records of a partition of which no replica has an intact copy.
+ *
+ * @generated from message milena.admin.v1.DiscardCorruptRecordsRequest
+ */
+export type DiscardCorruptRecordsRequest = Message<"milena.admin.v1.DiscardCorruptRecordsRequest"> & {
+  /**
+   * Resource name of the topic, e.g. `topics/orders`.
+   *
+   * @generated from field: string parent = 1;
+   */
+  parent: string;
+
+  /**
+   * Partition index. Required.
+   *
+   * @generated from field: optional int32 partition_index = 2;
+   */
+  partitionIndex?: number | undefined;
+
+  /**
+   * If true, only reports what would be lost.
+   *
+   * @generated from field: bool validate_only = 3;
+   */
+  validateOnly: boolean;
+};
+
+/**
+ * Describes the message milena.admin.v1.DiscardCorruptRecordsRequest.
+ * Use `create(DiscardCorruptRecordsRequestSchema)` to create a new message.
+ */
+export const DiscardCorruptRecordsRequestSchema: GenMessage<DiscardCorruptRecordsRequest> = /*@__PURE__*/
+  messageDesc(file_milena_admin_v1_verification, 5);
+
+/**
+ * The outcome of DiscardCorruptRecords.
+ *
+ * @generated from message milena.admin.v1.DiscardCorruptRecordsResponse
+ */
+export type DiscardCorruptRecordsResponse = Message<"milena.admin.v1.DiscardCorruptRecordsResponse"> & {
+  /**
+   * The corrupt ranges that were replaced, by replica; empty if no broker knows of corruption in the partition.
+   *
+   * @generated from field: repeated milena.admin.v1.DiscardedRange ranges = 1;
+   */
+  ranges: DiscardedRange[];
+};
+
+/**
+ * Describes the message milena.admin.v1.DiscardCorruptRecordsResponse.
+ * Use `create(DiscardCorruptRecordsResponseSchema)` to create a new message.
+ */
+export const DiscardCorruptRecordsResponseSchema: GenMessage<DiscardCorruptRecordsResponse> = /*@__PURE__*/
+  messageDesc(file_milena_admin_v1_verification, 6);
+
+/**
+ * A corrupt range of one replica that DiscardCorruptRecords has replaced.
+ *
+ * @generated from message milena.admin.v1.DiscardedRange
+ */
+export type DiscardedRange = Message<"milena.admin.v1.DiscardedRange"> & {
+  /**
+   * Id of the broker that has the replica.
+   *
+   * @generated from field: int32 broker_id = 1;
+   */
+  brokerId: number;
+
+  /**
+   * First offset of the range.
+   *
+   * @generated from field: int64 start_offset = 2;
+   */
+  startOffset: bigint;
+
+  /**
+   * End of the range, exclusive.
+   *
+   * @generated from field: int64 end_offset = 3;
+   */
+  endOffset: bigint;
+
+  /**
+   * Size of the range on disk.
+   *
+   * @generated from field: int64 corrupt_bytes = 4;
+   */
+  corruptBytes: bigint;
+
+  /**
+   * What was wrong, e.g. `CRC mismatch`. The wording may change between releases.
+   *
+   * @generated from field: string reason = 5;
+   */
+  reason: string;
+
+  /**
+   * The parts of the range that no other replica had. The rest was copied from other replicas, including the gaps that
+   * this call has left in them.
+   *
+   * @generated from field: repeated milena.admin.v1.DiscardedRange.LostOffsets lost = 6;
+   */
+  lost: DiscardedRange_LostOffsets[];
+};
+
+/**
+ * Describes the message milena.admin.v1.DiscardedRange.
+ * Use `create(DiscardedRangeSchema)` to create a new message.
+ */
+export const DiscardedRangeSchema: GenMessage<DiscardedRange> = /*@__PURE__*/
+  messageDesc(file_milena_admin_v1_verification, 7);
+
+/**
+ * Offsets whose records are lost.
+ *
+ * @generated from message milena.admin.v1.DiscardedRange.LostOffsets
+ */
+export type DiscardedRange_LostOffsets = Message<"milena.admin.v1.DiscardedRange.LostOffsets"> & {
+  /**
+   * First lost offset.
+   *
+   * @generated from field: int64 start_offset = 1;
+   */
+  startOffset: bigint;
+
+  /**
+   * End of the lost offsets, exclusive.
+   *
+   * @generated from field: int64 end_offset = 2;
+   */
+  endOffset: bigint;
+};
+
+/**
+ * Describes the message milena.admin.v1.DiscardedRange.LostOffsets.
+ * Use `create(DiscardedRange_LostOffsetsSchema)` to create a new message.
+ */
+export const DiscardedRange_LostOffsetsSchema: GenMessage<DiscardedRange_LostOffsets> = /*@__PURE__*/
+  messageDesc(file_milena_admin_v1_verification, 7, 0);
 

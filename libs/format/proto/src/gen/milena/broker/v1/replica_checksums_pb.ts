@@ -2,7 +2,7 @@
 // @generated from file milena/broker/v1/replica_checksums.proto (package milena.broker.v1, syntax proto3)
 /* eslint-disable */
 
-// BrokerAdminService messages for verifying replicas. For conventions, see milena.raft.v1.
+// BrokerAdminService messages for corrupt replicas. For conventions, see milena.raft.v1.
 
 import type { GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc } from "@bufbuild/protobuf/codegenv2";
@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file milena/broker/v1/replica_checksums.proto.
  */
 export const file_milena_broker_v1_replica_checksums: GenFile = /*@__PURE__*/
-  fileDesc("CihtaWxlbmEvYnJva2VyL3YxL3JlcGxpY2FfY2hlY2tzdW1zLnByb3RvEhBtaWxlbmEuYnJva2VyLnYxIlEKFFJlYWRDaGVja3N1bXNSZXF1ZXN0EhAKCHRvcGljX2lkGAEgASgJEhEKCXBhcnRpdGlvbhgCIAEoBRIUCgxzdGFydF9vZmZzZXQYAyABKAMijAIKFVJlYWRDaGVja3N1bXNSZXNwb25zZRIUCgxzdGFydF9vZmZzZXQYASABKAMSEgoKZW5kX29mZnNldBgCIAEoAxIWCg5oaWdoX3dhdGVybWFyaxgDIAEoAxIbChNzZWdtZW50X2Jhc2Vfb2Zmc2V0GAQgASgDEhUKDWNoZWNrZWRfYnl0ZXMYBSABKAMSEQoJY29tcGFjdGVkGAYgASgIEjAKB2JhdGNoZXMYByADKAsyHy5taWxlbmEuYnJva2VyLnYxLkJhdGNoQ2hlY2tzdW0SOAoOY29ycnVwdF9yYW5nZXMYCCADKAsyIC5taWxlbmEuYnJva2VyLnYxLkNvcnJ1cHRPZmZzZXRzImkKDUJhdGNoQ2hlY2tzdW0SEwoLYmFzZV9vZmZzZXQYASABKAMSEwoLbmV4dF9vZmZzZXQYAiABKAMSFAoMbGVhZGVyX2Vwb2NoGAMgASgFEhAKA2NyYxgEIAEoB0gAiAEBQgYKBF9jcmMiSgoOQ29ycnVwdE9mZnNldHMSFAoMc3RhcnRfb2Zmc2V0GAEgASgDEhIKCmVuZF9vZmZzZXQYAiABKAMSDgoGcmVhc29uGAMgASgJYgZwcm90bzM");
+  fileDesc("CihtaWxlbmEvYnJva2VyL3YxL3JlcGxpY2FfY2hlY2tzdW1zLnByb3RvEhBtaWxlbmEuYnJva2VyLnYxIlEKFFJlYWRDaGVja3N1bXNSZXF1ZXN0EhAKCHRvcGljX2lkGAEgASgJEhEKCXBhcnRpdGlvbhgCIAEoBRIUCgxzdGFydF9vZmZzZXQYAyABKAMijAIKFVJlYWRDaGVja3N1bXNSZXNwb25zZRIUCgxzdGFydF9vZmZzZXQYASABKAMSEgoKZW5kX29mZnNldBgCIAEoAxIWCg5oaWdoX3dhdGVybWFyaxgDIAEoAxIbChNzZWdtZW50X2Jhc2Vfb2Zmc2V0GAQgASgDEhUKDWNoZWNrZWRfYnl0ZXMYBSABKAMSEQoJY29tcGFjdGVkGAYgASgIEjAKB2JhdGNoZXMYByADKAsyHy5taWxlbmEuYnJva2VyLnYxLkJhdGNoQ2hlY2tzdW0SOAoOY29ycnVwdF9yYW5nZXMYCCADKAsyIC5taWxlbmEuYnJva2VyLnYxLkNvcnJ1cHRPZmZzZXRzImkKDUJhdGNoQ2hlY2tzdW0SEwoLYmFzZV9vZmZzZXQYASABKAMSEwoLbmV4dF9vZmZzZXQYAiABKAMSFAoMbGVhZGVyX2Vwb2NoGAMgASgFEhAKA2NyYxgEIAEoB0gAiAEBQgYKBF9jcmMiSgoOQ29ycnVwdE9mZnNldHMSFAoMc3RhcnRfb2Zmc2V0GAEgASgDEhIKCmVuZF9vZmZzZXQYAiABKAMSDgoGcmVhc29uGAMgASgJIloKHERpc2NhcmRDb3JydXB0UmVjb3Jkc1JlcXVlc3QSEAoIdG9waWNfaWQYASABKAkSEQoJcGFydGl0aW9uGAIgASgFEhUKDXZhbGlkYXRlX29ubHkYAyABKAgixQIKHURpc2NhcmRDb3JydXB0UmVjb3Jkc1Jlc3BvbnNlEkUKBnJhbmdlcxgBIAMoCzI1Lm1pbGVuYS5icm9rZXIudjEuRGlzY2FyZENvcnJ1cHRSZWNvcmRzUmVzcG9uc2UuUmFuZ2UaNwoLTG9zdE9mZnNldHMSFAoMc3RhcnRfb2Zmc2V0GAEgASgDEhIKCmVuZF9vZmZzZXQYAiABKAMaowEKBVJhbmdlEhQKDHN0YXJ0X29mZnNldBgBIAEoAxISCgplbmRfb2Zmc2V0GAIgASgDEhUKDWNvcnJ1cHRfYnl0ZXMYAyABKAMSDgoGcmVhc29uGAQgASgJEkkKBGxvc3QYBSADKAsyOy5taWxlbmEuYnJva2VyLnYxLkRpc2NhcmRDb3JydXB0UmVjb3Jkc1Jlc3BvbnNlLkxvc3RPZmZzZXRzYgZwcm90bzM");
 
 /**
  * Request to check the next part of a replica's log.
@@ -195,4 +195,137 @@ export type CorruptOffsets = Message<"milena.broker.v1.CorruptOffsets"> & {
  */
 export const CorruptOffsetsSchema: GenMessage<CorruptOffsets> = /*@__PURE__*/
   messageDesc(file_milena_broker_v1_replica_checksums, 3);
+
+/**
+ * Request to give up the corrupt records of a replica that no other replica has.
+ *
+ * @generated from message milena.broker.v1.DiscardCorruptRecordsRequest
+ */
+export type DiscardCorruptRecordsRequest = Message<"milena.broker.v1.DiscardCorruptRecordsRequest"> & {
+  /**
+   * Topic id.
+   *
+   * @generated from field: string topic_id = 1;
+   */
+  topicId: string;
+
+  /**
+   * Partition index.
+   *
+   * @generated from field: int32 partition = 2;
+   */
+  partition: number;
+
+  /**
+   * If true, the log is not changed.
+   *
+   * @generated from field: bool validate_only = 3;
+   */
+  validateOnly: boolean;
+};
+
+/**
+ * Describes the message milena.broker.v1.DiscardCorruptRecordsRequest.
+ * Use `create(DiscardCorruptRecordsRequestSchema)` to create a new message.
+ */
+export const DiscardCorruptRecordsRequestSchema: GenMessage<DiscardCorruptRecordsRequest> = /*@__PURE__*/
+  messageDesc(file_milena_broker_v1_replica_checksums, 4);
+
+/**
+ * The outcome of DiscardCorruptRecords.
+ *
+ * @generated from message milena.broker.v1.DiscardCorruptRecordsResponse
+ */
+export type DiscardCorruptRecordsResponse = Message<"milena.broker.v1.DiscardCorruptRecordsResponse"> & {
+  /**
+   * The replaced ranges, in offset order.
+   *
+   * @generated from field: repeated milena.broker.v1.DiscardCorruptRecordsResponse.Range ranges = 1;
+   */
+  ranges: DiscardCorruptRecordsResponse_Range[];
+};
+
+/**
+ * Describes the message milena.broker.v1.DiscardCorruptRecordsResponse.
+ * Use `create(DiscardCorruptRecordsResponseSchema)` to create a new message.
+ */
+export const DiscardCorruptRecordsResponseSchema: GenMessage<DiscardCorruptRecordsResponse> = /*@__PURE__*/
+  messageDesc(file_milena_broker_v1_replica_checksums, 5);
+
+/**
+ * Offsets of which no replica has a copy.
+ *
+ * @generated from message milena.broker.v1.DiscardCorruptRecordsResponse.LostOffsets
+ */
+export type DiscardCorruptRecordsResponse_LostOffsets = Message<"milena.broker.v1.DiscardCorruptRecordsResponse.LostOffsets"> & {
+  /**
+   * First lost offset.
+   *
+   * @generated from field: int64 start_offset = 1;
+   */
+  startOffset: bigint;
+
+  /**
+   * End of the lost offsets, exclusive.
+   *
+   * @generated from field: int64 end_offset = 2;
+   */
+  endOffset: bigint;
+};
+
+/**
+ * Describes the message milena.broker.v1.DiscardCorruptRecordsResponse.LostOffsets.
+ * Use `create(DiscardCorruptRecordsResponse_LostOffsetsSchema)` to create a new message.
+ */
+export const DiscardCorruptRecordsResponse_LostOffsetsSchema: GenMessage<DiscardCorruptRecordsResponse_LostOffsets> = /*@__PURE__*/
+  messageDesc(file_milena_broker_v1_replica_checksums, 5, 0);
+
+/**
+ * A corrupt range that was replaced.
+ *
+ * @generated from message milena.broker.v1.DiscardCorruptRecordsResponse.Range
+ */
+export type DiscardCorruptRecordsResponse_Range = Message<"milena.broker.v1.DiscardCorruptRecordsResponse.Range"> & {
+  /**
+   * First offset of the range.
+   *
+   * @generated from field: int64 start_offset = 1;
+   */
+  startOffset: bigint;
+
+  /**
+   * End of the range, exclusive.
+   *
+   * @generated from field: int64 end_offset = 2;
+   */
+  endOffset: bigint;
+
+  /**
+   * Size of the range on disk.
+   *
+   * @generated from field: int64 corrupt_bytes = 3;
+   */
+  corruptBytes: bigint;
+
+  /**
+   * The first defect in the range, e.g. `CRC mismatch`.
+   *
+   * @generated from field: string reason = 4;
+   */
+  reason: string;
+
+  /**
+   * The parts of the range that were not copied from another replica.
+   *
+   * @generated from field: repeated milena.broker.v1.DiscardCorruptRecordsResponse.LostOffsets lost = 5;
+   */
+  lost: DiscardCorruptRecordsResponse_LostOffsets[];
+};
+
+/**
+ * Describes the message milena.broker.v1.DiscardCorruptRecordsResponse.Range.
+ * Use `create(DiscardCorruptRecordsResponse_RangeSchema)` to create a new message.
+ */
+export const DiscardCorruptRecordsResponse_RangeSchema: GenMessage<DiscardCorruptRecordsResponse_Range> = /*@__PURE__*/
+  messageDesc(file_milena_broker_v1_replica_checksums, 5, 1);
 

@@ -1,0 +1,34 @@
+import type { GatewayOptions } from '@milena/cli-runtime';
+import { printMessages, withGateway } from '@milena/cli-runtime/gateway';
+import { DiscardedRangeSchema, TopicService } from '@milena/proto';
+import { sizeText } from '../size-text';
+
+/** The brokers rewrite whole segments, one replica after another. */
+const TIMEOUT_MS = 1_800_000;
+
+export interface DiscardCorruptOptions extends GatewayOptions {
+  readonly partition: number;
+  readonly dryRun: boolean;
+}
+
+/** `milena topic discard-corrupt`. */
+export async function discardCorrupt(topic: string, options: DiscardCorruptOptions): Promise<void> {
+  const request = { parent: `topics/${topic}`, partitionIndex: options.partition, validateOnly: options.dryRun };
+  const { ranges } = await withGateway(options, (gateway) =>
+    gateway.client(TopicService).discardCorruptRecords(request, { timeoutMs: TIMEOUT_MS }),
+  );
+  await printMessages(options.output, DiscardedRangeSchema, ranges, [
+    { heading: 'BROKER', cell: ({ brokerId }) => String(brokerId) },
+    { heading: 'CORRUPT OFFSETS', cell: offsetsText },
+    { heading: 'LOST OFFSETS', cell: ({ lost }) => lost.map(offsetsText).join(', ') || '-' },
+    { heading: 'SIZE', cell: ({ corruptBytes }) => sizeText(corruptBytes) },
+    { heading: 'REASON', cell: ({ reason }) => reason },
+  ]);
+  if (ranges.length === 0) {
+    process.stderr.write('No broker knows of corruption in this partition. `milena topic verify` searches for it.\n');
+  } else if (options.dryRun) process.stderr.write('Dry run: no records were discarded.\n');
+}
+
+function offsetsText({ startOffset, endOffset }: { readonly startOffset: bigint; readonly endOffset: bigint }): string {
+  return endOffset > startOffset ? `${startOffset} to ${endOffset - 1n}` : '-';
+}

@@ -1,0 +1,47 @@
+import { invalidField } from '@milena/admin-requests';
+import { discardCorruptRecordsRpc } from '@milena/cluster-protocol';
+import { failure, success } from '@milena/model';
+import type { TopicService } from '@milena/proto';
+import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
+import type { GatewayContext } from '../gateway-context';
+import { TopicLeaders } from '../records/topic-leaders';
+
+/** A broker rewrites every corrupt segment of its replica before it responds. */
+const BROKER_TIMEOUT_MS = 600_000;
+
+/**
+ * The handler of DiscardCorruptRecords. The replicas take turns, so that later ones copy the gap that the first has left.
+ * A call that fails midway can be repeated.
+ */
+export async function discardCorruptRecords(
+  context: GatewayContext,
+  { parent, partitionIndex: partition, validateOnly }: AdminRequest<typeof TopicService, 'discardCorruptRecords'>,
+  call: AdminCall,
+): AdminResponse<typeof TopicService, 'discardCorruptRecords'> {
+  if (partition === undefined) return invalidField('partition_index', 'is required');
+  const leaders = await TopicLeaders.of(context, parent, call);
+  if (!leaders.ok) return leaders;
+  const selected = leaders.value.select([partition], 'partition_index');
+  if (!selected.ok) return selected;
+  const { topic } = leaders.value;
+  const request = { topicId: topic.id, partition, validateOnly };
+  const ranges = [];
+  const changed: number[] = [];
+  for (const brokerId of topic.partition(partition)?.replicas ?? []) {
+    const response = await context.callBroker(brokerId, discardCorruptRecordsRpc, request, call, BROKER_TIMEOUT_MS);
+    if (!response.ok) {
+      const done = changed.length === 0 ? '' : `; records were already discarded on brokers [${changed.join(', ')}]`;
+      const { code, message } = response.error;
+      return failure(code, `failed to discard corrupt records on broker ${brokerId}: ${message}${done}`);
+    }
+    if (!validateOnly && response.value.length > 0) changed.push(brokerId);
+    for (const { bytes, reason, lost, ...range } of response.value) {
+      ranges.push({ brokerId, ...offsets(range), corruptBytes: BigInt(bytes), reason, lost: lost.map(offsets) });
+    }
+  }
+  return success({ ranges });
+}
+
+function offsets({ from, upTo }: { readonly from: number; readonly upTo: number }) {
+  return { startOffset: BigInt(from), endOffset: BigInt(upTo) };
+}
