@@ -17,6 +17,8 @@ export async function startObserver({ platform, connector, clusterId, folder, en
     role: 'observer',
     logDir: folder,
     connector,
+    serviceHost: undefined,
+    voterAccess: undefined,
     bootstrapServers: endpoints,
     onFatal(error) {
       throw error;
@@ -28,6 +30,10 @@ export async function startObserver({ platform, connector, clusterId, folder, en
   const follower = new MetadataFollower({
     platform,
     metadataLog,
+    publishFrom: undefined,
+    onLeaderChange() {},
+    onCommittedLeaderChange() {},
+    onLocalReplayDone: undefined,
     publish(delta, image, at) {
       for (const [topicId, indexes] of delta.changedTopics) {
         for (const index of indexes) {

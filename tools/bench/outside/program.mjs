@@ -21,7 +21,7 @@ const warmUpMs = 1_000;
 const askAgainMs = 5_000;
 
 const platform = createNodePlatform({ logger: silentLogger, tracer: noTracer, meter: noMeter });
-const connector = createGrpcConnector(platform);
+const connector = createGrpcConnector({ ...platform, tls: undefined });
 const endpoints = controllers.split(',').map((each) => {
   const [host, port] = each.split(':');
   return { host, port: Number(port) };
