@@ -103,6 +103,12 @@ export class LeaderState {
     return this.#followers.get(replicaId);
   }
 
+  /** Returns the log start offsets of the followers whose brokers are alive. */
+  followerLogStartOffsets(isAlive: (brokerId: number) => boolean): readonly number[] {
+    const followers = [...this.#followers.values()].filter(({ replicaId }) => isAlive(replicaId));
+    return followers.map(({ logStartOffset }) => logStartOffset);
+  }
+
   /** Applies a change of the topic's min.insync.replicas. */
   setMinInsyncReplicas(minInsyncReplicas: number): void {
     this.#minInsyncReplicas = minInsyncReplicas;

@@ -40,6 +40,11 @@ export class ReplicaProgress {
     return this.#logEndOffset;
   }
 
+  /** The follower's log start offset as of its last fetch; 0 until the first. */
+  get logStartOffset(): number {
+    return this.#logStartOffset;
+  }
+
   /** The broker epoch of the follower's last fetch; -1 until the first. */
   get brokerEpoch(): number {
     return this.#brokerEpoch;

@@ -82,10 +82,8 @@ served:
       Internal topics get INVALID_TOPIC_EXCEPTION, because their partition count determines where each key is stored. During a
       reassignment, new partitions get the replication factor of its target
   DeleteRecords:
-    partial: true
     notes: >-
-      The leader responds when it has deleted the records, so the low watermark is the leader's; followers delete them with their
-      next fetch. Internal topics get INVALID_TOPIC_EXCEPTION. Topics with only the `compact` cleanup policy get POLICY_VIOLATION
+      Internal topics get INVALID_TOPIC_EXCEPTION. Topics with only the `compact` cleanup policy get POLICY_VIOLATION
   AlterPartitionReassignments:
     notes: >-
       Replacing a reassignment immediately drops the replicas that it was adding, so a cancellation always restores the original

@@ -29,6 +29,7 @@ import { createLogDirectories, type LogDirectories } from './log-dirs/log-direct
 import { ReplicaMoves } from './log-dirs/replica-moves';
 import { AssignmentsManager } from './log-dirs/assignments-manager';
 import type { FetchOutcome, FetchRequest } from './fetch/fetch-request';
+import { DeleteRecordsPurgatory } from './partition/delete-records-purgatory';
 import { HostedPartitions } from './partition/hosted-partitions';
 import type { Isolation } from './partition/isolation';
 import { LogMaintenance } from './log-maintenance';
@@ -94,6 +95,7 @@ export class BrokerReplicas implements ReplicaManager {
   readonly unreplicatedWrites = new UnreplicatedWrites(() => this.options.onUnreplicatedWrite());
   readonly #hosted: HostedPartitions;
   readonly #pendingAcks: ProducePurgatory;
+  readonly #pendingDeletions: DeleteRecordsPurgatory;
   readonly #tracedAppends = new TracedAppends();
   readonly #appendOrder = new AppendOrder();
   readonly #decompression: ProduceDecompression;
@@ -130,6 +132,8 @@ export class BrokerReplicas implements ReplicaManager {
     this.throughput = new ThroughputSampler({ ...platform, traffic: this.#traffic, topicExists });
     this.#queries = new PartitionQueries(this.#hosted, platform.compressor);
     this.#pendingAcks = new ProducePurgatory(platform, limits.pendingProduceMax);
+    const isAlive = (brokerId: number): boolean => image().broker(brokerId)?.fenced === false;
+    this.#pendingDeletions = new DeleteRecordsPurgatory({ ...platform, hosted: this.#hosted, isAlive });
     this.#decompression = new ProduceDecompression(platform.meter, server);
     this.#consumerFetches = {
       uncommitted: new FetchPurgatory(platform, limits.parkedFetchMax),
@@ -220,6 +224,7 @@ export class BrokerReplicas implements ReplicaManager {
     if (isReconfigured) this.#cordon(image);
     if (isReconfigured) this.#decompression.configure(layeredServerConfig(serverConfigLayers(image, config)));
     this.#deferFetchCompletion(() => this.#assignment.apply(delta, image));
+    this.#pendingDeletions.changed('metadata');
     if (!this.#hasMetadata) this.#moves.resume(this.directories);
     this.#hasMetadata = true;
   }
@@ -291,7 +296,9 @@ export class BrokerReplicas implements ReplicaManager {
     clientFetch(context, { ...request, maxBytes }, respond);
   }
 
-  readonly deleteRecords: ReplicaManager['deleteRecords'] = (deletions) => this.#queries.deleteRecords(deletions);
+  readonly deleteRecords: ReplicaManager['deleteRecords'] = (deletion) => this.#queries.deleteRecords(deletion);
+  readonly awaitLowWatermark: ReplicaManager['awaitLowWatermark'] = (deletion, deadlineMs) =>
+    this.#pendingDeletions.awaitLowWatermark(deletion, deadlineMs);
   readonly listOffsets: ReplicaManager['listOffsets'] = (queries, respond) =>
     this.#queries.listOffsets(queries, respond);
   readonly producers: ReplicaManager['producers'] = (topicPartition) => this.#queries.producers(topicPartition);
@@ -312,6 +319,7 @@ export class BrokerReplicas implements ReplicaManager {
     this.#assignmentsManager?.close();
     for (const partition of this.#hosted.all()) partition.close('NOT_LEADER_OR_FOLLOWER');
     this.#pendingAcks.close('NOT_LEADER_OR_FOLLOWER');
+    this.#pendingDeletions.close();
     for (const parked of [...Object.values(this.#consumerFetches), this.#followers.parked]) parked.close();
     for (const throttles of Object.values(this.#throttles)) throttles.close();
     await cleaned;
@@ -397,6 +405,7 @@ export class BrokerReplicas implements ReplicaManager {
       onReadable: (partition, isolation, bytes) => this.#consumerFetches[isolation].grew(partition, bytes),
       onRoleChanged: (partition) => {
         for (const waiting of [...Object.values(this.#consumerFetches), this.#followers]) waiting.changed(partition);
+        this.#pendingDeletions.changed(partition);
         observer.roleChanged(partition);
       },
       onCommitted: (partition) => {
@@ -405,6 +414,7 @@ export class BrokerReplicas implements ReplicaManager {
         observer.committed(partition);
       },
       onRecordsDeleted: (partition) => this.#followers.changed(partition),
+      onFollowerDeletedRecords: (partition) => this.#pendingDeletions.changed(partition),
       onRemoved: (partition) => observer.removed(partition),
       onProposal: (partition, proposal) => {
         const isr = proposal.newIsr.map(({ brokerId }) => brokerId);

@@ -1,10 +1,10 @@
-import type { Result, TopicPartition } from '@milena/model';
+import type { Offset, Result, TopicPartition } from '@milena/model';
 import type { ProducerEntry } from '@milena/replication';
 import type { AppendOutcome, AppendRequest } from './produce/append-request';
 import type { MarkerEntry } from './produce/write-markers';
 import type { FetchOutcome, FetchRequest } from './fetch/fetch-request';
 import type { EpochEndResult, EpochEndQuery, OffsetQueryResult, OffsetQuery } from './partition/offset-query';
-import type { DeletedRecords, RecordDeletion } from './partition/record-deletion';
+import type { LeaderDeletion, RecordDeletion } from './partition/record-deletion';
 
 /**
  * The interface through which API handlers access a broker's partitions. Every method returns a Kafka error per
@@ -31,8 +31,13 @@ export interface ReplicaManager {
     request: { readonly entries: readonly MarkerEntry[]; readonly timeoutMs: number },
     respond: (outcomes: readonly AppendOutcome[]) => void,
   ): void;
-  /** Deletes committed records from the partitions this broker leads. */
-  deleteRecords(deletions: readonly RecordDeletion[]): readonly DeletedRecords[];
+  /** Deletes committed records from the leader's log. A client's request must then wait for `awaitLowWatermark`. */
+  deleteRecords(deletion: RecordDeletion): Result<LeaderDeletion>;
+  /**
+   * Waits until all replicas on live brokers have deleted the records, and returns their smallest log start offset.
+   * Fails with REQUEST_TIMED_OUT at the monotonic time `deadlineMs`, or with a leader error.
+   */
+  awaitLowWatermark(deletion: LeaderDeletion, deadlineMs: number): Promise<Result<Offset>>;
   /** Looks up offsets. Responds synchronously unless a compressed batch must be searched. */
   listOffsets(queries: readonly OffsetQuery[], respond: (responses: readonly OffsetQueryResult[]) => void): void;
   /** Returns the producer states of the local replica, leader or follower, or an error if there is no local replica. */

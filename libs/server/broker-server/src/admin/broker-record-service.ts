@@ -21,6 +21,9 @@ import {
 } from '@milena/replica-manager';
 import { Authorizer, type ClientQuotaKey, type Operation } from '@milena/security';
 
+/** How long a deletion waits for followers: longer than a broker's session, and less than the gateway's timeout. */
+const DELETION_TIMEOUT_MS = 12_000;
+
 /** The client id under which the gateway's callers are charged to their quotas. */
 const CLIENT_ID = 'milena-admin-gateway';
 
@@ -156,15 +159,16 @@ const readBatches: Handler<typeof readBatchesRpc> = ({ offsets, readCommitted, m
   );
 };
 
-const advanceLogStarts: Handler<typeof advanceLogStartsRpc> = ({ offsets, validateOnly }, { broker, topic }) => {
-  const results = offsets.flatMap(({ partition, offset: before }) => {
+const advanceLogStarts: Handler<typeof advanceLogStartsRpc> = async ({ offsets, validateOnly }, { broker, topic }) => {
+  const { replicaManager, platform } = broker;
+  const deadlineMs = platform.clock.monotonicMs() + DELETION_TIMEOUT_MS;
+  const results = offsets.map(async ({ partition, offset: before }) => {
     const deletion = checkedDeletion(broker.image(), broker.config, topic, partition, before);
-    if (!deletion.ok || validateOnly) return [deletion.ok ? success(before) : deletion];
-    return broker.replicaManager
-      .deleteRecords([deletion.value])
-      .map(({ error, lowWatermark }) => (error === 'NONE' ? success(offset(lowWatermark)) : failed(error)));
+    if (!deletion.ok || validateOnly) return deletion.ok ? success(before) : deletion;
+    const deleted = replicaManager.deleteRecords(deletion.value);
+    return deleted.ok ? replicaManager.awaitLowWatermark(deleted.value, deadlineMs) : deleted;
   });
-  return Promise.resolve({ results });
+  return { results: await Promise.all(results) };
 };
 
 function requestedIsolation(readCommitted: boolean): 'committed' | 'uncommitted' {

@@ -13,25 +13,32 @@ type PartitionResponse = ResponseInputOf<typeof deleteRecords>['topics'][number]
 /** The offset that means "delete up to the high watermark" in DeleteRecords. */
 const HIGH_WATERMARK = -1;
 
-/** DeleteRecords (KIP-107): the leader advances the log start offset, and its followers then do the same. */
+/**
+ * DeleteRecords (KIP-107): the leader advances the log start offset, and responds when the followers on live brokers
+ * have done the same.
+ */
 export const deleteRecordsApi: ApiHandler<typeof deleteRecords> = {
   api: deleteRecords,
-  async handle({ topics }, context) {
+  async handle({ topics, timeoutMs }, context) {
     const { broker } = context;
-
-    const deleteOne = (topic: string, partition: number, before: number): PartitionResponse => {
-      const deletion = checkedDeletion(broker.image(), broker.config, topic, partition, before);
-      if (!deletion.ok) return outcome(partition, errorCode(deletion.error.code));
-      const [deleted] = broker.replicaManager.deleteRecords([deletion.value]);
-      if (deleted === undefined) return outcome(partition, errorCode('UNKNOWN_SERVER_ERROR'));
-      return outcome(partition, errorCode(deleted.error), deleted.lowWatermark);
-    };
+    const { replicaManager } = broker;
+    const deadlineMs = broker.platform.clock.monotonicMs() + timeoutMs;
+    const deletedByLeader = await mapInSlices(context, topics, async ({ name, partitions }) => ({
+      name,
+      partitions: await mapInSlices(context, partitions, ({ partitionIndex, offset }) => {
+        const deletion = checkedDeletion(broker.image(), broker.config, name, partitionIndex, offset);
+        return { partitionIndex, deleted: deletion.ok ? replicaManager.deleteRecords(deletion.value) : deletion };
+      }),
+    }));
     return {
       throttleTimeMs: 0,
-      topics: await mapInSlices(context, topics, async ({ name, partitions }) => ({
+      topics: await mapInSlices(context, deletedByLeader, async ({ name, partitions }) => ({
         name,
-        partitions: await mapInSlices(context, partitions, ({ partitionIndex, offset }) =>
-          deleteOne(name, partitionIndex, offset),
+        partitions: await mapInSlices(context, partitions, async ({ partitionIndex, deleted }) =>
+          partitionResponse(
+            partitionIndex,
+            deleted.ok ? await replicaManager.awaitLowWatermark(deleted.value, deadlineMs) : deleted,
+          ),
         ),
       })),
     };
@@ -63,6 +70,8 @@ export function checkedDeletion(
   });
 }
 
-function outcome(partitionIndex: number, code: number, lowWatermark = -1): PartitionResponse {
-  return { partitionIndex, lowWatermark, errorCode: code };
+function partitionResponse(partitionIndex: number, lowWatermark: Result<number>): PartitionResponse {
+  return lowWatermark.ok
+    ? { partitionIndex, lowWatermark: lowWatermark.value, errorCode: errorCode('NONE') }
+    : { partitionIndex, lowWatermark: -1, errorCode: errorCode(lowWatermark.error.code) };
 }

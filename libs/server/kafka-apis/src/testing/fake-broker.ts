@@ -353,10 +353,11 @@ export class FakeBroker {
       writeMarkers: () => {
         throw new Error('nobody writes markers here');
       },
-      deleteRecords: (deletions) => {
-        this.deletions.push(...deletions);
-        return deletions.map(({ topicPartition }) => ({ topicPartition, error: 'NONE', lowWatermark: 5 }));
+      deleteRecords: (deletion) => {
+        this.deletions.push(deletion);
+        return success({ topicPartition: deletion.topicPartition, topicId: EVENTS.id, before: offset(5) });
       },
+      awaitLowWatermark: ({ before }) => Promise.resolve(success(before)),
       listOffsets: (queries, respond) => {
         this.offsetQueries.push(...queries);
         respond(queries.map((query) => ({ topicPartition: query.topicPartition, ...this.onListOffsets(query) })));

@@ -1,18 +1,18 @@
-import { NO_EPOCH, offset, type ErrorName } from '@milena/model';
+import { errorInfo, failure, NO_EPOCH, offset, success, type Result } from '@milena/model';
 import type { Partition } from './partition';
-import type { DeletedRecords, RecordDeletion } from './record-deletion';
+import type { LeaderDeletion, RecordDeletion } from './record-deletion';
 
 /**
- * Handles DeleteRecords for a partition that this broker leads. Followers learn the new log start offset with their
- * next fetch. Returns OFFSET_OUT_OF_RANGE above the high watermark, because uncommitted records must not be deleted.
+ * Deletes records from a partition that this broker leads. Followers learn the new log start offset with their next
+ * fetch. Returns OFFSET_OUT_OF_RANGE above the high watermark, because uncommitted records must not be deleted.
  */
-export function deleteRecords(partition: Partition, { topicPartition, before }: RecordDeletion): DeletedRecords {
-  const failed = (error: ErrorName): DeletedRecords => ({ topicPartition, error, lowWatermark: -1 });
+export function deleteRecords(partition: Partition, { before }: RecordDeletion): Result<LeaderDeletion> {
   const error = partition.leaderError(NO_EPOCH);
-  if (error !== undefined) return failed(error);
-  const { highWatermark } = partition;
+  if (error !== undefined) return failure(error, errorInfo(error).text);
+  const { highWatermark, topicPartition, topicId } = partition;
   const to = before === 'high-watermark' ? highWatermark : before;
-  if (to < 0 || to > highWatermark) return failed('OFFSET_OUT_OF_RANGE');
+  if (to < 0 || to > highWatermark)
+    return failure('OFFSET_OUT_OF_RANGE', `offset ${to} is not between 0 and the high watermark ${highWatermark}`);
   const deleted = partition.deleteRecordsBefore(offset(to));
-  return deleted.ok ? { topicPartition, error: 'NONE', lowWatermark: deleted.value } : failed(deleted.error.code);
+  return deleted.ok ? success({ topicPartition, topicId, before: offset(to) }) : deleted;
 }

@@ -1,4 +1,4 @@
-import { failure, NO_EPOCH, success, topicPartitionName, type ErrorName, type Result } from '@milena/model';
+import { errorInfo, failure, NO_EPOCH, success, topicPartitionName, type ErrorName, type Result } from '@milena/model';
 import type { TopicPartition } from '@milena/model';
 import type { Compressor } from '@milena/platform';
 import type { ProducerEntry } from '@milena/replication';
@@ -7,7 +7,7 @@ import { epochEnd } from './epoch-end';
 import type { HostedPartitions, PartitionLookup } from './hosted-partitions';
 import { listOffset } from './list-offset';
 import type { EpochEndResult, EpochEndQuery, OffsetQueryResult, OffsetQuery } from './offset-query';
-import type { DeletedRecords, RecordDeletion } from './record-deletion';
+import type { LeaderDeletion, RecordDeletion } from './record-deletion';
 
 /** Implements the per-partition lookups and DeleteRecords of `ReplicaManager`, which documents each method. */
 export class PartitionQueries {
@@ -16,12 +16,11 @@ export class PartitionQueries {
     private readonly compressor: Compressor,
   ) {}
 
-  deleteRecords(deletions: readonly RecordDeletion[]): readonly DeletedRecords[] {
-    return deletions.map((deletion) => {
-      const lookup = this.hosted.find(deletion.topicPartition, undefined);
-      if (lookup.found) return deleteRecords(lookup.partition, deletion);
-      return { topicPartition: deletion.topicPartition, error: lookup.error, lowWatermark: -1 };
-    });
+  deleteRecords(deletion: RecordDeletion): Result<LeaderDeletion> {
+    const lookup = this.hosted.find(deletion.topicPartition, undefined);
+    return lookup.found
+      ? deleteRecords(lookup.partition, deletion)
+      : failure(lookup.error, errorInfo(lookup.error).text);
   }
 
   listOffsets(queries: readonly OffsetQuery[], respond: (responses: readonly OffsetQueryResult[]) => void): void {

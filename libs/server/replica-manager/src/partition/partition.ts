@@ -363,8 +363,12 @@ export class Partition {
     const state = this.leaderState;
     if (state === undefined) return;
     const nowMs = this.#now();
+    const previousStart = state.follower(fetch.replicaId)?.logStartOffset ?? 0;
     if (!state.followerFetched({ ...fetch, nowMs }, this.log.logEndOffset)) return;
-    const proposal = state.proposeExpansion(fetch.replicaId);
+    const { logStartOffset = 0 } = fetch;
+    if (logStartOffset > previousStart) this.#options.events.onFollowerDeletedRecords(this);
+    // A follower that missed a DeleteRecords request must not become eligible as leader before it has applied it.
+    const proposal = logStartOffset < this.log.logStartOffset ? undefined : state.proposeExpansion(fetch.replicaId);
     if (proposal !== undefined) this.#options.events.onProposal(this, proposal);
     this.#advance(state);
   }

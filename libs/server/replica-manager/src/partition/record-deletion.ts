@@ -1,4 +1,4 @@
-import type { ErrorName, TopicPartition } from '@milena/model';
+import type { Offset, TopicPartition, Uuid } from '@milena/model';
 
 /** One partition of a DeleteRecords request. */
 export interface RecordDeletion {
@@ -7,10 +7,10 @@ export interface RecordDeletion {
   readonly before: number | 'high-watermark';
 }
 
-/** The DeleteRecords result for one partition. */
-export interface DeletedRecords {
+/** The records that the leader of a partition has deleted, and that its followers must delete too. */
+export interface LeaderDeletion {
   readonly topicPartition: TopicPartition;
-  readonly error: ErrorName;
-  /** The leader's new log start offset, or -1 on error. */
-  readonly lowWatermark: number;
+  readonly topicId: Uuid;
+  /** The first retained offset, as requested. */
+  readonly before: Offset;
 }

@@ -108,7 +108,7 @@ describe('a broker whose disk fills up', () => {
     await full.time.advance(LOOK_MS);
     full.produce(1, ['does not fit']);
     const topicPartition = { topic: 'events', partition: 0 };
-    full.broker(1).server.context.replicaManager.deleteRecords([{ topicPartition, before: 1 }]);
+    full.broker(1).server.context.replicaManager.deleteRecords({ topicPartition, before: 1 });
     await full.time.advance(5_000);
     expect(segments()).toEqual(['00000000000000000001.log']);
   });

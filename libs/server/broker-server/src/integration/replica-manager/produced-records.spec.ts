@@ -215,7 +215,7 @@ describe('produced records', () => {
     expect(await offsetAt(at(5))).toMatchObject({ offset: 1, timestamp: at(9) });
     expect(await offsetAt(at(10))).toMatchObject({ error: 'NONE', offset: -1 });
     const { replicaManager } = fixture.broker(1).server.context;
-    replicaManager.deleteRecords([{ topicPartition: PARTITION, before: 2 }]);
+    replicaManager.deleteRecords({ topicPartition: PARTITION, before: 2 });
     expect(await offsetAt(at(5))).toMatchObject({ offset: 3, timestamp: at(5) });
   });
 
