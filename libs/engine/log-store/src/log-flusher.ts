@@ -19,7 +19,7 @@ export interface FlushedLog {
   readonly epochs: LeaderEpochCache;
   readonly metadata: PartitionMetadata;
   readonly logEndOffset: () => Offset;
-  readonly onFailed: (error: DiskError) => void;
+  onFailed: (error: DiskError) => void;
 }
 
 /**
@@ -92,6 +92,10 @@ export class LogFlusher {
    */
   stop(): void {
     this.#isStopped = true;
+  }
+
+  set onFailed(listener: (error: DiskError) => void) {
+    this.log.onFailed = listener;
   }
 
   /** Marks the log as failed. Every later call fails with `error`. */

@@ -260,6 +260,11 @@ export class PartitionLog {
     this.log.onCorruption = listener;
   }
 
+  /** Replaces `PartitionLogOptions.onFailed`, for an owner that takes the log over from its log directory. */
+  set onFailed(listener: (error: DiskError) => void) {
+    this.log.flusher.onFailed = listener;
+  }
+
   /** Returns the end offset of leader epoch `epoch` in this log (KIP-101, KIP-279). */
   endOffsetForEpoch(epoch: number): EpochEnd {
     return this.log.epochs.endOffsetFor(epoch, this.log.logEndOffset);

@@ -53,7 +53,7 @@ export function rollLog(log: LogState, { deletesAll = false } = {}): void {
   log.flusher.rolled(active);
   if (!deletesAll || log.producers.size > 0) log.snapshots.write(log.logEndOffset, log.producers);
   addSegment(log, log.logEndOffset);
-  // Logging is enough: the flusher stores a fatal error and reports it to every later call.
+  // Logging is enough: the flusher reports a fatal error to the log's owner, and to every later call.
   log.flusher.flush().catch((error: unknown) => {
     log.options.logger.error('failed to flush rolled segment', { directory: log.options.dir, error });
   });

@@ -80,6 +80,8 @@ export class Partition {
 
   #watched(log: PartitionLog): PartitionLog {
     log.onCorruption = ({ offset }) => this.#options.events.onCorruption(this, offset);
+    // No request sees the failure of a background fsync. The log operation that may be in progress must end first.
+    log.onFailed = (error) => void Promise.resolve().then(() => log === this.#log && this.diskFailed(error));
     return log;
   }
 
