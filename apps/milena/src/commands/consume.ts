@@ -39,8 +39,9 @@ export async function consumeRecords(topics: readonly string[], options: Consume
   try {
     await consume(topics, options, stopped.signal, sink);
   } catch (error) {
-    // The timeout may interrupt a reconnect, and still has its own exit code.
     if (!isLate) throw recordClientFailure(subjectOf(topics), error);
+    // The timeout keeps its own exit code, but must not hide an error such as a failed last commit.
+    process.stderr.write(`milena: ${subjectOf(topics)}: ${clientErrorText(error)}\n`);
   } finally {
     clearTimeout(timer);
     process.off('SIGINT', stop).off('SIGTERM', stop);

@@ -1,3 +1,4 @@
+import { NO_EPOCH } from '@milena/model';
 import type { Consumer } from '@platformatic/kafka';
 import { openGroupStream, type GroupStream } from './open-group-stream';
 import type { RecordSink } from './record-sink';
@@ -5,7 +6,6 @@ import type { StartOffset } from './start-offset';
 
 const COMMIT_INTERVAL_MS = 1_000;
 const LATEST = -1n;
-const NO_EPOCH = -1;
 const SESSION_TIMEOUT_MS = 30_000;
 
 /** Options for consuming as a member of a group. */

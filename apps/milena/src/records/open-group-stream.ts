@@ -7,13 +7,11 @@ export type GroupStream = Awaited<ReturnType<Consumer['consume']>>;
 
 /**
  * Joins the consumer's group and returns the stream of its records. Iterating the stream throws if a fetch fails, or if
- * the consumer fails to rejoin the group after a heartbeat.
+ * the consumer fails to rejoin the group after a heartbeat. The caller must iterate at once.
  */
 export async function openGroupStream(consumer: Consumer, options: ConsumeOptions): Promise<GroupStream> {
   const stream = await consumer.consume(options);
   // The client reports a failed rejoin only as an `error` event. Unhandled, it ends the process.
   consumer.on('error', (error) => stream.destroy(error));
-  // The stream may fail before the caller iterates it. It then retains the error for the iterator.
-  stream.on('error', () => undefined);
   return stream;
 }
