@@ -357,7 +357,12 @@ export {
   ListLogDirectoriesResponseSchema as BrokerListLogDirectoriesResponseSchema,
 } from './gen/milena/broker/v1/broker_state_pb';
 export { ConfigSource as AdminConfigSource, ConfigSourceSchema } from './gen/milena/admin/v1/config_pb';
-export { DiscardCorruptRecordsRequestSchema as BrokerDiscardCorruptRecordsRequestSchema, DiscardCorruptRecordsResponseSchema as BrokerDiscardCorruptRecordsResponseSchema, ReadChecksumsRequestSchema, ReadChecksumsResponseSchema } from './gen/milena/broker/v1/replica_checksums_pb';
+export {
+  DiscardCorruptRecordsRequestSchema as BrokerDiscardCorruptRecordsRequestSchema,
+  DiscardCorruptRecordsResponseSchema as BrokerDiscardCorruptRecordsResponseSchema,
+  ReadChecksumsRequestSchema,
+  ReadChecksumsResponseSchema,
+} from './gen/milena/broker/v1/replica_checksums_pb';
 export {
   type PartitionVerification,
   DiscardedRangeSchema,

@@ -1,5 +1,10 @@
 import { BrokerPeers, isServerConfigChanged, serverConfigLayers, type BrokerConfig } from '@milena/broker-lifecycle';
-import { readRangeRpc, type DiscardCorruptRecordsRequest, type ReadChecksumsRequest, type ReplicaChecksums } from '@milena/cluster-protocol';
+import {
+  readRangeRpc,
+  type DiscardCorruptRecordsRequest,
+  type ReadChecksumsRequest,
+  type ReplicaChecksums,
+} from '@milena/cluster-protocol';
 import { layeredServerConfig, type ServerConfig } from '@milena/config-schema';
 import type { CopySource, DiscardedRange } from '@milena/log-store';
 import type { MetadataDelta, MetadataImage } from '@milena/metadata';
@@ -99,7 +104,11 @@ export class LogScrubber {
   }
 
   /** Gives up the known corrupt records of a replica that no other replica has, for `milena topic discard-corrupt`. */
-  async discardCorrupt({ topicId, partition, validateOnly }: DiscardCorruptRecordsRequest): Promise<Result<readonly DiscardedRange[]>> {
+  async discardCorrupt({
+    topicId,
+    partition,
+    validateOnly,
+  }: DiscardCorruptRecordsRequest): Promise<Result<readonly DiscardedRange[]>> {
     const found = this.#find(topicId, partition);
     if (!found.ok) return found;
     // Fenced brokers count too: their replicas may have the last copy.

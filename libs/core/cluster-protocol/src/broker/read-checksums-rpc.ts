@@ -82,6 +82,12 @@ export function rangeToWire({ from, upTo }: { readonly from: Offset; readonly up
 }
 
 /** Converts a range of offsets from the wire format. */
-export function rangeFromWire({ startOffset, endOffset }: { readonly startOffset: bigint; readonly endOffset: bigint }) {
+export function rangeFromWire({
+  startOffset,
+  endOffset,
+}: {
+  readonly startOffset: bigint;
+  readonly endOffset: bigint;
+}) {
   return { from: offsetFromWire(startOffset), upTo: offsetFromWire(endOffset) };
 }

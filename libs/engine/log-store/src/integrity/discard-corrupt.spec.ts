@@ -81,7 +81,9 @@ describe('discarding corrupt records', () => {
     const replica = new Replica();
     const producer = { producerId: producerId(1), producerEpoch: 0 };
     for (const [sequence, each] of [outcome, 'commit' as const].entries()) {
-      valueOf(replica.log.appendAsLeader(batch(2, { ...producer, baseSequence: 2 * sequence, isTransactional: true }), 0));
+      valueOf(
+        replica.log.appendAsLeader(batch(2, { ...producer, baseSequence: 2 * sequence, isTransactional: true }), 0),
+      );
       const marker = encodeTransactionMarker({ ...producer, outcome: each, coordinatorEpoch: 0, timestamp: NOW });
       valueOf(replica.log.appendAsLeader(marker, 0));
     }
@@ -95,7 +97,8 @@ describe('discarding corrupt records', () => {
   it('does not commit an open transaction whose corrupt batch looks like a marker', async () => {
     const replica = new Replica();
     const transactional = { producerId: producerId(1), producerEpoch: 0, isTransactional: true };
-    for (const baseSequence of [0, 2]) valueOf(replica.log.appendAsLeader(batch(2, { ...transactional, baseSequence }), 0));
+    for (const baseSequence of [0, 2])
+      valueOf(replica.log.appendAsLeader(batch(2, { ...transactional, baseSequence }), 0));
     // The control bit of the attributes.
     replica.flip(BATCH_BYTES + 22, 0x20);
     await replica.discard();

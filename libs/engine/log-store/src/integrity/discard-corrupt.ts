@@ -1,4 +1,13 @@
-import { addOffset, maxOffset, minOffset, NO_EPOCH, NO_PRODUCER_ID, NO_TIMESTAMP, type Offset, type ProducerId } from '@milena/model';
+import {
+  addOffset,
+  maxOffset,
+  minOffset,
+  NO_EPOCH,
+  NO_PRODUCER_ID,
+  NO_TIMESTAMP,
+  type Offset,
+  type ProducerId,
+} from '@milena/model';
 import {
   BATCH_HEADER_BYTES,
   emptyBatch,
@@ -47,7 +56,10 @@ export interface DiscardedRange extends OffsetRange {
  * Replaces the corrupt ranges of a segment with the batches that other replicas have, and with an offset gap where they
  * have none (decision 73). Unless it only validates, the segment must be closed. Rejects with ScanInterrupted or DiskError.
  */
-export async function discardCorrupt(reader: SegmentReader, request: DiscardRequest): Promise<readonly DiscardedRange[]> {
+export async function discardCorrupt(
+  reader: SegmentReader,
+  request: DiscardRequest,
+): Promise<readonly DiscardedRange[]> {
   const discarded: DiscardedRange[] = [];
   const replacements: Replacement[] = [];
   /** The batches that stand in for lost offsets, by the first of those offsets. */
@@ -60,7 +72,8 @@ export async function discardCorrupt(reader: SegmentReader, request: DiscardRequ
     if ('header' in range) continue;
     const { position, bytes, from, upTo, reason } = range;
     const lost = await lostOffsets(reader.log, range, request.sources);
-    for (const each of lost) standIns.set(each.from, { records: await standInFor(reader, range, each), nextOffset: each.upTo });
+    for (const each of lost)
+      standIns.set(each.from, { records: await standInFor(reader, range, each), nextOffset: each.upTo });
     replacements.push({ position, bytes, wanted: { from, upTo, accepts: () => true } });
     discarded.push({ from, upTo, bytes, reason, lost });
     if (discarded.length === RANGES_MAX) break;
@@ -79,7 +92,7 @@ export async function discardCorrupt(reader: SegmentReader, request: DiscardRequ
 /** Returns the parts of a corrupt range that no other replica has. */
 async function lostOffsets(log: LogState, range: OffsetRange, sources: readonly CopySource[]): Promise<OffsetRange[]> {
   const lost: OffsetRange[] = [];
-  for (let from = maxOffset(range.from, log.logStartOffset); from < range.upTo; ) {
+  for (let from = maxOffset(range.from, log.logStartOffset); from < range.upTo;) {
     let copiedUpTo = from;
     let lostUpTo = range.upTo;
     for (const source of sources) {

@@ -77,7 +77,9 @@ export class LogIntegrity {
   readCopy(from: Offset, upTo: Offset): Promise<Result<RangeCopy>> {
     if (from < this.log.logStartOffset || from >= upTo || upTo > this.log.logEndOffset) {
       const { firstDirtyOffset } = this.log;
-      return Promise.resolve(success({ records: Buffer.alloc(0), nextOffset: from, firstDirtyOffset, corruptUpTo: undefined }));
+      return Promise.resolve(
+        success({ records: Buffer.alloc(0), nextOffset: from, firstDirtyOffset, corruptUpTo: undefined }),
+      );
     }
     return this.#onSegment(from, (segment) => readCopy(new SegmentReader(this.log, segment), from, upTo));
   }

@@ -23,7 +23,12 @@ export async function readCopy(reader: SegmentReader, from: Offset, upTo: Offset
   const batches: Buffer[] = [];
   let bytes = 0;
   let reached = from;
-  const copy = (nextOffset: Offset, corruptUpTo?: Offset): RangeCopy => ({ records: Buffer.concat(batches), nextOffset, firstDirtyOffset, corruptUpTo });
+  const copy = (nextOffset: Offset, corruptUpTo?: Offset): RangeCopy => ({
+    records: Buffer.concat(batches),
+    nextOffset,
+    firstDirtyOffset,
+    corruptUpTo,
+  });
   for await (const part of walkSegment(reader, await startBefore(reader, from))) {
     if (!('header' in part)) {
       if (part.upTo <= from) continue;

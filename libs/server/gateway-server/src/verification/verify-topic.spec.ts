@@ -1,4 +1,9 @@
-import { discardCorruptRecordsRpc, readChecksumsRpc, type BatchChecksum, type ReplicaChecksums } from '@milena/cluster-protocol';
+import {
+  discardCorruptRecordsRpc,
+  readChecksumsRpc,
+  type BatchChecksum,
+  type ReplicaChecksums,
+} from '@milena/cluster-protocol';
 import { failure, offset, success, type Result } from '@milena/model';
 import { broker, GatewayFixture, served, topic } from '../testing/gateway-fixture';
 import { verifyPartition } from './verify-partition';
@@ -144,7 +149,12 @@ describe('DiscardCorruptRecords', () => {
     const fixture = await GatewayFixture.with([broker(1), broker(2), ...topic('orders', 1, [1, 2])]);
     const range = { from: offset(4), upTo: offset(6) };
     const ranges = [{ ...range, bytes: 70, reason: 'CRC mismatch', lost: [range] }];
-    for (const name of reachable) fixture.server(name, 9094, served(discardCorruptRecordsRpc, () => success(ranges)));
+    for (const name of reachable)
+      fixture.server(
+        name,
+        9094,
+        served(discardCorruptRecordsRpc, () => success(ranges)),
+      );
     return fixture;
   }
 
@@ -152,14 +162,18 @@ describe('DiscardCorruptRecords', () => {
     const fixture = await cluster('broker1', 'broker2');
     const lost = [{ startOffset: '4', endOffset: '6' }];
     expect(await fixture.call(METHOD, { parent: 'topics/orders', partitionIndex: 0 })).toMatchObject({
-      ranges: [{ brokerId: 1, lost }, { brokerId: 2, lost }],
+      ranges: [
+        { brokerId: 1, lost },
+        { brokerId: 2, lost },
+      ],
     });
   });
 
   it('requires a partition, and names the brokers that were changed before a failure', async () => {
     const fixture = await cluster('broker1');
     fixture.network.join('broker2');
-    const errorOf = async (request: object) => JSON.stringify(await fixture.call(METHOD, { parent: 'topics/orders', ...request }));
+    const errorOf = async (request: object) =>
+      JSON.stringify(await fixture.call(METHOD, { parent: 'topics/orders', ...request }));
     expect(await errorOf({})).toContain('partition_index');
     expect(await errorOf({ partitionIndex: 0 })).toContain('already discarded on brokers [1]');
   });
