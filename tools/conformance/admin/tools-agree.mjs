@@ -13,7 +13,7 @@ export const timeoutMs = 240_000;
 export const covers = ['libs/server/gateway-server/', 'apps/milena/src/commands/', 'libs/core/zookeeper/'];
 export const isQuiet = true;
 
-const settleWithinMs = 15_000;
+const settleWithinMs = 30_000;
 /** Time for a second round. */
 const agreeWithinMs = 40_000;
 const sorted = (ids) => [...ids].sort((left, right) => left - right);

@@ -1,4 +1,5 @@
 import { adminCallers } from '../harness/clients/admin-callers.mjs';
+import { metadataOf } from '../harness/clients/kcat.mjs';
 import { clusterKinds } from '../harness/cluster-kinds.mjs';
 import { milena, milenaJson, startCluster } from '../harness/cluster.mjs';
 import { startCombinedNodes } from '../harness/combined-nodes.mjs';
@@ -82,7 +83,7 @@ async function brokers(cluster) {
   await expectExit(cluster, 1, '1', '--strict');
   await expectExit(cluster, 3, '77', '--wait');
 
-  // The controller does not fence the killed broker during this case, so the metadata still lists it in every ISR.
+  // The controller fences the killed broker only after 40 s, so the metadata still lists it in every ISR.
   await cluster.kill9('broker', 3);
   await expectUnsafe(cluster, 'broker', 1, 'three partitions', losesMinIsr);
   const output = await expectExit(cluster, 124, '2', '--wait', '--timeout', '2');
@@ -90,6 +91,11 @@ async function brokers(cluster) {
   const call = adminCallers['JSON over HTTP']({ http: cluster.monitor('gateway', cluster.ids('gateway')[0]) });
   const { restartCheck } = await call('ClusterService/GetRestartCheck', { nodeId: 1 });
   expect(restartCheck.safe === false && losesMinIsr(restartCheck), `admin API: ${JSON.stringify(restartCheck)}`);
+
+  // Broker 3 can register again when it is fenced.
+  await until('broker 3 to be fenced', withinMs, async () =>
+    (await metadataOf(cluster.bootstrap, 'orders')).topics[0].partitions.every(({ isrs }) => isrs.length === 2),
+  );
 
   // Broker 3 cannot rejoin the ISR of a partition whose leader is paused.
   cluster.signal('broker', 2, 'SIGSTOP');
@@ -162,7 +168,7 @@ async function on(starting, scenario) {
 
 export async function run(note) {
   const set = ['min.insync.replicas=2'];
-  const patient = [...set, 'broker.session.timeout.ms=300000', 'broker.fast.fencing.timeout.ms=0'];
+  const patient = [...set, 'broker.session.timeout.ms=40000', 'broker.fast.fencing.timeout.ms=0'];
   await on(startCluster({ gateways: 1, set: patient, readyWithinMs: 2 * withinMs }), async (cluster) => {
     await brokers(cluster);
     await controllers(cluster);

@@ -10,8 +10,8 @@ import { metadataOf } from './clients/kcat.mjs';
 import { expect, run, until } from './process.mjs';
 
 export const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..', '..');
-/** The command line's bundle. */
-export const milena = join(root, 'dist', 'apps', 'milena', 'main.js');
+/** The command line's bundle. `CLUSTER_BUNDLE` selects that of another build, to compare two versions. */
+export const milena = process.env.CLUSTER_BUNDLE ?? join(root, 'dist', 'apps', 'milena', 'main.js');
 
 /** Overrides the development defaults of `milena dev` with the production defaults. */
 const asServices = ['group.initial.rebalance.delay.ms=3000', 'group.disconnected.member.timeout.ms=-1'];
@@ -249,6 +249,8 @@ export class Cluster {
   /** Waits until `brokerId` is in the ISR of every partition of `topic` that it replicates. */
   async inEveryIsr(topic, brokerId, timeoutMs) {
     const started = performance.now();
+    // A killed broker is listed in its ISRs until it is fenced, which its next process waits for.
+    if (this.monitor('broker', brokerId) !== undefined) await this.isReady('broker', brokerId, timeoutMs);
     await until(`broker ${brokerId} in every ISR of ${topic}`, timeoutMs, async () => {
       expect(this.isAlive('broker', brokerId), `broker ${brokerId} has ended: it cannot come into the ISR of ${topic}`);
       const metadata = await metadataOf(this.bootstrap, topic).catch(() => undefined);

@@ -1,10 +1,12 @@
 // Pauses a broker with SIGSTOP and measures how long the cluster takes to continue without it.
 import { performance } from 'node:perf_hooks';
+import { setTimeout as delay } from 'node:timers/promises';
 import { metadataOf } from './clients/kcat.mjs';
 import { monitorPage, valueOf } from './clients/metrics-page.mjs';
 import { expect, run, until } from './process.mjs';
 
 const withinMs = 60_000;
+const HEARTBEAT_INTERVAL_MS = 500;
 
 const partitionsOf = async (address, topic) => (await metadataOf(address, topic)).topics[0].partitions;
 
@@ -43,13 +45,16 @@ export async function hangBroker({ bootstrap, topic, id, pid }) {
 }
 
 /** Waits until the controller may fence each of the cluster's brokers early, so that a lack of fencings is a result. */
-export const untilFastFencingAllowed = (cluster) =>
-  until('every broker to allow fast fencing', withinMs, async () => {
+export async function untilFastFencingAllowed(cluster) {
+  await until('every broker to allow fast fencing', withinMs, async () => {
     const pages = await Promise.all(
       cluster.ids('broker').map((id) => monitorPage(cluster.monitor('broker', id), '/metrics')),
     );
     return pages.every(({ text }) => valueOf(text, 'milena_broker_fast_fencing_allowed') === 1);
   });
+  // The controller does not count a consent in the heartbeat that unfences a broker.
+  await delay(HEARTBEAT_INTERVAL_MS);
+}
 
 /** Returns what all controllers have counted: fencings, the quorum's epoch, and the longest gap between heartbeats. */
 export async function fencingMetrics(cluster) {
@@ -62,7 +67,7 @@ export async function fencingMetrics(cluster) {
       expect(value !== undefined, `a controller lacks the metric ${name}`);
       return value;
     });
-  const causes = ['session timeout', 'missed heartbeats', 'connection refused'];
+  const causes = ['session timeout', 'missed heartbeats', 'connection lost'];
   const fencings = causes.flatMap((cause) => values('milena_controller_broker_fencings_total', { cause }));
   return {
     fencings: fencings.reduce((sum, count) => sum + count),

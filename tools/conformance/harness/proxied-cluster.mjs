@@ -2,7 +2,6 @@
 import { mkdtempSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { performance } from 'node:perf_hooks';
 import { Cluster, milena, root } from './cluster.mjs';
 import { newTraffic, PROXY_SOURCE, startGrpcProxy } from './grpc-proxy.mjs';
 import { run } from './process.mjs';
@@ -16,19 +15,6 @@ const ROLES = [
   { role: 'gateway', ids: [201], key: 'admin.listeners', names: ['GRPC', 'HTTP'] },
   { role: 'zookeeper', ids: [301], key: 'zookeeper.listeners', names: ['ZOOKEEPER', 'GRPC'] },
 ];
-
-class ProxiedCluster extends Cluster {
-  /**
-   * Behind a proxy, a killed broker is listed in the ISR until its session expires, so its restart is awaited first.
-   * @override
-   */
-  async inEveryIsr(topic, brokerId, timeoutMs) {
-    const started = performance.now();
-    await this.isReady('broker', brokerId, timeoutMs);
-    await super.inEveryIsr(topic, brokerId, timeoutMs);
-    return performance.now() - started;
-  }
-}
 
 /** Reserves the ports of a node and starts its proxy. `listeners` are the advertised addresses. */
 async function planNode(plan, id, { data, traffic, latencyMs }) {
@@ -77,7 +63,7 @@ export async function withProxiedCluster(set, work, { latencyMs = 0 } = {}) {
   const bootstrap = ofRole('broker').map(({ listeners }) => listeners.PLAINTEXT);
   const voters = ofRole('controller').map(({ id, listeners }) => `${id}@${listeners.CONTROLLER}`);
   const common = { 'controller.listener.names': 'CONTROLLER', 'controller.quorum.voters': voters.join(','), ...set };
-  const cluster = new ProxiedCluster({ ready: { bootstrap: bootstrap.join(','), processes }, data, errors: [] });
+  const cluster = new Cluster({ ready: { bootstrap: bootstrap.join(','), processes }, data, errors: [] });
   try {
     for (const { config, properties } of processes) writeProperties(config, { ...properties, ...common });
     const { stdout: clusterId } = await run(process.execPath, [milena, 'storage', 'random-uuid']);

@@ -97,18 +97,6 @@ class ZookeeperModeCluster extends Cluster {
     return id;
   }
 
-  /**
-   * Waits for readiness first, because a killed broker stays listed until its previous ZooKeeper session expires.
-   * @override
-   */
-  async inEveryIsr(topic, id, timeoutMs) {
-    const started = performance.now();
-    const readiness = `http://${this.monitor('broker', id)}/readyz`;
-    await until(`broker ${id} to be ready`, timeoutMs, async () => (await fetch(readiness).catch(() => undefined))?.ok);
-    await super.inEveryIsr(topic, id, timeoutMs);
-    return performance.now() - started;
-  }
-
   /** @override */
   async stop() {
     await super.stop();

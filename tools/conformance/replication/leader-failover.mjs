@@ -4,6 +4,7 @@ import { milenaJson } from '../harness/cluster.mjs';
 import { ANY_KIND } from '../harness/cluster-kinds.mjs';
 import { metadataOf, readAll } from '../harness/clients/kcat.mjs';
 import { judge, startLoad } from '../harness/clients/load.mjs';
+import { untilFastFencingAllowed } from '../harness/hung-brokers.mjs';
 import { expect, median, spread, until } from '../harness/process.mjs';
 
 export const title =
@@ -26,12 +27,13 @@ const rounds = 20;
 const rejoinWithinMs = 30_000;
 /**
  * Apache Kafka waits for the broker's session to expire, which takes 9 s in KRaft mode. Milena's controller notices the
- * closed connection (decision 11). In ZooKeeper mode the session must expire: 6 s, rounded up to ZooKeeper's next tick.
+ * closed connection (decision 69). In ZooKeeper mode a controller's session must expire: 6 s, rounded up to a tick.
  */
 const failoverMsMax = { kraft: { median: 1_000, worst: 3_000 }, zookeeper: { median: 10_000, worst: 12_000 } };
 
 /** Time from the kill to the first acknowledgement of a record of that partition which was sent after the kill. */
 async function oneRound(cluster, load, worstMs) {
+  await untilFastFencingAllowed(cluster);
   const metadata = await metadataOf(cluster.bootstrap, topic);
   const { partition, leader } = metadata.topics[0].partitions[0];
   const killed = performance.now();
@@ -53,7 +55,6 @@ async function oneRound(cluster, load, worstMs) {
   );
   cluster.restart('broker', leader);
   await cluster.inEveryIsr(topic, leader, rejoinWithinMs);
-  await delay(200);
   return first - killedOnMonotonic;
 }
 

@@ -21,6 +21,7 @@ const partitions = 12;
 /** How long the last broker stays down; `long` applies with --rounds. */
 const awayMs = { brief: 8_000, long: 60_000 };
 const briefRounds = 4;
+/** The broker that stays away may be fenced a little later than the others, which are ready only once they were. */
 const leadersWithinMs = 5_000;
 
 /** Time until every partition has a leader. */
@@ -60,7 +61,7 @@ async function outage(cluster, { awayId, killsControllers, staysAwayMs }) {
 export async function run(note, { rounds: asked }) {
   const rounds = asked ?? briefRounds;
   const staysAwayMs = asked === undefined ? awayMs.brief : awayMs.long;
-  const cluster = await startCluster();
+  const cluster = await startCluster({ set: ['broker.session.timeout.ms=3000'] });
   let load;
   try {
     const address = ['--bootstrap-server', cluster.bootstrap];

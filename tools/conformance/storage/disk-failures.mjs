@@ -25,8 +25,8 @@ export const covers = [
 const topic = 'synced';
 const partitions = 3;
 const endsWithinMs = 20_000;
-/** Less than the broker session timeout of 9 s, because the others notice at once that a process has exited. */
-const goesOnWithinMs = 6_000;
+/** A broker that exits before it has consented to fast fencing costs its session timeout of 9 s. */
+const goesOnWithinMs = 15_000;
 const comesBackWithinMs = 40_000;
 
 const folderOf = (cluster, { role, id }) => join(cluster.data, `${role}-${id}`);

@@ -28,7 +28,9 @@ function committedAndApplied(spans) {
 }
 
 const failure = (spans) => ({
-  'the cause': ['connection refused', 'session timeout'].includes(spans[0].tags['milena.failure.cause']),
+  'the cause': ['connection lost', 'missed heartbeats', 'session timeout'].includes(
+    spans[0].tags['milena.failure.cause'],
+  ),
   'the fencing': has(spans, controller, /^fence broker 3$/),
   'the leader changes': has(spans, controller, /^change partition leaders$/),
   'the number of changed leaders': spans[0].tags['milena.partitions.leader_changed'] >= 1,

@@ -1,6 +1,7 @@
 import { startCluster } from '../harness/cluster.mjs';
 import { startKazoo } from '../harness/clients/kazoo.mjs';
 import { fourLetters, startZkCli, zkCli } from '../harness/clients/zkcli.mjs';
+import { untilFastFencingAllowed } from '../harness/hung-brokers.mjs';
 import { expect, until } from '../harness/process.mjs';
 
 export const title = 'watches of zkCli and kazoo fire once, and no event is missed when a shim is killed';
@@ -11,7 +12,7 @@ export const covers = ['libs/core/zookeeper/', 'libs/server/zookeeper-server/', 
 
 /** The brokers' session timeout here, and what a watch may take longer. */
 const sessionTimeoutMs = 9_000;
-/** The controller notices a killed process by its closed connections (decision 11), long before the session expires. */
+/** The controller notices a killed process by its closed connections (decision 69), long before the session expires. */
 const fenceWithinMs = 4_000;
 const returnWithinMs = 30_000;
 const ids = '/brokers/ids';
@@ -52,6 +53,7 @@ async function killAndReturn(cluster, kazoos, cli, note) {
     expect(cli.events.length === times, `zkCli's watch fired ${cli.events}, not ${times} times`);
   };
   await arm();
+  await untilFastFencingAllowed(cluster);
   const killed = performance.now();
   await cluster.kill9('broker', 3);
   await until('the watches to fire for a dead broker', fenceWithinMs, () => fired(1));
@@ -137,6 +139,7 @@ async function shimDies(cluster, note) {
     const session = await kazoo.result('session');
     await cli.command(`ls -w ${ids}`, listed);
     await cli.command('get -w /cluster/id', /"version"/);
+    await untilFastFencingAllowed(cluster);
     await cluster.kill9('zookeeper', victim);
     await cluster.kill9('broker', 2);
     const killed = performance.now();

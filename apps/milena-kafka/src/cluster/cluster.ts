@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { resolve, sep } from 'node:path';
 import type { BrokerServer } from '@milena/broker-server';
+import type { ControllerServer } from '@milena/controller-server';
 import type { MetadataImage } from '@milena/metadata';
 import { randomUuid, type TopicPartition } from '@milena/model';
 import { limitOpenFiles, type Disk, type DiskLock } from '@milena/platform';
@@ -34,6 +35,7 @@ export class Cluster {
   readonly requestFaults = new RequestFaults(this.trueTime, this.activity);
   readonly brokers: BrokerNode[] = [];
   readonly #controllerIncarnation = new NodeIncarnation();
+  #controller: ControllerServer | undefined;
   #claim: DiskLock | undefined;
 
   constructor(private readonly options: KafkaOptions) {
@@ -50,7 +52,7 @@ export class Cluster {
     const clusterId = readMetaProperties(disk, `${root}/node-${CONTROLLER_ID}`)?.clusterId ?? randomUuid(randomBytes);
     const network = createMemoryNetwork({ clock: trueTime, timers: trueTime, latencyMs: { min: 0, max: 0 } });
     const around: ClusterEnvironment = { options, clusterId, network, time, trueTime, activity, root };
-    await startController(around, { nodeId: CONTROLLER_ID, server, incarnation, disk });
+    this.#controller = await startController(around, { nodeId: CONTROLLER_ID, server, incarnation, disk });
     for (let id = 1; id <= brokers; id += 1) {
       this.brokers.push(new BrokerNode(id, this.#newDisk(), around, this.requestFaults));
       await this.broker(id).start();
@@ -78,6 +80,14 @@ export class Cluster {
     const broker = this.brokers[id - 1];
     if (broker === undefined) throw new Error(`broker ${id} does not exist; valid ids are 1 to ${this.brokers.length}`);
     return broker;
+  }
+
+  /** Kills a broker and has it fenced at once. A real controller might have to wait for its session to expire. */
+  async killBroker(id: number): Promise<void> {
+    await this.broker(id).kill();
+    // A heartbeat that is still in flight would unfence the broker again.
+    await new Promise((resolve) => setImmediate(resolve));
+    this.#controller?.brokerEnded(id);
   }
 
   /** Returns the leader of a partition. Throws if the partition does not exist or has no running leader. */

@@ -4,7 +4,7 @@ import { untilCoordinated } from '../probes/groups';
 /** Kills a broker and waits until the other brokers have taken over. Resolves to a function that restarts it. */
 export async function killBroker(cluster: Cluster, id: number): Promise<() => Promise<void>> {
   const broker = cluster.broker(id);
-  await broker.kill();
+  await cluster.killBroker(id);
   await untilCoordinated(cluster);
   return async () => {
     await broker.start();

@@ -113,7 +113,6 @@ describe('a call through an HTTP/2 proxy whose upstream server is down', () => {
     expect(await channel.unary(ECHO, Buffer.alloc(0), { timeoutMs: 10_000 })).toMatchObject({
       error: { reason: 'reset' },
     });
-    expect(await connector.refuses(endpoint, 10_000)).toBe(false);
     channel.close();
     proxy.close();
   });

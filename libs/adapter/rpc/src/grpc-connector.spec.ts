@@ -15,8 +15,4 @@ describe('an endpoint with a malformed host', () => {
     expect(failure?.reason).toBe('timeout');
     channel.close();
   });
-
-  it.each(NO_HOSTS)('does not report %j as refusing connections', async (host) => {
-    expect(await createGrpcConnector().refuses({ host, port: 9094 }, 1000)).toBe(false);
-  });
 });

@@ -4,7 +4,6 @@ import { createCallInstruments } from './call-instruments';
 import type { ClientTls } from './client-credentials';
 import { GrpcOnlyPeers } from './framed/grpc-only-peers';
 import { GrpcChannel } from './grpc-channel';
-import { isPortRefused } from './port-probe';
 import { createRequestCounts } from './request-counts';
 
 /** Settings of outgoing connections. Times are milliseconds, sizes bytes. */
@@ -66,6 +65,5 @@ export function createGrpcConnector(
   };
   return {
     connect: (endpoint) => new GrpcChannel(endpoint, settings),
-    refuses: isPortRefused,
   };
 }

@@ -85,7 +85,8 @@ describe('a gRPC server', () => {
     const inFlight = connect(endpoint.port).unary(ECHO, Buffer.from('late'), { timeoutMs: 5000 });
     await waitUntil(() => response !== undefined);
     const stopped = server.stop(5000);
-    expect(await createGrpcConnector().refuses(endpoint, 1000)).toBe(true);
+    const rejected = await connect(endpoint.port).unary(ECHO, Buffer.from('new'), { timeoutMs: 5000 });
+    expect(rejected).toMatchObject({ ok: false, error: { reason: 'refused' } });
     response?.();
     expect(await inFlight).toMatchObject({ ok: true });
     await stopped;

@@ -68,7 +68,6 @@ describe('a peer that is killed', () => {
     expect(tookMs).toBeLessThan(AT_ONCE_MS);
     // The sockets of a dying process close one after another, so its port may still listen briefly.
     await waitUntil(() => child.signalCode !== null);
-    expect(await createGrpcConnector().refuses(endpoint, AT_ONCE_MS)).toBe(true);
     expect(await channel.unary(METHOD, Buffer.alloc(0), { timeoutMs: AT_ONCE_MS })).toMatchObject({
       error: { reason: 'refused' },
     });

@@ -13,7 +13,7 @@ export {
   type UpdateFeaturesResponse,
 } from './cluster/update-features';
 export { BrokerSessions } from './cluster/broker-sessions';
-export { FastFencing } from './cluster/fast-fencing';
+export { FastFencing, LOST_CONNECTION_DIVISOR, type FencingHeartbeat } from './cluster/fast-fencing';
 export { fenceBroker } from './cluster/fence-broker';
 export {
   registerBroker,

@@ -144,6 +144,13 @@ export interface BrokerRegistrationChangeRecord {
 /** Changes nothing; keeps the high watermark moving while nothing else is written. */
 export interface NoOpRecord {
   readonly type: 'NoOpRecord';
+  /** The consent to fast fencing of the broker on the writer's node, for the next controller (decision 69). */
+  readonly fastFencingConsent?: {
+    readonly brokerId: number;
+    readonly brokerEpoch: Offset;
+    /** How long the next controller may rely on the consent; 0 withdraws it. */
+    readonly validMs: number;
+  };
 }
 
 /**

@@ -116,10 +116,6 @@ export interface ChannelStream {
  */
 export interface Connector {
   connect(endpoint: Endpoint, purpose: string): Channel;
-  /**
-   * Probes whether the port refuses connections right now. True only if the connection is refused; a timeout is false.
-   */
-  refuses(endpoint: Endpoint, timeoutMs: number): Promise<boolean>;
 }
 
 /**

@@ -28,6 +28,8 @@ export interface BrokerLifecycleOptions extends FastFencingConsentOptions {
   readonly controlledShutdownTimeoutMs: number;
   /** Whether the applied metadata contains this broker's registration with the given broker epoch. */
   readonly knowsRegistration: (brokerEpoch: number) => boolean;
+  /** The `min.insync.replicas` that this broker applies to topics that do not set it. */
+  readonly minInsyncReplicas: () => number;
   readonly onRegistered: () => void;
   /** Called when the cluster permanently rejects this broker's registration. */
   readonly onRejected: (failure: BrokerStartFailure) => void;
@@ -84,6 +86,11 @@ export class BrokerLifecycle {
   /** Call after each append with acks=0 or acks=1 that is not yet replicated. Withdraws the consent to fast fencing. */
   unreplicatedWrite(): void {
     if (this.#consent.unreplicatedWrite() && this.#state === 'registered') this.#heartbeatNow();
+  }
+
+  /** Sends a heartbeat at once: a new controller fences no broker early until it knows which others are responsive. */
+  controllerChanged(): void {
+    if (this.#state === 'registered') this.#heartbeatNow();
   }
 
   start(): void {
@@ -195,6 +202,7 @@ export class BrokerLifecycle {
       wantShutDown: this.#state === 'leaving',
       offlineLogDirectories: this.#failedDirectories,
       cordonedLogDirectories: this.#cordonedDirectories,
+      minInsyncReplicas: this.options.minInsyncReplicas(),
       ...this.#consent.nextHeartbeat(),
     };
     const timeoutMs = Math.max(heartbeatIntervalMs, Math.min(HEARTBEAT_TIMEOUT_MS, sessionTimeoutMs / 4));

@@ -27,7 +27,7 @@ interface Withdrawal {
 }
 
 /**
- * A broker's consent to being fenced before its session expires (decision 65). While a consent is in effect, the broker
+ * A broker's consent to being fenced before its session expires (decision 69). While a consent is in effect, the broker
  * acknowledges no record before it is replicated, so fast fencing loses nothing that Kafka would retain.
  *
  * A consent names one controller epoch, and the first write with acks=0 or acks=1 withdraws it. The withdrawal is

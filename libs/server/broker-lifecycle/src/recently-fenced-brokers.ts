@@ -6,7 +6,7 @@ const ADVERTISED_MS = 9_000;
 
 /**
  * Tracks brokers that were just fenced without a controlled shutdown and will probably be back soon. The controller
- * fences a dead broker at once, but some clients hang when a broker disappears from Metadata responses: librdkafka
+ * may fence a dead broker early, but some clients hang when a broker disappears from Metadata responses: librdkafka
  * waits forever for its coordinator, and kafka-python for the controller. Such a broker is therefore advertised for as
  * long as Apache Kafka would advertise it, while other brokers lead its partitions.
  */

@@ -100,6 +100,8 @@ export class BrokerServer {
   readonly #restartChecker: RestartChecker;
   #started: { readonly resolve: () => void; readonly reject: (error: Error) => void } | undefined;
   #hasFailed = false;
+  /** The configuration including the dynamic broker configs. */
+  #effectiveConfig: ServerConfig;
   #directoryFailure: Error | undefined;
 
   /** Creates a broker and registers its services with the service host, which may then start listening. */
@@ -109,6 +111,7 @@ export class BrokerServer {
     const principal = `User:broker-${nodeId}`;
     const brokerEpoch = (): number => this.#lifecycle.brokerEpoch;
     const image = (): MetadataImage => this.#follower.image;
+    this.#effectiveConfig = config.server;
     this.#incarnationId = randomUuid((count) => platform.random.bytes(count));
     // Records before this incarnation's registration are history: acting on them would mean leading in stale epochs.
     const isOwnRegistration = (record: MetadataRecord): boolean =>
@@ -116,11 +119,11 @@ export class BrokerServer {
     this.#follower = new MetadataFollower({
       platform,
       metadataLog,
-      onLeaderChange() {},
       onCommittedLeaderChange() {},
       onLocalReplayDone: undefined,
       publishFrom: options.registrar === undefined ? isOwnRegistration : undefined,
       publish: (delta, newest) => this.#published(delta, newest),
+      onLeaderChange: () => this.#lifecycle.controllerChanged(),
       snapshots: { metadataLog, triggers: snapshotTriggers(config.server), logger: platform.logger },
     });
     this.#lostBrokers = new RecentlyFencedBrokers(platform.clock);
@@ -317,6 +320,7 @@ export class BrokerServer {
       hasUnreplicatedWrites: () => this.#replicas.unreplicatedWrites.prune(),
       onWithdrawn: () => this.#replicas.unreplicatedWrites.acknowledge(),
       knowsRegistration: (brokerEpoch) => this.#follower.image.broker(nodeId)?.epoch === brokerEpoch,
+      minInsyncReplicas: () => this.#effectiveConfig.number('min.insync.replicas'),
       onRegistered: () => {
         if (this.options.registrar !== undefined) this.#removeMetadataLog();
         this.#resolveStartIfReady();
@@ -376,7 +380,8 @@ export class BrokerServer {
     this.#shares.apply(delta);
     const { config, onConfigured } = this.options;
     if (isServerConfigChanged(delta, config.nodeId)) {
-      onConfigured(layeredServerConfig(serverConfigLayers(image, config)));
+      this.#effectiveConfig = layeredServerConfig(serverConfigLayers(image, config));
+      onConfigured(this.#effectiveConfig);
     }
     const self = image.broker(this.options.config.nodeId);
     const { directories } = this.#replicas;

@@ -1,21 +1,20 @@
-import { FastFencing, fenceBroker } from '@milena/controller';
-import type { BrokerRegistration } from '@milena/metadata';
+import { FastFencing, fenceBroker, LOST_CONNECTION_DIVISOR, type FencingHeartbeat } from '@milena/controller';
+import type { BrokerRegistration, MetadataImage, MetadataRecord } from '@milena/metadata';
 import { DeadlineTimer, type ChannelFailure } from '@milena/platform';
-import { CONTROLLER_LIMITS } from './controller-server-options';
-import { isConnectionRefused } from './probe-broker';
 import type { ActingController } from './acting-controller';
+import type { InheritedConsent } from './consent-handover';
 import { brokerFailure } from './tracing/broker-failure';
 
 const LOGGED_CAUSES = {
   'session timeout': 'its session expired',
   'missed heartbeats': 'it sent no heartbeat for broker.fast.fencing.timeout.ms',
-  'connection refused': 'its port refuses connections',
+  'connection lost': 'it lost its connection, and did not reconnect in a tenth of broker.fast.fencing.timeout.ms',
 };
 
 type FencingCause = keyof typeof LOGGED_CAUSES;
 
 /**
- * Fences brokers whose session has expired, that hang (decision 65), or whose port refuses connections (decision 11).
+ * Fences brokers whose session has expired, and those that the rule of `FastFencing` allows to be fenced sooner.
  * Runs on the active controller only.
  */
 export class BrokerFencing {
@@ -25,11 +24,15 @@ export class BrokerFencing {
   readonly counts: Record<FencingCause, number> = {
     'session timeout': 0,
     'missed heartbeats': 0,
-    'connection refused': 0,
+    'connection lost': 0,
   };
   #expiryTimer: DeadlineTimer | undefined;
   #fast: FastFencing | undefined;
   #heartbeatGapMsMax = 0;
+  #nextCheckMs = Infinity;
+  #periodMs = 0;
+  /** The monotonic time at which a broker's Fetch stream was reset, by broker id, until it fetches again. */
+  readonly #lostAtMs = new Map<number, number>();
 
   constructor(private readonly controller: ActingController) {
     const timeoutMs = controller.options.config.server.number('broker.fast.fencing.timeout.ms');
@@ -41,28 +44,29 @@ export class BrokerFencing {
     return this.#heartbeatGapMsMax;
   }
 
-  /** Starts checking periodically for expired broker sessions and hung brokers. */
-  start(): void {
-    this.#expiryTimer?.close();
-    const { clock, timers } = this.controller.options.platform;
-    const { sessions } = this.controller;
+  /** Starts checking periodically for expired sessions and silent brokers. */
+  start(inherited: InheritedConsent | undefined): void {
+    this.stop();
+    const { sessions, defaults, latestImage, options } = this.controller;
+    const { clock, timers } = options.platform;
     const timeoutMs = this.fastTimeoutMs;
-    const periodMs = Math.min(500, Math.max(10, (timeoutMs > 0 ? timeoutMs : sessions.sessionTimeoutMs) / 20));
-    const backoffMs = this.controller.options.config.server.number('broker.fast.fencing.backoff.ms');
-    const fast = new FastFencing({ timeoutMs, backoffMs, tickMs: periodMs }, clock.monotonicMs());
-    this.#fast = fast;
-    let nextLookMs = clock.monotonicMs() + periodMs;
-    const look = (): void => {
-      const nowMs = clock.monotonicMs();
-      nextLookMs = nowMs + periodMs;
-      for (const broker of sessions.expired(this.controller.latestImage, nowMs)) {
-        this.#fence(broker, 'session timeout');
-      }
-      fast.tick(nowMs);
-      const hung = fast.takeHungBroker(this.controller.latestImage);
-      if (hung !== undefined) this.#fence(hung, 'missed heartbeats');
-    };
-    this.#expiryTimer = new DeadlineTimer({ clock, timers, nextMs: () => nextLookMs, onDue: look });
+    const tickMs = Math.min(500, Math.max(10, (timeoutMs > 0 ? timeoutMs : sessions.sessionTimeoutMs) / 20));
+    const backoffMs = options.config.server.number('broker.fast.fencing.backoff.ms');
+    const startOffset = latestImage.provenance.offset;
+    const nowMs = clock.monotonicMs();
+    this.#fast = new FastFencing({ timeoutMs, backoffMs, tickMs, startOffset, defaults }, nowMs);
+    if (inherited !== undefined) {
+      this.#fast.inheritConsent(inherited.broker, inherited.endMs);
+      this.#lostAtMs.set(inherited.broker.id, nowMs);
+    }
+    this.#periodMs = tickMs;
+    this.#nextCheckMs = nowMs + tickMs;
+    this.#expiryTimer = new DeadlineTimer({
+      clock,
+      timers,
+      nextMs: () => this.#nextCheckMs,
+      onDue: () => this.#check(),
+    });
     this.#expiryTimer.schedule();
   }
 
@@ -70,46 +74,78 @@ export class BrokerFencing {
     this.#expiryTimer?.close();
     this.#expiryTimer = undefined;
     this.#fast = undefined;
+    this.#lostAtMs.clear();
   }
 
-  /** Records a heartbeat of a broker's current registration. */
-  heartbeat(broker: BrokerRegistration, consent: { readonly sequence: number; readonly hasConsented: boolean }): void {
-    const gapMs = this.#fast?.heartbeat(broker, consent, this.controller.nowMs()) ?? 0;
+  /** Records a heartbeat of a broker's current registration. Returns whether the broker's consent now holds. */
+  heartbeat(broker: BrokerRegistration, heartbeat: FencingHeartbeat): boolean {
+    const gapMs = this.#fast?.heartbeat(broker, heartbeat, this.controller.nowMs()) ?? 0;
     if (!broker.fenced) this.#heartbeatGapMsMax = Math.max(this.#heartbeatGapMsMax, gapMs);
+    this.#lostAtMs.delete(broker.id);
+    return this.#fast?.hasConsented(broker) === true;
   }
 
-  /** Probes the ports of all unfenced brokers, which may have died together with the previous active controller. */
-  probeAll(): void {
-    for (const broker of this.controller.latestImage.brokers()) if (!broker.fenced) this.#fenceIfDead(broker, 1);
+  /** Call after `records` were appended to the image `before`. */
+  noteAppended(records: readonly MetadataRecord[], before: MetadataImage): void {
+    this.#fast?.noteAppended(records, before, this.controller.latestImage);
   }
 
-  /**
-   * Handles a broken stream from a broker. Its process may have died, which probing its port confirms (decision 11).
-   */
+  /** Handles a broken Fetch stream of a broker. A live broker opens another one at once. */
   streamLost(brokerId: number, { reason }: ChannelFailure): void {
     const broker = this.controller.latestImage.broker(brokerId);
-    if (!this.controller.isActive || broker === undefined || reason !== 'reset') return;
-    this.#fenceIfDead(broker, CONTROLLER_LIMITS.lostBrokerProbes);
+    if (broker?.fenced !== false || reason !== 'reset' || this.#fast === undefined) return;
+    const nowMs = this.controller.nowMs();
+    // The broker may have reconnected since an earlier reset.
+    this.#noteReconnections(nowMs);
+    this.#fast.connectionLost(broker, nowMs);
+    this.#lostAtMs.set(brokerId, nowMs);
   }
 
-  #fenceIfDead(broker: BrokerRegistration, probes: number): void {
-    const { platform, connector, config, onFatal } = this.controller.options;
-    const listenerName = config.server.string('inter.broker.listener.name');
-    const fenceIf = (gone: boolean): void => {
-      const { isActive, latestImage } = this.controller;
-      const isCurrent = isActive && latestImage.broker(broker.id)?.epoch === broker.epoch;
-      if (gone && isCurrent) this.#fence(broker, 'connection refused');
-    };
-    isConnectionRefused({ broker, listenerName, probes, connector, timers: platform.timers })
-      .then(fenceIf)
-      .catch(onFatal);
+  /** Fences a broker and ends its session, because the caller knows that its process has ended. */
+  processEnded(brokerId: number): void {
+    const broker = this.controller.latestImage.broker(brokerId);
+    if (broker === undefined) return;
+    this.controller.sessions.end(brokerId);
+    this.controller.submitInBackground('fence broker', (image) => fenceBroker(image, broker, this.controller.defaults));
+  }
+
+  #check(): void {
+    const { controller } = this;
+    const nowMs = controller.nowMs();
+    for (const broker of controller.sessions.expired(controller.latestImage, nowMs)) {
+      this.#fence(broker, 'session timeout');
+    }
+    this.#noteReconnections(nowMs);
+    this.#fast?.tick(nowMs);
+    const silent = this.#fast?.takeSilentBroker(controller.latestImage);
+    if (silent !== undefined) this.#fence(silent.broker, silent.cause);
+    // A shortened timeout is only two periods, so waiting for the next period would add half to it.
+    const shortenedMs = this.fastTimeoutMs / LOST_CONNECTION_DIVISOR;
+    const deadlines = [...this.#lostAtMs.values()].map((atMs) => atMs + shortenedMs).filter((atMs) => atMs > nowMs);
+    this.#nextCheckMs = Math.min(nowMs + this.#periodMs, ...deadlines.map((atMs) => atMs + 1));
+  }
+
+  #noteReconnections(nowMs: number): void {
+    if (this.#lostAtMs.size === 0) return;
+    const { metadataLog, platform } = this.controller.options;
+    const { voters, observers } = metadataLog.describe();
+    const wallMs = platform.clock.wallMs();
+    for (const { id, lastFetchTimestamp } of [...voters, ...observers]) {
+      const lostAtMs = this.#lostAtMs.get(id);
+      if (lostAtMs === undefined || lastFetchTimestamp === undefined) continue;
+      // Timestamps are rounded to milliseconds.
+      if (wallMs - lastFetchTimestamp + 1 >= nowMs - lostAtMs) continue;
+      this.#lostAtMs.delete(id);
+      this.#fast?.connectionRestored(id);
+    }
   }
 
   /** Fences a broker. If the append is rejected, the broker is fenced when its session has expired. */
   #fence(broker: BrokerRegistration, cause: FencingCause): void {
     const controller = this.controller;
-    // A hung broker may resume, so no other process may take its id until its session expires.
-    if (cause !== 'missed heartbeats') controller.sessions.end(broker.id);
+    this.#lostAtMs.delete(broker.id);
+    // A broker that is fenced early may be alive, so it retains its id until its session expires.
+    if (cause === 'session timeout') controller.sessions.end(broker.id);
     if (controller.latestImage.broker(broker.id)?.fenced !== false) return;
     this.counts[cause] += 1;
     const why = LOGGED_CAUSES[cause];

@@ -106,6 +106,7 @@ describe('two live processes with one directory', () => {
   it('do not take the broker id from each other: the older one is rejected', async () => {
     const cluster = await ledBy101([1]);
     const older = cluster.brokers.get(1)!.epoch;
+    await cluster.heartbeat(101, 1, { wantFence: true });
     const newer = await cluster.call(101, registerBrokerRpc, registration(1, { incarnationId: id(9) }));
     expect(newer).toMatchObject({ response: { ok: true } });
     expect(await cluster.heartbeat(101, 1)).toMatchObject({ response: { error: { code: 'STALE_BROKER_EPOCH' } } });
@@ -131,8 +132,7 @@ describe('a broker with more partitions than fit into one batch', () => {
     const cluster = await ledBy101([1, 2]);
     await createPartitions(cluster, 'many', partitions);
     const before = cluster.quorum.batches.length;
-    cluster.brokers.get(1)!.process.crash();
-    cluster.quorum.lose(1, 'reset');
+    cluster.controller(101).brokerEnded(1);
     await cluster.time.advance(400);
     const sizes = written(cluster, before).filter((records) => records.length > 1);
     expect(sizes.map(({ length }) => length)).toEqual([1 + SWEEP_STEP.recordsMax, 500]);
@@ -144,8 +144,7 @@ describe('a broker with more partitions than fit into one batch', () => {
     const cluster = await ledBy101([1, 2]);
     await createPartitions(cluster, 'many', partitions);
     cluster.quorum.autoCommit = false;
-    cluster.brokers.get(1)!.process.crash();
-    cluster.quorum.lose(1, 'reset');
+    cluster.controller(101).brokerEnded(1);
     await cluster.time.advance(100);
     cluster.quorum.commitBatches(1);
     cluster.quorum.autoCommit = true;
@@ -173,7 +172,8 @@ describe('a broker with more partitions than fit into one batch', () => {
     const cluster = await ledBy101([1, 2]);
     await createPartitions(cluster, 'many', partitions);
     const before = cluster.quorum.batches.length;
-    await cluster.call(101, registerBrokerRpc, registration(1, { incarnationId: id(9) }));
+    const previousBrokerEpoch = cluster.brokers.get(1)!.epoch;
+    await cluster.call(101, registerBrokerRpc, registration(1, { incarnationId: id(9), previousBrokerEpoch }));
     const [first, second] = written(cluster, before).filter((records) => records.length > 1);
     expect([types(first)[0], types(second)[0]]).toEqual(['BrokerRegistrationChangeRecord', 'RegisterBrokerRecord']);
     expect(leaders(cluster, 'many').has(NO_NODE)).toBe(false);

@@ -23,7 +23,7 @@ export interface ControllerServerOptions {
   readonly supportedFeatures?: readonly SupportedFeature[];
   /** The endpoint that this controller advertises in its registration. */
   readonly endpoint?: Endpoint;
-  /** Connects to brokers and other controllers, and probes whether a broker's port refuses connections. */
+  /** Connects to brokers and other controllers. */
   readonly connector: Connector;
   /** The host on which BrokerLifecycleService and ControllerService are registered. It must not be listening yet. */
   readonly serviceHost: ServiceHost;
@@ -41,13 +41,6 @@ export const CONTROLLER_LIMITS = {
   commitWaitMs: 5_000,
   /** Maximum time a request waits for the outcome of a controller election. */
   electionWaitMs: 500,
-  /**
-   * Number of port probes after a broker's stream broke. Several are needed: a dying process closes its listener last.
-   */
-  lostBrokerProbes: 4,
-  /** Pause between two probes of a port. */
-  lostBrokerProbeGapMs: 25,
-  lostBrokerProbeTimeoutMs: 500,
   /** Delay between becoming active and the sweep over all partitions. */
   firstSweepDelayMs: 250,
   /** Pause before a sweep is restarted after a failed batch. */

@@ -192,47 +192,59 @@ describe('a broker that stops sending heartbeats', () => {
 });
 
 describe('a broker whose stream breaks', () => {
-  it('is fenced immediately when its port refuses connections', async () => {
-    const cluster = await ledBy101([1]);
+  /** Broker 1 of two loses its stream, after a heartbeat with or without its consent to fast fencing. */
+  async function lost(reason: 'reset' | 'timeout', { hasConsented }: { readonly hasConsented: boolean }) {
+    const cluster = await ledBy101([1, 2]);
+    const consent = hasConsented ? { fastFencingControllerEpoch: cluster.quorum.leader.epoch } : {};
+    await cluster.heartbeat(101, 1, { sequence: 1, ...consent });
     cluster.brokers.get(1)!.process.crash();
-    cluster.quorum.lose(1, 'reset');
+    cluster.quorum.lose(1, reason);
+    return cluster;
+  }
+
+  it('is fenced after a tenth of the fast fencing timeout if it has consented', async () => {
+    const cluster = await lost('reset', { hasConsented: true });
+    await cluster.time.advance(190);
+    expect(fencedIn(cluster, 1)).toBe(false);
     await cluster.time.advance(20 + COMMIT_DELAY_MS);
     expect(fencedIn(cluster, 1)).toBe(true);
   });
 
-  it('is fenced when its port refuses connections slightly later, as with a dying process', async () => {
-    const cluster = await ledBy101([1]);
-    cluster.quorum.lose(1, 'reset');
-    cluster.time.timers.after(30, () => cluster.brokers.get(1)!.port.stop());
-    await cluster.time.advance(100);
-    expect(fencedIn(cluster, 1)).toBe(true);
-  });
-
-  it('is not fenced while its port accepts connections, or when the stream only timed out', async () => {
-    const cluster = await ledBy101([1, 2]);
-    cluster.quorum.lose(1, 'reset');
-    cluster.brokers.get(2)!.process.crash();
-    cluster.quorum.lose(2, 'timeout');
-    await cluster.time.advance(1000);
-    expect([fencedIn(cluster, 1), fencedIn(cluster, 2)]).toEqual([false, false]);
-  });
-
-  it('is not fenced if it has re-registered meanwhile', async () => {
-    const cluster = await ledBy101([1]);
-    cluster.brokers.get(1)!.process.crash();
-    cluster.quorum.lose(1, 'reset');
-    await cluster.startBroker(101, 1, { incarnationId: id(9) });
-    await cluster.time.advance(1000);
+  it('has its whole session without a consent, although its port refuses connections', async () => {
+    const cluster = await lost('reset', { hasConsented: false });
+    await beat(cluster, 101, [2], SESSION_TIMEOUT_MS / 1000 - 1);
     expect(fencedIn(cluster, 1)).toBe(false);
   });
 
-  it('frees its id for a replacement with an empty disk at once', async () => {
-    const cluster = await ledBy101([1]);
-    cluster.brokers.get(1)!.process.crash();
-    cluster.quorum.lose(1, 'reset');
-    await cluster.time.advance(50);
-    await cluster.startBroker(101, 1, { incarnationId: id(9), logDirectories: [id(8)] });
+  it('has the whole fast fencing timeout if the stream only timed out', async () => {
+    const cluster = await lost('timeout', { hasConsented: true });
+    await cluster.time.advance(900);
     expect(fencedIn(cluster, 1)).toBe(false);
+  });
+
+  it('can register again once it is fenced, but retains its id against a process with other log directories', async () => {
+    const cluster = await lost('reset', { hasConsented: true });
+    const restarted = registration(1, { incarnationId: id(9) });
+    const register = (request = restarted) => cluster.call(101, registerBrokerRpc, request);
+    expect(await register()).toMatchObject({ response: { error: { code: 'BROKER_NOT_AVAILABLE' } } });
+    await cluster.time.advance(300);
+    expect(await register({ ...restarted, logDirectories: [id(8)] })).toMatchObject({
+      response: { error: { code: 'DUPLICATE_BROKER_REGISTRATION' } },
+    });
+    expect(await register()).toMatchObject({ response: { ok: true } });
+  });
+});
+
+describe('a combined node that restarts after a crash', () => {
+  it.each([
+    { voterIds: [101], response: { ok: true } },
+    { voterIds: [101, 102], response: { error: { code: 'BROKER_NOT_AVAILABLE' } } },
+  ])('waits for its session unless it is the only voter: voters $voterIds', async ({ voterIds, response }) => {
+    const cluster = await ledBy101([101]);
+    cluster.quorum.voterIds = voterIds;
+    cluster.quorum.elect(101);
+    const restarted = registration(101, { incarnationId: id(9) });
+    expect(await cluster.call(101, registerBrokerRpc, restarted)).toMatchObject({ response });
   });
 });
 
@@ -247,12 +259,12 @@ describe('a new active controller', () => {
     expect([fencedIn(cluster, 1), fencedIn(cluster, 2)]).toEqual([false, true]);
   });
 
-  it('immediately fences brokers that died with the previous controller', async () => {
+  it('does not fence a broker whose port refuses connections', async () => {
     const cluster = await ledBy101([1, 2]);
     cluster.brokers.get(2)!.process.crash();
     cluster.quorum.elect(102);
-    await cluster.time.advance(50);
-    expect([fencedIn(cluster, 1), fencedIn(cluster, 2)]).toEqual([false, true]);
+    await cluster.time.advance(2_000);
+    expect([fencedIn(cluster, 1), fencedIn(cluster, 2)]).toEqual([false, false]);
   });
 
   it('never allocates a producer id that the previous controller allocated', async () => {

@@ -66,6 +66,11 @@ export interface ControllerServer {
     decideOn: (image: MetadataImage) => Decision<unknown>,
     event?: ControllerEvent,
   ): void;
+  /**
+   * Fences a broker and ends its session. Only for a caller that runs the broker in its own process and has stopped it:
+   * the broker's unreplicated records are at stake.
+   */
+  brokerEnded(brokerId: number): void;
   /** Resolves when the leader elections that follow this controller's activation are committed, or it has resigned. */
   firstSweep(): Promise<unknown>;
   /** Metadata as of the last committed batch. */
@@ -122,6 +127,7 @@ export function createControllerServer(options: ControllerServerOptions): Contro
     observe: (observer) => void (controller.migration.observer = observer),
     suspend: (reason) => controller.suspend(reason),
     submitInBackground: (...change) => controller.submitInBackground(...change),
+    brokerEnded: (brokerId) => controller.fencing.processEnded(brokerId),
     firstSweep: () => controller.sweeper.firstSweep,
     committedImage: () => controller.committedImage,
     latestImage: () => controller.latestImage,

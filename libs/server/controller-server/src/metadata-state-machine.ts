@@ -20,18 +20,19 @@ import { UnsupportedFeatureLevel } from './unsupported-feature-level';
 
 /**
  * The cluster metadata as a replicated state machine: images, advanced by metadata records. Throws
- * UnsupportedFeatureLevel if a finalized feature level is outside `features`. `onReplayed` gets each new image and its delta.
+ * UnsupportedFeatureLevel if a finalized feature level is outside `features`. `onReplayed` gets each new image, with
+ * its delta and batch.
  */
 export function metadataStateMachine(
   features: readonly SupportedFeature[],
-  onReplayed?: (image: MetadataImage, delta: MetadataDelta) => void,
+  onReplayed?: (image: MetadataImage, delta: MetadataDelta, batch: ReplayedBatch<MetadataRecord>) => void,
 ): StateMachine<MetadataImage, MetadataRecord> {
   return {
     initial: emptyImage,
     replay(image, batch) {
       const delta = replayedDelta(image, batch);
       const after = delta.apply();
-      onReplayed?.(after, delta);
+      onReplayed?.(after, delta, batch);
       return delta.featuresChanged ? supported(after, features) : after;
     },
     encode: encodeMetadataRecord,

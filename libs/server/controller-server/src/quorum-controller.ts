@@ -22,6 +22,7 @@ import { ReplicatedState } from '@milena/replicated-state';
 import type { ActingController, RequestOptions } from './acting-controller';
 import { BalanceDriver } from './balancing/balance-driver';
 import { BrokerFencing } from './broker-fencing';
+import { ConsentHandover } from './consent-handover';
 import { CONTROLLER_LIMITS, type ControllerServerOptions } from './controller-server-options';
 import { ControllerRegistrar } from './controller-registrar';
 import { ElectionWait } from './election-wait';
@@ -46,6 +47,7 @@ export class QuorumController implements ActingController, MetadataLogListener {
   readonly defaults: ControllerDefaults;
   readonly sessions: BrokerSessions;
   readonly fencing: BrokerFencing;
+  readonly consentHandover = new ConsentHandover(this);
   readonly sweeper: PartitionSweeper;
   readonly electionWait: ElectionWait;
   readonly recovery: LeaderRecovery;
@@ -94,9 +96,10 @@ export class QuorumController implements ActingController, MetadataLogListener {
     });
     this.#idleRecords = new NoOpRecordWriter(this, server.number('metadata.max.idle.interval.ms'));
     this.#replicated = new ReplicatedState({
-      machine: metadataStateMachine(this.defaults.supportedFeatures, (image, delta) =>
-        this.migration.noteReplayed(image, delta),
-      ),
+      machine: metadataStateMachine(this.defaults.supportedFeatures, (image, delta, batch) => {
+        this.migration.noteReplayed(image, delta);
+        this.consentHandover.noteReplayed(batch);
+      }),
       changeError: (image, records) => this.migration.changeError(image, records),
       log: options.metadataLog,
       // The next controller may still commit an appended change. NOT_CONTROLLER would make the caller apply it twice.
@@ -230,6 +233,7 @@ export class QuorumController implements ActingController, MetadataLogListener {
       this.#lastAppendMs = this.nowMs();
       if (this.latestImage.zkMigration !== before.zkMigration) this.#updateControl();
       if (this.#isControlling) this.recovery.noteAppended(records);
+      this.fencing.noteAppended(records, before);
       this.balances.wake();
       this.#uncleanElections += logUncleanElections(this.#options.platform.logger, before, records);
     }
@@ -254,6 +258,7 @@ export class QuorumController implements ActingController, MetadataLogListener {
   *onSnapshot(snapshot: MetadataSnapshot): Iterable<void> {
     const { logger } = this.#options.platform;
     const beganMs = this.nowMs();
+    this.consentHandover.forget();
     this.#replicated.onSnapshot(yield* imageOfSnapshot(snapshot, this.defaults.supportedFeatures));
     logger.info('loaded a metadata snapshot', { ...snapshot.id, tookMs: Math.round(this.nowMs() - beganMs) });
   }
@@ -268,6 +273,7 @@ export class QuorumController implements ActingController, MetadataLogListener {
   }
 
   onDelivered(end: Offset): void {
+    this.#hasCaughtUp ||= end >= (this.#options.metadataLog.highWatermark() ?? Infinity);
     this.#deliveredEnd = end;
   }
 
@@ -345,13 +351,12 @@ export class QuorumController implements ActingController, MetadataLogListener {
     // Users created by `storage format`, by older versions or by Apache Kafka exist without a SCRAM secret.
     const secret = scramSecretRecords(this.latestImage, (count) => this.#options.platform.random.bytes(count));
     if (secret.length > 0) this.submitInBackground('SCRAM secret', () => decide(secret, undefined));
-    this.fencing.start();
+    this.fencing.start(this.consentHandover.take(this.epoch));
     this.sweeper.begin(trace);
     this.#balancer.start();
     this.recovery.start();
     this.balances.start();
     this.zookeeper.start(this.#epochStart);
-    this.fencing.probeAll();
   }
 
   #stopControl(): void {

@@ -1,7 +1,7 @@
 import { registerBrokerRpc } from '@milena/cluster-protocol';
 import { id, registration, TestCluster } from './testing/test-cluster';
 
-/** Controller 101 leads; a copy of live broker 1 took its id over; 102 becomes the active controller. */
+/** Controller 101 leads; a copy of broker 1 took its id over while it was fenced; 102 becomes the active controller. */
 async function takenOver({ isUnfenced = true } = {}) {
   const cluster = new TestCluster();
   cluster.quorum.elect(101);
@@ -9,6 +9,7 @@ async function takenOver({ isUnfenced = true } = {}) {
   await cluster.startBroker(101, 1);
   const older = registration(1, { brokerEpoch: cluster.brokers.get(1)!.epoch });
   const newer = registration(1, { incarnationId: id(9) });
+  await cluster.heartbeat(101, 1, { wantFence: true });
   const registered = await cluster.call(101, registerBrokerRpc, newer);
   if (!('response' in registered) || !registered.response.ok) throw new Error('the newer copy was refused');
   const { brokerEpoch } = registered.response.value;

@@ -27,7 +27,7 @@ async function losesSync(cluster: TestCluster): Promise<void> {
 
 async function dies(cluster: TestCluster, brokerId: number): Promise<void> {
   cluster.brokers.get(brokerId)!.process.crash();
-  cluster.quorum.lose(brokerId, 'reset');
+  cluster.controller(101).brokerEnded(brokerId);
   await cluster.time.advance(100);
 }
 

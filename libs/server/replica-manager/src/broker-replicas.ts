@@ -406,6 +406,7 @@ export class BrokerReplicas implements ReplicaManager {
       onRoleChanged: (partition) => {
         for (const waiting of [...Object.values(this.#consumerFetches), this.#followers]) waiting.changed(partition);
         this.#pendingDeletions.changed(partition);
+        this.unreplicatedWrites.roleChanged(partition);
         observer.roleChanged(partition);
       },
       onCommitted: (partition) => {

@@ -1,4 +1,4 @@
-// Fast fencing (decision 65) with complete brokers and the production controller, which both modes share.
+// Fast fencing (decision 69) with complete brokers and the production controller, which both modes share.
 import { createTopicsRpc } from '@milena/cluster-protocol';
 import { ZookeeperModeFixture } from './testing/zookeeper-mode-fixture';
 

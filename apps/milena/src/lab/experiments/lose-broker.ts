@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import type { LabCluster } from '../lab-cluster';
 import type { LabNode } from '../lab-node';
 import { agreement, type Observed } from '../measurement';
@@ -5,8 +6,12 @@ import { isLed, type BackgroundTopics } from '../topics';
 import { trafficOf } from '../traffic-counts';
 import { awaitMetadataOnAllBrokers, type ReportedTopic } from '../watch-brokers';
 
+/** Time in which idle brokers consent to fast fencing, and the active controller passes its broker's consent on. */
+const CONSENT_MS = 2_000;
+
 /** Kills the active controller, which is also a broker, and measures the failover with `loseBroker`. */
 export async function controllerDies(cluster: LabCluster, ballast: BackgroundTopics): Promise<Observed> {
+  await delay(CONSENT_MS, undefined, { signal: cluster.waitLimits.signal });
   return loseBroker(cluster, ballast, { broker: await cluster.controller(), signal: 'SIGKILL' });
 }
 

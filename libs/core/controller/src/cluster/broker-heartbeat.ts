@@ -24,8 +24,10 @@ export interface BrokerHeartbeatRequest {
   readonly cordonedLogDirectories?: readonly Uuid[];
   /** Number of this heartbeat among those of the broker's process, from 1. */
   readonly sequence?: number;
-  /** Epoch of the controller that may fence the broker before its session expires (decision 65); absent if none may. */
+  /** Epoch of the controller that may fence the broker before its session expires (decision 69); absent if none may. */
   readonly fastFencingControllerEpoch?: number;
+  /** The `min.insync.replicas` that the broker applies to topics that do not set it; absent from older versions. */
+  readonly minInsyncReplicas?: number;
 }
 
 /** BrokerHeartbeat response. */
@@ -35,7 +37,7 @@ export interface BrokerHeartbeatResponse {
   readonly isFenced: boolean;
   /** The broker no longer leads any partition and may shut down. */
   readonly shouldShutDown: boolean;
-  /** The controller's terms for fast fencing (decision 65); absent from versions without it. */
+  /** The controller's terms for fast fencing (decision 69); absent from versions without it. */
   readonly fastFencing?: {
     readonly controllerEpoch: number;
     /** Time without a heartbeat after which the controller fences a consenting broker; 0 if it never does. */

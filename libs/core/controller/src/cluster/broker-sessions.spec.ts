@@ -42,7 +42,7 @@ describe('broker sessions', () => {
     const { scenario, sessions, broker } = setUp();
     const former = broker(1);
     sessions.contact(former, 0);
-    scenario.register(1);
+    scenario.register(1, { clean: true });
     sessions.contact(broker(1), 100);
     expect(sessions.wasReplaced(1, former.incarnationId)).toBe(true);
     expect(sessions.wasReplaced(1, broker(1).incarnationId)).toBe(false);

@@ -69,6 +69,12 @@ export class BrokerSessions {
     return session?.brokerEpoch === epoch && nowMs - session.contactMs < this.sessionTimeoutMs;
   }
 
+  /** Whether the registration has reported a metadata offset to this controller, which it does in its heartbeats. */
+  hasReported({ id, epoch }: Pick<BrokerRegistration, 'id' | 'epoch'>): boolean {
+    const session = this.#sessions.get(id);
+    return session?.brokerEpoch === epoch && session.metadataOffset !== NO_OFFSET;
+  }
+
   /** Ends the session of a broker that was fenced, so that its next registration is accepted immediately. */
   end(brokerId: number): void {
     this.#sessions.delete(brokerId);

@@ -1,33 +1,41 @@
+import { configChange, resourceOf } from '../testing/config-commands';
 import { Scenario } from '../testing/scenario';
-import { FastFencing } from './fast-fencing';
+import { FastFencing, type FencingHeartbeat } from './fast-fencing';
 
 const TICK_MS = 100;
 
-function setUp(brokers = 3) {
-  const scenario = new Scenario();
+function setUp(brokers = 3, defaults = { minInsyncReplicas: 1 }) {
+  const scenario = new Scenario(defaults);
   const ids = Array.from({ length: brokers }, (_, index) => index + 1);
   for (const id of ids) scenario.start(id);
-  const fencing = new FastFencing({ timeoutMs: 2_000, backoffMs: 60_000, tickMs: TICK_MS }, 0);
+  const options = { timeoutMs: 2_000, backoffMs: 60_000, tickMs: TICK_MS, startOffset: 0, defaults };
+  const fencing = new FastFencing(options, 0);
   let sequence = 0;
-  const heartbeat = (id: number, consent = { sequence: ++sequence, hasConsented: true }) =>
-    fencing.heartbeat(scenario.image.broker(id)!, consent, scenario.nowMs);
-  /** Runs the controller while all but the `silent` brokers send heartbeats. Returns the brokers found hung. */
+  /** What the heartbeats of a broker say, if it is not the usual. */
+  const unusual = new Map<number, Partial<FencingHeartbeat>>();
+  const heartbeat = (id: number, fields = unusual.get(id)) => {
+    const metadataOffset = scenario.image.provenance.offset;
+    const usual = { sequence: ++sequence, hasConsented: true, metadataOffset, minInsyncReplicas: 1 };
+    fencing.heartbeat(scenario.image.broker(id)!, { ...usual, ...fields }, scenario.nowMs);
+  };
+  const loseConnection = (id: number) => fencing.connectionLost(scenario.image.broker(id)!, scenario.nowMs);
+  /** Runs the controller while all but the `silent` brokers send heartbeats. Returns the brokers to fence. */
   const run = (durationMs: number, ...silent: number[]) => {
-    const hung: number[] = [];
+    const taken: number[] = [];
     for (let elapsedMs = 0; elapsedMs < durationMs; elapsedMs += TICK_MS) {
       fencing.tick((scenario.nowMs += TICK_MS));
       for (const id of ids) if (!silent.includes(id)) heartbeat(id);
-      const broker = fencing.takeHungBroker(scenario.image);
-      if (broker !== undefined) hung.push(broker.id);
+      const found = fencing.takeSilentBroker(scenario.image);
+      if (found !== undefined) taken.push(found.broker.id);
     }
-    return hung;
+    return taken;
   };
   const createPartition = (replicas: number[]) =>
     scenario.createTopics([
       { name: 'orders', partitions: -1, replicationFactor: -1, assignments: [{ partition: 0, brokerIds: replicas }] },
     ]);
   run(TICK_MS);
-  return { scenario, heartbeat, run, createPartition };
+  return { scenario, fencing, unusual, heartbeat, loseConnection, run, createPartition };
 }
 
 describe('fast fencing', () => {
@@ -82,5 +90,95 @@ describe('fast fencing', () => {
     const { run, createPartition } = setUp();
     createPartition(replicas);
     expect(run(8_000, 1)).toEqual(hung);
+  });
+});
+
+describe('fast fencing leaves min.insync.replicas members in every ISR', () => {
+  const SIZES = [
+    { replicas: [1, 2, 3], hung: [] },
+    { replicas: [1, 2, 3, 4], hung: [1] },
+  ];
+
+  it.each(SIZES)('if the topic sets it: replicas $replicas', ({ replicas, hung }) => {
+    const { scenario, run, createPartition } = setUp(4);
+    createPartition(replicas);
+    scenario.alterConfigs(resourceOf('topic:orders'), [configChange('min.insync.replicas=3')]);
+    expect(run(8_000, 1)).toEqual(hung);
+  });
+
+  it.each(SIZES)('if the controller sets it: replicas $replicas', ({ replicas, hung }) => {
+    const { run, createPartition } = setUp(4, { minInsyncReplicas: 3 });
+    createPartition(replicas);
+    expect(run(8_000, 1)).toEqual(hung);
+  });
+
+  it.each(SIZES)('if only a broker sets it: replicas $replicas', ({ replicas, hung }) => {
+    const { unusual, run, createPartition } = setUp(4);
+    createPartition(replicas);
+    unusual.set(2, { minInsyncReplicas: 3 });
+    expect(run(8_000, 1)).toEqual(hung);
+  });
+});
+
+describe('a lost connection', () => {
+  it('shortens the timeout to a tenth', () => {
+    const { run, loseConnection } = setUp();
+    loseConnection(1);
+    expect([run(100, 1), run(100, 1)]).toEqual([[], [1]]);
+  });
+
+  it('has no effect on a broker without consent', () => {
+    const { run, heartbeat, loseConnection } = setUp();
+    heartbeat(1, { hasConsented: false });
+    loseConnection(1);
+    expect(run(8_000, 1)).toEqual([]);
+  });
+
+  it('has no effect on a broker that an ISR needs', () => {
+    const { run, createPartition, loseConnection } = setUp();
+    createPartition([1, 2]);
+    loseConnection(1);
+    expect(run(8_000, 1)).toEqual([]);
+  });
+
+  it('is forgotten when the broker reconnects or sends a heartbeat', () => {
+    const { fencing, run, heartbeat, loseConnection } = setUp(5);
+    for (const id of [1, 2]) loseConnection(id);
+    fencing.connectionRestored(1);
+    heartbeat(2);
+    expect(run(1_900, 1, 2)).toEqual([]);
+  });
+
+  it('to most brokers is taken for a fault of the controller', () => {
+    const { run, loseConnection } = setUp();
+    for (const id of [1, 2]) loseConnection(id);
+    expect(run(8_000, 1, 2)).toEqual([]);
+  });
+});
+
+describe('the consent of a new leader', () => {
+  /** Broker 2 succeeds broker 1 as the leader. */
+  function succeed(predecessor: Pick<FencingHeartbeat, 'hasConsented'>) {
+    const parts = setUp(4);
+    const { scenario } = parts;
+    parts.createPartition([1, 2, 3, 4]);
+    parts.heartbeat(1, predecessor);
+    const before = scenario.image;
+    scenario.fence(1);
+    parts.fencing.noteAppended(scenario.lastRecords, before, scenario.image);
+    return { ...parts, offsetBefore: before.provenance.offset };
+  }
+
+  it('holds if its predecessor had consented', () => {
+    expect(succeed({ hasConsented: true }).run(2_000, 1, 2)).toEqual([2]);
+  });
+
+  it('is void until it consents knowing that it leads, if it may have inherited records written with acks=1', () => {
+    const { run, heartbeat, offsetBefore } = succeed({ hasConsented: false });
+    expect(run(3_000, 1, 2)).toEqual([]);
+    heartbeat(2, { metadataOffset: offsetBefore });
+    expect(run(3_000, 1, 2)).toEqual([]);
+    heartbeat(2);
+    expect(run(3_000, 1, 2)).toEqual([2]);
   });
 });

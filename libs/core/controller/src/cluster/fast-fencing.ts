@@ -1,7 +1,11 @@
-import { isActiveBroker, type BrokerRegistration, type MetadataImage } from '@milena/metadata';
+import { isActiveBroker, type BrokerRegistration, type MetadataImage, type MetadataRecord } from '@milena/metadata';
+import type { ControllerDefaults } from '../controller-defaults';
+import { MIN_ISR_KEY, minInsyncReplicasOf } from '../partitions/partition-rules';
 
-/** The responsive members that every ISR of a broker must retain if the broker is fenced early. */
+/** The responsive members that every ISR of a broker must retain if the broker is fenced early, at the least. */
 const REMAINING_ISR_MIN = 2;
+/** A lost connection divides `broker.fast.fencing.timeout.ms` by this. */
+export const LOST_CONNECTION_DIVISOR = 10;
 
 export interface FastFencingOptions {
   /** `broker.fast.fencing.timeout.ms`; 0 disables fast fencing. */
@@ -10,22 +14,52 @@ export interface FastFencingOptions {
   readonly backoffMs: number;
   /** Interval at which the caller calls `tick`. */
   readonly tickMs: number;
+  /** Offset of the last metadata record when this controller became active. */
+  readonly startOffset: number;
+  readonly defaults: Pick<ControllerDefaults, 'minInsyncReplicas'>;
 }
 
-/** The heartbeats of one registration that this controller has received. Times are running times. */
+/** What a heartbeat says about fast fencing. */
+export interface FencingHeartbeat {
+  readonly sequence: number;
+  readonly hasConsented: boolean;
+  /** Offset of the last metadata record that the broker has applied. */
+  readonly metadataOffset: number;
+  /** The `min.insync.replicas` that the broker applies to topics that do not set it. */
+  readonly minInsyncReplicas: number;
+}
+
+/** A broker to fence before its session expires, and the timeout that has elapsed. */
+export interface SilentBroker {
+  readonly broker: BrokerRegistration;
+  readonly cause: 'missed heartbeats' | 'connection lost';
+}
+
+type Registration = Pick<BrokerRegistration, 'id' | 'epoch'>;
+
+/** What this controller knows of one registration. Times are running times unless noted. */
 interface HeartbeatHistory {
   readonly brokerEpoch: number;
   heartbeatMs: number;
   /** Highest sequence number received. A delayed heartbeat must not restore a consent that a later one withdrew. */
   sequence: number;
-  hasConsented: boolean;
+  /** Monotonic time until which the broker's consent holds; -Infinity without a consent. */
+  consentEndMs: number;
+  /** A consent counts only from a broker that has applied the metadata up to this offset. */
+  consentOffsetMin: number;
+  minInsyncReplicas: number;
+  /** When the broker's connection was lost, if there has been no sign of life since. */
+  lostMs: number | undefined;
   fencedMs: number;
 }
 
 /**
- * Finds the hung brokers that the active controller may fence before their session expires (decision 65). One instance
- * serves one controller epoch. It measures running time, to which a pause of the controller adds at most two ticks:
- * heartbeats that the controller could not read do not count as missed.
+ * The rule for fencing a broker before its session expires (decision 69): the broker has consented, it is silent, and
+ * its ISRs can do without it. The rule is safe if the broker is in fact alive, so a lost connection need not prove
+ * anything: it only shortens the timeout.
+ *
+ * One instance serves one controller epoch. It measures running time, to which a pause of the controller adds at most
+ * two ticks: heartbeats that the controller could not read do not count as missed.
  */
 export class FastFencing {
   readonly #brokers = new Map<number, HeartbeatHistory>();
@@ -48,67 +82,148 @@ export class FastFencing {
   }
 
   /** Records a heartbeat. Returns the running time in milliseconds since the registration's previous one, if any. */
-  heartbeat(
-    { id, epoch }: Pick<BrokerRegistration, 'id' | 'epoch'>,
-    { sequence, hasConsented }: { readonly sequence: number; readonly hasConsented: boolean },
-    nowMs: number,
-  ): number | undefined {
-    const heartbeatMs = this.#runningAt(nowMs);
-    const history = this.#historyOf({ id, epoch });
-    if (history === undefined) {
-      this.#brokers.set(id, { brokerEpoch: epoch, heartbeatMs, sequence, hasConsented, fencedMs: -Infinity });
-      return undefined;
+  heartbeat(broker: Registration, heartbeat: FencingHeartbeat, nowMs: number): number | undefined {
+    const previousMs = this.#historyOf(broker)?.heartbeatMs;
+    const history = this.#historyOf(broker) ?? this.#beginHistory(broker);
+    history.heartbeatMs = this.#runningAt(nowMs);
+    history.lostMs = undefined;
+    if (heartbeat.sequence > history.sequence) {
+      const counts = heartbeat.hasConsented && heartbeat.metadataOffset >= history.consentOffsetMin;
+      history.sequence = heartbeat.sequence;
+      history.consentEndMs = counts ? Infinity : -Infinity;
+      history.minInsyncReplicas = heartbeat.minInsyncReplicas;
     }
-    const gapMs = heartbeatMs - history.heartbeatMs;
-    history.heartbeatMs = heartbeatMs;
-    if (sequence > history.sequence) Object.assign(history, { sequence, hasConsented });
-    return gapMs;
+    return previousMs === undefined ? undefined : history.heartbeatMs - previousMs;
+  }
+
+  /**
+   * Takes over the consent of the broker on the previous controller's node, until the monotonic time `endMs`. Its
+   * connection counts as lost, because the voters have just given up on that node.
+   */
+  inheritConsent(broker: Registration, endMs: number): void {
+    const history = this.#beginHistory(broker);
+    history.consentEndMs = endMs;
+    history.lostMs = this.#runningMs;
+  }
+
+  /** Whether the registration's consent holds. */
+  hasConsented(broker: Registration): boolean {
+    return (this.#historyOf(broker)?.consentEndMs ?? -Infinity) > this.#tickedAtMs;
+  }
+
+  /** Shortens the timeout of a broker whose connection was reset, until its next heartbeat or `connectionRestored`. */
+  connectionLost(broker: Registration, nowMs: number): void {
+    const history = this.#historyOf(broker);
+    if (history !== undefined) history.lostMs ??= this.#runningAt(nowMs);
+  }
+
+  connectionRestored(brokerId: number): void {
+    const history = this.#brokers.get(brokerId);
+    if (history !== undefined) history.lostMs = undefined;
+  }
+
+  /**
+   * Voids the consent of each broker that succeeds a leader without consent. The new leader may hold the only live copy
+   * of records written with acks=1, and its consent did not cover those. `records` turned `before` into `after`.
+   */
+  noteAppended(records: readonly MetadataRecord[], before: MetadataImage, after: MetadataImage): void {
+    for (const record of records) {
+      if (record.type !== 'PartitionChangeRecord' || record.leader === undefined) continue;
+      const history = this.#brokers.get(record.leader);
+      const state = before.topicById(record.topicId)?.partition(record.partitionId);
+      if (history === undefined || state === undefined || state.leader === record.leader) continue;
+      const predecessor = before.broker(state.leader);
+      if (predecessor !== undefined && this.hasConsented(predecessor)) continue;
+      history.consentEndMs = -Infinity;
+      history.consentOffsetMin = after.provenance.offset;
+    }
   }
 
   /** Returns a broker to fence now, if there is one, and starts its backoff. */
-  takeHungBroker(image: MetadataImage): BrokerRegistration | undefined {
+  takeSilentBroker(image: MetadataImage): SilentBroker | undefined {
     const { timeoutMs, backoffMs } = this.options;
     if (timeoutMs === 0) return undefined;
     const unfenced = image.brokers().filter(({ fenced }) => !fenced);
-    const responsive = unfenced.filter((broker) => this.#silenceMs(broker) < timeoutMs / 2);
-    // If most brokers are silent, the controller is more likely to be isolated than they are to hang.
+    const responsive = unfenced.filter((broker) => this.#isResponsive(broker));
+    // If most brokers are silent, the controller is more likely to be isolated than they are to have failed.
     if (responsive.length * 2 < unfenced.length) this.#isolatedMs = this.#runningMs;
     // After an isolation, the heartbeats do not all return at the same moment.
     if (this.#runningMs - this.#isolatedMs < timeoutMs) return undefined;
     for (const broker of unfenced) {
       const history = this.#historyOf(broker);
-      if (history?.hasConsented !== true || this.#silenceMs(broker) < timeoutMs) continue;
-      if (this.#runningMs - history.fencedMs < backoffMs || !isReplaceable(image, broker.id, responsive)) continue;
+      if (history === undefined || !this.hasConsented(broker)) continue;
+      const cause = this.#elapsedTimeout(history);
+      if (cause === undefined || this.#runningMs - history.fencedMs < backoffMs) continue;
+      if (!this.#isReplaceable(image, broker.id, responsive)) continue;
       history.fencedMs = this.#runningMs;
-      return broker;
+      return { broker, cause };
     }
     return undefined;
+  }
+
+  #elapsedTimeout({ heartbeatMs, lostMs }: HeartbeatHistory): SilentBroker['cause'] | undefined {
+    const { timeoutMs } = this.options;
+    if (this.#runningMs - (lostMs ?? Infinity) >= timeoutMs / LOST_CONNECTION_DIVISOR) return 'connection lost';
+    return this.#runningMs - heartbeatMs >= timeoutMs ? 'missed heartbeats' : undefined;
+  }
+
+  /** A broker's silence counts from the start of this epoch at the earliest. */
+  #isResponsive(broker: BrokerRegistration): boolean {
+    const history = this.#historyOf(broker);
+    return history?.lostMs === undefined && this.#runningMs - (history?.heartbeatMs ?? 0) < this.options.timeoutMs / 2;
+  }
+
+  /**
+   * Whether every ISR that contains the broker has max(2, min.insync.replicas) other members that respond and can lead.
+   * With fewer than min.insync.replicas, acks=all would fail after the append while Kafka still waits, and the retries
+   * of a producer without idempotence would be duplicates. With one, acks=all would be acknowledged with a single copy.
+   */
+  #isReplaceable(image: MetadataImage, brokerId: number, responsive: readonly BrokerRegistration[]): boolean {
+    const successors = new Set<number>();
+    let ofBrokers = 1;
+    for (const broker of responsive.filter(isActiveBroker)) {
+      const history = this.#historyOf(broker);
+      if (history === undefined) continue;
+      successors.add(broker.id);
+      ofBrokers = Math.max(ofBrokers, history.minInsyncReplicas);
+    }
+    const requiredByTopic = new Map<string, number>();
+    for (const { topic, state } of image.hostedPartitions(brokerId)) {
+      if (!state.isr.includes(brokerId)) continue;
+      const required = requiredByTopic.get(topic.name) ?? this.#requiredMembers(image, topic.name, ofBrokers);
+      requiredByTopic.set(topic.name, required);
+      if (state.isr.filter((id) => successors.has(id)).length < required) return false;
+    }
+    return true;
+  }
+
+  /** Leaders enforce their own min.insync.replicas (`ofBrokers`) on a topic that does not set it. */
+  #requiredMembers(image: MetadataImage, topic: string, ofBrokers: number): number {
+    const isSet = image.configValue({ type: 'TOPIC', name: topic }, MIN_ISR_KEY) !== undefined;
+    return Math.max(REMAINING_ISR_MIN, minInsyncReplicasOf(image, topic, this.options.defaults), isSet ? 1 : ofBrokers);
   }
 
   #runningAt(nowMs: number): number {
     return this.#runningMs + Math.min(nowMs - this.#tickedAtMs, 2 * this.options.tickMs);
   }
 
-  #silenceMs(broker: BrokerRegistration): number {
-    return this.#runningMs - (this.#historyOf(broker)?.heartbeatMs ?? -Infinity);
-  }
-
-  #historyOf({ id, epoch }: Pick<BrokerRegistration, 'id' | 'epoch'>): HeartbeatHistory | undefined {
+  #historyOf({ id, epoch }: Registration): HeartbeatHistory | undefined {
     const history = this.#brokers.get(id);
     return history?.brokerEpoch === epoch ? history : undefined;
   }
-}
 
-/**
- * Whether every ISR that contains the broker has two responsive members that can lead. With none, fencing would leave
- * the partition offline or cause an unclean election. With one, acks=all would either fail or, with
- * min.insync.replicas=1, be acknowledged with a single copy while Kafka still waits for the second.
- */
-function isReplaceable(image: MetadataImage, brokerId: number, responsive: readonly BrokerRegistration[]): boolean {
-  const successors = new Set(responsive.filter(isActiveBroker).map(({ id }) => id));
-  for (const { state } of image.hostedPartitions(brokerId)) {
-    if (!state.isr.includes(brokerId)) continue;
-    if (state.isr.filter((id) => successors.has(id)).length < REMAINING_ISR_MIN) return false;
+  #beginHistory({ id, epoch }: Registration): HeartbeatHistory {
+    const history = {
+      brokerEpoch: epoch,
+      heartbeatMs: this.#runningMs,
+      sequence: 0,
+      consentEndMs: -Infinity,
+      consentOffsetMin: this.options.startOffset,
+      minInsyncReplicas: 1,
+      lostMs: undefined,
+      fencedMs: -Infinity,
+    };
+    this.#brokers.set(id, history);
+    return history;
   }
-  return true;
 }

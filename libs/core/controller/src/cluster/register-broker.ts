@@ -74,10 +74,11 @@ export type RegistrationStep =
  * the image no longer shows that the broker may have lost records. If they exceed one batch, the previous incarnation is
  * first fenced and removed from its partitions in several steps.
  *
- * A broker id is taken over immediately if its holder is not alive, is in controlled shutdown, or shares a log
- * directory with the request: directories are locked, so the newer process is the owner. All other requests get
- * DUPLICATE_BROKER_REGISTRATION. So do a replaced process that returns while its successor is alive (even in controlled
- * shutdown), and a delayed request from an old incarnation.
+ * A broker id is taken over immediately if its holder's session has expired or it is in controlled shutdown. A process
+ * with a log directory of the holder is probably its successor, but may run on a copy of that directory. It takes over
+ * once the holder is fenced or has shut down cleanly, and gets the retriable BROKER_NOT_AVAILABLE until then (decision
+ * 69). All other requests get DUPLICATE_BROKER_REGISTRATION. So do a replaced process that returns while its successor
+ * is alive (even in controlled shutdown), and a delayed request from an old incarnation.
  */
 export function registerBroker(
   image: MetadataImage,
@@ -238,12 +239,22 @@ function duplicateRegistrationError(
     (request.brokerEpoch !== undefined && request.brokerEpoch < holder.epoch) ||
     context.wasReplaced(request.brokerId, request.incarnationId);
   // A newer process in controlled shutdown still holds the directory, and its data is more recent.
-  if (!wasTakenOver && (holder.inControlledShutdown || shares(holder))) return undefined;
+  if (!wasTakenOver && holder.inControlledShutdown) return undefined;
+  if (!wasTakenOver && shares(holder)) return unendedSessionError(holder, request);
   return errorOf(
     'DUPLICATE_BROKER_REGISTRATION',
     shares(holder)
       ? `broker ${request.brokerId} was taken over by a newer process with the same log directory at ${addressOf(holder)}`
       : `broker id ${request.brokerId} is held by a live broker at ${addressOf(holder)} with other log directories`,
+  );
+}
+
+/** Replacing an unfenced holder would move its leaderships, although it may be alive and have unreplicated records. */
+function unendedSessionError(holder: BrokerRegistration, request: RegisterBrokerRequest): Failure | undefined {
+  if (holder.fenced || holder.epoch === request.previousBrokerEpoch) return undefined;
+  return errorOf(
+    'BROKER_NOT_AVAILABLE',
+    `broker id ${holder.id} is held by a process with the same log directory at ${addressOf(holder)}; waiting for its session to expire`,
   );
 }
 

@@ -210,8 +210,9 @@ export class Scenario {
     return this.commit(fenceBroker(this.image, broker, this.defaults)).fenced;
   }
 
-  /** Registers and unfences a broker. */
+  /** Registers and unfences a broker, after the session of its previous process has expired. */
   start(brokerId: number, options: RegisterOptions = {}): void {
+    this.sessions.end(brokerId);
     this.register(brokerId, options);
     this.heartbeat(brokerId);
   }

@@ -12,7 +12,8 @@ import { nameOf, Scenario } from './scenario';
  * lines below each, up to an empty line, are its output. Everything else is commentary. Commands:
  * - `cluster [unclean] [no-elr] [min-isr=] [auto-balance]` starts a new cluster
  * - `broker ID [dir=] [rack=] [clean]` registers and unfences a broker; `clean` means after a clean shutdown
- * - `register ID [dir=] [incarnation=] [cluster=] [former=EPOCH] [clean]`; `unregister ID`
+ * - `register ID [dir=] [incarnation=] [cluster=] [former=EPOCH] [clean] [expired]`, where `expired` means after the
+ * session of the previous process; `unregister ID`
  * - `heartbeat ID [fence] [shutdown] [at=] [epoch=] [offline=] [cordoned=]`
  * - `kill ID` fences a broker immediately; `wait MS` advances the clock and expires sessions
  * - `failover` restarts the sessions as a new active controller does
@@ -67,6 +68,7 @@ function run(scenario: Scenario, [command, target = '', ...words]: readonly stri
       scenario.start(id, { ...text('dir'), ...text('rack'), clean: options.has('clean') });
       return formatRecords(scenario);
     case 'register':
+      if (options.has('expired')) scenario.sessions.end(id);
       return [
         ...outcome(
           scenario.register(id, {

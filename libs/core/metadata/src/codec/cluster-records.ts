@@ -56,8 +56,13 @@ export const producerIdsMessage: RecordMessage<ProducerIdsRecord> = recordMessag
 /** Protobuf codec of NoOpRecord. */
 export const noOpMessage: RecordMessage<NoOpRecord> = recordMessage(
   NoOpRecordSchema,
-  () => ({}),
-  () => ({ type: 'NoOpRecord' }),
+  ({ fastFencingConsent: consent }: NoOpRecord) =>
+    consent === undefined ? {} : { fastFencingConsent: { ...consent, brokerEpoch: BigInt(consent.brokerEpoch) } },
+  ({ fastFencingConsent: consent }): NoOpRecord => {
+    if (consent === undefined) return { type: 'NoOpRecord' };
+    const { brokerId, brokerEpoch, validMs } = consent;
+    return { type: 'NoOpRecord', fastFencingConsent: { brokerId, brokerEpoch: offsetFromWire(brokerEpoch), validMs } };
+  },
 );
 
 /** Protobuf codec of ZkMigrationStateRecord. */

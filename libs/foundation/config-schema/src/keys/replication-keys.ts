@@ -18,7 +18,7 @@ export const REPLICATION_KEYS = {
     unit: 'milliseconds',
     scope: 'both',
     update: 'read-only',
-    doc: 'Time in milliseconds without a heartbeat after which the controller fences a broker, if that loses no acknowledged record and leaves at least two members in each of its ISRs. Other brokers, such as those that receive writes with acks=1, are fenced after broker.session.timeout.ms. 0 disables fast fencing.',
+    doc: 'Time in milliseconds without a heartbeat after which the controller fences a broker, if that loses no acknowledged record and leaves at least two members, and min.insync.replicas, in each of its ISRs. After a reset connection the controller waits a tenth of this time. Other brokers, such as those that receive writes with acks=1, are fenced after broker.session.timeout.ms. 0 disables fast fencing.',
   },
   'broker.heartbeat.interval.ms': {
     type: 'int',

@@ -14,7 +14,6 @@ import {
   type UnaryOutcome,
 } from '../channel';
 import { invalidRequest, MemoryExchange, type ExchangeRules, type ProcessIncarnation } from './memory-exchange';
-import { MemoryWire } from './memory-wire';
 
 /** A server that listens on an endpoint of the memory network, with its RPC handlers. */
 export interface MemoryListener {
@@ -27,6 +26,8 @@ export interface MemoryListener {
 export interface NetworkCore extends ExchangeRules {
   /** Whether the unary request about to be sent will be delivered twice. */
   isDuplicated(method: string): boolean;
+  /** Whether a firewall refuses connections from one host to another. */
+  isRejected(from: string, to: string): boolean;
   /** The listening servers, by `host:port`. */
   readonly listeners: ReadonlyMap<string, MemoryListener>;
   /** All calls and streams that are still open on at least one side. */
@@ -141,7 +142,8 @@ class MemoryChannel implements Channel {
   #open(exchange: MemoryExchange, accept: (listener: MemoryListener) => void): void {
     if (this.#closed || !this.incarnation.alive) return;
     exchange.open(!this.#established, () => {
-      const listener = this.network.listeners.get(endpointText(this.endpoint));
+      const isRejected = this.network.isRejected(this.incarnation.host, this.endpoint.host);
+      const listener = isRejected ? undefined : this.network.listeners.get(endpointText(this.endpoint));
       this.#established = listener !== undefined;
       if (listener === undefined) {
         exchange.complete({ reason: 'refused', message: `connection refused by ${endpointText(this.endpoint)}` });
@@ -187,18 +189,5 @@ export function createMemoryConnector(network: NetworkCore, incarnation: Process
   return {
     connect: (endpoint) =>
       new MemoryChannel(network, incarnation, endpoint, endpointText({ host: incarnation.host, port: ++lastPort })),
-    refuses: (endpoint, timeoutMs) =>
-      new Promise((resolve) => {
-        network.timers.after(timeoutMs, () => network.whenAwake(incarnation.host, () => resolve(false)));
-        const back = new MemoryWire(network, endpoint.host, incarnation.host);
-        new MemoryWire(network, incarnation.host, endpoint.host).send({
-          bytes: 0,
-          needsBothWays: true,
-          deliver: () => {
-            const refused = !network.listeners.has(endpointText(endpoint));
-            back.send({ bytes: 0, deliver: () => resolve(refused) });
-          },
-        });
-      }),
   };
 }

@@ -149,7 +149,6 @@ describe('the memory network under faults', () => {
     await time.advance(1500);
     expect(closed.map((failure) => failure?.reason)).toEqual(['timeout']);
     expect(handled).toEqual([]);
-    expect(await time.resolve(a.connector.refuses(endpoint, 100))).toBe(false);
   });
 
   it('delivers a delayed request after its caller has timed out', async () => {

@@ -66,6 +66,8 @@ export class MemoryNetwork implements NetworkCore {
   readonly #observe: (delivery: Delivery) => void;
   /** The blocked links, by `from>to`. The value's identity distinguishes one block from a later one. */
   readonly #blocked = new Map<string, object>();
+  /** The links, by `from>to`, on which new connections are refused. */
+  readonly #rejected = new Set<string>();
   #stalled = new Set<MemoryWire>();
   #latency: { readonly min: number; readonly max: number };
   #lossRate = 0;
@@ -111,14 +113,29 @@ export class MemoryNetwork implements NetworkCore {
     });
   }
 
+  /** Resets the connections that one host has opened to another and refuses new ones, as a firewall's REJECT does. */
+  reject(from: string, to: string): void {
+    this.#rejected.add(`${from}>${to}`);
+    for (const exchange of [...this.exchanges]) {
+      if (exchange.serverIncarnation === undefined) continue;
+      if (exchange.callerIncarnation.host === from && exchange.serverHost === to) exchange.reset();
+    }
+  }
+
+  isRejected(from: string, to: string): boolean {
+    return this.#rejected.size > 0 && this.#rejected.has(`${from}>${to}`);
+  }
+
   /** Unblocks a link, and delivers the messages that were delayed. */
   heal(from: string, to: string): void {
     this.#blocked.delete(`${from}>${to}`);
+    this.#rejected.delete(`${from}>${to}`);
     this.#pumpStalled();
   }
 
   healAll(): void {
     this.#blocked.clear();
+    this.#rejected.clear();
     this.#pumpStalled();
   }
 

@@ -2,21 +2,9 @@ import {
   registerContractMethods,
   type ChannelContractSubject,
   type ChannelContractFixture,
-  type CurrentChannelFixture,
 } from './channel-contract-fixture';
 import { describeBidirectionalStreams } from './channel-contract-streams';
 import { describeUnaryCalls } from './channel-contract-unary';
-
-function describeConnector(current: CurrentChannelFixture): void {
-  it('distinguishes a port that refuses connections from one that accepts them', async () => {
-    const { subject, server } = current();
-    const { connector } = subject;
-    expect(await subject.settle(connector.refuses(server.endpoint, 1000))).toBe(false);
-    expect(await subject.settle(connector.refuses(await subject.unusedEndpoint(), 1000))).toBe(true);
-    await server.stop();
-    expect(await subject.settle(connector.refuses(server.endpoint, 1000))).toBe(true);
-  });
-}
 
 /** Defines the contract tests that every Connector and its ServiceHost must pass, in the calling spec file. */
 export function describeChannelContract(name: string, makeSubject: () => Promise<ChannelContractSubject>): void {
@@ -34,6 +22,5 @@ export function describeChannelContract(name: string, makeSubject: () => Promise
     });
     describeUnaryCalls(() => setting);
     describeBidirectionalStreams(() => setting);
-    describeConnector(() => setting);
   });
 }

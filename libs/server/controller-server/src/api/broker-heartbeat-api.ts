@@ -9,6 +9,7 @@ import {
 } from '@milena/controller';
 import type { BrokerRegistration } from '@milena/metadata';
 import { success, type Result } from '@milena/model';
+import type { TraceContext } from '@milena/platform';
 import type { QuorumController } from '../quorum-controller';
 import { eventTrace } from '../tracing/event-trace';
 import type { ControllerApi } from './controller-api';
@@ -24,26 +25,46 @@ export const brokerHeartbeatApi: ControllerApi<BrokerHeartbeatRequest, Result<Br
     const { sessions, epoch } = controller;
     const before = controller.latestImage.broker(request.brokerId);
     const isCurrent = epoch !== undefined && before?.epoch === request.brokerEpoch;
-    if (isCurrent) sessions.contact(before, controller.nowMs(), appliedMetadataOffset(controller.latestImage, request));
+    const metadataOffset = appliedMetadataOffset(controller.latestImage, request);
+    if (isCurrent) sessions.contact(before, controller.nowMs(), metadataOffset);
     const decision = brokerHeartbeat(controller.latestImage, request, contextOf(controller, request));
     const response = immediateResponse(controller, request, decision);
     // A broker sends no heartbeat while it waits for a response, so a slow commit would make it look hung.
     const hasConsented = response !== undefined && request.fastFencingControllerEpoch === epoch;
-    if (isCurrent) controller.fencing.heartbeat(before, { sequence: request.sequence ?? 0, hasConsented });
-    if (response !== undefined) return success(success({ ...response, ...fastFencingTerms(controller) }));
-    const attributes = { 'milena.broker.id': request.brokerId, 'milena.broker.epoch': request.brokerEpoch };
-    const outcome = controller.submit(() => decision, {
-      operation: 'broker heartbeat',
-      timeoutMs: sessions.sessionTimeoutMs / 2,
-      event: eventTrace(controller.options.platform.tracer, { name: 'broker state change', attributes }),
-      ...(trace === undefined ? {} : { trace }),
-    });
-    if (controller.isActive && before !== undefined) noteChange(controller, before);
-    const terms = fastFencingTerms(controller);
-    const result = await outcome;
-    return result.ok && result.value.ok ? success(success({ ...result.value.value, ...terms })) : result;
+    const { sequence = 0, minInsyncReplicas = 1 } = request;
+    const heartbeat = { sequence, hasConsented, metadataOffset, minInsyncReplicas };
+    const withdrawal = isCurrent
+      ? controller.consentHandover.heartbeat(before, controller.fencing.heartbeat(before, heartbeat))
+      : undefined;
+    const outcome =
+      response === undefined
+        ? commitDecision(controller, request, decision, trace)
+        : success(success({ ...response, ...fastFencingTerms(controller) }));
+    if (withdrawal === undefined) return outcome;
+    const withdrawn = await withdrawal;
+    return withdrawn.ok ? outcome : withdrawn;
   },
 };
+
+async function commitDecision(
+  controller: QuorumController,
+  { brokerId, brokerEpoch }: BrokerHeartbeatRequest,
+  decision: Decision<Result<BrokerHeartbeatResponse>>,
+  trace: TraceContext | undefined,
+): Promise<Result<Result<BrokerHeartbeatResponse>>> {
+  const before = controller.latestImage.broker(brokerId);
+  const attributes = { 'milena.broker.id': brokerId, 'milena.broker.epoch': brokerEpoch };
+  const outcome = controller.submit(() => decision, {
+    operation: 'broker heartbeat',
+    timeoutMs: controller.sessions.sessionTimeoutMs / 2,
+    event: eventTrace(controller.options.platform.tracer, { name: 'broker state change', attributes }),
+    ...(trace === undefined ? {} : { trace }),
+  });
+  if (controller.isActive && before !== undefined) noteChange(controller, before);
+  const terms = fastFencingTerms(controller);
+  const result = await outcome;
+  return result.ok && result.value.ok ? success(success({ ...result.value.value, ...terms })) : result;
+}
 
 function fastFencingTerms({
   epoch,

@@ -36,7 +36,8 @@ async function register(
       clusterId: controller.options.config.clusterId,
       logId: controller.options.metadataLog.identity().logId,
       defaults: controller.defaults,
-      isAlive: (broker: BrokerRegistration) => controller.sessions.isAlive(broker, nowMs),
+      isAlive: (broker: BrokerRegistration) =>
+        controller.sessions.isAlive(broker, nowMs) && !endedWithPreviousController(controller, broker),
       wasReplaced: (id: number, incarnation: Uuid) => controller.sessions.wasReplaced(id, incarnation),
       ...(vacating === undefined ? {} : { vacating }),
     };
@@ -59,6 +60,16 @@ async function register(
   }
 }
 
+/**
+ * Whether the registration belongs to an earlier process of this very node. The only voter of a quorum knows that
+ * process has ended, so a single node does not wait for its own session to expire after a crash.
+ */
+function endedWithPreviousController({ options, sessions }: QuorumController, broker: BrokerRegistration): boolean {
+  return (
+    broker.id === options.nodeId && !sessions.hasReported(broker) && options.metadataLog.describe().voters.length === 1
+  );
+}
+
 function logOutcome(
   controller: QuorumController,
   { brokerId, incarnationId, listeners, rack }: RegisterBrokerRequest,
@@ -69,8 +80,9 @@ function logOutcome(
     const { brokerEpoch } = outcome.value;
     logger.info('registered a broker', { broker: brokerId, brokerEpoch, incarnationId, listeners, rack });
   } else {
-    // A decommissioned broker retries twice a second until it is stopped, and logs the rejection itself.
-    logger[outcome.error.code === 'BROKER_ID_NOT_REGISTERED' ? 'debug' : 'warn']('rejected a broker registration', {
+    // A broker that is decommissioned or waits for a session to end retries twice a second, and logs the rejection.
+    const isRetried = ['BROKER_ID_NOT_REGISTERED', 'BROKER_NOT_AVAILABLE'].includes(outcome.error.code);
+    logger[isRetried ? 'debug' : 'warn']('rejected a broker registration', {
       broker: brokerId,
       ...outcome.error,
     });

@@ -15,7 +15,7 @@ function nowhere(): { readonly connector: Connector; open(): number } {
       close: () => (open -= 1),
     };
   };
-  return { connector: { connect, refuses: () => Promise.resolve(false) }, open: () => open };
+  return { connector: { connect }, open: () => open };
 }
 
 it('keeps only the most recently used connections, and never closes one that is in use', async () => {

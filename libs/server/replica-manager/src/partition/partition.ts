@@ -175,7 +175,7 @@ export class Partition {
     return this.#acknowledged.offset;
   }
 
-  /** The offset up to which acks=1 is acknowledged. Fast fencing must not lose acknowledged records (decision 65). */
+  /** The offset up to which acks=1 is acknowledged. Fast fencing must not lose acknowledged records (decision 69). */
   get localAckEnd(): Offset {
     return this.#options.allowsFastFencing() || this.#isResigning ? this.highWatermark : this.acknowledgedEnd;
   }

@@ -1,7 +1,7 @@
 import type { Offset } from '@milena/model';
 import type { Partition } from '../partition/partition';
 
-/** Tracks the records written with acks=0 or acks=1 that a change of leader could lose (decision 65). */
+/** Tracks the records written with acks=0 or acks=1 that a change of leader could lose (decision 69). */
 export class UnreplicatedWrites {
   /** The end offset of the last such write, by partition. */
   readonly #endOffsets = new Map<Partition, Offset>();
@@ -14,6 +14,12 @@ export class UnreplicatedWrites {
     // The end offset of a duplicate batch may be below that of an earlier write.
     this.#endOffsets.set(partition, partition.log.logEndOffset);
     this.onWrite();
+  }
+
+  /** Call when a partition's role changes. What a new leader has above its high watermark may be such writes too. */
+  roleChanged(partition: Partition): void {
+    if (partition.leaderState === undefined || partition.log.logEndOffset <= partition.highWatermark) return;
+    this.#endOffsets.set(partition, partition.log.logEndOffset);
   }
 
   /** Forgets the writes that are replicated or whose partition has another leader. Returns whether any are left. */

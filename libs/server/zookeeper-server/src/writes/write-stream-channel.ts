@@ -28,7 +28,6 @@ type StreamPlatform = Pick<Platform, 'clock' | 'timers' | 'tracer'>;
 export function streamingZnodeWrites(connector: Connector, platform: StreamPlatform): Connector {
   return {
     connect: (endpoint, purpose) => new WriteStreamChannel(connector.connect(endpoint, purpose), endpoint, platform),
-    refuses: (endpoint, timeoutMs) => connector.refuses(endpoint, timeoutMs),
   };
 }
 

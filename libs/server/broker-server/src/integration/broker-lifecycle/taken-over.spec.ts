@@ -1,17 +1,17 @@
 import { BrokerFixture } from '../../testing/broker-fixture';
 
 /**
- * Starts two live brokers with id 1 and the same directory id; the older one is ready before the newer one starts. Only
- * the newer one receives metadata, so the older one learns of the takeover from heartbeat responses.
+ * Starts two live brokers with id 1 and the same directory id; the older one's session has expired when the newer one
+ * starts. Only the newer one receives metadata, so the older one learns of the takeover from heartbeat responses.
  */
 async function twoCopies() {
   const fixture = new BrokerFixture();
   await fixture.start(1);
   const older = fixture.broker(1);
-  fixture.controller.alive.add(1);
   fixture.cloneDisk(1);
   const newer = await fixture.launch(1, 'elsewhere');
   await fixture.time.runUntil(() => newer.server.ready, 5_000);
+  fixture.controller.alive.add(1);
   const { incarnationId } = fixture.log.image.broker(1)!;
   const heartbeatsIn = async (ms: number): Promise<number> => {
     const before = fixture.controller.heartbeats;
@@ -20,6 +20,22 @@ async function twoCopies() {
   };
   return { fixture, older, newer, incarnationId, heartbeatsIn };
 }
+
+describe('a copy of a running broker', () => {
+  it('waits for as long as that broker has a session', async () => {
+    const fixture = new BrokerFixture();
+    await fixture.start(1);
+    const { incarnationId } = fixture.log.image.broker(1)!;
+    fixture.controller.alive.add(1);
+    fixture.cloneDisk(1);
+    const copy = await fixture.launch(1, 'elsewhere');
+    await fixture.time.advance(30_000);
+    expect([fixture.log.image.broker(1)?.incarnationId, copy.server.ready]).toEqual([incarnationId, false]);
+    fixture.controller.alive.clear();
+    await fixture.time.advance(2_000);
+    expect([copy.server.ready, copy.fatal]).toEqual([true, []]);
+  });
+});
 
 describe('a running broker whose id a newer copy took over', () => {
   it('calls onFatal once, while the newer copy keeps running', async () => {
