@@ -59,6 +59,7 @@ export function gateStages() {
         sim(`--profile zookeeper --seeds 60 ${from} --minutes 1`),
         sim(`--profile zookeeper-mode --seeds 60 ${from} --minutes 1`),
         sim(`--profile bit-rot --seeds 15 ${from} --minutes 1`),
+        sim(`--profile fencing --seeds 20 ${from} --minutes 1`),
         sim(`--profile balancing --seeds 30 ${from} --minutes 1`),
         sim(`--profile migration --seeds 12 ${from} --minutes 1`),
         sim(`--profile cluster --seeds 300 ${from} --minutes 3`),
@@ -91,7 +92,7 @@ export function fullStages() {
     { name: 'simulation-metadata', steps: profiles({ quorum: 2_000, controller: 1_000, zookeeper: 1_000 }) },
     {
       name: 'simulation-operations',
-      steps: profiles({ balancing: 500, migration: 500, 'bit-rot': 300, 'zookeeper-mode': 1_000 }),
+      steps: profiles({ balancing: 500, migration: 500, 'bit-rot': 300, fencing: 300, 'zookeeper-mode': 1_000 }),
     },
     ...Array.from({ length: CLUSTER_PARTS }, (_, part) => ({
       name: `simulation-cluster-${part + 1}`,

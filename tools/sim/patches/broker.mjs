@@ -3,6 +3,21 @@
 /** @type {import('../apply-patches.mjs').PatchedBug[]} */
 export const BROKER_BUGS = [
   {
+    bug: 'a broker is fenced early without its consent',
+    profile: 'fencing',
+    patches: [{ file: 'fast-fencing.ts', find: '!this.hasConsented(broker)', replace: 'false' }],
+  },
+  {
+    bug: 'a consenting broker acknowledges acks=1 before replication',
+    profile: 'fencing',
+    patches: [{ file: 'partition.ts', find: 'this.#options.allowsFastFencing()', replace: 'false' }],
+  },
+  {
+    bug: 'fast fencing ignores the min.insync.replicas of brokers',
+    profile: 'fencing',
+    patches: [{ file: 'fast-fencing.ts', find: 'Math.max(ofBrokers, history.minInsyncReplicas)', replace: '1' }],
+  },
+  {
     bug: 'the scrubber ignores the leader epoch of a batch',
     profile: 'bit-rot',
     patches: [{ file: 'segment-reader.ts', find: '!hasExpectedEpoch(this.log, header)', replace: 'false' }],

@@ -1,3 +1,11 @@
 /** The name of a simulation profile. */
 export type ProfileName =
-  'quorum' | 'controller' | 'zookeeper' | 'cluster' | 'bit-rot' | 'balancing' | 'zookeeper-mode' | 'migration';
+  | 'quorum'
+  | 'controller'
+  | 'zookeeper'
+  | 'cluster'
+  | 'bit-rot'
+  | 'fencing'
+  | 'balancing'
+  | 'zookeeper-mode'
+  | 'migration';

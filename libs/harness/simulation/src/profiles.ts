@@ -6,6 +6,7 @@ import { runBalancingSeed } from './profiles/balancing-profile';
 import { runBitRotSeed } from './profiles/bit-rot-profile';
 import { runClusterSeed } from './profiles/cluster-profile';
 import { runControllerSeed } from './profiles/controller-profile';
+import { runFencingSeed } from './profiles/fencing-profile';
 import { runMigrationSeed } from './profiles/migration-profile';
 import type { ProfileOptions } from './profiles/profile-options';
 import { runQuorumSeed } from './profiles/quorum-profile';
@@ -36,6 +37,7 @@ export const PROFILES: readonly Profile[] = [
   profile('zookeeper', runZookeeperSeed),
   profile('cluster', runClusterSeed),
   profile('bit-rot', runBitRotSeed),
+  profile('fencing', runFencingSeed),
   profile('balancing', runBalancingSeed),
   profile('zookeeper-mode', runZookeeperModeSeed),
   profile('migration', runMigrationSeed),

@@ -1,0 +1,76 @@
+import { produce } from '@milena/kafka-protocol';
+import { topicPartitionName, ZERO_OFFSET, type TopicPartition } from '@milena/model';
+import { encodeBatch } from '@milena/record-batch';
+import type { KafkaClient } from '../../clients/kafka-client';
+import type { World } from '../../world';
+import { fetchPartition } from './fetch-partition';
+
+const PAUSE_MS = 40;
+const PRODUCE_TIMEOUT_MS = 1_000;
+
+/** A producer without idempotence or retries. It stays with a partition's leader for as long as that acknowledges. */
+export class PlainProducer {
+  /** The values of the acknowledged records. */
+  readonly acknowledged = new Set<string>();
+  /** The `acks` of the next requests. */
+  acks: 1 | -1 = -1;
+  #isStopped = false;
+
+  constructor(
+    private readonly world: World,
+    private readonly client: KafkaClient,
+    private readonly partition: TopicPartition,
+  ) {}
+
+  /** Writes one record after the other. Resolves after `stop`. */
+  async run(): Promise<void> {
+    for (let number = 0; !this.#isStopped; number += 1) {
+      if (!(await this.#write(`<${number}>`))) await this.client.refresh([this.partition.topic]);
+      await this.client.pause(PAUSE_MS);
+    }
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+  }
+
+  /** Checks F1: the partition has every acknowledged record. The records of one run fit into one Fetch response. */
+  async conclude(): Promise<void> {
+    const { client, partition } = this;
+    for (;;) {
+      const found = await fetchPartition(client, partition, { fetchOffset: 0, isolation: 'uncommitted' });
+      if (found !== undefined) return this.#check(Buffer.from(found.records ?? []));
+      await client.refresh([partition.topic]);
+      await client.pause(PAUSE_MS);
+    }
+  }
+
+  #check(log: Buffer): void {
+    const lost = [...this.acknowledged].filter((value) => !log.includes(value));
+    if (lost.length === 0) return;
+    const what = `${topicPartitionName(this.partition)} lacks ${lost.length} of ${this.acknowledged.size} records`;
+    this.world.report('F1 an outage shorter than the session loses no acknowledged record', what);
+  }
+
+  async #write(value: string): Promise<boolean> {
+    const { topic, partition } = this.partition;
+    const leader = this.client.leader(topic, partition);
+    if (leader === undefined) return false;
+    const records = encodeBatch({
+      baseOffset: ZERO_OFFSET,
+      partitionLeaderEpoch: -1,
+      records: [{ value: Buffer.from(value) }],
+      timestamp: this.world.time.clock.wallMs(),
+    });
+    const reply = await this.client.call(leader, produce, 11, {
+      transactionalId: null,
+      acks: this.acks,
+      timeoutMs: PRODUCE_TIMEOUT_MS,
+      topicData: [{ name: topic, partitionData: [{ index: partition, records }] }],
+    });
+    const response = reply?.responses[0]?.partitionResponses[0];
+    if (response?.errorCode !== 0) return false;
+    this.acknowledged.add(value);
+    return true;
+  }
+}
