@@ -15,12 +15,12 @@ command -v mvn >/dev/null || packages+=(maven)
 command -v mkfs.xfs >/dev/null || packages+=(xfsprogs)
 command -v go >/dev/null || packages+=(golang)
 { command -v cc && [ -e /usr/include/dlfcn.h ]; } >/dev/null || packages+=(gcc libc6-dev)
+{ command -v ip && command -v iptables; } >/dev/null || packages+=(iproute2 iptables)
 if [ "${1:-}" = --containers ]; then
   command -v buildah >/dev/null || packages+=(buildah)
   command -v mmdebstrap >/dev/null || packages+=(mmdebstrap debian-archive-keyring)
   command -v containerd >/dev/null || packages+=(containerd runc)
   [ -e /usr/lib/cni/bridge ] || packages+=(containernetworking-plugins)
-  { command -v ip && command -v iptables; } >/dev/null || packages+=(iproute2 iptables)
   command -v busybox >/dev/null || packages+=(busybox-static)
 fi
 [ ${#packages[@]} -gt 0 ] || exit 0

@@ -1,0 +1,53 @@
+// A firewall between the nodes of a cluster. It exists only in a network namespace of its own, which disappears with its
+// last process. Needs root, iptables and iproute2.
+import { readlinkSync } from 'node:fs';
+import { run } from './process.mjs';
+
+/** A node runs with this group id plus its node id, by which iptables recognizes the connections that it opens. */
+const FIRST_GROUP_ID = 20_000;
+const NEW_NETWORK = ['--net', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh'];
+const REJECT = ['-j', 'REJECT', '--reject-with', 'tcp-reset'];
+const OUTER_NETWORK = 'FIREWALL_OUTER_NETWORK';
+
+const currentNetwork = () => readlinkSync('/proc/self/ns/net');
+
+/** Throws if this machine cannot run a firewall in a namespace. */
+export async function checkFirewall() {
+  const rule = ['-p', 'tcp', '-m', 'owner', '--gid-owner', '0', '-m', 'connmark', '--mark', '1', ...REJECT];
+  await run('unshare', [...NEW_NETWORK, 'iptables', '-A', 'OUTPUT', ...rule]);
+}
+
+/** Runs the function `scenario(note)` that the module at `url` exports, in a new process with its own network. */
+export async function inOwnNetwork(url, note, timeoutMs) {
+  const script = `await (await import(${JSON.stringify(url)})).scenario(console.log); process.exit(0);`;
+  const command = [...NEW_NETWORK, process.execPath, '--input-type=module', '--eval', script];
+  const { stdout } = await run('unshare', command, { timeoutMs, env: { [OUTER_NETWORK]: currentNetwork() } });
+  for (const line of stdout.trim().split('\n')) note(line);
+}
+
+/** Restarts the cluster behind a firewall that allows everything. Only for a scenario of `inOwnNetwork`. */
+export async function installFirewall(cluster) {
+  if ([undefined, currentNetwork()].includes(process.env[OUTER_NETWORK]))
+    throw new Error('a firewall needs a network namespace of its own');
+  const iptables = (...args) => run('iptables', args);
+  await iptables('-N', 'RULES');
+  // The resets that REJECT sends belong to the rejected connection.
+  await iptables('-A', 'OUTPUT', '-p', 'tcp', '--tcp-flags', 'RST', 'RST', '-j', 'ACCEPT');
+  for (const node of cluster.ready.processes) {
+    const group = `${FIRST_GROUP_ID + node.id}`;
+    node.argv = ['setpriv', '--regid', group, '--clear-groups', ...node.argv];
+    const opened = ['-p', 'tcp', '--syn', '-m', 'owner', '--gid-owner', group];
+    await iptables('-A', 'OUTPUT', ...opened, '-j', 'CONNMARK', '--set-mark', `${node.id}`);
+  }
+  await iptables('-A', 'OUTPUT', '-j', 'RULES');
+  await cluster.restartAll('SIGTERM');
+  return {
+    /** Answers every packet of the connections from the nodes `fromIds` to the `addresses` with a TCP reset. */
+    async reject(fromIds, addresses) {
+      const ports = ['-m', 'multiport', '--ports', addresses.map((address) => address.split(':')[1]).join(',')];
+      for (const id of fromIds)
+        await iptables('-A', 'RULES', '-p', 'tcp', '-m', 'connmark', '--mark', `${id}`, ...ports, ...REJECT);
+    },
+    allowAll: () => iptables('-F', 'RULES'),
+  };
+}
