@@ -87,7 +87,9 @@ describe('the bundled CLI and services', () => {
   });
 
   it('runs each service in its own process, which can be restarted with its argv', async () => {
-    const { dev, ready } = await startDev(dir, '--brokers', '2', '--set', 'default.replication.factor=2');
+    // The restarted broker waits for the session of the killed one to expire.
+    const settings = ['--set', 'default.replication.factor=2', '--set', 'broker.session.timeout.ms=3000'];
+    const { dev, ready } = await startDev(dir, '--brokers', '2', ...settings);
     expect(new Set([dev.child.pid, ...ready.processes.map(({ pid }) => pid)]).size).toBe(6);
     const address = ['--bootstrap-server', ready.bootstrap, '-o', 'json'];
     const created = await run('milena', 'topic', 'create', 'orders', ...address);

@@ -21,7 +21,6 @@ const partitions = 12;
 /** How long the last broker stays down; `long` applies with --rounds. */
 const awayMs = { brief: 8_000, long: 60_000 };
 const briefRounds = 4;
-/** The broker that stays away may be fenced a little later than the others, which are ready only once they were. */
 const leadersWithinMs = 5_000;
 
 /** Time until every partition has a leader. */
