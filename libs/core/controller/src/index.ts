@@ -62,12 +62,14 @@ export {
 } from './transactions/allocate-producer-ids';
 export {
   createTopics,
+  newPartitionCount,
   MAX_NEW_PARTITIONS,
   type CreatableTopic,
   type CreatedTopic,
   type CreateTopicsRequest,
   type CreateTopicsResponse,
 } from './topics/create-topics';
+export { topicCollisionKey } from './topics/taken-names';
 export { TOPIC_NAME_MAX_LENGTH, topicNameError } from './topics/topic-name';
 export {
   deleteTopics,

@@ -31,24 +31,45 @@ export interface ControllerCaller {
  * controller's response is still returned.
  */
 export async function changeMetadata<Request extends TimedChange, Response extends MetadataChange>(
+  caller: { readonly broker: ControllerCaller; readonly trace: TraceContext | undefined },
+  rpc: Rpc<Request, Response>,
+  request: Request,
+): Promise<Result<Response>> {
+  const deadlineMs = changeDeadlineMs(caller.broker, request);
+  const response = await requestChange(caller, rpc, request);
+  if (response.ok) await waitForChange(caller.broker, response.value.metadataOffset, deadlineMs);
+  return response;
+}
+
+/** The monotonic time at which a change that begins now times out. */
+export function changeDeadlineMs({ platform }: ControllerCaller, request: TimedChange): number {
+  return platform.clock.monotonicMs() + boundedTimeoutMs(request);
+}
+
+/** Waits until this broker has applied `offset`, which is negative if nothing was written, or until the deadline. */
+export async function waitForChange(broker: ControllerCaller, offset: number, deadlineMs: number): Promise<void> {
+  if (offset < 0) return;
+  await broker.waitForMetadata(offset, Math.max(0, deadlineMs - broker.platform.clock.monotonicMs()));
+}
+
+/** Sends a metadata change to the active controller, and returns its response. */
+export async function requestChange<Request extends TimedChange, Response>(
   { broker, trace }: { readonly broker: ControllerCaller; readonly trace: TraceContext | undefined },
   rpc: Rpc<Request, Response>,
   request: Request,
 ): Promise<Result<Response>> {
-  const { controllerChannel, platform } = broker;
-  const timeoutMs = Math.min(CONTROLLER_WAIT_MAX_MS, Math.max(1, request.timeoutMs));
-  const deadline = platform.clock.monotonicMs() + timeoutMs;
-  const outcome = await controllerChannel.unary(
+  const timeoutMs = boundedTimeoutMs(request);
+  const outcome = await broker.controllerChannel.unary(
     rpc.method,
     rpc.encodeRequest({ ...request, timeoutMs }),
     timeoutMs,
     trace,
   );
-  if (!outcome.ok) return channelFailure(outcome.error);
-  const response = decoded(rpc, outcome.value);
-  if (!response.ok || response.value.metadataOffset < 0) return response;
-  await broker.waitForMetadata(response.value.metadataOffset, Math.max(0, deadline - platform.clock.monotonicMs()));
-  return response;
+  return outcome.ok ? decoded(rpc, outcome.value) : channelFailure(outcome.error);
+}
+
+function boundedTimeoutMs({ timeoutMs }: TimedChange): number {
+  return Math.min(CONTROLLER_WAIT_MAX_MS, Math.max(1, timeoutMs));
 }
 
 /**

@@ -5,6 +5,7 @@ export { BrokerRegistrar } from './broker-registrar';
 export { BrokerStartFailure } from './broker-start-failure';
 export { callController } from './call-controller';
 export { changeMetadata, type ControllerCaller } from './change-metadata';
+export { changeMetadataInParts } from './change-metadata-in-parts';
 export { RecentlyFencedBrokers } from './recently-fenced-brokers';
 export { ProducerIdManager } from './producer-id-manager';
 export type { ProducerIds } from './producer-ids';

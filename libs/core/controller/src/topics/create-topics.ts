@@ -121,15 +121,18 @@ function created(
   };
 }
 
-/** The error for too many new partitions. As in Kafka, it fails the entire request: one batch must hold them all. */
+/** The number of partitions that these topics ask for, if a topic without a count gets `defaultCount`. */
+export function newPartitionCount(topics: readonly CreatableTopic[], defaultCount: number): number {
+  const count = ({ assignments, partitions }: CreatableTopic): number => {
+    if (assignments.length > 0) return assignments.length;
+    return partitions === -1 ? defaultCount : Math.max(0, partitions);
+  };
+  return topics.reduce((sum, topic) => sum + count(topic), 0);
+}
+
+/** The error for too many new partitions. As in Kafka, it fails the entire request. */
 function partitionLimitError({ topics }: CreateTopicsRequest, defaults: ControllerDefaults): Failure | undefined {
-  const count = (topic: CreatableTopic) =>
-    topic.assignments.length > 0
-      ? topic.assignments.length
-      : topic.partitions === -1
-        ? defaults.partitions
-        : Math.max(0, topic.partitions);
-  const total = topics.reduce((sum, topic) => sum + count(topic), 0);
+  const total = newPartitionCount(topics, defaults.partitions);
   if (total <= MAX_NEW_PARTITIONS) return undefined;
   return errorOf(
     'POLICY_VIOLATION',

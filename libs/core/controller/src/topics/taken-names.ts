@@ -1,6 +1,6 @@
 import type { MetadataImage } from '@milena/metadata';
 
-/** Up to this many dots and underscores, each colliding spelling is looked up; with more, all topics are scanned. */
+/** Up to this many dots and underscores, each colliding spelling is looked up; with more, all topics are scanned once. */
 const SEPARATORS_MAX = 6;
 
 /**
@@ -10,12 +10,14 @@ const SEPARATORS_MAX = 6;
 export class TakenNames {
   /** The names taken by this request, by collision key. */
   readonly #taken = new Map<string, string>();
+  /** The existing names by collision key, once a name has needed the scan. */
+  #existing: ReadonlyMap<string, string> | undefined;
 
   constructor(private readonly image: MetadataImage) {}
 
   /** The existing name that equals or collides with `name`; undefined if `name` is available. */
   collidingWith(name: string): string | undefined {
-    const taken = this.#taken.get(collisionKey(name));
+    const taken = this.#taken.get(topicCollisionKey(name));
     if (taken !== undefined || this.image.topicByName(name) !== undefined) return taken ?? name;
     const separators = name.match(/[._]/g)?.length ?? 0;
     if (separators === 0) return undefined;
@@ -23,7 +25,7 @@ export class TakenNames {
   }
 
   take(name: string): void {
-    this.#taken.set(collisionKey(name), name);
+    this.#taken.set(topicCollisionKey(name), name);
   }
 
   #lookUp(name: string): string | undefined {
@@ -31,13 +33,13 @@ export class TakenNames {
   }
 
   #search(name: string): string | undefined {
-    const key = collisionKey(name);
-    for (const topic of this.image.topics()) if (collisionKey(topic.name) === key) return topic.name;
-    return undefined;
+    this.#existing ??= new Map([...this.image.topics()].map((topic) => [topicCollisionKey(topic.name), topic.name]));
+    return this.#existing.get(topicCollisionKey(name));
   }
 }
 
-function collisionKey(name: string): string {
+/** The text that two topic names have in common if they collide. */
+export function topicCollisionKey(name: string): string {
   return name.replaceAll('.', '_');
 }
 

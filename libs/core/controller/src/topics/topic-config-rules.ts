@@ -5,24 +5,32 @@ import {
   type ServerConfig,
 } from '@milena/config-schema';
 import type { MetadataImage } from '@milena/metadata';
-import type { TopicConfigRules } from './create-topics';
+import type { TopicConfigLine, TopicConfigRules } from './create-topics';
 
 /** The topic config rules, from @milena/config-schema, this node's configuration and the cluster-wide defaults. */
 export function topicConfigRules(image: MetadataImage, server: ServerConfig): TopicConfigRules {
   const cluster = image.config({ type: 'BROKER', name: '' });
   const broker = image.config({ type: 'BROKER', name: String(server.number('node.id')) });
+  const describe = (entries: ReadonlyMap<string, string>): readonly TopicConfigLine[] =>
+    describeTopicConfigEntries(entries, { server, cluster, broker }).map(({ source, ...line }) => ({
+      name: line.name,
+      value: line.value,
+      readOnly: line.readOnly,
+      source: CONFIG_SOURCES[source],
+      sensitive: line.sensitive,
+    }));
+  // Describing the configs costs more than the rest of a creation, and the topics of one request mostly share them.
+  const described = new Map<string, readonly TopicConfigLine[]>();
   return {
     rejection(entries) {
       const checked = validateTopicConfig(entries);
       return checked.ok ? undefined : checked.error;
     },
-    effective: (entries) =>
-      describeTopicConfigEntries(entries, { server, cluster, broker }).map(({ source, ...line }) => ({
-        name: line.name,
-        value: line.value,
-        readOnly: line.readOnly,
-        source: CONFIG_SOURCES[source],
-        sensitive: line.sensitive,
-      })),
+    effective(entries) {
+      const key = JSON.stringify([...entries]);
+      const lines = described.get(key) ?? describe(entries);
+      described.set(key, lines);
+      return lines;
+    },
   };
 }

@@ -127,3 +127,48 @@ describe('CreateTopics', () => {
     ]);
   });
 });
+
+describe('CreateTopics with many topics', () => {
+  const named = (names: readonly string[]) => names.map((name) => ({ ...wanted, name }));
+  const names = Array.from({ length: 1_000 }, (_, index) => `t.${index}`);
+  const sentNames = ({ controllerCalls }: FakeBroker) =>
+    controllerCalls.map(({ request }) => createTopicsRpc.decodeRequest(request).topics.map(({ name }) => name));
+
+  /** A broker whose controller responds to `callsMax` calls, with the number of the call as the metadata offset. */
+  function creating(callsMax = Infinity): FakeBroker {
+    const broker = new FakeBroker();
+    broker.onController = (_, request) => {
+      const calls = broker.controllerCalls.length;
+      if (calls > callsMax) return { ok: false, error: { reason: 'timeout', message: 'no response' } };
+      const topics = createTopicsRpc
+        .decodeRequest(request)
+        .topics.map(({ name }) => ({ name, result: success(created) }));
+      return { ok: true, value: createTopicsRpc.encodeResponse({ topics, metadataOffset: offset(calls) }) };
+    };
+    return broker;
+  }
+
+  it('sends them in parts, with repeated and colliding names in one part, and waits for the last part', async () => {
+    const broker = creating();
+    const response = await broker.call(createTopics, 7, { topics: named([...names, 't.0', 't_1']) });
+    expect(sentNames(broker).map(({ length }) => length)).toEqual([202, 200, 200, 200, 200]);
+    expect(sentNames(broker)[0]?.slice(-2)).toEqual(['t.0', 't_1']);
+    expect(response.topics.filter((topic) => topic.errorCode === 0)).toHaveLength(1_002);
+    expect(broker.awaited).toEqual([5]);
+  });
+
+  it('reports the parts that were created, and sends no further part after a failure', async () => {
+    const broker = creating(2);
+    const response = await broker.call(createTopics, 7, { topics: named(names) });
+    expect(broker.controllerCalls).toHaveLength(3);
+    expect(response.topics.map((topic) => topic.errorCode)).toEqual(
+      names.map((_, index) => (index < 400 ? 0 : errorCode('REQUEST_TIMED_OUT'))),
+    );
+  });
+
+  it('lets the controller see the entire request if it exceeds the limit on new partitions', async () => {
+    const broker = creating();
+    await broker.call(createTopics, 7, { topics: named(names).map((topic) => ({ ...topic, numPartitions: 11 })) });
+    expect(sentNames(broker)).toEqual([names]);
+  });
+});

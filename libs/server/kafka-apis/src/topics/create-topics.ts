@@ -1,10 +1,11 @@
-import { changeMetadata } from '@milena/broker-lifecycle';
+import { changeMetadataInParts } from '@milena/broker-lifecycle';
 import { createTopicsRpc } from '@milena/cluster-protocol';
-import { MAX_NEW_PARTITIONS, type CreatedTopic } from '@milena/controller';
+import { MAX_NEW_PARTITIONS, newPartitionCount, topicCollisionKey, type CreatedTopic } from '@milena/controller';
 import { createTopics, type RequestOf, type ResponseInputOf } from '@milena/kafka-protocol';
 import { isInternalTopic } from '@milena/metadata';
 import { errorCode, ZERO_UUID, type Failure } from '@milena/model';
 import type { ApiHandler, RequestContext } from '../api-handler';
+import { mapInSlices } from '../map-in-slices';
 
 type RequestedTopic = RequestOf<typeof createTopics>['topics'][number];
 type TopicResponse = ResponseInputOf<typeof createTopics>['topics'][number];
@@ -19,7 +20,7 @@ const INTERNAL: Failure = {
   message: 'cannot create an internal topic: brokers create it when it is first needed',
 };
 
-/** CreateTopics: forwarded to the active controller. Responds once this broker's metadata image contains the topics. */
+/** CreateTopics: forwarded to the active controller in parts. Responds once this broker's metadata image contains the topics. */
 export const createTopicsApi: ApiHandler<typeof createTopics> = {
   api: createTopics,
   async handle({ topics, validateOnly, timeoutMs }, context) {
@@ -38,10 +39,16 @@ export const createTopicsApi: ApiHandler<typeof createTopics> = {
     }
     if (wanted.length === 0) return { topics: rejections };
     const request = { principal, topics: wanted, validateOnly, timeoutMs };
-    const response = await changeMetadata(context, createTopicsRpc, request);
-    if (!response.ok)
-      return { topics: [...rejections, ...wanted.map(({ name }) => errorResult(name, response.error))] };
-    const outcomes = response.value.topics.map(({ name, result }) =>
+    // The limit applies to the entire request, so the controller must get such a request in one part to reject it.
+    const isExcessive =
+      newPartitionCount(wanted, context.broker.config.server.number('num.partitions')) > MAX_NEW_PARTITIONS;
+    const parts = await changeMetadataInParts(context, createTopicsRpc, request, ({ name }) =>
+      isExcessive ? '' : topicCollisionKey(name),
+    );
+    const results = parts.flatMap(({ topics: sent, response }) =>
+      response.ok ? response.value.topics : sent.map(({ name }) => ({ name, result: response })),
+    );
+    const outcomes = await mapInSlices(context, results, ({ name, result }) =>
       result.ok ? created(name, result.value) : errorResult(name, result.error),
     );
     return { topics: [...rejections, ...outcomes] };

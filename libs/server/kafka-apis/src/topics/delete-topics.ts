@@ -1,4 +1,4 @@
-import { changeMetadata } from '@milena/broker-lifecycle';
+import { changeMetadataInParts } from '@milena/broker-lifecycle';
 import { deleteTopicsRpc } from '@milena/cluster-protocol';
 import type { DeletedTopic, TopicReference } from '@milena/controller';
 import { deleteTopics, type RequestOf, type ResponseInputOf } from '@milena/kafka-protocol';
@@ -13,7 +13,7 @@ type TopicResponse = ResponseInputOf<typeof deleteTopics>['responses'][number];
 const STRICT_QUOTA_SINCE = 5;
 
 /**
- * DeleteTopics: forwarded to the active controller. Responds once this broker's metadata image no longer contains the
+ * DeleteTopics: forwarded to the active controller in parts. Responds once this broker's metadata image no longer contains the
  * topics.
  */
 export const deleteTopicsApi: ApiHandler<typeof deleteTopics> = {
@@ -32,8 +32,16 @@ export const deleteTopicsApi: ApiHandler<typeof deleteTopics> = {
     if (topics.length === 0) return respond([]);
     const { principal } = context.connection;
     const { timeoutMs } = request;
-    const response = await changeMetadata(context, deleteTopicsRpc, { principal, topics, timeoutMs });
-    return respond(response.ok ? response.value.topics : topics.map((topic) => ({ ...topic, result: response })));
+    const image = context.broker.image();
+    // The controller rejects a topic that the request has twice, by name or by id.
+    const nameOf = ({ name, topicId }: TopicReference) =>
+      name ?? (topicId && image.topicById(topicId)?.name) ?? topicId;
+    const parts = await changeMetadataInParts(context, deleteTopicsRpc, { principal, topics, timeoutMs }, nameOf);
+    return respond(
+      parts.flatMap(({ topics: sent, response }) =>
+        response.ok ? response.value.topics : sent.map((topic) => ({ ...topic, result: response })),
+      ),
+    );
   },
 };
 
