@@ -43,17 +43,22 @@ export function writeOffsets(
   const { offsetMetadataMax } = context.settings;
   const problemOf = (topic: string, { partition, metadata }: OffsetToCommit): ErrorName | undefined =>
     validate(topic, partition) ?? (metadata.length > offsetMetadataMax ? 'OFFSET_METADATA_TOO_LARGE' : undefined);
-  const records = request.topics.flatMap(({ topic, partitions }) =>
-    partitions
-      .filter((wanted) => problemOf(topic, wanted) === undefined)
-      .map((wanted): CoordinatorRecord => ({
-        type: 'OffsetCommit',
-        groupId: request.groupId,
-        topic,
-        partition: wanted.partition,
-        value: committedOffset(wanted, context.now().wallMs, request.retentionTimeMs),
-        ...(request.transaction === undefined ? {} : { transaction: request.transaction }),
-      })),
+  // A request may repeat a partition any number of times. Its last offset counts, so only that one is written.
+  const latest = new Map<string, Map<number, OffsetToCommit>>();
+  for (const { topic, partitions } of request.topics) {
+    const ofTopic = latest.get(topic) ?? new Map<number, OffsetToCommit>();
+    latest.set(topic, ofTopic);
+    for (const wanted of partitions) if (problemOf(topic, wanted) === undefined) ofTopic.set(wanted.partition, wanted);
+  }
+  const records = [...latest].flatMap(([topic, partitions]) =>
+    [...partitions.values()].map((wanted): CoordinatorRecord => ({
+      type: 'OffsetCommit',
+      groupId: request.groupId,
+      topic,
+      partition: wanted.partition,
+      value: committedOffset(wanted, context.now().wallMs, request.retentionTimeMs),
+      ...(request.transaction === undefined ? {} : { transaction: request.transaction }),
+    })),
   );
   const response = (outcome: ErrorName): CommitOffsetsResponse => ({
     topics: request.topics.map(({ topic, partitions }) => ({

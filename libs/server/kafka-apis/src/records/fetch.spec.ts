@@ -15,6 +15,15 @@ function request(
 const first = { partition: 0, fetchOffset: 3, partitionMaxBytes: 1000 };
 
 describe('Fetch', () => {
+  it('reads and returns a repeated partition once, at the offset of its last entry', async () => {
+    const broker = new FakeBroker();
+    broker.onFetch = ({ entries }) => entries.map((entry) => fetched(entry, Buffer.from('batches')));
+    const topics = [...request([first, first]).topics, ...request([{ ...first, fetchOffset: 9 }]).topics];
+    const { responses } = await broker.call(fetch, 18, request([], { topics }));
+    expect(broker.fetches[0]?.entries).toMatchObject([{ fetchOffset: 9 }]);
+    expect(responses).toMatchObject([{ partitions: [{ partitionIndex: 0 }] }]);
+  });
+
   it('stops returning a topic in a session once READ is denied', async () => {
     const broker = new FakeBroker({ 'authorizer.class.name': 'any', 'allow.everyone.if.no.acl.found': 'true' });
     broker.onFetch = ({ entries }) => entries.map((entry) => fetched(entry, Buffer.from('batches')));
@@ -85,7 +94,7 @@ describe('Fetch', () => {
     const response = await broker.call(
       fetch,
       12,
-      request([{ ...first, partition: 9 }, first, { ...first, fetchOffset: -5 }]),
+      request([{ ...first, partition: 9 }, first, { ...first, partition: 1, fetchOffset: -5 }]),
     );
     expect(response.responses[0]?.partitions.map((partition) => partition.errorCode)).toEqual([
       errorCode('UNKNOWN_TOPIC_OR_PARTITION'),

@@ -2,6 +2,7 @@ import { MalformedInput } from '@milena/bytes';
 import { fetch, type RequestOf, type ResponseInputOf } from '@milena/kafka-protocol';
 import type { MetadataImage } from '@milena/metadata';
 import { errorCode, failure, offset, success, type ErrorName, type Result } from '@milena/model';
+import { TimeSlicer } from '@milena/platform';
 import { batchesOf } from '@milena/record-batch';
 import { loadRecords, type FetchEntry, type FetchOutcome, type Isolation } from '@milena/replica-manager';
 import type { ApiHandler, RequestContext } from '../api-handler';
@@ -34,6 +35,8 @@ const ZSTD_SINCE = 10;
  * compression.
  */
 const INSPECTED_BYTES_MAX = 1024 * 1024;
+/** A fetch of more partitions yields to the event loop before and after it reads them. */
+const PARTITIONS_AT_ONCE_MAX = 5_000;
 const NO_RECORDS = Buffer.alloc(0);
 
 /**
@@ -50,7 +53,8 @@ export const fetchApi: ApiHandler<typeof fetch> = {
     const found = context.fetchSessions.of(request, context.apiVersion >= TOPIC_IDS_SINCE);
     if (!found.ok) return reject(found.error.code);
     const session = found.value;
-    if (session === undefined) return fullFetch(request, isolation.value, context);
+    if (session === undefined)
+      return fullFetch({ ...request, topics: withoutRepeats(request.topics) }, isolation.value, context);
     const { id, epoch } = session;
     const full = await fullFetch({ ...request, topics: session.topics() }, isolation.value, context);
     // The client has continued the session on another connection, and will not read this response.
@@ -58,6 +62,28 @@ export const fetchApi: ApiHandler<typeof fetch> = {
     return { ...full, sessionId: id, responses: session.incrementalResponse(full.responses) };
   },
 };
+
+/** Keeps one entry for each partition, as Kafka does: the last, at the place of the first. */
+function withoutRepeats(topics: readonly FetchTopic[]): readonly FetchTopic[] {
+  const byTopic = new Map<string, Map<number, FetchPartition>>();
+  const places = topics.map((topic) => {
+    const key = `${topic.topicId} ${topic.topic}`;
+    const latest = byTopic.get(key) ?? new Map<number, FetchPartition>();
+    byTopic.set(key, latest);
+    const firsts: FetchPartition[] = [];
+    for (const entry of topic.partitions) {
+      if (!latest.has(entry.partition)) firsts.push(entry);
+      latest.set(entry.partition, entry);
+    }
+    return { topic, latest, firsts };
+  });
+  return places
+    .filter(({ topic, firsts }) => firsts.length > 0 || topic.partitions.length === 0)
+    .map(({ topic, latest, firsts }) => ({
+      ...topic,
+      partitions: firsts.map((first) => latest.get(first.partition) ?? first),
+    }));
+}
 
 async function fullFetch(
   request: FetchRequest,
@@ -72,6 +98,8 @@ async function fullFetch(
       denial ? failure(denial, 'not authorized to read the topic') : fetchEntry(topic, partition, image, apiVersion),
     );
   });
+  const slicer = entries.length > PARTITIONS_AT_ONCE_MAX ? new TimeSlicer(broker.platform) : undefined;
+  if (slicer !== undefined) await slicer.pause();
   const readable = entries.flatMap((entry) => (entry.ok ? [entry.value] : []));
   const maxBytes = Math.min(
     Math.max(0, request.maxBytes),
@@ -94,6 +122,7 @@ async function fullFetch(
       resolve,
     ),
   );
+  if (slicer !== undefined) await slicer.pause();
   if (span !== undefined && read.some(({ records }) => records.length > 0))
     span.describe(fetchedAttributes(readable, read));
   const served = apiVersion >= ZSTD_SINCE ? read : await Promise.all(read.map(withoutZstd));
