@@ -30,6 +30,7 @@ export { isInRange, isRange } from './address-range';
 export { endpointText, parseEndpoint, parseReachableEndpoint, type Endpoint } from './endpoint';
 export { exponentialBackoffMs, type Backoff } from './exponential-backoff';
 export { consumerLag, type ReadableOffsets } from './consumer-lag';
+export { runAtOnce, runFirstStep, type Steps } from './steps';
 export { KeyCounts } from './key-counts';
 export { MILENA_VERSION } from './version';
 export { isSameList } from './is-same-list';

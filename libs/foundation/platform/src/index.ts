@@ -65,4 +65,4 @@ export type { Platform } from './platform';
 export { BatchingSender } from './batching-sender';
 export { BoundedQueue } from './bounded-queue';
 export { ONLY_TURN, RequestPipeline, type Turn } from './request-pipeline';
-export { TimeSlicer } from './time-slicer';
+export { runInSlices, TimeSlicer } from './time-slicer';

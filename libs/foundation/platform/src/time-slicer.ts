@@ -1,3 +1,4 @@
+import type { Steps } from '@milena/model';
 import type { Clock } from './clock';
 import type { Timers } from './timers';
 
@@ -37,5 +38,22 @@ export class TimeSlicer {
         resolve();
       });
     });
+  }
+}
+
+/** Runs `steps` and yields to the event loop between them. Returns a promise only if there is more than one step. */
+export function runInSlices<T>(
+  platform: { readonly clock: Clock; readonly timers: Timers },
+  steps: Steps<T>,
+): T | Promise<Awaited<T>> {
+  const first = steps.next();
+  return first.done === true ? first.value : runRemainingSteps(new TimeSlicer(platform), steps);
+}
+
+async function runRemainingSteps<T>(slicer: TimeSlicer, steps: Steps<T>): Promise<Awaited<T>> {
+  for (;;) {
+    await slicer.pause();
+    const step = steps.next();
+    if (step.done === true) return await step.value;
   }
 }
