@@ -1,4 +1,4 @@
-import { NO_TIMESTAMP, timestampMs, ZERO_OFFSET, type ErrorName, type TimestampMs } from '@milena/model';
+import { NO_TIMESTAMP, runAtOnce, timestampMs, ZERO_OFFSET, type ErrorName, type TimestampMs } from '@milena/model';
 import { BATCH_HEADER_BYTES, readBatchHeader, type TimestampType } from './batch-header';
 import { checkRecords, type RecordRules } from './check-records';
 import { encodeBatch, type NewRecord } from './encode-batch';
@@ -14,7 +14,7 @@ function batchOf(records: readonly NewRecord[], timestamp: TimestampMs = NOW): B
 }
 
 function check(batch: Buffer, rules: Partial<RecordRules> = {}) {
-  return checkRecords(batch.subarray(BATCH_HEADER_BYTES), readBatchHeader(batch), { ...RULES, ...rules });
+  return runAtOnce(checkRecords(batch.subarray(BATCH_HEADER_BYTES), readBatchHeader(batch), { ...RULES, ...rules }));
 }
 
 /** Builds a batch from the raw bytes of each record after its length. As varints, 0 encodes 0 and 1 encodes -1. */
@@ -25,6 +25,18 @@ function raw(...bodies: readonly (readonly number[])[]): Buffer {
 }
 
 describe('checkRecords', () => {
+  it.each([
+    ['many records', 350_000, 0],
+    ['many headers in one record', 1, 350_000],
+    ['many records with headers', 3_500, 100],
+  ])('validates %s in steps', (_, recordCount, headerCount) => {
+    const headers = new Array(headerCount).fill({ key: '', value: null });
+    const batch = batchOf(new Array(recordCount).fill({ value: null, headers }));
+    const steps = checkRecords(batch.subarray(BATCH_HEADER_BYTES), readBatchHeader(batch), RULES);
+    expect([...steps]).toHaveLength(3);
+    expect(check(batch)).toEqual({ ok: true, value: NOW });
+  });
+
   it('returns the largest record timestamp, regardless of the header', () => {
     const batch = batchOf([0, 9, 1].map((ms) => ({ value: null, timestamp: at(ms) })));
     stampTimestamps(batch, 'CreateTime', at(500));

@@ -1,7 +1,7 @@
 import { MalformedInput } from '@milena/bytes';
-import { failure, NO_TIMESTAMP, success, type Failure, type TimestampMs } from '@milena/model';
+import { failure, NO_TIMESTAMP, success, type Failure, type Steps, type TimestampMs } from '@milena/model';
 import type { BatchHeader, TimestampType } from './batch-header';
-import { walkRecords, type WalkedRecord } from './record-walk';
+import { walkRecordsInSteps, type WalkedRecord } from './record-walk';
 
 /** The rules that a topic's config imposes on every record. */
 export interface RecordRules {
@@ -53,7 +53,11 @@ function timestampError(timestamp: number, header: BatchHeader, rules: RecordRul
  * header's count, have consecutive offsets and satisfy the topic's rules. Returns their largest timestamp, or -1 if
  * none has one. Errors: INVALID_TIMESTAMP if any record has an invalid timestamp, otherwise INVALID_RECORD.
  */
-export function checkRecords(records: Buffer, header: BatchHeader, rules: RecordRules): BatchResult<TimestampMs> {
+export function* checkRecords(
+  records: Buffer,
+  header: BatchHeader,
+  rules: RecordRules,
+): Steps<BatchResult<TimestampMs>> {
   const rejected: RejectedRecord[] = [];
   let rejectedCount = 0;
   const reject = (index: number, message: string): void => {
@@ -72,7 +76,7 @@ export function checkRecords(records: Buffer, header: BatchHeader, rules: Record
     reject(index, message);
   };
   try {
-    walkRecords(records, header, check, true);
+    yield* walkRecordsInSteps(records, header, check, true);
   } catch (error) {
     if (error instanceof MalformedInput) return failure('INVALID_RECORD', error.message);
     throw error;

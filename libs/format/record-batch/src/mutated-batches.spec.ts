@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import decodeByKafkaJs from 'kafkajs/src/protocol/recordBatch/v0/decoder';
 import KafkaJsDecoder from 'kafkajs/src/protocol/decoder';
-import { timestampMs, ZERO_OFFSET } from '@milena/model';
+import { runAtOnce, timestampMs, ZERO_OFFSET } from '@milena/model';
 import { computeBatchCrc } from './batch-crc';
 import { BATCH_FIELD, BATCH_HEADER_BYTES } from './batch-header';
 import { checkRecords } from './check-records';
@@ -52,7 +52,7 @@ function isAccepted(bytes: Buffer): boolean {
   if (!checkProducedFrame(bytes).ok) return false;
   const header = validateProducedBatch(bytes, bytes.length);
   if (!header.ok || header.value.compression !== 'none') return false;
-  const checked = checkRecords(bytes.subarray(BATCH_HEADER_BYTES), header.value, ANY_TIME);
+  const checked = runAtOnce(checkRecords(bytes.subarray(BATCH_HEADER_BYTES), header.value, ANY_TIME));
   if (checked.ok) stampTimestamps(bytes, 'CreateTime', checked.value);
   return checked.ok;
 }

@@ -1,8 +1,12 @@
 import { MalformedInput } from '@milena/bytes';
+import { runAtOnce, type Steps } from '@milena/model';
 import type { BatchHeader } from './batch-header';
 
 /** Size of the smallest record: length, attributes, two deltas, null key, null value, no headers. */
 const RECORD_BYTES_MIN = 7;
+
+/** Records and headers that are read in one step. */
+const ITEMS_PER_STEP = 100_000;
 
 /** Payload bits of the longest varint (5 bytes); `LONG_BITS` is those of the longest varlong (10 bytes). */
 const INT_BITS = 35;
@@ -92,7 +96,12 @@ class Cursor {
  * therefore has each offset once. `visit` may return true to stop. An out-of-range timestamp delta is malformed unless
  * `allowsAnyTimestamp`, as in a LogAppendTime batch, where no reader uses it.
  */
-export function walkRecords(
+export function walkRecords(...walk: Parameters<typeof walkRecordsInSteps>): void {
+  runAtOnce(walkRecordsInSteps(...walk));
+}
+
+/** Does the work of `walkRecords` in steps. */
+export function* walkRecordsInSteps(
   bytes: Buffer,
   {
     recordCount,
@@ -101,7 +110,7 @@ export function walkRecords(
   }: Pick<BatchHeader, 'recordCount' | 'lastOffsetDelta' | 'timestampType'>,
   visit: (record: Readonly<WalkedRecord>) => boolean | void,
   allowsAnyTimestamp = timestampType === 'LogAppendTime',
-): void {
+): Steps {
   const limit = bytes.length;
   if (recordCount > limit / RECORD_BYTES_MIN) {
     throw new MalformedInput(`batch declares ${recordCount} records, which cannot fit in ${limit} bytes`);
@@ -119,6 +128,7 @@ export function walkRecords(
     end: 0,
     afterTimestamp: 0,
   };
+  let itemsInStep = 0;
   for (let index = 0; index < recordCount; index += 1) {
     cursor.end = limit;
     record.start = cursor.position;
@@ -144,7 +154,19 @@ export function walkRecords(
     record.keyStart = cursor.position - Math.max(0, keyBytes);
     record.hasValue = cursor.field() >= 0;
     record.end = cursor.end;
-    passHeaders(cursor);
+    let headersLeft = cursor.varint();
+    if (headersLeft < 0) throw new MalformedInput(`invalid record header count ${headersLeft}`);
+    itemsInStep += 1;
+    // One record may have millions of headers.
+    while (itemsInStep + headersLeft > ITEMS_PER_STEP) {
+      const count = Math.min(headersLeft, ITEMS_PER_STEP);
+      passHeaders(cursor, count);
+      headersLeft -= count;
+      itemsInStep = 0;
+      yield;
+    }
+    passHeaders(cursor, headersLeft);
+    itemsInStep += headersLeft;
     if (cursor.position !== cursor.end) throw new MalformedInput(`record ${index} is longer than its fields`);
     if (visit(record) === true) return;
   }
@@ -152,9 +174,7 @@ export function walkRecords(
     throw new MalformedInput(`${limit - cursor.position} unexpected bytes after the last record`);
 }
 
-function passHeaders(cursor: Cursor): void {
-  const count = cursor.varint();
-  if (count < 0) throw new MalformedInput(`invalid record header count ${count}`);
+function passHeaders(cursor: Cursor, count: number): void {
   for (let index = 0; index < count; index += 1) {
     cursor.skip(cursor.varint());
     cursor.field();

@@ -1,5 +1,5 @@
-import { failure, success, type Result } from '@milena/model';
-import type { Compressor } from '@milena/platform';
+import { failure, runAtOnce, success, type Result, type Steps } from '@milena/model';
+import { runInSlices, type Clock, type Compressor, type Timers } from '@milena/platform';
 import {
   checkRecords,
   replaceRecords,
@@ -16,6 +16,7 @@ import type { ProduceDecompression } from './produce-decompression';
 export interface BatchPreparation {
   readonly settings: TopicSettings;
   readonly nowMs: number;
+  readonly platform: { readonly clock: Clock; readonly timers: Timers };
   readonly compressor: Compressor;
   readonly decompression: ProduceDecompression;
 }
@@ -23,7 +24,8 @@ export interface BatchPreparation {
 /**
  * Validates a produced batch and all its records, and converts it to the stored form: the header's max timestamp is
  * corrected, and the batch is compressed according to `compression.type`. `batch` is modified in place or replaced.
- * Returns a promise, which never rejects, only if compression or decompression runs off the event loop.
+ * Returns a promise, which never rejects, only if compression or decompression runs off the event loop, or if the batch
+ * has so many records and headers that it is validated in slices.
  */
 export function prepareBatch(
   batch: Buffer,
@@ -39,8 +41,13 @@ export function prepareBatch(
   const inline = targetCodec(header, settings) === undefined ? decompression : undefined;
   const records = openRecords(batch, { compressor, compression, recordsBytesMax, inline });
   if (compression !== 'none') decompression.count(!(records instanceof Promise));
-  if (records instanceof Promise) return records.then((opened) => stored(batch, header, opened, preparation));
-  return stored(batch, header, records, preparation);
+  const run = (opened: Result<Buffer>, isBorrowed: boolean) => {
+    const steps = stored(batch, header, opened, preparation);
+    // The next inline decompression overwrites borrowed records. They are small.
+    return isBorrowed ? runAtOnce(steps) : runInSlices(preparation.platform, steps);
+  };
+  if (records instanceof Promise) return records.then((opened) => run(opened, false));
+  return run(records, compression !== 'none');
 }
 
 /** The codec to which the topic's `compression.type` converts the batch, or undefined if it is stored as sent. */
@@ -48,14 +55,14 @@ function targetCodec(header: BatchHeader, { compression: { type } }: TopicSettin
   return type === 'producer' || type === header.compression ? undefined : type;
 }
 
-function stored(
+function* stored(
   batch: Buffer,
   header: BatchHeader,
   records: Result<Buffer>,
   preparation: BatchPreparation,
-): BatchResult<Buffer> | Promise<BatchResult<Buffer>> {
+): Steps<BatchResult<Buffer> | Promise<BatchResult<Buffer>>> {
   if (!records.ok) return records;
-  const checked = checkRecords(records.value, header, rulesOf(preparation));
+  const checked = yield* checkRecords(records.value, header, rulesOf(preparation));
   if (!checked.ok) return checked;
   const { settings } = preparation;
   // With LogAppendTime the log sets the timestamp when it appends.

@@ -45,7 +45,9 @@ export function prepareEntries(context: PrepareContext, { entries, onWork }: App
     let workMs = 0;
     const compressor = context.compressor.timed((ms) => (workMs += ms));
     const prepare = () =>
-      inSlice(() => prepareBatch(bytes, { settings, nowMs: clock.wallMs(), compressor, decompression }));
+      inSlice(() =>
+        prepareBatch(bytes, { settings, nowMs: clock.wallMs(), platform: context, compressor, decompression }),
+      );
     const before = lanes.length < LANES ? undefined : lanes.shift();
     const prepared = before === undefined ? prepare() : before.then(prepare);
     const take = (batch: BatchResult<Buffer>): void => {
