@@ -10,7 +10,8 @@ describe('MetricRegistry', () => {
   });
 
   async function scraped(name: string): Promise<readonly string[]> {
-    const { text } = await createMetricsPage(registry)();
+    const { families } = await createMetricsPage(registry)();
+    const text = families.join('\n');
     return text.split('\n').filter((line) => line.startsWith(name) || line.includes(` ${name} `));
   }
 
@@ -51,7 +52,8 @@ describe('MetricRegistry', () => {
       turns += 1;
       next = setImmediate(countTurn);
     });
-    const { text } = await render(['log_size']);
+    const { families } = await render(['log_size']);
+    const text = families.join('\n');
     clearImmediate(next);
     expect(turns).toBeGreaterThanOrEqual(4);
     const lines = samples.map(({ value }) => `log_size{partition="${value}"} ${value}\n`);
@@ -96,7 +98,8 @@ describe('MetricRegistry', () => {
     registry.gauge('expensive', 'Not asked for.', () => {
       throw new Error('asked all the same');
     });
-    const { text } = await createMetricsPage(registry)(['written_total', 'unknown', 'read_total', 'read_total']);
+    const { families } = await createMetricsPage(registry)(['written_total', 'unknown', 'read_total', 'read_total']);
+    const text = families.join('\n');
     expect(
       text
         .split('\n')
@@ -106,7 +109,8 @@ describe('MetricRegistry', () => {
   });
 
   it('includes the process metrics', async () => {
-    const { text, contentType } = await createMetricsPage(registry)();
+    const { families, contentType } = await createMetricsPage(registry)();
+    const text = families.join('\n');
     expect(contentType).toBe('text/plain; version=0.0.4; charset=utf-8');
     expect(text).toMatch(/^process_open_fds \d+$/m);
     expect(text).toMatch(/^nodejs_heap_size_total_bytes \d+$/m);

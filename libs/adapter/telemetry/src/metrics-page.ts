@@ -6,7 +6,8 @@ import type { MetricRegistry } from './metric-registry';
 /** The response body of a scrape, with its content type. */
 export interface MetricsPage {
   readonly contentType: string;
-  readonly text: string;
+  /** The text of each metric. The response body has an empty line between them. */
+  readonly families: readonly string[];
 }
 
 /** Renders the metrics with the given names, ignoring unknown names. Without names, renders all metrics. */
@@ -41,7 +42,7 @@ export function createMetricsPage(registry: MetricRegistry): RenderMetrics {
     for (const { name } of ofProcess.getMetricsAsArray().filter(isWanted))
       texts.push(await ofProcess.getSingleMetricAsString(name));
     for (const family of [...registry.families].filter(isWanted)) texts.push(await familyText(family));
-    return { contentType: ofProcess.contentType, text: texts.map((text) => `${text}\n`).join('\n') };
+    return { contentType: ofProcess.contentType, families: texts.map((text) => `${text}\n`) };
   };
 }
 
@@ -49,6 +50,8 @@ export function createMetricsPage(registry: MetricRegistry): RenderMetrics {
 async function familyText(family: MetricFamily): Promise<string> {
   const { Registry: PrometheusRegistry } = await import('prom-client');
   const { name, help, type } = family;
+  // Reading one metric may visit every partition, even if it has few samples.
+  await setImmediate();
   const samples = family.scrape();
   const slices: string[] = [];
   for (let from = 0; from === 0 || from < samples.length; from += SLICE_SAMPLES) {

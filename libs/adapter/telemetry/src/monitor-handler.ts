@@ -61,8 +61,8 @@ export function createMonitorHandler({ metricsPage, service }: MonitorHandlerOpt
     // A pipelined response that is queued behind another one gets no 'close' event when the connection closes.
     socket.on('close', over);
     try {
-      const { contentType, text } = await metricsPage(new URLSearchParams(query).getAll('name[]'));
-      end(response, 200, text, contentType);
+      const { contentType, families } = await metricsPage(new URLSearchParams(query).getAll('name[]'));
+      end(response, 200, families.join('\n'), contentType);
     } catch (error) {
       end(response, 500, `${error instanceof Error ? error.message : String(error)}\n`);
     }

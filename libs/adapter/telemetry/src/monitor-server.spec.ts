@@ -12,7 +12,7 @@ describe('the monitor endpoint', () => {
     waitsFor = undefined;
     page = 'up 1\n';
     const handler = createMonitorHandler({
-      metricsPage: (names = []) => Promise.resolve({ contentType: 'text/plain', text: `${page}${names.join()}` }),
+      metricsPage: (names = []) => Promise.resolve({ contentType: 'text/plain', families: [`${page}${names.join()}`] }),
       service: {
         isReady: () => waitsFor === undefined,
         whyNotReady: () => waitsFor,

@@ -29,8 +29,8 @@ export interface ServiceTelemetry {
   readonly logging: { level: LogLevel };
   /** Returns the most recent warnings and errors of the logger, oldest first. */
   recentWarnings(): readonly LoggedWarning[];
-  /** Renders all metrics in the Prometheus text format. */
-  metricsText(): Promise<string>;
+  /** Renders all metrics in the Prometheus text format, one text for each metric. */
+  metricTexts(): Promise<readonly string[]>;
   /** Creates the handler of the monitoring endpoints for this node's metrics and the readiness of `service`. */
   monitor(service: Omit<Service, 'start' | 'stop'>): MonitorHandler;
   /** Flushes the remaining spans, with a timeout. Never rejects. */
@@ -51,7 +51,7 @@ export function createServiceTelemetry(options: ServiceTelemetryOptions): Servic
     outputs: { logger, tracer: tracing.tracer, meter: registry },
     logging,
     recentWarnings: () => warnings.lines(),
-    metricsText: async () => (await metricsPage()).text,
+    metricTexts: async () => (await metricsPage()).families,
     monitor: (monitored) => createMonitorHandler({ metricsPage, service: monitored }),
     stop: () => tracing.stop(),
   };

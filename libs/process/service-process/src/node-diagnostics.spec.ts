@@ -15,7 +15,10 @@ function diagnose(keys: Readonly<Record<string, string>>, page = '', origin = FI
     ...Object.entries(keys).map(([key, text]) => ({ key, text, origin })),
   ]);
   if (!resolved.ok) throw new Error(JSON.stringify(resolved.problems));
-  return nodeDiagnostics(resolved.config, { recentWarnings: () => [], metricsText: () => Promise.resolve(page) });
+  return nodeDiagnostics(resolved.config, {
+    recentWarnings: () => [],
+    metricTexts: () => Promise.resolve(page.split(/^(?=# HELP )/m)),
+  });
 }
 
 describe('nodeDiagnostics', () => {

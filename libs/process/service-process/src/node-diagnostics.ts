@@ -9,7 +9,7 @@ const VALUE_CHARACTERS_MAX = 2_000;
 /** Collects what a debug bundle contains about this node. */
 export async function nodeDiagnostics(
   server: ServerConfig,
-  telemetry: Pick<ServiceTelemetry, 'recentWarnings' | 'metricsText'>,
+  telemetry: Pick<ServiceTelemetry, 'recentWarnings' | 'metricTexts'>,
 ): Promise<NodeDiagnostics> {
   const configs = describeGivenConfigEntries(server).map((entry) => ({
     ...entry,
@@ -21,21 +21,23 @@ export async function nodeDiagnostics(
   }));
   const warnings = telemetry.recentWarnings();
   const freeBytes = RESPONSE_BYTES - Buffer.byteLength(JSON.stringify([configs, warnings]));
-  return { configs, warnings, ...boundedMetrics(await telemetry.metricsText(), freeBytes) };
+  return { configs, warnings, ...boundedMetrics(await telemetry.metricTexts(), freeBytes) };
 }
 
 /** Omits the largest metrics, which have a series per partition, until the rest fits. */
-function boundedMetrics(page: string, bytesMax: number): Pick<NodeDiagnostics, 'metrics' | 'omittedMetrics'> {
-  const families = page.split(/^(?=# HELP )/m);
-  const omitted = new Set<string>();
-  let bytes = Buffer.byteLength(page);
-  for (const family of [...families].sort((left, right) => right.length - left.length)) {
-    if (bytes <= bytesMax) break;
-    omitted.add(family);
-    bytes -= Buffer.byteLength(family);
+function boundedMetrics(
+  families: readonly string[],
+  bytesMax: number,
+): Pick<NodeDiagnostics, 'metrics' | 'omittedMetrics'> {
+  const omitted = families.toSorted((left, right) => right.length - left.length);
+  let bytes = 0;
+  for (let smallest = omitted.at(-1); smallest !== undefined; smallest = omitted.at(-1)) {
+    bytes += Buffer.byteLength(smallest);
+    if (bytes > bytesMax) break;
+    omitted.pop();
   }
   return {
-    metrics: families.filter((family) => !omitted.has(family)).join(''),
-    omittedMetrics: [...omitted].map((family) => family.split(' ', 3)[2] ?? ''),
+    metrics: families.filter((family) => !omitted.includes(family)).join(''),
+    omittedMetrics: omitted.map((family) => family.split(' ', 3)[2] ?? ''),
   };
 }
