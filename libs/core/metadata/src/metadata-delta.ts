@@ -1,4 +1,4 @@
-import { invariant, unreachable, type Offset, type Uuid } from '@milena/model';
+import { invariant, unreachable, type Offset, type Steps, type Uuid } from '@milena/model';
 import { balancingAfter, type BalancingImage } from './balancing/balancing-image';
 import { ClientsDelta, type ClientRecord } from './clients-delta';
 import type { ConfigResource } from './config-resource';
@@ -115,6 +115,15 @@ export class MetadataDelta {
     return sets.every(({ size }) => size === 0) && lists.every(({ length }) => length === 0) && !isAnySet;
   }
 
+  /**
+   * Does most of the work of replaying a batch ahead and in steps, if it changes many znodes. A multi or the end of a
+   * session is one record however large, and must take effect at once. The offsets need not be known yet. The next
+   * replay of these very records on the same znodes, by this delta or another, then takes little time.
+   */
+  prepare(records: readonly MetadataRecord[]): Steps {
+    return this.#znodes.prepare(records);
+  }
+
   /** Replays the record at `offset`, which was written in leader epoch `epoch`. */
   replay(record: MetadataRecord, offset: Offset, epoch: number): void {
     invariant(offset > this.#provenance.offset, 'records must be replayed in order', {
@@ -193,9 +202,8 @@ export class MetadataDelta {
       case 'ZookeeperSessionRecord':
         return this.#znodes.attachSession(record, offset);
       case 'EndZookeeperSessionRecord':
-        return this.#znodes.endSession(record, offset);
       case 'ZnodeTransactionRecord':
-        return this.#znodes.transact(record, offset);
+        return this.#znodes.change(record, offset);
       case 'ZnodeRecord':
         return this.#znodes.load(record);
       case 'BrokerModeRecord':

@@ -78,6 +78,12 @@ export class ReplicatedState<State, R, Written = Uint8Array, Read = Buffer> {
     return this.#parked.size;
   }
 
+  /** The states before and after a call, if it has been executed and a retry would get its response. */
+  executed(callId: string | undefined): ExecutedCall<State> | undefined {
+    const known = this.#calls.find(callId);
+    return known === 'over' ? undefined : known;
+  }
+
   /**
    * Decides a request immediately and resolves when its outcome is committed. Errors: the codes in `failures`,
    * THROTTLING_QUOTA_EXCEEDED (too many requests are waiting; nothing was appended), REQUEST_TIMED_OUT (it may still

@@ -20,7 +20,7 @@ import {
 import { LogScrubber } from '@milena/log-scrubber';
 import { SUPPORTED_FEATURES, type MetadataDelta, type MetadataImage, type MetadataRecord } from '@milena/metadata';
 import { MetadataFollower } from '@milena/metadata-follower';
-import { randomUuid, type Endpoint, type Uuid } from '@milena/model';
+import { randomUuid, type Endpoint, type Steps, type Uuid } from '@milena/model';
 import type { Connector, Platform, ServiceHost } from '@milena/platform';
 import {
   createQuorumLeaderChannel,
@@ -371,9 +371,9 @@ export class BrokerServer {
     });
   }
 
-  #published(delta: MetadataDelta, image: MetadataImage): void {
+  *#published(delta: MetadataDelta, image: MetadataImage): Steps {
     this.#lostBrokers.apply(delta, image);
-    this.#replicas.apply(delta, image);
+    yield* this.#replicas.apply(delta, image);
     this.scrubber.apply(delta, image);
     this.#groups.apply(delta);
     this.#transactions.replicasKnown();

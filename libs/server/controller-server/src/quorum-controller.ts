@@ -8,8 +8,8 @@ import {
   scramSecretRecords,
 } from '@milena/controller';
 import type { ControllerDefaults, Decision } from '@milena/controller';
-import type { MetadataImage, MetadataRecord } from '@milena/metadata';
-import { KeyCounts, randomUuid, ZERO_OFFSET, type Offset, type Result } from '@milena/model';
+import { createDelta, decodeMetadataBatch, type MetadataImage, type MetadataRecord } from '@milena/metadata';
+import { KeyCounts, randomUuid, runFirstStep, ZERO_OFFSET, type Offset, type Result, type Steps } from '@milena/model';
 import type { ChannelFailure, TraceContext } from '@milena/platform';
 import {
   applySpan,
@@ -199,6 +199,11 @@ export class QuorumController implements ActingController, MetadataLogListener {
     return outcome;
   }
 
+  /** The images that `submit` would now pass to the decision of a call: those of its first execution, if it is a retry. */
+  imagesFor(callId: string | undefined): { readonly before: MetadataImage; readonly after?: MetadataImage } {
+    return this.#replicated.executed(callId) ?? { before: this.latestImage };
+  }
+
   /** Submits a change that no request waits for. A failure is logged. With `event`, the change is traced. */
   submitInBackground(
     operation: string,
@@ -263,7 +268,13 @@ export class QuorumController implements ActingController, MetadataLogListener {
     logger.info('loaded a metadata snapshot', { ...snapshot.id, tookMs: Math.round(this.nowMs() - beganMs) });
   }
 
-  onCommitted(batch: CommittedBatch): void {
+  onCommitted(batch: CommittedBatch): Steps | undefined {
+    return runFirstStep(this.applyCommitted(batch));
+  }
+
+  /** The steps of `onCommitted`. */
+  *applyCommitted(batch: CommittedBatch): Steps {
+    if (!this.isActive) yield* createDelta(this.committedImage).prepare(decodeMetadataBatch(batch.records));
     // The active controller has its own spans of the same request.
     const span = this.isActive ? undefined : applySpan(this.#options.platform, batch);
     this.#replicated.onCommitted(batch);

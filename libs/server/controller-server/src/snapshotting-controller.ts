@@ -1,4 +1,4 @@
-import type { Offset } from '@milena/model';
+import { runFirstStep, type Offset, type Steps } from '@milena/model';
 import type { ChannelFailure, TraceContext } from '@milena/platform';
 import {
   type CommittedBatch,
@@ -34,8 +34,12 @@ export class SnapshottingController implements MetadataLogListener {
     this.#generator.onSnapshot();
   }
 
-  onCommitted(batch: CommittedBatch): void {
-    this.controller.onCommitted(batch);
+  onCommitted(batch: CommittedBatch): Steps | undefined {
+    return runFirstStep(this.#apply(batch));
+  }
+
+  *#apply(batch: CommittedBatch): Steps {
+    yield* this.controller.applyCommitted(batch);
     this.#generator.onCommitted(batch);
   }
 

@@ -27,7 +27,7 @@ describe('MetadataFollower', () => {
       onLocalReplayDone: undefined,
       platform: { clock: time.clock, timers: time.timers, tracer },
       metadataLog: log,
-      publish: (_, image) => published.push(Array.from(image.topics(), ({ name }) => name).sort()),
+      publish: (_, image) => void published.push(Array.from(image.topics(), ({ name }) => name).sort()),
       ...options,
     });
     made.start();

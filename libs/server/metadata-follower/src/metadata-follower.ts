@@ -10,7 +10,7 @@ import {
   type MetadataImage,
   type MetadataRecord,
 } from '@milena/metadata';
-import { addOffset } from '@milena/model';
+import { addOffset, invariant, runFirstStep, type Steps } from '@milena/model';
 import type { Logger, Platform, TraceContext } from '@milena/platform';
 import {
   applySpan,
@@ -31,14 +31,15 @@ export type PublishedAt = Pick<CommittedBatch, 'lastOffset' | 'epoch' | 'timesta
 
 /**
  * Receives each metadata update: the delta, the new image, and the position of the last batch or snapshot in it. `trace`
- * is the span that applies the batch, if the batch is traced.
+ * is the span that applies the batch, if the batch is traced. A publisher with much work returns its steps. The new image
+ * is visible while they run, but no wait for it ends and no other update is published.
  */
 export type MetadataPublisher = (
   delta: MetadataDelta,
   image: MetadataImage,
   at: PublishedAt,
   trace?: TraceContext,
-) => void;
+) => Iterable<void> | void;
 
 export interface SnapshotSettings {
   readonly metadataLog: Pick<MetadataLog, 'createSnapshot'>;
@@ -83,6 +84,8 @@ export class MetadataFollower implements MetadataLogListener {
   #backlog: MetadataDelta | undefined;
   #isCurrent: boolean;
   #isClosed = false;
+  /** The remaining steps of the publisher, while it is between two of them. */
+  #publishing: Iterator<void> | undefined;
   /** End offset (exclusive) of what the log has delivered, including control records and an open transaction. */
   #deliveredEnd = 0;
   readonly #transactions = new TransactionBuffer<DecodedBatch>();
@@ -116,12 +119,12 @@ export class MetadataFollower implements MetadataLogListener {
    * records and an open metadata transaction have no effect on the image. 0 before the first image is published.
    */
   get appliedEnd(): number {
-    return this.#isCurrent ? this.#deliveredEnd : 0;
+    return this.#isCurrent && this.#backlog === undefined ? this.#deliveredEnd : 0;
   }
 
   /** Resolves to whether `offset` was published within `timeoutMs`. */
   waitFor(offset: number, timeoutMs: number): Promise<boolean> {
-    return this.#waitUntil(() => this.#image.provenance.offset >= offset, timeoutMs);
+    return this.#waitUntil(() => this.#publishing === undefined && this.#image.provenance.offset >= offset, timeoutMs);
   }
 
   /** Resolves to whether `appliedEnd` reached `end` within `timeoutMs`. Used to wait for a read index. */
@@ -149,25 +152,32 @@ export class MetadataFollower implements MetadataLogListener {
       yield;
       if (this.#isClosed) return;
     }
-    this.#take(delta, { lastOffset, epoch, timestamp: snapshot.timestamp });
+    yield* this.#take(delta, { lastOffset, epoch, timestamp: snapshot.timestamp });
     this.onDelivered(end);
     this.#generator?.onSnapshot();
     const tookMs = Math.round(clock.monotonicMs() - beganMs);
     this.options.snapshots?.logger.info('loaded a metadata snapshot', { offset: end, epoch, tookMs });
   }
 
-  onCommitted(batch: CommittedBatch): void {
-    if (this.#isClosed) return;
+  onCommitted(batch: CommittedBatch): Steps | undefined {
+    if (this.#isClosed) return undefined;
+    invariant(this.#publishing === undefined, 'the steps of a batch must end before the next batch is delivered');
+    return runFirstStep(this.#apply(batch));
+  }
+
+  *#apply(batch: CommittedBatch): Steps {
     const span = applySpan(this.options.platform, batch);
     const settled = this.#transactions.take({ ...batch, records: decodeMetadataBatch(batch.records) });
     if (settled.length > 0) {
       const delta = this.#backlog ?? createDelta(this.#image);
       for (const { records, baseOffset, epoch } of settled) {
+        yield* delta.prepare(records);
+        if (this.#isClosed) return;
         for (const [index, record] of records.entries()) {
           delta.replay(this.#seen(record), addOffset(baseOffset, index), epoch);
         }
       }
-      this.#take(delta, batch, span?.context);
+      yield* this.#take(delta, batch, span?.context);
     }
     this.onDelivered(addOffset(batch.lastOffset, 1));
     this.#generator?.onCommitted(batch);
@@ -204,6 +214,8 @@ export class MetadataFollower implements MetadataLogListener {
   /** Stops publishing and resolves all pending waits with false. */
   close(): void {
     this.#isClosed = true;
+    // The publisher cleans up now, before its owner closes what it works on.
+    this.#publishing?.return?.();
     this.#generator?.close();
     this.#waiters.close();
   }
@@ -213,11 +225,16 @@ export class MetadataFollower implements MetadataLogListener {
     return record;
   }
 
-  #take(delta: MetadataDelta, at: PublishedAt, trace?: TraceContext): void {
+  *#take(delta: MetadataDelta, at: PublishedAt, trace?: TraceContext): Steps {
     this.#backlog = this.#isCurrent ? undefined : delta;
     if (!this.#isCurrent) return;
     this.#image = delta.apply();
-    this.options.publish(delta, this.#image, at, trace);
+    const steps = (this.options.publish(delta, this.#image, at, trace) ?? [])[Symbol.iterator]();
+    while (steps.next().done !== true) {
+      this.#publishing = steps;
+      yield;
+      this.#publishing = undefined;
+    }
   }
 
   /** A snapshot of the published image; undefined while committed records are still unpublished. */

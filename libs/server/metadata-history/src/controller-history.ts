@@ -21,7 +21,7 @@ export interface ControllerHistoryOptions {
 }
 
 /** Receives the next record. Returning false ends the scan before this record. */
-type Visit = (stored: StoredRecord) => boolean;
+type Visit = (stored: StoredRecord) => boolean | Promise<boolean>;
 
 /** A range of offsets, `end` exclusive, and the number of reads of 256 KiB after which a scan stops early. */
 interface ScanRange {
@@ -89,7 +89,7 @@ export class ControllerHistory {
     if (!loaded.ok) return loaded;
     let isStopped = false;
     const range = { start: base?.offset ?? 0, end, readsMax: Infinity };
-    const next = await this.forwards(range, (stored) => !(isStopped = !visit(stored)));
+    const next = await this.forwards(range, async (stored) => !(isStopped = !(await visit(stored))));
     if (!next.ok || next.value >= end || isStopped) return next;
     return failure('NOT_CONTROLLER', `the controller has not caught up to offset ${next.value}; retry`);
   }
@@ -137,7 +137,7 @@ export class ControllerHistory {
   #visit(records: readonly StoredRecord[], visit: Visit): Promise<Result<number>> {
     return decoding(async () => {
       for (const [index, stored] of records.entries()) {
-        if (!visit(stored)) return index;
+        if (!(await visit(stored))) return index;
         if (this.#slicer.isDue()) await this.#slicer.pause();
       }
       return records.length;

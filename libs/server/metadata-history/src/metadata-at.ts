@@ -6,7 +6,7 @@ import {
   type MetadataDelta,
   type MetadataImage,
 } from '@milena/metadata';
-import { addOffset, type TimestampMs } from '@milena/model';
+import { addOffset, runAtOnce, type Steps, type TimestampMs } from '@milena/model';
 import type { Disk } from '@milena/platform';
 import { notRetained, storedRecords, type StoredRecord } from '@milena/raft-driver';
 
@@ -33,7 +33,7 @@ export function metadataAt(disk: Disk, path: string, point: HistoryPoint): Metad
     if (stored.snapshot !== undefined && isSnapshotBeyond(stored, point)) {
       throw new RangeError(notRetained(stored.snapshot.offset).error.message);
     }
-    if (!replay.add(stored)) break;
+    if (!runAtOnce(replay.add(stored))) break;
   }
   return replay.finish();
 }
@@ -48,11 +48,11 @@ export class Replay {
   constructor(private readonly point: HistoryPoint) {}
 
   /** Takes the next record. Returns false if it is beyond the point. Throws UnsupportedMetadataRecord. */
-  add(stored: StoredRecord): boolean {
+  *add(stored: StoredRecord): Steps<boolean> {
     if (stored.snapshot === undefined && isBeyond(stored, this.point)) return false;
     const { snapshot, content } = stored;
     if (snapshot === undefined) {
-      this.#replay(stored);
+      yield* this.#replay(stored);
     } else if (Buffer.isBuffer(content)) {
       this.#delta.load(decodeMetadataRecord(content));
     } else if (content.type === 'snapshot-header') {
@@ -68,7 +68,7 @@ export class Replay {
     return { image: this.#delta.apply().settled, timestamp: this.#timestamp };
   }
 
-  #replay({ content, offset, batchOffset, epoch, timestamp }: StoredRecord): void {
+  *#replay({ content, offset, batchOffset, epoch, timestamp }: StoredRecord): Steps {
     const record = Buffer.isBuffer(content) ? decodeMetadataRecord(content) : undefined;
     // A metadata transaction must begin in a new delta.
     const needsNewDelta = record?.type === 'BeginTransactionRecord' || this.#last?.snapshot !== undefined;
@@ -76,7 +76,10 @@ export class Replay {
       this.#delta = createDelta(this.#delta.apply());
       this.#pendingCount = 0;
     }
-    if (record !== undefined) this.#delta.replay(record, offset, epoch);
+    if (record !== undefined) {
+      yield* this.#delta.prepare([record]);
+      this.#delta.replay(record, offset, epoch);
+    }
     this.#pendingCount += 1;
     this.#timestamp = timestamp;
   }

@@ -91,9 +91,9 @@ export interface MetadataLogListener {
   onSnapshot(snapshot: MetadataSnapshot): Iterable<void> | void;
   /**
    * Delivers each committed data batch once, in offset order, from offset 0 or a snapshot on. Control batches are
-   * skipped.
+   * skipped. If the batch is much work, return the remaining steps, as for a snapshot.
    */
-  onCommitted(batch: CommittedBatch): void;
+  onCommitted(batch: CommittedBatch): Iterable<void> | void;
   /**
    * Reports a committed leader change, in log order among the batches, for listeners that show the leader history.
    * After a snapshot it reports the leader of the snapshot's epoch, unless a later epoch has begun, whose leader change

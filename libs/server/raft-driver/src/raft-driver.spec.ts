@@ -282,3 +282,26 @@ describe('three controllers', () => {
     expect(cluster.node(follower!).driver.describe()).toMatchObject({ leaderId: nodeId, voters: [] });
   });
 });
+
+it('runs the steps of a large batch in several turns of the event loop, and only then delivers the next', async () => {
+  const cluster = await DriverCluster.start({ voters: [1] });
+  const { epoch } = await cluster.activeWithin(50);
+  const { driver } = cluster.node(1);
+  const listener = new RecordingListener();
+  function* steps(): Iterable<void> {
+    cluster.time.timers.after(0, () => listener.events.push('other work'));
+    for (let step = 0; step < 20; step++) yield;
+    listener.events.push('last step');
+  }
+  const record = listener.onCommitted.bind(listener);
+  const onCommitted = (batch: Parameters<typeof record>[0]) => {
+    record(batch);
+    return listener.values.at(-1) === 'large' ? steps() : undefined;
+  };
+  for (const value of ['large', 'next']) driver.append(epoch, [bytes(value)]);
+  await cluster.everywhere('next');
+  driver.subscribe(Object.assign(listener, { onCommitted }));
+  await cluster.time.advance(100);
+  const events = listener.events.filter((event) => !/^(leader|snapshot)/.test(event));
+  expect(events).toEqual(['committed large', 'other work', 'last step', 'committed next']);
+});

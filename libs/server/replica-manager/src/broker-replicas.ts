@@ -7,7 +7,7 @@ import {
   type MetadataDelta,
   type MetadataImage,
 } from '@milena/metadata';
-import type { Result } from '@milena/model';
+import type { Result, Steps } from '@milena/model';
 import type { LogAppend } from '@milena/log-store';
 import type { Connector, Platform, ServiceHost } from '@milena/platform';
 import type { ActiveControllerChannel } from '@milena/raft-driver';
@@ -214,7 +214,8 @@ export class BrokerReplicas implements ReplicaManager {
     this.#deferFetchCompletion(() => this.#assignment.goOffline(directory));
   }
 
-  apply(delta: MetadataDelta, image: MetadataImage): void {
+  /** Applies a metadata change. The steps delete and create logs; everything else is done before the first yield. */
+  *apply(delta: MetadataDelta, image: MetadataImage): Steps {
     const { config } = this.options;
     const isReconfigured = !this.#hasMetadata || isServerConfigChanged(delta, config.nodeId);
     for (const throttles of Object.values(this.#throttles)) {
@@ -223,7 +224,7 @@ export class BrokerReplicas implements ReplicaManager {
     }
     if (isReconfigured) this.#cordon(image);
     if (isReconfigured) this.#decompression.configure(layeredServerConfig(serverConfigLayers(image, config)));
-    this.#deferFetchCompletion(() => this.#assignment.apply(delta, image));
+    yield* this.#assignment.apply(delta, image);
     this.#pendingDeletions.changed('metadata');
     if (!this.#hasMetadata) this.#moves.resume(this.directories);
     this.#hasMetadata = true;
@@ -383,6 +384,7 @@ export class BrokerReplicas implements ReplicaManager {
       directories: this.directories,
       places: this.#assignmentsManager,
       fetchers: this.#fetchers,
+      together: (work) => this.#deferFetchCompletion(work),
       settingsOf: (newest, topic) => topicSettings(newest, topic, serverConfigLayers(newest, config), nodeId),
       partitionOptions: {
         nodeId,

@@ -1,7 +1,15 @@
 import { isServerConfigChanged } from '@milena/broker-lifecycle';
 import type { PartitionLog } from '@milena/log-store';
 import type { MetadataDelta, MetadataImage, PartitionState } from '@milena/metadata';
-import { NO_NODE, topicPartitionName, ZERO_UUID, type Result, type TopicPartition, type Uuid } from '@milena/model';
+import {
+  NO_NODE,
+  topicPartitionName,
+  ZERO_UUID,
+  type Result,
+  type Steps,
+  type TopicPartition,
+  type Uuid,
+} from '@milena/model';
 import type { DiskError, Logger } from '@milena/platform';
 import type { BrokerDirectories } from './log-dirs/broker-directories';
 import type { BrokerDirectory } from './log-dirs/broker-directory';
@@ -19,6 +27,17 @@ import type { TopicSettings } from './partition/topic-settings';
  */
 const LOGGED_ONE_BY_ONE_MAX = 50;
 
+/** Logs that are created or deleted in one step. */
+const LOGS_PER_STEP = 64;
+
+/** A partition's state in the metadata, with what is needed to create its log. */
+interface AssignedPartition {
+  readonly topicId: Uuid;
+  readonly topicPartition: TopicPartition;
+  readonly state: PartitionState;
+  readonly settings: () => TopicSettings;
+}
+
 export interface PartitionAssignmentOptions {
   readonly nodeId: number;
   readonly hosted: HostedPartitions;
@@ -26,6 +45,8 @@ export interface PartitionAssignmentOptions {
   /** Reports the replicas' log directories to the controller. Undefined in ZooKeeper mode. */
   readonly places: AssignmentsManager | undefined;
   readonly fetchers: ReplicaFetchers;
+  /** Runs `work`, and completes the delayed fetches that it affects only afterwards. */
+  readonly together: <T>(work: () => T) => T;
   readonly settingsOf: (image: MetadataImage, topic: string) => TopicSettings;
   /** Options that are the same for all partitions of this broker. */
   readonly partitionOptions: Pick<
@@ -43,35 +64,33 @@ export class PartitionAssignment {
   #isFirst = true;
   /** Partitions whose leader epoch changed in the delta that is being applied. */
   #leaderChanges: Partition[] = [];
+  /** Partitions that the delta has closed, and whose logs are still to be deleted. */
+  readonly #removed: Partition[] = [];
   /** Replicas that were not found at startup and may be in an offline log directory. */
   readonly #missing = new Set<string>();
 
   constructor(private readonly options: PartitionAssignmentOptions) {}
 
-  /** Applies `delta`, the metadata change that produced `image`. */
-  apply(delta: MetadataDelta, image: MetadataImage): void {
-    const { hosted, fetchers, settingsOf } = this.options;
-    for (const topicId of delta.deletedTopics.keys()) {
-      for (const partition of [...hosted.ofTopic(topicId)]) this.#remove(partition, 'delete');
-    }
-    const changed: Partition[] = [];
+  /**
+   * Applies `delta`, the metadata change that produced `image`. The existing replicas change at once, so that none
+   * contradicts the image. Logs are then deleted and created in steps; until its log exists, a new replica responds as
+   * if the broker had not seen the change.
+   */
+  *apply(delta: MetadataDelta, image: MetadataImage): Steps {
+    const { together } = this.options;
     this.#leaderChanges = [];
-    for (const [topicId, indexes] of delta.changedTopics) {
-      const topic = image.topicById(topicId);
-      if (topic === undefined) continue;
-      let resolved: TopicSettings | undefined;
-      const settings = (): TopicSettings => (resolved ??= settingsOf(image, topic.name));
-      for (const index of indexes) {
-        const state = topic.partition(index);
-        const partition = state && this.#assign(topicId, { topic: topic.name, partition: index }, state, settings);
-        if (partition !== undefined) changed.push(partition);
-      }
+    const added = together(() => this.#updateHosted(delta, image));
+    // A new topic may have the name of a deleted one, and so its directories.
+    yield* this.#deleteRemovedLogs();
+    // At startup the logs are open already, and a checkpoint between two steps would omit high watermarks.
+    const stepSize = this.#isFirst ? added.length : LOGS_PER_STEP;
+    for (let first = 0; first < added.length; first += stepSize) {
+      if (first > 0) yield;
+      together(() => this.#add(added.slice(first, first + stepSize), image));
     }
     this.#logLeaders();
-    this.#reconfigure(delta, image);
     if (this.#isFirst) this.#isolateStrays(image);
     this.#isFirst = false;
-    fetchers.update(changed, image);
   }
 
   /** Takes all partitions of a failed log directory offline. */
@@ -84,27 +103,78 @@ export class PartitionAssignment {
     }
   }
 
-  /** Applies a partition's state from the metadata. Returns undefined if this broker has no usable replica of it. */
-  #assign(
-    topicId: Uuid,
-    topicPartition: TopicPartition,
-    state: PartitionState,
-    settings: () => TopicSettings,
-  ): Partition | undefined {
-    const { nodeId, hosted } = this.options;
-    const known = hosted.byId(topicId, topicPartition.partition);
-    if (!state.replicas.includes(nodeId)) {
-      this.#missing.delete(nameOf(topicId, topicPartition));
-      if (known !== undefined) this.#remove(known, 'delete');
-      return undefined;
+  /** Changes and closes the hosted replicas. Returns the replicas that this broker does not host yet. */
+  #updateHosted(delta: MetadataDelta, image: MetadataImage): readonly AssignedPartition[] {
+    const { nodeId, hosted, fetchers } = this.options;
+    for (const topicId of delta.deletedTopics.keys()) {
+      for (const partition of [...hosted.ofTopic(topicId)]) this.#remove(partition);
     }
-    const partition = known ?? this.#open(topicId, topicPartition, state, settings());
-    if (partition === undefined) return undefined;
+    const changed: Partition[] = [];
+    const added: AssignedPartition[] = [];
+    for (const assigned of this.#changedPartitions(delta, image)) {
+      const { topicId, topicPartition, state } = assigned;
+      const known = hosted.byId(topicId, topicPartition.partition);
+      if (!state.replicas.includes(nodeId)) {
+        this.#missing.delete(nameOf(topicId, topicPartition));
+        if (known !== undefined) this.#remove(known);
+      } else if (known === undefined) added.push(assigned);
+      else {
+        this.#applyState(known, state);
+        changed.push(known);
+      }
+    }
+    this.#reconfigure(delta, image);
+    fetchers.update(changed, image);
+    return added;
+  }
+
+  *#changedPartitions(delta: MetadataDelta, image: MetadataImage): Iterable<AssignedPartition> {
+    for (const [topicId, indexes] of delta.changedTopics) {
+      const topic = image.topicById(topicId);
+      if (topic === undefined) continue;
+      let resolved: TopicSettings | undefined;
+      const settings = (): TopicSettings => (resolved ??= this.options.settingsOf(image, topic.name));
+      for (const partition of indexes) {
+        const state = topic.partition(partition);
+        if (state !== undefined) yield { topicId, topicPartition: { topic: topic.name, partition }, state, settings };
+      }
+    }
+  }
+
+  /** Opens or creates the logs of new replicas. A replica without a usable log directory stays offline. */
+  #add(added: readonly AssignedPartition[], image: MetadataImage): void {
+    const opened: Partition[] = [];
+    for (const { topicId, topicPartition, state, settings } of added) {
+      const partition = this.#open(topicId, topicPartition, state, settings());
+      if (partition === undefined) continue;
+      this.#applyState(partition, state);
+      opened.push(partition);
+    }
+    this.options.fetchers.update(opened, image);
+  }
+
+  #applyState(partition: Partition, state: PartitionState): void {
+    const { nodeId, places } = this.options;
     const before = partition.leader;
     partition.applyState(state);
-    if (assignedDirectory(state, nodeId) !== partition.directory.id) this.options.places?.enqueue(partition);
+    if (assignedDirectory(state, nodeId) !== partition.directory.id) places?.enqueue(partition);
     if (before.leaderEpoch !== state.leaderEpoch) this.#leaderChanges.push(partition);
-    return partition;
+  }
+
+  *#deleteRemovedLogs(): Steps {
+    const deleteLogs = (partitions: readonly Partition[]): void => {
+      for (const { directory, topicPartition, settings } of partitions)
+        this.#removeLog(directory, topicPartition, 'delete', settings.fileDeleteDelayMs);
+    };
+    try {
+      while (this.#removed.length > LOGS_PER_STEP) {
+        deleteLogs(this.#removed.splice(0, LOGS_PER_STEP));
+        yield;
+      }
+    } finally {
+      // Also if the broker stops between two steps: its next start would only rename these logs as strays.
+      deleteLogs(this.#removed.splice(0));
+    }
   }
 
   #logLeaders(): void {
@@ -208,12 +278,12 @@ export class PartitionAssignment {
     return open();
   }
 
-  #remove(partition: Partition, how: 'delete' | 'stray'): void {
+  #remove(partition: Partition): void {
     this.options.hosted.remove(partition);
     this.options.fetchers.remove(partition);
     partition.close('UNKNOWN_TOPIC_OR_PARTITION');
     this.options.partitionOptions.events.onRemoved(partition);
-    this.#removeLog(partition.directory, partition.topicPartition, how, partition.settings.fileDeleteDelayMs);
+    this.#removed.push(partition);
   }
 
   /**
@@ -267,8 +337,8 @@ export class PartitionAssignment {
     for (const name of topics) {
       const topic = image.topicByName(name);
       if (topic === undefined) continue;
-      const settings = settingsOf(image, name);
-      for (const partition of hosted.ofTopic(topic.id)) partition.reconfigure(settings);
+      let settings: TopicSettings | undefined;
+      for (const partition of hosted.ofTopic(topic.id)) partition.reconfigure((settings ??= settingsOf(image, name)));
     }
   }
 }

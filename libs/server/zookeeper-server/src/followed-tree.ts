@@ -1,6 +1,7 @@
 import { ZNODES_FEATURE } from '@milena/controller';
 import type { ZnodeEvent, ZnodesImage } from '@milena/metadata';
 import { ConditionWaiters, MetadataFollower, type PublishedAt } from '@milena/metadata-follower';
+import { runAtOnce, type Steps } from '@milena/model';
 import type { Platform, TraceContext } from '@milena/platform';
 import type { CommittedLeaderChange, MetadataLog, SnapshotTriggers } from '@milena/raft-driver';
 import { ClientTree, type LogChange, type OnZnodeEvent } from '@milena/zookeeper';
@@ -17,10 +18,11 @@ export interface FollowedTreeOptions {
   /** Whether any watch is registered. If not, no events are collected. */
   readonly isWatched: () => boolean;
   /**
-   * Called with the events of one batch, in order, after the batch is applied and before any read sees it. `before`
+   * Called with the events of one batch, in order, after the batch is applied. No read may see the batch before
+   * the last step: see `sendingEvents`. `before`
    * holds the client-created znodes before the batch. `trace` is the span that applies a traced batch.
    */
-  readonly onEvents: (events: readonly ZnodeEvent[], before: ZnodesImage, trace: TraceContext | undefined) => void;
+  readonly onEvents: (events: readonly ZnodeEvent[], before: ZnodesImage, trace: TraceContext | undefined) => Steps;
 }
 
 /** Keeps the client-visible tree up to date with the metadata log. */
@@ -30,6 +32,7 @@ export class FollowedTree {
   readonly #waiters = new ConditionWaiters();
   #takesZnodes = false;
   #isRestored = false;
+  #sendingEvents: Promise<void> | undefined;
 
   constructor(private readonly options: FollowedTreeOptions) {
     const { platform, metadataLog, clusterId, hiddenListener, kafkaChroot, snapshotTriggers: triggers } = options;
@@ -40,7 +43,7 @@ export class FollowedTree {
       snapshots: { metadataLog, triggers, logger: platform.logger },
       publish: (delta, image, batch, trace) => {
         this.#takesZnodes = image.featureLevel(ZNODES_FEATURE) > 0;
-        this.#apply((onEvent) => this.tree.apply({ delta, image, change: changeOf(batch) }, onEvent), trace);
+        return this.#apply((onEvent) => this.tree.apply({ delta, image, change: changeOf(batch) }, onEvent), trace);
       },
       onCommittedLeaderChange: (change) => this.#applyLeaderChange(change),
       onLocalReplayDone: () => {
@@ -62,9 +65,18 @@ export class FollowedTree {
     return this.#isRestored;
   }
 
+  /**
+   * Set while the watch events of a large batch are sent in steps, and resolves after the last. The tree is ahead of the
+   * events meanwhile, so no client may get a response or set a watch.
+   */
+  get sendingEvents(): Promise<void> | undefined {
+    return this.#sendingEvents;
+  }
+
   /** Resolves to whether the tree reached `zxid` within `timeoutMs`. */
   waitFor(zxid: number, timeoutMs: number): Promise<boolean> {
-    return this.#waiters.wait(() => this.tree.lastZxid >= zxid, timeoutMs, this.options.platform.timers);
+    const isDue = (): boolean => this.#sendingEvents === undefined && this.tree.lastZxid >= zxid;
+    return this.#waiters.wait(isDue, timeoutMs, this.options.platform.timers);
   }
 
   /** Stops following the log and fails all pending waits. The tree remains readable. */
@@ -75,18 +87,31 @@ export class FollowedTree {
 
   #applyLeaderChange({ leaderId, epoch, offset, timestamp }: CommittedLeaderChange): void {
     const change = { zxid: offset + 1, timestampMs: timestamp, epoch };
-    this.#apply((onEvent) => this.tree.applyLeaderChange({ leaderId, change }, onEvent));
+    runAtOnce(this.#apply((onEvent) => this.tree.applyLeaderChange({ leaderId, change }, onEvent)));
   }
 
-  #apply(apply: (onEvent: OnZnodeEvent | undefined) => void, trace?: TraceContext): void {
+  *#apply(apply: (onEvent: OnZnodeEvent | undefined) => void, trace?: TraceContext): Steps {
     const events: ZnodeEvent[] = [];
     const before = this.tree.znodes;
     const hadConflict = this.tree.mountConflict !== undefined;
     apply(this.options.isWatched() ? (event) => events.push(event) : undefined);
     const { mountConflict } = this.tree;
     if ((mountConflict !== undefined) !== hadConflict) this.options.onMountChange(mountConflict);
-    if (events.length > 0) this.options.onEvents(events, before, trace);
+    if (events.length > 0) yield* this.#send(this.options.onEvents(events, before, trace));
     this.#waiters.check();
+  }
+
+  *#send(steps: Steps): Steps {
+    let resume = (): void => undefined;
+    try {
+      for (const _ of steps) {
+        this.#sendingEvents ??= new Promise((resolve) => (resume = resolve));
+        yield;
+      }
+    } finally {
+      this.#sendingEvents = undefined;
+      resume();
+    }
   }
 }
 

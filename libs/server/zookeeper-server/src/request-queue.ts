@@ -94,6 +94,10 @@ export class RequestQueue {
 
   async #work(): Promise<void> {
     for (let next = this.#waiting[0]; next !== undefined && !this.client.isClosing; next = this.#waiting[0]) {
+      if (this.parts.sendingEvents() !== undefined) {
+        await this.parts.sendingEvents();
+        continue;
+      }
       let responded = 1;
       if (this.#isWrite(next)) responded = await this.#write();
       else await this.#handleLocally(next);
@@ -178,9 +182,15 @@ export class RequestQueue {
       parts,
       login: this.#saslExchange,
     });
-    if (response instanceof Promise) return response.then((late) => this.#finish(request, late));
+    if (response instanceof Promise) return this.#finishLater(request, response);
     this.#finish(request, response);
     return undefined;
+  }
+
+  async #finishLater(request: WaitingRequest, response: Promise<RequestOutcome>): Promise<void> {
+    const outcome = await response;
+    while (this.parts.sendingEvents() !== undefined) await this.parts.sendingEvents();
+    this.#finish(request, outcome);
   }
 
   #finish(request: WaitingRequest, { reply, identities, closing, ...response }: RequestOutcome): void {

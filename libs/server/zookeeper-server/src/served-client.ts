@@ -87,7 +87,8 @@ export class ServedClient implements AttachedClient, ClientConnection {
     if (this.session !== undefined) this.#longestIdleMs = Math.max(this.#longestIdleMs, nowMs - this.#lastContactMs);
     this.#lastContactMs = nowMs;
     this.parts.statistics.packetReceived();
-    const waiting = this.#maySend() ? this.#take(packet) : this.#takeAfterRenewal(Buffer.from(packet));
+    const mayTake = this.#maySend() && this.parts.sendingEvents() === undefined;
+    const waiting = mayTake ? this.#take(packet) : this.#takeLater(Buffer.from(packet));
     return waiting === undefined ? undefined : this.#hold(waiting);
   }
 
@@ -170,11 +171,14 @@ export class ServedClient implements AttachedClient, ClientConnection {
     if (!watches.forget(this, REMOVED_WATCHES_MAX)) platform.timers.after(0, () => this.#removeWatches());
   }
 
-  async #takeAfterRenewal(packet: Buffer): Promise<void> {
-    await new Promise<void>((resume) => {
-      this.#onMaySend.push(resume);
-      this.parts.renewal.renewNow(this);
-    });
+  async #takeLater(packet: Buffer): Promise<void> {
+    if (!this.#maySend()) {
+      await new Promise<void>((resume) => {
+        this.#onMaySend.push(resume);
+        this.parts.renewal.renewNow(this);
+      });
+    }
+    while (this.parts.sendingEvents() !== undefined) await this.parts.sendingEvents();
     if (!this.#isClosing) await this.#take(packet);
   }
 

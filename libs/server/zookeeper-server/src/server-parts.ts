@@ -28,6 +28,8 @@ export interface ServerParts {
   service(acceptsReadOnly: boolean): 'none' | 'full' | 'read-only';
   /** Returns the tree. It exists from the first time that `service` is not 'none'. */
   tree(): ClientTree;
+  /** Returns a promise while the tree is ahead of the watch events that were sent. Requests must wait until it has none. */
+  sendingEvents(): Promise<void> | undefined;
   /** Whether the log can hold znodes and sessions (feature `znodes.version`). If not, clients can only read. */
   takesZnodes(): boolean;
   waitForZxid: (zxid: number, timeoutMs: number) => Promise<boolean>;

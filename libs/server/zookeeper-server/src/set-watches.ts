@@ -29,6 +29,7 @@ async function restoreInSlices(request: SetWatches, context: WatchContext): Prom
   for (const kind of KINDS) {
     for (let first = 0; first < request[kind].length; first += SLICE_WATCHES_MAX) {
       await new Promise<void>((resolve) => context.parts.platform.timers.after(0, resolve));
+      while (context.parts.sendingEvents() !== undefined) await context.parts.sendingEvents();
       const slice = { ...request, ...NO_WATCHES, [kind]: request[kind].slice(first, first + SLICE_WATCHES_MAX) };
       // Nothing would remove a watch that is added after the connection has closed.
       if (context.client.isClosing || !restore(slice, context)) return false;

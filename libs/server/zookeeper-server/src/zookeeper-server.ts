@@ -1,6 +1,6 @@
 import type { WatchPage, WatchQuery } from '@milena/cluster-protocol';
 import { noZnodes, type ZnodeEvent, type ZnodesImage } from '@milena/metadata';
-import { failure, invariant, success, type Result } from '@milena/model';
+import { failure, invariant, success, type Result, type Steps } from '@milena/model';
 import { TimeSlicer, type Platform, type Timer, type TraceContext } from '@milena/platform';
 import type { CallSeries, ControllerCalls, MetadataLog, SnapshotTriggers } from '@milena/raft-driver';
 import {
@@ -39,6 +39,8 @@ const HANDSHAKE_MS = 10_000;
 const AUTHENTICATION_MS = 10_000;
 /** Scans of all watches that may be in progress at once. */
 const WATCH_SCANS_MAX = 4;
+/** Watch events that are looked up or sent in one step. */
+const EVENTS_PER_STEP = 2_000;
 
 export interface ZookeeperServerOptions {
   readonly platform: Pick<Platform, 'clock' | 'timers' | 'random' | 'logger' | 'tracer' | 'meter'>;
@@ -91,6 +93,7 @@ export class ZookeeperServer {
       fetchReadIndex: createFetchReadIndex(controllerChannel, platform),
       service: (acceptsReadOnly) => this.#service(acceptsReadOnly),
       tree: () => this.#tree(),
+      sendingEvents: () => this.#followed?.sendingEvents,
       takesZnodes: () => this.#followed?.takesZnodes === true,
       waitForZxid: (zxid, timeoutMs) => this.#followed?.waitFor(zxid, timeoutMs) ?? Promise.resolve(false),
     };
@@ -206,10 +209,22 @@ export class ZookeeperServer {
     for (const client of this.#clients.all()) client.close('Kafka metadata was mounted or unmounted');
   }
 
-  #fire(events: readonly ZnodeEvent[], before: ZnodesImage, trace: TraceContext | undefined): void {
+  *#fire(events: readonly ZnodeEvent[], before: ZnodesImage, trace: TraceContext | undefined): Steps {
     const span = trace && new FiredWatchesSpan(this.options.platform.tracer, trace);
     const send = createEventSender({ tree: this.#tree(), before }, (event) => span?.add(event));
-    for (const event of events) this.#watches.fire(event, send);
+    let countInStep = 0;
+    const deliver: typeof send = (client, event) => {
+      countInStep += 1;
+      send(client, event);
+    };
+    for (const event of events) {
+      if (countInStep >= EVENTS_PER_STEP) {
+        countInStep = 0;
+        yield;
+      }
+      countInStep += 1;
+      this.#watches.fire(event, deliver);
+    }
     span?.end();
   }
 

@@ -1,5 +1,5 @@
 import { detachedBytes } from '@milena/bytes';
-import { invariant } from '@milena/model';
+import { invariant, runAtOnce, type Steps } from '@milena/model';
 import type { Map as PersistentMap, Set as PersistentSet } from 'immutable';
 import { noChildren } from './child-names';
 import { parentPath, znodeName, type StoredZnode, type ZnodeEvent, type ZookeeperSession } from './stored-znode';
@@ -37,6 +37,8 @@ interface EditedZnode {
   parent: EditedZnode | undefined;
 }
 
+/** Znodes that are changed in one step of a large transaction. */
+export const ZNODES_PER_STEP = 500;
 /** Approximate memory of a znode with one ACL entry, without its path and data. */
 const ZNODE_BYTES = 400;
 /** Approximate memory of each further ACL entry, without its scheme and id. */
@@ -117,13 +119,16 @@ export class ZnodesEditor<Image> {
   }
 
   /** Ends a session and deletes its ephemeral znodes. */
-  endSession(id: number, moment: ZnodeMoment, events?: ZnodeEvent[]): void {
+  *endSession(id: number, moment: ZnodeMoment, events?: ZnodeEvent[]): Steps {
     const ephemerals = this.#ephemeralsOf(id);
     invariant(ephemerals !== undefined, 'a metadata record must end an existing ZooKeeper session', { id });
     this.#sessions = this.#sessions.delete(id);
     this.#ephemerals.delete(id);
     this.#ephemeralCount -= ephemerals.size;
-    for (const path of ephemerals.toArray().sort()) this.change({ kind: 'delete', path }, moment, events);
+    for (const [index, path] of ephemerals.toArray().sort().entries()) {
+      if (index > 0 && index % ZNODES_PER_STEP === 0) yield;
+      this.change({ kind: 'delete', path }, moment, events);
+    }
   }
 
   /** Adds a znode of a snapshot. Its parent must exist. */
@@ -131,15 +136,33 @@ export class ZnodesEditor<Image> {
     this.#add(path, newZnode(state));
   }
 
-  /** Returns the image with all changes. The editor must not be used afterwards. */
+  /** Replaces the zxids of the changed znodes, also in the result of `finish`, which must not have been shared yet. */
+  renumber(finalZxid: (zxid: number) => number): void {
+    for (const edited of this.#edited.values()) {
+      if (edited === null) continue;
+      const { znode } = edited;
+      znode.czxid = finalZxid(znode.czxid);
+      znode.mzxid = finalZxid(znode.mzxid);
+      znode.pzxid = finalZxid(znode.pzxid);
+    }
+  }
+
+  /** Returns the image with all changes. No change may follow. */
   finish(): Image {
-    const znodes = this.base.znodes.withMutations((all) => {
-      for (const [path, edited] of this.#edited) {
-        edited?.znode.children.freeze();
-        if (edited === null) all.delete(path);
-        else all.set(path, edited.znode);
-      }
-    });
+    return runAtOnce(this.finishInSteps());
+  }
+
+  /** Does the work of `finish` in steps. */
+  *finishInSteps(): Steps<Image> {
+    const all = this.base.znodes.asMutable();
+    let count = 0;
+    for (const [path, edited] of this.#edited) {
+      edited?.znode.children.freeze();
+      if (edited === null) all.delete(path);
+      else all.set(path, edited.znode);
+      if (++count % ZNODES_PER_STEP === 0) yield;
+    }
+    const znodes = all.wasAltered() ? all.asImmutable() : this.base.znodes;
     let sessions = this.#sessions;
     for (const [id, ephemerals] of this.#ephemerals) {
       const session = sessions.get(id);

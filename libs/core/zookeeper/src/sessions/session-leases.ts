@@ -73,6 +73,11 @@ export class SessionLeases {
     return silent;
   }
 
+  /** Whether a session that `expired` returned has not been renewed since. */
+  isStillExpired({ sessionId }: AttachedSession, nowMs: number): boolean {
+    return (this.#leases.get(sessionId)?.deadlineMs ?? Infinity) <= nowMs;
+  }
+
   /** Checks one session and schedules its next check. Returns the session if it has expired. */
   #checkExpiry(id: number, znodes: ZnodesImage, nowMs: number): ZookeeperSession | undefined {
     const lease = this.#leases.get(id);

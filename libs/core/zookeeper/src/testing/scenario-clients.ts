@@ -1,3 +1,4 @@
+import { runAtOnce } from '@milena/model';
 import type { MetadataRecord, ZnodesImage } from '@milena/metadata';
 import type { ClientIdentity } from '../protocol/reply';
 import { decideAttach, decideExpiry, decideZnodeExpiry } from '../writes/decide-sessions';
@@ -81,7 +82,7 @@ export class ScenarioClients {
       lastZxid: this.log.nextOffset(),
     };
     const request = { clients: [{ session, identities, packets: [writePacket(words)] }] };
-    const { records, respond } = decideWrites(this.log.znodes(), request, settings);
+    const { records, respond } = runAtOnce(decideWrites(this.log.znodes(), request, settings));
     const { clients } = respond(this.log.nextOffset());
     this.#append(records);
     return clients.flatMap(({ sessionState, packets }) =>

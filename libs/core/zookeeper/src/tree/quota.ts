@@ -7,7 +7,7 @@ import type { ZnodeLookup } from '@milena/metadata';
 const QUOTAS = '/zookeeper/quota';
 const LIMITS = 'zookeeper_limits';
 const USAGE = 'zookeeper_stats';
-/** Bytes of `zookeeper_limits` that are parsed, for every change below it. ZooKeeper's tools write at most 110. */
+/** Bytes of `zookeeper_limits` that are parsed. ZooKeeper's tools write at most 110. */
 const LIMITS_BYTES_MAX = 128;
 
 /** Quota usage: number of znodes and total bytes of their data. */
@@ -40,7 +40,7 @@ export function usageData(znodes: ZnodeLookup, path: string): Buffer | undefined
 export function exceedsQuota(znodes: ZnodeLookup, path: string, { count, bytes }: ZnodeUsage): boolean {
   const limited = limitedPath(znodes, path);
   if (limited === undefined) return false;
-  const limits = readLimits(znodes.existing(`${QUOTAS}${limited}/${LIMITS}`).data);
+  const limits = limitsOf(znodes.existing(`${QUOTAS}${limited}/${LIMITS}`).data);
   const used = usage(znodes, limited);
   const breaks = (growth: number, sum: number, limit = -1): boolean => growth !== 0 && limit >= 0 && sum > limit;
   return (
@@ -61,12 +61,25 @@ function limitedPath(znodes: ZnodeLookup, path: string): string | undefined {
   }
 }
 
+/** Parsed limits by the data of their znode, which never changes in place. A multi checks them for each operation. */
+const parsedLimits = new WeakMap<Buffer, ReadonlyMap<string, number>>();
+
+function limitsOf(data: Buffer | undefined): ReadonlyMap<string, number> {
+  if (data === undefined) return new Map();
+  const limits = parsedLimits.get(data) ?? readLimits(data);
+  parsedLimits.set(data, limits);
+  return limits;
+}
+
 /**
  * Parses limits such as `count=5,bytes=-1=;byteHardLimit=9`. The extra `=` is for old parsers, and -1 means unlimited.
  * Non-numeric values are ignored.
  */
-function readLimits(data: Buffer | undefined): ReadonlyMap<string, number> {
-  const pairs = (data?.toString('utf8', 0, LIMITS_BYTES_MAX) ?? '').split(/[,;]+/).map((pair) => pair.split('='));
+function readLimits(data: Buffer): ReadonlyMap<string, number> {
+  const pairs = data
+    .toString('utf8', 0, LIMITS_BYTES_MAX)
+    .split(/[,;]+/)
+    .map((pair) => pair.split('='));
   return new Map(
     pairs.flatMap(([name = '', value = '']) => (/^-?\d{1,15}$/.test(value) ? [[name, Number(value)] as const] : [])),
   );

@@ -1,10 +1,14 @@
 import { ByteReader, MalformedInput } from '@milena/bytes';
+import type { Steps } from '@milena/model';
 import { operationOf } from '../protocol/operation';
 import type { Reply, StepResult } from '../protocol/reply';
 import type { RequestOf, ZookeeperRequest } from '../protocol/request';
 import { readRequest, readRequestHeader } from '../protocol/request-reader';
 import { decideRaiseSequence, decideSetAcl, decideStep, type StepContext } from './decide-step';
 import type { ZnodeDraft } from './znode-draft';
+
+/** Operations of a multi that are decided in one step. */
+const OPERATIONS_PER_STEP = 250;
 
 /** A parsed write request. `request` is undefined if the body is malformed. */
 export interface ParsedWrite {
@@ -26,7 +30,7 @@ export function parseWrite(packet: Buffer): ParsedWrite {
 }
 
 /** Applies a write request to the draft and returns the reply. A failed request changes nothing. */
-export function applyWrite(draft: ZnodeDraft, request: ParsedWrite['request'], context: StepContext): Reply {
+export function* applyWrite(draft: ZnodeDraft, request: ParsedWrite['request'], context: StepContext): Steps<Reply> {
   if (request === undefined) return { kind: 'error', error: 'MarshallingError' };
   switch (request.operation) {
     case 'create':
@@ -43,7 +47,7 @@ export function applyWrite(draft: ZnodeDraft, request: ParsedWrite['request'], c
       return rejection === undefined ? { kind: 'nothing' } : replyOf(draft, rejection);
     }
     case 'multi':
-      return applyMulti(draft, request, context);
+      return yield* applyMulti(draft, request, context);
     default:
       return { kind: 'error', error: 'Unimplemented' };
   }
@@ -70,9 +74,10 @@ function replyOf(draft: ZnodeDraft, result: ReturnType<typeof decideStep> | Retu
  * Applies a multi atomically. The first failed step reports its error, earlier steps report "no error", and later ones
  * RuntimeInconsistency. The reply header reports success either way.
  */
-function applyMulti(draft: ZnodeDraft, { steps }: RequestOf<'multi'>, context: StepContext): Reply {
+function* applyMulti(draft: ZnodeDraft, { steps }: RequestOf<'multi'>, context: StepContext): Steps<Reply> {
   const results: StepResult[] = [];
   for (const step of steps) {
+    if (results.length > 0 && results.length % OPERATIONS_PER_STEP === 0) yield;
     const result = decideStep(draft, step, context);
     results.push(result);
     if (result.step !== 'error') continue;

@@ -1,6 +1,6 @@
 import { ByteWriter } from '@milena/bytes';
 import { createDelta, emptyImage, type MetadataImage, type MetadataRecord } from '@milena/metadata';
-import { offset } from '@milena/model';
+import { offset, runAtOnce } from '@milena/model';
 import { writeAcl } from '../protocol/acl';
 import { writeBytes, writeText } from '../jute/jute-writer';
 import { encodeRequest } from '../client/request-writer';
@@ -27,7 +27,7 @@ class WritesFixture {
   writeTogether(...clients: readonly (readonly [ReturnType<WritesFixture['attach']>, ...Buffer[]])[]) {
     const request = { clients: clients.map(([session, ...packets]) => ({ session, identities: [], packets })) };
     const settings = { nowMs: 5, sizeInBytesMax: 2 ** 30, lastZxid: this.image.provenance.offset + 1 };
-    const decision = decideWrites(this.image.znodes, request, settings);
+    const decision = runAtOnce(decideWrites(this.image.znodes, request, settings));
     return decision
       .respond(this.take(decision.records))
       .clients.map(({ sessionState, packets }) =>
@@ -43,7 +43,7 @@ class WritesFixture {
   write(session: ReturnType<WritesFixture['attach']>, ...packets: Buffer[]) {
     const settings = { nowMs: 5, sizeInBytesMax: 10_000, lastZxid: this.image.provenance.offset + 1 };
     const request = { clients: [{ session, identities: [], packets }] };
-    const decision = decideWrites(this.image.znodes, request, settings);
+    const decision = runAtOnce(decideWrites(this.image.znodes, request, settings));
     const [client] = decision.respond(this.take(decision.records)).clients;
     return client!.packets.map((reply) => ({ zxid: Number(reply.readBigInt64BE(4)), error: reply.readInt32BE(12) }));
   }
@@ -118,7 +118,9 @@ describe('requests that change znodes', () => {
     const fixture = new WritesFixture();
     const session = fixture.attach();
     const request = { clients: [{ session, identities: [], packets: [create('/no/parent'), create('/a')] }] };
-    const decision = decideWrites(fixture.image.znodes, request, { nowMs: 5, sizeInBytesMax: 10_000, lastZxid: 1 });
+    const decision = runAtOnce(
+      decideWrites(fixture.image.znodes, request, { nowMs: 5, sizeInBytesMax: 10_000, lastZxid: 1 }),
+    );
     const zxids = decision.respond(7).clients[0]!.packets.map((reply) => Number(reply.readBigInt64BE(4)));
     expect(zxids).toEqual([7, 8]);
   });
@@ -150,7 +152,7 @@ describe('raiseSequence', () => {
     const packets = [encodeRequest(1, { operation: 'raiseSequence', path, counter })];
     const clients = [{ session: log.attach(), identities: isSuper ? [SUPER_USER] : [], packets }];
     const settings = { nowMs: 5, sizeInBytesMax: 10_000, lastZxid: 0, raisesSequences };
-    const decision = decideWrites(log.image.znodes, { clients }, settings);
+    const decision = runAtOnce(decideWrites(log.image.znodes, { clients }, settings));
     return decision.respond(log.take(decision.records)).clients[0]!.packets[0]!.readInt32BE(12);
   }
 

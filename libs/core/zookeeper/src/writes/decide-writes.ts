@@ -1,4 +1,5 @@
 import type { MetadataRecord, ZnodesImage } from '@milena/metadata';
+import type { Steps } from '@milena/model';
 import { KafkaMount } from '../projection/kafka-mount';
 import { encodeReply, type Reply } from '../protocol/reply';
 import { createAccessCheck } from './access';
@@ -47,11 +48,11 @@ export function sessionState(znodes: ZnodesImage, { sessionId, attachment }: Cli
  * Processes client write requests in order. Each is a separate transaction with its own zxid, and sees the effects of
  * the earlier ones.
  */
-export function decideWrites(
+export function* decideWrites(
   before: ZnodesImage,
   { clients, kafkaChroot }: WriteZnodesRequest,
   settings: WriteSettings,
-): WriteDecision {
+): Steps<WriteDecision> {
   const { nowMs, sizeInBytesMax, changeBytesMax = DEFAULT_CHANGE_BYTES_MAX, lastZxid } = settings;
   const { enforcesQuota = false, raisesSequences = false } = settings;
   const draft = new WritesDraft(before, nowMs, { sizeInBytesMax, changeBytesMax });
@@ -59,7 +60,7 @@ export function decideWrites(
   const decided: DecidedClient[] = [];
   for (const client of clients) {
     if (decided.length > 0 && draft.changeBytes + bytesOf(client) > SHARED_BYTES_MAX) break;
-    decided.push(draft.decide(client, { mount, enforcesQuota, raisesSequences }));
+    decided.push(yield* draft.decide(client, { mount, enforcesQuota, raisesSequences }));
   }
   const { records } = draft;
   return {
@@ -84,6 +85,16 @@ function bytesOf({ packets }: ClientWrites): number {
   return packets.reduce((sum, { length }) => sum + length, 0);
 }
 
+function* withoutSession(
+  znodes: ZnodesImage,
+  sessionId: number,
+  moment: { readonly zxid: number; readonly timeMs: number },
+): Steps<ZnodesImage> {
+  const editor = znodes.edit();
+  yield* editor.endSession(sessionId, moment);
+  return yield* editor.finishInSteps();
+}
+
 interface DecidedClient {
   readonly sessionState: SessionState;
   readonly replies: readonly { readonly xid: number; readonly zxid: number; readonly reply: Reply }[];
@@ -94,7 +105,7 @@ class WritesDraft {
   readonly records: MetadataRecord[] = [];
   #changeBytes = 0;
   /** Applies the last record to `image`. Only a further request needs that, so a large last one is spared the work. */
-  #applyLast: (() => ZnodesImage) | undefined;
+  #applyLast: Steps<ZnodesImage> | undefined;
 
   constructor(
     private image: ZnodesImage,
@@ -102,8 +113,8 @@ class WritesDraft {
     private readonly limits: DraftLimits,
   ) {}
 
-  private get znodes(): ZnodesImage {
-    this.image = this.#applyLast?.() ?? this.image;
+  *#znodes(): Steps<ZnodesImage> {
+    if (this.#applyLast !== undefined) this.image = yield* this.#applyLast;
     this.#applyLast = undefined;
     return this.image;
   }
@@ -114,11 +125,11 @@ class WritesDraft {
   }
 
   /** Processes the requests of one client. Requests after a closeSession are dropped. */
-  decide(
+  *decide(
     { session, identities, packets }: ClientWrites,
     rules: Pick<StepContext, 'mount' | 'enforcesQuota' | 'raisesSequences'>,
-  ): DecidedClient {
-    const state = sessionState(this.znodes, session);
+  ): Steps<DecidedClient> {
+    const state = sessionState(yield* this.#znodes(), session);
     if (state !== 'live') return { sessionState: state, replies: [] };
     const { sessionId } = session;
     const isAllowed = createAccessCheck(identities);
@@ -127,32 +138,28 @@ class WritesDraft {
       const { xid, request } = parseWrite(packet);
       const isEnd = request?.operation === 'closeSession';
       const reply = isEnd
-        ? this.#end(sessionId)
-        : this.#transact(request, { sessionId, identities, isAllowed, ...rules });
+        ? yield* this.#end(sessionId)
+        : yield* this.#transact(request, { sessionId, identities, isAllowed, ...rules });
       replies.push({ xid, zxid: provisionalZxid(this.records.length), reply });
       if (isEnd) break;
     }
     return { sessionState: state, replies };
   }
 
-  #transact(request: ParsedWrite['request'], context: StepContext): Reply {
+  *#transact(request: ParsedWrite['request'], context: StepContext): Steps<Reply> {
     const remaining = { ...this.limits, changeBytesMax: this.limits.changeBytesMax - this.#changeBytes };
-    const draft = new ZnodeDraft(this.znodes, this.#nextMoment(), remaining);
-    const reply = applyWrite(draft, request, context);
+    const draft = new ZnodeDraft(yield* this.#znodes(), this.#nextMoment(), remaining);
+    const reply = yield* applyWrite(draft, request, context);
     if (draft.changes.length > 0) {
       this.records.push({ type: 'ZnodeTransactionRecord', timeMs: this.timeMs, changes: draft.changes });
-      this.#applyLast = () => draft.znodes.finish();
+      this.#applyLast = draft.znodes.finishInSteps();
       this.#changeBytes += draft.changeBytes;
     }
     return reply;
   }
 
-  #end(sessionId: number): Reply {
-    const [editor, moment] = [this.znodes.edit(), this.#nextMoment()];
-    this.#applyLast = () => {
-      editor.endSession(sessionId, moment);
-      return editor.finish();
-    };
+  *#end(sessionId: number): Steps<Reply> {
+    this.#applyLast = withoutSession(yield* this.#znodes(), sessionId, this.#nextMoment());
     this.records.push({ type: 'EndZookeeperSessionRecord', sessionId });
     return { kind: 'nothing' };
   }

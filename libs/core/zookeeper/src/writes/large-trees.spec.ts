@@ -1,3 +1,4 @@
+import { runAtOnce } from '@milena/model';
 import { ByteWriter } from '@milena/bytes';
 import { decodeMetadataRecord, encodeMetadataRecord } from '@milena/metadata';
 import type { ClientIdentity } from '../protocol/reply';
@@ -27,7 +28,7 @@ class Writer {
   } {
     const request = { clients: [{ session: this.#session, identities: this.identities, packets }] };
     const settings = { nowMs: 1, sizeInBytesMax: 2 ** 30, lastZxid: this.log.nextOffset };
-    const { records, respond } = decideWrites(this.log.image.znodes, request, settings);
+    const { records, respond } = runAtOnce(decideWrites(this.log.image.znodes, request, settings));
     const replies = respond(this.log.nextOffset).clients.flatMap((client) => client.packets);
     this.log.batch(records);
     return { replies, written: () => records.map((record) => Buffer.from(encodeMetadataRecord(record))) };

@@ -64,7 +64,7 @@ export function withCheckBeforeBatches(metadataLog: MetadataLog, look: () => voi
     subscribe(listener) {
       const onCommitted: typeof listener.onCommitted = (batch) => {
         look();
-        listener.onCommitted(batch);
+        return listener.onCommitted(batch);
       };
       metadataLog.subscribe(withMethods(listener, { onCommitted }));
     },

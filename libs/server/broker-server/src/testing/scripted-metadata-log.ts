@@ -13,6 +13,8 @@ const EPOCH = 1;
 
 interface Subscriber {
   readonly listener: MetadataLogListener;
+  /** The remaining steps of the batch that the listener is applying. */
+  steps: Iterator<void> | undefined;
   readonly isAlive: () => boolean;
   next: number;
   isHeld: boolean;
@@ -75,7 +77,7 @@ export class ScriptedMetadataLog {
         observers: [],
       }),
       subscribe: (listener) => {
-        this.#subscribers.set(nodeId, { listener, isAlive, next: 0, isHeld: false });
+        this.#subscribers.set(nodeId, { listener, steps: undefined, isAlive, next: 0, isHeld: false });
         this.#deliverSoon();
       },
     };
@@ -85,10 +87,14 @@ export class ScriptedMetadataLog {
     this.timers.after(1, () => {
       for (const subscriber of [...this.#subscribers.values()]) {
         while (subscriber.isAlive() && !subscriber.isHeld) {
+          if (subscriber.steps?.next().done === false) {
+            this.#deliverSoon();
+            break;
+          }
           const batch = this.#batches[subscriber.next];
           if (batch === undefined) break;
           subscriber.next += 1;
-          subscriber.listener.onCommitted(batch);
+          subscriber.steps = (subscriber.listener.onCommitted(batch) ?? [])[Symbol.iterator]();
         }
       }
     });

@@ -121,7 +121,7 @@ export class FakeQuorum {
       this.#committed++;
       for (const [nodeId, { listener }] of this.#members) {
         if (this.behind.has(nodeId)) continue;
-        listener?.onCommitted({ ...batch, timestamp: timestampMs(0) });
+        Array.from(listener?.onCommitted({ ...batch, timestamp: timestampMs(0) }) ?? []);
         listener?.onDelivered(offset(batch.lastOffset + 1));
       }
     }

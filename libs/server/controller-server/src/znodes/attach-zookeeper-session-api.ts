@@ -25,7 +25,7 @@ export const attachZookeeperSessionApi: ControllerApi<AttachSessionRequest, Atta
       );
       // Start the session timeout at the append, before the commit. A new session's id is its record's offset.
       zookeeper.sessions.attached(request.sessionId ?? controller.latestImage.provenance.offset);
-      return outcome;
+      return { outcome };
     });
   },
 };

@@ -1,10 +1,12 @@
 import { decide, type Decision } from '@milena/controller';
-import type { MetadataImage } from '@milena/metadata';
-import { DeadlineTimer } from '@milena/platform';
+import { createDelta, type MetadataImage } from '@milena/metadata';
+import type { Steps } from '@milena/model';
+import { DeadlineTimer, runInSlices } from '@milena/platform';
 import { decideExpiry, SessionLeases, type AttachedSession, type RenewedSession } from '@milena/zookeeper';
 import type { ActingController } from '../acting-controller';
 import { CONTROLLER_LIMITS } from '../controller-server-options';
 import { eventTrace } from '../tracing/event-trace';
+import type { Submitted, WriteAdmission } from './write-admission';
 
 /** Expires the ZooKeeper sessions that were not renewed within their timeout. Runs on the active controller only. */
 export class SessionExpiry {
@@ -16,7 +18,10 @@ export class SessionExpiry {
   #isEnding = false;
   #ended = 0;
 
-  constructor(private readonly controller: ActingController) {}
+  constructor(
+    private readonly controller: ActingController,
+    private readonly admission: WriteAdmission,
+  ) {}
 
   /** The number of sessions that this node has expired. */
   get ended(): number {
@@ -63,8 +68,8 @@ export class SessionExpiry {
     this.#isEnding = true;
     const attributes = { 'milena.zookeeper.sessions': silent.length };
     const event = eventTrace(controller.options.platform.tracer, { name: 'ZooKeeper session expiry', attributes });
-    controller
-      .submit((image) => endOf(image, silent), { operation: 'end ZooKeeper sessions', event })
+    this.admission
+      .inTurn(() => runInSlices(controller.options.platform, this.#end(silent, event)))
       .then((outcome) => {
         if (outcome.ok) this.#ended += outcome.value;
         if (timer !== this.#timer) return;
@@ -79,10 +84,18 @@ export class SessionExpiry {
       })
       .catch(controller.options.onFatal);
   }
-}
 
-/** The decision that expires sessions. Its response is their number. */
-function endOf({ znodes }: MetadataImage, silent: readonly AttachedSession[]): Decision<number> {
-  const records = decideExpiry(znodes, silent);
-  return decide(records, records.length);
+  /** Prepares the end of sessions in steps, and submits it in the last one. The response is their number. */
+  *#end(silent: readonly AttachedSession[], event: ReturnType<typeof eventTrace>): Steps<Submitted<number>> {
+    const { controller } = this;
+    const prepared = decideExpiry(controller.latestImage.znodes, silent);
+    yield* createDelta(controller.latestImage).prepare(prepared);
+    // A renewal since the check has promised its client that the session lasts.
+    const expired = silent.filter((session) => this.#leases.isStillExpired(session, controller.nowMs()));
+    const decideOn = ({ znodes }: MetadataImage): Decision<number> => {
+      const records = decideExpiry(znodes, expired);
+      return decide(records.length === prepared.length ? prepared : records, records.length);
+    };
+    return { outcome: controller.submit(decideOn, { operation: 'end ZooKeeper sessions', event }) };
+  }
 }

@@ -9,6 +9,11 @@ export interface WriteSize {
   readonly bytes: number;
 }
 
+/** A call that has been submitted to the controller. The wrapper tells that moment apart from the commit. */
+export interface Submitted<T> {
+  readonly outcome: Promise<Result<T>>;
+}
+
 /**
  * Limits the ZooKeeper writes in flight. This leaves capacity in the metadata log for broker and admin operations, and
  * ensures that the cache of recent calls covers every call whose outcome a failover leaves unknown.
@@ -17,6 +22,8 @@ export class WriteAdmission {
   #changes = 0;
   #bytes = 0;
   #throttledCalls = 0;
+  /** The call that is being decided in slices. Other calls wait, because they would make its decision obsolete. */
+  #deciding: Promise<unknown> | undefined;
   readonly #warning: RateLimitedWarning;
 
   constructor(controller: Pick<ActingController, 'options' | 'nowMs'>) {
@@ -32,7 +39,10 @@ export class WriteAdmission {
   }
 
   /** Runs a call, or rejects it with THROTTLING_QUOTA_EXCEEDED. A call is always admitted if no other is in flight. */
-  async admit<T>({ changes, bytes }: WriteSize, submit: () => Promise<Result<T>>): Promise<Result<T>> {
+  async admit<T>(
+    { changes, bytes }: WriteSize,
+    submit: () => Submitted<T> | Promise<Submitted<T>>,
+  ): Promise<Result<T>> {
     const { znodeChangesMax, znodeChangeBytesMax } = CONTROLLER_LIMITS;
     const isFull = this.#changes + changes > znodeChangesMax || this.#bytes + bytes > znodeChangeBytesMax;
     if (isFull && this.#changes > 0) {
@@ -43,10 +53,21 @@ export class WriteAdmission {
     this.#changes += changes;
     this.#bytes += bytes;
     try {
-      return await submit();
+      return await this.inTurn(submit);
     } finally {
       this.#changes -= changes;
       this.#bytes -= bytes;
     }
+  }
+
+  /** Runs a change of the znodes when no other is being decided in slices. No limit applies. */
+  async inTurn<T>(submit: () => Submitted<T> | Promise<Submitted<T>>): Promise<Result<T>> {
+    while (this.#deciding !== undefined) await this.#deciding;
+    const submitted = submit();
+    if (!(submitted instanceof Promise)) return submitted.outcome;
+    const decided = submitted.finally(() => (this.#deciding = undefined));
+    this.#deciding = decided;
+    const { outcome } = await decided;
+    return outcome;
   }
 }

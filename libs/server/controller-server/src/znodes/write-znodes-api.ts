@@ -1,9 +1,13 @@
 import { writeZnodesRpc } from '@milena/cluster-protocol';
 import { ZNODES_FEATURE } from '@milena/controller';
-import { failure } from '@milena/model';
+import { createDelta, type MetadataImage } from '@milena/metadata';
+import { failure, runAtOnce, type Steps } from '@milena/model';
+import { runInSlices, type CallOrigin } from '@milena/platform';
 import { decideWrites, isKafkaChroot, type WriteZnodesRequest, type WriteZnodesResponse } from '@milena/zookeeper';
 import { CONTROLLER_LIMITS } from '../controller-server-options';
 import type { ControllerApi } from '../api/controller-api';
+import type { QuorumController } from '../quorum-controller';
+import type { Submitted } from './write-admission';
 
 /** The level of `znodes.version` from which every node can apply the change of a sequence counter. */
 const SEQUENCES_LEVEL = 2;
@@ -12,31 +16,51 @@ const SEQUENCES_LEVEL = 2;
 export const writeZnodesApi: ControllerApi<WriteZnodesRequest, WriteZnodesResponse> = {
   rpc: writeZnodesRpc,
   async handle(controller, request, origin) {
-    const { zookeeper, options } = controller;
+    const { zookeeper } = controller;
     const rejection = zookeeper.unsupportedError();
     if (rejection !== undefined) return { ok: false, error: rejection };
     if (!isKafkaChroot(request.kafkaChroot ?? '/'))
       return failure('INVALID_REQUEST', 'kafka_chroot must be unset or a path outside /zookeeper');
     const packets = request.clients.flatMap((client) => client.packets);
     const bytes = packets.reduce((sum, packet) => sum + packet.length, 0);
-    return zookeeper.admission.admit({ changes: packets.length, bytes }, () => {
-      const outcome = controller.submit(
-        (image, after) => {
-          const { records, respond } = decideWrites(image.znodes, request, {
-            // When rebuilding the response for a retried request, use the time of the original decision.
-            nowMs: after?.znodes.lastTimeMs ?? options.platform.clock.wallMs(),
-            sizeInBytesMax: zookeeper.sizeInBytesMax,
-            changeBytesMax: zookeeper.changeBytesMax,
-            enforcesQuota: zookeeper.enforcesQuota,
-            raisesSequences: image.featureLevel(ZNODES_FEATURE) >= SEQUENCES_LEVEL,
-            lastZxid: zookeeper.lastZxid(image),
-          });
-          return { records, respond: (appended) => respond(appended?.baseOffset) };
-        },
-        { operation: 'write znodes', timeoutMs: CONTROLLER_LIMITS.commitWaitMsMax, ...origin },
-      );
-      zookeeper.warnIfNearlyFull();
-      return outcome;
-    });
+    const size = { changes: packets.length, bytes };
+    return zookeeper.admission.admit(size, () =>
+      runInSlices(controller.options.platform, write(controller, request, origin)),
+    );
   },
 };
+
+/**
+ * Decides the writes in steps, and submits them in the last one. If the znodes have changed meanwhile, as when a session
+ * expired, the writes are decided again at once.
+ */
+function* write(
+  controller: QuorumController,
+  request: WriteZnodesRequest,
+  origin: CallOrigin,
+): Steps<Submitted<WriteZnodesResponse>> {
+  const { zookeeper, options } = controller;
+  const decideOn = (image: MetadataImage, after: MetadataImage | undefined) =>
+    decideWrites(image.znodes, request, {
+      // When rebuilding the response for a retried request, use the time of the original decision.
+      nowMs: after?.znodes.lastTimeMs ?? options.platform.clock.wallMs(),
+      sizeInBytesMax: zookeeper.sizeInBytesMax,
+      changeBytesMax: zookeeper.changeBytesMax,
+      enforcesQuota: zookeeper.enforcesQuota,
+      raisesSequences: image.featureLevel(ZNODES_FEATURE) >= SEQUENCES_LEVEL,
+      lastZxid: zookeeper.lastZxid(image),
+    });
+  const ahead = controller.imagesFor(origin.callId);
+  const decided = controller.isActive ? yield* decideOn(ahead.before, ahead.after) : undefined;
+  if (decided !== undefined && ahead.after === undefined) yield* createDelta(ahead.before).prepare(decided.records);
+  const outcome = controller.submit(
+    (image, after) => {
+      const isCurrent = decided !== undefined && image.znodes === ahead.before.znodes && after === ahead.after;
+      const { records, respond } = isCurrent ? decided : runAtOnce(decideOn(image, after));
+      return { records, respond: (appended) => respond(appended?.baseOffset) };
+    },
+    { operation: 'write znodes', timeoutMs: CONTROLLER_LIMITS.commitWaitMsMax, ...origin },
+  );
+  zookeeper.warnIfNearlyFull();
+  return { outcome };
+}

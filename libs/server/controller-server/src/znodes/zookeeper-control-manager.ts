@@ -30,8 +30,8 @@ export class ZookeeperControlManager {
 
   constructor(private readonly controller: ActingController) {
     const { server } = controller.options.config;
-    this.sessions = new SessionExpiry(controller);
     this.admission = new WriteAdmission(controller);
+    this.sessions = new SessionExpiry(controller, this.admission);
     this.sizeInBytesMax = server.number('zookeeper.tree.bytes.max');
     this.changeBytesMax = znodeWriteLimits(server).changeBytesMax;
     this.enforcesQuota = server.boolean('zookeeper.enforce.quota');

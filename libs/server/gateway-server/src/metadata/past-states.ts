@@ -2,7 +2,7 @@ import { requestedPage } from '@milena/admin-requests';
 import { imageRecords } from '@milena/metadata';
 import { Replay, type ControllerHistory, type MetadataMoment } from '@milena/metadata-history';
 import { success, type Result } from '@milena/model';
-import { TimeSlicer, type Timer } from '@milena/platform';
+import { runInSlices, TimeSlicer, type Timer } from '@milena/platform';
 import type { MetadataService } from '@milena/proto';
 import { notRetained } from '@milena/raft-driver';
 import type { AdminRequest, AdminResponse } from '../admin-method';
@@ -79,7 +79,7 @@ export class PastStates {
     let moment = this.#last?.end === end ? this.#last.moment : undefined;
     if (moment === undefined) {
       const replay = new Replay({ offset: end - 1 });
-      const scanned = await history.replay(base, endOffset, (stored) => replay.add(stored));
+      const scanned = await history.replay(base, endOffset, (stored) => runInSlices(this.platform, replay.add(stored)));
       if (!scanned.ok) return scanned;
       moment = replay.finish();
     }

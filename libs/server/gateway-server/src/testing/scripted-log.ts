@@ -49,7 +49,7 @@ export class ScriptedLog implements Pick<GatewayServerOptions, 'metadataLog'> {
     const batch = { baseOffset, lastOffset, epoch: 3, timestamp: timestampMs(timeMs) };
     const report = (): void => {
       for (const listener of this.#listeners)
-        listener.onCommitted({ ...batch, records: records.map(encodeMetadataRecord) });
+        Array.from(listener.onCommitted({ ...batch, records: records.map(encodeMetadataRecord) }) ?? []);
     };
     if (sendsAssignment) report();
     else this.#late.push(report);

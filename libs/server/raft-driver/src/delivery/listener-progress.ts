@@ -16,15 +16,15 @@ import type { SnapshotStore } from '../snapshots/snapshot-store';
 import { type LeaderInfo, type MetadataLogListener } from '../metadata-log';
 
 /**
- * Snapshot loading steps that a listener runs before yielding to the event loop: a few milliseconds of work. The first
+ * Steps of a snapshot or a large batch that a listener runs before yielding to the event loop: a few milliseconds of work. The first
  * turn runs only one, so that every snapshot takes at least two turns and every simulation exercises the interleaving.
  */
-const SNAPSHOT_STEPS = { firstTurn: 1, turn: 4 } as const;
+const STEPS = { firstTurn: 1, turn: 4 } as const;
 
-/** A snapshot that a listener is loading incrementally. */
+/** A snapshot or a large batch that a listener is applying incrementally. */
 interface Loading {
-  readonly id: OffsetAndEpoch;
-  readonly timestamp: TimestampMs;
+  /** The end offset (exclusive) of the snapshot or batch. */
+  readonly end: Offset;
   readonly steps: Iterator<void>;
 }
 
@@ -69,12 +69,12 @@ export class ListenerProgress {
     return this.#nextOffset;
   }
 
-  /** Whether the listener is loading a snapshot. It gets no other callbacks meanwhile. */
+  /** Whether the listener is in the middle of a snapshot or a batch. It gets no other callbacks meanwhile. */
   get isLoading(): boolean {
     return this.#loading !== undefined;
   }
 
-  /** Aborts any snapshot load in progress. Called when delivery stops. */
+  /** Aborts the steps in progress. Called when delivery stops. */
   close(): void {
     const { steps } = this.#loading ?? {};
     this.#loading = undefined;
@@ -108,14 +108,14 @@ export class ListenerProgress {
    */
   deliverChunk(highWatermark: Offset, shouldContinue: () => boolean): void {
     if (this.#nextOffset >= highWatermark) return;
-    if (this.#loading !== undefined) this.#takeSteps(this.#loading, SNAPSHOT_STEPS.turn, shouldContinue);
+    if (this.#loading !== undefined) this.#takeSteps(this.#loading, STEPS.turn, shouldContinue);
     else if (!this.#beginSnapshot(highWatermark, shouldContinue)) this.#deliverBatches(highWatermark, shouldContinue);
     if (shouldContinue() && !this.isLoading) this.listener.onDelivered(this.#nextOffset);
   }
 
   /** Delivers the next chunk of what is known to be committed without a leader: a snapshot, and the log before `committed`. */
   replayChunk(committed: Offset, shouldContinue: () => boolean): void {
-    const snapshotEnd = this.#loading?.id.offset ?? this.#dueSnapshot()?.offset ?? ZERO_OFFSET;
+    const snapshotEnd = this.#loading?.end ?? this.#dueSnapshot()?.offset ?? ZERO_OFFSET;
     this.deliverChunk(maxOffset(committed, snapshotEnd), shouldContinue);
     if (!shouldContinue() || this.isLoading || this.#nextOffset < committed) return;
     this.#isReplaying = false;
@@ -126,9 +126,14 @@ export class ListenerProgress {
     for (const batch of this.sources.batches.next(this.#nextOffset, highWatermark)) {
       if (!shouldContinue()) return;
       const { header } = batch.view;
+      const steps = header.isControl
+        ? this.#notifyControlBatch(batch.view)
+        : this.listener.onCommitted(batch.committed);
+      if (steps !== undefined) {
+        this.#loading = { end: header.nextOffset, steps: steps[Symbol.iterator]() };
+        return;
+      }
       this.#nextOffset = header.nextOffset;
-      if (header.isControl) this.#notifyControlBatch(batch.view);
-      else this.listener.onCommitted(batch.committed);
     }
   }
 
@@ -149,26 +154,22 @@ export class ListenerProgress {
     const snapshot = this.sources.snapshots.load(latest);
     const { id, timestamp } = snapshot;
     const steps = this.listener.onSnapshot(snapshot);
-    if (steps === undefined) this.#finishSnapshot(id, timestamp);
+    this.#untold = { epoch: id.epoch, timestamp };
+    if (steps === undefined) this.#nextOffset = id.offset;
     else {
-      this.#loading = { id, timestamp, steps: steps[Symbol.iterator]() };
-      this.#takeSteps(this.#loading, SNAPSHOT_STEPS.firstTurn, shouldContinue);
+      this.#loading = { end: id.offset, steps: steps[Symbol.iterator]() };
+      this.#takeSteps(this.#loading, STEPS.firstTurn, shouldContinue);
     }
     return true;
   }
 
-  #takeSteps({ id, timestamp, steps }: Loading, count: number, shouldContinue: () => boolean): void {
+  #takeSteps({ end, steps }: Loading, count: number, shouldContinue: () => boolean): void {
     for (let taken = 0; taken < count && shouldContinue(); taken++) {
       if (steps.next().done !== true) continue;
       this.#loading = undefined;
-      this.#finishSnapshot(id, timestamp);
+      this.#nextOffset = end;
       return;
     }
-  }
-
-  #finishSnapshot({ offset, epoch }: OffsetAndEpoch, timestamp: TimestampMs): void {
-    this.#nextOffset = offset;
-    this.#untold = { epoch, timestamp };
   }
 
   /**
@@ -182,7 +183,7 @@ export class ListenerProgress {
     this.listener.onCommittedLeaderChange({ leaderId, epoch, offset, timestamp: unnotified.timestamp });
   }
 
-  #notifyControlBatch(view: BatchView): void {
+  #notifyControlBatch(view: BatchView): undefined {
     const change = committedLeaderChange(view);
     if (change === undefined) return;
     this.#untold = undefined;

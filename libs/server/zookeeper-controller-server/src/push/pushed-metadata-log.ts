@@ -75,12 +75,12 @@ export class PushedMetadataLog extends LogWithoutQuorum implements MetadataLog {
     const values = records.map((record) => Buffer.from(encodeMetadataRecord(record)));
     const timestamp = this.platform.clock.wallMs();
     this.end = addOffset(last.offset, 1);
+    let steps: Iterable<void> | void;
     if (isSnapshot) {
       const id = { offset: this.end, epoch: last.epoch };
-      const steps = this.listener?.onSnapshot({ id, timestamp, batches: () => inSteps(values) }) ?? [];
-      for (const _ of steps) await new Promise<void>((resolve) => this.platform.timers.after(0, resolve));
+      steps = this.listener?.onSnapshot({ id, timestamp, batches: () => inSteps(values) });
     } else {
-      this.listener?.onCommitted({
+      steps = this.listener?.onCommitted({
         baseOffset: addOffset(this.end, -values.length),
         lastOffset: last.offset,
         epoch: last.epoch,
@@ -89,6 +89,7 @@ export class PushedMetadataLog extends LogWithoutQuorum implements MetadataLog {
         ...(trace === undefined ? {} : { trace: { parent: trace, nodeName: `broker ${this.nodeId}` } }),
       });
     }
+    for (const _ of steps ?? []) await new Promise<void>((resolve) => this.platform.timers.after(0, resolve));
     this.listener?.onDelivered(this.end);
   }
 }

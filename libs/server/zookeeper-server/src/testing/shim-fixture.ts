@@ -38,6 +38,8 @@ export class ShimFixture {
   /** Whether the shim sees a healthy quorum. */
   isHealthy = true;
   role: ServerRole = { mode: 'observer' };
+  /** Called between two steps of a large batch, where a real shim serves its clients. */
+  betweenSteps = (): void => undefined;
   #held: (() => void)[] | undefined;
   #clients = 0;
 
@@ -127,8 +129,11 @@ export class ShimFixture {
 
   #follow(listener: MetadataLogListener): void {
     this.cluster.follow((deliver) => {
-      if (this.#held === undefined) deliver(listener);
-      else this.#held.push(() => deliver(listener));
+      const run = (): void => {
+        for (const _ of deliver(listener) ?? []) this.betweenSteps();
+      };
+      if (this.#held === undefined) run();
+      else this.#held.push(run);
     });
   }
 }

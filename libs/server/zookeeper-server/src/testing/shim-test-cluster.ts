@@ -6,7 +6,7 @@ import {
   type Rpc,
 } from '@milena/cluster-protocol';
 import { encodeMetadataRecord, type MetadataRecord, type ZnodesImage } from '@milena/metadata';
-import { failure, offset, timestampMs, ZERO_UUID } from '@milena/model';
+import { failure, offset, runAtOnce, timestampMs, ZERO_UUID } from '@milena/model';
 import type { TraceContext, UnaryOutcome } from '@milena/platform';
 import { createVirtualTime, type RecordingTracer, type VirtualTime } from '@milena/platform/testing';
 import type { MetadataLogListener } from '@milena/raft-driver';
@@ -17,7 +17,7 @@ import { LogWriter } from '@milena/zookeeper/testing';
 export const CLUSTER_ID = 'scene-cluster';
 const EXPIRY_INTERVAL_MS = 100;
 
-type Deliver = (listener: MetadataLogListener) => void;
+type Deliver = (listener: MetadataLogListener) => Iterable<void> | void;
 
 /** An in-memory metadata log and active controller on virtual time, using the real controller's decision logic. */
 export class ShimTestCluster {
@@ -143,7 +143,7 @@ export class ShimTestCluster {
         const request = writeZnodesRpc.decodeRequest(bytes);
         this.writes.push(request.clients.reduce((sum, { packets }) => sum + packets.length, 0));
         const settings = { nowMs: this.time.clock.wallMs(), sizeInBytesMax: 100_000_000, lastZxid: this.zxid };
-        return this.#carryOut(writeZnodesRpc, decideWrites(image.znodes, request, settings), trace);
+        return this.#carryOut(writeZnodesRpc, runAtOnce(decideWrites(image.znodes, request, settings)), trace);
       }
       default: {
         const sessions = renewZookeeperSessionsRpc.decodeRequest(bytes);

@@ -146,7 +146,7 @@ function committingAppends(log: MetadataLog): MetadataLog {
       log.subscribe(
         withMethods(subscriber, {
           onCommitted: (batch) => {
-            if (batch.lastOffset > reportedUpTo) subscriber.onCommitted(batch);
+            return batch.lastOffset > reportedUpTo ? subscriber.onCommitted(batch) : undefined;
           },
         }),
       );
