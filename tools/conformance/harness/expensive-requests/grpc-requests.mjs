@@ -15,7 +15,7 @@ const adminBytes = 127 * KIB;
 const partitionCount = 10_000;
 /** For the exceptions of docs/reference/request-costs.md: a request that takes about 100 ms, and one that opens or deletes many logs. */
 const largeRequest = { allowedMs: 250 };
-const manyLogs = { allowedMs: 1_500, tries: 1 };
+const manyLogs = { allowedMs: 250, tries: 1 };
 const OK = 0;
 const INVALID_ARGUMENT = 3;
 const NOT_FOUND = 5;
@@ -76,7 +76,7 @@ function metadataRequests(admin) {
     admin('MetadataService/ListMetadataRecords', `${page}, newest first`, { pageSize, newestFirst: true }),
     admin('MetadataService/WatchMetadataRecords', 'from offset 0', { startOffset: '0' }),
     admin('MetadataService/GetExplanation', 'topic of 10,000 partitions', { resource: 'topics/large' }),
-    admin('MetadataService/ListMetadataState', page, { pageSize }, { allowedMs: 400 }),
+    admin('MetadataService/ListMetadataState', page, { pageSize }, largeRequest),
     admin('ZnodeService/GetZnode', 'the root', { path: '/' }),
     ...['ListZnodes', 'ListSessions', 'ListWatches'].map((name) => admin(`ZnodeService/${name}`, page, { pageSize })),
   ];
@@ -217,7 +217,7 @@ export function grpcRequests(cluster, methods) {
     api,
     request: '256 KiB of empty elements',
     send: () => call(address, `/milena.${method}`, emptyElements(fieldNumber, 256 * KIB)),
-    allowedMs: 2_000,
+    allowedMs: 250,
     tries: 1,
   });
 

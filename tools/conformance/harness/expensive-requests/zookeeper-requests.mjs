@@ -12,7 +12,7 @@ const longPath = '/a'.repeat(fullBytes / 2);
 const deepPath = '/d'.repeat(199);
 /** For the exceptions of docs/reference/request-costs.md: a full packet that takes about 100 ms, and a large transaction. */
 const fullPacket = { allowedMs: 250 };
-const transaction = { allowedMs: 1_500, tries: 1 };
+const transaction = { allowedMs: 250, tries: 1 };
 const times = (count, make) => Array.from({ length: count }, (_, index) => make(index));
 const name = (index) => index.toString(36);
 /** Only the last entry matches the client. */
@@ -165,7 +165,7 @@ export async function zookeeperRequests(address) {
       'multi',
       '2,200 create at depth 200',
       multi(2_200, () => ['create', { path: `${deepPath}/`, flags: 2 }]),
-      { ...transaction, allowedMs: 750 },
+      transaction,
     ),
     entry('multi', '18,000 create', createAll(), transaction),
     entry(

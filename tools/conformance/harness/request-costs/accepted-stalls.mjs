@@ -3,12 +3,12 @@
  * time. docs/reference/request-costs.md gives the reason for each.
  */
 export const ACCEPTED_STALLS_MS = {
-  Produce: 1000,
-  Fetch: 700,
-  OffsetCommit: 700,
-  CreateTopics: 3000,
+  Produce: 250,
+  Fetch: 250,
+  OffsetCommit: 200,
+  CreateTopics: 250,
   CreatePartitions: 400,
-  DeleteTopics: 400,
+  DeleteTopics: 250,
   AlterPartitionReassignments: 500,
   CreateAcls: 300,
   DeleteAcls: 250,
