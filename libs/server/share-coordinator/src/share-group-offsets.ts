@@ -46,6 +46,7 @@ export class ShareGroupOffsets {
   async alter(groupId: string, offsets: readonly (SharePartitionId & { startOffset: number })[]): Promise<ErrorName> {
     const { groups, states } = this.options;
     const { error, members, epoch } = await groups.describeShareGroup(groupId);
+    if (error === 'GROUP_ID_NOT_FOUND' && offsets.length === 0) return 'NONE';
     // Create the group first, so that no share state is written under the id of a group of another type.
     const groupError = error === 'GROUP_ID_NOT_FOUND' ? await groups.shareStatesInitialized(groupId, new Map()) : error;
     if (groupError !== 'NONE') return groupError;
