@@ -1,0 +1,44 @@
+import { performance } from 'node:perf_hooks';
+import { produceLines, readAll } from '../harness/clients/kcat.mjs';
+import { milenaJson, startCluster } from '../harness/cluster.mjs';
+import { inOwnNetwork, installFirewall } from '../harness/firewall.mjs';
+import { expect } from '../harness/process.mjs';
+
+export const title =
+  'after kill -9 of all brokers, a partition gets a leader although no controller can request its logs';
+export const needs = ['kcat', 'firewall'];
+export const tier = 'rotation';
+export const timeoutMs = 200_000;
+export const covers = ['libs/server/controller-server/src/leader-recovery.ts'];
+export const isQuiet = true;
+
+const topic = 'firewalled';
+const records = 1_000;
+
+/** @public Runs in a network namespace of its own. */
+export async function scenario(note) {
+  const cluster = await startCluster({ controllers: 1, brokers: 2, readyWithinMs: 120_000 });
+  try {
+    const brokers = cluster.ids('broker');
+    const firewall = await installFirewall(cluster);
+    const interBroker = brokers.map((id) => cluster.listener('broker', id, 'INTERNAL'));
+    await firewall.reject(cluster.ids('controller'), interBroker);
+    await milenaJson('topic', 'create', topic, '--partitions=1', '--replication-factor=2', '-b', cluster.bootstrap);
+    await produceLines(cluster.bootstrap, topic, 'record\n'.repeat(records));
+    for (const id of brokers) await cluster.kill9('broker', id);
+    for (const id of brokers) cluster.restart('broker', id);
+    for (const id of brokers) await cluster.isReady('broker', id, 60_000);
+    const readyAt = performance.now();
+    for (const id of brokers) await cluster.inEveryIsr(topic, id, 60_000);
+    note(`in sync ${Math.round(performance.now() - readyAt)} ms after the brokers were ready`);
+    const { length } = await readAll(cluster.bootstrap, topic);
+    expect(length === records, `${length} of ${records} records are left`);
+  } catch (error) {
+    error.message += `\n${cluster.recentLog()}`;
+    throw error;
+  } finally {
+    await cluster.stop();
+  }
+}
+
+export const run = (note) => inOwnNetwork(import.meta.url, note, timeoutMs);
