@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { configOf, untilQuorum } from '../harness/clients/controllers.mjs';
 import { milena, milenaJson, startCluster } from '../harness/cluster.mjs';
+import { collectLogs, recover } from '../harness/lost-quorum.mjs';
 import { expect, run as runCommand, until } from '../harness/process.mjs';
 
 export const title =
@@ -67,11 +68,6 @@ async function restarted(cluster, id) {
   });
 }
 
-const recover = (config, ...more) =>
-  runCommand(process.execPath, [milena, 'quorum', 'recover', '--config', config, '-o', 'json', ...more], {
-    anyExit: true,
-  });
-
 export async function run(note) {
   const cluster = await startCluster({ controllers: 3, brokers: 1 });
   let watch;
@@ -92,8 +88,7 @@ export async function run(note) {
     expect(refused.code !== 0, 'a topic was created without a majority');
     note(`without a majority: not ready, and creating says ${/[A-Z_]{6,}/.exec(refused.stderr)?.[0]}`);
 
-    const config = configOf(cluster, survivor);
-    const running = await recover(config, '--yes-i-accept-data-loss', 'anything');
+    const running = await recover(cluster, survivor, '--yes-i-accept-data-loss', 'anything');
     expect(running.code === 2, `a wrong cluster id was taken for consent: ${running.stdout}${running.stderr}`);
     await restarted(cluster, survivor);
     await delay(watchedForMs / 2);
@@ -102,10 +97,11 @@ export async function run(note) {
     const { asked, yes } = await watch.stop();
     expect(yes.length === 0, `a controller without a majority said that it was ready at ${yes}`);
     note(`asked ${asked} times, before and after a restart, it never said that it was ready`);
-    const shown = await recover(config);
+    const from = ['--from', ...(await collectLogs(cluster, ['broker']))];
+    const shown = await recover(cluster, survivor, ...from);
     const plan = JSON.parse(shown.stdout);
-    expect(plan.done === false && plan.droppedVoters.length === 2, `the plan is ${shown.stdout}`);
-    const done = await recover(config, '--yes-i-accept-data-loss', plan.clusterId);
+    expect(plan.done === false && plan.logs.length === 2, `the plan is ${shown.stdout}`);
+    const done = await recover(cluster, survivor, ...from, '--yes-i-accept-data-loss', plan.clusterId);
     expect(done.code === 0, done.stderr);
     cluster.restart('controller', survivor);
     await untilQuorum('the survivor to lead alone', cluster, [survivor], ({ voters }) => voters.length === 1);
@@ -121,7 +117,10 @@ export async function run(note) {
     );
     note(`recovered at epoch ${plan.newEpoch} with all ${created.length} topics`);
 
-    for (const id of lost) cluster.restart('controller', id);
+    for (const id of lost) {
+      cluster.restart('controller', id);
+      await cluster.isReady('controller', id, 60_000);
+    }
     await untilQuorum(
       'the former voters to follow',
       cluster,

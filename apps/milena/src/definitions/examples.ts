@@ -142,10 +142,10 @@ const EXAMPLES: Readonly<Record<string, readonly Example[]>> = {
     ],
   ],
   'quorum recover': [
-    ['Print the recovery plan without changing anything', `milena quorum recover ${CONFIG}`],
+    ['Print the recovery plan without changing anything', `milena quorum recover ${CONFIG} --from logs/*`],
     [
       'Recover, confirming with the cluster id',
-      `milena quorum recover ${CONFIG} --yes-i-accept-data-loss 5L6g3nShT-eMCtK--X86sw`,
+      `milena quorum recover ${CONFIG} --from logs/* --yes-i-accept-data-loss 5L6g3nShT-eMCtK--X86sw`,
     ],
   ],
   server: [

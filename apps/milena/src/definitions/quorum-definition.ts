@@ -1,6 +1,7 @@
 import {
   addConnectionOptions,
   DEFAULT_CONTROLLER,
+  nodeId,
   nonNegativeInteger,
   outputOption,
   type ProgramContext,
@@ -33,8 +34,16 @@ export function addQuorum(program: Command, { environment }: ProgramContext): vo
     .action(async (options: RemoveControllerOptions) => (await voters()).removeController(options));
   quorum
     .command('recover')
-    .description('Recover from the loss of a majority by making this stopped controller the only voter')
-    .option('--config <file>', 'server.properties of the surviving controller (default: only KAFKA_* variables)')
+    .description('Make this stopped controller the only voter, with the most complete metadata log of any node')
+    .option('--config <file>', 'server.properties of this controller (default: only KAFKA_* variables)')
+    .option(
+      '--from <directory...>',
+      "Copies of the other nodes' meta.properties and __cluster_metadata-0, a directory each",
+    )
+    .option('--lost-brokers <ids>', 'Brokers whose metadata logs are lost, comma-separated', (ids) =>
+      ids.split(',').map(nodeId),
+    )
+    .option('--use-node <id>', 'Recover from the log of this node, and give up the changes that it lacks', nodeId)
     .option(
       '--yes-i-accept-data-loss <cluster-id>',
       'Perform the recovery, which may lose metadata; without this option, only print the plan',

@@ -93,6 +93,7 @@ export { ACL_CODES, aclKey, CLUSTER_RESOURCE, type Acl } from './acls/acl';
 export { ALL_ACLS, coversName, isAclFilter, matchesAcl, type AclFilter } from './acls/acl-filter';
 export { numberedAcl, parseAcl, readAcl, type NumberedAcl } from './acls/acl-forms';
 export { listenerToWire, featureToWire, featureFromWire } from './codec/node-values';
+export { recoveredRecords } from './recovered-records';
 export { partitionAfter } from './partition-after';
 export { isBalanceActive, moveKey, type Balance, type BalanceMove, type MoveLimits } from './balancing/balance';
 export type { BrokerModeRecord, BrokerModeState } from './balancing/broker-mode';

@@ -3,6 +3,9 @@ import type { DescribeQuorumRequest, DescribeQuorumResponse, ReplicaProgress } f
 import type { RaftContext } from './raft-context';
 import type { Leader, Progress } from './roles/leader';
 
+/** How long a replica is reported as ahead of a recovery after its last fetch. It retries several times per second. */
+const AHEAD_REPORTED_MS = 10_000;
+
 /**
  * Builds the DescribeQuorum response. A replica that is not the leader returns NOT_LEADER_OR_FOLLOWER with the leader
  * that it knows and empty replica lists.
@@ -60,12 +63,14 @@ function ownProgress(context: RaftContext): ReplicaProgress {
 }
 
 function toReplicaProgress(context: RaftContext, progress: Progress): ReplicaProgress {
+  const isAhead = context.nowMs - (progress.aheadOfRecoveryMs ?? -Infinity) < AHEAD_REPORTED_MS;
   return {
     replica: progress.key,
     logEndOffset: progress.logEndOffset ?? NO_OFFSET,
     lastFetchTimestamp: wallTime(context, progress.lastFetchMs),
     lastCaughtUpTimestamp: wallTime(context, progress.lastCaughtUpMs),
     ...(progress.softwareVersion === undefined ? {} : { softwareVersion: progress.softwareVersion }),
+    ...(isAhead && { isAheadOfRecovery: true }),
   };
 }
 

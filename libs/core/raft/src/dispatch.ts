@@ -11,12 +11,13 @@ import {
   suspectDead,
   suspectResigned,
 } from './replication/following';
-import { handleBeginQuorumEpochFailure } from './replication/leadership';
+import { handleBeginQuorumEpochFailure, resign } from './replication/leadership';
 import type { RaftRequest, RaftResponse } from './messages';
 import { handleOwnVoterResponse } from './voters/own-voter';
 import { handleDescribeReplicaRequest, handleProbeFailure, handleProbeResponse } from './voters/probe-voter';
 import type { RaftContext } from './raft-context';
 import type { OutgoingRequest } from './raft-effects';
+import { AHEAD_OF_RECOVERY } from './recovery';
 import { handleReadIndexRequest } from './replication/read-index';
 import { handleEndQuorumEpochFailure, handleEndQuorumEpochResponse } from './elections/resigning';
 import { handleFetchSnapshotResponse } from './snapshots/snapshot-fetching';
@@ -71,6 +72,10 @@ export function handleResponse(context: RaftContext, correlationId: number, resp
     if (sent !== undefined) fail(context, sent, 'status');
     return;
   }
+  if (response.error === AHEAD_OF_RECOVERY) {
+    if (sent !== undefined) handleAheadOfRecovery(context, sent);
+    return;
+  }
   const { role } = context.quorum;
   context.observe(response.epoch, response.leaderId, response.leaderEndpoint);
   // Ignore a response to a request that was sent in a previous role.
@@ -108,6 +113,18 @@ export function handleResponse(context: RaftContext, correlationId: number, resp
     default:
       unreachable(response);
   }
+}
+
+/**
+ * Handles the rejection of this replica's log by a recovered quorum. The replica keeps its log and goes on fetching,
+ * because a second recovery may include that log. A former voter must neither lead nor start elections meanwhile.
+ */
+function handleAheadOfRecovery(context: RaftContext, sent: OutgoingRequest): void {
+  const { quorum } = context;
+  fail(context, sent, 'status');
+  quorum.isAheadOfRecovery = true;
+  if (quorum.role.name === 'leader') resign(context, quorum.role);
+  else quorum.votersChanged(context.nowMs);
 }
 
 /** Handles an outbound request that failed without a response. */

@@ -42,3 +42,4 @@ export { DEFAULT_RAFT_SETTINGS, type BootstrapVoters, type RaftOptions, type Raf
 export type { Leadership, LogFlush, OutgoingResponse, OutgoingRequest, RaftEffects, RoleName } from './raft-effects';
 export { createRaft, type Raft } from './raft';
 export type { Appended } from './replication/leadership';
+export { isAheadOfRecovery, type QuorumRecovery } from './recovery';

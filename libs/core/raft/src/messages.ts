@@ -166,6 +166,8 @@ export interface ReplicaProgress {
   readonly lastCaughtUpTimestamp: TimestampMs;
   /** Milena version that the replica sent with its last fetch in this epoch; absent when it sent none. */
   readonly softwareVersion?: string;
+  /** Set while the leader rejects the replica's fetches, because its log has records that a quorum recovery left out. */
+  readonly isAheadOfRecovery?: true;
 }
 
 /** Response to a DescribeQuorumRequest. The lists are empty unless the responding replica is the leader. */

@@ -51,6 +51,8 @@ export class Quorum {
   /** Remaining eager election attempts: retries after a short backoff, made while no leader is believed to be alive. */
   eagerAttemptsLeft = 0;
   private eagerEpoch = -1;
+  /** Whether a recovered quorum has rejected this replica's log. The voter set in that log is then void (decision 24). */
+  isAheadOfRecovery = false;
 
   constructor(
     readonly self: ReplicaKey,
@@ -71,7 +73,7 @@ export class Quorum {
   }
 
   get isVoter(): boolean {
-    return this.history.latest.includes(this.self);
+    return !this.isAheadOfRecovery && this.history.latest.includes(this.self);
   }
 
   /**
@@ -82,6 +84,7 @@ export class Quorum {
   get canBecomeCandidate(): boolean {
     const { latestOffset, previous } = this.history;
     if (this.isVoter) return true;
+    if (this.isAheadOfRecovery) return false;
     return (
       latestOffset !== undefined &&
       latestOffset >= (this.environment.highWatermark() ?? 0) &&

@@ -11,13 +11,14 @@ import type { RaftBatches } from './raft-batches';
 import type { RaftLog } from './raft-log';
 import { DEFAULT_RAFT_SETTINGS, type RaftOptions, type RaftSettings } from './raft-options';
 import type { ReplicaKey } from './voters/replica-key';
+import { AHEAD_OF_RECOVERY } from './recovery';
 import type { Role } from './role';
 import type { SnapshotFetch } from './snapshots/snapshot-fetch';
 import { VoterSetHistory } from './voters/voter-set-history';
 
 /** Epochs up to this value are always accepted, so that a new replica can join a quorum of any age. */
 const EPOCH_HEADROOM = 2 ** 30;
-/** Above `EPOCH_HEADROOM`, how far a peer's epoch may be ahead of the local one. `milena quorum recover` jumps by 1000. */
+/** Above `EPOCH_HEADROOM`, how far a peer's epoch may be ahead of the local one. A quorum recovery adds 100,000. */
 const EPOCH_JUMP_MAX = 2 ** 20;
 
 /** The state of a graceful shutdown in progress. */
@@ -148,9 +149,13 @@ export class RaftContext {
     };
   }
 
-  /** Builds the fields common to all responses. Epoch and leader are hidden from a node of another cluster. */
+  /**
+   * Builds the fields common to all responses. Epoch and leader are hidden from a node of another cluster. They are also
+   * hidden from a replica that is ahead of a recovery, so that former voters cannot elect a leader in a later epoch.
+   */
   responseBase(error: ErrorName): RaftResponseBase {
-    if (error === 'INCONSISTENT_CLUSTER_ID') return { error, epoch: 0, leaderId: NO_NODE };
+    if (error === 'INCONSISTENT_CLUSTER_ID' || error === AHEAD_OF_RECOVERY)
+      return { error, epoch: 0, leaderId: NO_NODE };
     const leaderEndpoint = this.leaderEndpoint;
     const known = { error, epoch: this.quorum.epoch, leaderId: this.quorum.leaderId ?? NO_NODE };
     return leaderEndpoint === undefined ? known : { ...known, leaderEndpoint };

@@ -1,4 +1,5 @@
 import type { Offset, OffsetAndEpoch } from '@milena/model';
+import type { QuorumRecovery } from './recovery';
 import type { VoterSet } from './voters/voter-set';
 
 /**
@@ -42,6 +43,8 @@ export interface RaftLog {
   readSnapshot(id: OffsetAndEpoch, position: number, maxBytes: number): Buffer;
   /** The voter set written in the snapshot; undefined when it has none (kraft.version 0). */
   snapshotVoters(id: OffsetAndEpoch): VoterSet | undefined;
+  /** The quorum recoveries from which this log descends, oldest first. Every snapshot stores them. */
+  recoveries(): readonly QuorumRecovery[];
 
   /** Creates the temporary file for a snapshot download, replacing any unfinished download. */
   beginSnapshot(id: OffsetAndEpoch): void;

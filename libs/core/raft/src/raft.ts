@@ -196,6 +196,11 @@ export class Raft {
     return this.context.highWatermark;
   }
 
+  /** Whether a recovered quorum has rejected this replica's log, which has records that the recovery left out. */
+  get isAheadOfRecovery(): boolean {
+    return this.context.quorum.isAheadOfRecovery;
+  }
+
   /** The latest voter set, committed or not. */
   get voters(): VoterSet {
     return this.context.history.latest;

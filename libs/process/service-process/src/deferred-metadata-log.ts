@@ -55,6 +55,10 @@ export class DeferredMetadataLog implements RaftDriver {
     return this.#log?.health() ?? false;
   }
 
+  isAheadOfRecovery(): boolean {
+    return this.#log?.isAheadOfRecovery() ?? false;
+  }
+
   leaderHighWatermark(): Offset | undefined {
     return this.#log?.leaderHighWatermark();
   }

@@ -83,6 +83,7 @@ export function recordSummary(
 ): string {
   if (type === 'leader-change') return `Controller ${String(fields['leaderId'])} became the active controller.`;
   if (type === 'voters') return 'The voters of the controller quorum were set.';
+  if (type === 'quorum-recovery') return `The quorum was recovered in epoch ${String(fields['epoch'])}.`;
   if (type === 'kraft-version') return `Feature kraft.version was set to level ${String(fields['kraftVersion'])}.`;
   // The table's types pair each function with its record type, but the compiler cannot prove that for a lookup.
   const describe = record && (SENTENCES[record.type] as ((each: MetadataRecord, names: Names) => string) | undefined);

@@ -42,8 +42,10 @@ export {
   type StoredFile,
   type StoredRecord,
 } from './storage/stored-records';
-export { planRecovery, type RecoveryPlan, type RecoverySubject } from './storage/plan-recovery';
-export { recoverQuorum } from './storage/recover-quorum';
+export { inspectedRecords, inspectLog, type InspectedLog } from './recovery/inspect-log';
+export { planRecovery, type RecoveryPlan } from './recovery/plan-recovery';
+export { ownLogDirs, recoverQuorum } from './recovery/recover-quorum';
+export { lockLogDir } from './storage/lock-log-dir';
 export { formatStorage, metadataDir, type FirstVoter, type FirstVoters } from './storage/format-storage';
 export {
   checkMetaProperties,

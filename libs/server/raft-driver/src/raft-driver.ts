@@ -3,13 +3,13 @@ import { failure, invariant, type Offset, type OffsetAndEpoch, type Result, ZERO
 import type { CallOrigin, DiskError, DiskLock } from '@milena/platform';
 import { type BootstrapVoters, INITIAL_QUORUM_STATE, type KraftUpgrade } from '@milena/raft';
 import { encodeBatch } from '@milena/record-batch';
-import { DiskReserve } from './storage/disk-reserve';
+import { DiskReserve, RESERVE_FILE } from './storage/disk-reserve';
 import { bootstrapVoters, quorumStateFormat } from './storage/bootstrap-voters';
 import { CommittedMark, openObserverMark } from './log/committed-mark';
 import { checkQuorumStateIsCurrent, checkQuorumStateExists } from './storage/check-quorum-state';
 import { metadataDir } from './storage/format-storage';
 import { LogRepair, type LostRecords } from './log-repair';
-import { UnusableLogDirectory } from './storage/meta-properties';
+import { lockLogDir } from './storage/lock-log-dir';
 import {
   UNKNOWN_IDENTITY,
   type LeaderInfo,
@@ -32,8 +32,6 @@ import { originHeaders } from './log/origin-headers';
 const APPEND_BYTES_MAX = 8 * 1024 * 1024;
 /** How long `stop` waits for a new leader before it stops anyway. */
 const HAND_OVER_TIMEOUT_MS = 3000;
-/** Name of the ballast file for `reserveBytes`, in the metadata log's directory. */
-const RESERVE_FILE = 'reserve';
 
 /** Runs one node of the metadata quorum and exposes the replicated metadata log. */
 export interface RaftDriver extends MetadataLog {
@@ -47,6 +45,8 @@ export interface RaftDriver extends MetadataLog {
   stop(): Promise<void>;
   /** Whether this node is the leader of a working quorum, or has recently fetched from the leader. */
   health(): boolean;
+  /** Whether this node cannot follow the quorum, because its log has records that a quorum recovery left out. */
+  isAheadOfRecovery(): boolean;
   /**
    * The high watermark last reported by the leader, or this node's own if it is the leader. Unlike `highWatermark`, it
    * is not capped at the local log end offset. Undefined until the leader has reported one.
@@ -108,6 +108,10 @@ class Driver implements RaftDriver {
 
   health(): boolean {
     return this.#phase === 'running' && this.#repair === undefined && this.#pump?.isHealthy() === true;
+  }
+
+  isAheadOfRecovery(): boolean {
+    return this.#pump?.isAheadOfRecovery === true;
   }
 
   leaderHighWatermark(): Offset | undefined {
@@ -186,7 +190,7 @@ class Driver implements RaftDriver {
   async #open(): Promise<void> {
     const { platform, logDir } = this.#options;
     const dir = metadataDir(logDir);
-    if (this.#options.locksLogDir === true) this.#lock = this.#lockLogDir();
+    if (this.#options.locksLogDir === true) this.#lock = lockLogDir(platform.disk, logDir);
     platform.disk.makeDirectory(dir);
     await platform.disk.fsyncDirectory(logDir);
     this.#ballast?.fill();
@@ -320,16 +324,6 @@ class Driver implements RaftDriver {
         for (const listener of this.#pump?.listeners ?? []) listener.onReplicaLost(replicaId, lost);
       },
     });
-  }
-
-  #lockLogDir(): DiskLock {
-    const { platform, logDir } = this.#options;
-    const path = `${logDir}/.lock`;
-    platform.disk.makeDirectory(logDir);
-    const lock = platform.disk.lock(path);
-    if (lock !== undefined) return lock;
-    const holder = platform.disk.lockHolder(path) ?? 'another process';
-    throw new UnusableLogDirectory(`log directory ${logDir} is in use by ${holder}`);
   }
 
   /** Halts the driver after a fatal error, because the state on disk may no longer match the state in memory. */

@@ -26,6 +26,7 @@ describe('RaftMetrics', () => {
         logEndEpoch: () => -1,
         votedId: () => -1,
         hasForeignQuorum: () => false,
+        isAheadOfRecovery: () => false,
         voterCount: () => 3,
       },
     );

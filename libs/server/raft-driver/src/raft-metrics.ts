@@ -21,6 +21,7 @@ export interface RaftMetricsSource {
   voterCount(): number;
   /** See LeaderInfo.foreignQuorum. */
   hasForeignQuorum(): boolean;
+  isAheadOfRecovery(): boolean;
 }
 
 /** Kafka's raft-metrics (KIP-595) for the metadata quorum. A value of -1 means unknown. */
@@ -96,6 +97,11 @@ export class RaftMetrics {
     gauge('log_end_offset', 'Log end offset of the metadata log.', logEndOffset);
     gauge('log_end_epoch', 'Epoch of the last record of the metadata log.', logEndEpoch);
     gauge('number_of_voters', 'Number of voters in the metadata quorum.', voterCount);
+    this.platform.meter.gauge(
+      'milena_metadata_ahead_of_quorum',
+      '1 if this node gets no metadata updates because it has newer metadata than the recovered quorum, else 0.',
+      () => (this.source.isAheadOfRecovery() ? 1 : 0),
+    );
     this.platform.meter.gauge(
       `${PREFIX}_current_state`,
       'Raft state of this node, in the label current_state. The value is always 1.',

@@ -55,6 +55,8 @@ export interface RaftPump {
   readonly kraftVersion: number;
   /** See RaftDriver.leaderHighWatermark. */
   readonly leaderHighWatermark: Offset | undefined;
+  /** See RaftDriver.isAheadOfRecovery. */
+  readonly isAheadOfRecovery: boolean;
   describe(): QuorumDescription;
   /**
    * Whether this node is a leader that has committed a record in its epoch, or has fetched within the fetch timeout.
@@ -145,6 +147,10 @@ class Pump implements RaftPump {
 
   get leaderHighWatermark(): Offset | undefined {
     return this.#leadership.role === 'leader' ? this.#highWatermark : this.#contact.highWatermark;
+  }
+
+  get isAheadOfRecovery(): boolean {
+    return this.#raft.isAheadOfRecovery;
   }
 
   get listeners(): readonly MetadataLogListener[] {
@@ -304,7 +310,9 @@ class Pump implements RaftPump {
           const response = this.#contact.screen(received);
           this.#tracing?.responded(request, response);
           const endBefore = log.logEndOffset;
+          const wasAhead = this.isAheadOfRecovery;
           this.#input(() => this.#raft.response(request.correlationId, response));
+          if (this.isAheadOfRecovery && !wasAhead) this.#logAheadOfRecovery();
           if (log.logEndOffset < endBefore) this.#delivery.truncated(log.logEndOffset);
           this.#metrics.fetched(Math.max(0, log.logEndOffset - endBefore));
           if (response.type === 'fetch' && response.error === 'NONE') this.#options.onFetched(response);
@@ -321,6 +329,19 @@ class Pump implements RaftPump {
     });
   }
 
+  #logAheadOfRecovery(): void {
+    const { driver, log } = this.#options;
+    driver.platform.logger.error(
+      'this node has newer metadata than the recovered quorum; it keeps its metadata log and gets no updates',
+      {
+        directory: log.dir,
+        logEndOffset: log.logEndOffset,
+        lastEpoch: log.latestEpoch,
+        action: 'see "A node has newer metadata than the recovered quorum" in the manual page on disaster recovery',
+      },
+    );
+  }
+
   #measure(): RaftMetrics {
     const { driver, log } = this.#options;
     return new RaftMetrics(driver.platform, {
@@ -332,6 +353,7 @@ class Pump implements RaftPump {
       votedId: () => this.#quorumState.votedId,
       hasForeignQuorum: () => this.leader().foreignQuorum !== undefined,
       voterCount: () => this.#raft.voters.ids.length,
+      isAheadOfRecovery: () => this.isAheadOfRecovery,
     });
   }
 

@@ -24,6 +24,7 @@ function progressToWire(progress: ReplicaProgress) {
     lastFetchTimestampMs: BigInt(progress.lastFetchTimestamp),
     lastCaughtUpTimestampMs: BigInt(progress.lastCaughtUpTimestamp),
     softwareVersion: progress.softwareVersion ?? '',
+    aheadOfRecovery: progress.isAheadOfRecovery === true,
     ...(progress.endpoint === undefined ? {} : { endpoint: endpointToWire(progress.replica.id, progress.endpoint) }),
   };
 }
@@ -36,6 +37,7 @@ function progressFromWire(message: ReplicaState): ReplicaProgress {
     lastFetchTimestamp: timestampFromWire(message.lastFetchTimestampMs),
     lastCaughtUpTimestamp: timestampFromWire(message.lastCaughtUpTimestampMs),
     ...softwareVersionFromWire(message.softwareVersion),
+    ...(message.aheadOfRecovery && { isAheadOfRecovery: true }),
   };
 }
 

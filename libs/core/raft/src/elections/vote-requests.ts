@@ -1,6 +1,7 @@
 import { compareLogEnds, type ErrorName } from '@milena/model';
 import type { VoteRequest, VoteResponse } from '../messages';
 import type { RaftContext } from '../raft-context';
+import { AHEAD_OF_RECOVERY, isAheadOfRecovery } from '../recovery';
 import { matchesReplica } from '../voters/replica-key';
 import type { Prospective } from '../roles/prospective';
 
@@ -33,6 +34,7 @@ function voteRequestError(context: RaftContext, request: VoteRequest): ErrorName
   const { lastEpoch, lastOffset, epoch, preVote } = request;
   if (lastOffset < 0 || lastEpoch < 0 || (preVote ? lastEpoch > epoch : lastEpoch >= epoch)) return 'INVALID_REQUEST';
   if (!context.isPlausible(epoch)) return 'INVALID_REQUEST';
+  if (isAheadOfRecovery(context.log.recoveries(), { offset: lastOffset, epoch: lastEpoch })) return AHEAD_OF_RECOVERY;
   return epoch < context.quorum.epoch ? 'FENCED_LEADER_EPOCH' : undefined;
 }
 

@@ -3,6 +3,7 @@ import { decideFetch } from './fetch-decision';
 import { majorityOffset } from './majority-offset';
 import type { FetchRequest, FetchResponse, RaftRequest } from '../messages';
 import type { RaftContext } from '../raft-context';
+import { AHEAD_OF_RECOVERY, isAheadOfRecovery } from '../recovery';
 import { confirmReads, needsReadConfirmation } from './read-index';
 import { recordContact, recordFetch, REPLICAS_MAX, type Leader } from '../roles/leader';
 
@@ -14,6 +15,10 @@ const NO_RECORDS = new Uint8Array(0);
 export function handleFetchRequest(context: RaftContext, requestId: number, request: FetchRequest): void {
   const { role } = context.quorum;
   const rejected = validateFetchRequest(context, request);
+  if (rejected === AHEAD_OF_RECOVERY && role.name === 'leader') {
+    const ahead = role.fetcher(request, context.history.latest, context.nowMs);
+    if (ahead !== undefined) ahead.aheadOfRecoveryMs = context.nowMs;
+  }
   if (rejected !== undefined || role.name !== 'leader') {
     context.effects.respond(requestId, emptyResponse(context, rejected ?? 'NOT_LEADER_OR_FOLLOWER'));
     return;
@@ -23,6 +28,7 @@ export function handleFetchRequest(context: RaftContext, requestId: number, requ
     recordContact(progress, context.nowMs, context.settings.fetchTimeoutMs / 2);
     confirmReads(progress, request);
     progress.softwareVersion = request.softwareVersion;
+    progress.aheadOfRecoveryMs = undefined;
   }
   if (decideFetch(context.log, request).type !== 'records') {
     // The replica's log no longer has what it acknowledged in this epoch, if anything: it may have lost its disk.
@@ -52,6 +58,10 @@ export function validateLeaderOnlyRequest(
   if (request.clusterId !== context.clusterId) return 'INCONSISTENT_CLUSTER_ID';
   if (request.isObserverOnly === true && context.history.latest.includes(request.replica))
     return 'CLUSTER_AUTHORIZATION_FAILED';
+  if (request.type === 'fetch') {
+    const end = { offset: request.fetchOffset, epoch: request.lastFetchedEpoch };
+    if (isAheadOfRecovery(context.log.recoveries(), end)) return AHEAD_OF_RECOVERY;
+  }
   const { epoch, role } = context.quorum;
   if (request.epoch < epoch) return 'FENCED_LEADER_EPOCH';
   if (request.epoch > epoch) return 'UNKNOWN_LEADER_EPOCH';

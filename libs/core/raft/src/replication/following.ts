@@ -3,6 +3,7 @@ import type { EndQuorumEpochRequest, EndQuorumEpochResponse } from '../messages'
 import type { BeginQuorumEpochRequest, BeginQuorumEpochResponse } from '../messages';
 import { pollOwnVoter } from '../voters/own-voter';
 import type { RaftContext } from '../raft-context';
+import { AHEAD_OF_RECOVERY, isBeforeRecovery } from '../recovery';
 import { matchesReplica } from '../voters/replica-key';
 import type { Follower } from '../roles/follower';
 
@@ -76,6 +77,7 @@ export function handleBeginQuorumEpochRequest(
     return { ...context.responseBase(error), type: 'beginQuorumEpoch' };
   };
   if (request.clusterId !== context.clusterId) return response('INCONSISTENT_CLUSTER_ID');
+  if (isBeforeRecovery(context.log.recoveries(), request.epoch)) return response(AHEAD_OF_RECOVERY);
   if (request.epoch < context.quorum.epoch) return response('FENCED_LEADER_EPOCH');
   if (!matchesReplica(request.voter, context.self)) return response('INVALID_VOTER_KEY');
   if (request.leaderId < 0 || request.leaderId === context.self.id) return response('INVALID_REQUEST');
@@ -97,6 +99,7 @@ export function handleEndQuorumEpochRequest(
     return { ...context.responseBase(error), type: 'endQuorumEpoch' };
   };
   if (request.clusterId !== context.clusterId) return response('INCONSISTENT_CLUSTER_ID');
+  if (isBeforeRecovery(context.log.recoveries(), request.epoch)) return response(AHEAD_OF_RECOVERY);
   if (request.epoch < quorum.epoch) return response('FENCED_LEADER_EPOCH');
   if (!matchesReplica(request.voter, context.self)) return response('INVALID_VOTER_KEY');
   if (request.leaderId < 0 || request.leaderId === context.self.id) return response('INVALID_REQUEST');

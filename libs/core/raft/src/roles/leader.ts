@@ -20,6 +20,8 @@ export interface Progress {
   readRound: number;
   /** Milena version that the replica sent with its last fetch. */
   softwareVersion: string | undefined;
+  /** Time of the replica's last fetch, if that was rejected because its log is ahead of a quorum recovery. */
+  aheadOfRecoveryMs: number | undefined;
   /**
    * Whether the fetches came from a sender that is not authorized to be a voter. Such progress never counts for
    * AddVoter.
@@ -159,8 +161,8 @@ export class Leader {
   }
 
   forgetObservers(nowMs: number): void {
-    for (const [name, { lastContactMs }] of this.observerProgress) {
-      if ((lastContactMs ?? 0) + OBSERVER_SESSION_MS <= nowMs) this.observerProgress.delete(name);
+    for (const [name, { lastContactMs, aheadOfRecoveryMs }] of this.observerProgress) {
+      if ((aheadOfRecoveryMs ?? lastContactMs ?? 0) + OBSERVER_SESSION_MS <= nowMs) this.observerProgress.delete(name);
     }
   }
 }
@@ -176,6 +178,7 @@ function newProgress(key: ReplicaKey, nowMs: number): Progress {
     beginEpochAtMs: nowMs,
     readRound: 0,
     softwareVersion: undefined,
+    aheadOfRecoveryMs: undefined,
     isObserverOnly: false,
   };
 }

@@ -17,6 +17,7 @@ export function snapshotInstalled(context: RaftContext, id: OffsetAndEpoch): voi
     ...ends,
   });
   context.history.restoreFromSnapshot(id, log.snapshotVoters(id));
+  context.quorum.isAheadOfRecovery = false;
   context.votersChanged();
   context.durable.restartAt(id.offset);
   context.raiseHighWatermark(id.offset);

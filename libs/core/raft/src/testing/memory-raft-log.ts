@@ -147,6 +147,10 @@ export class MemoryRaftLog implements RaftLog {
     return voters === undefined ? undefined : VoterSet.of(voters);
   }
 
+  recoveries(): readonly never[] {
+    return [];
+  }
+
   beginSnapshot(id: OffsetAndEpoch): void {
     this.part = { id, bytes: Buffer.alloc(0) };
   }

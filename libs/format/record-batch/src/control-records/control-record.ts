@@ -4,12 +4,14 @@ import type { LogRecord } from '../decode-records';
 import { encodeBatch, type NewBatch, type NewRecord, type RecordHeader } from '../encode-batch';
 import { readKRaftVersion, writeKRaftVersion, type KRaftVersion } from './kraft-version';
 import { readLeaderChange, writeLeaderChange, type LeaderChange } from './leader-change';
+import { readQuorumRecovery, writeQuorumRecovery, type QuorumRecoveryRecord } from './quorum-recovery';
 import { readSnapshotFooter, writeSnapshotFooter, type SnapshotFooter } from './snapshot-footer';
 import { readSnapshotHeader, writeSnapshotHeader, type SnapshotHeader } from './snapshot-header';
 import { readVoters, writeVoters, type Voters } from './voters';
 
 /** A control record of the metadata log or of a snapshot, discriminated by `type`. */
-export type ControlRecord = LeaderChange | KRaftVersion | Voters | SnapshotHeader | SnapshotFooter;
+export type ControlRecord =
+  LeaderChange | KRaftVersion | Voters | SnapshotHeader | SnapshotFooter | QuorumRecoveryRecord;
 
 /** A control record of a type that this decoder does not handle, including transaction markers. Readers skip it. */
 export interface UnknownControlRecord {
@@ -23,6 +25,8 @@ const TYPE_IDS = {
   'snapshot-footer': 4,
   'kraft-version': 5,
   voters: 6,
+  // Far above the ids that Kafka may assign next.
+  'quorum-recovery': 10_000,
 } as const satisfies Record<ControlRecord['type'], number>;
 
 function writeValue(writer: ByteWriter, record: ControlRecord): void {
@@ -37,6 +41,8 @@ function writeValue(writer: ByteWriter, record: ControlRecord): void {
       return writeKRaftVersion(writer, record);
     case 'voters':
       return writeVoters(writer, record);
+    case 'quorum-recovery':
+      return writeQuorumRecovery(writer, record);
     default:
       return unreachable(record);
   }
@@ -85,6 +91,8 @@ export function decodeControlRecord(record: Pick<LogRecord, 'key' | 'value'>): C
       return readKRaftVersion(value);
     case TYPE_IDS.voters:
       return readVoters(value);
+    case TYPE_IDS['quorum-recovery']:
+      return readQuorumRecovery(value);
     default:
       return { type: 'unknown', typeId };
   }

@@ -26,10 +26,7 @@ export class LogId {
   #written: Promise<void> = Promise.resolve();
 
   constructor(private readonly options: LogIdOptions) {
-    const text = readTextFile(options.disk, `${options.dir}/${LOG_ID_FILE}`) ?? '';
-    const id = Number.parseInt(text, 10);
-    // A corrupt file must not make this node reject its own quorum.
-    this.#committed = text === fileContent(id) ? id : undefined;
+    this.#committed = readLogId(options.disk, options.dir);
   }
 
   /** The id, once the first batch is known to be committed. */
@@ -78,6 +75,14 @@ export class LogId {
       logger.warn('failed to write the id of the metadata log; the next start learns it again', { error }),
     );
   }
+}
+
+/** Reads the stored id of the metadata log in `dir`; undefined if there is none. */
+export function readLogId(disk: Disk, dir: string): number | undefined {
+  const text = readTextFile(disk, `${dir}/${LOG_ID_FILE}`) ?? '';
+  const id = Number.parseInt(text, 10);
+  // A corrupt file must not make this node reject its own quorum.
+  return text === fileContent(id) ? id : undefined;
 }
 
 /** Durably stores the id of the metadata log in `dir`. Rejects with DiskError. */

@@ -113,6 +113,7 @@ function fromStored(record: StoredControlRecord | UnknownControlRecord): Control
       return { type: 'voters', voters: voterSet(record.voters) };
     case 'snapshot-header':
     case 'snapshot-footer':
+    case 'quorum-recovery':
     case 'unknown':
       return { type: 'other' };
     default:

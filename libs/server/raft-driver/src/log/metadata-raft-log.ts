@@ -53,6 +53,7 @@ export function createMetadataRaftLog(
       const { quorum } = snapshots.head(id);
       return quorum === undefined ? undefined : voterSet(quorum.voters);
     },
+    recoveries: () => snapshots.recoveries,
     beginSnapshot: (id) => snapshots.begin(id),
     appendSnapshot: (bytes) => snapshots.append(bytes),
     abandonSnapshot: () => snapshots.abandon(),

@@ -91,6 +91,7 @@ export async function openMetadataLog(options: OpenMetadataLogOptions): Promise<
   const hiddenLoss = hidesLoss(log, mark, usable) ? lostRecords(log, mark, isInRepair) : undefined;
   if (hiddenLoss !== undefined) await beginPendingRepair(disk, dir);
   snapshots.removeWhere((id) => corrupt.has(id) || isPrefixLost);
+  snapshots.loadRecoveries();
   const raftLog = createMetadataRaftLog(log, snapshots);
   const { latest } = snapshots;
   const start = isPrefixLost

@@ -1,6 +1,7 @@
 import { MalformedInput } from '@milena/bytes';
 import type { OffsetAndEpoch, TimestampMs } from '@milena/model';
 import type { Disk, DiskFile } from '@milena/platform';
+import type { QuorumRecovery } from '@milena/raft';
 import {
   BATCH_HEADER_BYTES,
   type BatchView,
@@ -23,6 +24,8 @@ export interface SnapshotHead {
   readonly timestamp: TimestampMs;
   /** The kraft.version and voter set; undefined if kraft.version is 0. */
   readonly quorum: { readonly kraftVersion: number; readonly voters: readonly VoterEntry[] } | undefined;
+  /** The quorum recoveries from which the snapshot descends, oldest first. */
+  readonly recoveries: readonly QuorumRecovery[];
 }
 
 /**
@@ -107,7 +110,8 @@ function headOf({ header, bytes }: BatchView): SnapshotHead {
   const kraftVersion = records.find((record) => record.type === 'kraft-version')?.kraftVersion ?? 0;
   const voters = records.find((record) => record.type === 'voters')?.voters;
   const quorum = kraftVersion === 0 || voters === undefined ? undefined : { kraftVersion, voters };
-  return { timestamp: first.lastContainedLogTimestamp, quorum };
+  const recoveries = records.filter((record) => record.type === 'quorum-recovery');
+  return { timestamp: first.lastContainedLogTimestamp, quorum, recoveries };
 }
 
 function hasFooter(bytes: Buffer): boolean {

@@ -1,5 +1,6 @@
 import { invariant, type Offset, type OffsetAndEpoch } from '@milena/model';
 import { TimeSlicer, type Clock, type Disk, type DiskFile, type Timers } from '@milena/platform';
+import type { QuorumRecovery } from '@milena/raft';
 import { type BatchView, decodeRecords } from '@milena/record-batch';
 import type { MetadataSnapshot } from '../metadata-log';
 import { isSameSnapshot, parseSnapshotFileName, partialSnapshotFileName, snapshotFileName } from './snapshot-name';
@@ -41,6 +42,7 @@ interface Receiving {
 export class SnapshotStore {
   #ids: OffsetAndEpoch[];
   #receiving: Receiving | undefined;
+  #recoveries: readonly QuorumRecovery[] = [];
 
   /** Lists the snapshots in the directory, and deletes partial files and files marked as deleted. */
   constructor(private readonly options: SnapshotStoreOptions) {
@@ -65,6 +67,16 @@ export class SnapshotStore {
 
   get oldest(): OffsetAndEpoch | undefined {
     return this.#ids[0];
+  }
+
+  /** The quorum recoveries of the latest snapshot, as of the last call of `loadRecoveries`. */
+  get recoveries(): readonly QuorumRecovery[] {
+    return this.#recoveries;
+  }
+
+  /** Reads the recoveries of the latest snapshot, which must have been verified. They then outlast its corruption. */
+  loadRecoveries(): void {
+    this.#recoveries = this.latest === undefined ? [] : this.head(this.latest).recoveries;
   }
 
   pathOf(id: OffsetAndEpoch): string {

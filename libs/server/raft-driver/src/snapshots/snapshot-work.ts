@@ -32,6 +32,7 @@ export async function installSnapshot(
     });
     return false;
   }
+  snapshots.loadRecoveries();
   log.truncateFullyAndStartAt(id.offset);
   await log.flush();
   snapshots.removeBefore(id.offset);
@@ -66,7 +67,8 @@ export async function makeSnapshot(
     written === undefined
       ? undefined
       : { kraftVersion: written.kraftVersion, voters: written.voters.voters.map(voterEntry) };
-  const snapshot = { id, records, head: { timestamp: timestampBefore(raftLog, id), quorum } };
+  const head = { timestamp: timestampBefore(raftLog, id), quorum, recoveries: snapshots.recoveries };
+  const snapshot = { id, records, head };
   const isNewest = (): boolean => shouldContinue() && (snapshots.latest?.offset ?? 0) < id.offset;
   try {
     if (!(await snapshots.make(snapshot, { shouldContinue: isNewest, shouldWait }))) {

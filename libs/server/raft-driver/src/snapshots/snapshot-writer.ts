@@ -90,9 +90,10 @@ export class SnapshotWriter {
   }
 }
 
-function headRecords({ timestamp, quorum }: SnapshotHead): readonly ControlRecord[] {
+function headRecords({ timestamp, quorum, recoveries }: SnapshotHead): readonly ControlRecord[] {
   const header: ControlRecord = { type: 'snapshot-header', lastContainedLogTimestamp: timestamp };
   if (quorum === undefined) return [header];
   const { kraftVersion, voters } = quorum;
-  return [header, { type: 'kraft-version', kraftVersion }, { type: 'voters', voters }];
+  const recovered = recoveries.map((recovery): ControlRecord => ({ ...recovery, type: 'quorum-recovery' }));
+  return [header, { type: 'kraft-version', kraftVersion }, { type: 'voters', voters }, ...recovered];
 }

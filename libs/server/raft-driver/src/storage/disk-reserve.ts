@@ -1,5 +1,7 @@
 import { DiskError, type Disk, type DiskFile, type Platform, type Timer } from '@milena/platform';
 
+/** Name of the ballast file, in the metadata log's directory. */
+export const RESERVE_FILE = 'reserve';
 /** Interval between attempts to re-create the ballast file. */
 const REFILL_MS = 60_000;
 /** Size of one write. The data is random, because a compressing file system would reserve no space for zeros. */

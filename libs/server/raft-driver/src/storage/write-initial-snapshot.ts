@@ -1,5 +1,6 @@
 import { NO_NODE, ZERO_UUID, type OffsetAndEpoch } from '@milena/model';
 import type { Platform } from '@milena/platform';
+import type { QuorumRecovery } from '@milena/raft';
 import type { VoterEntry } from '@milena/record-batch';
 import { partialSnapshotFileName, snapshotFileName } from '../snapshots/snapshot-name';
 import { SnapshotWriter } from '../snapshots/snapshot-writer';
@@ -11,6 +12,8 @@ export interface InitialSnapshot {
   readonly id: OffsetAndEpoch;
   /** The voters of a dynamic quorum (KIP-853); empty for a static quorum. */
   readonly voters: readonly VoterEntry[];
+  /** The quorum recoveries from which the snapshot descends. Default: none. */
+  readonly recoveries?: readonly QuorumRecovery[];
   /** Values of the metadata records. */
   readonly records: Iterable<Uint8Array>;
 }
@@ -22,13 +25,14 @@ export interface InitialSnapshot {
 export async function writeInitialSnapshot(
   { disk, clock }: Pick<Platform, 'disk' | 'clock'>,
   dir: string,
-  { id, voters, records }: InitialSnapshot,
+  { id, voters, recoveries = [], records }: InitialSnapshot,
 ): Promise<void> {
   const path = `${dir}/${partialSnapshotFileName(id, 'made')}`;
   const now = clock.wallMs();
   const writer = new SnapshotWriter({ disk, path, id, now });
   try {
-    writer.begin({ timestamp: now, quorum: voters.length === 0 ? undefined : { kraftVersion: 1, voters } });
+    const quorum = voters.length === 0 ? undefined : { kraftVersion: 1, voters };
+    writer.begin({ timestamp: now, quorum, recoveries });
     for (const value of records) writer.append(value);
     await writer.finish();
   } finally {

@@ -231,6 +231,7 @@ export const WatchClusterHealthResponseSchema: GenMessage<WatchClusterHealthResp
 export type HealthFinding = Message<"milena.admin.v1.HealthFinding"> & {
   /**
    * Kind of the problem, for programs. In order of severity: `NO_ACTIVE_CONTROLLER`, `GATEWAY_NOT_CAUGHT_UP`,
+   * `METADATA_AHEAD_OF_QUORUM`,
    * `NO_ACTIVE_BROKER`, `PARTITIONS_OFFLINE`, `REPLICA_UNREPAIRABLE`, `PARTITIONS_UNDER_MIN_ISR`, `DISK_FULL`,
    * `LOG_DIRECTORY_OFFLINE`, `BROKER_FENCED`, `BROKER_UNREACHABLE`, `CONTROLLER_BEHIND`, `MIGRATION_BLOCKED`,
    * `REPLICA_CORRUPT`, `PARTITIONS_UNDER_REPLICATED`, `BROKER_SHUTTING_DOWN`, `BROKER_IN_MAINTENANCE`, `MOVES_STALLED`,
