@@ -41,6 +41,8 @@ export interface GatewayContext {
   leader(): LeaderInfo;
   /** Whether the leader of the metadata log has responded recently. */
   hasLiveLeader(): boolean;
+  /** Whether this gateway has newer metadata than a recovered quorum, which therefore sends it no updates. */
+  isAheadOfRecovery(): boolean;
   /** Sends a write to the active controller and waits, with a timeout, until `metadata` reflects it. */
   change<Request extends ChangeRequest, Response extends MetadataChange>(
     rpc: Rpc<Request, Response>,

@@ -72,7 +72,10 @@ export interface GatewayServerOptions {
   /** The process's configuration. */
   readonly server: ServerConfig;
   readonly grpcListener: GatewayContext['grpcListener'];
-  readonly metadataLog: Pick<RaftDriver, 'subscribe' | 'createSnapshot' | 'leader' | 'health' | 'leaderHighWatermark'>;
+  readonly metadataLog: Pick<
+    RaftDriver,
+    'subscribe' | 'createSnapshot' | 'leader' | 'health' | 'leaderHighWatermark' | 'isAheadOfRecovery'
+  >;
   readonly connector: Connector;
   readonly controllerChannel: ActiveControllerChannel;
   /** The controllers to contact while the leader of the metadata log is unknown. */
@@ -192,6 +195,7 @@ export class GatewayServer {
       read: (fields, call) => readMetadata({ clock, quorum: this.#quorum, applied, waitForEnd }, fields, call),
       leader: (): LeaderInfo => metadataLog.leader(),
       hasLiveLeader: () => metadataLog.health() && metadataLog.leader().leaderId !== undefined,
+      isAheadOfRecovery: () => metadataLog.isAheadOfRecovery(),
       change: (rpc, request, call) => sendChange({ clock, channel, waitFor }, rpc, request, call),
       async callController(rpc, request, { trace }, timeoutMs) {
         const response = await callController(channel, rpc, request, timeoutMs, trace);

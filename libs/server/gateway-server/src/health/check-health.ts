@@ -6,12 +6,20 @@ import type { GatewayContext } from '../gateway-context';
 import { clusterHealth, healthOf } from './cluster-health';
 import type { BrokerReports, Finding } from './finding';
 import { migrationFindings } from './migration-findings';
-import { foreignControllers, GATEWAY_NOT_CAUGHT_UP, noActiveController, voterFindings } from './quorum-findings';
+import {
+  aheadFindings,
+  foreignControllers,
+  GATEWAY_AHEAD,
+  GATEWAY_NOT_CAUGHT_UP,
+  noActiveController,
+  voterFindings,
+} from './quorum-findings';
 
 const DESCRIBE_QUORUM_TIMEOUT_MS = 3_000;
 
 /** Queries the quorum and every unfenced broker, and computes the health report. Works without a quorum. */
 export async function checkHealth(context: GatewayContext, call: AdminCall): Promise<ClusterHealth> {
+  if (context.isAheadOfRecovery()) return healthOf([GATEWAY_AHEAD]);
   const metadata = context.metadata();
   if (!metadata.ok) return healthOf([GATEWAY_NOT_CAUGHT_UP]);
   const { image } = metadata.value;
@@ -46,7 +54,8 @@ async function checkQuorum(
       ...(call.trace && { trace: call.trace }),
     } as const;
     const quorum = await context.quorum.send(describeQuorumRpc, { type: 'describeQuorum' }, limits);
-    if (quorum.ok && quorum.value.error === 'NONE') return voterFindings(quorum.value);
+    if (quorum.ok && quorum.value.error === 'NONE')
+      return [...aheadFindings(quorum.value), ...voterFindings(quorum.value)];
   }
   const { foreignQuorum } = context.leader();
   if (foreignQuorum !== undefined) return [foreignControllers(foreignQuorum)];

@@ -9,6 +9,18 @@ const RESTORE_QUORUM =
   'Start the controllers until a majority runs, or repair the network between them and to the gateway. ' +
   'Only if a majority is lost for good, use `milena quorum recover`.';
 
+const RESOLVE_AHEAD =
+  'Run `milena quorum recover` again with the newer metadata log, or give that log up. The manual page on disaster ' +
+  'recovery has both procedures.';
+
+/** The only finding of a gateway whose own metadata log a recovered quorum rejects. */
+export const GATEWAY_AHEAD: Finding = {
+  code: 'METADATA_AHEAD_OF_QUORUM',
+  problem: 'This gateway has newer metadata than the recovered quorum, so it cannot check the cluster.',
+  action: RESOLVE_AHEAD,
+  resources: [],
+};
+
 /** The only finding of a gateway that has no metadata yet. */
 export const GATEWAY_NOT_CAUGHT_UP: Finding = {
   code: 'GATEWAY_NOT_CAUGHT_UP',
@@ -35,6 +47,23 @@ export function noActiveController(unreachable: readonly number[]): Finding {
 export function foreignControllers(reason: string): Finding {
   const finding = noActiveController([]);
   return { ...finding, action: `Do not erase or restart the brokers, which still have the metadata: ${reason}.` };
+}
+
+/** Describes the nodes whose metadata logs have records that a quorum recovery left out. */
+export function aheadFindings({ voters, observers }: DescribeQuorumResponse): readonly Finding[] {
+  const ids = [...voters, ...observers].flatMap(({ replica, isAheadOfRecovery }) =>
+    isAheadOfRecovery ? replica.id : [],
+  );
+  if (ids.length === 0) return [];
+  const subject = `${named('Node', ids)} ${agreeing(ids.length, 'has', 'have')}`;
+  return [
+    {
+      code: 'METADATA_AHEAD_OF_QUORUM',
+      problem: `${subject} newer metadata than the recovered quorum, and ${agreeing(ids.length, 'gets', 'get')} no metadata updates.`,
+      action: RESOLVE_AHEAD,
+      resources: ids.map(nodeName),
+    },
+  ];
 }
 
 /** Describes the voters that have not caught up with the quorum leader recently. */

@@ -16,6 +16,7 @@ export class ScriptedLog implements Pick<GatewayServerOptions, 'metadataLog'> {
     createSnapshot: () => Promise.resolve(failure('OPERATION_NOT_ATTEMPTED', 'the script keeps no snapshots')),
     leader: () => this.leaderInfo,
     health: () => this.isLive,
+    isAheadOfRecovery: () => false,
     leaderHighWatermark: () => (this.isLive ? offset(this.#end) : undefined),
   };
 
