@@ -3,6 +3,7 @@ import { inconclusiveRestartCheck, missingIsr, type RestartCheck } from '@milena
 import { NodeSecurity } from '@milena/node-security';
 import { OVERALL_HEALTH } from '@milena/rpc';
 import { InSyncLatch, type RoleOptions } from '@milena/service-process';
+import { retireAbandonedMetadata } from './abandoned-metadata';
 import { createBrokerServers, listen, type BrokerServers } from './broker-servers';
 import { quorumMetadata, type MetadataSource, type MetadataSourceOptions } from './metadata-source';
 import { closeLogs, openLogs, type OpenedLogs } from './open-logs';
@@ -72,6 +73,7 @@ export class BrokerProcess {
     if (!this.#isStopping) await metadata.start();
     if (this.#isStopping) return;
     await servers.broker.start();
+    retireAbandonedMetadata(metadata.platform, this.#config.metadataDir);
     this.#gate.open();
     this.#inSync.start();
     servers.health.setServing(OVERALL_HEALTH, () => this.isReady());

@@ -21,6 +21,7 @@ import {
 import { clientConnectionsMax, type RoleOptions } from '@milena/service-process';
 import { brokerListeners } from './broker-listeners';
 import { registerIdleGauges } from './idle-gauges';
+import { readAbandonedReplicas } from './abandoned-metadata';
 import type { MetadataSource } from './metadata-source';
 import type { OpenedLogs } from './open-logs';
 import type { RequestGate } from './request-gate';
@@ -92,6 +93,7 @@ export function createBrokerServers(options: BrokerServersOptions): BrokerServer
     serviceHost: grpc,
     ...logs,
     stateDir: config.metadataDir,
+    abandonedReplicas: readAbandonedReplicas(platform, config.metadataDir),
     requestHandler: (context) =>
       createApiHandler(context, {
         deriveScramKeys,

@@ -33,6 +33,7 @@ import {
   cleanShutdownEpochOf,
   observers,
   BrokerReplicas,
+  type AbandonedReplicas,
   type BrokerDirectory,
   type OpenedDirectory,
 } from '@milena/replica-manager';
@@ -68,6 +69,7 @@ export interface BrokerServerOptions {
    * other log directories remain. It also holds the metadata log, which the broker cannot run without either.
    */
   readonly stateDir: string;
+  readonly abandonedReplicas?: AbandonedReplicas | undefined;
   /** Called with the effective configuration whenever a per-broker or cluster-wide dynamic broker config changes. */
   readonly onConfigured: (server: ServerConfig) => void;
   /** Creates the Kafka API handler: `createApiHandler`, or a fake in specs. */

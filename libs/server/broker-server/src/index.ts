@@ -9,3 +9,4 @@ export {
 } from '@milena/kafka-apis';
 export type { AppendOutcome } from '@milena/replica-manager';
 export { BrokerServer, type BrokerServerOptions } from './broker-server';
+export type { AbandonedReplicas } from '@milena/replica-manager';

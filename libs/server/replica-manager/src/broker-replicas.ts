@@ -35,7 +35,7 @@ import type { Isolation } from './partition/isolation';
 import { LogMaintenance } from './log-maintenance';
 import { FetchPurgatory } from './fetch/fetch-purgatory';
 import type { Partition } from './partition/partition';
-import { PartitionAssignment } from './partition-assignment';
+import { PartitionAssignment, type AbandonedReplicas } from './partition-assignment';
 import type { PartitionEvents } from './partition/partition-events';
 import { PartitionQueries } from './partition/partition-queries';
 import type { PartitionObserver } from './partition/partition-observer';
@@ -67,6 +67,7 @@ export interface ReplicaManagerOptions {
   readonly unopenedDirectories?: readonly string[];
   /** Whether to report the replicas' log directories to the controller (KIP-858). False in ZooKeeper mode. */
   readonly reportsDirectories: boolean;
+  readonly abandonedReplicas?: AbandonedReplicas | undefined;
   readonly connector: Connector;
   readonly serviceHost: ServiceHost;
   readonly controllerChannel: ActiveControllerChannel;
@@ -385,6 +386,7 @@ export class BrokerReplicas implements ReplicaManager {
       places: this.#assignmentsManager,
       fetchers: this.#fetchers,
       together: (work) => this.#deferFetchCompletion(work),
+      abandonedReplicas: this.options.abandonedReplicas,
       settingsOf: (newest, topic) => topicSettings(newest, topic, serverConfigLayers(newest, config), nodeId),
       partitionOptions: {
         nodeId,

@@ -26,3 +26,4 @@ export { compare, type ReplicaLogs } from './replica-logs';
 export type { ReplicaManager } from './replica-manager';
 export { partitionAttributes } from './tracing/partition-attributes';
 export { loadRecords } from './fetch/load-records';
+export type { AbandonedReplicas } from './partition-assignment';

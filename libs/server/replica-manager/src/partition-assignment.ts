@@ -38,6 +38,12 @@ interface AssignedPartition {
   readonly settings: () => TopicSettings;
 }
 
+/**
+ * The replicas by topic id and partition, according to the metadata that a broker had before the operator gave it up
+ * after a quorum recovery (decision 24).
+ */
+export type AbandonedReplicas = ReadonlyMap<Uuid, readonly (readonly number[])[]>;
+
 export interface PartitionAssignmentOptions {
   readonly nodeId: number;
   readonly hosted: HostedPartitions;
@@ -47,6 +53,7 @@ export interface PartitionAssignmentOptions {
   readonly fetchers: ReplicaFetchers;
   /** Runs `work`, and completes the delayed fetches that it affects only afterwards. */
   readonly together: <T>(work: () => T) => T;
+  readonly abandonedReplicas: AbandonedReplicas | undefined;
   readonly settingsOf: (image: MetadataImage, topic: string) => TopicSettings;
   /** Options that are the same for all partitions of this broker. */
   readonly partitionOptions: Pick<
@@ -271,11 +278,29 @@ export class PartitionAssignment {
     onFailed: (error: DiskError) => void,
   ): Result<PartitionLog> {
     const open = (): Result<PartitionLog> =>
-      onDisk(() => directory.logs.getOrCreate(topicPartition, topicId, settings.log), onFailed);
+      onDisk(() => {
+        this.#markIfMovedAway(directory, topicPartition, topicId);
+        return directory.logs.getOrCreate(topicPartition, topicId, settings.log);
+      }, onFailed);
     const opened = open();
     if (opened.ok || opened.error.code !== 'INCONSISTENT_TOPIC_ID') return opened;
     this.#removeLog(directory, topicPartition, 'stray');
     return open();
+  }
+
+  /** Keeps a replica from leading with an empty log if a reassignment that a quorum recovery lost has deleted it. */
+  #markIfMovedAway({ logs }: BrokerDirectory, topicPartition: TopicPartition, topicId: Uuid): void {
+    const { abandonedReplicas, nodeId, logger } = this.options;
+    const replicas = this.#isFirst ? abandonedReplicas?.get(topicId)?.[topicPartition.partition] : undefined;
+    if (replicas === undefined || replicas.includes(nodeId) || logs.get(topicPartition) !== undefined) return;
+    logs.markMissingRecords(topicPartition);
+    logger.error(
+      'the quorum recovery lost the reassignment of a replica: it cannot become leader without its records',
+      {
+        ...topicPartition,
+        recordsOnBrokers: replicas,
+      },
+    );
   }
 
   #remove(partition: Partition): void {

@@ -1,8 +1,10 @@
 import type { Disk } from '@milena/platform';
-import { replaceFile } from './small-file';
+import { replaceFile, writeFile } from './small-file';
 
 /** Name of the marker file that exists in a partition directory while the replica is known to have lost records. */
 const MISSING_RECORDS_FILE = 'missing-records';
+const TEXT =
+  'Records that were stored here are missing. To go on without them, remove this file, restart the broker.\n';
 
 /**
  * The marker that a replica has lost records. It survives restarts, so that the replica does not become leader as if it
@@ -25,9 +27,13 @@ export class MissingRecords {
 
   /** Writes the marker file. Resolves when it is durable. */
   markMissing(): Promise<void> {
-    const text =
-      'Records that were stored here are missing. To go on without them, remove this file, restart the broker.\n';
-    return replaceFile(this.disk, this.path, text);
+    return replaceFile(this.disk, this.path, TEXT);
+  }
+
+  /** Creates the partition directory with only the marker file in it, without waiting for the disk. */
+  createMarked(): void {
+    this.disk.makeDirectory(this.dir);
+    writeFile(this.disk, this.path, Buffer.from(TEXT));
   }
 
   resolve(): void {

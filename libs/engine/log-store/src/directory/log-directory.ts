@@ -157,6 +157,11 @@ export class LogDirectory {
     return missing.isMarked ? missing : undefined;
   }
 
+  /** Marks a partition that has no log here as having lost its records. Call it before `getOrCreate`. Throws DiskError. */
+  markMissingRecords(topicPartition: TopicPartition): void {
+    new MissingRecords(this.options.disk, `${this.path}/${topicPartitionName(topicPartition)}`).createMarked();
+  }
+
   /** Returns a partition's high watermark from replication-offset-checkpoint, or undefined if it has no entry. */
   checkpointedHighWatermark(topicPartition: TopicPartition): Offset | undefined {
     return this.#highWatermarks.get(topicPartitionName(topicPartition))?.offset;
