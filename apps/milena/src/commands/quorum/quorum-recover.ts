@@ -2,7 +2,7 @@ import { CommandFailure, printObject, printRows, type Column, type OutputFormat 
 import type { NodeConfig } from '@milena/config';
 import { encodeMetadataRecord, recoveredRecords, type MetadataImage, type MetadataRecord } from '@milena/metadata';
 import { Replay } from '@milena/metadata-history';
-import { endpointText } from '@milena/model';
+import { endpointText, runAtOnce } from '@milena/model';
 import { DiskError, type Disk, type Platform } from '@milena/platform';
 import {
   inspectedRecords,
@@ -86,6 +86,13 @@ async function recover(
   if (!planned.ok) throw new CommandFailure(1, planned.error.message);
   const plan = planned.value;
   const image = imageOf(disk, plan.source);
+  // The controller would found an empty cluster, and the running brokers would delete their partitions.
+  if (image.features().length === 0) {
+    throw new CommandFailure(
+      1,
+      `the metadata log in ${plan.source.logDir} has no metadata; add other logs with --from`,
+    );
+  }
   const blockers = blockersOf(plan, logs, image, options);
   const done = blockers.length === 0 && options.yesIAcceptDataLoss !== undefined;
   let recoveryDirectory: string | null = null;
@@ -129,7 +136,7 @@ function voterEndpoint({ listeners, quorum, nodeId }: NodeConfig) {
 
 function imageOf(disk: Disk, log: InspectedLog): MetadataImage {
   const replay = new Replay({ offset: log.end.offset });
-  for (const record of inspectedRecords(disk, log)) replay.add(record);
+  for (const record of inspectedRecords(disk, log)) runAtOnce(replay.add(record));
   return replay.finish().image;
 }
 
