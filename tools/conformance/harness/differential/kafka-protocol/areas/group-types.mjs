@@ -14,6 +14,8 @@ export async function ask(broker) {
   let count = 0;
   for (const [type, create] of Object.entries(groupsOf(broker, requests))) {
     for (const [request, send] of Object.entries(requests)) {
+      // Kafka drops that group from memory without a tombstone, and lists it until the next write.
+      if (type === 'an empty streams' && request === 'join of an unknown member') continue;
       const group = await newGroup(broker, `typed-${(count += 1)}`);
       await create(group);
       const { ErrorCode } = await send(group, intruder);
