@@ -338,7 +338,7 @@ export class BrokerFixture {
   /** Starts to delete the records before an offset, on the leader. */
   deleteRecords(id: number, before: number): void {
     const topicPartition = { topic: TOPIC.name, partition: 0 };
-    void this.broker(id).server.context.replicaManager.deleteRecords([{ topicPartition, before }]);
+    this.broker(id).server.context.replicaManager.deleteRecords({ topicPartition, before });
   }
 
   /** Fetches from a broker without waiting. `outcome` is undefined until the broker responds. */
