@@ -16,6 +16,7 @@ import { openClientStream, type ClientStreamSettings } from './client-stream';
 import type { GrpcOnlyPeers } from './framed/grpc-only-peers';
 import { openFramedStream } from './framed/open-framed-stream';
 import { CALL_ID_KEY } from './incoming-call-id';
+import { METADATA_OFFSET_KEY } from './incoming-metadata-offset';
 import { deserializeBytes, serializeBytes } from './pass-through';
 import type { RequestCounts } from './request-counts';
 
@@ -37,10 +38,11 @@ export interface GrpcChannelSettings {
   readonly maxReceiveBytes: number;
 }
 
-function originMetadata(trace: TraceContext | undefined, callId: string | undefined): Metadata {
+function originMetadata({ trace, callId, metadataOffset }: CallOptions): Metadata {
   const metadata = new Metadata();
   if (trace !== undefined) metadata.set('traceparent', trace.traceparent);
   if (callId !== undefined) metadata.set(CALL_ID_KEY, callId);
+  if (metadataOffset !== undefined) metadata.set(METADATA_OFFSET_KEY, String(metadataOffset));
   return metadata;
 }
 
@@ -76,7 +78,8 @@ export class GrpcChannel implements Channel {
     return !this.#closed && !this.settings.grpcOnly.has(this.endpoint);
   }
 
-  #grpcUnary(method: string, request: Uint8Array, { timeoutMs, trace, callId }: CallOptions): Promise<UnaryOutcome> {
+  #grpcUnary(method: string, request: Uint8Array, options: CallOptions): Promise<UnaryOutcome> {
+    const { timeoutMs } = options;
     return new Promise((resolve) => {
       const client = this.#currentClient(method);
       let over = false;
@@ -87,7 +90,7 @@ export class GrpcChannel implements Channel {
         if (!outcome.ok) this.#dropIfBroken(client, outcome.error);
         resolve(outcome);
       };
-      const metadata = originMetadata(trace, callId);
+      const metadata = originMetadata(options);
       const deadline = Date.now() + timeoutMs;
       let cancelCall = (): void => {};
       const cancel = (): void => {

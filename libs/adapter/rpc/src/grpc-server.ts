@@ -39,6 +39,7 @@ import { guardStreams, type CheckHeaders } from './guard-streams';
 import type { HealthService } from './health-service';
 import { handleAuthenticatedCall, type AuthenticateCaller } from './authenticated-call';
 import { CALL_ID_KEY, incomingCallId } from './incoming-call-id';
+import { incomingMetadataOffset, METADATA_OFFSET_KEY } from './incoming-metadata-offset';
 import { deserializeBytes, serializeBytes } from './pass-through';
 import { PeerConnections, type PeerConnection } from './peer-connections';
 import { createReflection, REFLECTION_METHODS } from './reflection/reflection-service';
@@ -388,12 +389,14 @@ class RegisteringServer implements GrpcServer {
     const observed = this.#begin(method, connection, true, parent);
     const { trace } = observed;
     const callId = incomingCallId(call.metadata.get(CALL_ID_KEY)[0]);
+    const metadataOffset = incomingMetadataOffset(call.metadata.get(METADATA_OFFSET_KEY)[0]);
     const [authorization] = call.metadata.get('authorization');
     const context: CallContext = {
       ...connection.context,
       ...(typeof authorization === 'string' ? { authorization } : {}),
       ...(trace === undefined ? {} : { trace }),
       ...(callId === undefined ? {} : { callId }),
+      ...(metadataOffset === undefined ? {} : { metadataOffset }),
     };
     return { context, connection, observed };
   }

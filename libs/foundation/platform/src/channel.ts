@@ -35,6 +35,11 @@ export interface CallOrigin {
   readonly trace?: TraceContext;
   /** Identical in every retry of a call, so that the server can detect duplicates; see `isCallId`. */
   readonly callId?: string;
+  /**
+   * The high watermark of the caller's metadata log when it sent this attempt. The active controller uses it to
+   * recognize a delayed admin request. Absent if the caller does not follow the log of a quorum.
+   */
+  readonly metadataOffset?: number;
 }
 
 export interface CallOptions extends CallOrigin {

@@ -20,6 +20,7 @@ import {
 } from '@milena/raft-driver';
 import { ReplicatedState } from '@milena/replicated-state';
 import type { ActingController, RequestOptions } from './acting-controller';
+import { RequestFence } from './admin/request-fence';
 import { BalanceDriver } from './balancing/balance-driver';
 import { BrokerFencing } from './broker-fencing';
 import { ConsentHandover } from './consent-handover';
@@ -54,6 +55,7 @@ export class QuorumController implements ActingController, MetadataLogListener {
   readonly zookeeper: ZookeeperControlManager;
   readonly migration: MigrationControlManager;
   readonly balances = new BalanceDriver(this);
+  readonly requestFence = new RequestFence();
   readonly #options: ControllerServerOptions;
   readonly #replicated: ReplicatedState<MetadataImage, MetadataRecord>;
   readonly #idleRecords: NoOpRecordWriter;
@@ -294,6 +296,8 @@ export class QuorumController implements ActingController, MetadataLogListener {
     this.#activations += 1;
     this.#replicated.onLeader(epoch);
     this.#epochStart = startOffset;
+    // This controller does not know which requests its predecessors admitted.
+    this.requestFence.reset(startOffset);
     logger.info('became the active controller', { epoch, startOffset, brokers: this.latestImage.brokers().length });
     this.#prepareLog(epoch);
     this.migration.start(epoch);

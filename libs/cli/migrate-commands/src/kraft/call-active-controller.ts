@@ -29,7 +29,10 @@ export async function callActiveController<Request, Response>(
   if (error !== 'NONE') return failure(error, 'failed to describe the quorum');
   const channel = createActiveControllerChannel({
     ...connection,
-    metadataLog: { leader: () => ({ leaderId, epoch, ...(leaderEndpoint && { endpoint: leaderEndpoint }) }) },
+    metadataLog: {
+      leader: () => ({ leaderId, epoch, ...(leaderEndpoint && { endpoint: leaderEndpoint }) }),
+      highWatermark: () => undefined,
+    },
     bootstrap: [...connection.bootstrap, ...voters.flatMap(({ endpoint }) => endpoint ?? [])],
   });
   const response = await callController(channel, rpc, request, deadlineMs - performance.now());

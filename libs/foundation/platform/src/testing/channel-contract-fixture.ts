@@ -35,6 +35,7 @@ export const CONTRACT_METHODS = {
   silent: '/milena.test.v1.TestService/Silent',
   trace: '/milena.test.v1.TestService/Trace',
   callId: '/milena.test.v1.TestService/CallId',
+  metadataOffset: '/milena.test.v1.TestService/MetadataOffset',
   stream: '/milena.test.v1.TestService/Stream',
   missing: '/milena.test.v1.TestService/Missing',
 } as const;
@@ -85,6 +86,9 @@ export function registerContractMethods(
   host.unary(CONTRACT_METHODS.silent, () => new Promise(() => {}));
   host.unary(CONTRACT_METHODS.trace, (_request, { trace }) =>
     Promise.resolve(success(bytes(trace?.traceparent ?? 'none'))),
+  );
+  host.unary(CONTRACT_METHODS.metadataOffset, (_request, { metadataOffset }) =>
+    Promise.resolve(success(bytes(String(metadataOffset)))),
   );
   host.unary(CONTRACT_METHODS.callId, (_request, { callId }) => Promise.resolve(success(bytes(callId ?? 'none'))));
   host.stream(CONTRACT_METHODS.stream, (stream) => {

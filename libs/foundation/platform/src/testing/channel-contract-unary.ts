@@ -62,6 +62,12 @@ function describeResponses(current: CurrentChannelFixture): void {
     expect(await call(CONTRACT_METHODS.trace, bytes(''))).toEqual({ ok: true, value: bytes('none') });
   });
 
+  it.each([0, Number.MAX_SAFE_INTEGER])('passes the metadata offset %i to the handler', async (metadataOffset) => {
+    const { channel, subject } = current();
+    const sent = channel.unary(CONTRACT_METHODS.metadataOffset, bytes(''), { timeoutMs: 5000, metadataOffset });
+    expect(await subject.settle(sent)).toEqual({ ok: true, value: bytes(String(metadataOffset)) });
+  });
+
   it('passes the call ID to the handler', async () => {
     const { channel, subject } = current();
     const callId = 'OzNYGJBrTPWiBNZpsvGO3w';

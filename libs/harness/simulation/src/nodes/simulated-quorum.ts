@@ -103,7 +103,7 @@ export class SimulatedQuorum {
     return createActiveControllerChannel({
       platform: { clock: time.clock, timers: time.timers, random, logger },
       connector,
-      metadataLog: { leader: () => ({ leaderId: undefined, epoch: 0 }) },
+      metadataLog: { leader: () => ({ leaderId: undefined, epoch: 0 }), highWatermark: () => undefined },
       bootstrap: this.nodes.map(({ endpoint }) => endpoint),
     });
   }

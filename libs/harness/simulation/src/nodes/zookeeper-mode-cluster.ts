@@ -157,7 +157,7 @@ export class ZookeeperModeCluster {
     return createActiveControllerChannel({
       platform: { clock: time.clock, timers: time.timers, random: random.fork(`channel ${label}`), logger },
       connector: outside,
-      metadataLog: { leader: () => ({ leaderId: undefined, epoch: 0 }) },
+      metadataLog: { leader: () => ({ leaderId: undefined, epoch: 0 }), highWatermark: () => undefined },
       bootstrap: this.#brokers.map(({ peerEndpoint }) => peerEndpoint),
     });
   }

@@ -7,21 +7,19 @@ import {
   offlinePartitionsByAwaitedBroker,
   type MetadataImage,
 } from '@milena/metadata';
-import { randomUuid } from '@milena/model';
+import { addOffset, randomUuid } from '@milena/model';
 import type { SeededRandom } from '@milena/platform/testing';
-import type { ActiveControllerChannel } from '@milena/raft-driver';
+import { createActiveControllerChannel, type ActiveControllerChannel } from '@milena/raft-driver';
 import type { BrokerNode } from '../nodes/broker-node';
 import type { ControllerNode } from '../nodes/controller-node';
 import type { World } from '../world';
 import { callController } from './call-controller';
-import { channelFromOutside } from './channel-from-outside';
+import { delayingConnector } from './delaying-connector';
 import { createTopics } from './topics-of-cluster';
 
 const POLL_MS = 50;
 /** Longer than the faults last, so that a dead broker is restarted only if no other broker can end the wait. */
 const DEAD_BROKER_WAIT_MS = 10_000;
-/** The network can hold a request back for as long as the faults last. */
-const LATE_REQUEST_MS = 7_000;
 const REQUEST = { principal: 'User:simulation', validateOnly: false, timeoutMs: 2_000 };
 
 /** Options of `BalancingOperator`. */
@@ -48,7 +46,16 @@ export class BalancingOperator {
     const { world, controllers } = options;
     const random = world.random.fork('balancing operator');
     this.#random = random;
-    this.#channel = channelFromOutside({ world, random, controllers: controllers.map(({ endpoint }) => endpoint) });
+    this.#channel = createActiveControllerChannel({
+      platform: { clock: world.time.clock, timers: world.time.timers, random, logger: world.logger },
+      connector: delayingConnector(world, random),
+      // Like an admin gateway, the operator follows the metadata log.
+      metadataLog: {
+        leader: () => ({ leaderId: undefined, epoch: 0 }),
+        highWatermark: () => addOffset(options.image().provenance.offset, 1),
+      },
+      bootstrap: controllers.map(({ endpoint }) => endpoint),
+    });
     const concurrentMovesMax = world.choices.setting('concurrent moves', 1 + random.below(3), [1]);
     this.#limits = { concurrentMovesMax, throttleBytesPerSecond: 0 };
   }
@@ -111,9 +118,7 @@ export class BalancingOperator {
     await this.#until((now) => leaving.every(({ nodeId }) => now.brokerMode(nodeId)?.mode === 'DECOMMISSIONED'));
   }
 
-  /** An attempt that timed out may still arrive and undo the operator's next change, so the operator waits for it. */
   async #setMode(brokerId: number, change: SetBrokerModeRequest['change']): Promise<void> {
-    let isInDoubt = false;
     for (;;) {
       const outcome = await callController(this.#channel, setBrokerModeRpc, {
         ...REQUEST,
@@ -121,9 +126,7 @@ export class BalancingOperator {
         brokerId,
         change,
       });
-      if (outcome.hasResponse && outcome.response.result.ok)
-        return isInDoubt ? this.#pause(LATE_REQUEST_MS) : undefined;
-      isInDoubt ||= !outcome.hasResponse && !outcome.didNothing;
+      if (outcome.hasResponse && outcome.response.result.ok) return;
       // A dead broker may have the only complete copy of a partition.
       if (outcome.hasResponse) this.options.brokers.find(({ nodeId }) => nodeId === brokerId)?.machine.start();
       await this.#pause(POLL_MS);

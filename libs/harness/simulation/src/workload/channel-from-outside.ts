@@ -16,7 +16,7 @@ export function channelFromOutside({ world, random, controllers }: ChannelFromOu
   return createActiveControllerChannel({
     platform: { clock, timers, random, logger: world.logger },
     connector: world.outside,
-    metadataLog: { leader: () => ({ leaderId: undefined, epoch: 0 }) },
+    metadataLog: { leader: () => ({ leaderId: undefined, epoch: 0 }), highWatermark: () => undefined },
     bootstrap: controllers,
   });
 }

@@ -12,9 +12,13 @@ export function rpcHandler<Request, Response>(
   handle: (request: Request, origin: CallOrigin) => Promise<Result<Response>>,
   onFatal: (error: Error) => void,
 ): UnaryHandler {
-  return async (bytes, { trace, callId }) => {
+  return async (bytes, { trace, callId, metadataOffset }) => {
     try {
-      const origin = { ...(trace === undefined ? {} : { trace }), ...(callId === undefined ? {} : { callId }) };
+      const origin = {
+        ...(trace === undefined ? {} : { trace }),
+        ...(callId === undefined ? {} : { callId }),
+        ...(metadataOffset === undefined ? {} : { metadataOffset }),
+      };
       const result = await handle(rpc.decodeRequest(bytes), origin);
       return result.ok ? success(rpc.encodeResponse(result.value)) : result;
     } catch (error) {

@@ -1,4 +1,4 @@
-import { type Endpoint, failure, type Result, success } from '@milena/model';
+import { type Endpoint, failure, offset, type Result, success } from '@milena/model';
 import { silentLogger } from '@milena/platform';
 import {
   createMemoryNetwork,
@@ -25,7 +25,7 @@ function setUp(bootstrap: readonly number[]) {
   const channel = createActiveControllerChannel({
     platform: { clock: time.clock, timers: time.timers, random, logger: silentLogger },
     connector: client.connector,
-    metadataLog: { leader: () => leader },
+    metadataLog: { leader: () => leader, highWatermark: () => offset(Math.floor(time.clock.monotonicMs())) },
     bootstrap: bootstrap.map(endpointOf),
   });
   const serve = (nodeId: number): { server: MemoryServer; crash(): void } => {
@@ -64,6 +64,21 @@ it('calls only the leader that the metadata log reports', async () => {
   know(3);
   expect(text(await call())).toBe('by 3');
   expect(calls).toEqual([3]);
+});
+
+it('repeats an overtaken request on the same controller, with its new high watermark', async () => {
+  const { time, network, serve, know, call, calls } = setUp([2]);
+  serve(2);
+  const fence = time.clock.monotonicMs() + 100;
+  const server = network.join('controller-1').server(9093);
+  server.unary(METHOD, (_, { metadataOffset = 0 }) =>
+    Promise.resolve(metadataOffset > fence ? success(Buffer.from('done')) : failure('INVALID_UPDATE_VERSION', 'late')),
+  );
+  server.start();
+  know(1);
+  expect(await call(30)).toMatchObject({ error: { failure: { code: 'NOT_CONTROLLER', message: 'late' } } });
+  expect(text(await call())).toBe('done');
+  expect(calls).toEqual([]);
 });
 
 it.each([1, 2])('does not start every call at controller %i after it has stopped responding', async (silent) => {

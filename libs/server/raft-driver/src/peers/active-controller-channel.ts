@@ -1,7 +1,8 @@
 import { registerBrokerRpc } from '@milena/cluster-protocol';
-import { endpointText, exponentialBackoffMs, randomUuid, type Endpoint } from '@milena/model';
+import { endpointText, exponentialBackoffMs, failure, randomUuid, type Endpoint } from '@milena/model';
 import {
   callIdInSeries,
+  statusOf,
   type CallOptions,
   type ChannelFailure,
   type Connector,
@@ -30,7 +31,8 @@ export interface ControllerCalls {
  * Sends unary calls to whichever node is the active controller. Never rejects. A call is retried until a controller
  * responds or it times out, even if an earlier attempt may have been executed: all attempts share one call id, by which
  * the controller deduplicates metadata changes. Registrations, heartbeats and the like are idempotent. After a timeout,
- * the failure is `refused` or NOT_CONTROLLER only if it is certain that no attempt was executed.
+ * the failure is `refused` or NOT_CONTROLLER only if it is certain that no attempt was executed. A delayed attempt does
+ * not undo a later admin request: see `CallOrigin.metadataOffset`.
  */
 export interface ActiveControllerChannel extends ControllerCalls {
   /** Closes the connections. In-flight calls fail as cancelled. */
@@ -52,7 +54,7 @@ export interface CallSeries {
 export interface ActiveControllerChannelOptions {
   readonly platform: Pick<Platform, 'clock' | 'timers' | 'random' | 'logger'>;
   readonly connector: Connector;
-  readonly metadataLog: Pick<MetadataLog, 'leader' | 'quorumLink'>;
+  readonly metadataLog: Pick<MetadataLog, 'leader' | 'highWatermark' | 'quorumLink'>;
   readonly bootstrap: readonly Endpoint[];
 }
 
@@ -103,6 +105,7 @@ export function createActiveControllerChannel(
     const failures = new AttemptFailures();
     let triedInVain: string | undefined;
     const chooseEndpoint = endpointChooser();
+    let overtakenCount = 0;
     for (let attempt = 0; ; attempt++) {
       const remainingMs = deadline - clock.monotonicMs();
       if (closed) return failed({ reason: 'cancelled', message: 'the channel is closed' });
@@ -112,9 +115,20 @@ export function createActiveControllerChannel(
       if (foreignQuorum !== undefined) failures.add({ reason: 'refused', message: foreignQuorum }, false);
       const endpoint = foreignQuorum === undefined ? chooseEndpoint(triedInVain) : undefined;
       if (endpoint !== undefined) {
-        const callOptions = { ...origin, timeoutMs: Math.min(remainingMs, ATTEMPT_MS_MAX) };
+        const callOptions = {
+          ...origin,
+          ...fencingToken(metadataLog),
+          timeoutMs: Math.min(remainingMs, ATTEMPT_MS_MAX),
+        };
         const outcome = await channels.unary(endpoint, method, request, callOptions);
         recordOutcome(endpoint, outcome);
+        if (!outcome.ok && outcome.error.failure?.code === 'INVALID_UPDATE_VERSION') {
+          // This is the active controller, and it accepts the request once this node has fetched its latest records.
+          failures.add(statusOf(failure('NOT_CONTROLLER', outcome.error.failure.message).error), true);
+          triedInVain = undefined;
+          await pause(platform, overtakenCount++);
+          continue;
+        }
         if (outcome.ok || !isRetriable(outcome.error)) return outcome;
         triedInVain = endpointText(endpoint);
         const leader = metadataLog.leader().endpoint;
@@ -142,6 +156,12 @@ export function createActiveControllerChannel(
       channels.close();
     },
   };
+}
+
+/** What the controller needs to recognize an attempt as delayed. In ZooKeeper mode, offsets are local to a broker. */
+function fencingToken(metadataLog: ActiveControllerChannelOptions['metadataLog']): Pick<CallOptions, 'metadataOffset'> {
+  const metadataOffset = metadataLog.quorumLink === undefined ? metadataLog.highWatermark() : undefined;
+  return metadataOffset === undefined ? {} : { metadataOffset };
 }
 
 /** The failed attempts of one call. */

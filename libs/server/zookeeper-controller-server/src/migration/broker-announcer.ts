@@ -30,7 +30,7 @@ export class BrokerAnnouncer {
   #isClosed = false;
 
   constructor(private readonly options: BrokerAnnouncerOptions) {
-    const metadataLog = { leader: () => ({ leaderId: undefined, epoch: 0 }) };
+    const metadataLog = { leader: () => ({ leaderId: undefined, epoch: 0 }), highWatermark: () => undefined };
     this.#channel = createActiveControllerChannel({ ...options, metadataLog, bootstrap: options.quorum });
   }
 
