@@ -71,11 +71,13 @@ async function checkZookeeperOutage([zookeeper], call) {
     return health.findings.some(({ code }) => code === 'MIGRATION_BLOCKED');
   };
   await zookeeper.kill();
-  await call('TopicService/CreateTopic', { topic: { name: 'topics/during-outage' } });
+  // A forced rollback would lose this topic, so the controller must not acknowledge it yet.
+  await rejects(call('TopicService/CreateTopic', { topic: { name: 'topics/during-outage' } }), /timed out|ZooKeeper/);
   await until('the health report to show the outage', WITHIN_MS, isBlocked);
   match((await call('MigrationService/GetMigration')).migration.writeBehindLag, /^[1-9]/);
   zookeeper.start();
   await until('the finding to disappear', WITHIN_MS, async () => !(await isBlocked()));
+  await call('TopicService/GetTopic', { name: 'topics/during-outage' });
 }
 
 const finalizeInConsole = (gateway, migrationId) =>

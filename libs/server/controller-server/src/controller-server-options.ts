@@ -39,6 +39,8 @@ export const CONTROLLER_LIMITS = {
   commitWaitMsMax: 60_000,
   /** Time that a request without its own timeout waits for its commit. */
   commitWaitMs: 5_000,
+  /** Time that one attempt of an admin request waits for ZooKeeper during a migration. The caller then retries. */
+  zookeeperWriteWaitMs: 2_000,
   /** Maximum time a request waits for the outcome of a controller election. */
   electionWaitMs: 500,
   /** Delay between becoming active and the sweep over all partitions. */

@@ -66,7 +66,7 @@ export interface ActiveMigrationOptions extends MigrationDriverOptions {
  * what ZooKeeper holds, so that one path recovers from every failure: read, claim, load if necessary, synchronize, write.
  */
 export class ActiveMigration {
-  readonly progress = new WriteProgress();
+  readonly progress: WriteProgress;
   readonly #pause: WakeablePause;
   #facts = NO_FACTS;
   #session: NodeSession | undefined;
@@ -76,6 +76,7 @@ export class ActiveMigration {
   #isOver = false;
 
   constructor(private readonly options: ActiveMigrationOptions) {
+    this.progress = new WriteProgress(options.platform.timers);
     this.#pause = new WakeablePause(options.platform.timers);
   }
 
@@ -130,6 +131,7 @@ export class ActiveMigration {
 
   async close(): Promise<void> {
     this.#isOver = true;
+    this.progress.close();
     this.#writer?.end('this node is no longer the active controller');
     this.wake();
     await this.#session?.close();
@@ -169,7 +171,7 @@ export class ActiveMigration {
   #noteZnodes(znodes: MigrationZnodes, { kind }: ClaimDecision): void {
     const body = migrationIn(znodes);
     const hasClaim = body?.migrationId === this.#migration.migrationId;
-    if (hasClaim) this.progress.offset = Math.max(this.progress.offset, body.metadataOffset);
+    if (hasClaim) this.progress.advance(body.metadataOffset);
     if (kind === 'DONE') this.#note({ ...NO_FACTS, isZookeeperDone: true });
     else this.#note({ ...this.#facts, hasClaim, isZookeeperDone: false });
   }

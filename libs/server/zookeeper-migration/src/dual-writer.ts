@@ -127,7 +127,7 @@ export class DualWriter extends FencedWriter {
   }
 
   #written(change: TracedChange): void {
-    this.claimed.progress.offset = change.image.provenance.offset;
+    this.claimed.progress.advance(change.image.provenance.offset);
     if (!this.isOver && isMigrating(change.image)) this.#pushes.push(change);
   }
 

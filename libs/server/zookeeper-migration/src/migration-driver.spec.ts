@@ -234,6 +234,29 @@ describe('after the load', () => {
     expect(await fixture.migrationZnode()).toBeUndefined();
   });
 
+  it.each([
+    ['the controller that was active', 101],
+    ['a controller that becomes active', 102],
+  ])('acknowledges no change after a rollback by force on %s, before it has read ZooKeeper', async (_, id) => {
+    fixture.controller(id).zookeeper.trouble(0, 'is silent');
+    await fixture.zookeeper(callTo.delete(MIGRATION_PATH));
+    await fixture.zookeeper(callTo.delete(CONTROLLER_PATH));
+    if (id === 102) fixture.quorum.elect(id);
+    expect(await fixture.createTopic('stale')).toBe('REQUEST_TIMED_OUT');
+    // TOPIC_ALREADY_EXISTS would be an acknowledgement too.
+    expect(await fixture.createTopic('stale')).toBe('REQUEST_TIMED_OUT');
+  });
+
+  it('acknowledges a change as soon as ZooKeeper has it', async () => {
+    const { zookeeper } = fixture.controller();
+    const { clock, timers } = fixture.brokers.time;
+    const beganMs = clock.monotonicMs();
+    zookeeper.hold();
+    timers.after(300, () => zookeeper.release());
+    expect(await fixture.createTopic('new')).toMatchObject({ topics: [{ result: { ok: true } }] });
+    expect(Math.floor((clock.monotonicMs() - beganMs) / 100)).toBe(3);
+  });
+
   it('refuses to finalize while a broker is in ZooKeeper mode, and changes nothing in a dry run', async () => {
     expect(await fixture.call(finalizeMigrationRpc, END)).toMatchObject({ error: { code: 'INVALID_REQUEST' } });
     expect(await fixture.rollBack({ validateOnly: true })).toMatchObject({ value: { phase: 'HYBRID' } });

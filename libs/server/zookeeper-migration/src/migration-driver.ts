@@ -26,6 +26,8 @@ export function createMigrationDriver(options: MigrationDriverOptions): Migratio
         onActive: (epoch) => migration.onActive(epoch),
         onCommitted: (change) => migration.onCommitted(change),
         onResigned: () => void migration.deactivate().catch(onFatal),
+        waitUntilWritten: async (offset, timeoutMs) =>
+          (await migration.active?.progress.waitFor(offset, timeoutMs)) ?? false,
         changeError(change) {
           const multis = intoMultis(dualWrites(change, context), 0);
           return multis.ok ? undefined : multis.error;

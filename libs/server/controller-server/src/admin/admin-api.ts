@@ -17,7 +17,8 @@ export interface Conflicts {
 
 /**
  * Wraps the handler of a request that changes the cluster for an administrator. A request that a later one has overtaken
- * fails with INVALID_UPDATE_VERSION and changes nothing. A caller that still waits for it sends it again.
+ * fails with INVALID_UPDATE_VERSION and changes nothing. A caller that still waits for it sends it again. During a
+ * migration, the response waits until ZooKeeper has the change, so that a forced rollback cannot lose it.
  */
 export function adminApi<Request extends object, Response>(
   api: ControllerApi<Request, Response>,
@@ -30,7 +31,9 @@ export function adminApi<Request extends object, Response>(
       if (isDryRun || !controller.isActive) return api.handle(controller, request, origin);
       if (!admit(controller, conflictsOf(request, controller.latestImage), metadataOffset))
         return failure('INVALID_UPDATE_VERSION', OVERTAKEN);
-      return api.handle(controller, request, origin);
+      const result = await api.handle(controller, request, origin);
+      const error = result.ok ? await controller.migration.unwrittenError() : undefined;
+      return error === undefined ? result : { ok: false, error };
     },
   };
 }

@@ -17,6 +17,8 @@ export interface ControllerObserver {
   /** Called for every batch that commits while the controller is active, also inside a metadata transaction. */
   onCommitted(change: ObservedChange): void;
   onResigned(): void;
+  /** Resolves to whether ZooKeeper gets every change up to the committed `offset` in time, and during this leadership. */
+  waitUntilWritten(offset: number, timeoutMs: number): Promise<boolean>;
   /** Called before every append in state MIGRATION. An error rejects the change, as one that ZooKeeper cannot hold. */
   changeError(change: ObservedChange): Failure | undefined;
 }

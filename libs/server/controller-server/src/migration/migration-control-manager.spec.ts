@@ -161,6 +161,7 @@ describe('the dual write', () => {
     const cluster = new MigratingCluster();
     const [events, changes]: [string[], ObservedChange[]] = [[], []];
     cluster.controller(101).observe({
+      waitUntilWritten: () => Promise.resolve(true),
       onActive: (epoch) => events.push(`active ${epoch}`),
       onResigned: () => events.push('resigned'),
       onCommitted: (change) => changes.push(change),

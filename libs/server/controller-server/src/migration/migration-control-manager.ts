@@ -51,6 +51,21 @@ export class MigrationControlManager {
     return this.observer.changeError({ delta, image: delta.apply() });
   }
 
+  /**
+   * Waits until ZooKeeper has every committed change, if a forced rollback could still make ZooKeeper the only copy of
+   * the metadata. Resolves to REQUEST_TIMED_OUT if it does not get them in time; otherwise to undefined.
+   */
+  async unwrittenError(): Promise<Failure | undefined> {
+    const { zkMigration, provenance } = this.controller.committedImage;
+    if (this.observer === undefined || !['MIGRATION', 'ROLLED_BACK'].includes(zkMigration.state)) return undefined;
+    if (await this.observer.waitUntilWritten(provenance.offset, CONTROLLER_LIMITS.zookeeperWriteWaitMs))
+      return undefined;
+    return failure(
+      'REQUEST_TIMED_OUT',
+      'the metadata could not be written to ZooKeeper yet, but the change may still take effect; see `milena migrate status`',
+    ).error;
+  }
+
   /** Called after the first writes of a new active controller. As in Kafka, one without the flag finalizes. */
   start(epoch: number): void {
     const { latestImage: image, options } = this.controller;

@@ -16,8 +16,6 @@ interface Attempt {
   readonly prefix: ZookeeperPrefix;
   /** Whether the quorum has committed its copy of ZooKeeper and has not given the cluster back. */
   isInCharge: boolean;
-  /** Whether the migration was rolled back by force. */
-  isAbandoned: boolean;
 }
 
 /**
@@ -47,11 +45,6 @@ export class MigrationWatch {
     return this.#attempt?.isInCharge === true;
   }
 
-  /** Whether the current attempt was rolled back by force. */
-  get isAbandoned(): boolean {
-    return this.#attempt?.isAbandoned === true;
-  }
-
   /** Whether a quorum has claimed ZooKeeper. */
   get isClaimed(): boolean {
     return this.#migration !== undefined;
@@ -74,16 +67,14 @@ export class MigrationWatch {
 
   /** Starts to follow the log of a new quorum. */
   beginAttempt(log: ReferenceMetadata): void {
-    const attempt = { log, prefix: new ZookeeperPrefix(this.world), isInCharge: false, isAbandoned: false };
+    const attempt = { log, prefix: new ZookeeperPrefix(this.world), isInCharge: false };
     this.#attempt = attempt;
     log.watch((records, image) => this.#committed(attempt, records, image));
   }
 
   /** Declares the quorum lost: from now on ZooKeeper has the authoritative metadata. */
   abandonAttempt(): void {
-    if (this.#attempt === undefined) return;
-    this.#attempt.isInCharge = false;
-    this.#attempt.isAbandoned = true;
+    if (this.#attempt !== undefined) this.#attempt.isInCharge = false;
   }
 
   checkAfterEvent(): void {

@@ -107,14 +107,8 @@ export class MigratingCluster {
   /** Creates a channel from the `outside` host to the elected broker or to the quorum, whichever is in charge. */
   channel(label: string): ActiveControllerChannel {
     const toBrokers = this.zookeeper.channel(label);
-    const unary: ActiveControllerChannel['unary'] = async (...call) => {
-      const toQuorum = this.watch.isQuorumInCharge ? this.#attempt?.channel : undefined;
-      const outcome = await (toQuorum ?? toBrokers).unary(...call);
-      if (toQuorum === undefined || !this.watch.isAbandoned) return outcome;
-      // A retry may reach a quorum that restarts after a forced rollback. That procedure gives up the quorum's changes.
-      return { ok: false, error: { reason: 'timeout', message: 'the quorum was rolled back by force' } };
-    };
-    return { unary, close: () => toBrokers.close() };
+    const current = () => (this.watch.isQuorumInCharge ? this.#attempt?.channel : undefined) ?? toBrokers;
+    return { unary: (...call) => current().unary(...call), close: () => toBrokers.close() };
   }
 
   checkAfterEvent(): void {

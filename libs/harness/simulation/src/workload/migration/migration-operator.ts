@@ -1,4 +1,10 @@
-import { describeMigrationRpc, finalizeMigrationRpc, rollbackMigrationRpc, type Rpc } from '@milena/cluster-protocol';
+import {
+  createTopicsRpc,
+  describeMigrationRpc,
+  finalizeMigrationRpc,
+  rollbackMigrationRpc,
+  type Rpc,
+} from '@milena/cluster-protocol';
 import { invariant, type Result } from '@milena/model';
 import type { SeededRandom } from '@milena/platform/testing';
 import type { ActiveControllerChannel } from '@milena/raft-driver';
@@ -75,7 +81,7 @@ export class MigrationOperator {
 
   /**
    * Loses the quorum at a moment when ZooKeeper has every change, and releases ZooKeeper as `milena migrate rollback
-   * --force` does. Then the quorum comes back, and must leave ZooKeeper alone (K1, M4).
+   * --force` does. Then the quorum comes back, and must leave ZooKeeper alone (K1, M4) and acknowledge no change (R11).
    */
   async rollBackByForce(): Promise<void> {
     const { world, cluster, shell } = this.options;
@@ -93,7 +99,7 @@ export class MigrationOperator {
     });
     await this.awaitElectedBroker();
     restore();
-    await this.#pause(ABANDONED_MS);
+    await Promise.all([this.#pause(ABANDONED_MS), this.#createTopicInAbandonedQuorum()]);
     if (cluster.watch.isClaimed) world.report('M4 a rollback ends the migration', 'the quorum claimed ZooKeeper again');
     world.mark('a migration was rolled back by force');
   }
@@ -132,6 +138,15 @@ export class MigrationOperator {
     broker.machine.start();
     await this.#until(() => broker.isHealthy);
     await this.#pause(this.#random.below(500));
+  }
+
+  /** Acts as a gateway that still knows the controllers, and retries a request until one of them is active. */
+  async #createTopicInAbandonedQuorum(): Promise<void> {
+    invariant(this.#channel !== undefined, 'the quorum must be provisioned first', {});
+    const topics = [{ name: 'after-rollback', partitions: 1, replicationFactor: 1, assignments: [], configs: [] }];
+    const outcome = await callController(this.#channel, createTopicsRpc, { ...REQUEST, topics });
+    if (!outcome.hasResponse || outcome.response.topics[0]?.result.ok !== true) return;
+    this.options.world.report('R11 acknowledged write present', 'a quorum created a topic after a forced rollback');
   }
 
   #modeOf({ nodeId }: BrokerNode): BrokerMode {
