@@ -21,6 +21,12 @@ const POLL_MS = 50;
 /** Longer than the faults last, so that a dead broker is restarted only if no other broker can end the wait. */
 const DEAD_BROKER_WAIT_MS = 10_000;
 const REQUEST = { principal: 'User:simulation', validateOnly: false, timeoutMs: 2_000 };
+const MODES_AFTER: Readonly<Record<SetBrokerModeRequest['change'], readonly string[]>> = {
+  START_MAINTENANCE: ['MAINTENANCE'],
+  END_MAINTENANCE: ['NORMAL'],
+  DECOMMISSION: ['DECOMMISSIONING', 'DECOMMISSIONED'],
+  RECOMMISSION: ['NORMAL'],
+};
 
 /** Options of `BalancingOperator`. */
 export interface BalancingOperatorOptions {
@@ -41,6 +47,8 @@ export class BalancingOperator {
   readonly #random: SeededRandom;
   readonly #channel: ActiveControllerChannel;
   readonly #limits: { readonly concurrentMovesMax: number; readonly throttleBytesPerSecond: number };
+  /** The last acknowledged change of each broker's mode, until the operator sends the next one. */
+  readonly #acknowledged = new Map<number, SetBrokerModeRequest['change']>();
 
   constructor(private readonly options: BalancingOperatorOptions) {
     const { world, controllers } = options;
@@ -119,6 +127,7 @@ export class BalancingOperator {
   }
 
   async #setMode(brokerId: number, change: SetBrokerModeRequest['change']): Promise<void> {
+    this.#acknowledged.delete(brokerId);
     for (;;) {
       const outcome = await callController(this.#channel, setBrokerModeRpc, {
         ...REQUEST,
@@ -126,9 +135,21 @@ export class BalancingOperator {
         brokerId,
         change,
       });
-      if (outcome.hasResponse && outcome.response.result.ok) return;
+      if (outcome.hasResponse && outcome.response.result.ok) return void this.#checkModeLasts(brokerId, change);
       // A dead broker may have the only complete copy of a partition.
       if (outcome.hasResponse) this.options.brokers.find(({ nodeId }) => nodeId === brokerId)?.machine.start();
+      await this.#pause(POLL_MS);
+    }
+  }
+
+  /** Checks B8: only the operator's next request ends the effect of an acknowledged one. */
+  async #checkModeLasts(brokerId: number, change: SetBrokerModeRequest['change']): Promise<void> {
+    const { world, image } = this.options;
+    this.#acknowledged.set(brokerId, change);
+    while (this.#acknowledged.get(brokerId) === change) {
+      const mode = image().brokerMode(brokerId)?.mode ?? 'NORMAL';
+      if (!MODES_AFTER[change].includes(mode))
+        return world.report('B8 an acknowledged mode lasts', `broker ${brokerId} is in mode ${mode} after ${change}`);
       await this.#pause(POLL_MS);
     }
   }
