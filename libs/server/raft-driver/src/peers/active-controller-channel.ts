@@ -62,37 +62,11 @@ export interface ActiveControllerChannelOptions {
 export function createActiveControllerChannel(
   options: ActiveControllerChannelOptions,
 ): ActiveControllerChannel & CallSeries {
-  const { platform, connector, metadataLog, bootstrap } = options;
+  const { platform, connector, metadataLog } = options;
   const { clock, random, logger } = platform;
   const channels = createChannelCache({ connector, purpose: 'controller' });
-  let firstBootstrap = bootstrap.length > 0 ? random.below(bootstrap.length) : 0;
+  const { endpointChooser, recordOutcome } = createRouting(options);
   let closed = false;
-
-  /**
-   * Chooses the endpoint for each attempt of one call: the known leader unless it just failed, otherwise the bootstrap
-   * controllers round-robin, because the known leader may be stale. Each call has its own round-robin position: calls
-   * that share one can starve each other.
-   */
-  function endpointChooser(): (triedInVain: string | undefined) => Endpoint | undefined {
-    let turn = firstBootstrap;
-    return (triedInVain) => {
-      const leader = metadataLog.leader().endpoint;
-      if (leader !== undefined && endpointText(leader) !== triedInVain) return leader;
-      if (metadataLog.quorumLink?.isActive() === false) return leader;
-      return bootstrap[turn++ % bootstrap.length] ?? leader;
-    };
-  }
-
-  /**
-   * Makes the next call without a known leader start at the endpoint that responded, and not at one that timed out,
-   * which could use up the time of every call.
-   */
-  function recordOutcome(endpoint: Endpoint, outcome: UnaryOutcome): void {
-    const index = bootstrap.findIndex((candidate) => endpointText(candidate) === endpointText(endpoint));
-    if (index < 0) return;
-    if (outcome.ok) firstBootstrap = index;
-    else if (outcome.error.reason === 'timeout') firstBootstrap = index + 1;
-  }
 
   const newId = (): string => randomUuid((count) => random.bytes(count));
 
@@ -156,6 +130,39 @@ export function createActiveControllerChannel(
       channels.close();
     },
   };
+}
+
+/** Decides which controller each attempt goes to. */
+function createRouting({ platform, metadataLog, bootstrap }: ActiveControllerChannelOptions) {
+  let firstBootstrap = bootstrap.length > 0 ? platform.random.below(bootstrap.length) : 0;
+
+  /**
+   * Chooses the endpoint for each attempt of one call: the known leader unless it just failed, otherwise the bootstrap
+   * controllers round-robin, because the known leader may be stale. Each call has its own round-robin position: calls
+   * that share one can starve each other.
+   */
+  function endpointChooser(): (triedInVain: string | undefined) => Endpoint | undefined {
+    let turn = firstBootstrap;
+    return (triedInVain) => {
+      const leader = metadataLog.leader().endpoint;
+      if (leader !== undefined && endpointText(leader) !== triedInVain) return leader;
+      if (metadataLog.quorumLink?.isActive() === false) return leader;
+      return bootstrap[turn++ % bootstrap.length] ?? leader;
+    };
+  }
+
+  /**
+   * Makes the next call without a known leader start at the endpoint that responded, and not at one that timed out,
+   * which could use up the time of every call.
+   */
+  function recordOutcome(endpoint: Endpoint, outcome: UnaryOutcome): void {
+    const index = bootstrap.findIndex((candidate) => endpointText(candidate) === endpointText(endpoint));
+    if (index < 0) return;
+    if (outcome.ok) firstBootstrap = index;
+    else if (outcome.error.reason === 'timeout') firstBootstrap = index + 1;
+  }
+
+  return { endpointChooser, recordOutcome };
 }
 
 /** What the controller needs to recognize an attempt as delayed. In ZooKeeper mode, offsets are local to a broker. */
