@@ -77,10 +77,13 @@ export class Permission<A extends Api> {
       // A short list is checked without an await, so that the dispatcher counts the handler's time for the request quota.
       const errors = items.length <= SHORT_LIST_MAX ? items.map(errorOf) : await mapInSlices(context, items, errorOf);
       if (errors.every((error) => error === undefined)) return next(request);
-      const part = (error?: ErrorName) => ({ ...request, [list]: items.filter((_, index) => errors[index] === error) });
-      const response = await next(part());
-      const rejections = [...new Set(errors)].flatMap((error) =>
-        error ? [this.#errorResponse(part(error), context, error)] : [],
+      const itemsWith = (error?: ErrorName) => items.filter((_, index) => errors[index] === error);
+      const response = await next({ ...request, [list]: itemsWith() });
+      const denials = [...new Set(errors)].flatMap((error) =>
+        error ? inChunks(itemsWith(error)).map((denied) => ({ error, denied })) : [],
+      );
+      const rejections = await mapInSlices(context, denials, ({ error, denied }) =>
+        this.#errorResponse({ ...request, [list]: denied }, context, error),
       );
       const joined = responded.map((name) => [
         name,
@@ -108,6 +111,12 @@ export class Permission<A extends Api> {
     if (request['acks'] === 0) throw new CloseConnection(`request with acks=0 was denied: ${error}`);
     return errorResponseOf(this.api, apiVersion, request, error);
   }
+}
+
+/** Splits a list into short lists. */
+function inChunks<Item>(items: readonly Item[]): readonly (readonly Item[])[] {
+  const length = Math.ceil(items.length / SHORT_LIST_MAX);
+  return Array.from({ length }, (_, index) => items.slice(index * SHORT_LIST_MAX, (index + 1) * SHORT_LIST_MAX));
 }
 
 /** The ACL rule of any API, as stored in the permission tables. */

@@ -6,6 +6,7 @@ import { TimeSlicer } from '@milena/platform';
 import { batchesOf } from '@milena/record-batch';
 import { loadRecords, type FetchEntry, type FetchOutcome, type Isolation } from '@milena/replica-manager';
 import type { ApiHandler, RequestContext } from '../api-handler';
+import { mapInSlices } from '../map-in-slices';
 import { OFFSET_MAX } from '../offset-range';
 import { DEBUGGING_REPLICA_ID } from './debugging-replica-id';
 import { isolationOf } from './isolation-level';
@@ -35,8 +36,8 @@ const ZSTD_SINCE = 10;
  * compression.
  */
 const INSPECTED_BYTES_MAX = 1024 * 1024;
-/** A fetch of more partitions yields to the event loop before and after it reads them. */
-const PARTITIONS_AT_ONCE_MAX = 5_000;
+/** A fetch of more topics and partitions yields to the event loop between authorizing, reading and responding. */
+const ITEMS_AT_ONCE_MAX = 5_000;
 const NO_RECORDS = Buffer.alloc(0);
 
 /**
@@ -63,42 +64,47 @@ export const fetchApi: ApiHandler<typeof fetch> = {
   },
 };
 
-/** Keeps one entry for each partition, as Kafka does: the last, at the place of the first. */
-function withoutRepeats(topics: readonly FetchTopic[]): readonly FetchTopic[] {
-  const byTopic = new Map<string, Map<number, FetchPartition>>();
-  const places = topics.map((topic) => {
-    const key = `${topic.topicId} ${topic.topic}`;
-    const latest = byTopic.get(key) ?? new Map<number, FetchPartition>();
-    byTopic.set(key, latest);
-    const firsts: FetchPartition[] = [];
-    for (const entry of topic.partitions) {
-      if (!latest.has(entry.partition)) firsts.push(entry);
-      latest.set(entry.partition, entry);
-    }
-    return { topic, latest, firsts };
-  });
-  return places
-    .filter(({ topic, firsts }) => firsts.length > 0 || topic.partitions.length === 0)
-    .map(({ topic, latest, firsts }) => ({
-      ...topic,
-      partitions: firsts.map((first) => latest.get(first.partition) ?? first),
-    }));
+/** The position of a partition's entry in the list of its topic. */
+interface Place {
+  readonly list: FetchPartition[];
+  readonly index: number;
 }
 
-async function fullFetch(
-  request: FetchRequest,
-  isolation: Isolation,
-  { broker, apiVersion, connection, access, span }: RequestContext,
-): Promise<FetchResponse> {
+/** Keeps one entry for each partition, as Kafka does: the last, at the place of the first. */
+function withoutRepeats(topics: readonly FetchTopic[]): readonly FetchTopic[] {
+  const placesByTopic = new Map<string, Map<number, Place>>();
+  return topics.flatMap((topic) => {
+    if (topic.partitions.length === 0) return [topic];
+    const key = `${topic.topicId} ${topic.topic}`;
+    const places = placesByTopic.get(key) ?? new Map<number, Place>();
+    placesByTopic.set(key, places);
+    const list: FetchPartition[] = [];
+    for (const entry of topic.partitions) {
+      const place = places.get(entry.partition) ?? { list, index: list.length };
+      places.set(entry.partition, place);
+      place.list[place.index] = entry;
+    }
+    return list.length === 0 ? [] : [{ ...topic, partitions: list }];
+  });
+}
+
+async function fullFetch(request: FetchRequest, isolation: Isolation, context: RequestContext): Promise<FetchResponse> {
+  const { broker, apiVersion, connection, access, span } = context;
   const image = broker.image();
-  const entries = request.topics.flatMap((topic) => {
+  const entriesOf = (topic: FetchTopic): readonly Result<FetchEntry>[] => {
     const name = apiVersion >= TOPIC_IDS_SINCE ? image.topicById(topic.topicId)?.name : topic.topic;
     const denial = name === undefined ? undefined : access.denial('READ', 'TOPIC', name);
     return topic.partitions.map((partition) =>
       denial ? failure(denial, 'not authorized to read the topic') : fetchEntry(topic, partition, image, apiVersion),
     );
-  });
-  const slicer = entries.length > PARTITIONS_AT_ONCE_MAX ? new TimeSlicer(broker.platform) : undefined;
+  };
+  const itemCount = request.topics.reduce((sum, { partitions }) => sum + 1 + partitions.length, 0);
+  const slicer = itemCount > ITEMS_AT_ONCE_MAX ? new TimeSlicer(broker.platform) : undefined;
+  if (slicer !== undefined) await slicer.pause();
+  const entries =
+    slicer === undefined
+      ? request.topics.flatMap(entriesOf)
+      : (await mapInSlices(context, request.topics, entriesOf)).flat();
   if (slicer !== undefined) await slicer.pause();
   const readable = entries.flatMap((entry) => (entry.ok ? [entry.value] : []));
   const maxBytes = Math.min(
