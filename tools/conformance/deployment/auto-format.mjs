@@ -177,7 +177,10 @@ async function checkStateless({ cluster, secured }, { observers }) {
 /** A combined node founds a quorum of one at the old address. A broker with the old cluster's records rejects it. */
 async function loseAllControllers({ cluster, secured }, clusterId) {
   for (const id of CONTROLLERS) await cluster.kill9('controller', id);
+  // Any running node of the old cluster would prevent the founding.
   await cluster.kill9('broker', 1);
+  await cluster.kill9('gateway', GATEWAY);
+  await cluster.kill9('zookeeper', SHIM);
   cluster.restart('broker,controller', 9);
   await cluster.isReady('broker,controller', 9, WAIT_MS);
   expect(identityOf(secured, 9)['cluster.id'] !== clusterId, 'the new cluster has the id of the lost one');
