@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import { addBalancingCommands } from './balancing/balancing-definitions';
 import { addRegistrationCommands } from './broker/registration-definitions';
+import { addStrayCommands } from './broker/stray-definitions';
 import { addClusterCommands } from './cluster/cluster-definitions';
 import { addZnodeCommands } from './znode/znode-definitions';
 import { addDebugCommands } from './debug/debug-definitions';
@@ -21,6 +22,7 @@ export function addAdminCommands(program: Command): void {
   addZnodeCommands(program);
   addDebugCommands(program);
   addRegistrationCommands(program);
+  addStrayCommands(program);
   addTransactionCommands(program);
   addQuotaCommands(program);
   addWhoami(program);

@@ -141,6 +141,11 @@ export {
 } from './broker/get-throughput-rpc';
 export { getTopicSizesRpc, type BrokerTopicSize } from './broker/get-topic-sizes-rpc';
 export { listConfigsRpc, type BrokerConfigEntry } from './broker/list-configs-rpc';
+export {
+  deleteStrayDirectoriesRpc,
+  listStrayDirectoriesRpc,
+  type BrokerStrayDirectory,
+} from './broker/stray-directory-rpcs';
 export { listLogDirectoriesRpc, type BrokerLogDirectory } from './broker/list-log-directories-rpc';
 export { attachNodeRpc, listAttachedNodesRpc, type NodeRoles } from './node/attach-node-rpc';
 export { callBrokerNodeRpc, relayNodeCallRpc, type NodeCall } from './node/call-node-rpc';

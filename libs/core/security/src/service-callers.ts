@@ -60,6 +60,7 @@ export const SERVICE_CALLERS: ReadonlyMap<string, readonly ServiceRole[]> = new 
   // In ZooKeeper mode the controller is a broker.
   ...rows(BROKER, 'DescribeReplicaLogs', ['gateway', 'controller', 'broker']),
   ...rows(BROKER, 'BatchGetGroupOffsets ListConfigs ListLogDirectories GetTopicSizes GetThroughput', ['gateway']),
+  ...rows(BROKER, 'ListStrayDirectories DeleteStrayDirectories', ['gateway']),
   ...rows('broker.v1.BrokerNodeService', 'CallNode', ['gateway']),
   ...rows('controller.v1.NodeRelayService', 'CallNode ListAttachedNodes', ['gateway']),
   ...rows('controller.v1.NodeRelayService', 'AttachNode', ['gateway', 'zookeeper']),

@@ -355,6 +355,11 @@ export {
   ListConfigsResponseSchema as BrokerListConfigsResponseSchema,
   ListLogDirectoriesRequestSchema as BrokerListLogDirectoriesRequestSchema,
   ListLogDirectoriesResponseSchema as BrokerListLogDirectoriesResponseSchema,
+  ListStrayDirectoriesRequestSchema as BrokerListStrayDirectoriesRequestSchema,
+  ListStrayDirectoriesResponseSchema as BrokerListStrayDirectoriesResponseSchema,
+  DeleteStrayDirectoriesRequestSchema as BrokerDeleteStrayDirectoriesRequestSchema,
+  DeleteStrayDirectoriesResponseSchema as BrokerDeleteStrayDirectoriesResponseSchema,
+  type StrayDirectory as BrokerStrayDirectoryMessage,
 } from './gen/milena/broker/v1/broker_state_pb';
 export { ConfigSource as AdminConfigSource, ConfigSourceSchema } from './gen/milena/admin/v1/config_pb';
 export {
@@ -369,7 +374,7 @@ export {
   PartitionVerificationSchema,
   ReplicaProblem_Kind,
 } from './gen/milena/admin/v1/verification_pb';
-export { LogDirectorySchema } from './gen/milena/admin/v1/log_directory_pb';
+export { LogDirectorySchema, type StrayDirectory, StrayDirectorySchema } from './gen/milena/admin/v1/log_directory_pb';
 export {
   type ServerReflectionRequest,
   ServerReflection,

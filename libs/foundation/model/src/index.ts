@@ -35,3 +35,4 @@ export { KeyCounts } from './key-counts';
 export { MILENA_VERSION } from './version';
 export { isSameList } from './is-same-list';
 export { LOG_LEVELS, parseLogLevel, type LogLevel } from './log-level';
+export { sizeText } from './size-text';

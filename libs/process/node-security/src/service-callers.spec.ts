@@ -84,7 +84,8 @@ const CLAIMS: readonly Claim[] = [
     'an administrator of a node that the caller has authorized',
     ['gateway'],
     {
-      BrokerAdminService: 'BatchGetGroupOffsets ListConfigs ListLogDirectories GetTopicSizes GetThroughput',
+      BrokerAdminService:
+        'BatchGetGroupOffsets ListConfigs ListLogDirectories GetTopicSizes GetThroughput ListStrayDirectories DeleteStrayDirectories',
       BrokerNodeService: 'CallNode',
       NodeRelayService: 'CallNode ListAttachedNodes',
     },

@@ -2,6 +2,7 @@ export { BrokerReplicas } from './broker-replicas';
 export type { FetchEntry, FetchOutcome, FetchRequest } from './fetch/fetch-request';
 export { BrokerDirectory, type OpenedDirectory } from './log-dirs/broker-directory';
 export { cleanShutdownEpochOf } from './log-dirs/clean-shutdown-epoch';
+export { BrokerStrays } from './log-dirs/broker-strays';
 export type { DescribedReplica, DirectoryState, LogDirectories } from './log-dirs/log-directories';
 export { Throttler } from './log-dirs/throttler';
 export type { CurrentLeader } from './partition/current-leader';

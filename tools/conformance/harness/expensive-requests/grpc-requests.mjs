@@ -131,6 +131,13 @@ function nodeRequests(admin, brokerId) {
       { code: [OK, INVALID_ARGUMENT] },
     ),
     admin('BrokerService/ListLogDirectories', '10,000 partitions', { parent: 'brokers/-', pageSize }),
+    admin('BrokerService/ListStrayDirectories', 'no stray directories', { parent: 'brokers/-', pageSize }),
+    admin(
+      'BrokerService/DeleteStrayDirectories',
+      '10,000 names',
+      { parent: 'brokers/1', directories: Array.from({ length: 10_000 }, (_, index) => `${index}-stray`) },
+      { code: [INVALID_ARGUMENT] },
+    ),
     admin('GroupService/ListGroupConfigs', page, { parent: 'groups/large', pageSize }),
     admin(
       'GroupService/UpdateGroupConfigs',

@@ -1,8 +1,8 @@
 import { CommandFailure, type OutputFormat } from '@milena/cli-runtime';
 import { printMessage, type GatewayClient } from '@milena/cli-runtime/gateway';
+import { sizeText } from '@milena/model';
 import { BalanceSchema, BalanceService, BalanceState, type Balance } from '@milena/proto';
 import { followProgress } from './follow-progress';
-import { sizeText } from '../size-text';
 
 /** Shows the progress of a balance until it has ended, and returns its last state. */
 export function followBalance(gateway: GatewayClient, { uid }: Balance): Promise<Balance> {

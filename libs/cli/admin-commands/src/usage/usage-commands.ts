@@ -1,5 +1,6 @@
 import type { GatewayOptions } from '@milena/cli-runtime';
 import { printMessages, withGateway } from '@milena/cli-runtime/gateway';
+import { sizeText } from '@milena/model';
 import {
   BrokerService,
   BrokerThroughputSchema,
@@ -11,7 +12,6 @@ import {
   TopicSchema,
   TopicService,
 } from '@milena/proto';
-import { sizeText } from '../size-text';
 import type { ListOptions } from '../list-options';
 import { listRows } from '../list-rows';
 import { warnOfUnreachable } from '../warn-of-unreachable';

@@ -1,7 +1,7 @@
 import type { GatewayOptions } from '@milena/cli-runtime';
 import { printMessages, withGateway } from '@milena/cli-runtime/gateway';
+import { sizeText } from '@milena/model';
 import { DiscardedRangeSchema, TopicService } from '@milena/proto';
-import { sizeText } from '../size-text';
 
 /** The brokers rewrite whole segments, one replica after another. */
 const TIMEOUT_MS = 1_800_000;

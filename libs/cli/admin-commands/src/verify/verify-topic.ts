@@ -1,12 +1,12 @@
 import { dataText, printable, type GatewayOptions } from '@milena/cli-runtime';
 import { messageJson, withGateway } from '@milena/cli-runtime/gateway';
+import { sizeText } from '@milena/model';
 import {
   PartitionVerificationSchema,
   ReplicaProblem_Kind,
   TopicService,
   type PartitionVerification,
 } from '@milena/proto';
-import { sizeText } from '../size-text';
 
 export interface VerifyOptions extends GatewayOptions {
   readonly partition: readonly number[];

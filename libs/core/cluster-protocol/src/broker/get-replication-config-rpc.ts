@@ -12,6 +12,8 @@ export interface ReplicationConfig {
   readonly isReady?: boolean;
   /** The state of the broker's log directories. Absent if the broker is too old to report it. */
   readonly disks?: { readonly isAnyFull: boolean; readonly offlineCount: number };
+  /** The number and total size of the stray partition directories. Absent if there is none. */
+  readonly strays?: { readonly count: number; readonly sizeBytes: number };
   /** Up to 100 replicas with corrupt data, the unrepairable ones first. Absent if there is none. */
   readonly corruptReplicas?: readonly (TopicPartition & { readonly isUnrepairable: boolean })[];
 }
@@ -22,9 +24,10 @@ export const getReplicationConfigRpc = defineRpc(
   { schema: BrokerGetReplicationConfigRequestSchema, toWire: (): object => ({}), fromWire: (): object => ({}) },
   {
     schema: BrokerGetReplicationConfigResponseSchema,
-    toWire: ({ disks, corruptReplicas = [], ...config }: ReplicationConfig) => ({
+    toWire: ({ disks, strays, corruptReplicas = [], ...config }: ReplicationConfig) => ({
       ...config,
       corruptReplicas: [...corruptReplicas],
+      ...(strays && { strayDirectoryCount: strays.count, strayBytes: BigInt(strays.sizeBytes) }),
       ...(disks && { hasFullLogDirectory: disks.isAnyFull, offlineLogDirectoryCount: disks.offlineCount }),
     }),
     fromWire: (message): ReplicationConfig => ({
@@ -39,6 +42,9 @@ export const getReplicationConfigRpc = defineRpc(
           partition,
           isUnrepairable,
         })),
+      }),
+      ...(message.strayDirectoryCount > 0 && {
+        strays: { count: message.strayDirectoryCount, sizeBytes: Number(message.strayBytes) },
       }),
       ...(message.hasFullLogDirectory !== undefined && {
         disks: { isAnyFull: message.hasFullLogDirectory, offlineCount: message.offlineLogDirectoryCount },

@@ -31,6 +31,7 @@ import { newPartitionLog } from '../new-partition-log';
 import { openPartitionLog } from '../open-partition-log';
 import type { PartitionLogOptions } from '../partition-log-types';
 import { retiredName, type RetiredDirectories } from './retired-directories';
+import { StrayDirectories, type StrayDirectory } from './stray-directories';
 import type { PartitionLog } from '../partition-log';
 
 /** Maximum number of logs that `flushAll` and `close` fsync concurrently. */
@@ -90,6 +91,7 @@ export interface LoadedDirectory {
  */
 export class LogDirectory {
   readonly #logs: Map<string, PartitionLog>;
+  readonly #strays: StrayDirectories;
   readonly #removals = new Map<string, Timer>();
   readonly #timer: { current?: Timer } = {};
   /** The entries of replication-offset-checkpoint, except those of removed partitions. */
@@ -106,6 +108,7 @@ export class LogDirectory {
     private readonly loaded: LoadedDirectory,
   ) {
     this.#logs = new Map(loaded.logs);
+    this.#strays = new StrayDirectories(options.disk, options.path);
     for (const [name, offset] of loaded.highWatermarks) {
       const topicPartition = parseTopicPartition(name);
       if (topicPartition !== undefined) this.#highWatermarks.set(name, { topicPartition, offset });
@@ -259,7 +262,35 @@ export class LogDirectory {
    * Takes a stray partition out of use and renames its directory to `.<id>-stray`, leaving the files for an operator.
    */
   async isolateStray(topicPartition: TopicPartition): Promise<void> {
-    await this.#retire(topicPartition, 'stray');
+    const dir = await this.#retire(topicPartition, 'stray');
+    if (dir !== undefined) this.#strays.add(dir.slice(this.path.length + 1));
+  }
+
+  /** Lists the `-stray` directories, including those from earlier starts. */
+  strays(): readonly StrayDirectory[] {
+    return this.#strays.list();
+  }
+
+  /**
+   * Deletes a stray directory. Only a name that this log directory has itself found or given is accepted, so no input
+   * can select another path. Fails with LOG_DIR_NOT_FOUND or KAFKA_STORAGE_ERROR.
+   */
+  async deleteStray(name: string): Promise<Result<void>> {
+    const { logger } = this.options;
+    const { retired } = this.loaded;
+    if (!this.#strays.has(name)) return failure('LOG_DIR_NOT_FOUND', `${this.path} has no stray directory ${name}`);
+    try {
+      // Until the checkpoints are rewritten, only this directory shows that their entries for its partition are stale.
+      if (retired.remembered.has(name) && !this.#isClosed) await this.checkpoint();
+      if (this.#isClosed) return failure('KAFKA_STORAGE_ERROR', `log directory ${this.path} is closed`);
+      this.#strays.remove(name);
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      return failure('KAFKA_STORAGE_ERROR', `failed to delete stray directory ${name}: ${error.message}`);
+    }
+    retired.delete(name);
+    logger.info('deleted stray partition directory', { directory: `${this.path}/${name}` });
+    return success(undefined);
   }
 
   async #retire(topicPartition: TopicPartition, suffix: 'delete' | 'stray'): Promise<string | undefined> {

@@ -21,6 +21,11 @@ export function retiredName({ topic, partition }: TopicPartition, id: string, su
   return `${topic.slice(0, DIRECTORY_NAME_MAX - tail.length)}${tail}`;
 }
 
+/** Whether a directory has the name of a stray partition. The name of a live replica ends in a digit. */
+export function isStrayName(name: string): boolean {
+  return RETIRED.exec(name)?.[2] === 'stray';
+}
+
 /**
  * Tracks the directories of deleted and stray partitions. Checkpoints are keyed by partition name and written later, so
  * an entry may belong to a removed partition instead of the current one of that name, and its log start offset would

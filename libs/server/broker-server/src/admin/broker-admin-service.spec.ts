@@ -68,6 +68,7 @@ function administered(scripted: Partial<GroupCoordinators>) {
       shares: fakeShares({ groups: { heartbeat: unused, deleteGroups: (ids) => groups.deleteGroups(ids) } }),
     },
     replicaLogs: { list: unused, find: unused },
+    strays: { list: unused, delete: unused },
     throughput: unused,
     scrubber: { corruptRanges: unused, readChecksums: unused, discardCorrupt: unused },
     isReady: () => true,

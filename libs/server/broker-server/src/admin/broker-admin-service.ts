@@ -3,6 +3,7 @@ import {
   commitGroupOffsetsRpc,
   deleteGroupOffsetsRpc,
   deleteGroupRpc,
+  deleteStrayDirectoriesRpc,
   describeGroupRpc,
   describeReplicaLogsRpc,
   discardCorruptRecordsRpc,
@@ -16,6 +17,7 @@ import {
   listGroupsRpc,
   listLogDirectoriesRpc,
   listReplicaLogsRpc,
+  listStrayDirectoriesRpc,
   listTopicConfigsRpc,
   readChecksumsRpc,
   type BrokerThroughput,
@@ -27,7 +29,7 @@ import type { BrokerContext } from '@milena/kafka-apis';
 import type { LogScrubber } from '@milena/log-scrubber';
 import { failure, success, type Result } from '@milena/model';
 import type { ServiceHost } from '@milena/platform';
-import type { ReplicaLogs } from '@milena/replica-manager';
+import type { BrokerStrays, ReplicaLogs } from '@milena/replica-manager';
 import { superUsersIn } from '@milena/security';
 import {
   batchGetGroupOffsets,
@@ -40,7 +42,7 @@ import {
 } from './admin-groups';
 import { brokerConfigs } from './broker-configs';
 import { corruptReplicas } from './corrupt-replicas';
-import { logDirectoryUsage, topicSizes } from './disk-usage';
+import { largestStrays, logDirectoryUsage, strayUsage, topicSizes } from './disk-usage';
 import { findOffsets } from './find-offsets';
 import { topicConfigs } from './topic-configs';
 
@@ -58,6 +60,7 @@ export interface BrokerAdminOptions {
     'image' | 'config' | 'groups' | 'shares' | 'platform' | 'logDirectories' | 'replicaManager'
   >;
   readonly replicaLogs: ReplicaLogs;
+  readonly strays: Pick<BrokerStrays, 'list' | 'delete'>;
   readonly throughput: (topics: ThroughputTopics) => BrokerThroughput;
   readonly scrubber: Pick<LogScrubber, 'corruptRanges' | 'readChecksums' | 'discardCorrupt'>;
   readonly isReady: () => boolean;
@@ -71,7 +74,7 @@ export interface BrokerAdminOptions {
  */
 export function serveBrokerAdmin(
   host: ServiceHost,
-  { broker, replicaLogs, throughput, scrubber, isReady, waitForMetadataEnd }: BrokerAdminOptions,
+  { broker, replicaLogs, strays, throughput, scrubber, isReady, waitForMetadataEnd }: BrokerAdminOptions,
 ): void {
   serve(host, listGroupsRpc, (request) => listGroups(broker.groups, bounded(request)));
   serve(host, describeGroupRpc, ({ groupId }) => describeGroup(broker, groupId));
@@ -81,6 +84,8 @@ export function serveBrokerAdmin(
   serve(host, commitGroupOffsetsRpc, (request) => commitGroupOffsets(broker, request));
   serve(host, deleteGroupOffsetsRpc, (request) => deleteGroupOffsets(broker, request));
   serve(host, listLogDirectoriesRpc, () => success(logDirectoryUsage(broker.logDirectories)));
+  serve(host, listStrayDirectoriesRpc, () => success(largestStrays(strays.list())));
+  serve(host, deleteStrayDirectoriesRpc, ({ names, validateOnly }) => strays.delete(names, validateOnly));
   serve(host, getTopicSizesRpc, (topics) => success(topicSizes(replicaLogs, topics)));
   serve(host, getThroughputRpc, (topics) => success(throughput(topics)));
   serve(host, findOffsetsRpc, (request) => findOffsets(broker.replicaManager, request));
@@ -107,6 +112,7 @@ export function serveBrokerAdmin(
       ...replicationConfig(broker.config.server),
       isReady: isReady(),
       disks: broker.logDirectories.condition(),
+      ...strayUsage(strays.list()),
       corruptReplicas: corruptReplicas(scrubber.corruptRanges()),
     }),
   );

@@ -1,5 +1,24 @@
-import type { BrokerLogDirectory, BrokerTopicSize } from '@milena/cluster-protocol';
+import type {
+  BrokerLogDirectory,
+  BrokerStrayDirectory,
+  BrokerTopicSize,
+  ReplicationConfig,
+} from '@milena/cluster-protocol';
 import type { LogDirectories, ReplicaLogs } from '@milena/replica-manager';
+
+/** Maximum number of stray directories in one response, which keeps it within the size limit of a gRPC message. */
+const STRAYS_MAX = 10_000;
+
+/** Returns the stray directories that fit in a response, the largest first. */
+export function largestStrays(strays: readonly BrokerStrayDirectory[]): readonly BrokerStrayDirectory[] {
+  return strays.toSorted((left, right) => right.sizeBytes - left.sizeBytes).slice(0, STRAYS_MAX);
+}
+
+/** Sums the stray directories for the cluster's health report. */
+export function strayUsage(strays: readonly BrokerStrayDirectory[]): Pick<ReplicationConfig, 'strays'> {
+  if (strays.length === 0) return {};
+  return { strays: { count: strays.length, sizeBytes: strays.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0) } };
+}
 
 /** Returns the state and the space of every log directory. */
 export function logDirectoryUsage(directories: Pick<LogDirectories, 'describe'>): readonly BrokerLogDirectory[] {

@@ -1,5 +1,5 @@
 import { requestedPage } from '@milena/admin-requests';
-import { describeQuorumRpc, listReplicaLogsRpc } from '@milena/cluster-protocol';
+import { deleteStrayDirectoriesRpc, describeQuorumRpc, listReplicaLogsRpc } from '@milena/cluster-protocol';
 import { failure, NO_OFFSET, NO_TIMESTAMP, offset, success, timestampMs } from '@milena/model';
 import { broker, GatewayFixture, served, testUuid, topic } from '../testing/gateway-fixture';
 
@@ -37,6 +37,22 @@ describe('BrokerService', () => {
       const { failure: failed } = await fixture.call(path, request);
       expect(failed).toMatchObject({ code: 'BROKER_ID_NOT_REGISTERED', about: { broker: 'brokers/7' } });
     }
+  });
+
+  it.each([
+    [{ parent: 'brokers/-', directories: ['a'] }, 'parent'],
+    [{ parent: 'brokers/1', directories: [] }, 'directories'],
+    [{ parent: 'brokers/1', directories: ['../orders-0'] }, 'directories'],
+    [{ parent: 'brokers/1', directories: Array.from({ length: 101 }, () => 'a') }, 'directories'],
+  ])('rejects a malformed deletion of stray directories (%#)', async (request, field) => {
+    const fixture = await GatewayFixture.with([broker(1)]);
+    fixture.server(
+      'broker1',
+      9094,
+      served(deleteStrayDirectoriesRpc, () => success([])),
+    );
+    const { failure: failed } = await fixture.call('BrokerService/DeleteStrayDirectories', request);
+    expect(failed).toMatchObject({ violations: [{ field }] });
   });
 
   it('queries a broker for its replica logs, page by page', async () => {

@@ -26,6 +26,7 @@ import type { GatewayContext } from '../gateway-context';
 import type { ReadFields } from '../read-metadata';
 import { listLogDirectories } from './log-directories';
 import { listReplicaLogs } from './replica-logs';
+import { deleteStrayDirectories, listStrayDirectories } from './stray-directories';
 
 type BrokerMessage = MessageInitShape<typeof AdminBrokerSchema>;
 
@@ -48,6 +49,8 @@ export function brokerService(context: GatewayContext): readonly AdminMethod[] {
     listBrokerConfigs: (request, call) => listBrokerConfigs(context, request, call),
     updateBrokerConfigs: (request, call) => updateBrokerConfigs(context, request, call),
     listLogDirectories: (request, call) => listLogDirectories(context, request, call),
+    listStrayDirectories: (request, call) => listStrayDirectories(context, request, call),
+    deleteStrayDirectories: (request, call) => deleteStrayDirectories(context, request, call),
     listReplicaLogs: (request, call) => listReplicaLogs(context, request, call),
     unregisterBroker: (request, call) => unregisterBroker(context, request, call),
     decommissionBroker: (request, call) => setBrokerMode(context, 'DECOMMISSION', request, call),

@@ -1,11 +1,12 @@
-import { brokerName, invalidField, listQuery, parseBrokerName, type ListFields } from '@milena/admin-requests';
+import type { ListFields } from '@milena/admin-requests';
 import { listLogDirectoriesRpc, type BrokerLogDirectory } from '@milena/cluster-protocol';
 import { success } from '@milena/model';
 import type { BrokerService } from '@milena/proto';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
+import { listFromBrokers, type OfBroker } from './list-from-brokers';
 
-const FIELDS: ListFields<BrokerLogDirectory & { readonly brokerId: number }> = {
+const FIELDS: ListFields<OfBroker<BrokerLogDirectory>> = {
   broker_id: { type: 'number', of: ({ brokerId }) => brokerId },
   path: { type: 'string', of: ({ path }) => path },
   offline: { type: 'boolean', of: ({ offline }) => offline },
@@ -22,36 +23,18 @@ export async function listLogDirectories(
   request: AdminRequest<typeof BrokerService, 'listLogDirectories'>,
   call: AdminCall,
 ): AdminResponse<typeof BrokerService, 'listLogDirectories'> {
-  const { parent } = request;
-  const only = parent === 'brokers/-' ? undefined : parseBrokerName(parent, 'parent');
-  if (only?.ok === false) return invalidField('parent', 'must be brokers/<id>, or brokers/- for all brokers');
-  const query = listQuery(request, {
-    listing: `${parent}/logDirectories`,
-    fields: FIELDS,
-    key: ({ brokerId, path }) => [brokerId, path],
-  });
-  if (!query.ok) return query;
-  const metadata = context.metadata();
-  if (!metadata.ok) return metadata;
-  const ids = only === undefined ? metadata.value.image.brokers().map(({ id }) => id) : [only.value];
-  const responses = await Promise.all(
-    ids.map(async (brokerId) => ({
-      brokerId,
-      response: await context.callBroker(brokerId, listLogDirectoriesRpc, {}, call),
-    })),
+  const page = await listFromBrokers(
+    context,
+    { collection: 'logDirectories', rpc: listLogDirectoriesRpc, fields: FIELDS, key: ({ path }) => [path] },
+    request,
+    call,
   );
-  const first = responses[0]?.response;
-  if (only !== undefined && first?.ok === false) return first;
-  const { items, nextPageToken } = query.value.page(
-    responses.flatMap(({ brokerId, response }) =>
-      response.ok ? response.value.map((each) => ({ ...each, brokerId })) : [],
-    ),
-  );
+  if (!page.ok) return page;
+  const { items, nextPageToken, unreachable } = page.value;
   const logDirectories = items.map(({ space, sizeBytes, ...directory }) => ({
     ...directory,
     ...(space && { totalBytes: BigInt(space.totalBytes), freeBytes: BigInt(space.freeBytes) }),
     sizeBytes: BigInt(sizeBytes),
   }));
-  const unreachable = responses.filter(({ response }) => !response.ok).map(({ brokerId }) => brokerName(brokerId));
   return success({ logDirectories, nextPageToken, unreachable });
 }

@@ -65,6 +65,24 @@ describe('GetClusterHealth', () => {
     expect(await health()).toEqual({ status: 'STATUS_HEALTHY' });
   });
 
+  it('reports stray directories with their number and size', async () => {
+    const brokers = {
+      1: { strays: { count: 1, sizeBytes: 500_000_000 } },
+      2: { strays: { count: 2, sizeBytes: 1e9 } },
+    };
+    expect(await health({ brokers })).toMatchObject({
+      status: 'STATUS_DEGRADED',
+      findings: [
+        {
+          code: 'STRAY_DIRECTORIES',
+          problem: expect.stringContaining('3 stray partition directories use 1.5 GB on brokers 1 and 2.'),
+          action: expect.stringContaining('milena broker delete-strays'),
+          resources: ['brokers/1', 'brokers/2'],
+        },
+      ],
+    });
+  });
+
   it('names corrupt replicas, those without an intact copy first', async () => {
     const corrupt = (partition: number, isUnrepairable: boolean) => ({ topic: 'orders', partition, isUnrepairable });
     const brokers = {

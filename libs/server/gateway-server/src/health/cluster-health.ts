@@ -7,6 +7,7 @@ import { corruptionFindings } from './corruption-findings';
 import { FINDING_CODES, type BrokerReports, type Finding } from './finding';
 import { internalTopicFindings } from './internal-topic-findings';
 import { AFFECTED_MAX, affectedPartitions, partitionFindings } from './partition-findings';
+import { strayFindings } from './stray-findings';
 
 const { DEGRADED, HEALTHY, UNAVAILABLE } = ClusterHealth_Status;
 
@@ -26,6 +27,7 @@ export function clusterHealth(
       ...brokerFindings(image, reports),
       ...corruptionFindings(reports),
       ...internalTopicFindings(image, reports),
+      ...strayFindings(reports),
     ]),
     inactiveBrokers: image.brokers().flatMap((broker) => (isActiveBroker(broker) ? [] : [brokerName(broker.id)])),
     leaderlessPartitionCount: offline.count,

@@ -24,6 +24,7 @@ export const FINDING_CODES = [
   'BROKER_IN_MAINTENANCE',
   'MOVES_STALLED',
   'INTERNAL_TOPIC_REPLICATION',
+  'STRAY_DIRECTORIES',
 ] as const;
 
 /** One problem of the cluster. The sentences contain no times or lags, so that they change only with the problem. */

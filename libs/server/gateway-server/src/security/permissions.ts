@@ -59,6 +59,9 @@ const PERMISSIONS: ReadonlyMap<string, Permission> = new Map([
   ...all('GetZnode ListZnodes ListSessions ListWatches', cluster('DESCRIBE')),
   ...all('ReassignPartitions CancelReassignments ElectLeaders', cluster('ALTER')),
   ...all('ListNodes GetNode ListLogDirectories', cluster('DESCRIBE')),
+  ...all('ListStrayDirectories', cluster('DESCRIBE')),
+  // The topic of a stray directory may no longer exist, so this takes the permission of AlterReplicaLogDirs.
+  ...all('DeleteStrayDirectories', cluster('ALTER')),
   // The handler of SetLogLevel also requires CLUSTER_ACTION for a controller.
   ...all('SetLogLevel UpdateBrokerConfigs', cluster('ALTER_CONFIGS')),
   ...all('ListBrokerConfigs', cluster('DESCRIBE_CONFIGS')),

@@ -27,6 +27,17 @@ export function registerDiskMetrics(meter: Meter, directories: BrokerDirectories
   meter.gauge('milena_disk_pending_reads', 'Reads from the log directory that are in flight or queued.', () =>
     directories.online().flatMap(({ path, logs }) => known(path, logs.options.reads?.pending ?? 0)),
   );
+  meter.gauge('milena_disk_stray_directories', 'Number of *-stray partition directories in the log directory.', () =>
+    directories.online().flatMap(({ path, logs }) => known(path, logs.strays().length)),
+  );
+  meter.gauge('milena_disk_stray_bytes', 'Total size of the *-stray partition directories in the log directory.', () =>
+    directories.online().flatMap(({ path, logs }) =>
+      known(
+        path,
+        logs.strays().reduce((sum, { sizeBytes }) => sum + sizeBytes, 0),
+      ),
+    ),
+  );
   meter.gauge('kafka_log_logmanager_cordonedlogdirectorycount', 'Number of log directories that are cordoned.', () => {
     return directories.all.filter((directory) => directories.isCordoned(directory)).length;
   });

@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file milena/admin/v1/log_directory.proto.
  */
 export const file_milena_admin_v1_log_directory: GenFile = /*@__PURE__*/
-  fileDesc("CiNtaWxlbmEvYWRtaW4vdjEvbG9nX2RpcmVjdG9yeS5wcm90bxIPbWlsZW5hLmFkbWluLnYxInQKGUxpc3RMb2dEaXJlY3Rvcmllc1JlcXVlc3QSDgoGcGFyZW50GAEgASgJEhEKCXBhZ2Vfc2l6ZRgCIAEoBRISCgpwYWdlX3Rva2VuGAMgASgJEg4KBmZpbHRlchgEIAEoCRIQCghvcmRlcl9ieRgFIAEoCSKCAQoaTGlzdExvZ0RpcmVjdG9yaWVzUmVzcG9uc2USNgoPbG9nX2RpcmVjdG9yaWVzGAEgAygLMh0ubWlsZW5hLmFkbWluLnYxLkxvZ0RpcmVjdG9yeRIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAkSEwoLdW5yZWFjaGFibGUYAyADKAkizwEKDExvZ0RpcmVjdG9yeRIRCglicm9rZXJfaWQYASABKAUSDAoEcGF0aBgCIAEoCRIPCgdvZmZsaW5lGAMgASgIEhAKCGNvcmRvbmVkGAQgASgIEhgKC3RvdGFsX2J5dGVzGAUgASgDSACIAQESFwoKZnJlZV9ieXRlcxgGIAEoA0gBiAEBEhIKCnNpemVfYnl0ZXMYByABKAMSFQoNcmVwbGljYV9jb3VudBgIIAEoBUIOCgxfdG90YWxfYnl0ZXNCDQoLX2ZyZWVfYnl0ZXNiBnByb3RvMw");
+  fileDesc("CiNtaWxlbmEvYWRtaW4vdjEvbG9nX2RpcmVjdG9yeS5wcm90bxIPbWlsZW5hLmFkbWluLnYxInQKGUxpc3RMb2dEaXJlY3Rvcmllc1JlcXVlc3QSDgoGcGFyZW50GAEgASgJEhEKCXBhZ2Vfc2l6ZRgCIAEoBRISCgpwYWdlX3Rva2VuGAMgASgJEg4KBmZpbHRlchgEIAEoCRIQCghvcmRlcl9ieRgFIAEoCSKCAQoaTGlzdExvZ0RpcmVjdG9yaWVzUmVzcG9uc2USNgoPbG9nX2RpcmVjdG9yaWVzGAEgAygLMh0ubWlsZW5hLmFkbWluLnYxLkxvZ0RpcmVjdG9yeRIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAkSEwoLdW5yZWFjaGFibGUYAyADKAkizwEKDExvZ0RpcmVjdG9yeRIRCglicm9rZXJfaWQYASABKAUSDAoEcGF0aBgCIAEoCRIPCgdvZmZsaW5lGAMgASgIEhAKCGNvcmRvbmVkGAQgASgIEhgKC3RvdGFsX2J5dGVzGAUgASgDSACIAQESFwoKZnJlZV9ieXRlcxgGIAEoA0gBiAEBEhIKCnNpemVfYnl0ZXMYByABKAMSFQoNcmVwbGljYV9jb3VudBgIIAEoBUIOCgxfdG90YWxfYnl0ZXNCDQoLX2ZyZWVfYnl0ZXMidgobTGlzdFN0cmF5RGlyZWN0b3JpZXNSZXF1ZXN0Eg4KBnBhcmVudBgBIAEoCRIRCglwYWdlX3NpemUYAiABKAUSEgoKcGFnZV90b2tlbhgDIAEoCRIOCgZmaWx0ZXIYBCABKAkSEAoIb3JkZXJfYnkYBSABKAkiiAEKHExpc3RTdHJheURpcmVjdG9yaWVzUmVzcG9uc2USOgoRc3RyYXlfZGlyZWN0b3JpZXMYASADKAsyHy5taWxlbmEuYWRtaW4udjEuU3RyYXlEaXJlY3RvcnkSFwoPbmV4dF9wYWdlX3Rva2VuGAIgASgJEhMKC3VucmVhY2hhYmxlGAMgAygJIlsKHURlbGV0ZVN0cmF5RGlyZWN0b3JpZXNSZXF1ZXN0Eg4KBnBhcmVudBgBIAEoCRITCgtkaXJlY3RvcmllcxgCIAMoCRIVCg12YWxpZGF0ZV9vbmx5GAMgASgIIlwKHkRlbGV0ZVN0cmF5RGlyZWN0b3JpZXNSZXNwb25zZRI6ChFzdHJheV9kaXJlY3RvcmllcxgBIAMoCzIfLm1pbGVuYS5hZG1pbi52MS5TdHJheURpcmVjdG9yeSJhCg5TdHJheURpcmVjdG9yeRIRCglicm9rZXJfaWQYASABKAUSFQoNbG9nX2RpcmVjdG9yeRgCIAEoCRIRCglkaXJlY3RvcnkYAyABKAkSEgoKc2l6ZV9ieXRlcxgEIAEoA2IGcHJvdG8z");
 
 /**
  * Request for one page of log directories.
@@ -168,4 +168,189 @@ export type LogDirectory = Message<"milena.admin.v1.LogDirectory"> & {
  */
 export const LogDirectorySchema: GenMessage<LogDirectory> = /*@__PURE__*/
   messageDesc(file_milena_admin_v1_log_directory, 2);
+
+/**
+ * Request for one page of stray directories.
+ *
+ * @generated from message milena.admin.v1.ListStrayDirectoriesRequest
+ */
+export type ListStrayDirectoriesRequest = Message<"milena.admin.v1.ListStrayDirectoriesRequest"> & {
+  /**
+   * Resource name of a broker, e.g. `brokers/1`, or `brokers/-` for all brokers (AIP-159).
+   *
+   * @generated from field: string parent = 1;
+   */
+  parent: string;
+
+  /**
+   * Maximum number of stray directories to return. Default 100, at most 1000.
+   *
+   * @generated from field: int32 page_size = 2;
+   */
+  pageSize: number;
+
+  /**
+   * The `next_page_token` of the previous response; empty for the first page.
+   *
+   * @generated from field: string page_token = 3;
+   */
+  pageToken: string;
+
+  /**
+   * Returns only the items that match (AIP-160), e.g. `size_bytes > 1e9`. Fields: `broker_id`, `log_directory`,
+   * `directory`, `size_bytes`.
+   *
+   * @generated from field: string filter = 4;
+   */
+  filter: string;
+
+  /**
+   * Sort order (AIP-132) by the fields of `filter`, e.g. `size_bytes desc`. Default: `broker_id, log_directory,
+   * directory`.
+   *
+   * @generated from field: string order_by = 5;
+   */
+  orderBy: string;
+};
+
+/**
+ * Describes the message milena.admin.v1.ListStrayDirectoriesRequest.
+ * Use `create(ListStrayDirectoriesRequestSchema)` to create a new message.
+ */
+export const ListStrayDirectoriesRequestSchema: GenMessage<ListStrayDirectoriesRequest> = /*@__PURE__*/
+  messageDesc(file_milena_admin_v1_log_directory, 3);
+
+/**
+ * One page of stray directories.
+ *
+ * @generated from message milena.admin.v1.ListStrayDirectoriesResponse
+ */
+export type ListStrayDirectoriesResponse = Message<"milena.admin.v1.ListStrayDirectoriesResponse"> & {
+  /**
+   * The stray directories.
+   *
+   * @generated from field: repeated milena.admin.v1.StrayDirectory stray_directories = 1;
+   */
+  strayDirectories: StrayDirectory[];
+
+  /**
+   * The `page_token` for the next page; empty on the last page.
+   *
+   * @generated from field: string next_page_token = 2;
+   */
+  nextPageToken: string;
+
+  /**
+   * With `brokers/-`, the resource names of the brokers that did not respond (AIP-217).
+   *
+   * @generated from field: repeated string unreachable = 3;
+   */
+  unreachable: string[];
+};
+
+/**
+ * Describes the message milena.admin.v1.ListStrayDirectoriesResponse.
+ * Use `create(ListStrayDirectoriesResponseSchema)` to create a new message.
+ */
+export const ListStrayDirectoriesResponseSchema: GenMessage<ListStrayDirectoriesResponse> = /*@__PURE__*/
+  messageDesc(file_milena_admin_v1_log_directory, 4);
+
+/**
+ * Request to delete stray directories of one broker.
+ *
+ * @generated from message milena.admin.v1.DeleteStrayDirectoriesRequest
+ */
+export type DeleteStrayDirectoriesRequest = Message<"milena.admin.v1.DeleteStrayDirectoriesRequest"> & {
+  /**
+   * Resource name of the broker, e.g. `brokers/1`.
+   *
+   * @generated from field: string parent = 1;
+   */
+  parent: string;
+
+  /**
+   * The `directory` of each stray directory to delete: 1 to 100 names, without a path.
+   *
+   * @generated from field: repeated string directories = 2;
+   */
+  directories: string[];
+
+  /**
+   * If true, the request is validated and nothing is deleted.
+   *
+   * @generated from field: bool validate_only = 3;
+   */
+  validateOnly: boolean;
+};
+
+/**
+ * Describes the message milena.admin.v1.DeleteStrayDirectoriesRequest.
+ * Use `create(DeleteStrayDirectoriesRequestSchema)` to create a new message.
+ */
+export const DeleteStrayDirectoriesRequestSchema: GenMessage<DeleteStrayDirectoriesRequest> = /*@__PURE__*/
+  messageDesc(file_milena_admin_v1_log_directory, 5);
+
+/**
+ * Result of DeleteStrayDirectories.
+ *
+ * @generated from message milena.admin.v1.DeleteStrayDirectoriesResponse
+ */
+export type DeleteStrayDirectoriesResponse = Message<"milena.admin.v1.DeleteStrayDirectoriesResponse"> & {
+  /**
+   * The directories that were deleted, or with `validate_only` would be.
+   *
+   * @generated from field: repeated milena.admin.v1.StrayDirectory stray_directories = 1;
+   */
+  strayDirectories: StrayDirectory[];
+};
+
+/**
+ * Describes the message milena.admin.v1.DeleteStrayDirectoriesResponse.
+ * Use `create(DeleteStrayDirectoriesResponseSchema)` to create a new message.
+ */
+export const DeleteStrayDirectoriesResponseSchema: GenMessage<DeleteStrayDirectoriesResponse> = /*@__PURE__*/
+  messageDesc(file_milena_admin_v1_log_directory, 6);
+
+/**
+ * The files of a partition that the metadata does not assign to the broker, e.g. because the topic was deleted while the
+ * broker was down. The broker has renamed the directory, and neither serves nor deletes it.
+ *
+ * @generated from message milena.admin.v1.StrayDirectory
+ */
+export type StrayDirectory = Message<"milena.admin.v1.StrayDirectory"> & {
+  /**
+   * Broker id.
+   *
+   * @generated from field: int32 broker_id = 1;
+   */
+  brokerId: number;
+
+  /**
+   * Absolute path of the log directory that contains the stray directory.
+   *
+   * @generated from field: string log_directory = 2;
+   */
+  logDirectory: string;
+
+  /**
+   * Name of the stray directory: `<topic>-<partition>.<32 hex digits>-stray`.
+   *
+   * @generated from field: string directory = 3;
+   */
+  directory: string;
+
+  /**
+   * Total size of its files, in bytes.
+   *
+   * @generated from field: int64 size_bytes = 4;
+   */
+  sizeBytes: bigint;
+};
+
+/**
+ * Describes the message milena.admin.v1.StrayDirectory.
+ * Use `create(StrayDirectorySchema)` to create a new message.
+ */
+export const StrayDirectorySchema: GenMessage<StrayDirectory> = /*@__PURE__*/
+  messageDesc(file_milena_admin_v1_log_directory, 7);
 

@@ -13,7 +13,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file milena/broker/v1/broker_state.proto.
  */
 export const file_milena_broker_v1_broker_state: GenFile = /*@__PURE__*/
-  fileDesc("CiNtaWxlbmEvYnJva2VyL3YxL2Jyb2tlcl9zdGF0ZS5wcm90bxIQbWlsZW5hLmJyb2tlci52MSI8ChJMaXN0Q29uZmlnc1JlcXVlc3QSEAoIZ3JvdXBfaWQYASABKAkSFAoMbWV0YWRhdGFfZW5kGAIgASgDIkUKE0xpc3RDb25maWdzUmVzcG9uc2USLgoHY29uZmlncxgBIAMoCzIdLm1pbGVuYS5icm9rZXIudjEuQ29uZmlnRW50cnkiuQEKC0NvbmZpZ0VudHJ5EgwKBG5hbWUYASABKAkSEgoFdmFsdWUYAiABKAlIAIgBARIOCgZzb3VyY2UYAyABKAUSEQoJcmVhZF9vbmx5GAQgASgIEhEKCXNlbnNpdGl2ZRgFIAEoCBIVCg1kb2N1bWVudGF0aW9uGAYgASgJEjEKCHN5bm9ueW1zGAcgAygLMh8ubWlsZW5hLmJyb2tlci52MS5Db25maWdTeW5vbnltQggKBl92YWx1ZSJLCg1Db25maWdTeW5vbnltEgwKBG5hbWUYASABKAkSEgoFdmFsdWUYAiABKAlIAIgBARIOCgZzb3VyY2UYAyABKAVCCAoGX3ZhbHVlIhsKGUxpc3RMb2dEaXJlY3Rvcmllc1JlcXVlc3QiUQoaTGlzdExvZ0RpcmVjdG9yaWVzUmVzcG9uc2USMwoLZGlyZWN0b3JpZXMYASADKAsyHi5taWxlbmEuYnJva2VyLnYxLkxvZ0RpcmVjdG9yeSK8AQoMTG9nRGlyZWN0b3J5EgwKBHBhdGgYASABKAkSDwoHb2ZmbGluZRgCIAEoCBIQCghjb3Jkb25lZBgDIAEoCBIYCgt0b3RhbF9ieXRlcxgEIAEoA0gAiAEBEhcKCmZyZWVfYnl0ZXMYBSABKANIAYgBARISCgpzaXplX2J5dGVzGAYgASgDEhUKDXJlcGxpY2FfY291bnQYByABKAVCDgoMX3RvdGFsX2J5dGVzQg0KC19mcmVlX2J5dGVzIiYKFEdldFRvcGljU2l6ZXNSZXF1ZXN0Eg4KBnRvcGljcxgBIAMoCSJEChVHZXRUb3BpY1NpemVzUmVzcG9uc2USKwoGdG9waWNzGAEgAygLMhsubWlsZW5hLmJyb2tlci52MS5Ub3BpY1NpemUiXQoJVG9waWNTaXplEg0KBXRvcGljGAEgASgJEhUKDXJlcGxpY2FfYnl0ZXMYAiABKAMSFAoMbGVhZGVyX2J5dGVzGAMgASgDEhQKDGxlYWRlcl9jb3VudBgEIAEoBSI6ChRHZXRUaHJvdWdocHV0UmVxdWVzdBIOCgZ0b3BpY3MYASADKAkSEgoKYWxsX3RvcGljcxgCIAEoCCJ/ChVHZXRUaHJvdWdocHV0UmVzcG9uc2USMwoHc2FtcGxlcxgBIAMoCzIiLm1pbGVuYS5icm9rZXIudjEuVGhyb3VnaHB1dFNhbXBsZRIxCgZ0b3BpY3MYAiADKAsyIS5taWxlbmEuYnJva2VyLnYxLlRvcGljVGhyb3VnaHB1dCJUCg9Ub3BpY1Rocm91Z2hwdXQSDQoFdG9waWMYASABKAkSMgoGc2FtcGxlGAIgASgLMiIubWlsZW5hLmJyb2tlci52MS5UaHJvdWdocHV0U2FtcGxlImwKEFRocm91Z2hwdXRTYW1wbGUSGwoTYnl0ZXNfaW5fcGVyX3NlY29uZBgBIAEoARIcChRieXRlc19vdXRfcGVyX3NlY29uZBgCIAEoARIdChVyZWNvcmRzX2luX3Blcl9zZWNvbmQYAyABKAFiBnByb3RvMw");
+  fileDesc("CiNtaWxlbmEvYnJva2VyL3YxL2Jyb2tlcl9zdGF0ZS5wcm90bxIQbWlsZW5hLmJyb2tlci52MSI8ChJMaXN0Q29uZmlnc1JlcXVlc3QSEAoIZ3JvdXBfaWQYASABKAkSFAoMbWV0YWRhdGFfZW5kGAIgASgDIkUKE0xpc3RDb25maWdzUmVzcG9uc2USLgoHY29uZmlncxgBIAMoCzIdLm1pbGVuYS5icm9rZXIudjEuQ29uZmlnRW50cnkiuQEKC0NvbmZpZ0VudHJ5EgwKBG5hbWUYASABKAkSEgoFdmFsdWUYAiABKAlIAIgBARIOCgZzb3VyY2UYAyABKAUSEQoJcmVhZF9vbmx5GAQgASgIEhEKCXNlbnNpdGl2ZRgFIAEoCBIVCg1kb2N1bWVudGF0aW9uGAYgASgJEjEKCHN5bm9ueW1zGAcgAygLMh8ubWlsZW5hLmJyb2tlci52MS5Db25maWdTeW5vbnltQggKBl92YWx1ZSJLCg1Db25maWdTeW5vbnltEgwKBG5hbWUYASABKAkSEgoFdmFsdWUYAiABKAlIAIgBARIOCgZzb3VyY2UYAyABKAVCCAoGX3ZhbHVlIhsKGUxpc3RMb2dEaXJlY3Rvcmllc1JlcXVlc3QiUQoaTGlzdExvZ0RpcmVjdG9yaWVzUmVzcG9uc2USMwoLZGlyZWN0b3JpZXMYASADKAsyHi5taWxlbmEuYnJva2VyLnYxLkxvZ0RpcmVjdG9yeSK8AQoMTG9nRGlyZWN0b3J5EgwKBHBhdGgYASABKAkSDwoHb2ZmbGluZRgCIAEoCBIQCghjb3Jkb25lZBgDIAEoCBIYCgt0b3RhbF9ieXRlcxgEIAEoA0gAiAEBEhcKCmZyZWVfYnl0ZXMYBSABKANIAYgBARISCgpzaXplX2J5dGVzGAYgASgDEhUKDXJlcGxpY2FfY291bnQYByABKAVCDgoMX3RvdGFsX2J5dGVzQg0KC19mcmVlX2J5dGVzIh0KG0xpc3RTdHJheURpcmVjdG9yaWVzUmVxdWVzdCJVChxMaXN0U3RyYXlEaXJlY3Rvcmllc1Jlc3BvbnNlEjUKC2RpcmVjdG9yaWVzGAEgAygLMiAubWlsZW5hLmJyb2tlci52MS5TdHJheURpcmVjdG9yeSJFCh1EZWxldGVTdHJheURpcmVjdG9yaWVzUmVxdWVzdBINCgVuYW1lcxgBIAMoCRIVCg12YWxpZGF0ZV9vbmx5GAIgASgIIlcKHkRlbGV0ZVN0cmF5RGlyZWN0b3JpZXNSZXNwb25zZRI1CgtkaXJlY3RvcmllcxgBIAMoCzIgLm1pbGVuYS5icm9rZXIudjEuU3RyYXlEaXJlY3RvcnkiSQoOU3RyYXlEaXJlY3RvcnkSFQoNbG9nX2RpcmVjdG9yeRgBIAEoCRIMCgRuYW1lGAIgASgJEhIKCnNpemVfYnl0ZXMYAyABKAMiJgoUR2V0VG9waWNTaXplc1JlcXVlc3QSDgoGdG9waWNzGAEgAygJIkQKFUdldFRvcGljU2l6ZXNSZXNwb25zZRIrCgZ0b3BpY3MYASADKAsyGy5taWxlbmEuYnJva2VyLnYxLlRvcGljU2l6ZSJdCglUb3BpY1NpemUSDQoFdG9waWMYASABKAkSFQoNcmVwbGljYV9ieXRlcxgCIAEoAxIUCgxsZWFkZXJfYnl0ZXMYAyABKAMSFAoMbGVhZGVyX2NvdW50GAQgASgFIjoKFEdldFRocm91Z2hwdXRSZXF1ZXN0Eg4KBnRvcGljcxgBIAMoCRISCgphbGxfdG9waWNzGAIgASgIIn8KFUdldFRocm91Z2hwdXRSZXNwb25zZRIzCgdzYW1wbGVzGAEgAygLMiIubWlsZW5hLmJyb2tlci52MS5UaHJvdWdocHV0U2FtcGxlEjEKBnRvcGljcxgCIAMoCzIhLm1pbGVuYS5icm9rZXIudjEuVG9waWNUaHJvdWdocHV0IlQKD1RvcGljVGhyb3VnaHB1dBINCgV0b3BpYxgBIAEoCRIyCgZzYW1wbGUYAiABKAsyIi5taWxlbmEuYnJva2VyLnYxLlRocm91Z2hwdXRTYW1wbGUibAoQVGhyb3VnaHB1dFNhbXBsZRIbChNieXRlc19pbl9wZXJfc2Vjb25kGAEgASgBEhwKFGJ5dGVzX291dF9wZXJfc2Vjb25kGAIgASgBEh0KFXJlY29yZHNfaW5fcGVyX3NlY29uZBgDIAEoAWIGcHJvdG8z");
 
 /**
  * Request for the configs of the responding broker or of a group.
@@ -263,6 +263,126 @@ export const LogDirectorySchema: GenMessage<LogDirectory> = /*@__PURE__*/
   messageDesc(file_milena_broker_v1_broker_state, 6);
 
 /**
+ * Request for the stray partition directories of a broker.
+ *
+ * @generated from message milena.broker.v1.ListStrayDirectoriesRequest
+ */
+export type ListStrayDirectoriesRequest = Message<"milena.broker.v1.ListStrayDirectoriesRequest"> & {
+};
+
+/**
+ * Describes the message milena.broker.v1.ListStrayDirectoriesRequest.
+ * Use `create(ListStrayDirectoriesRequestSchema)` to create a new message.
+ */
+export const ListStrayDirectoriesRequestSchema: GenMessage<ListStrayDirectoriesRequest> = /*@__PURE__*/
+  messageDesc(file_milena_broker_v1_broker_state, 7);
+
+/**
+ * The stray partition directories of a broker.
+ *
+ * @generated from message milena.broker.v1.ListStrayDirectoriesResponse
+ */
+export type ListStrayDirectoriesResponse = Message<"milena.broker.v1.ListStrayDirectoriesResponse"> & {
+  /**
+   * The stray directories in the online log directories.
+   *
+   * @generated from field: repeated milena.broker.v1.StrayDirectory directories = 1;
+   */
+  directories: StrayDirectory[];
+};
+
+/**
+ * Describes the message milena.broker.v1.ListStrayDirectoriesResponse.
+ * Use `create(ListStrayDirectoriesResponseSchema)` to create a new message.
+ */
+export const ListStrayDirectoriesResponseSchema: GenMessage<ListStrayDirectoriesResponse> = /*@__PURE__*/
+  messageDesc(file_milena_broker_v1_broker_state, 8);
+
+/**
+ * Request to delete stray partition directories.
+ *
+ * @generated from message milena.broker.v1.DeleteStrayDirectoriesRequest
+ */
+export type DeleteStrayDirectoriesRequest = Message<"milena.broker.v1.DeleteStrayDirectoriesRequest"> & {
+  /**
+   * The `name` of each stray directory.
+   *
+   * @generated from field: repeated string names = 1;
+   */
+  names: string[];
+
+  /**
+   * If true, the broker checks the names and deletes nothing.
+   *
+   * @generated from field: bool validate_only = 2;
+   */
+  validateOnly: boolean;
+};
+
+/**
+ * Describes the message milena.broker.v1.DeleteStrayDirectoriesRequest.
+ * Use `create(DeleteStrayDirectoriesRequestSchema)` to create a new message.
+ */
+export const DeleteStrayDirectoriesRequestSchema: GenMessage<DeleteStrayDirectoriesRequest> = /*@__PURE__*/
+  messageDesc(file_milena_broker_v1_broker_state, 9);
+
+/**
+ * Result of DeleteStrayDirectories.
+ *
+ * @generated from message milena.broker.v1.DeleteStrayDirectoriesResponse
+ */
+export type DeleteStrayDirectoriesResponse = Message<"milena.broker.v1.DeleteStrayDirectoriesResponse"> & {
+  /**
+   * The deleted directories.
+   *
+   * @generated from field: repeated milena.broker.v1.StrayDirectory directories = 1;
+   */
+  directories: StrayDirectory[];
+};
+
+/**
+ * Describes the message milena.broker.v1.DeleteStrayDirectoriesResponse.
+ * Use `create(DeleteStrayDirectoriesResponseSchema)` to create a new message.
+ */
+export const DeleteStrayDirectoriesResponseSchema: GenMessage<DeleteStrayDirectoriesResponse> = /*@__PURE__*/
+  messageDesc(file_milena_broker_v1_broker_state, 10);
+
+/**
+ * A partition directory that was renamed to `*-stray`.
+ *
+ * @generated from message milena.broker.v1.StrayDirectory
+ */
+export type StrayDirectory = Message<"milena.broker.v1.StrayDirectory"> & {
+  /**
+   * Absolute path of the log directory.
+   *
+   * @generated from field: string log_directory = 1;
+   */
+  logDirectory: string;
+
+  /**
+   * Name of the stray directory, without a path.
+   *
+   * @generated from field: string name = 2;
+   */
+  name: string;
+
+  /**
+   * Total size of its files, in bytes.
+   *
+   * @generated from field: int64 size_bytes = 3;
+   */
+  sizeBytes: bigint;
+};
+
+/**
+ * Describes the message milena.broker.v1.StrayDirectory.
+ * Use `create(StrayDirectorySchema)` to create a new message.
+ */
+export const StrayDirectorySchema: GenMessage<StrayDirectory> = /*@__PURE__*/
+  messageDesc(file_milena_broker_v1_broker_state, 11);
+
+/**
  * Request for the size of a broker's replica logs, by topic.
  *
  * @generated from message milena.broker.v1.GetTopicSizesRequest
@@ -281,7 +401,7 @@ export type GetTopicSizesRequest = Message<"milena.broker.v1.GetTopicSizesReques
  * Use `create(GetTopicSizesRequestSchema)` to create a new message.
  */
 export const GetTopicSizesRequestSchema: GenMessage<GetTopicSizesRequest> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_state, 7);
+  messageDesc(file_milena_broker_v1_broker_state, 12);
 
 /**
  * The size of a broker's replica logs, by topic.
@@ -302,7 +422,7 @@ export type GetTopicSizesResponse = Message<"milena.broker.v1.GetTopicSizesRespo
  * Use `create(GetTopicSizesResponseSchema)` to create a new message.
  */
 export const GetTopicSizesResponseSchema: GenMessage<GetTopicSizesResponse> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_state, 8);
+  messageDesc(file_milena_broker_v1_broker_state, 13);
 
 /**
  * The size of one topic on one broker.
@@ -344,7 +464,7 @@ export type TopicSize = Message<"milena.broker.v1.TopicSize"> & {
  * Use `create(TopicSizeSchema)` to create a new message.
  */
 export const TopicSizeSchema: GenMessage<TopicSize> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_state, 9);
+  messageDesc(file_milena_broker_v1_broker_state, 14);
 
 /**
  * Request for the recent rates of client traffic on a broker.
@@ -372,7 +492,7 @@ export type GetThroughputRequest = Message<"milena.broker.v1.GetThroughputReques
  * Use `create(GetThroughputRequestSchema)` to create a new message.
  */
 export const GetThroughputRequestSchema: GenMessage<GetThroughputRequest> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_state, 10);
+  messageDesc(file_milena_broker_v1_broker_state, 15);
 
 /**
  * The recent rates of client traffic on a broker.
@@ -400,7 +520,7 @@ export type GetThroughputResponse = Message<"milena.broker.v1.GetThroughputRespo
  * Use `create(GetThroughputResponseSchema)` to create a new message.
  */
 export const GetThroughputResponseSchema: GenMessage<GetThroughputResponse> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_state, 11);
+  messageDesc(file_milena_broker_v1_broker_state, 16);
 
 /**
  * The latest rates of one topic on one broker.
@@ -428,7 +548,7 @@ export type TopicThroughput = Message<"milena.broker.v1.TopicThroughput"> & {
  * Use `create(TopicThroughputSchema)` to create a new message.
  */
 export const TopicThroughputSchema: GenMessage<TopicThroughput> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_state, 12);
+  messageDesc(file_milena_broker_v1_broker_state, 17);
 
 /**
  * The rates of client traffic, averaged over the time since the previous sample.
@@ -463,5 +583,5 @@ export type ThroughputSample = Message<"milena.broker.v1.ThroughputSample"> & {
  * Use `create(ThroughputSampleSchema)` to create a new message.
  */
 export const ThroughputSampleSchema: GenMessage<ThroughputSample> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_state, 13);
+  messageDesc(file_milena_broker_v1_broker_state, 18);
 

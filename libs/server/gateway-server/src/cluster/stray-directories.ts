@@ -1,0 +1,63 @@
+import { invalidField, parseBrokerName, type ListFields } from '@milena/admin-requests';
+import {
+  deleteStrayDirectoriesRpc,
+  listStrayDirectoriesRpc,
+  type BrokerStrayDirectory,
+} from '@milena/cluster-protocol';
+import { success } from '@milena/model';
+import type { BrokerService } from '@milena/proto';
+import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
+import type { GatewayContext } from '../gateway-context';
+import { listFromBrokers, type OfBroker } from './list-from-brokers';
+
+/** Maximum number of directories in one deletion, so that it ends within its timeout. */
+const DELETIONS_MAX = 100;
+const DELETE_TIMEOUT_MS = 25_000;
+/** Maximum length of a directory name on common file systems. */
+const NAME_LENGTH_MAX = 255;
+
+const FIELDS: ListFields<OfBroker<BrokerStrayDirectory>> = {
+  broker_id: { type: 'number', of: ({ brokerId }) => brokerId },
+  log_directory: { type: 'string', of: ({ logDirectory }) => logDirectory },
+  directory: { type: 'string', of: ({ name }) => name },
+  size_bytes: { type: 'number', of: ({ sizeBytes }) => sizeBytes },
+};
+
+/** Lists the stray directories of one broker or, for `brokers/-`, of all brokers that respond. */
+export async function listStrayDirectories(
+  context: GatewayContext,
+  request: AdminRequest<typeof BrokerService, 'listStrayDirectories'>,
+  call: AdminCall,
+): AdminResponse<typeof BrokerService, 'listStrayDirectories'> {
+  const key = ({ logDirectory, name }: BrokerStrayDirectory) => [logDirectory, name];
+  const listing = { collection: 'strayDirectories', rpc: listStrayDirectoriesRpc, fields: FIELDS, key };
+  const page = await listFromBrokers(context, listing, request, call);
+  if (!page.ok) return page;
+  const { items, nextPageToken, unreachable } = page.value;
+  return success({ strayDirectories: items.map(strayMessage), nextPageToken, unreachable });
+}
+
+/** Deletes stray directories of one broker. The broker accepts only names from its own list. */
+export async function deleteStrayDirectories(
+  context: GatewayContext,
+  { parent, directories: names, validateOnly }: AdminRequest<typeof BrokerService, 'deleteStrayDirectories'>,
+  call: AdminCall,
+): AdminResponse<typeof BrokerService, 'deleteStrayDirectories'> {
+  const id = parseBrokerName(parent, 'parent');
+  if (!id.ok) return id;
+  if (names.length === 0 || names.length > DELETIONS_MAX) {
+    return invalidField('directories', `must have 1 to ${DELETIONS_MAX} names`);
+  }
+  if (names.some((name) => name.includes('/') || name.length > NAME_LENGTH_MAX)) {
+    return invalidField('directories', 'must be names of stray directories, without a path');
+  }
+  const brokerId = id.value;
+  const request = { names, validateOnly };
+  const deleted = await context.callBroker(brokerId, deleteStrayDirectoriesRpc, request, call, DELETE_TIMEOUT_MS);
+  if (!deleted.ok) return deleted;
+  return success({ strayDirectories: deleted.value.map((stray) => strayMessage({ ...stray, brokerId })) });
+}
+
+function strayMessage({ brokerId, logDirectory, name, sizeBytes }: OfBroker<BrokerStrayDirectory>) {
+  return { brokerId, logDirectory, directory: name, sizeBytes: BigInt(sizeBytes) };
+}
