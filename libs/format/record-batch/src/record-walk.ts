@@ -116,18 +116,7 @@ export function* walkRecordsInSteps(
     throw new MalformedInput(`batch declares ${recordCount} records, which cannot fit in ${limit} bytes`);
   }
   const cursor = new Cursor(bytes, 0, limit);
-  const record: WalkedRecord = {
-    index: 0,
-    offsetDelta: -1,
-    timestampDelta: 0,
-    hasKey: false,
-    keyStart: 0,
-    keyEnd: 0,
-    hasValue: false,
-    start: 0,
-    end: 0,
-    afterTimestamp: 0,
-  };
+  const record = beforeFirstRecord();
   let itemsInStep = 0;
   for (let index = 0; index < recordCount; index += 1) {
     cursor.end = limit;
@@ -172,6 +161,21 @@ export function* walkRecordsInSteps(
   }
   if (cursor.position < limit)
     throw new MalformedInput(`${limit - cursor.position} unexpected bytes after the last record`);
+}
+
+function beforeFirstRecord(): WalkedRecord {
+  return {
+    index: 0,
+    offsetDelta: -1,
+    timestampDelta: 0,
+    hasKey: false,
+    keyStart: 0,
+    keyEnd: 0,
+    hasValue: false,
+    start: 0,
+    end: 0,
+    afterTimestamp: 0,
+  };
 }
 
 function passHeaders(cursor: Cursor, count: number): void {

@@ -1,4 +1,10 @@
-import { createApiHandler, createConnectionQuota, DEFAULT_BROKER_LIMITS, BrokerServer } from '@milena/broker-server';
+import {
+  createApiHandler,
+  createConnectionQuota,
+  DEFAULT_BROKER_LIMITS,
+  BrokerServer,
+  type BrokerServerOptions,
+} from '@milena/broker-server';
 import type { NodeConfig } from '@milena/config';
 import { admissionLimits, ConnectionAdmission, type AdmissionLimits } from '@milena/connection-admission';
 import { connectionLimits, KafkaListener, type KafkaListenerOptions } from '@milena/kafka-listener';
@@ -75,15 +81,7 @@ export function createBrokerServers(options: BrokerServersOptions): BrokerServer
   const lifecycleChannel = channel();
   const broker = new BrokerServer({
     platform,
-    config: {
-      nodeId: config.nodeId,
-      clusterId: storage.clusterId,
-      listeners: brokerListeners(config.listeners),
-      interBrokerListenerName: peer.name,
-      ...(config.rack === undefined ? {} : { rack: config.rack }),
-      server: config.server,
-      limits: DEFAULT_BROKER_LIMITS,
-    },
+    config: brokerConfig(options, peer.name),
     metadataLog,
     registrar,
     controllerChannel,
@@ -125,6 +123,21 @@ export function createBrokerServers(options: BrokerServersOptions): BrokerServer
   registerIdleGauges(platform.meter);
   const channels = [controllerChannel, lifecycleChannel];
   return { broker, metadataLog, grpc, health, listeners, interBrokerListener, channels };
+}
+
+function brokerConfig(
+  { config, storage }: BrokerServersOptions,
+  interBrokerListenerName: string,
+): BrokerServerOptions['config'] {
+  return {
+    nodeId: config.nodeId,
+    clusterId: storage.clusterId,
+    listeners: brokerListeners(config.listeners),
+    interBrokerListenerName,
+    ...(config.rack === undefined ? {} : { rack: config.rack }),
+    server: config.server,
+    limits: DEFAULT_BROKER_LIMITS,
+  };
 }
 
 /**

@@ -27,5 +27,6 @@ export interface RoleOptions {
   /** Called when the process must exit immediately, because its state can no longer be trusted. */
   readonly onFatal: (error: unknown) => void;
   /** Set if another role of this process owns the metadata log, and starts and stops it. */
+  // eslint-disable-next-line house/required-callbacks -- a role without it opens the metadata log itself
   readonly node?: ServiceNode;
 }

@@ -109,26 +109,14 @@ export class BrokerServer {
 
   /** Creates a broker and registers its services with the service host, which may then start listening. */
   constructor(private readonly options: BrokerServerOptions) {
-    const { platform, config, metadataLog, controllerChannel } = options;
+    const { platform, config, controllerChannel } = options;
     const { nodeId, clusterId } = config;
     const principal = `User:broker-${nodeId}`;
     const brokerEpoch = (): number => this.#lifecycle.brokerEpoch;
     const image = (): MetadataImage => this.#follower.image;
     this.#effectiveConfig = config.server;
     this.#incarnationId = randomUuid((count) => platform.random.bytes(count));
-    // Records before this incarnation's registration are history: acting on them would mean leading in stale epochs.
-    const isOwnRegistration = (record: MetadataRecord): boolean =>
-      record.type === 'RegisterBrokerRecord' && record.incarnationId === this.#incarnationId;
-    this.#follower = new MetadataFollower({
-      platform,
-      metadataLog,
-      onCommittedLeaderChange() {},
-      onLocalReplayDone: undefined,
-      publishFrom: options.registrar === undefined ? isOwnRegistration : undefined,
-      publish: (delta, newest) => this.#published(delta, newest),
-      onLeaderChange: () => this.#lifecycle.controllerChanged(),
-      snapshots: { metadataLog, triggers: snapshotTriggers(config.server), logger: platform.logger },
-    });
+    this.#follower = this.#createFollower();
     this.#lostBrokers = new RecentlyFencedBrokers(platform.clock);
     this.#lifecycle = this.#createLifecycle(principal);
     const waitForMetadata: BrokerContext['waitForMetadata'] = (offset, timeoutMs) =>
@@ -181,6 +169,23 @@ export class BrokerServer {
     this.#restartChecker = this.#createRestartChecker();
     this.#serveRpcs();
     this.handleRequest = options.requestHandler(this.context);
+  }
+
+  #createFollower(): MetadataFollower {
+    const { platform, config, metadataLog, registrar } = this.options;
+    // Records before this incarnation's registration are history: acting on them would mean leading in stale epochs.
+    const isOwnRegistration = (record: MetadataRecord): boolean =>
+      record.type === 'RegisterBrokerRecord' && record.incarnationId === this.#incarnationId;
+    return new MetadataFollower({
+      platform,
+      metadataLog,
+      onCommittedLeaderChange() {},
+      onLocalReplayDone: undefined,
+      publishFrom: registrar === undefined ? isOwnRegistration : undefined,
+      publish: (delta, newest) => this.#published(delta, newest),
+      onLeaderChange: () => this.#lifecycle.controllerChanged(),
+      snapshots: { metadataLog, triggers: snapshotTriggers(config.server), logger: platform.logger },
+    });
   }
 
   /**

@@ -10,6 +10,7 @@ export interface RequestOptions extends CallOrigin {
   readonly operation: string;
   readonly timeoutMs?: number;
   /** The trace to record the operation in if it has no `trace` and writes records. */
+  // eslint-disable-next-line house/required-callbacks -- the trace of one request, like `trace`, and not a port
   readonly event?: EventTrace | undefined;
 }
 

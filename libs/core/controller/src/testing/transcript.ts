@@ -106,11 +106,8 @@ function run(scenario: Scenario, [command, target = '', ...words]: readonly stri
       return [];
     case 'topic':
       return createTopic(scenario, target, words);
-    case 'partitions': {
-      const [count, ...replicas] = words;
-      const assignments = replicas.length === 0 ? undefined : replicas.map((word) => word.split(',').map(Number));
-      return changed(scenario, scenario.createPartitions({ name: target, count: Number(count), assignments }));
-    }
+    case 'partitions':
+      return createPartitions(scenario, target, words);
     case 'configs':
       return changed(scenario, scenario.alterConfigs(resourceOf(target), words.map(configChange)));
     case 'replace-configs':
@@ -126,6 +123,12 @@ function run(scenario: Scenario, [command, target = '', ...words]: readonly stri
     default:
       return changed(scenario, commandNamed(command)(scenario, target, words));
   }
+}
+
+function createPartitions(scenario: Scenario, target: string, words: readonly string[]): string[] {
+  const [count, ...replicas] = words;
+  const assignments = replicas.length === 0 ? undefined : replicas.map((word) => word.split(',').map(Number));
+  return changed(scenario, scenario.createPartitions({ name: target, count: Number(count), assignments }));
 }
 
 function commandNamed(name = '') {

@@ -246,7 +246,7 @@ describe('log directory', () => {
     const random = createSeededRandom(1);
     const verify = () => failure('INCONSISTENT_CLUSTER_ID', 'another cluster');
     const options = { disk, clock, timers, random, logger: silentLogger, path: '/data', config: SMALL, verify };
-    expect(await openLogDirectory({ ...options, verify: undefined })).toMatchObject({
+    expect(await openLogDirectory(options)).toMatchObject({
       error: { code: 'INCONSISTENT_CLUSTER_ID' },
     });
     expect(disk.lock('/data/.lock')).toBeDefined();

@@ -9,6 +9,7 @@ import {
   type Platform,
   type TraceContext,
   type UnaryOutcome,
+  type Random,
 } from '@milena/platform';
 import { createChannelCache } from './channel-cache';
 import type { MetadataLog } from '../metadata-log';
@@ -63,12 +64,10 @@ export function createActiveControllerChannel(
   options: ActiveControllerChannelOptions,
 ): ActiveControllerChannel & CallSeries {
   const { platform, connector, metadataLog } = options;
-  const { clock, random, logger } = platform;
+  const { clock, logger } = platform;
   const channels = createChannelCache({ connector, purpose: 'controller' });
   const { endpointChooser, recordOutcome } = createRouting(options);
   let closed = false;
-
-  const newId = (): string => randomUuid((count) => random.bytes(count));
 
   async function call(
     kind: Pick<CallOptions, 'callId'>,
@@ -118,9 +117,9 @@ export function createActiveControllerChannel(
   }
 
   return {
-    unary: (...options) => call({ callId: newId() }, ...options),
+    unary: (...options) => call({ callId: newId(platform.random) }, ...options),
     series() {
-      const series = newId();
+      const series = newId(platform.random);
       let number = 0;
       const next = () => ({ callId: callIdInSeries({ series, number: (number += 1) }) });
       return { unary: (...options) => call(next(), ...options) };
@@ -130,6 +129,10 @@ export function createActiveControllerChannel(
       channels.close();
     },
   };
+}
+
+function newId(random: Random): string {
+  return randomUuid((count) => random.bytes(count));
 }
 
 /** Decides which controller each attempt goes to. */
