@@ -72,6 +72,8 @@ export class ProducerState {
   /** Least recently updated first. */
   readonly #producers = new Map<ProducerId, ProducerEntry>();
   readonly transactions = new OpenTransactions();
+  /** Whether a producer may have been dropped: by expiry, by eviction, or because the state was restored. */
+  #mayHaveDropped = false;
 
   constructor(private readonly producersMax = 100_000) {}
 
@@ -90,17 +92,26 @@ export class ProducerState {
 
   /**
    * Validates a batch's producer epoch and sequence; its offsets are ignored. Batches without a producer id always
-   * pass. So does any sequence from an unknown producer, whose state may have expired. Batches that brokers write
-   * themselves have no sequence.
+   * pass. Batches that brokers write themselves have no sequence.
+   *
+   * An unknown producer may start with any sequence, because its state may be lost (KIP-360). `isNewPartition` means
+   * that no producer can have written to the partition except through this state. Until the state drops a producer, an
+   * unknown one must then start at 0: otherwise its first batch, which is still in flight, could never be written.
    *
    * Errors: INVALID_PRODUCER_EPOCH for an older epoch; OUT_OF_ORDER_SEQUENCE_NUMBER for a gap, or a new epoch that does
    * not start at 0; INVALID_TXN_STATE for a non-transactional batch during the producer's open transaction.
    */
-  check(header: BatchHeader): Result<ProducerVerdict> {
+  check(header: BatchHeader, isNewPartition = false): Result<ProducerVerdict> {
     if (header.producerId === NO_PRODUCER_ID || header.isControl) return APPEND;
     const entry = this.#producers.get(header.producerId);
-    if (entry === undefined || entry.epoch === NO_EPOCH) return APPEND;
     const { producerEpoch, baseSequence } = header;
+    if (entry === undefined && baseSequence > 0 && isNewPartition && !this.#mayHaveDropped) {
+      return failure(
+        'OUT_OF_ORDER_SEQUENCE_NUMBER',
+        `the first batch of producer ${header.producerId} in a new partition must have sequence 0, not ${baseSequence}`,
+      );
+    }
+    if (entry === undefined || entry.epoch === NO_EPOCH) return APPEND;
     if (producerEpoch < entry.epoch) {
       return failure(
         'INVALID_PRODUCER_EPOCH',
@@ -181,11 +192,13 @@ export class ProducerState {
       const idle = entry.currentTxnFirstOffset === NO_OFFSET && now - entry.lastTimestamp >= maxAgeMs;
       if (idle) this.#producers.delete(entry.producerId);
     }
+    this.#mayHaveDropped ||= this.#producers.size < before;
     return before - this.#producers.size;
   }
 
   /** Replaces all producer state, for example with the entries of a producer snapshot. */
   restore(entries: Iterable<ProducerEntry>): void {
+    this.#mayHaveDropped = true;
     this.#producers.clear();
     this.transactions.clear();
     for (const entry of entries) this.#put(entry);
@@ -202,6 +215,7 @@ export class ProducerState {
     for (const { producerId, currentTxnFirstOffset } of this.#producers.values()) {
       if (currentTxnFirstOffset !== NO_OFFSET) continue;
       this.#producers.delete(producerId);
+      this.#mayHaveDropped = true;
       return;
     }
   }

@@ -11,10 +11,15 @@ import { truncateFullyAndStartAt, truncateTo } from './truncate-log';
  * Implements `PartitionLog.appendAsLeader`: assigns offsets to the batches and appends them, unless they are
  * duplicates.
  */
-export function appendAsLeader(log: LogState, batches: Buffer, leaderEpoch: number): Result<LogAppend> {
+export function appendAsLeader(
+  log: LogState,
+  batches: Buffer,
+  leaderEpoch: number,
+  isNewPartition: boolean,
+): Result<LogAppend> {
   const { logEndOffset, config, producers, options } = log;
   const now = options.clock.wallMs();
-  const placed = placeLeaderBatches(batches, { logEndOffset, leaderEpoch, config, producers, now });
+  const placed = placeLeaderBatches(batches, { logEndOffset, leaderEpoch, config, producers, isNewPartition, now });
   if (!placed.ok) return placed;
   if (placed.value.kind === 'append') return append(log, placed.value);
   const { firstOffset, lastOffset, timestamp } = placed.value;

@@ -30,6 +30,8 @@ export interface LeaderPlacement {
   readonly leaderEpoch: number;
   readonly config: LogConfig;
   readonly producers: ProducerState;
+  /** See `ProducerState.check`. */
+  readonly isNewPartition: boolean;
   readonly now: TimestampMs;
 }
 
@@ -61,7 +63,7 @@ export function placeLeaderBatches(
       if (header.producerId === NO_PRODUCER_ID) continue;
       if (views.length > 1)
         return failure('INVALID_RECORD', 'a batch from an idempotent producer must be the only batch in an append');
-      const verdict = placement.producers.check(header);
+      const verdict = placement.producers.check(header, placement.isNewPartition);
       if (!verdict.ok) return verdict;
       if (verdict.value.kind === 'duplicate') return success(verdict.value);
     }

@@ -11,6 +11,7 @@ import {
   type Uuid,
 } from '@milena/model';
 import type { DiskError, Logger } from '@milena/platform';
+import { DeletedTopicNames } from './deleted-topic-names';
 import type { BrokerDirectories } from './log-dirs/broker-directories';
 import type { BrokerDirectory } from './log-dirs/broker-directory';
 import type { AssignmentsManager } from './log-dirs/assignments-manager';
@@ -75,6 +76,7 @@ export class PartitionAssignment {
   readonly #removed: Partition[] = [];
   /** Replicas that were not found at startup and may be in an offline log directory. */
   readonly #missing = new Set<string>();
+  readonly #deletedNames = new DeletedTopicNames();
 
   constructor(private readonly options: PartitionAssignmentOptions) {}
 
@@ -86,6 +88,7 @@ export class PartitionAssignment {
   *apply(delta: MetadataDelta, image: MetadataImage): Steps {
     const { together } = this.options;
     this.#leaderChanges = [];
+    for (const name of delta.deletedTopics.values()) this.#deletedNames.add(name);
     const added = together(() => this.#updateHosted(delta, image));
     // A new topic may have the name of a deleted one, and so its directories.
     yield* this.#deleteRemovedLogs();
@@ -234,6 +237,7 @@ export class PartitionAssignment {
       log: log.value,
       highWatermark,
       missingRecords: logs.missingRecords(topicPartition),
+      hasUnusedName: !this.#isFirst && !this.#deletedNames.has(topicPartition.topic),
       settings,
     });
     hosted.add(partition);

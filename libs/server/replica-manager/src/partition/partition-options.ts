@@ -17,6 +17,8 @@ export interface PartitionOptions<Partition> {
   readonly highWatermark: Offset;
   /** Set if records that this replica used to have are missing from its log. */
   readonly missingRecords?: MissingRecords | undefined;
+  /** Whether the partition was assigned to this running broker, under a topic name that it has not seen deleted. */
+  readonly hasUnusedName: boolean;
   readonly settings: TopicSettings;
   readonly lagTimeMaxMs: number;
   readonly isEligible: (brokerId: number, brokerEpoch: number) => boolean;

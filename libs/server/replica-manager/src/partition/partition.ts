@@ -272,7 +272,10 @@ export class Partition {
   /** Appends validated batches. The caller must have checked that this broker is the leader. */
   appendAsLeader(batches: Buffer): Result<LogAppend> {
     const before = this.log.logEndOffset;
-    const appended = this.#onLog(() => this.log.appendAsLeader(batches, this.#leader.leaderEpoch));
+    const { leaderEpoch } = this.#leader;
+    // Producers continue their sequences from a former leader, whose records may be lost, and from a deleted topic.
+    const isNewPartition = leaderEpoch === 0 && this.#options.hasUnusedName;
+    const appended = this.#onLog(() => this.log.appendAsLeader(batches, leaderEpoch, isNewPartition));
     if (!appended.ok || appended.value.isDuplicate || this.log.logEndOffset === before) return appended;
     for (const bytes of Object.values(this.#unreadable)) bytes.appended(this.log.logEndOffset, batches.length);
     this.#acknowledged.appended();

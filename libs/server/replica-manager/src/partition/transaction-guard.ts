@@ -36,7 +36,7 @@ export class TransactionGuard {
     this.#before = this.#now;
   }
 
-  /** Whether the log has no state for the producer, so that it would accept any sequence number. */
+  /** Whether the log has no state for the producer, so that it may accept any sequence number. */
   get isUnknown(): boolean {
     return this.#now === undefined;
   }

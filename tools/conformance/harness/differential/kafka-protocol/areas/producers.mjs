@@ -47,8 +47,8 @@ export async function ask(broker) {
   await broker.compare('described: nothing', 'DescribeProducers', 0, { Topics: [] });
 
   const unknownId = producerId + 777_777;
-  await produce('an unknown producer in the middle', { producerId: unknownId, baseSequence: 9, producerEpoch: 0 });
   await produce('an unknown producer', { producerId: unknownId + 1, baseSequence: 0, producerEpoch: 0 });
+  await produce('an unknown producer in the middle', { producerId: unknownId, baseSequence: 9, producerEpoch: 0 });
   await init('an epoch without a transactional id', { ProducerID: 5, ProducerEpoch: 3 });
   await init('an empty transactional id', { TransactionalID: '' });
 }

@@ -1,0 +1,74 @@
+import { spawn } from 'node:child_process';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { kafkaTool } from '../harness/clients/kafka-tools.mjs';
+import { milenaJson, startCluster } from '../harness/cluster.mjs';
+import { kafkaClassPath, python } from '../harness/prerequisites.mjs';
+import { expect, until } from '../harness/process.mjs';
+
+export const title = 'idempotent producers of Java and librdkafka keep writing after a partition has lost their state';
+export const needs = ['python', 'kafkaTools'];
+export const tier = 'rotation';
+export const timeoutMs = 240_000;
+export const covers = [
+  'libs/core/replication/src/producer-state.ts',
+  'libs/server/replica-manager/src/deleted-topic-names.ts',
+];
+
+const client = (name) => join(import.meta.dirname, '../harness/clients', name);
+
+/** Starts a producer that sends one record per line; see line_producer.py. */
+function startProducer(name, command, args) {
+  const child = spawn(command, args, { stdio: ['pipe', 'pipe', 'ignore'] });
+  const results = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
+  const send = async (topic, bytes) => {
+    child.stdin.write(`${topic} ${bytes}\n`);
+    return (await results.next()).value ?? 'the producer has exited';
+  };
+  return { name, send, stop: () => child.kill() };
+}
+
+export async function run(note) {
+  const set = [
+    'producer.id.expiration.ms=5000',
+    'log.retention.check.interval.ms=500',
+    'auto.create.topics.enable=false',
+  ];
+  const cluster = await startCluster({ controllers: 1, brokers: 1, set });
+  const { bootstrap } = cluster;
+  const java = ['-Xmx128m', '-XX:TieredStopAtLevel=1', '-cp', kafkaClassPath(), client('LineProducer.java')];
+  const producers = [
+    startProducer('librdkafka', python(), [client('line_producer.py'), bootstrap]),
+    startProducer('Java', 'java', [...java, bootstrap]),
+  ];
+  const topicCommand = (...args) => milenaJson('topic', ...args, '--bootstrap-server', bootstrap);
+  const create = (topic) => topicCommand('create', topic, '--partitions', '1', '--config', 'max.message.bytes=1000');
+  const write = async (topic, when) => {
+    for (const { name, send } of producers) {
+      const result = await send(topic, 10);
+      expect(result === 'ok', `${name} failed ${when}: ${result}`);
+    }
+  };
+  try {
+    await create('recreated');
+    await write('recreated', 'in a new topic');
+    await topicCommand('delete', 'recreated');
+    await create('recreated');
+    await write('recreated', 'after the topic was deleted and created again');
+
+    await create('expiring');
+    for (const { name, send } of producers)
+      expect((await send('expiring', 2000)) !== 'ok', `the broker accepted an oversized batch of ${name}`);
+    await write('expiring', 'after its first batch was rejected');
+    const describe = ['describe-producers', '--topic', 'expiring', '--partition', '0'];
+    await until('the producer ids to expire', 90_000, async () => {
+      const described = await kafkaTool('kafka-transactions', bootstrap, ...describe);
+      return described.trim().split('\n').length === 1;
+    });
+    await write('expiring', 'after its producer id expired');
+    note('both clients wrote after a re-creation of the topic, a rejected first batch and the expiry of their ids');
+  } finally {
+    for (const { stop } of producers) stop();
+    await cluster.stop();
+  }
+}

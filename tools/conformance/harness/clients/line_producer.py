@@ -1,0 +1,10 @@
+"""An idempotent librdkafka producer: sends a record for each `TOPIC BYTES` line of stdin, and prints `ok` or the error."""
+import sys
+
+from confluent_kafka import Producer
+
+producer = Producer({"bootstrap.servers": sys.argv[1], "enable.idempotence": True, "message.timeout.ms": 60000})
+for line in sys.stdin:
+    topic, size = line.split()
+    producer.produce(topic, b"x" * int(size), on_delivery=lambda error, _: print(error or "ok", flush=True))
+    producer.flush()
