@@ -1,4 +1,4 @@
-import { invariant, type Offset } from '@milena/model';
+import { invariant, minOffset, type Offset } from '@milena/model';
 import { IsrState, type IsrProposal, type IsrDecision } from './isr-state';
 import { ReplicaProgress, type FollowerFetch } from './replica-progress';
 
@@ -107,6 +107,13 @@ export class LeaderState {
   followerLogStartOffsets(isAlive: (brokerId: number) => boolean): readonly number[] {
     const followers = [...this.#followers.values()].filter(({ replicaId }) => isAlive(replicaId));
     return followers.map(({ logStartOffset }) => logStartOffset);
+  }
+
+  /** Returns the lowest clean offset of all replicas, including those outside the ISR, given the leader's own. */
+  minCleanOffset(localCleanOffset: Offset): Offset {
+    let lowest = localCleanOffset;
+    for (const { cleanOffset } of this.#followers.values()) lowest = minOffset(lowest, cleanOffset);
+    return lowest;
   }
 
   /** Applies a change of the topic's min.insync.replicas. */

@@ -10,6 +10,8 @@ export interface ReplicaFetchPartition {
   /** Epoch of the record before `fetchOffset`; NO_EPOCH for an empty log. */
   readonly lastFetchedEpoch: number;
   readonly logStartOffset: Offset;
+  /** The follower's log is compacted and fsynced below this offset (decision 74). */
+  readonly cleanOffset: Offset;
   readonly maxBytes: number;
 }
 
@@ -48,6 +50,8 @@ export interface ReplicaFetchResult {
   readonly logStartOffset: number;
   /** The leader's log end offset; -1 on errors other than OFFSET_OUT_OF_RANGE, where the follower needs it to reset. */
   readonly logEndOffset: number;
+  /** The lowest clean offset of all replicas, below which tombstones and markers may be removed; 0 on error. */
+  readonly minCleanOffset: Offset;
   /** Set if the follower's log has diverged from the leader's. `records` is then empty. */
   readonly divergingEpoch?: EpochEnd;
   /** Zero or more complete record batches. */

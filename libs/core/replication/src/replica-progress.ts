@@ -1,4 +1,4 @@
-import { NO_OFFSET, type Offset } from '@milena/model';
+import { NO_OFFSET, ZERO_OFFSET, type Offset } from '@milena/model';
 
 /** One fetch of a follower as its leader sees it. */
 export interface FollowerFetch {
@@ -9,6 +9,8 @@ export interface FollowerFetch {
   readonly fetchOffset: Offset;
   /** The follower's log start offset. Default: 0. */
   readonly logStartOffset?: Offset;
+  /** The offset below which the follower's log is compacted and fsynced. Default: 0. */
+  readonly cleanOffset?: Offset;
   /** Monotonic time of the fetch in milliseconds. */
   readonly nowMs: number;
 }
@@ -21,6 +23,7 @@ export interface FollowerFetch {
 export class ReplicaProgress {
   #logEndOffset: Offset = NO_OFFSET;
   #logStartOffset = 0;
+  #cleanOffset = ZERO_OFFSET;
   #brokerEpoch = -1;
   #lastCaughtUpMs: number;
   #lastFetchMs = Number.NEGATIVE_INFINITY;
@@ -45,6 +48,11 @@ export class ReplicaProgress {
     return this.#logStartOffset;
   }
 
+  /** The clean offset of the follower's last fetch; 0 until its first in this leader epoch. */
+  get cleanOffset(): Offset {
+    return this.#cleanOffset;
+  }
+
   /** The broker epoch of the follower's last fetch; -1 until the first. */
   get brokerEpoch(): number {
     return this.#brokerEpoch;
@@ -64,6 +72,7 @@ export class ReplicaProgress {
     }
     this.#logEndOffset = fetch.fetchOffset;
     this.#logStartOffset = fetch.logStartOffset ?? 0;
+    this.#cleanOffset = fetch.cleanOffset ?? ZERO_OFFSET;
     this.#brokerEpoch = fetch.brokerEpoch;
     this.#leaderEndAtLastFetch = leaderEndOffset;
     this.#lastFetchMs = fetch.nowMs;

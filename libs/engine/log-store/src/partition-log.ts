@@ -1,6 +1,7 @@
 import {
   failure,
   maxOffset,
+  minOffset,
   success,
   type Offset,
   type ProducerId,
@@ -98,6 +99,14 @@ export class PartitionLog {
   /** The first offset that has not been compacted. */
   get firstDirtyOffset(): Offset {
     return this.log.firstDirtyOffset;
+  }
+
+  /**
+   * The offset below which the log is compacted and durable. No tombstone below it has a record left to
+   * delete in this log, and no transaction marker below it can be lost.
+   */
+  get cleanOffset(): Offset {
+    return minOffset(this.firstDirtyOffset, this.recoveryPoint);
   }
 
   /**

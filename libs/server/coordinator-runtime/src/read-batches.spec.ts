@@ -28,6 +28,7 @@ test('aborted records stay hidden if compaction drops their index entry during t
   const lookUp = log.abortedTransactionsAsync.bind(log);
   log.abortedTransactionsAsync = async (...range) => {
     await log.compact({
+      minCleanOffset: upTo,
       ...{ upTo, now: timestamp, deleteRetentionMs: 1000, offsetMapBytesMax: 4096, offsetMapLoadFactor: 0.9 },
       ...{ hashSeed: 1, compressor: memoryCompressor, pause: () => Promise.resolve(true) },
     });

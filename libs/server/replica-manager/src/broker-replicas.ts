@@ -168,6 +168,7 @@ export class BrokerReplicas implements ReplicaManager {
       hosted: this.#hosted,
       server: inForce,
       isMoving: (partition) => this.#moves.isMoving(partition),
+      onCompacted: (partition) => this.#fetchers.compacted(partition),
     });
     this.#moves = new ReplicaMoves({
       ...platform,

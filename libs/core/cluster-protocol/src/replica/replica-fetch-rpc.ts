@@ -130,6 +130,7 @@ function partitionToWire(partition: ReplicaFetchPartition) {
     currentLeaderEpoch: partition.currentLeaderEpoch,
     lastFetchedEpoch: partition.lastFetchedEpoch,
     logStartOffset: BigInt(partition.logStartOffset),
+    cleanOffset: BigInt(partition.cleanOffset),
     maxBytes: partition.maxBytes,
   };
 }
@@ -142,6 +143,7 @@ function partitionFromWire(topicId: string, message: FetchPartition): ReplicaFet
     currentLeaderEpoch: naturalOrNoneFromWire(message.currentLeaderEpoch, 'leader epoch'),
     lastFetchedEpoch: naturalOrNoneFromWire(message.lastFetchedEpoch, 'fetched epoch'),
     logStartOffset: offsetFromWire(message.logStartOffset),
+    cleanOffset: offsetFromWire(message.cleanOffset),
     maxBytes: naturalFromWire(message.maxBytes, 'max bytes'),
   };
 }
@@ -154,6 +156,7 @@ function resultToWire(result: ReplicaFetchResult) {
     highWatermark: BigInt(result.highWatermark),
     logStartOffset: BigInt(result.logStartOffset),
     logEndOffset: BigInt(result.logEndOffset),
+    minCleanOffset: BigInt(result.minCleanOffset),
     recordsLength: result.records.length,
     ...(divergingEpoch === undefined
       ? {}
@@ -171,6 +174,7 @@ function resultFromWire(topicId: string, message: FetchPartitionResult, records:
     highWatermark: offsetOrNoneFromWire(message.highWatermark),
     logStartOffset: offsetOrNoneFromWire(message.logStartOffset),
     logEndOffset: offsetOrNoneFromWire(message.logEndOffset),
+    minCleanOffset: offsetFromWire(message.minCleanOffset),
     records,
     ...(divergingEpoch === undefined
       ? {}

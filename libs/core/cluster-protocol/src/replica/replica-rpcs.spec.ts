@@ -1,6 +1,6 @@
 import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
 import { MalformedInput } from '@milena/bytes';
-import { type ErrorName, type Offset, uuidFromBytes } from '@milena/model';
+import { type ErrorName, type Offset, uuidFromBytes, ZERO_OFFSET } from '@milena/model';
 import { ReplicaFetchResponseSchema } from '@milena/proto';
 import type { ReplicaFetchResponse } from '@milena/replication';
 import fc from 'fast-check';
@@ -30,6 +30,7 @@ const fetchRequest = fc.record({
       currentLeaderEpoch: orNone(natural),
       lastFetchedEpoch: orNone(natural),
       logStartOffset: offset,
+      cleanOffset: offset,
       maxBytes: natural,
     }),
   ),
@@ -42,11 +43,23 @@ const result = fc.record(
     highWatermark: orNone(offset),
     logStartOffset: orNone(offset),
     logEndOffset: orNone(offset),
+    minCleanOffset: offset,
     divergingEpoch: fc.record({ epoch: orNone(natural), endOffset: orNone(offset) }),
     records: fc.uint8Array({ maxLength: 300 }).map((bytes) => Buffer.from(bytes)),
     currentLeader: fc.record({ leaderId: orNone(natural), leaderEpoch: orNone(natural) }),
   },
-  { requiredKeys: ['topicId', 'partition', 'error', 'highWatermark', 'logStartOffset', 'logEndOffset', 'records'] },
+  {
+    requiredKeys: [
+      'topicId',
+      'partition',
+      'error',
+      'highWatermark',
+      'logStartOffset',
+      'logEndOffset',
+      'minCleanOffset',
+      'records',
+    ],
+  },
 );
 const fetchResponse: fc.Arbitrary<ReplicaFetchResponse> = fc.record({
   error,
@@ -101,6 +114,7 @@ describe('replica RPCs', () => {
         highWatermark: 5,
         logStartOffset: 0,
         logEndOffset: 9,
+        minCleanOffset: ZERO_OFFSET,
         records: Buffer.alloc(size, partition + 1),
       })),
     };

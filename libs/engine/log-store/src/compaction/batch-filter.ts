@@ -23,6 +23,7 @@ export interface BatchFilterOptions {
   readonly producer: (producerId: ProducerId) => ProducerEntry | undefined;
   readonly now: TimestampMs;
   readonly deleteRetentionMs: number;
+  readonly minCleanOffset: Offset;
 }
 
 /**
@@ -41,12 +42,15 @@ const RETAIN_UNCHANGED: FilteredBatch = { kind: 'whole' };
  * Decides which records compaction retains (KIP-98, KIP-534). It must see all batches of the log in order. The latest
  * record of each key is retained. A tombstone, or a transaction marker whose transaction has no batches left, is
  * retained until its delete horizon, which gives consumers time to read it. The first compaction that sees the batch
- * writes the horizon into it. Some batches are retained even when empty: the last batch of a producer, for its sequence
+ * writes the horizon into it. It is also retained until every replica has compacted its log beyond it (decision 74).
+ *
+ * Some batches are retained even when empty: the last batch of a producer, for its sequence
  * number; the first batch of a leader epoch, because epochs are rebuilt from batches if their checkpoint is lost; and
  * the last batch of a segment, so that an offset gap between two segments still indicates data loss.
  */
 export class BatchFilter {
   #epoch = -1;
+  #lastOverdueOffset: Offset | undefined;
   /**
    * Producers with batches since their last transaction marker. Empty batches count: without its marker, an empty batch
    * would reopen a transaction.
@@ -58,6 +62,11 @@ export class BatchFilter {
   /** The first offset that the offset map does not cover. All records from this offset on are retained. */
   get end(): Offset {
     return this.options.latest.end;
+  }
+
+  /** Offset of the last tombstone or marker that is past its delete horizon, but that a replica may still need. */
+  get lastOverdueOffset(): Offset | undefined {
+    return this.#lastOverdueOffset;
   }
 
   /** Decides what to retain of one batch. Throws MalformedInput if its records are corrupt. */
@@ -76,7 +85,7 @@ export class BatchFilter {
     if (header.recordCount === 0) return { kind: 'gone' };
     if (hasBatches || header.lastOffset >= this.end) return RETAIN_UNCHANGED;
     const horizon = deleteHorizonOf(header);
-    if (horizon !== undefined) return horizon <= this.options.now ? { kind: 'gone' } : RETAIN_UNCHANGED;
+    if (horizon !== undefined) return this.#mayRemove(header.lastOffset, horizon) ? { kind: 'gone' } : RETAIN_UNCHANGED;
     const retained = chooseRecords(records, header, () => true);
     return { kind: 'part', retained, deleteHorizon: this.#newHorizon() };
   }
@@ -86,16 +95,24 @@ export class BatchFilter {
     const { end } = this;
     if (header.baseOffset >= end) return RETAIN_UNCHANGED;
     const horizon = deleteHorizonOf(header);
-    const isExpired = horizon !== undefined && horizon <= this.options.now;
     const isAborted = this.options.aborted.has(header);
     const retained = chooseRecords(records, header, (record) => {
       const at = addOffset(header.baseOffset, record.offsetDelta);
-      return at >= end || (!isAborted && this.#isLatest(records, record, at) && (record.hasValue || !isExpired));
+      if (at >= end) return true;
+      return !isAborted && this.#isLatest(records, record, at) && (record.hasValue || !this.#mayRemove(at, horizon));
     });
     if (retained.places.length === 0) return { kind: 'gone' };
     const needsHorizon = retained.hasTombstone && horizon === undefined && header.lastOffset < end;
     if (retained.places.length === header.recordCount && !needsHorizon) return RETAIN_UNCHANGED;
     return { kind: 'part', retained, deleteHorizon: needsHorizon ? this.#newHorizon() : undefined };
+  }
+
+  /** Whether the tombstone or marker at offset `at` may be removed. Notes it if only a replica prevents that. */
+  #mayRemove(at: Offset, horizon: TimestampMs | undefined): boolean {
+    if (horizon === undefined || horizon > this.options.now) return false;
+    if (at < this.options.minCleanOffset) return true;
+    this.#lastOverdueOffset = at;
+    return false;
   }
 
   #isLatest(records: Buffer, { hasKey, keyStart, keyEnd }: WalkedRecord, at: Offset): boolean {

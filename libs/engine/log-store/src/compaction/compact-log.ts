@@ -27,9 +27,10 @@ export async function compactLog(
 ): Promise<Result<Compaction>> {
   const run = new CompactionRun(log, request, isOpen);
   const progress = { bytesBefore: 0, bytesAfter: 0, offsetMapUtilization: 0 };
+  let filter: BatchFilter | undefined;
   const outcome = (isComplete: boolean): Result<Compaction> => {
     const { bytesRead, bytesWritten } = run;
-    return success({ ...progress, isComplete, bytesRead, bytesWritten });
+    return success({ ...progress, isComplete, bytesRead, bytesWritten, lastOverdueOffset: filter?.lastOverdueOffset });
   };
   log.superseded.expire();
   if (log.segments.isEmpty) return outcome(true);
@@ -40,7 +41,7 @@ export async function compactLog(
     const aborted = new AbortedRecords(await run.read(log.segments.from(from), () => findAborted(log, from, upTo)));
     const latest = await findLatestOffsets(run, aborted, { from, upTo });
     progress.offsetMapUtilization = latest.map.utilization;
-    const filter = new BatchFilter({
+    filter = new BatchFilter({
       ...request,
       latest,
       aborted,

@@ -8,6 +8,8 @@ export interface CompactionRequest {
   readonly now: TimestampMs;
   /** `delete.retention.ms`: how long tombstones and transaction markers are retained after their first compaction. */
   readonly deleteRetentionMs: number;
+  /** The lowest clean offset of all replicas. Tombstones and transaction markers from there on are retained. */
+  readonly minCleanOffset: Offset;
   /** `log.cleaner.dedupe.buffer.size` and `log.cleaner.io.buffer.load.factor`, which limit the offset map. */
   readonly offsetMapBytesMax: number;
   readonly offsetMapLoadFactor: number;
@@ -33,6 +35,8 @@ export interface Compaction {
   /** Total size of the cleaned segments before compaction; `bytesAfter` is their size afterwards. */
   readonly bytesBefore: number;
   readonly bytesAfter: number;
+  /** Offset of the last tombstone or marker that only `minCleanOffset` retained; undefined if there is none. */
+  readonly lastOverdueOffset: Offset | undefined;
   /** Peak fraction of the offset map in use. */
   readonly offsetMapUtilization: number;
 }

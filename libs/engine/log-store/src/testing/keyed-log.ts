@@ -76,6 +76,7 @@ export async function compact(log: PartitionLog, overrides: Partial<CompactionRe
       upTo: log.logEndOffset,
       now: NOW,
       deleteRetentionMs: 1000,
+      minCleanOffset: log.logEndOffset,
       offsetMapBytesMax: 1 << 16,
       offsetMapLoadFactor: 0.9,
       hashSeed: 1,

@@ -59,7 +59,7 @@ export const TOPIC_KEYS = {
     unit: 'milliseconds',
     scope: 'topic',
     update: 'cluster-wide',
-    doc: 'Time in milliseconds for which the log cleaner retains a tombstone (a record with a null value) in a compacted topic, so that consumers can see the deletion. The time starts when the cleaner first compacts the tombstone, not when it is produced.',
+    doc: 'Time in milliseconds for which the log cleaner retains a tombstone (a record with a null value) in a compacted topic, so that consumers can see the deletion. The time starts when the cleaner first compacts the tombstone, not when it is produced. The tombstone also stays until every replica has compacted it.',
   },
   'file.delete.delay.ms': {
     type: 'long',

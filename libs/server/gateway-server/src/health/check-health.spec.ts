@@ -107,6 +107,15 @@ describe('GetClusterHealth', () => {
     });
   });
 
+  it('names the compacted topics in which tombstones pile up while a replica is out of sync', async () => {
+    const actionWith = async (policy: string) => {
+      const records = [topicConfig('orders', 'cleanup.policy', policy), change({ isr: [1] })];
+      return (await health({ records })).findings?.[0]?.action;
+    };
+    expect(await actionWith('compact,delete')).toContain('Tombstones and transaction markers pile up in topic orders');
+    expect(await actionWith('delete')).not.toContain('Tombstones');
+  });
+
   it('reports rejected writes first, then their cause', async () => {
     const records = [
       broker(2, { fenced: true }),

@@ -79,6 +79,13 @@ function brokerMinIsr(image: MetadataImage, reports: BrokerReports): (leader: nu
   return (leader) => byBroker.get(leader) ?? otherwise;
 }
 
+function isCompacted(image: MetadataImage, topic: string): boolean {
+  const policy =
+    image.configValue({ type: 'TOPIC', name: topic }, 'cleanup.policy') ??
+    image.configValue({ type: 'BROKER', name: '' }, 'log.cleanup.policy');
+  return policy?.includes('compact') === true;
+}
+
 /** Describes the affected partitions. */
 export function partitionFindings(image: MetadataImage, found: AffectedPartitions): readonly Finding[] {
   const { offline, underMinIsr, underReplicated } = found;
@@ -88,6 +95,11 @@ export function partitionFindings(image: MetadataImage, found: AffectedPartition
   const workaround = underMinIsr.isAnyOnline
     ? ` To accept writes with fewer copies meanwhile, run \`milena config set topic TOPIC ${MIN_ISR}=1\`.`
     : '';
+  const compacted = [...underReplicated.topics].filter((topic) => isCompacted(image, topic)).sort();
+  const retained =
+    compacted.length === 0
+      ? ''
+      : ` Tombstones and transaction markers pile up in ${named('topic', compacted)} until these replicas are back or reassigned.`;
   return [
     ...offline.finding(
       'PARTITIONS_OFFLINE',
@@ -103,7 +115,7 @@ export function partitionFindings(image: MetadataImage, found: AffectedPartition
       'PARTITIONS_UNDER_REPLICATED',
       `replicas that are not in sync, on ${underReplicated.brokers}.`,
       'Restart no other broker until the replicas have caught up. ' +
-        'If a running broker does not catch up, check its log, its disk and its connection to the leaders.',
+        `If a running broker does not catch up, check its log, its disk and its connection to the leaders.${retained}`,
     ),
   ];
 }

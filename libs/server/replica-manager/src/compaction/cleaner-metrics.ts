@@ -29,6 +29,11 @@ export function registerCleanerMetrics(meter: Meter, cleaner: LogCleaner, direct
     'Milliseconds since the log cleaner last checked for logs to compact.',
     () => Math.floor(cleaner.timeSinceLastRunMs),
   );
+  meter.gauge(
+    'milena_log_cleaner_partitions_awaiting_replica',
+    'Number of led partitions that retain expired tombstones or transaction markers until a replica has compacted them.',
+    () => Array.from(cleaner.awaitedPartitionCounts(), ([id, value]) => ({ labels: { replica: `${id}` }, value })),
+  );
 
   const last = (name: string, help: string, read: (last: NonNullable<LogCleaner['last']>) => number): void =>
     meter.gauge(`kafka_log_logcleaner_${name}`, help, () => (cleaner.last === undefined ? 0 : read(cleaner.last)));

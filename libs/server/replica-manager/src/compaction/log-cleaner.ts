@@ -1,6 +1,7 @@
 import { MalformedInput } from '@milena/bytes';
 import type { ServerConfig } from '@milena/config-schema';
 import type { Compaction } from '@milena/log-store';
+import type { Offset } from '@milena/model';
 import {
   DiskError,
   type Clock,
@@ -26,6 +27,8 @@ export interface LogCleanerOptions {
   readonly server: () => ServerConfig;
   /** Whether a partition is moving to another log directory. It is not compacted until the move completes. */
   readonly isMoving: (partition: Partition) => boolean;
+  /** Called when a compaction has advanced the clean offset of a partition. */
+  readonly onCompacted: (partition: Partition) => void;
 }
 
 /** Statistics of the last compaction, for the metrics. */
@@ -44,6 +47,8 @@ export class LogCleaner {
   readonly #throttler: Throttler;
   readonly #running = new Map<Partition, Promise<void>>();
   readonly #uncleanable = new WeakSet<Partition>();
+  /** For each log, the last tombstone or marker that its latest compaction retained only for another replica. */
+  readonly #lastOverdueOffsets = new WeakMap<Partition, Offset | undefined>();
   #timer: Timer | undefined;
   #last: LastCompaction | undefined;
   #lastRunMs: number;
@@ -68,6 +73,23 @@ export class LogCleaner {
   /** Returns the hosted partitions that are marked uncleanable after a compaction failure. */
   uncleanable(): readonly Partition[] {
     return [...this.options.hosted.all()].filter((partition) => this.#uncleanable.has(partition));
+  }
+
+  /** Counts, for each follower's broker id, the led partitions that retain expired tombstones or markers for it. */
+  awaitedPartitionCounts(): ReadonlyMap<number, number> {
+    const counts = new Map<number, number>();
+    for (const partition of this.options.hosted.all()) {
+      for (const id of this.#awaitedReplicas(partition)) counts.set(id, (counts.get(id) ?? 0) + 1);
+    }
+    return counts;
+  }
+
+  /** Returns the followers of a led partition for which expired tombstones or transaction markers are retained. */
+  #awaitedReplicas(partition: Partition): readonly number[] {
+    const { leaderState } = partition;
+    const overdue = this.#lastOverdueOffsets.get(partition);
+    if (leaderState === undefined || overdue === undefined) return [];
+    return leaderState.replicas.filter((id) => (leaderState.follower(id)?.cleanOffset ?? Infinity) <= overdue);
   }
 
   /** Returns the hosted logs of compacted topics, each with its cleanable part. */
@@ -148,6 +170,7 @@ export class LogCleaner {
         upTo: part.firstUncleanable,
         now: clock.wallMs(),
         deleteRetentionMs: settings.compaction.deleteRetentionMs,
+        minCleanOffset: partition.minCleanOffset,
         offsetMapBytesMax: config.number('log.cleaner.dedupe.buffer.size') / config.number('log.cleaner.threads'),
         offsetMapLoadFactor: config.number('log.cleaner.io.buffer.load.factor'),
         hashSeed: random.uint32(),
@@ -163,6 +186,7 @@ export class LogCleaner {
         const { firstDirtyOffset } = log;
         if (firstDirtyOffset !== before) {
           logger.info('log compacted', { ...topicPartition, firstDirtyOffset, bytesBefore, bytesAfter, durationMs });
+          this.#noteOverdue(partition, outcome.value);
         }
       }
     } catch (error) {
@@ -171,7 +195,21 @@ export class LogCleaner {
     this.#running.delete(partition);
     if (log.firstDirtyOffset === before) return;
     directory.logs.checkpointSoon();
+    this.options.onCompacted(partition);
     this.#startCompactions();
+  }
+
+  #noteOverdue(partition: Partition, { lastOverdueOffset }: Compaction): void {
+    this.#lastOverdueOffsets.set(partition, lastOverdueOffset);
+    const replicas = this.#awaitedReplicas(partition);
+    if (replicas.length === 0) return;
+    this.options.logger.warn(
+      'retaining expired tombstones and transaction markers until replicas have compacted them',
+      {
+        ...partition.topicPartition,
+        replicas,
+      },
+    );
   }
 
   /** Handles a compaction error. A full disk is temporary; other errors would recur, so the log becomes uncleanable. */

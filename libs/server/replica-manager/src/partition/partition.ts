@@ -23,6 +23,7 @@ import {
   type LeaderState,
   type IsrDecision,
   type IsrProposal,
+  type ReplicaFetchResult,
 } from '@milena/replication';
 import type { BrokerDirectory } from '../log-dirs/broker-directory';
 import { newLeaderState } from './new-leader-state';
@@ -59,6 +60,8 @@ export class Partition {
   #highWatermark: Offset;
   /** The last stable offset that delayed fetches were last notified of. */
   #stableEnd: Offset = ZERO_OFFSET;
+  /** The minimum clean offset that the current leader last sent. */
+  #leaderMinCleanOffset = ZERO_OFFSET;
   #missingRecords: MissingRecords | undefined;
   /** The partition epoch in which this broker has last tried to resign as leader. */
   #resignEpoch: number | undefined;
@@ -168,6 +171,11 @@ export class Partition {
     return this.readableEnd('committed');
   }
 
+  /** The offset below which every replica is known to be compacted, so that tombstones and markers may be removed. */
+  get minCleanOffset(): Offset {
+    return this.leaderState?.minCleanOffset(this.log.cleanOffset) ?? this.#leaderMinCleanOffset;
+  }
+
   /**
    * The offset up to which this replica may acknowledge: the log end offset, or less while a required fsync is pending.
    */
@@ -264,6 +272,7 @@ export class Partition {
   #stopLeading(error: ErrorName): void {
     this.#highWatermark = this.highWatermark;
     this.#role = { kind: 'follower' };
+    this.#leaderMinCleanOffset = ZERO_OFFSET;
     for (const bytes of Object.values(this.#unreadable)) bytes.clear();
     this.replicatedAcks.fail(error);
     this.localAcks.fail(error);
@@ -289,7 +298,11 @@ export class Partition {
    * while the disk is full: the replica then falls behind and leaves the ISR, but still adopts the log start offset,
    * which frees space.
    */
-  appendAsFollower(records: Buffer, leader: { highWatermark: number; logStartOffset: number }): Result<void> {
+  appendAsFollower(
+    records: Buffer,
+    leader: Pick<ReplicaFetchResult, 'highWatermark' | 'logStartOffset' | 'minCleanOffset'>,
+  ): Result<void> {
+    this.#leaderMinCleanOffset = leader.minCleanOffset;
     const isTaken =
       this.directory.diskSpace.admitReplicated(records.length) || isInternalTopic(this.topicPartition.topic);
     const committed = this.#highWatermark;

@@ -73,6 +73,7 @@ export class FetchedPartition {
       fetchOffset,
       lastFetchedEpoch,
       logStartOffset,
+      cleanOffset: log.cleanOffset,
       maxBytes,
     };
   }

@@ -59,6 +59,12 @@ export class FetchedPartitions {
     this.resetSession();
   }
 
+  /** Makes the next request list a partition, although its fetch offset has not changed. */
+  markDue(partition: Partition): void {
+    const fetched = this.#all.get(keyOfPartition(partition));
+    if (fetched !== undefined) this.#due.add(fetched);
+  }
+
   /** Makes the next request a full fetch. Call when the leader's session state is stale or lost. */
   resetSession(): void {
     this.#isIncremental = false;

@@ -74,8 +74,8 @@ export class FollowerSession {
   acknowledgePositions({ replicaId, brokerEpoch }: ReplicaFetchRequest): void {
     for (const [partition, position] of this.#active) {
       if (validateFollowerPosition(partition, replicaId, position) !== undefined) continue;
-      const { fetchOffset, logStartOffset } = position;
-      partition.followerFetched({ replicaId, brokerEpoch, fetchOffset, logStartOffset });
+      const { fetchOffset, logStartOffset, cleanOffset } = position;
+      partition.followerFetched({ replicaId, brokerEpoch, fetchOffset, logStartOffset, cleanOffset });
       if (this.#isIdle(partition, position, replicaId)) this.#active.delete(partition);
     }
   }
@@ -145,10 +145,11 @@ export class FollowerSession {
 
   /** Whether a partition is idle: the follower is in the ISR, has all records, and knows that they are committed. */
   #isIdle(partition: Partition, position: ReplicaFetchPartition, replicaId: number): boolean {
-    const { highWatermark, leaderState, log } = partition;
+    const { highWatermark, minCleanOffset, leaderState, log } = partition;
     const { logStartOffset, logEndOffset } = log;
     if (position.fetchOffset < logEndOffset || highWatermark < logEndOffset) return false;
-    const isKnown = this.#incremental.wasSent(partition, position, { highWatermark, logStartOffset, logEndOffset });
+    const offsets = { highWatermark, logStartOffset, logEndOffset, minCleanOffset };
+    const isKnown = this.#incremental.wasSent(partition, position, offsets);
     return isKnown && leaderState?.isr.includes(replicaId) === true;
   }
 }

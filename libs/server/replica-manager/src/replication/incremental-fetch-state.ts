@@ -1,7 +1,7 @@
 import type { ReplicaFetchPartition, ReplicaFetchResult } from '@milena/replication';
 import type { Partition } from '../partition/partition';
 
-type Offsets = Pick<ReplicaFetchResult, 'highWatermark' | 'logStartOffset' | 'logEndOffset'>;
+type Offsets = Pick<ReplicaFetchResult, 'highWatermark' | 'logStartOffset' | 'logEndOffset' | 'minCleanOffset'>;
 
 /** The offsets last sent to a follower for a partition that had no records to return. */
 interface SentOffsets extends Offsets {
@@ -21,14 +21,14 @@ export class IncrementalFetchState {
 
   /** Whether the response must include this result. If so, the result is recorded as sent. */
   mustRespond(partition: Partition, requested: ReplicaFetchPartition, result: ReplicaFetchResult): boolean {
-    const { error, divergingEpoch, records, highWatermark, logStartOffset, logEndOffset } = result;
+    const { error, divergingEpoch, records, highWatermark, logStartOffset, logEndOffset, minCleanOffset } = result;
     this.#sentHighWatermarks.set(partition, highWatermark);
     if (error !== 'NONE' || divergingEpoch !== undefined || records.length > 0) {
       this.#sent.delete(partition);
       return true;
     }
     if (this.wasSent(partition, requested, result)) return false;
-    this.#sent.set(partition, { requested, highWatermark, logStartOffset, logEndOffset });
+    this.#sent.set(partition, { requested, highWatermark, logStartOffset, logEndOffset, minCleanOffset });
     return true;
   }
 
@@ -45,7 +45,8 @@ export class IncrementalFetchState {
       lastSent.requested.currentLeaderEpoch === requested.currentLeaderEpoch &&
       lastSent.highWatermark === offsets.highWatermark &&
       lastSent.logStartOffset === offsets.logStartOffset &&
-      lastSent.logEndOffset === offsets.logEndOffset
+      lastSent.logEndOffset === offsets.logEndOffset &&
+      lastSent.minCleanOffset === offsets.minCleanOffset
     );
   }
 }

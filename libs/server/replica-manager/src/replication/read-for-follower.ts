@@ -1,4 +1,4 @@
-import { success, type Result } from '@milena/model';
+import { success, ZERO_OFFSET, type Result } from '@milena/model';
 import { divergenceOf, type ReplicaFetchPartition, type ReplicaFetchResult } from '@milena/replication';
 import type { Partition } from '../partition/partition';
 import { readRecords, toRead, type CopyingBudget } from '../partition/read-records';
@@ -50,8 +50,8 @@ export function readForFollower(
   const isInTail = !catchUp.has(partition, fetch) && partition.log.isRecent(fetch.fetchOffset);
   const read = isInTail ? readRecords(partition, range, budget) : fromDisk();
   if (!read.ok) return replicaResult(fetch, { error: read.error.code, logStartOffset, logEndOffset });
-  const { highWatermark } = partition;
-  return replicaResult(fetch, { highWatermark, logStartOffset, logEndOffset, records: read.value });
+  const { highWatermark, minCleanOffset } = partition;
+  return replicaResult(fetch, { highWatermark, logStartOffset, logEndOffset, minCleanOffset, records: read.value });
 }
 
 /** Builds a partition's fetch result from `facts`. The defaults are no error, no records and offsets of -1. */
@@ -66,6 +66,7 @@ export function replicaResult(
     highWatermark: -1,
     logStartOffset: -1,
     logEndOffset: -1,
+    minCleanOffset: ZERO_OFFSET,
     records: NO_RECORDS,
     ...facts,
   };

@@ -42,6 +42,12 @@ export class ReplicaFetchers {
     this.#byLeader.get(leaderId)?.fetcher.partitions.remove(partition);
   }
 
+  /** Reports a partition's new clean offset to its leader with the next fetch, even if the partition is idle. */
+  compacted(partition: Partition): void {
+    const leaderId = this.#leaderOf.get(partition);
+    if (leaderId !== undefined) this.#byLeader.get(leaderId)?.fetcher.partitions.markDue(partition);
+  }
+
   /** Returns the fetch state of every partition that this broker follows. */
   fetchedPartitions(): readonly FetchedPartition[] {
     return [...this.#byLeader.values()].flatMap(({ fetcher }) => fetcher.partitions.all);

@@ -3,6 +3,7 @@ import { NO_EPOCH, offset } from '@milena/model';
 import { batchesOf, decodeRecords, encodeBatch } from '@milena/record-batch';
 import type { AppendOutcome } from '@milena/replica-manager';
 import { BrokerFixture, TOPIC } from '../../testing/broker-fixture';
+import { endTransaction, replicaOn, writeInTransaction } from '../../testing/transactional-writes';
 
 const PARTITION = { topic: TOPIC.name, partition: 0 };
 /** A value of which ten fill a segment. */
@@ -222,5 +223,96 @@ describe('a compacted topic', () => {
         .list(`/data/${TOPIC.name}-0`)
         .filter((name) => name.endsWith('.cleaned')),
     ).toEqual([]);
+  });
+});
+
+describe('a replica that is away for longer than delete.retention.ms', () => {
+  const RETENTION = { 'delete.retention.ms': '1000', 'min.cleanable.dirty.ratio': '0.01' };
+
+  /** Writes enough for three compactions, between which delete.retention.ms passes. */
+  async function compactRepeatedly(fixture: BrokerFixture): Promise<void> {
+    for (let round = 0; round < 3; round += 1) {
+      await fill(fixture, ['a'], 11, fixture.partition.leader);
+      await fixture.time.advance(BACKOFF_MS + 100);
+    }
+  }
+
+  async function stopBroker3(fixture: BrokerFixture): Promise<void> {
+    await fixture.time.advance(1000);
+    fixture.kill(3);
+    fixture.changePartition({ isr: [1, 2] });
+    await fixture.time.advance(100);
+  }
+
+  /** Starts broker 3, lets it catch up and makes it the leader. */
+  async function returnAndLead(fixture: BrokerFixture): Promise<void> {
+    await fixture.start(3);
+    await fixture.time.runUntil(() => fixture.partition.isr.includes(3), MINUTE);
+    await lead(fixture, 3);
+    await fixture.time.advance(1000);
+  }
+
+  const deletedKey = async (fixture: BrokerFixture, id: number) =>
+    (await read(fixture, id)).filter((each) => each.includes('gone'));
+
+  /** Brokers 1 and 2 have compacted a tombstone that broker 3 lacks. */
+  async function missedTombstone(): Promise<BrokerFixture> {
+    const fixture = await compactedOn([1, 2, 3], RETENTION);
+    await write(fixture, [['gone', 'value']]);
+    await stopBroker3(fixture);
+    await write(fixture, [['gone', null]]);
+    await compactRepeatedly(fixture);
+    return fixture;
+  }
+
+  it.each(['the leader', 'a former follower', 'a restarted leader'])('gets a tombstone from %s', async (source) => {
+    const fixture = await missedTombstone();
+    if (source === 'a former follower') await lead(fixture, 2);
+    if (source === 'a restarted leader') {
+      fixture.kill(1);
+      await fixture.start(1);
+      fixture.changePartition({ leader: 1, isr: [1, 2] });
+      await fixture.time.advance(1000);
+    }
+    await compactRepeatedly(fixture);
+    await returnAndLead(fixture);
+    expect((await deletedKey(fixture, 3)).at(-1)).toBe('1 gone-');
+    await compactRepeatedly(fixture);
+    for (const id of [1, 2, 3]) {
+      await lead(fixture, id);
+      await fixture.time.advance(1000);
+      expect(await deletedKey(fixture, id)).toEqual([]);
+    }
+  });
+
+  it.each(['abort', 'commit'] as const)('gets the %s marker of its open transaction', async (outcome) => {
+    // Until a producer expires, its last batch stays in the log, and with it the marker.
+    const expiry = { 'producer.id.expiration.ms': '1000', 'log.retention.check.interval.ms': '1000' };
+    const fixture = await compactedOn([1, 2, 3], RETENTION, expiry);
+    await write(fixture, [['a', 'the first batch of a leader epoch stays too']]);
+    await writeInTransaction(fixture, 'a', 0);
+    await stopBroker3(fixture);
+    await endTransaction(fixture, outcome);
+    await compactRepeatedly(fixture);
+    await compactRepeatedly(fixture);
+    await returnAndLead(fixture);
+    const replica = replicaOn(fixture, 3);
+    expect(replica.readableEnd('committed')).toBe(replica.log.logEndOffset);
+  });
+
+  it('is named by the leader as the reason why tombstones are retained', async () => {
+    const fixture = await missedTombstone();
+    const warnings = fixture.broker(1).logger.lines.filter(({ message }) => message.startsWith('retaining expired'));
+    expect(warnings.at(-1)).toMatchObject({ facts: { topic: TOPIC.name, replicas: [3] } });
+  });
+
+  it('no longer retains tombstones once a reassignment has removed it', async () => {
+    const fixture = await missedTombstone();
+    const change = { topicId: TOPIC.id, partitionId: 0, replicas: [1, 2] };
+    fixture.log.append([
+      { type: 'PartitionChangeRecord', ...change, directories: fixture.partitionDirectories([1, 2]) },
+    ]);
+    await compactRepeatedly(fixture);
+    expect(await deletedKey(fixture, 1)).toEqual([]);
   });
 });

@@ -31,7 +31,18 @@ async function followed() {
 
 function at(fetchOffset: number, currentLeaderEpoch = NO_EPOCH): { partitions: ReplicaFetchPartition[] } {
   const position = { fetchOffset: offset(fetchOffset), currentLeaderEpoch, lastFetchedEpoch: NO_EPOCH };
-  return { partitions: [{ topicId: TOPIC.id, partition: 0, logStartOffset: offset(0), maxBytes: 1000, ...position }] };
+  return {
+    partitions: [
+      {
+        topicId: TOPIC.id,
+        partition: 0,
+        logStartOffset: offset(0),
+        cleanOffset: offset(0),
+        maxBytes: 1000,
+        ...position,
+      },
+    ],
+  };
 }
 
 /** A long-polling fetch, and what happens before the next one: time passes or a record is produced. */
