@@ -8,6 +8,7 @@ import type { LogFlusher } from './log-flusher';
 import type { LogRecovery, PartitionLogOptions } from './partition-log-types';
 import type { PartitionMetadata } from './checkpoints/partition-metadata';
 import type { ProducerSnapshots } from './checkpoints/producer-snapshots';
+import type { StaleStateMarker } from './checkpoints/stale-state-marker';
 import type { UnsyncedMarker } from './checkpoints/unsynced-marker';
 import type { SegmentList } from './segments/segment-list';
 
@@ -16,13 +17,14 @@ export interface LogState {
   readonly options: PartitionLogOptions;
   readonly segments: SegmentList;
   readonly epochs: LeaderEpochCache;
-  readonly producers: ProducerState;
   readonly snapshots: ProducerSnapshots;
   readonly unsyncedMarker: UnsyncedMarker;
+  readonly staleState: StaleStateMarker;
   readonly metadata: PartitionMetadata;
   readonly flusher: LogFlusher;
   readonly recovery: LogRecovery;
   config: LogConfig;
+  producers: ProducerState;
   logStartOffset: Offset;
   logEndOffset: Offset;
   /** The first offset that has not been compacted. Below it, each key occurs at most once. */

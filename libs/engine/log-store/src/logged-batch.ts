@@ -2,6 +2,7 @@ import { addOffset, minOffset, NO_PRODUCER_ID } from '@milena/model';
 import { readTransactionMarker, type BatchHeader, type TransactionMarker } from '@milena/record-batch';
 import type { ProducerState } from '@milena/replication';
 import type { LogSegment } from './segments/log-segment';
+import type { AbortedTransaction } from './segments/transaction-index';
 
 /** A batch header and, if the batch ends a transaction, its transaction marker. */
 export interface LoggedBatch extends BatchHeader {
@@ -27,11 +28,15 @@ export function updateProducerState(
   batch: LoggedBatch,
   segment: LogSegment | undefined,
 ): void {
-  if (!batch.isControl) return producers.update(batch);
-  if (batch.marker === undefined) return;
-  const ended = producers.endTransaction(batch, batch.marker);
-  if (ended?.isAborted !== true || segment === undefined) return;
+  const aborted = applyToProducerState(producers, batch);
+  if (aborted !== undefined) segment?.transactionIndex.append(aborted);
+}
+
+/** Applies a batch to the producer state. Returns the entry for the transaction index if it aborts a transaction. */
+export function applyToProducerState(producers: ProducerState, batch: LoggedBatch): AbortedTransaction | undefined {
+  if (!batch.isControl) producers.update(batch);
+  const ended = batch.marker && producers.endTransaction(batch, batch.marker);
+  if (ended?.isAborted !== true) return undefined;
   const next = addOffset(ended.lastOffset, 1);
-  const lastStableOffset = minOffset(next, producers.transactions.firstUndecided ?? next);
-  segment.transactionIndex.append({ ...ended, lastStableOffset });
+  return { ...ended, lastStableOffset: minOffset(next, producers.transactions.firstUndecided ?? next) };
 }

@@ -3,6 +3,7 @@ import { LeaderEpochCache, ProducerState } from '@milena/replication';
 import { PartitionMetadata } from './checkpoints/partition-metadata';
 import { ProducerSnapshots } from './checkpoints/producer-snapshots';
 import { parentDirectory } from './checkpoints/small-file';
+import { StaleStateMarker } from './checkpoints/stale-state-marker';
 import { UnsyncedMarker } from './checkpoints/unsynced-marker';
 import { SupersededSegments } from './compaction/superseded-segments';
 import { DiskReads } from './disk-reads/disk-reads';
@@ -31,6 +32,7 @@ export function newPartitionLog(options: PartitionLogOptions & { readonly topicI
     producers: new ProducerState(),
     snapshots: new ProducerSnapshots(disk, dir, logger),
     unsyncedMarker: new UnsyncedMarker(options, []),
+    staleState: new StaleStateMarker(disk, dir),
     flusher: new LogFlusher(flushed, ZERO_OFFSET, { parents: [parentDirectory(dir)], isAsLeft: false }),
     recovery: { scannedSegments: 0, truncatedBytes: 0, lostDurableData: false },
     logStartOffset: ZERO_OFFSET,

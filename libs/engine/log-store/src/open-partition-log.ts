@@ -9,6 +9,7 @@ import type { PartitionLogOptions } from './partition-log-types';
 import { PartitionMetadata } from './checkpoints/partition-metadata';
 import { PartitionLog } from './partition-log';
 import { parentDirectory } from './checkpoints/small-file';
+import { StaleStateMarker } from './checkpoints/stale-state-marker';
 
 /**
  * Returns the directories to fsync so that `dir` survives a crash: its parent, and the parent of each ancestor that
@@ -48,6 +49,7 @@ export function openPartitionLog(options: PartitionLogOptions): PartitionLog {
     config: options.config,
     metadata,
     flusher,
+    staleState: StaleStateMarker.read(disk, dir),
     firstDirtyOffset: minOffset(options.firstDirtyOffset ?? ZERO_OFFSET, loaded.logEndOffset),
     truncations: 0,
     reads: options.reads ?? new DiskReads(),

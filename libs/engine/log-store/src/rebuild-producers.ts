@@ -78,7 +78,8 @@ function* skipCorrupt(
   }
 }
 
-function withWindows(snapshot: LoadedProducers, segments: SegmentList): readonly ProducerEntry[] {
+/** Returns the entries of a snapshot, with each producer's recent batches restored from the log before it. */
+export function withWindows(snapshot: LoadedProducers, segments: SegmentList): readonly ProducerEntry[] {
   if (snapshot.entries.length === 0) return snapshot.entries;
   const recent = new ProducerState();
   for (const header of headersBefore(snapshot.offset, segments)) if (!header.isControl) recent.update(header);

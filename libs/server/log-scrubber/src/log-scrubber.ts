@@ -74,6 +74,7 @@ export class LogScrubber {
     this.#hasMetadata = true;
     for (const partition of replicas.hosted.all()) {
       for (const { from } of partition.log.integrity.corruptRanges()) this.suspect(partition, from);
+      if (partition.log.integrity.hasStaleState) this.#repairs.rebuildState(partition);
     }
   }
 

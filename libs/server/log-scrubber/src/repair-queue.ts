@@ -107,6 +107,13 @@ export class RepairQueue {
     return done;
   }
 
+  /** Queues a partition whose derived state is stale after a repair, even if it has no segment to handle. */
+  rebuildState(partition: Partition): void {
+    if (this.#isClosed) return;
+    if (!this.#queued.has(partition)) this.#queued.set(partition, new Map());
+    this.#running ??= this.#run();
+  }
+
   #enqueue(partition: Partition, base: Offset, needsScan: boolean): void {
     if (this.#isClosed) return;
     const segments = this.#queued.get(partition) ?? new Map<Offset, boolean>();
@@ -141,7 +148,9 @@ export class RepairQueue {
         this.#wastedBytes.earlier += this.#wastedBytes.current;
         this.#wastedBytes.current = 0;
       }
-      if (partition.log.integrity.corruptRanges().length > 0) this.#retries.add(partition);
+      await this.#exclusively(() => this.#rebuildStateIfStale(partition));
+      const { integrity } = partition.log;
+      if (integrity.corruptRanges().length > 0 || integrity.hasStaleState) this.#retries.add(partition);
     }
     this.#running = undefined;
     this.#retryLater();
@@ -208,6 +217,25 @@ export class RepairQueue {
     }
   }
 
+  async #rebuildStateIfStale(partition: Partition): Promise<void> {
+    const { log, settings, highWatermark, topicPartition } = partition;
+    if (this.#isClosed || !isOnline(this.options, partition) || !log.integrity.hasStaleState) return;
+    const { platform, replicas } = this.options;
+    const request = { isCompacted: settings.isCompacted, highWatermark, pause: this.#pause };
+    const outcome = await log.integrity.rebuildDerivedState(request);
+    if (!outcome.ok) this.#wastedBytes.earlier += this.#wastedBytes.current;
+    this.#wastedBytes.current = 0;
+    if (this.#isClosed || !isOnline(this.options, partition) || log !== partition.log) return;
+    if (log.failure !== undefined) return partition.diskFailed(log.failure);
+    if (outcome.ok) {
+      platform.logger.info('rebuilt producer state and transaction indexes after a repair', { ...topicPartition });
+      replicas.repaired(partition);
+    } else if (log.integrity.corruptRanges().length === 0) {
+      const fields = { ...topicPartition, error: outcome.error.message };
+      platform.logger.warn('failed to rebuild producer state after a repair; retrying later', fields);
+    }
+  }
+
   async #rebuildIndexes(partition: Partition, base: Offset): Promise<void> {
     const { logger } = this.options.platform;
     const fields = { ...partition.topicPartition, directory: partition.log.dir, segmentBaseOffset: base };
@@ -238,6 +266,7 @@ export class RepairQueue {
     for (const each of this.#retries) {
       if (!isOnline(this.options, each)) continue;
       for (const range of each.log.integrity.corruptRanges()) this.#enqueue(each, range.segmentBaseOffset, false);
+      if (each.log.integrity.hasStaleState) this.rebuildState(each);
     }
     this.#retries.clear();
   }

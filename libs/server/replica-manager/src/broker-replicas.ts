@@ -188,8 +188,9 @@ export class BrokerReplicas implements ReplicaManager {
     return this.#hosted;
   }
 
-  /** Lets the log cleaner try a log again that it may have given up on because of corruption. */
+  /** Resumes what corruption may have stopped: the compaction of the log, and the readers of committed records. */
   repaired(partition: Partition): void {
+    partition.stableOffsetChanged();
     this.#cleaner.retry(partition);
   }
 

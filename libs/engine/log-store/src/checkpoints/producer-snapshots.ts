@@ -54,7 +54,7 @@ export class ProducerSnapshots {
           'deleted corrupt producer snapshot; rebuilding producer state from an older snapshot or the log',
           { directory: this.dir, offset: at },
         );
-        this.#remove(at);
+        this.remove(at);
       }
     }
     return { offset: start, entries: [] };
@@ -62,7 +62,12 @@ export class ProducerSnapshots {
 
   /** Deletes the snapshots whose offset satisfies `isStale`. */
   removeWhere(isStale: (at: Offset) => boolean): void {
-    for (const at of this.offsets()) if (isStale(at)) this.#remove(at);
+    for (const at of this.offsets()) if (isStale(at)) this.remove(at);
+  }
+
+  /** Deletes the snapshot at `at`, if there is one. */
+  remove(at: Offset): void {
+    this.disk.removeFile(this.#path(at));
   }
 
   #read(at: Offset): readonly ProducerEntry[] {
@@ -73,10 +78,6 @@ export class ProducerSnapshots {
     } finally {
       file.close();
     }
-  }
-
-  #remove(at: Offset): void {
-    this.disk.removeFile(this.#path(at));
   }
 
   #path(at: Offset): string {

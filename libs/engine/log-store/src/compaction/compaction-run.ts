@@ -68,7 +68,9 @@ export class CompactionRun {
     const { log } = this;
     const isUsable = (segment: LogSegment) => log.segments.all.includes(segment) && segment.corruptRanges.length === 0;
     const isSame = log.truncations === this.#truncations && segments.every(isUsable);
-    if (!isSame || !this.isOpen()) throw new CompactionInterrupted('the log changed during compaction');
+    // Stale transaction indexes would make aborted records look committed.
+    if (!isSame || log.staleState.offset !== undefined || !this.isOpen())
+      throw new CompactionInterrupted('the log changed during compaction');
   }
 
   /** Runs a read of `segments` in the queue of the log directory. A change of the log overrides its outcome. */

@@ -9,6 +9,7 @@ import type { CorruptRange } from './corrupt-range';
 import { discardCorrupt, type DiscardedRange, type DiscardRequest } from './discard-corrupt';
 import { IndexCheck } from './index-check';
 import { readCopy, type RangeCopy } from './read-copy';
+import { rebuildDerivedState, type RebuildRequest } from './rebuild-derived-state';
 import { repairSegment, type RepairRequest } from './repair-segment';
 import { rewriteSegment } from './rewrite-segment';
 import { ScanInterrupted, SegmentReader, type Pause } from './segment-reader';
@@ -104,6 +105,25 @@ export class LogIntegrity {
       }
       const pause: Pause = async (bytes) => (await request.pause(bytes)) && this.isOpen();
       return discardCorrupt(new SegmentReader(this.log, segment, pause), request);
+    });
+  }
+
+  /** Whether a repair has replaced batches, and `rebuildDerivedState` has not succeeded since. Survives a restart. */
+  get hasStaleState(): boolean {
+    return this.log.staleState.offset !== undefined;
+  }
+
+  /**
+   * Rebuilds the producer state, the producer snapshots and the transaction indexes from the first repaired segment on.
+   * They lack the repaired batches if a start or a truncation derived them meanwhile. Must not overlap with `repair`.
+   */
+  rebuildDerivedState(request: RebuildRequest): Promise<Result<void>> {
+    const { staleState, logStartOffset } = this.log;
+    return this.#onSegment(logStartOffset, async () => {
+      if (staleState.offset === undefined) return;
+      const pause: Pause = async (bytes) => (await request.pause(bytes)) && this.isOpen();
+      await rebuildDerivedState(this.log, staleState.offset, { ...request, pause }, this.isOpen);
+      if (this.isOpen()) staleState.clear();
     });
   }
 

@@ -45,8 +45,19 @@ export async function repairSegment(log: LogState, segment: LogSegment, request:
     if (await isAvailable(log, complete, request)) replacements.push(complete);
     else replacements.push(...(await identicalPart(reader, range, request)));
   }
-  if (replacements.length > 0) return rewriteSegment(reader, replacements, request.sources);
+  if (replacements.length > 0) return replaceBatches(reader, replacements, request.sources);
   for (const range of ranges.toReversed()) if (await adoptCompactedPrefix(reader, range, request)) return;
+}
+
+/** The marker is written first, so that a crash after the rewrite cannot leave stale producer state unnoticed. */
+async function replaceBatches(
+  reader: SegmentReader,
+  replacements: readonly Replacement[],
+  sources: readonly CopySource[],
+): Promise<void> {
+  reader.check();
+  await reader.log.staleState.lowerTo(reader.segment.baseOffset);
+  await rewriteSegment(reader, replacements, sources);
 }
 
 async function isAvailable(
@@ -146,7 +157,7 @@ async function adoptCompactedPrefix(
     });
   for (const { replacement } of steps) if (!(await isAvailable(log, replacement, request))) return false;
   for (let step = steps.shift(); step !== undefined; step = steps.shift()) {
-    await rewriteSegment(step.reader, [step.replacement], sources);
+    await replaceBatches(step.reader, [step.replacement], sources);
   }
   return true;
 }

@@ -10,7 +10,7 @@ import { walkSegment } from './walk-segment';
 
 /** Suffix of the files of a segment while a repair writes them. Startup deletes `.tmp` files. */
 const REPAIRED = '.repaired.tmp';
-/** The transaction index is not rewritten: it holds offsets, which a repair does not change. */
+/** The transaction index holds offsets, which a repair does not change. `rebuildDerivedState` corrects its entries. */
 const KINDS = ['index', 'timeindex', 'log'] as const;
 
 /** Bytes of a segment to replace with batches from other replicas. */

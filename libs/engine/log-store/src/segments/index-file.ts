@@ -100,6 +100,13 @@ export class IndexFile {
     this.#file?.truncate(this.#entryCount * this.entryBytes);
   }
 
+  /** Replaces all entries. The file is overwritten in place, so that a crash does not leave it empty. */
+  replaceAll(entries: Buffer): void {
+    if (entries.length > 0) this.#opened().pwrite(entries, 0);
+    this.#entryCount = entries.length / this.entryBytes;
+    this.#file?.truncate(entries.length);
+  }
+
   /** Creates the file if necessary and trims it to its entries. Startup would treat a missing index file as lost. */
   finish(): void {
     this.#opened().truncate(this.#entryCount * this.entryBytes);

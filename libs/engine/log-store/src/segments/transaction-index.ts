@@ -33,6 +33,17 @@ function entryIn(bytes: Buffer): AbortedTransaction {
   };
 }
 
+function writeEntry(
+  bytes: Buffer,
+  { producerId, firstOffset, lastOffset, lastStableOffset }: AbortedTransaction,
+): void {
+  bytes.writeInt16BE(VERSION, 0);
+  for (const [index, value] of [producerId, firstOffset, lastOffset, lastStableOffset].entries()) {
+    bytes.writeInt32BE(Math.floor(value / 2 ** 32), 2 + index * 8);
+    bytes.writeUInt32BE(value % 2 ** 32, 6 + index * 8);
+  }
+}
+
 /**
  * The transactions whose abort markers are in one segment, in marker order (Kafka's `.txnindex`, KIP-98). The file
  * exists only if there is an entry.
@@ -73,14 +84,18 @@ export class TransactionIndex {
     return true;
   }
 
-  append({ producerId, firstOffset, lastOffset, lastStableOffset }: AbortedTransaction): void {
-    this.#scratch.writeInt16BE(VERSION, 0);
-    for (const [index, value] of [producerId, firstOffset, lastOffset, lastStableOffset].entries()) {
-      this.#scratch.writeInt32BE(Math.floor(value / 2 ** 32), 2 + index * 8);
-      this.#scratch.writeUInt32BE(value % 2 ** 32, 6 + index * 8);
-    }
+  append(transaction: AbortedTransaction): void {
+    writeEntry(this.#scratch, transaction);
     this.file.append(this.#scratch);
-    this.#lastOffsetMax = lastOffset;
+    this.#lastOffsetMax = transaction.lastOffset;
+  }
+
+  /** Replaces all entries with `transactions`, which are in marker order. */
+  replaceAll(transactions: readonly AbortedTransaction[]): void {
+    const entries = Buffer.allocUnsafe(transactions.length * ENTRY_BYTES);
+    for (const [index, each] of transactions.entries()) writeEntry(entries.subarray(index * ENTRY_BYTES), each);
+    this.file.replaceAll(entries);
+    this.#lastOffsetMax = transactions.at(-1)?.lastOffset ?? -1;
   }
 
   /** The aborted transactions with records at or after `from` and before `upTo`. */

@@ -101,6 +101,7 @@ export class LogCleaner {
       const isServed = role.kind === 'leader' || role.kind === 'follower';
       if (!settings.isCompacted || !isServed || log.failure !== undefined) return [];
       if (this.#uncleanable.has(partition) || log.integrity.corruptRanges().length > 0) return [];
+      if (log.integrity.hasStaleState) return [];
       try {
         return [cleanableLog(partition, now)];
       } catch (error) {

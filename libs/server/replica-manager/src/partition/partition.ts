@@ -455,6 +455,11 @@ export class Partition {
     this.#highWatermarkAdvanced();
   }
 
+  /** Wakes the readers that wait for the last stable offset, after the log has rebuilt its producer state. */
+  stableOffsetChanged(): void {
+    this.#highWatermarkAdvanced();
+  }
+
   #highWatermarkAdvanced(): void {
     this.#becameReadable('uncommitted', this.highWatermark);
     // This also makes the log drop the completed transactions below the high watermark.

@@ -1,4 +1,5 @@
 import { BrokerFixture, TOPIC } from '../../testing/broker-fixture';
+import { endTransaction, replicaOn, writeInTransaction } from '../../testing/transactional-writes';
 
 const DIR = `/data/${TOPIC.name}-0`;
 const PARTITION = { topic: TOPIC.name, partition: 0 };
@@ -136,5 +137,59 @@ describe('a config change during the wait for the retry of a repair', () => {
     const fixture = await waitingForRetry({ [BACKOFF]: '100', [RATE]: '1' });
     expect(await statesAfterSetting(fixture, BACKOFF, 200)).toEqual(['unrepairable']);
     expect(await statesAfterSetting(fixture, RATE, 1_000_000)).toEqual([]);
+  });
+});
+
+describe('a repair on a broker that started without producer snapshots', () => {
+  const segment = (base: number, kind: string): string => `${DIR}/${String(base).padStart(20, '0')}.${kind}`;
+
+  /** One batch per segment: an aborted transaction at offsets 0 to 2, a committed one at 3 and 4, an open one at 5. */
+  async function transactions(): Promise<BrokerFixture> {
+    const fixture = new BrokerFixture({ config: { 'log.scrubber.interval.ms': '2000' } });
+    await fixture.start(1, 2);
+    fixture.createTopic([1, 2], {}, { 'segment.ms': '100' });
+    await fixture.time.advance(100);
+    await writeInTransaction(fixture, 'aborted', 0);
+    await writeInTransaction(fixture, 'aborted', 1);
+    await endTransaction(fixture, 'abort');
+    await writeInTransaction(fixture, 'committed', 2);
+    await endTransaction(fixture, 'commit');
+    await writeInTransaction(fixture, 'open', 3);
+    for (const value of VALUES) {
+      await fixture.produced(1, [value]);
+      await fixture.time.advance(1000);
+    }
+    // The recovery point must be checkpointed, or the start would truncate the log at the corrupt batch.
+    await fixture.time.advance(120_000);
+    return fixture;
+  }
+
+  function derivedState(fixture: BrokerFixture, id: number) {
+    const replica = replicaOn(fixture, id);
+    const { log } = replica;
+    return {
+      lastStableOffset: replica.readableEnd('committed'),
+      aborted: log.abortedTransactions(log.logStartOffset, log.logEndOffset),
+      producers: [...log.producers()],
+    };
+  }
+
+  test.each([0, 1, 2, 3, 4, 5])('rebuilds what was derived from the batch at offset %i, for good', async (at) => {
+    const fixture = await transactions();
+    const expected = derivedState(fixture, 1);
+    expect(expected).toMatchObject({ lastStableOffset: 5, aborted: [{ firstOffset: 0, lastOffset: 2 }] });
+    fixture.kill(2);
+    const disk = fixture.disk(2);
+    for (const name of disk.list(DIR)) if (name.endsWith('.snapshot')) disk.removeFile(`${DIR}/${name}`);
+    if (at === 2) disk.removeFile(segment(2, 'txnindex'));
+    disk.flipBits(segment(at, 'log'), 65, 1);
+    await fixture.start(2);
+    await fixture.time.advance(10_000);
+    expect(disk.list(DIR).filter((name) => name.endsWith('.quarantined'))).toHaveLength(1);
+    expect(derivedState(fixture, 2)).toEqual(expected);
+    fixture.kill(2, 'power');
+    await fixture.start(2);
+    await fixture.time.advance(1000);
+    expect(derivedState(fixture, 2)).toEqual(expected);
   });
 });

@@ -1,0 +1,46 @@
+import { offset, ZERO_OFFSET, type Offset } from '@milena/model';
+import type { Disk } from '@milena/platform';
+import { readTextFile, replaceFile } from './small-file';
+
+const STALE_STATE_FILE = 'stale-producer-state';
+
+/**
+ * Records that the producer state, the producer snapshots and the transaction indexes of a log may have been derived
+ * without some batches, which were corrupt at the time. The marker is a file, so that a restart does not lose it.
+ */
+export class StaleStateMarker {
+  #offset: Offset | undefined;
+  readonly #path: string;
+
+  constructor(
+    private readonly disk: Disk,
+    dir: string,
+  ) {
+    this.#path = `${dir}/${STALE_STATE_FILE}`;
+  }
+
+  /** Reads the marker of an existing partition directory. If the file is corrupt, the entire log counts as stale. */
+  static read(disk: Disk, dir: string): StaleStateMarker {
+    const marker = new StaleStateMarker(disk, dir);
+    const text = readTextFile(disk, marker.#path);
+    if (text !== undefined) marker.#offset = /^\d{1,15}$/.test(text) ? offset(Number(text)) : ZERO_OFFSET;
+    return marker;
+  }
+
+  /** The offset from which the state must be rebuilt, or undefined if it is not stale. */
+  get offset(): Offset | undefined {
+    return this.#offset;
+  }
+
+  /** Marks the state as stale from `at` on, and resolves when that is durable. Rejects with DiskError. */
+  async lowerTo(at: Offset): Promise<void> {
+    if (this.#offset !== undefined && this.#offset <= at) return;
+    await replaceFile(this.disk, this.#path, `${at}`);
+    this.#offset = at;
+  }
+
+  clear(): void {
+    this.disk.removeFile(this.#path);
+    this.#offset = undefined;
+  }
+}
