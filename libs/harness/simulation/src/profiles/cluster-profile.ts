@@ -5,6 +5,7 @@ import type { SeededRandom } from '@milena/platform/testing';
 import { playBrokerOutage } from '../broker-outage';
 import { AcknowledgedRecords } from '../checkers/acknowledged-records';
 import { checkLogMatching } from '../checkers/log-matching';
+import { checkNoDeletionMissed } from '../checkers/missed-deletions';
 import {
   checkCompactedReplicasMatch,
   checkReplicasEqual,
@@ -40,7 +41,12 @@ import type { ProfileOptions } from './profile-options';
 
 const OFFSETS_PARTITIONS = 2;
 /** The config of the internal topics, tuned so that compaction runs repeatedly within a run. */
-const COMPACTED = { 'cleanup.policy': 'compact', 'segment.ms': '1000', 'min.cleanable.dirty.ratio': '0' };
+const COMPACTED = {
+  'cleanup.policy': 'compact',
+  'segment.ms': '1000',
+  'min.cleanable.dirty.ratio': '0',
+  'delete.retention.ms': '500',
+};
 /** Rolls segments often, so that a restarting broker finds several segments, each with a producer snapshot. */
 const OF_MANY_SEGMENTS = { 'segment.ms': '1500' };
 const SET_UP_MS = 10_000;
@@ -210,6 +216,7 @@ class SimulatedCluster {
     if (shareGroup) await this.#until(run, SHARE_GROUP_MS, 'SH8: records are unfinished', shareGroup.conclude());
     this.#checkState();
     checkReplicasEqual(world, this.brokers, traffic.partitions);
+    checkNoDeletionMissed(world, this.brokers, this.#compactedPartitions);
   }
 
   async #playFaults(run: Run): Promise<void> {
