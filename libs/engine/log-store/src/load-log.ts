@@ -97,6 +97,13 @@ function rejectUnsupportedFormat(segment: LogSegment, position: number, isDurabl
   );
 }
 
+/** Makes a segment that ends at offset `end` count as corrupt from its start, until a scan has found the ranges. */
+function markCorrupt(segment: LogSegment, end: Offset): void {
+  const { baseOffset, size } = segment;
+  const range = { segmentBaseOffset: baseOffset, position: 0, bytes: size, from: baseOffset, upTo: end };
+  segment.corruptRanges = [{ ...range, reason: 'not scanned yet' }];
+}
+
 /** Loads a log, and validates and repairs the parts that may be corrupt, following the rules of Kafka's LogLoader. */
 class LogLoader {
   readonly #segments = new SegmentList();
@@ -189,11 +196,8 @@ class LogLoader {
       file: segment.path('log'),
       position: validBytes,
     });
-    // Until a scan has found the ranges, the segment counts as corrupt from its start.
-    const { baseOffset, size } = segment;
-    const range = { segmentBaseOffset: baseOffset, position: 0, bytes: size, from: baseOffset, upTo: end };
-    segment.corruptRanges = [{ ...range, reason: 'not scanned yet' }];
-    this.#end = baseOffset;
+    markCorrupt(segment, end);
+    this.#end = segment.baseOffset;
     return true;
   }
 
@@ -331,10 +335,13 @@ class LogLoader {
       dir,
       unindexed.map(({ file }) => file),
     );
-    rebuildProducers({ producers, snapshots, segments: this.#segments, logStartOffset: start, unindexed });
+    const segments = this.#segments;
+    // The scrubber repairs these at once. A consumer that waits for a skipped marker would never read and report it.
+    for (const segment of rebuildProducers({ producers, snapshots, segments, logStartOffset: start, unindexed }))
+      markCorrupt(segment, segments.endOf(segments.all.indexOf(segment), this.#end));
     const durableEnd = minOffset(maxOffset(this.#recoveryPoint, this.#lastGapEnd), this.#end);
     return {
-      segments: this.#segments,
+      segments,
       epochs: this.#epochs,
       producers,
       snapshots,

@@ -25,18 +25,21 @@ export interface ProducerRebuild {
 /**
  * Rebuilds the producer state from the newest valid snapshot and all batches after it. A snapshot stores only one batch
  * per producer, so the other recent batches are re-read from the last MiB before it. A producer that retries across a
- * restart then still gets the original offsets.
+ * restart then still gets the original offsets. Returns the segments in which it skipped corrupt batches: the state may
+ * be wrong until they are repaired.
  */
-export function rebuildProducers(rebuild: ProducerRebuild): void {
+export function rebuildProducers(rebuild: ProducerRebuild): ReadonlySet<LogSegment> {
   const { producers, snapshots, segments, logStartOffset, unindexed = [] } = rebuild;
   const snapshot = snapshots.loadNewest(logStartOffset, unindexed[0]?.baseOffset);
   producers.restore(withWindows(snapshot, segments));
   for (const segment of unindexed) segment.transactionIndex.clear();
+  const corrupt = new Set<LogSegment>();
   for (const segment of segments.from(snapshot.offset)) {
+    const onSkipped = (): void => void corrupt.add(segment);
     const indexed = unindexed.includes(segment) ? segment : undefined;
-    const batches = untilCorrupt(() => segment.headersFrom(maxOffset(snapshot.offset, segment.baseOffset)));
+    const batches = untilCorrupt(() => segment.headersFrom(maxOffset(snapshot.offset, segment.baseOffset)), onSkipped);
     // Recovery has just verified the segments that it left unindexed.
-    for (const batch of indexed === undefined ? skipCorrupt(segments, segment, batches) : batches) {
+    for (const batch of indexed === undefined ? skipCorrupt(segments, segment, batches, onSkipped) : batches) {
       if (batch.header.baseOffset < snapshot.offset) continue;
       updateProducerState(
         producers,
@@ -45,17 +48,19 @@ export function rebuildProducers(rebuild: ProducerRebuild): void {
       );
     }
   }
+  return corrupt;
 }
 
 /**
  * Yields the results of `scan` until it meets a corrupt batch. Corruption in one segment must not prevent the rest of
  * the log from loading.
  */
-function* untilCorrupt<T>(scan: () => Iterable<T>): Generator<T, void, undefined> {
+function* untilCorrupt<T>(scan: () => Iterable<T>, onSkipped = (): void => undefined): Generator<T, void, undefined> {
   try {
     for (const result of scan()) yield result;
   } catch (error) {
     if (!(error instanceof MalformedInput)) throw error;
+    onSkipped();
   }
 }
 
@@ -67,14 +72,17 @@ function* skipCorrupt(
   segments: SegmentList,
   segment: LogSegment,
   batches: Iterable<ScannedBatch>,
+  onSkipped = (): void => undefined,
 ): Generator<ScannedBatch, void, undefined> {
   if (!segments.isClosed(segment)) return yield* batches;
   const end = segments.endOf(segments.all.indexOf(segment), segments.active.baseOffset);
   const window = new FileWindow(segment.file, segment.size);
   for (const batch of batches) {
     const { producerId, baseOffset, nextOffset, sizeInBytes } = batch.header;
-    if (producerId === NO_PRODUCER_ID || baseOffset < segment.baseOffset || nextOffset > end) continue;
-    if (verifyCrc(window.bytes(batch.position, sizeInBytes))) yield batch;
+    if (producerId === NO_PRODUCER_ID) continue;
+    const isInSegment = baseOffset >= segment.baseOffset && nextOffset <= end;
+    if (isInSegment && verifyCrc(window.bytes(batch.position, sizeInBytes))) yield batch;
+    else onSkipped();
   }
 }
 

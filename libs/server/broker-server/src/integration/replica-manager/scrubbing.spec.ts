@@ -145,7 +145,7 @@ describe('a repair on a broker that started without producer snapshots', () => {
 
   /** One batch per segment: an aborted transaction at offsets 0 to 2, a committed one at 3 and 4, an open one at 5. */
   async function transactions(): Promise<BrokerFixture> {
-    const fixture = new BrokerFixture({ config: { 'log.scrubber.interval.ms': '2000' } });
+    const fixture = new BrokerFixture({ config: { 'log.scrubber.enable': 'false' } });
     await fixture.start(1, 2);
     fixture.createTopic([1, 2], {}, { 'segment.ms': '100' });
     await fixture.time.advance(100);
