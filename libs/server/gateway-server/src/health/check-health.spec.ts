@@ -211,6 +211,12 @@ describe('GetClusterHealth', () => {
     expect(found.findings?.[0]?.action).toMatch(/^Start broker 2 .*milena topic elect-leader --unclean/);
   });
 
+  it('does not advise to start a broker that runs with a replaced disk', async () => {
+    const directories = ['AAAAAAAAAAAAAAAAAAAAAA', 'AAAAAAAAAAAAAAAAAAAABQ'];
+    const found = await health({ records: [change({ leader: -1, isr: [], replicas: [1, 2], directories })] });
+    expect(found.findings?.[0]?.action).toMatch(/^Restore the failed or replaced log directories of broker 2\. /);
+  });
+
   it('still finds a dead broker without a quorum', async () => {
     const fixture = await cluster({ brokers: { 1: {} } });
     fixture.log.isLive = false;

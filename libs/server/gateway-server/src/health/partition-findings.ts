@@ -1,5 +1,6 @@
 import { partitionName, topicName } from '@milena/admin-requests';
 import {
+  isActiveBroker,
   offlinePartitionsByAwaitedBroker,
   UNCLEAN_ELECTION_HINT,
   type MetadataImage,
@@ -86,11 +87,20 @@ function isCompacted(image: MetadataImage, topic: string): boolean {
   return policy?.includes('compact') === true;
 }
 
+/** What to do about offline partitions. An awaited broker that is active lacks the log directory of its replica. */
+function offlineAction(image: MetadataImage): string {
+  const awaited = [...offlinePartitionsByAwaitedBroker(image).keys()];
+  const stopped = awaited.filter((id) => !isActiveBroker(image.broker(id)));
+  const running = awaited.filter((id) => isActiveBroker(image.broker(id)));
+  const start = stopped.length === 0 ? '' : `Start ${named('broker', stopped)} with the same log directories. `;
+  const restore =
+    running.length === 0 ? '' : `Restore the failed or replaced log directories of ${named('broker', running)}. `;
+  return `${start}${restore}As a last resort, if the disks are lost for good: ${UNCLEAN_ELECTION_HINT}.`;
+}
+
 /** Describes the affected partitions. */
 export function partitionFindings(image: MetadataImage, found: AffectedPartitions): readonly Finding[] {
   const { offline, underMinIsr, underReplicated } = found;
-  const awaited = [...offlinePartitionsByAwaitedBroker(image).keys()];
-  const start = awaited.length === 0 ? '' : `Start ${named('broker', awaited)} with the same log directories. `;
   // A partition without a leader accepts no writes, whatever its min.insync.replicas.
   const workaround = underMinIsr.isAnyOnline
     ? ` To accept writes with fewer copies meanwhile, run \`milena config set topic TOPIC ${MIN_ISR}=1\`.`
@@ -104,7 +114,7 @@ export function partitionFindings(image: MetadataImage, found: AffectedPartition
     ...offline.finding(
       'PARTITIONS_OFFLINE',
       'no leader, so clients can neither produce nor consume.',
-      `${start}As a last resort, ${UNCLEAN_ELECTION_HINT}.`,
+      offlineAction(image),
     ),
     ...underMinIsr.finding(
       'PARTITIONS_UNDER_MIN_ISR',
