@@ -57,10 +57,12 @@ class Run {
       case 4:
       case 5:
         return this.propose(pick, kind === 4);
-      case 6:
+      case 6: {
         scenario.nowMs += 3000 * pick;
-        for (const { id } of scenario.sessions.expired(scenario.image, scenario.nowMs)) scenario.fence(id);
+        const expired = scenario.sessions.expired(scenario.image, scenario.nowMs);
+        for (const { id } of expired) scenario.fence(id, expired);
         return;
+      }
       case 7:
         return scenario.sessions.restart(scenario.image, scenario.nowMs);
       case 8:

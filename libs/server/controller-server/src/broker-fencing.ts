@@ -112,9 +112,8 @@ export class BrokerFencing {
   #check(): void {
     const { controller } = this;
     const nowMs = controller.nowMs();
-    for (const broker of controller.sessions.expired(controller.latestImage, nowMs)) {
-      this.#fence(broker, 'session timeout');
-    }
+    const expired = controller.sessions.expired(controller.latestImage, nowMs);
+    for (const broker of expired) this.#fence(broker, 'session timeout', expired);
     this.#noteReconnections(nowMs);
     this.#fast?.tick(nowMs);
     const silent = this.#fast?.takeSilentBroker(controller.latestImage);
@@ -141,7 +140,7 @@ export class BrokerFencing {
   }
 
   /** Fences a broker. If the append is rejected, the broker is fenced when its session has expired. */
-  #fence(broker: BrokerRegistration, cause: FencingCause): void {
+  #fence(broker: BrokerRegistration, cause: FencingCause, expired: readonly BrokerRegistration[] = []): void {
     const controller = this.controller;
     this.#lostAtMs.delete(broker.id);
     // A broker that is fenced early may be alive, so it retains its id until its session expires.
@@ -152,7 +151,7 @@ export class BrokerFencing {
     controller.options.platform.logger.warn('fencing a broker', { broker: broker.id, epoch: broker.epoch, why });
     controller.submitInBackground(
       'fence broker',
-      (image) => fenceBroker(image, broker, controller.defaults),
+      (image) => fenceBroker(image, broker, controller.defaults, { expired }),
       brokerFailure(broker, cause),
     );
   }

@@ -13,7 +13,7 @@ const AWAITING = 'kafka_controller_kafkacontroller_offlinepartitionsawaitingbrok
 const OPERATOR = { principal: 'User:alice', validateOnly: false, timeoutMs: 1000 };
 
 /**
- * A topic `orders` on brokers 1 to 3 after a power failure. Brokers 1 and 2 are back, with the log end offsets `ends`.
+ * A topic `orders` that broker 3 led before a power failure. Brokers 1 and 2 are back, with the log end offsets `ends`.
  */
 async function afterPowerFailure(flushMessages: string, ends: Readonly<Record<number, number>>): Promise<TestCluster> {
   const cluster = new TestCluster();
@@ -24,7 +24,7 @@ async function afterPowerFailure(flushMessages: string, ends: Readonly<Record<nu
     { name: 'flush.messages', value: flushMessages },
     { name: 'min.insync.replicas', value: '2' },
   ];
-  const assignments = [{ partition: 0, brokerIds: [1, 2, 3] }];
+  const assignments = [{ partition: 0, brokerIds: [3, 1, 2] }];
   const topic = { name: 'orders', partitions: -1, replicationFactor: -1, assignments, configs };
   await cluster.call(101, createTopicsRpc, { ...topicRequest('orders'), topics: [topic] });
   for (const { process } of cluster.brokers.values()) process.crash();

@@ -77,3 +77,15 @@ describe('broker sessions', () => {
     expect(sessions.controlledShutdownOffset(2)).toBeUndefined();
   });
 });
+
+it('fences a broker that is back from a clean shutdown last, so that it stays in the ISR without ELR', () => {
+  const scenario = new Scenario({}, { elr: false });
+  for (const id of [1, 2, 3]) scenario.start(id);
+  scenario.createTopics([{ name: 'orders', partitions: 1, replicationFactor: 3 }]);
+  scenario.sessions.restart(scenario.image, scenario.nowMs);
+  expect(scenario.register(1, { clean: true })).toMatchObject({ error: { code: 'BROKER_NOT_AVAILABLE' } });
+  const expired = scenario.sessions.expired(scenario.image, scenario.nowMs + SESSION_TIMEOUT_MS);
+  for (const { id } of expired) scenario.fence(id, expired);
+  scenario.start(1, { clean: true });
+  expect(scenario.image.topicByName('orders')?.partition(0)).toMatchObject({ leader: 1, isr: [1] });
+});

@@ -13,6 +13,8 @@ interface BrokerSession {
   metadataOffset: number;
   /** Offset that other brokers must have applied before this one may shut down. */
   controlledShutdownOffset?: Offset;
+  /** A new process of the broker has tried to register, and reported that this incarnation shut down cleanly. */
+  hasCleanSuccessor?: boolean;
 }
 
 /**
@@ -75,14 +77,31 @@ export class BrokerSessions {
     return session?.brokerEpoch === epoch && session.metadataOffset !== NO_OFFSET;
   }
 
+  /** Records a registration request. It does not extend the session of the previous incarnation. */
+  noteSuccessor(brokerId: number, previousBrokerEpoch: number): void {
+    const session = this.#sessions.get(brokerId);
+    if (session?.brokerEpoch === previousBrokerEpoch) session.hasCleanSuccessor = true;
+  }
+
+  /** Whether the broker has sent this controller a heartbeat, or is known to be back from a clean shutdown. */
+  isAccountedFor(broker: Pick<BrokerRegistration, 'id' | 'epoch'>): boolean {
+    return this.hasReported(broker) || this.#hasCleanSuccessor(broker);
+  }
+
   /** Ends the session of a broker that was fenced, so that its next registration is accepted immediately. */
   end(brokerId: number): void {
     this.#sessions.delete(brokerId);
   }
 
-  /** Unfenced brokers whose session has expired. */
+  /**
+   * Unfenced brokers whose session has expired, in the order in which to fence them. Those that are back from a clean
+   * shutdown come last, because without ELR only the last member of an ISR stays eligible.
+   */
   expired(image: MetadataImage, nowMs: number): readonly BrokerRegistration[] {
-    return image.brokers().filter((broker) => !broker.fenced && !this.isAlive(broker, nowMs));
+    return image
+      .brokers()
+      .filter((broker) => !broker.fenced && !this.isAlive(broker, nowMs))
+      .sort((left, right) => Number(this.#hasCleanSuccessor(left)) - Number(this.#hasCleanSuccessor(right)));
   }
 
   /**
@@ -109,6 +128,11 @@ export class BrokerSessions {
         return session?.brokerEpoch === epoch ? session.metadataOffset : NO_OFFSET;
       });
     return Math.min(Infinity, ...offsets);
+  }
+
+  #hasCleanSuccessor({ id, epoch }: Pick<BrokerRegistration, 'id' | 'epoch'>): boolean {
+    const session = this.#sessions.get(id);
+    return session?.brokerEpoch === epoch && session.hasCleanSuccessor === true;
   }
 
   #remember(id: number, incarnationId: Uuid): void {

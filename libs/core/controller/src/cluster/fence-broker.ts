@@ -2,7 +2,18 @@ import type { BrokerRegistration, MetadataImage, MetadataRecord } from '@milena/
 import type { ControllerDefaults } from '../controller-defaults';
 import { decide, type Decision } from '../decision';
 import { brokerChange } from '../partitions/broker-change';
+import { isElrEnabled } from '../partitions/partition-rules';
 import type { SweepStepLimits } from '../partitions/partition-sweep';
+
+/** The optional inputs of `fenceBroker`. */
+export interface FenceBrokerOptions {
+  /**
+   * The brokers whose sessions expired in the same check, and which the caller fences too. With ELR they leave an ISR in
+   * one change. One at a time, the first would lose their eligibility to brokers that can no longer commit a record.
+   */
+  readonly expired?: readonly Pick<BrokerRegistration, 'id'>[];
+  readonly limits?: SweepStepLimits;
+}
 
 /**
  * Fences a broker whose session has expired and moves its leaderships. Does nothing if the broker is already fenced or
@@ -13,7 +24,7 @@ export function fenceBroker(
   image: MetadataImage,
   { id, epoch }: Pick<BrokerRegistration, 'id' | 'epoch'>,
   defaults: ControllerDefaults,
-  limits?: SweepStepLimits,
+  { expired = [], limits }: FenceBrokerOptions = {},
 ): Decision<{ readonly fenced: boolean }> {
   const broker = image.broker(id);
   if (broker === undefined || broker.epoch !== epoch || broker.fenced) return decide([], { fenced: false });
@@ -23,7 +34,8 @@ export function fenceBroker(
     brokerEpoch: epoch,
     fenced: true,
   };
-  const options = limits === undefined ? { defaults } : { defaults, limits };
+  const alsoFenced = new Set(isElrEnabled(image) ? expired.map((each) => each.id) : []);
+  const options = { defaults, alsoFenced, ...(limits === undefined ? {} : { limits }) };
   const { records, ...rest } = brokerChange(image, { ...broker, fenced: true }, options);
   return { ...decide([fencing, ...records], { fenced: true }), ...rest };
 }

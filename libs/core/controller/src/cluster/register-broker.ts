@@ -1,10 +1,11 @@
-import type {
-  BrokerListener,
-  BrokerRegistration,
-  MetadataImage,
-  MetadataRecord,
-  RegisterBrokerRecord,
-  SupportedFeature,
+import {
+  isActiveBroker,
+  type BrokerListener,
+  type BrokerRegistration,
+  type MetadataImage,
+  type MetadataRecord,
+  type RegisterBrokerRecord,
+  type SupportedFeature,
 } from '@milena/metadata';
 import { endpointText, failure, NO_OFFSET, ZERO_UUID, type Failure, type Result, type Uuid } from '@milena/model';
 import { modeRecord } from '../balancing/mode-record';
@@ -47,6 +48,8 @@ export interface RegisterBrokerContext {
   readonly defaults: ControllerDefaults;
   /** Whether the registration has contacted the controller within the session timeout. */
   isAlive(broker: BrokerRegistration): boolean;
+  /** Whether the broker has sent this controller a heartbeat, or is known to be back from a clean shutdown. */
+  isAccountedFor(broker: BrokerRegistration): boolean;
   /**
    * Whether the incarnation is known to have been replaced: its request is then delayed, or from a duplicate process.
    */
@@ -78,7 +81,8 @@ export type RegistrationStep =
  * with a log directory of the holder is probably its successor, but may run on a copy of that directory. It takes over
  * once the holder is fenced or has shut down cleanly, and gets the retriable BROKER_NOT_AVAILABLE until then (decision
  * 69). All other requests get DUPLICATE_BROKER_REGISTRATION. So do a replaced process that returns while its successor
- * is alive (even in controlled shutdown), and a delayed request from an old incarnation.
+ * is alive (even in controlled shutdown), and a delayed request from an old incarnation. After an outage of the quorum, a
+ * broker that shut down cleanly may have to wait as well: see `silentBrokersError`.
  */
 export function registerBroker(
   image: MetadataImage,
@@ -163,7 +167,8 @@ function registrationError(
     malformedRegistrationError(request) ??
     unsupportedFeatureError(image, request) ??
     decommissionedError(image, request) ??
-    duplicateRegistrationError(image, request, context)
+    duplicateRegistrationError(image, request, context) ??
+    silentBrokersError(image, request, context)
   );
 }
 
@@ -255,6 +260,28 @@ function unendedSessionError(holder: BrokerRegistration, request: RegisterBroker
   return errorOf(
     'BROKER_NOT_AVAILABLE',
     `broker id ${holder.id} is held by a process with the same log directory at ${addressOf(holder)}; waiting for its session to expire`,
+  );
+}
+
+/**
+ * Delays a broker that shut down cleanly without a controlled shutdown, while other brokers are unfenced only because this
+ * controller is new. The registration would leave the ISRs to those brokers, and if they are dead, the only complete log
+ * would be ineligible. The wait ends at the latest when the previous incarnation is fenced, which is when it ends in Kafka.
+ */
+function silentBrokersError(
+  image: MetadataImage,
+  request: RegisterBrokerRequest,
+  context: RegisterBrokerContext,
+): Failure | undefined {
+  const holder = image.broker(request.brokerId);
+  if (holder?.epoch !== request.previousBrokerEpoch || !isActiveBroker(holder)) return undefined;
+  const silent = image
+    .brokers()
+    .find((broker) => broker.id !== holder.id && isActiveBroker(broker) && !context.isAccountedFor(broker));
+  if (silent === undefined) return undefined;
+  return errorOf(
+    'BROKER_NOT_AVAILABLE',
+    `broker ${holder.id} retains its place in the ISRs until broker ${silent.id} contacts the new controller; waiting for its session to expire`,
   );
 }
 

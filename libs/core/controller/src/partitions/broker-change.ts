@@ -9,6 +9,8 @@ export interface BrokerChangeOptions {
   readonly defaults: ControllerDefaults;
   /** Whether the broker may have lost records in an unclean shutdown. */
   readonly isLossy?: boolean;
+  /** Other brokers that count as fenced, because the decisions that follow at once fence them. */
+  readonly alsoFenced?: ReadonlySet<number>;
   readonly limits?: SweepStepLimits;
 }
 
@@ -32,9 +34,12 @@ export function continueBrokerChange(
   image: MetadataImage,
   sweep: PartitionSweep,
   after: BrokerAfter,
-  { defaults, isLossy = false, limits }: BrokerChangeOptions,
+  { defaults, isLossy = false, alsoFenced, limits }: BrokerChangeOptions,
 ): BrokerChange {
-  const brokerOf = (id: number): BrokerAfter | undefined => (id === after.id ? after : image.broker(id));
+  const brokerOf = (id: number): BrokerAfter | undefined => {
+    const broker = id === after.id ? after : image.broker(id);
+    return broker !== undefined && alsoFenced?.has(id) === true ? { ...broker, fenced: true } : broker;
+  };
   const records = sweep.step(image, {
     rulesOf: partitionRules(image, defaults, brokerOf),
     ...(isLossy ? { lossyBroker: after.id } : {}),

@@ -20,7 +20,7 @@ function setUp(): Scenario {
   scenario.createTopics(STALE.map((name) => ({ name, assignments: everywhere([1, 2], 1) })));
   scenario.fence(2);
   const atOnce = { recordsMax: 20_000, partitionsMax: 20_000 };
-  scenario.commit(fenceBroker(scenario.image, scenario.image.broker(1)!, scenario.defaults, atOnce));
+  scenario.commit(fenceBroker(scenario.image, scenario.image.broker(1)!, scenario.defaults, { limits: atOnce }));
   scenario.heartbeat(2);
   return scenario;
 }

@@ -13,7 +13,7 @@ function halfFenced(): { scenario: Scenario; unfinished: ReturnType<typeof fence
   const brokerIds = (partition: number) => (partition < 5 ? [2, 1] : [1, 2]);
   const assignments = Array.from({ length: 10 }, (_, partition) => ({ partition, brokerIds: brokerIds(partition) }));
   scenario.createTopics([{ name: 't', assignments }]);
-  const decision = fenceBroker(scenario.image, scenario.image.broker(1)!, scenario.defaults, limits);
+  const decision = fenceBroker(scenario.image, scenario.image.broker(1)!, scenario.defaults, { limits });
   scenario.append(decision.records);
   return { scenario, unfinished: decision.unfinished };
 }

@@ -141,11 +141,13 @@ export class Scenario {
   #registerInSteps(request: RegisterBrokerRequest): Result<RegisterBrokerResponse> {
     const { defaults } = this;
     const isAlive = (broker: BrokerRegistration) => this.sessions.isAlive(broker, this.nowMs);
+    const isAccountedFor = (broker: BrokerRegistration) => this.sessions.isAccountedFor(broker);
+    this.sessions.noteSuccessor(request.brokerId, request.previousBrokerEpoch);
     let vacating: PartitionSweep | undefined;
     const records: MetadataRecord[] = [];
     for (;;) {
       const wasReplaced = (id: number, incarnation: Uuid) => this.sessions.wasReplaced(id, incarnation);
-      const context = { clusterId: CLUSTER_ID, defaults, isAlive, wasReplaced, limits: this.limits };
+      const context = { clusterId: CLUSTER_ID, defaults, isAlive, isAccountedFor, wasReplaced, limits: this.limits };
       const step = this.commit(
         registerBroker(this.image, request, vacating === undefined ? context : { ...context, vacating }),
       );
@@ -203,11 +205,11 @@ export class Scenario {
     this.commit(alterPartition(this.image, { ...sender, topics }, this));
   }
 
-  fence(brokerId: number): boolean {
+  fence(brokerId: number, expired: readonly BrokerRegistration[] = []): boolean {
     const broker = this.image.broker(brokerId);
     if (broker === undefined) return false;
     this.sessions.end(brokerId);
-    return this.commit(fenceBroker(this.image, broker, this.defaults)).fenced;
+    return this.commit(fenceBroker(this.image, broker, this.defaults, { expired })).fenced;
   }
 
   /** Registers and unfences a broker, after the session of its previous process has expired. */

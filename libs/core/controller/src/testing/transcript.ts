@@ -151,8 +151,9 @@ function createTopic(scenario: Scenario, name: string, replicas: readonly string
 
 function wait(scenario: Scenario, ms: number): string[] {
   scenario.nowMs += ms;
-  return scenario.sessions.expired(scenario.image, scenario.nowMs).flatMap((broker) => {
-    scenario.fence(broker.id);
+  const expired = scenario.sessions.expired(scenario.image, scenario.nowMs);
+  return expired.flatMap((broker) => {
+    scenario.fence(broker.id, expired);
     return formatRecords(scenario);
   });
 }

@@ -99,7 +99,7 @@ export class ScriptedController {
       case registerBrokerRpc.method:
         return this.#call(registerBrokerRpc, bytes, (request) => {
           const isAlive = ({ id }: { readonly id: number }): boolean => alive.has(id);
-          const context = { clusterId, defaults, isAlive, wasReplaced: () => false };
+          const context = { clusterId, defaults, isAlive, isAccountedFor: () => true, wasReplaced: () => false };
           return registered(registerBroker(image, request, context));
         });
       case brokerHeartbeatRpc.method:

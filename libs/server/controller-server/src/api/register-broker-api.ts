@@ -30,6 +30,7 @@ async function register(
   trace: TraceContext | undefined,
 ): Promise<Result<Result<RegisterBrokerResponse>>> {
   const nowMs = controller.nowMs();
+  controller.sessions.noteSuccessor(request.brokerId, request.previousBrokerEpoch);
   let vacating: PartitionSweep | undefined;
   for (;;) {
     const context = {
@@ -38,6 +39,7 @@ async function register(
       defaults: controller.defaults,
       isAlive: (broker: BrokerRegistration) =>
         controller.sessions.isAlive(broker, nowMs) && !endedWithPreviousController(controller, broker),
+      isAccountedFor: (broker: BrokerRegistration) => controller.sessions.isAccountedFor(broker),
       wasReplaced: (id: number, incarnation: Uuid) => controller.sessions.wasReplaced(id, incarnation),
       ...(vacating === undefined ? {} : { vacating }),
     };
