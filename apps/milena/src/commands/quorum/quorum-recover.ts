@@ -159,7 +159,7 @@ function blockersOf(
     .flatMap(({ id, isMigratingZkBroker }) => (isMigratingZkBroker || known.has(id) ? [] : id));
   if (missing.length > 0) {
     blockers.push(
-      `A broker may have newer metadata, and no metadata log was given for brokers ${missing.join(', ')}. Add copies with --from. Only if their disks are lost, add --lost-brokers ${[...lostBrokers, ...missing].join()}.`,
+      `A broker may have newer metadata, and no metadata log was given for brokers ${missing.join(', ')}. Add copies with --from. Only if their metadata logs are lost, add --lost-brokers ${[...lostBrokers, ...missing].join()}.`,
     );
   }
   if (abandoned.length > 0 && useNode === undefined) {
