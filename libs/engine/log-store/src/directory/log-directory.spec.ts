@@ -37,6 +37,20 @@ describe('log directory', () => {
     expect(reopened.checkpointedHighWatermark(ORDERS)).toBe(40);
   });
 
+  it('retains the high watermark of a log that a starting broker does not host yet', async () => {
+    const disk = createMemoryDisk();
+    const time = createVirtualTime();
+    const first = await openDirectory(disk, time);
+    fill(valueOf(first.getOrCreate(ORDERS, TOPIC_ID)), 30);
+    const withoutLog = { topicPartition: DASHED, offset: at(0) };
+    await first.checkpointHighWatermarks([{ topicPartition: ORDERS, offset: at(40) }, withoutLog]);
+    await first.close(77);
+    const directory = await openDirectory(disk, time);
+    await directory.checkpointHighWatermarks([]);
+    expect(directory.checkpointedHighWatermark(ORDERS)).toBe(40);
+    expect(readTextFile(disk, '/data/replication-offset-checkpoint')).toBe('0\n1\norders 0 40\n');
+  });
+
   it('does not give a partition the high watermark of a deleted one of the same name, even after a crash', async () => {
     const disk = createMemoryDisk();
     const time = createVirtualTime();

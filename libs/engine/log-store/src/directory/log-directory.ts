@@ -409,9 +409,12 @@ export class LogDirectory {
       }));
   }
 
-  /** Writes replication-offset-checkpoint durably. */
+  /**
+   * Writes replication-offset-checkpoint durably. A log that is not listed retains its entry, because a starting broker
+   * hosts no partition until it has registered.
+   */
   checkpointHighWatermarks(highWatermarks: readonly CheckpointedOffset[]): Promise<void> {
-    this.#highWatermarks.clear();
+    for (const name of this.#highWatermarks.keys()) if (!this.#logs.has(name)) this.#highWatermarks.delete(name);
     for (const each of highWatermarks) this.#highWatermarks.set(topicPartitionName(each.topicPartition), each);
     return this.#writeHighWatermarks();
   }
