@@ -28,7 +28,7 @@ export function addQuorum(program: Command, { environment }: ProgramContext): vo
     .addOption(timeoutOption())
     .action(async (options: AddControllerOptions) => (await voters()).addController(options, environment));
   quorumCommand(quorum, 'remove-controller', 'Remove a controller from the voters, whether or not it is running')
-    .requiredOption('--controller-id <id>', 'Node id of the controller', nonNegativeInteger)
+    .requiredOption('--controller-id <id>', 'Node id of the controller', nodeId)
     .requiredOption('--controller-directory-id <id>', 'Directory id of the controller, as shown by quorum describe')
     .addOption(timeoutOption())
     .action(async (options: RemoveControllerOptions) => (await voters()).removeController(options));

@@ -17,6 +17,7 @@ export {
   nodeId,
   nonNegativeInteger,
   outputOption,
+  partitionIndex,
   repeated,
   repeatedIntegers,
 } from './definitions/option-kinds';

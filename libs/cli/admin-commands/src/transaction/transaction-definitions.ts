@@ -1,4 +1,10 @@
-import { adminCommand, commandGroup, nonNegativeInteger, type GatewayOptions } from '@milena/cli-runtime';
+import {
+  adminCommand,
+  commandGroup,
+  nonNegativeInteger,
+  partitionIndex,
+  type GatewayOptions,
+} from '@milena/cli-runtime';
 import { Option, type Command } from 'commander';
 
 const STATES = ['empty', 'ongoing', 'prepare-commit', 'prepare-abort', 'complete-commit', 'complete-abort'];
@@ -40,7 +46,7 @@ function addProducerCommands(transaction: Command): void {
     examples: [['List the producers of partition 0', 'milena transaction producers orders 0']],
   })
     .argument('<topic>', 'Topic name')
-    .argument('<partition>', 'Partition index', nonNegativeInteger)
+    .argument('<partition>', 'Partition index', partitionIndex)
     .action(async (topic: string, partition: number, options: GatewayOptions) =>
       (await producerCommands()).listProducers({ topic, partition }, options),
     );
@@ -64,7 +70,7 @@ function addProducerCommands(transaction: Command): void {
     examples: [['Abort a transaction that find-hanging shows', 'milena transaction abort ledger 0 --start-offset 550']],
   })
     .argument('<topic>', 'Topic name')
-    .argument('<partition>', 'Partition index', nonNegativeInteger)
+    .argument('<partition>', 'Partition index', partitionIndex)
     .requiredOption('--start-offset <offset>', "Offset of the transaction's first record", nonNegativeInteger)
     .option('--dry-run', 'Only check that the transaction is hanging')
     .action(async (topic: string, partition: number, options) =>

@@ -1,4 +1,4 @@
-import { adminCommand, commandGroup, nonNegativeInteger, repeatedIntegers } from '@milena/cli-runtime';
+import { adminCommand, commandGroup, partitionIndex, repeatedIntegers } from '@milena/cli-runtime';
 import type { Command } from 'commander';
 import type { DiscardCorruptOptions } from './discard-corrupt';
 import type { VerifyOptions } from './verify-topic';
@@ -29,7 +29,7 @@ export function addVerifyCommands(program: Command): void {
     ],
   })
     .argument('<topic>', 'Topic name')
-    .requiredOption('-p, --partition <n>', 'Partition', nonNegativeInteger)
+    .requiredOption('-p, --partition <n>', 'Partition', partitionIndex)
     .option('--dry-run', 'Show which offsets would be lost without changing anything', false)
     .action(async (name: string, options: DiscardCorruptOptions) =>
       (await import('./discard-corrupt.js')).discardCorrupt(name, options),

@@ -16,6 +16,9 @@ export function nonNegativeInteger(text: string): number {
 /** Parses a node id from 0 to 2147483647. */
 export const nodeId = nonNegativeInt32;
 
+/** Parses a partition index from 0 to 2147483647. */
+export const partitionIndex = nonNegativeInt32;
+
 function nonNegativeInt32(text: string): number {
   const value = nonNegativeInteger(text);
   if (value >= 2 ** 31) throw new InvalidArgumentError('It must be from 0 to 2147483647.');
