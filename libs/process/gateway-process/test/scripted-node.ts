@@ -55,6 +55,8 @@ export function scriptedNode(quorum: { isLive: boolean }, endpoint: Endpoint, in
     },
     leader: () => ({ leaderId: 101, epoch: 1, endpoint }),
     health: () => quorum.isLive,
+    isAheadOfRecovery: () => false,
+    highWatermark: () => offset(end),
     leaderHighWatermark: () => offset(end),
   };
   const node: ServiceNode = {

@@ -50,13 +50,16 @@ describe('a standby', () => {
   });
 
   it('is ready once it has caught up, and stays so', async () => {
-    const cluster = await ledBy101([1]);
+    const cluster = new TestCluster();
+    cluster.quorum.behind.add(102);
+    cluster.quorum.elect(101);
+    await cluster.time.advance(10);
+    await cluster.startBroker(101, 1);
     const standby = cluster.controller(102);
     const readyAfter = async (topic: string) => {
       await cluster.createTopic(101, topic);
       return standby.isReady();
     };
-    cluster.quorum.behind.add(102);
     expect(await readyAfter('unseen')).toBe(false);
     cluster.quorum.behind.clear();
     expect(await readyAfter('seen')).toBe(true);

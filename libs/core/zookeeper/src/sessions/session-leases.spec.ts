@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { noZnodes, type ZnodesImage } from '@milena/metadata';
+import { runAtOnce } from '@milena/model';
 import { LEASE_STEP_MS, SessionLeases } from './session-leases';
 
 const actions = fc.oneof(
@@ -43,7 +44,7 @@ describe('session leases', () => {
               expect(overdueBy(sessionId)).toBeGreaterThanOrEqual(0);
               expect(attachment).toBe(znodes.session(sessionId)?.attachment);
               const editor = znodes.edit();
-              editor.endSession(sessionId, { zxid: 1, timeMs: 1 });
+              runAtOnce(editor.endSession(sessionId, { zxid: 1, timeMs: 1 }));
               znodes = editor.finish();
             }
             for (const { id } of znodes.sessions()) expect(overdueBy(id)).toBeLessThan(LEASE_STEP_MS);
