@@ -2,4 +2,3 @@ export type { BrokerLoad, Move, Plan, PlanRequest } from './plan';
 export { planBalance } from './plan-balance';
 export { decommissionObstacle, planDecommission } from './plan-decommission';
 export { planReplicationFactor } from './plan-replication-factor';
-export { finishSteps, type Steps } from './steps';

@@ -1,6 +1,6 @@
 import type { TopicImage } from '@milena/metadata';
 import type { Load } from './plan';
-import type { StepBudget } from './steps';
+import type { StepBudget } from './step-budget';
 
 /**
  * What a plan may do with a broker. `open`: add and remove replicas. `cordoned`, `maintenance` and `fenced`: neither.

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
+import { runAtOnce } from '@milena/model';
 import { planBalance } from './plan-balance';
-import { finishSteps } from './steps';
 import {
   afterPlan,
   copiedReplicas,
@@ -11,7 +11,7 @@ import {
 } from './testing/test-cluster';
 
 const GIB = 2 ** 30;
-const plan = (cluster: TestCluster) => finishSteps(planBalance(requestOf(cluster)));
+const plan = (cluster: TestCluster) => runAtOnce(planBalance(requestOf(cluster)));
 const balanced = (cluster: TestCluster) => afterPlan(cluster, plan(cluster));
 const brokers = (count: number): TestBroker[] => Array.from({ length: count }, (_, index) => ({ id: index + 1 }));
 const spread = (counts: readonly number[]) => Math.max(...counts) - Math.min(...counts);

@@ -1,3 +1,4 @@
+import type { Steps } from '@milena/model';
 import { drain } from './goals/drain';
 import { evenDiskUse } from './goals/even-disk-use';
 import { evenLeaders } from './goals/even-leaders';
@@ -6,7 +7,6 @@ import { spreadOverRacks } from './goals/spread-over-racks';
 import { isLeaving, type BrokerState, type Layout } from './layout';
 import type { Plan, PlanRequest } from './plan';
 import { readLayout } from './read-layout';
-import type { Steps } from './steps';
 import { writePlan } from './write-plan';
 
 const LEFT_OUT: Partial<Record<BrokerState, string>> = {

@@ -1,11 +1,11 @@
+import { runAtOnce } from '@milena/model';
 import { decommissionObstacle, planDecommission } from './plan-decommission';
-import { finishSteps } from './steps';
 import { copiedReplicas, requestOf, type TestBroker, type TestPartition } from './testing/test-cluster';
 
 const leaving: TestBroker = { id: 9, rack: 'c', state: 'decommissioning' };
 const request = (brokers: TestBroker[], ...orders: TestPartition[]) =>
   requestOf({ brokers: [...brokers, leaving], topics: { orders } });
-const plan = (...cluster: Parameters<typeof request>) => finishSteps(planDecommission(request(...cluster)));
+const plan = (...cluster: Parameters<typeof request>) => runAtOnce(planDecommission(request(...cluster)));
 const [a1, b2, a3] = [
   { id: 1, rack: 'a' },
   { id: 2, rack: 'b' },

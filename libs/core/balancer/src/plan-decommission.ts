@@ -1,9 +1,9 @@
+import type { Steps } from '@milena/model';
 import { drain } from './goals/drain';
 import { evenLeaders } from './goals/even-leaders';
 import { evenTopics, evenTotals } from './goals/even-replicas';
 import type { Plan, PlanRequest } from './plan';
 import { readLayout } from './read-layout';
-import type { Steps } from './steps';
 import { writePlan } from './write-plan';
 
 /**

@@ -1,5 +1,5 @@
+import { runAtOnce } from '@milena/model';
 import { planReplicationFactor } from './plan-replication-factor';
-import { finishSteps } from './steps';
 import { requestOf, type TestPartition } from './testing/test-cluster';
 
 const brokers = [...'abab'].map((rack, index) => ({ id: index + 1, rack }));
@@ -8,7 +8,7 @@ const brokers = [...'abab'].map((rack, index) => ({ id: index + 1, rack }));
 function change(replicationFactor: number, orders: TestPartition[], minInsyncReplicas = 1) {
   const request = requestOf({ brokers: [...brokers, { id: 5, rack: 'c', state: 'cordoned' }], topics: { orders } });
   const topic = request.image.topicByName('orders')!;
-  const plan = finishSteps(planReplicationFactor({ ...request, topic, replicationFactor, minInsyncReplicas }));
+  const plan = runAtOnce(planReplicationFactor({ ...request, topic, replicationFactor, minInsyncReplicas }));
   return plan.ok ? plan.value.moves.map(({ to }) => to) : `${plan.error.code}: ${plan.error.message}`;
 }
 

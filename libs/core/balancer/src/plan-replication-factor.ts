@@ -1,11 +1,10 @@
 import type { PartitionState, TopicImage } from '@milena/metadata';
-import { failure, NO_NODE, success, type Result } from '@milena/model';
+import { failure, NO_NODE, success, type Result, type Steps } from '@milena/model';
 import { chooseBrokers } from './choose-broker';
 import { evenTopics, evenTotals } from './goals/even-replicas';
 import { assign, isLeaving, rackCount, topicCount, type Broker, type Layout, type Partition } from './layout';
 import type { Plan, PlanRequest } from './plan';
 import { readLayout } from './read-layout';
-import type { Steps } from './steps';
 import { writePlan } from './write-plan';
 
 interface ReplicationFactorRequest extends PlanRequest {

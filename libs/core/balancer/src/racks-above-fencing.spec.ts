@@ -1,9 +1,9 @@
 import fc from 'fast-check';
+import { runAtOnce } from '@milena/model';
 import type { Move } from './plan';
 import { planBalance } from './plan-balance';
 import { planDecommission } from './plan-decommission';
 import { planReplicationFactor } from './plan-replication-factor';
-import { finishSteps } from './steps';
 import { requestOf, type TestBroker, type TestCluster } from './testing/test-cluster';
 
 /** Clusters with one topic, in which any broker but a leader may be fenced or decommissioning. */
@@ -38,7 +38,7 @@ function racksDue(cluster: TestCluster, { from, to }: Move): number {
 function resize(cluster: TestCluster, replicationFactor: number) {
   const request = requestOf(cluster);
   const topic = request.image.topicByName('orders')!;
-  return finishSteps(planReplicationFactor({ ...request, topic, replicationFactor, minInsyncReplicas: 1 }));
+  return runAtOnce(planReplicationFactor({ ...request, topic, replicationFactor, minInsyncReplicas: 1 }));
 }
 
 function withoutDecommissions(cluster: TestCluster): TestCluster {
@@ -53,7 +53,7 @@ describe('a fenced broker never costs a partition a rack', () => {
   ])('in %s', (_, planner) => {
     fc.assert(
       fc.property(clusters, (cluster) => {
-        for (const move of finishSteps(planner(requestOf(cluster))).moves) {
+        for (const move of runAtOnce(planner(requestOf(cluster))).moves) {
           expect(racksOfIds(cluster, move.to)).toBeGreaterThanOrEqual(racksDue(cluster, move));
         }
       }),

@@ -1,8 +1,8 @@
 import { isActiveBroker, type BrokerRegistration } from '@milena/metadata';
-import { NO_NODE } from '@milena/model';
+import { NO_NODE, type Steps } from '@milena/model';
 import { assign, loadOf, type Broker, type BrokerState, type Layout, type Partition, type Topic } from './layout';
 import type { PlanRequest } from './plan';
-import { StepBudget, type Steps } from './steps';
+import { StepBudget } from './step-budget';
 
 const NO_RACK = -1;
 

@@ -1,6 +1,6 @@
+import type { Steps } from '@milena/model';
 import { isChanged, loadOf, type Layout } from './layout';
 import type { Move, Plan } from './plan';
-import type { Steps } from './steps';
 
 const OBSTACLES_MAX = 10;
 

@@ -1,5 +1,5 @@
 import type { Broker, Partition } from '../layout';
-import type { StepBudget } from '../steps';
+import type { StepBudget } from '../step-budget';
 
 /**
  * The partitions that each broker could give away. A search continues where the previous one ended, so that it does not

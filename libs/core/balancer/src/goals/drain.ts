@@ -1,7 +1,6 @@
-import { NO_NODE } from '@milena/model';
+import { NO_NODE, type Steps } from '@milena/model';
 import { chooseBrokers } from '../choose-broker';
 import { assign, isLeaving, type Broker, type Layout, type Partition } from '../layout';
-import type { Steps } from '../steps';
 
 /**
  * Replaces the replicas on decommissioning and unregistered brokers, in the partitions that have a replica for which

@@ -1,3 +1,4 @@
+import type { Steps } from '@milena/model';
 import {
   canMove,
   isChanged,
@@ -8,7 +9,6 @@ import {
   type Partition,
   type Topic,
 } from '../layout';
-import type { Steps } from '../steps';
 
 /** When a swap of a large replica for a small one is worth its copying. */
 interface Tolerance {

@@ -1,5 +1,5 @@
+import type { Steps } from '@milena/model';
 import { assign, isChanged, type Broker, type Layout, type Partition, type Topic } from '../layout';
-import type { Steps } from '../steps';
 import { Candidates } from './candidates';
 import { evenOut } from './even-out';
 import type { Scope } from './even-replicas';

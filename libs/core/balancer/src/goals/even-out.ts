@@ -1,5 +1,6 @@
+import type { Steps } from '@milena/model';
 import type { Broker, Layout, Partition } from '../layout';
-import type { StepBudget, Steps } from '../steps';
+import type { StepBudget } from '../step-budget';
 
 /** Something that brokers have a number of and can hand to each other: replicas, or preferred leaderships. */
 export interface Counted {

@@ -1,3 +1,4 @@
+import type { Steps } from '@milena/model';
 import {
   canMove,
   keepsTopicEven,
@@ -9,7 +10,6 @@ import {
   type Partition,
   type Topic,
 } from '../layout';
-import type { Steps } from '../steps';
 import { Candidates } from './candidates';
 import { evenOut, type Counted } from './even-out';
 

@@ -1,6 +1,6 @@
+import type { Steps } from '@milena/model';
 import { bestBroker } from '../choose-broker';
 import { moveReplica, rackCount, topicCount, type Layout, type Partition } from '../layout';
-import type { Steps } from '../steps';
 
 /** Moves replicas until no rack has two more replicas of a partition than another rack that could take one. */
 export function* spreadOverRacks(layout: Layout): Steps<void> {

@@ -1,4 +1,4 @@
-import { planBalance, planDecommission, type Plan, type Steps } from '@milena/balancer';
+import { planBalance, planDecommission, type Plan } from '@milena/balancer';
 import {
   isActiveBroker,
   isBalanceActive,
@@ -7,7 +7,7 @@ import {
   type MetadataImage,
   type MetadataRecord,
 } from '@milena/metadata';
-import { isSameList, type Uuid } from '@milena/model';
+import { isSameList, type Uuid, type Steps } from '@milena/model';
 import type { ControllerDefaults } from '../controller-defaults';
 import { firstPlanBatch, INTERRUPTED, nextPlanBatch, type BalancePlan } from './balance-plan';
 import { BalanceRun } from './balance-run';

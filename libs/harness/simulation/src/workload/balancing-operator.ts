@@ -1,4 +1,4 @@
-import { finishSteps, planBalance } from '@milena/balancer';
+import { planBalance } from '@milena/balancer';
 import { cancelBalanceRpc, setBrokerModeRpc, startBalanceRpc } from '@milena/cluster-protocol';
 import { placementLimits, type SetBrokerModeRequest } from '@milena/controller';
 import {
@@ -7,7 +7,7 @@ import {
   offlinePartitionsByAwaitedBroker,
   type MetadataImage,
 } from '@milena/metadata';
-import { addOffset, randomUuid } from '@milena/model';
+import { addOffset, randomUuid, runAtOnce } from '@milena/model';
 import type { SeededRandom } from '@milena/platform/testing';
 import { createActiveControllerChannel, type ActiveControllerChannel } from '@milena/raft-driver';
 import type { BrokerNode } from '../nodes/broker-node';
@@ -77,7 +77,7 @@ export class BalancingOperator {
       await this.#until(
         (now) => !isBalanceActive(now.balance) && brokers.every(({ nodeId }) => isActiveBroker(now.broker(nodeId))),
       );
-      const { moves, obstacles } = finishSteps(
+      const { moves, obstacles } = runAtOnce(
         planBalance({ image: image(), ...placementLimits(image()), sizeOf: undefined }),
       );
       if (moves.length === 0 && obstacles.length === 0 && !isReassigning(image())) return;

@@ -1,7 +1,7 @@
 import { invalidField } from '@milena/admin-requests';
-import { planBalance, type Move, type Plan, type PlanRequest, type Steps } from '@milena/balancer';
+import { planBalance, type Move, type Plan, type PlanRequest } from '@milena/balancer';
 import { crc32c } from '@milena/bytes';
-import { failure, success, type Result } from '@milena/model';
+import { failure, success, type Result, type Steps } from '@milena/model';
 import type { AdminCall } from '../admin-method';
 import type { ComputedPlan, Planner } from './planner';
 

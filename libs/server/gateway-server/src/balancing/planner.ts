@@ -1,8 +1,8 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
-import type { BrokerLoad, Move, Plan, PlanRequest, Steps } from '@milena/balancer';
+import type { BrokerLoad, Move, Plan, PlanRequest } from '@milena/balancer';
 import { BALANCE_MOVES_MAX, placementLimits } from '@milena/controller';
 import type { MetadataImage } from '@milena/metadata';
-import { failure, success, type Result } from '@milena/model';
+import { failure, success, type Result, type Steps } from '@milena/model';
 import { TimeSlicer } from '@milena/platform';
 import { ReadConsistency, type BalancePlanSchema } from '@milena/proto';
 import type { AdminCall } from '../admin-method';

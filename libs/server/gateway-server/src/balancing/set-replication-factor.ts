@@ -1,6 +1,6 @@
 import { parseTopicName, topicConfigName } from '@milena/admin-requests';
-import { planReplicationFactor, type Plan, type PlanRequest, type Steps } from '@milena/balancer';
-import { success, type Result } from '@milena/model';
+import { planReplicationFactor, type Plan, type PlanRequest } from '@milena/balancer';
+import { success, type Result, type Steps } from '@milena/model';
 import { ReadConsistency, type TopicService } from '@milena/proto';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';

@@ -1,17 +1,3 @@
-/**
- * A computation that yields after about a millisecond of work, so that its caller can serve heartbeats in between. It
- * reads an immutable image, so the caller may pause it for any time or drop it.
- */
-export type Steps<T> = Generator<void, T, void>;
-
-/** Runs all steps without a pause and returns the result. */
-export function finishSteps<T>(steps: Steps<T>): T {
-  for (;;) {
-    const step = steps.next();
-    if (step.done === true) return step.value;
-  }
-}
-
 /** A unit of work is one look at a partition or a broker, which takes 20 to 100 ns. */
 const WORK_PER_STEP = 10_000;
 
