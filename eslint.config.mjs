@@ -5,6 +5,7 @@ import { builtinRules } from 'eslint/use-at-your-own-risk';
 import tseslint from 'typescript-eslint';
 import { requiredCallbacks } from './tools/lint/required-callbacks.mjs';
 import { uncheckedResult } from './tools/lint/unchecked-result.mjs';
+import { unusedGenerator } from './tools/lint/unused-generator.mjs';
 
 const layers = ['foundation', 'format', 'core', 'engine', 'server'];
 const upTo = (layer) => layers.slice(0, layers.indexOf(layer) + 1).map((name) => `layer:${name}`);
@@ -121,7 +122,13 @@ export default tseslint.config(
     extends: [...tseslint.configs.recommended, prettier],
     plugins: {
       '@nx': nx,
-      house: { rules: { 'unchecked-result': uncheckedResult, 'required-callbacks': requiredCallbacks } },
+      house: {
+        rules: {
+          'unchecked-result': uncheckedResult,
+          'required-callbacks': requiredCallbacks,
+          'unused-generator': unusedGenerator,
+        },
+      },
     },
     languageOptions: { parserOptions: { projectService: true, tsconfigRootDir: import.meta.dirname } },
     rules: {
@@ -144,6 +151,7 @@ export default tseslint.config(
       '@typescript-eslint/consistent-type-imports': ['error', { fixStyle: 'inline-type-imports' }],
       'house/unchecked-result': 'error',
       'house/required-callbacks': 'error',
+      'house/unused-generator': 'error',
       'no-restricted-syntax': ['error', ...houseSyntax],
       eqeqeq: 'error',
       'max-lines-per-function': ['error', { max: 70, skipBlankLines: true, skipComments: true }],

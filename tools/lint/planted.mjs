@@ -46,6 +46,19 @@ const planted = [
       }`,
   },
   {
+    rule: 'house/unused-generator',
+    path: 'libs/foundation/platform/src/bounded-queue.ts',
+    text: `
+      import { runAtOnce, type Steps } from '@milena/model';
+      declare const replay: { add(): Steps; start(): Steps | undefined };
+      export function* plant(): Steps {
+        replay.add(); // refused
+        void replay.start(); // refused
+        runAtOnce(replay.add());
+        yield* replay.add();
+      }`,
+  },
+  {
     rule: '@nx/enforce-module-boundaries',
     // The import of group-coordinator makes no cycle, so only the tags can reject it.
     path: 'libs/server/share-coordinator/src/broker-shares.ts',
