@@ -28,7 +28,10 @@ const endpoints = controllers.split(',').map((each) => {
 });
 const observer =
   folder === undefined ? undefined : await startObserver({ platform, connector, clusterId, folder, endpoints });
-const metadataLog = observer?.metadataLog ?? { leader: () => ({ leaderId: undefined, epoch: 0 }) };
+const metadataLog = observer?.metadataLog ?? {
+  leader: () => ({ leaderId: undefined, epoch: 0 }),
+  highWatermark: () => undefined,
+};
 const anyController = createActiveControllerChannel({ platform, connector, metadataLog, bootstrap: endpoints });
 const channels = endpoints.map((endpoint) => new GrpcCaller(endpoint));
 
