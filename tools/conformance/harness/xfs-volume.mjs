@@ -21,7 +21,9 @@ export async function mountXfsVolume() {
     await mount();
   } catch (error) {
     await backing.remove();
-    throw new Error(`an XFS volume cannot be mounted, which takes root and xfsprogs: ${error.message}`);
+    throw new Error(`an XFS volume cannot be mounted, which takes root and xfsprogs: ${error.message}`, {
+      cause: error,
+    });
   }
   return {
     folder,

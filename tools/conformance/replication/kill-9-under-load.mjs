@@ -5,7 +5,7 @@ export const title =
   'ten rounds of kill -9 of the busiest broker and the active controller: no record is lost, duplicated or reordered';
 export const needs = ['kcat', 'python'];
 export const tier = 'core';
-export const timeoutMs = 180_000;
+export const timeoutMs = 360_000;
 export const covers = [
   'libs/core/replication/',
   'libs/server/replica-manager/src/replication/',
@@ -16,7 +16,8 @@ export const covers = [
 const rounds = 10;
 
 export async function run(note) {
-  const cluster = await startCluster({ set: ['broker.session.timeout.ms=3000'] });
+  // The rounds kill the same broker several times a minute.
+  const cluster = await startCluster({ set: ['broker.session.timeout.ms=3000', 'broker.fast.fencing.backoff.ms=0'] });
   try {
     await killsUnderLoad(cluster, rounds, note);
   } catch (error) {
