@@ -42,6 +42,7 @@ export const BALANCING_BUGS = [
         find: "image.brokerMode(id)?.mode !== 'DECOMMISSIONING'",
         replace: 'id >= 0',
       },
+      { file: 'under-replication-scan.ts', find: '!isActiveBroker(broker)', replace: 'broker === undefined' },
       { file: 'move-batch.ts', find: 'isPaused && !isRecovery', replace: 'isPaused' },
     ],
   },
