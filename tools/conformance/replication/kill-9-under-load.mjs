@@ -5,6 +5,7 @@ export const title =
   'ten rounds of kill -9 of the busiest broker and the active controller: no record is lost, duplicated or reordered';
 export const needs = ['kcat', 'python'];
 export const tier = 'core';
+export const isQuiet = true;
 export const timeoutMs = 360_000;
 export const covers = [
   'libs/core/replication/',
