@@ -52,6 +52,8 @@ export interface ReplicaFetchResult {
   readonly logEndOffset: number;
   /** The lowest clean offset of all replicas, below which tombstones and markers may be removed; 0 on error. */
   readonly minCleanOffset: Offset;
+  /** The offset below which the leader's log may lack tombstones and markers (decision 74); 0 on error. */
+  readonly purgeOffset: Offset;
   /** Set if the follower's log has diverged from the leader's. `records` is then empty. */
   readonly divergingEpoch?: EpochEnd;
   /** Zero or more complete record batches. */

@@ -110,6 +110,14 @@ export class PartitionLog {
   }
 
   /**
+   * The offset below which the log may lack tombstones and transaction markers, because compaction removed them here or
+   * in the log that this one was copied from. Another log that ends below this offset must not be continued from this one.
+   */
+  get purgeOffset(): Offset {
+    return this.log.purgeMarker.offset;
+  }
+
+  /**
    * All records below this offset are durable. After an unclean shutdown it starts from the checkpointed value; flush
    * to advance it.
    */
@@ -315,6 +323,22 @@ export class PartitionLog {
    */
   truncateFullyAndStartAt(startOffset: Offset, logStartOffset?: Offset): void {
     truncateFullyAndStartAt(this.#working(), startOffset, logStartOffset);
+  }
+
+  /**
+   * Removes all data, so that the log can be copied from the start of `source`, and adopts the purge offset of
+   * `source`. Throws DiskError.
+   */
+  startCopyOf(source: Pick<PartitionLog, 'logStartOffset' | 'purgeOffset'>): void {
+    this.truncateFullyAndStartAt(source.logStartOffset);
+    this.raisePurgeOffset(source.purgeOffset);
+  }
+
+  /** Raises the purge offset of a log that has a segment to at least `to`. Throws DiskError. */
+  raisePurgeOffset(to: Offset): void {
+    if (to <= this.purgeOffset) return;
+    this.#working().purgeMarker.raiseTo(to);
+    this.log.flusher.directoryChanged();
   }
 
   /**

@@ -240,6 +240,18 @@ describe('a store is ignored and rebuilt', () => {
     fixture.log = fixture.openLog(offset(15));
     await fixture.expectRebuild();
   });
+
+  test('if the log was copied again from a leader that has removed tombstones beyond it', async () => {
+    const fixture = new Fixture();
+    await fixture.commit(records(10, 1));
+    fixture.log.startCopyOf({ logStartOffset: ZERO_OFFSET, purgeOffset: offset(15) });
+    fixture.expected = new Map();
+    for (let key = 20; key < 32; key += 1) fixture.append([record(key, 2)]);
+    fixture.applier.committed();
+    await fixture.time.advance(2000);
+    await fixture.commit([record(40, 2), record(41, 2), record(42, 2)]);
+    expect((await fixture.restartAndLoad()).image).toEqual(fixture.expected);
+  });
 });
 
 test('closing the applier does not wait for the rest of a load', async () => {

@@ -189,7 +189,7 @@ export class StoreApplier<Image> {
     });
     if (result === 'interrupted') return undefined;
     if (result === 'done' && checksum === manifest.checksum) {
-      return { image, nextOffset: manifest.nextOffset, epoch: manifest.epoch };
+      return { image, nextOffset: manifest.nextOffset, epoch: manifest.epoch, truncations: manifest.truncations };
     }
     this.#foundCorrupt();
     return undefined;

@@ -429,6 +429,10 @@ export class BrokerReplicas implements ReplicaManager {
         logger.info('proposing ISR change', { ...partition.topicPartition, kind: proposal.kind, isr });
         this.#sender.enqueue(partition, proposal);
       },
+      onDiscarding: ({ topicPartition, log }, purgeOffset) => {
+        const facts = { ...topicPartition, logEndOffset: log.logEndOffset, purgeOffset };
+        logger.warn('discarding log that may lack tombstones or transaction markers; copying it again', facts);
+      },
       onCorruption: this.options.onCorruption,
       onFailed: (partition, error) => {
         logger.error('partition is offline after a storage error; failing its whole log directory', {

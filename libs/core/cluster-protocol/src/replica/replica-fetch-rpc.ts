@@ -157,6 +157,7 @@ function resultToWire(result: ReplicaFetchResult) {
     logStartOffset: BigInt(result.logStartOffset),
     logEndOffset: BigInt(result.logEndOffset),
     minCleanOffset: BigInt(result.minCleanOffset),
+    purgeOffset: BigInt(result.purgeOffset),
     recordsLength: result.records.length,
     ...(divergingEpoch === undefined
       ? {}
@@ -175,6 +176,7 @@ function resultFromWire(topicId: string, message: FetchPartitionResult, records:
     logStartOffset: offsetOrNoneFromWire(message.logStartOffset),
     logEndOffset: offsetOrNoneFromWire(message.logEndOffset),
     minCleanOffset: offsetFromWire(message.minCleanOffset),
+    purgeOffset: offsetFromWire(message.purgeOffset),
     records,
     ...(divergingEpoch === undefined
       ? {}

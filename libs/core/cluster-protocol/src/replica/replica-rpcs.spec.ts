@@ -44,6 +44,7 @@ const result = fc.record(
     logStartOffset: orNone(offset),
     logEndOffset: orNone(offset),
     minCleanOffset: offset,
+    purgeOffset: offset,
     divergingEpoch: fc.record({ epoch: orNone(natural), endOffset: orNone(offset) }),
     records: fc.uint8Array({ maxLength: 300 }).map((bytes) => Buffer.from(bytes)),
     currentLeader: fc.record({ leaderId: orNone(natural), leaderEpoch: orNone(natural) }),
@@ -57,6 +58,7 @@ const result = fc.record(
       'logStartOffset',
       'logEndOffset',
       'minCleanOffset',
+      'purgeOffset',
       'records',
     ],
   },
@@ -115,6 +117,7 @@ describe('replica RPCs', () => {
         logStartOffset: 0,
         logEndOffset: 9,
         minCleanOffset: ZERO_OFFSET,
+        purgeOffset: ZERO_OFFSET,
         records: Buffer.alloc(size, partition + 1),
       })),
     };

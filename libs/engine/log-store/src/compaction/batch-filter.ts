@@ -1,4 +1,4 @@
-import { addOffset, type Offset, type ProducerId, type TimestampMs } from '@milena/model';
+import { addOffset, ZERO_OFFSET, type Offset, type ProducerId, type TimestampMs } from '@milena/model';
 import {
   chooseRecords,
   deleteHorizonOf,
@@ -51,6 +51,7 @@ const RETAIN_UNCHANGED: FilteredBatch = { kind: 'whole' };
 export class BatchFilter {
   #epoch = -1;
   #lastOverdueOffset: Offset | undefined;
+  #purgeOffset = ZERO_OFFSET;
   /**
    * Producers with batches since their last transaction marker. Empty batches count: without its marker, an empty batch
    * would reopen a transaction.
@@ -67,6 +68,11 @@ export class BatchFilter {
   /** Offset of the last tombstone or marker that is past its delete horizon, but that a replica may still need. */
   get lastOverdueOffset(): Offset | undefined {
     return this.#lastOverdueOffset;
+  }
+
+  /** The offset after the last tombstone or marker that was removed because it had expired; 0 if there is none. */
+  get purgeOffset(): Offset {
+    return this.#purgeOffset;
   }
 
   /** Decides what to retain of one batch. Throws MalformedInput if its records are corrupt. */
@@ -107,12 +113,13 @@ export class BatchFilter {
     return { kind: 'part', retained, deleteHorizon: needsHorizon ? this.#newHorizon() : undefined };
   }
 
-  /** Whether the tombstone or marker at offset `at` may be removed. Notes it if only a replica prevents that. */
+  /** Whether the tombstone or marker at offset `at` may be removed. Notes its offset if it has expired. */
   #mayRemove(at: Offset, horizon: TimestampMs | undefined): boolean {
     if (horizon === undefined || horizon > this.options.now) return false;
-    if (at < this.options.minCleanOffset) return true;
-    this.#lastOverdueOffset = at;
-    return false;
+    const isRemovable = at < this.options.minCleanOffset;
+    if (isRemovable) this.#purgeOffset = addOffset(at, 1);
+    else this.#lastOverdueOffset = at;
+    return isRemovable;
   }
 
   #isLatest(records: Buffer, { hasKey, keyStart, keyEnd }: WalkedRecord, at: Offset): boolean {

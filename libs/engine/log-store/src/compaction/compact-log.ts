@@ -55,6 +55,12 @@ export async function compactLog(
       // Compaction removed nothing, so the original files can stay.
       if (group.length === 1 && cleaned.size === bytesBefore) await cleaned.abandon();
       else {
+        try {
+          log.purgeMarker.raiseTo(filter.purgeOffset);
+        } catch (error) {
+          await cleaned.abandon();
+          throw error;
+        }
         swapIn(log, group);
         await syncPartitionDirectory(log, isOpen);
       }

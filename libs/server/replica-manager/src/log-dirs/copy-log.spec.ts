@@ -45,3 +45,18 @@ test.each<[string, (log: PartitionLog) => void]>([
   expect((await copying).ok).toBe(true);
   expect(contents(to)).toEqual(contents(from));
 });
+
+test('a copy starts over if its log was copied again from a leader that has removed tombstones', async () => {
+  const from = openLog(createMemoryDisk());
+  const disk = createMemoryDisk();
+  const to = openLog(disk);
+  append(from, 'ab', 0);
+  await copySlice(from, to, 1 << 20);
+  from.startCopyOf({ logStartOffset: ZERO_OFFSET, purgeOffset: offset(3) });
+  append(from, 'wxyz', 0);
+  await copySlice(from, to, 1);
+  await copySlice(from, to, 1 << 20);
+  expect(contents(to)).toEqual(contents(from));
+  await to.close();
+  expect(openLog(disk).purgeOffset).toBe(3);
+});

@@ -17,7 +17,8 @@ export async function copySlice(from: PartitionLog, to: PartitionLog, maxBytes: 
 
 /** Returns the read that continues the copy, or undefined if `to` has caught up. Empties a copy that has diverged. */
 function nextRead(from: PartitionLog, to: PartitionLog, maxBytes: number): LogRead | undefined {
-  if (!isPrefix(to, from)) to.truncateFullyAndStartAt(from.logStartOffset);
+  if (!isPrefix(to, from)) to.startCopyOf(from);
+  else to.raisePurgeOffset(from.purgeOffset);
   if (to.logEndOffset >= from.logEndOffset) return undefined;
   return { from: to.logEndOffset, upTo: from.logEndOffset, maxBytes, minOneBatch: true };
 }
@@ -46,10 +47,11 @@ export function completeCopy(from: PartitionLog, to: PartitionLog, maxBytes: num
 
 /**
  * Whether `log` is a prefix of `other`. Two logs that share a leader epoch are identical up to the smaller of its end
- * offsets.
+ * offsets, unless `other` has removed tombstones or transaction markers beyond the end of `log` since the copy began.
  */
 function isPrefix(log: PartitionLog, other: PartitionLog): boolean {
   if (log.logEndOffset < other.logStartOffset) return false;
+  if (Math.max(log.logEndOffset, log.purgeOffset) < other.purgeOffset) return false;
   if (log.logEndOffset === log.logStartOffset) return log.logEndOffset <= other.logEndOffset;
   const { epoch, endOffset } = other.endOffsetForEpoch(log.latestEpoch);
   return epoch === log.latestEpoch && log.logEndOffset <= endOffset;

@@ -25,6 +25,8 @@ export interface PartitionEvents<Partition> {
   onRemoved(partition: Partition): void;
   /** The leader proposes an ISR change, which must be sent to the controller. */
   onProposal(partition: Partition, proposal: IsrProposal): void;
+  /** A follower is about to discard its log, which ends below the leader's purge offset, and to copy it again. */
+  onDiscarding(partition: Partition, purgeOffset: Offset): void;
   /** A read of the log found a corrupt batch at offset `at`. */
   onCorruption(partition: Partition, at: Offset): void;
   /** A write or fsync of the log failed. The partition is offline until the broker restarts. */

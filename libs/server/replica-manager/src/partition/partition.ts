@@ -62,6 +62,8 @@ export class Partition {
   #stableEnd: Offset = ZERO_OFFSET;
   /** The minimum clean offset that the current leader last sent. */
   #leaderMinCleanOffset = ZERO_OFFSET;
+  /** The leader from which this process has copied the entire log, until another broker leads. */
+  #copySourceId: number | undefined;
   #missingRecords: MissingRecords | undefined;
   /** The partition epoch in which this broker has last tried to resign as leader. */
   #resignEpoch: number | undefined;
@@ -225,6 +227,7 @@ export class Partition {
     const isSameEpoch = state.leaderEpoch === this.#leader.leaderEpoch;
     this.#leader = { leaderId: state.leader, leaderEpoch: state.leaderEpoch };
     this.#assignment = { isr: state.isr, addingReplicas: state.addingReplicas };
+    if (state.leader !== NO_NODE && state.leader !== this.#copySourceId) this.#copySourceId = undefined;
     if (isSameEpoch && this.#role.kind === 'leader') {
       if (this.#role.state.update(state, this.#now())) this.#isrChanged(this.#role.state);
     } else if (state.leader === this.#options.nodeId) {
@@ -296,13 +299,11 @@ export class Partition {
   /**
    * Appends fetched records and adopts the leader's high watermark and log start offset. Returns KAFKA_STORAGE_ERROR
    * while the disk is full: the replica then falls behind and leaves the ISR, but still adopts the log start offset,
-   * which frees space.
+   * which frees space. A log that the leader's records cannot continue is emptied instead.
    */
-  appendAsFollower(
-    records: Buffer,
-    leader: Pick<ReplicaFetchResult, 'highWatermark' | 'logStartOffset' | 'minCleanOffset'>,
-  ): Result<void> {
+  appendAsFollower(records: Buffer, leader: ReplicaFetchResult): Result<void> {
     this.#leaderMinCleanOffset = leader.minCleanOffset;
+    if (this.#mustCopyAgain(leader)) return this.#startCopy(leader);
     const isTaken =
       this.directory.diskSpace.admitReplicated(records.length) || isInternalTopic(this.topicPartition.topic);
     const committed = this.#highWatermark;
@@ -323,6 +324,27 @@ export class Partition {
     return records.length > 0 && !isTaken
       ? failure('KAFKA_STORAGE_ERROR', 'The disk of the log directory is full.')
       : outcome;
+  }
+
+  /**
+   * Whether this log may need a tombstone or a transaction marker that the leader has removed (decision 74). Below the
+   * leader's purge offset, only an unbroken copy of that leader's log has nothing left to delete or to end.
+   */
+  #mustCopyAgain({ purgeOffset, highWatermark }: ReplicaFetchResult): boolean {
+    const { log } = this;
+    // A log that has all committed records may be needed for the next election.
+    if (log.logEndOffset >= Math.min(purgeOffset, highWatermark)) return false;
+    return this.#copySourceId !== this.#leader.leaderId || log.purgeOffset < purgeOffset;
+  }
+
+  #startCopy({ logStartOffset, purgeOffset }: ReplicaFetchResult): Result<void> {
+    if (this.log.sizeInBytes > 0) this.#options.events.onDiscarding(this, purgeOffset);
+    this.#copySourceId = undefined;
+    return this.#onLog(() => {
+      this.log.startCopyOf({ logStartOffset: offset(Math.max(0, logStartOffset)), purgeOffset });
+      this.#copySourceId = this.#leader.leaderId;
+      return this.#truncated();
+    });
   }
 
   /** Clears the missing-records state once the log has all committed records again. */

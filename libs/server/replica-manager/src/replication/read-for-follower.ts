@@ -51,7 +51,14 @@ export function readForFollower(
   const read = isInTail ? readRecords(partition, range, budget) : fromDisk();
   if (!read.ok) return replicaResult(fetch, { error: read.error.code, logStartOffset, logEndOffset });
   const { highWatermark, minCleanOffset } = partition;
-  return replicaResult(fetch, { highWatermark, logStartOffset, logEndOffset, minCleanOffset, records: read.value });
+  return replicaResult(fetch, {
+    highWatermark,
+    logStartOffset,
+    logEndOffset,
+    minCleanOffset,
+    purgeOffset: partition.log.purgeOffset,
+    records: read.value,
+  });
 }
 
 /** Builds a partition's fetch result from `facts`. The defaults are no error, no records and offsets of -1. */
@@ -67,6 +74,7 @@ export function replicaResult(
     logStartOffset: -1,
     logEndOffset: -1,
     minCleanOffset: ZERO_OFFSET,
+    purgeOffset: ZERO_OFFSET,
     records: NO_RECORDS,
     ...facts,
   };

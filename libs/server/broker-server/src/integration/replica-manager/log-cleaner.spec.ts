@@ -1,5 +1,6 @@
 import { materializeBytes } from '@milena/bytes';
 import { NO_EPOCH, offset } from '@milena/model';
+import { noMeter, type Meter } from '@milena/platform';
 import { batchesOf, decodeRecords, encodeBatch } from '@milena/record-batch';
 import type { AppendOutcome } from '@milena/replica-manager';
 import { BrokerFixture, TOPIC } from '../../testing/broker-fixture';
@@ -18,8 +19,9 @@ async function compactedOn(
   ids: readonly number[],
   topic: Record<string, string> = {},
   server: Record<string, string> = {},
+  meter: Meter = noMeter,
 ): Promise<BrokerFixture> {
-  const fixture = new BrokerFixture({ config: server });
+  const fixture = new BrokerFixture({ config: server, meter });
   await fixture.start(...ids);
   fixture.createTopic(ids, {}, { 'segment.bytes': String(1 << 20), 'cleanup.policy': 'compact', ...topic });
   await fixture.time.advance(100);
@@ -228,6 +230,10 @@ describe('a compacted topic', () => {
 
 describe('a replica that is away for longer than delete.retention.ms', () => {
   const RETENTION = { 'delete.retention.ms': '1000', 'min.cleanable.dirty.ratio': '0.01' };
+  /** Until a producer expires, its last batch stays in the log, and with it the marker. */
+  const EXPIRY = { 'producer.id.expiration.ms': '1000', 'log.retention.check.interval.ms': '1000' };
+  const discards = (fixture: BrokerFixture) =>
+    fixture.broker(3).logger.lines.filter(({ message }) => message.startsWith('discarding log'));
 
   /** Writes enough for three compactions, between which delete.retention.ms passes. */
   async function compactRepeatedly(fixture: BrokerFixture): Promise<void> {
@@ -256,8 +262,8 @@ describe('a replica that is away for longer than delete.retention.ms', () => {
     (await read(fixture, id)).filter((each) => each.includes('gone'));
 
   /** Brokers 1 and 2 have compacted a tombstone that broker 3 lacks. */
-  async function missedTombstone(): Promise<BrokerFixture> {
-    const fixture = await compactedOn([1, 2, 3], RETENTION);
+  async function missedTombstone(meter = noMeter): Promise<BrokerFixture> {
+    const fixture = await compactedOn([1, 2, 3], RETENTION, {}, meter);
     await write(fixture, [['gone', 'value']]);
     await stopBroker3(fixture);
     await write(fixture, [['gone', null]]);
@@ -277,6 +283,7 @@ describe('a replica that is away for longer than delete.retention.ms', () => {
     await compactRepeatedly(fixture);
     await returnAndLead(fixture);
     expect((await deletedKey(fixture, 3)).at(-1)).toBe('1 gone-');
+    expect(discards(fixture)).toEqual([]);
     await compactRepeatedly(fixture);
     for (const id of [1, 2, 3]) {
       await lead(fixture, id);
@@ -286,9 +293,7 @@ describe('a replica that is away for longer than delete.retention.ms', () => {
   });
 
   it.each(['abort', 'commit'] as const)('gets the %s marker of its open transaction', async (outcome) => {
-    // Until a producer expires, its last batch stays in the log, and with it the marker.
-    const expiry = { 'producer.id.expiration.ms': '1000', 'log.retention.check.interval.ms': '1000' };
-    const fixture = await compactedOn([1, 2, 3], RETENTION, expiry);
+    const fixture = await compactedOn([1, 2, 3], RETENTION, EXPIRY);
     await write(fixture, [['a', 'the first batch of a leader epoch stays too']]);
     await writeInTransaction(fixture, 'a', 0);
     await stopBroker3(fixture);
@@ -306,6 +311,22 @@ describe('a replica that is away for longer than delete.retention.ms', () => {
     expect(warnings.at(-1)).toMatchObject({ facts: { topic: TOPIC.name, replicas: [3] } });
   });
 
+  it('is counted in milena_log_cleaner_partitions_awaiting_replica until it has compacted its log', async () => {
+    const gauges: (() => unknown)[] = [];
+    const gauge: Meter['gauge'] = (name, _help, read) => {
+      if (name === 'milena_log_cleaner_partitions_awaiting_replica') gauges.push(read);
+    };
+    const fixture = await missedTombstone({ ...noMeter, gauge });
+    const samples = () => gauges.slice(0, 2).map((read) => read());
+    expect(samples()).toEqual([[{ labels: { replica: '3' }, value: 1 }], []]);
+    await fixture.start(3);
+    await fixture.time.runUntil(() => fixture.partition.isr.includes(3), MINUTE);
+    expect(samples()).toEqual([[{ labels: { replica: '3' }, value: 1 }], []]);
+    await fill(fixture, ['a'], 11);
+    await fixture.time.advance(2 * BACKOFF_MS);
+    expect(samples()).toEqual([[], []]);
+  });
+
   it('no longer retains tombstones once a reassignment has removed it', async () => {
     const fixture = await missedTombstone();
     const change = { topicId: TOPIC.id, partitionId: 0, replicas: [1, 2] };
@@ -315,4 +336,88 @@ describe('a replica that is away for longer than delete.retention.ms', () => {
     await compactRepeatedly(fixture);
     expect(await deletedKey(fixture, 1)).toEqual([]);
   });
+
+  async function reassign(fixture: BrokerFixture, replicas: readonly number[]): Promise<void> {
+    fixture.controller.reassign(TOPIC.name, replicas);
+    await fixture.time.advance(1000);
+    expect(fixture.partition.replicas).toEqual(replicas);
+  }
+
+  /** Removes broker 3, which is down, from the partition, and lets the others remove what it has missed. */
+  async function compactWithoutBroker3(fixture: BrokerFixture): Promise<void> {
+    await reassign(fixture, [1, 2]);
+    await compactRepeatedly(fixture);
+    await compactRepeatedly(fixture);
+  }
+
+  it.each(['the leader', 'a former follower', 'a restarted leader', 'a new replica'])(
+    'and is removed and added again meanwhile, does not retain a key that %s has deleted',
+    async (source) => {
+      const fixture = await missedTombstone();
+      await compactWithoutBroker3(fixture);
+      if (source === 'a former follower') await lead(fixture, 2);
+      if (source === 'a restarted leader') {
+        fixture.kill(1, 'power');
+        await fixture.start(1);
+        fixture.changePartition({ leader: 1, isr: [1, 2] });
+      }
+      if (source === 'a new replica') {
+        await fixture.start(4);
+        await reassign(fixture, [4]);
+      }
+      await reassign(fixture, [...fixture.partition.replicas, 3]);
+      await returnAndLead(fixture);
+      expect(await deletedKey(fixture, 3)).toEqual([]);
+      expect(discards(fixture)).toHaveLength(1);
+      expect(replicaOn(fixture, 3).log.logEndOffset).toBe(101);
+    },
+  );
+
+  it('and is removed and added again meanwhile, does not retain an open transaction', async () => {
+    const fixture = await compactedOn([1, 2, 3], RETENTION, EXPIRY);
+    await write(fixture, [['a', 'the first batch of a leader epoch stays too']]);
+    await writeInTransaction(fixture, 'a', 0);
+    await stopBroker3(fixture);
+    await endTransaction(fixture, 'abort');
+    await compactWithoutBroker3(fixture);
+    await reassign(fixture, [1, 2, 3]);
+    await returnAndLead(fixture);
+    const replica = replicaOn(fixture, 3);
+    expect(replica.readableEnd('committed')).toBe(replica.log.logEndOffset);
+  });
+
+  /** Broker 3 has copied a transaction's batch from broker 1, but not its marker. Broker 2 has removed both. */
+  async function copiedHalfOfTransaction(): Promise<BrokerFixture> {
+    const fixture = await compactedOn([1, 2], RETENTION, { ...EXPIRY, 'replica.fetch.max.bytes': '1' });
+    await write(fixture, [['a', 'the first batch of a leader epoch stays too']]);
+    await writeInTransaction(fixture, 'a', 0);
+    await fill(fixture, ['b'], 1);
+    await endTransaction(fixture, 'abort');
+    // Broker 1 retains the batch for a producer that has not expired there yet.
+    replicaOn(fixture, 1).log.expireProducers = () => undefined;
+    await compactRepeatedly(fixture);
+    await compactRepeatedly(fixture);
+    await fixture.start(3);
+    fixture.controller.reassign(TOPIC.name, [1, 2, 3]);
+    const hosted = () => fixture.partition.replicas.includes(3) && fixture.disk(3).exists(`/data/${TOPIC.name}-0`);
+    await fixture.time.runUntil(() => hosted() && replicaOn(fixture, 3).log.logEndOffset === 2, MINUTE);
+    fixture.network.block('host3', 'host1');
+    await fixture.time.advance(100);
+    expect(Array.from(replicaOn(fixture, 3).log.producers())).toMatchObject([{ currentTxnFirstOffset: 1 }]);
+    return fixture;
+  }
+
+  it.each([false, true])(
+    'or is new, ends a transaction whose marker its next leader has removed (restarted: %s)',
+    async (isRestarted) => {
+      const fixture = await copiedHalfOfTransaction();
+      if (isRestarted) fixture.kill(3);
+      await lead(fixture, 2);
+      if (isRestarted) await fixture.start(3);
+      await fixture.time.runUntil(() => fixture.partition.isr.includes(3), MINUTE);
+      await fixture.time.advance(1000);
+      const replica = replicaOn(fixture, 3);
+      expect(replica.readableEnd('committed')).toBe(replicaOn(fixture, 2).log.logEndOffset);
+    },
+  );
 });
