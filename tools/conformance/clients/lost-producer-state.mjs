@@ -13,6 +13,7 @@ export const timeoutMs = 240_000;
 export const covers = [
   'libs/core/replication/src/producer-state.ts',
   'libs/server/replica-manager/src/deleted-topic-names.ts',
+  'libs/server/replica-manager/src/partition/new-producers.ts',
 ];
 
 const client = (name) => join(import.meta.dirname, '../harness/clients', name);

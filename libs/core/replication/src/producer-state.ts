@@ -72,13 +72,17 @@ export class ProducerState {
   /** Least recently updated first. */
   readonly #producers = new Map<ProducerId, ProducerEntry>();
   readonly transactions = new OpenTransactions();
-  /** Whether a producer may have been dropped: by expiry, by eviction, or because the state was restored. */
   #mayHaveDropped = false;
 
   constructor(private readonly producersMax = 100_000) {}
 
   get size(): number {
     return this.#producers.size;
+  }
+
+  /** Whether a producer may have been dropped: by expiry, by eviction, or because the state was restored. */
+  get mayHaveDropped(): boolean {
+    return this.#mayHaveDropped;
   }
 
   /** Every producer known, least recently active first. */
@@ -94,18 +98,18 @@ export class ProducerState {
    * Validates a batch's producer epoch and sequence; its offsets are ignored. Batches without a producer id always
    * pass. Batches that brokers write themselves have no sequence.
    *
-   * An unknown producer may start with any sequence, because its state may be lost (KIP-360). `isNewPartition` means
-   * that no producer can have written to the partition except through this state. Until the state drops a producer, an
-   * unknown one must then start at 0: otherwise its first batch, which is still in flight, could never be written.
+   * An unknown producer may start with any sequence, because its state may be lost (KIP-360). `isStateComplete` means
+   * that this state has all that the batch's producer ever wrote to the partition. An unknown producer must then start
+   * at 0: otherwise its first batch, which is still in flight, could never be written.
    *
    * Errors: INVALID_PRODUCER_EPOCH for an older epoch; OUT_OF_ORDER_SEQUENCE_NUMBER for a gap, or a new epoch that does
    * not start at 0; INVALID_TXN_STATE for a non-transactional batch during the producer's open transaction.
    */
-  check(header: BatchHeader, isNewPartition = false): Result<ProducerVerdict> {
+  check(header: BatchHeader, isStateComplete = false): Result<ProducerVerdict> {
     if (header.producerId === NO_PRODUCER_ID || header.isControl) return APPEND;
     const entry = this.#producers.get(header.producerId);
     const { producerEpoch, baseSequence } = header;
-    if (entry === undefined && baseSequence > 0 && isNewPartition && !this.#mayHaveDropped) {
+    if (entry === undefined && baseSequence > 0 && isStateComplete) {
       return failure(
         'OUT_OF_ORDER_SEQUENCE_NUMBER',
         `the first batch of producer ${header.producerId} in a new partition must have sequence 0, not ${baseSequence}`,

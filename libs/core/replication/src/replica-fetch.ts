@@ -1,4 +1,4 @@
-import type { ErrorName, Offset, Uuid } from '@milena/model';
+import type { ErrorName, Offset, ProducerId, Uuid } from '@milena/model';
 
 /** A follower's fetch position in one partition. It acknowledges all records before `fetchOffset`. */
 export interface ReplicaFetchPartition {
@@ -54,6 +54,8 @@ export interface ReplicaFetchResult {
   readonly minCleanOffset: Offset;
   /** The offset below which the leader's log may lack tombstones and markers (decision 74); 0 on error. */
   readonly purgeOffset: Offset;
+  /** Set in a new partition: the producers from this id on have written no record that the leader lacks. */
+  readonly firstNewProducerId?: ProducerId | undefined;
   /** Set if the follower's log has diverged from the leader's. `records` is then empty. */
   readonly divergingEpoch?: EpochEnd;
   /** Zero or more complete record batches. */

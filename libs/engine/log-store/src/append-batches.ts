@@ -1,4 +1,13 @@
-import { failure, invariant, NO_TIMESTAMP, success, type Offset, type Result, type TimestampMs } from '@milena/model';
+import {
+  failure,
+  invariant,
+  NO_TIMESTAMP,
+  success,
+  type Offset,
+  type ProducerId,
+  type Result,
+  type TimestampMs,
+} from '@milena/model';
 import { DiskError } from '@milena/platform';
 import { updateProducerState, type LoggedBatch } from './logged-batch';
 import type { LogState } from './log-state';
@@ -15,11 +24,11 @@ export function appendAsLeader(
   log: LogState,
   batches: Buffer,
   leaderEpoch: number,
-  isNewPartition: boolean,
+  firstNewProducerId: ProducerId | undefined,
 ): Result<LogAppend> {
   const { logEndOffset, config, producers, options } = log;
   const now = options.clock.wallMs();
-  const placed = placeLeaderBatches(batches, { logEndOffset, leaderEpoch, config, producers, isNewPartition, now });
+  const placed = placeLeaderBatches(batches, { logEndOffset, leaderEpoch, config, producers, firstNewProducerId, now });
   if (!placed.ok) return placed;
   if (placed.value.kind === 'append') return append(log, placed.value);
   const { firstOffset, lastOffset, timestamp } = placed.value;

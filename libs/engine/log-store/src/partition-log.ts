@@ -203,11 +203,12 @@ export class PartitionLog {
   /**
    * Appends one or more complete, validated batches. Offsets, leader epoch and LogAppendTime are patched into `batches`
    * in place; records are not inspected. Errors: OUT_OF_ORDER_SEQUENCE_NUMBER, INVALID_PRODUCER_EPOCH,
-   * RECORD_LIST_TOO_LARGE, CORRUPT_MESSAGE, KAFKA_STORAGE_ERROR. Nothing is written on error. With
-   * `isNewPartition`, a producer's first batch must have sequence 0 (see `ProducerState.check`).
+   * RECORD_LIST_TOO_LARGE, CORRUPT_MESSAGE, KAFKA_STORAGE_ERROR. Nothing is written on error. The producers from
+   * `firstNewProducerId` on have written to no other log of this partition, so their first batch must have sequence 0
+   * unless the log may have dropped their state (see `ProducerState.check`).
    */
-  appendAsLeader(batches: Buffer, leaderEpoch: number, isNewPartition = false): Result<LogAppend> {
-    return this.#guarded(() => appendAsLeader(this.log, batches, leaderEpoch, isNewPartition));
+  appendAsLeader(batches: Buffer, leaderEpoch: number, firstNewProducerId?: ProducerId): Result<LogAppend> {
+    return this.#guarded(() => appendAsLeader(this.log, batches, leaderEpoch, firstNewProducerId));
   }
 
   /**

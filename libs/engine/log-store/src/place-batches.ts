@@ -5,6 +5,7 @@ import {
   NO_TIMESTAMP,
   success,
   type Offset,
+  type ProducerId,
   type Result,
   type TimestampMs,
 } from '@milena/model';
@@ -30,8 +31,8 @@ export interface LeaderPlacement {
   readonly leaderEpoch: number;
   readonly config: LogConfig;
   readonly producers: ProducerState;
-  /** See `ProducerState.check`. */
-  readonly isNewPartition: boolean;
+  /** See `PartitionLog.appendAsLeader`. */
+  readonly firstNewProducerId: ProducerId | undefined;
   readonly now: TimestampMs;
 }
 
@@ -63,7 +64,7 @@ export function placeLeaderBatches(
       if (header.producerId === NO_PRODUCER_ID) continue;
       if (views.length > 1)
         return failure('INVALID_RECORD', 'a batch from an idempotent producer must be the only batch in an append');
-      const verdict = placement.producers.check(header, placement.isNewPartition);
+      const verdict = placement.producers.check(header, isStateComplete(header.producerId, placement));
       if (!verdict.ok) return verdict;
       if (verdict.value.kind === 'duplicate') return success(verdict.value);
     }
@@ -103,4 +104,10 @@ export function placeFollowerBatches(batches: Buffer): Result<PlacedBatches> {
     if (headers.length === 0) return failure('INVALID_RECORD', 'there are no record batches to append');
     return success({ kind: 'append' as const, bytes: batches, headers, appendTimestamp: NO_TIMESTAMP });
   });
+}
+
+/** Whether the log's producer state has all that a producer ever wrote to the partition. */
+function isStateComplete(id: ProducerId, { firstNewProducerId, logEndOffset, producers }: LeaderPlacement): boolean {
+  if (firstNewProducerId === undefined || id < firstNewProducerId) return false;
+  return logEndOffset === 0 || !producers.mayHaveDropped;
 }

@@ -59,7 +59,7 @@ export interface PartitionAssignmentOptions {
   /** Options that are the same for all partitions of this broker. */
   readonly partitionOptions: Pick<
     PartitionOptions<Partition>,
-    'nodeId' | 'lagTimeMaxMs' | 'isEligible' | 'allowsFastFencing' | 'clock' | 'events'
+    'nodeId' | 'lagTimeMaxMs' | 'isEligible' | 'allowsFastFencing' | 'nextProducerId' | 'clock' | 'events'
   >;
   readonly logger: Logger;
   readonly onDirectoryFailed: (directory: BrokerDirectory, error: unknown) => void;
@@ -237,7 +237,7 @@ export class PartitionAssignment {
       log: log.value,
       highWatermark,
       missingRecords: logs.missingRecords(topicPartition),
-      hasUnusedName: !this.#isFirst && !this.#deletedNames.has(topicPartition.topic),
+      isNewPartition: !this.#isFirst && state.leaderEpoch === 0 && !this.#deletedNames.has(topicPartition.topic),
       settings,
     });
     hosted.add(partition);

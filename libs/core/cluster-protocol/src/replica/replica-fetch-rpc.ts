@@ -1,6 +1,6 @@
 import { create, toBinary, type MessageShape } from '@bufbuild/protobuf';
 import { MalformedInput } from '@milena/bytes';
-import { errorCode, errorName, type Uuid } from '@milena/model';
+import { errorCode, errorName, producerId, type Uuid } from '@milena/model';
 import {
   type FetchPartition,
   type FetchPartitionResult,
@@ -149,7 +149,7 @@ function partitionFromWire(topicId: string, message: FetchPartition): ReplicaFet
 }
 
 function resultToWire(result: ReplicaFetchResult) {
-  const { divergingEpoch, currentLeader } = result;
+  const { divergingEpoch, currentLeader, firstNewProducerId } = result;
   return {
     index: result.partition,
     errorCode: errorCode(result.error),
@@ -159,6 +159,7 @@ function resultToWire(result: ReplicaFetchResult) {
     minCleanOffset: BigInt(result.minCleanOffset),
     purgeOffset: BigInt(result.purgeOffset),
     recordsLength: result.records.length,
+    ...(firstNewProducerId === undefined ? {} : { firstNewProducerId: BigInt(firstNewProducerId) }),
     ...(divergingEpoch === undefined
       ? {}
       : { divergingEpoch: { epoch: divergingEpoch.epoch, endOffset: BigInt(divergingEpoch.endOffset) } }),
@@ -167,7 +168,7 @@ function resultToWire(result: ReplicaFetchResult) {
 }
 
 function resultFromWire(topicId: string, message: FetchPartitionResult, records: Buffer): ReplicaFetchResult {
-  const { divergingEpoch, currentLeader } = message;
+  const { divergingEpoch, currentLeader, firstNewProducerId } = message;
   return {
     topicId: uuidFromWire(topicId),
     partition: naturalFromWire(message.index, 'partition'),
@@ -178,6 +179,7 @@ function resultFromWire(topicId: string, message: FetchPartitionResult, records:
     minCleanOffset: offsetFromWire(message.minCleanOffset),
     purgeOffset: offsetFromWire(message.purgeOffset),
     records,
+    ...(firstNewProducerId === undefined ? {} : { firstNewProducerId: producerId(offsetFromWire(firstNewProducerId)) }),
     ...(divergingEpoch === undefined
       ? {}
       : {

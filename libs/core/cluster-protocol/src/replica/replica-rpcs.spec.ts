@@ -1,6 +1,6 @@
 import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
 import { MalformedInput } from '@milena/bytes';
-import { type ErrorName, type Offset, uuidFromBytes, ZERO_OFFSET } from '@milena/model';
+import { type ErrorName, type Offset, producerId, uuidFromBytes, ZERO_OFFSET } from '@milena/model';
 import { ReplicaFetchResponseSchema } from '@milena/proto';
 import type { ReplicaFetchResponse } from '@milena/replication';
 import fc from 'fast-check';
@@ -45,6 +45,7 @@ const result = fc.record(
     logEndOffset: orNone(offset),
     minCleanOffset: offset,
     purgeOffset: offset,
+    firstNewProducerId: natural.map(producerId),
     divergingEpoch: fc.record({ epoch: orNone(natural), endOffset: orNone(offset) }),
     records: fc.uint8Array({ maxLength: 300 }).map((bytes) => Buffer.from(bytes)),
     currentLeader: fc.record({ leaderId: orNone(natural), leaderEpoch: orNone(natural) }),

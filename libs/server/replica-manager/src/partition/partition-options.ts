@@ -2,12 +2,12 @@ import type { Offset, TopicPartition, Uuid } from '@milena/model';
 import type { MissingRecords, PartitionLog } from '@milena/log-store';
 import type { Clock } from '@milena/platform';
 import type { BrokerDirectory } from '../log-dirs/broker-directory';
+import type { NewProducersOptions } from './new-producers';
 import type { PartitionEvents } from './partition-events';
 import type { TopicSettings } from './topic-settings';
 
 /** Dependencies and initial state of a `Partition`. */
-export interface PartitionOptions<Partition> {
-  readonly nodeId: number;
+export interface PartitionOptions<Partition> extends NewProducersOptions {
   readonly topicPartition: TopicPartition;
   readonly topicId: Uuid;
   /** The log directory that holds the partition's log. */
@@ -17,8 +17,6 @@ export interface PartitionOptions<Partition> {
   readonly highWatermark: Offset;
   /** Set if records that this replica used to have are missing from its log. */
   readonly missingRecords?: MissingRecords | undefined;
-  /** Whether the partition was assigned to this running broker, under a topic name that it has not seen deleted. */
-  readonly hasUnusedName: boolean;
   readonly settings: TopicSettings;
   readonly lagTimeMaxMs: number;
   readonly isEligible: (brokerId: number, brokerEpoch: number) => boolean;

@@ -8,6 +8,7 @@ import {
   ZERO_OFFSET,
   type ErrorName,
   type Offset,
+  type ProducerId,
   type Result,
   type TimestampMs,
   type TopicPartition,
@@ -27,6 +28,7 @@ import {
 } from '@milena/replication';
 import type { BrokerDirectory } from '../log-dirs/broker-directory';
 import { newLeaderState } from './new-leader-state';
+import { NewProducers } from './new-producers';
 import { onDisk } from './on-disk';
 import { AckQueue } from './ack-queue';
 import { AcknowledgedEnd } from './acknowledged-end';
@@ -46,6 +48,7 @@ export class Partition {
   /** Produce requests with acks=1 that wait for `localAckEnd`. */
   readonly localAcks = new AckQueue();
   readonly #options: PartitionOptions<Partition>;
+  readonly #newProducers: NewProducers;
   #directory: BrokerDirectory;
   #log: PartitionLog;
   #acknowledged: AcknowledgedEnd;
@@ -76,6 +79,7 @@ export class Partition {
     this.#directory = directory;
     this.#log = this.#watched(log);
     this.#settings = settings;
+    this.#newProducers = new NewProducers(options);
     this.#missingRecords = options.missingRecords;
     this.#highWatermark = maxOffset(log.logStartOffset, minOffset(options.highWatermark, log.logEndOffset));
     this.#acknowledged = this.#createAcknowledgedEnd();
@@ -178,6 +182,11 @@ export class Partition {
     return this.leaderState?.minCleanOffset(this.log.cleanOffset) ?? this.#leaderMinCleanOffset;
   }
 
+  /** The producers from this id on must start at sequence 0; see `NewProducers`. */
+  get firstNewProducerId(): ProducerId | undefined {
+    return this.#newProducers.firstId;
+  }
+
   /**
    * The offset up to which this replica may acknowledge: the log end offset, or less while a required fsync is pending.
    */
@@ -228,6 +237,7 @@ export class Partition {
     this.#leader = { leaderId: state.leader, leaderEpoch: state.leaderEpoch };
     this.#assignment = { isr: state.isr, addingReplicas: state.addingReplicas };
     if (state.leader !== NO_NODE && state.leader !== this.#copySourceId) this.#copySourceId = undefined;
+    if (!isSameEpoch) this.#newProducers.epochBegan(state, this.log.logEndOffset);
     if (isSameEpoch && this.#role.kind === 'leader') {
       if (this.#role.state.update(state, this.#now())) this.#isrChanged(this.#role.state);
     } else if (state.leader === this.#options.nodeId) {
@@ -285,9 +295,7 @@ export class Partition {
   appendAsLeader(batches: Buffer): Result<LogAppend> {
     const before = this.log.logEndOffset;
     const { leaderEpoch } = this.#leader;
-    // Producers continue their sequences from a former leader, whose records may be lost, and from a deleted topic.
-    const isNewPartition = leaderEpoch === 0 && this.#options.hasUnusedName;
-    const appended = this.#onLog(() => this.log.appendAsLeader(batches, leaderEpoch, isNewPartition));
+    const appended = this.#onLog(() => this.log.appendAsLeader(batches, leaderEpoch, this.firstNewProducerId));
     if (!appended.ok || appended.value.isDuplicate || this.log.logEndOffset === before) return appended;
     for (const bytes of Object.values(this.#unreadable)) bytes.appended(this.log.logEndOffset, batches.length);
     this.#acknowledged.appended();
@@ -303,6 +311,7 @@ export class Partition {
    */
   appendAsFollower(records: Buffer, leader: ReplicaFetchResult): Result<void> {
     this.#leaderMinCleanOffset = leader.minCleanOffset;
+    this.#newProducers.leaderReported(leader.firstNewProducerId);
     if (this.#mustCopyAgain(leader)) return this.#startCopy(leader);
     const isTaken =
       this.directory.diskSpace.admitReplicated(records.length) || isInternalTopic(this.topicPartition.topic);

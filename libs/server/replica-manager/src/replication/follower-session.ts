@@ -119,6 +119,19 @@ export class FollowerSession {
     return read.some(({ partition, result }) => result.highWatermark > this.#incremental.sentHighWatermark(partition));
   }
 
+  /**
+   * Whether a follower that is joining the ISR of an empty partition has not been sent `firstNewProducerId` yet. A
+   * reassignment may elect that follower before a delayed response would reach it.
+   */
+  isJoiningEmptyPartition({ replicaId }: ReplicaFetchRequest, read: readonly PositionRead[]): boolean {
+    return read.some(
+      ({ partition, position, result }) =>
+        result.logEndOffset === 0 &&
+        !partition.assignment.isr.includes(replicaId) &&
+        !this.#incremental.wasSent(partition, position, result),
+    );
+  }
+
   /** Reduces the read budget of a partition to what its throttle allows, which may be nothing. */
   #throttled(
     budget: CopyingBudget,

@@ -57,6 +57,7 @@ export function readForFollower(
     logEndOffset,
     minCleanOffset,
     purgeOffset: partition.log.purgeOffset,
+    firstNewProducerId: partition.firstNewProducerId,
     records: read.value,
   });
 }

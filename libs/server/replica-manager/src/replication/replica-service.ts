@@ -120,7 +120,9 @@ class FollowerStream implements StreamHandlers {
     const read = session.read(request, this.arena);
     const missingBytes = request.minBytes - read.reduce((sum, { result }) => sum + result.records.length, 0);
     const isDecided = read.some(({ result }) => result.error !== 'NONE' || result.divergingEpoch !== undefined);
-    const isAwaited = this.options.propagatesHighWatermark && session.hasNewHighWatermark(read);
+    const isAwaited =
+      (this.options.propagatesHighWatermark && session.hasNewHighWatermark(read)) ||
+      session.isJoiningEmptyPartition(request, read);
     if (request.maxWaitMs === 0 || missingBytes <= 0 || isDecided || isAwaited || notHosted.length > 0) {
       this.#send(request, [...session.takeChangedResults(read), ...notHosted]);
       return;

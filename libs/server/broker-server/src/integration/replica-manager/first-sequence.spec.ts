@@ -1,20 +1,55 @@
+import { producerId, ZERO_OFFSET } from '@milena/model';
 import { BrokerFixture, testUuid, TOPIC } from '../../testing/broker-fixture';
 
 const OUT_OF_ORDER = 'OUT_OF_ORDER_SEQUENCE_NUMBER';
 
-async function newTopic(config: Record<string, string> = {}): Promise<BrokerFixture> {
+/** A producer id from a block that is allocated after all events of a test. Producer 7 is from before them. */
+const LATER_PRODUCER = 1000;
+
+async function newCluster(config: Record<string, string> = {}): Promise<BrokerFixture> {
   const fixture = new BrokerFixture({ config });
   await fixture.start(1, 2);
+  const nextProducerId = producerId(LATER_PRODUCER);
+  fixture.log.append([{ type: 'ProducerIdsRecord', brokerId: 1, brokerEpoch: ZERO_OFFSET, nextProducerId }]);
+  return fixture;
+}
+
+async function newTopic(config: Record<string, string> = {}): Promise<BrokerFixture> {
+  const fixture = await newCluster(config);
   fixture.createTopic([1, 2]);
   await fixture.time.advance(100);
   return fixture;
 }
 
-/** Produces one batch of producer 7 for each sequence number, and returns the errors. */
-async function errorsOf(fixture: BrokerFixture, sequences: readonly number[], brokerId = 1): Promise<string[]> {
+async function recreatedTopic(): Promise<BrokerFixture> {
+  const fixture = await newCluster();
+  const topicId = testUuid(51);
+  fixture.log.append([{ type: 'TopicRecord', name: TOPIC.name, topicId }]);
+  await fixture.time.advance(100);
+  fixture.log.append([{ type: 'RemoveTopicRecord', topicId }]);
+  await fixture.time.advance(100);
+  fixture.createTopic([1, 2]);
+  await fixture.time.advance(100);
+  return fixture;
+}
+
+async function elect(fixture: BrokerFixture, leader: number, isr: readonly number[]): Promise<void> {
+  fixture.changePartition({ leader, isr });
+  await fixture.time.advance(1000);
+}
+
+async function restart(fixture: BrokerFixture, brokerId: number): Promise<void> {
+  fixture.kill(brokerId);
+  await fixture.start(brokerId);
+  await fixture.time.advance(1000);
+}
+
+/** Produces one batch of a producer to the leader for each sequence number, and returns the errors. */
+async function errorsOf(fixture: BrokerFixture, sequences: readonly number[], id = 7): Promise<string[]> {
+  const { leader } = fixture.partition;
   const errors: string[] = [];
   for (const sequence of sequences)
-    errors.push((await fixture.produced(brokerId, [`${sequence}`], { producer: { id: 7, sequence } })).error);
+    errors.push((await fixture.produced(leader, [`${sequence}`], { producer: { id, sequence } })).error);
   return errors;
 }
 
@@ -30,6 +65,60 @@ describe('the second batch of a producer that reaches a new partition first', ()
     await fixture.produced(1, ['other'], { producer: { id: 8, sequence: 0 } });
     expect(await errorsOf(fixture, [1, 0, 1])).toEqual([OUT_OF_ORDER, 'NONE', 'NONE']);
   });
+
+  test.each<[string, (fixture: BrokerFixture) => Promise<void>]>([
+    ['a leader change', (fixture) => elect(fixture, 2, [1, 2])],
+    [
+      'a rolling restart',
+      async (fixture) => {
+        await restart(fixture, 2);
+        await elect(fixture, 2, [1, 2]);
+        await restart(fixture, 1);
+        await elect(fixture, 1, [1, 2]);
+      },
+    ],
+    [
+      'a reassignment to another broker',
+      async (fixture) => {
+        await fixture.start(3);
+        fixture.controller.reassign(TOPIC.name, [3]);
+        await fixture.time.advance(5000);
+        expect(fixture.partition.leader).toBe(3);
+      },
+    ],
+    [
+      'the loss of a first record that was not acknowledged',
+      async (fixture) => {
+        fixture.network.block('host2', 'host1');
+        fixture.network.block('host1', 'host2');
+        fixture.produce(1, ['lost'], { producer: { id: 8, sequence: 0 } });
+        await fixture.time.advance(100);
+        await elect(fixture, 2, [2]);
+        await restart(fixture, 1);
+        fixture.network.healAll();
+        await fixture.time.runUntil(() => fixture.partition.isr.includes(1), 60_000);
+        await fixture.time.advance(1000);
+        await elect(fixture, 1, [1, 2]);
+      },
+    ],
+  ])('is rejected after %s', async (_, change) => {
+    const fixture = await newTopic();
+    await change(fixture);
+    expect(await errorsOf(fixture, [1, 0, 1])).toEqual([OUT_OF_ORDER, 'NONE', 'NONE']);
+  });
+
+  test('is rejected in a re-created topic if the producer id is newer than the topic', async () => {
+    const fixture = await recreatedTopic();
+    expect(await errorsOf(fixture, [1, 0, 1], LATER_PRODUCER)).toEqual([OUT_OF_ORDER, 'NONE', 'NONE']);
+  });
+
+  test('is rejected after a restart of all replicas if the producer id is newer than the restart', async () => {
+    const fixture = await newTopic();
+    fixture.kill(2);
+    await restart(fixture, 1);
+    await elect(fixture, 1, [1]);
+    expect(await errorsOf(fixture, [1, 0, 1], LATER_PRODUCER)).toEqual([OUT_OF_ORDER, 'NONE', 'NONE']);
+  });
 });
 
 // For librdkafka, OUT_OF_ORDER_SEQUENCE_NUMBER is fatal if all its earlier batches were acknowledged.
@@ -43,28 +132,47 @@ describe('a producer continues with its next sequence number', () => {
     expect(await errorsOf(fixture, [1, 2])).toEqual(['NONE', 'NONE']);
   });
 
-  test('after an unclean election has lost its records', async () => {
-    const fixture = await newTopic();
-    fixture.kill(2);
-    fixture.changePartition({ isr: [1] });
-    await errorsOf(fixture, [0]);
-    fixture.kill(1);
-    await fixture.start(2);
-    fixture.changePartition({ leader: 2, isr: [2] });
+  test.each([1, 3])('after an unclean election has lost its records, on broker %i', async (nextLeader) => {
+    const fixture = await newCluster();
+    await fixture.start(3);
+    fixture.createTopic([2, 1, 3]);
+    await fixture.time.advance(1000);
+    for (const host of ['host1', 'host3']) fixture.network.block(host, 'host2');
+    for (const host of ['host1', 'host3']) fixture.network.block('host2', host);
+    await fixture.time.advance(60_000);
+    fixture.changePartition({ isr: [2] });
     await fixture.time.advance(100);
-    expect(await errorsOf(fixture, [1, 2], 2)).toEqual(['NONE', 'NONE']);
+    expect(await errorsOf(fixture, [0])).toEqual(['NONE']);
+    fixture.kill(2);
+    const election = { leader: 1, isr: [1], leaderRecoveryState: 'RECOVERING' } as const;
+    fixture.log.append([{ type: 'PartitionChangeRecord', topicId: TOPIC.id, partitionId: 0, ...election }]);
+    await fixture.time.runUntil(() => fixture.partition.isr.includes(3), 60_000);
+    await elect(fixture, nextLeader, [1, 3]);
+    expect(await errorsOf(fixture, [1, 2])).toEqual(['NONE', 'NONE']);
+  });
+
+  test('after a power failure of the only replica has lost its records', async () => {
+    const fixture = await newCluster();
+    fixture.createTopic([1]);
+    await fixture.time.advance(100);
+    await errorsOf(fixture, [0]);
+    fixture.kill(1, 'power');
+    await fixture.start(1);
+    await elect(fixture, 1, [1]);
+    expect(await fixture.readable(1)).toEqual([]);
+    expect(await errorsOf(fixture, [1, 2])).toEqual(['NONE', 'NONE']);
   });
 
   test('after the topic was deleted and created again, on a broker that had no replica of it', async () => {
-    const fixture = new BrokerFixture();
-    await fixture.start(1, 2);
-    const topicId = testUuid(51);
-    fixture.log.append([{ type: 'TopicRecord', name: TOPIC.name, topicId }]);
-    await fixture.time.advance(100);
-    fixture.log.append([{ type: 'RemoveTopicRecord', topicId }]);
-    await fixture.time.advance(100);
-    fixture.createTopic([1, 2]);
-    await fixture.time.advance(100);
+    expect(await errorsOf(await recreatedTopic(), [5, 6])).toEqual(['NONE', 'NONE']);
+  });
+
+  test('in a re-created topic, on a later leader that did not see the deletion', async () => {
+    const fixture = await recreatedTopic();
+    await fixture.start(3);
+    fixture.controller.reassign(TOPIC.name, [3]);
+    await fixture.time.advance(5000);
+    expect(fixture.partition.leader).toBe(3);
     expect(await errorsOf(fixture, [5, 6])).toEqual(['NONE', 'NONE']);
   });
 });
