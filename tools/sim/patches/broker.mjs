@@ -33,6 +33,14 @@ export const BROKER_BUGS = [
     patches: [{ file: 'disk-reads/read-batches.ts', find: 'await findAborted(log, read.from, upTo)', replace: '[]' }],
   },
   {
+    bug: 'tombstones and markers are removed behind an absent replica',
+    profile: 'cluster',
+    patches: [
+      { file: 'batch-filter.ts', find: 'at < this.options.minCleanOffset', replace: 'true' },
+      { file: 'partition.ts', find: 'this.#mustCopyAgain(leader)', replace: 'false' },
+    ],
+  },
+  {
     bug: '5 follower acknowledges before its sync',
     profile: 'cluster',
     patches: [{ file: 'partition.ts', find: 'this.#acknowledged.settled()', replace: 'undefined' }],
