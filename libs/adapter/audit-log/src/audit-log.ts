@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { appendFileSync, existsSync, readFileSync, realpathSync, renameSync, statSync, truncateSync } from 'node:fs';
 import type { DiskLock, Logger } from '@milena/platform';
 import { nodeDisk } from '@milena/platform-node';
-import type { AdmitChange, Audit, AuditEvent } from '@milena/security';
+import { AUDITED_CHARACTERS_MAX, type AdmitChange, type Audit, type AuditEvent } from '@milena/security';
 import { ByteBudgets } from './byte-budgets';
 
 /** Size above which the audit log is rotated: it is renamed to `<file>.1`, replacing the previous one. */
@@ -11,7 +11,7 @@ const FILE_BYTES_MAX = 64 * 2 ** 20;
 const WARNINGS_PER_SECOND_MAX = 5;
 /** Budgets for denials and for failed authentications, as fractions of a principal's budget for changes. */
 const REJECTION_SHARE = { perSource: 1 / 16, total: 1 / 4 } as const;
-const FIELD_CHARACTERS_MAX = { change: 8_192, other: 512 } as const;
+const FIELD_CHARACTERS_MAX = { change: AUDITED_CHARACTERS_MAX, other: 512 } as const;
 const SOURCE_CHARACTERS_MAX = 256;
 /** A `suppressed` record follows this long after the first event that it counts, and names at most this many sources. */
 const SUMMARY = { delayMs: 60_000, sourcesMax: 16 } as const;

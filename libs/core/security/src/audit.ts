@@ -17,16 +17,42 @@ export type AdmitChange = (change: AuditEvent) => boolean;
 /** Request fields that are omitted from the audit log, because they may contain a secret or are irrelevant. */
 const OMITTED_FIELDS = /^(value|password|salt|saltedPassword|hmac|timeoutMs|\$typeName|\$unknown)$/;
 
-/** Returns a copy of a request that is safe for the audit log: without credentials and without config values. */
-export function withoutSecrets(request: unknown): unknown {
-  if (Array.isArray(request)) return request.map(withoutSecrets);
-  if (typeof request !== 'object' || request === null) return typeof request === 'bigint' ? String(request) : request;
-  const fields = Object.entries(request).filter(([name]) => !OMITTED_FIELDS.test(name));
-  return Object.fromEntries(fields.map(([name, value]) => [name, auditedValue(name, value)]));
+/** Characters of a change's request, as JSON, after which the audit log cuts it off. */
+export const AUDITED_CHARACTERS_MAX = 8_192;
+
+/** The number of list elements that may still be copied. */
+interface ElementBudget {
+  remaining: number;
 }
 
-function auditedValue(field: string, value: unknown): unknown {
+/**
+ * Returns a copy of a request that is safe for the audit log: without credentials and without config values. It omits
+ * list elements that the audit log would cut off, so that a large request does not block the event loop.
+ */
+export function withoutSecrets(request: unknown): unknown {
+  // An element takes at least two characters, with its separator.
+  return audited(request, { remaining: AUDITED_CHARACTERS_MAX / 2 + 1 });
+}
+
+function audited(value: unknown, budget: ElementBudget): unknown {
+  if (Array.isArray(value)) return auditedList(value, budget);
+  if (typeof value !== 'object' || value === null) return typeof value === 'bigint' ? String(value) : value;
+  const fields = Object.entries(value).filter(([name]) => !OMITTED_FIELDS.test(name));
+  return Object.fromEntries(fields.map(([name, each]) => [name, auditedField(name, each, budget)]));
+}
+
+function auditedList(list: readonly unknown[], budget: ElementBudget): readonly unknown[] {
+  const copy: unknown[] = [];
+  for (const element of list) {
+    if (budget.remaining === 0) break;
+    budget.remaining -= 1;
+    copy.push(audited(element, budget));
+  }
+  return copy;
+}
+
+function auditedField(field: string, value: unknown, budget: ElementBudget): unknown {
   // In the admin API, `set` maps config keys to values, and `records` holds the keys and values of produced records.
   if (field === 'set') return Object.keys(value as object);
-  return field === 'records' && Array.isArray(value) ? value.length : withoutSecrets(value);
+  return field === 'records' && Array.isArray(value) ? value.length : audited(value, budget);
 }

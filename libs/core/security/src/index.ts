@@ -1,6 +1,6 @@
 export { Access, type Denial, type Operation } from './access';
 export { AclIndex } from './acl-index';
-export { withoutSecrets, type AdmitChange, type Audit, type AuditEvent } from './audit';
+export { AUDITED_CHARACTERS_MAX, withoutSecrets, type AdmitChange, type Audit, type AuditEvent } from './audit';
 export { Authorizer } from './authorizer';
 export { ANONYMOUS, decideAccess, superUsersIn } from './decide-access';
 export { grantedPatterns } from './granted-patterns';
