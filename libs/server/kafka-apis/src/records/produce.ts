@@ -5,6 +5,7 @@ import { checkProducedFrame, tryReadBatchHeader } from '@milena/record-batch';
 import type { AppendEntry, AppendOutcome, RequiredAcks } from '@milena/replica-manager';
 import type { ApiHandler } from '../api-handler';
 import { CloseConnection } from '../close-connection';
+import { appendInParts } from './append-in-parts';
 import { LeaderHints } from './leader-hints';
 import { producedAttributes } from './span-attributes';
 import { requestedPartition } from '../requested-topic';
@@ -47,15 +48,8 @@ export const produceApi: ApiHandler<typeof produce> = {
     const addsPartitions = apiVersion >= ADDS_PARTITIONS_SINCE;
     const transaction = transactionalId === null ? undefined : { transactionalId, addsPartitions };
     const onWork = (ms: number, isWasted: boolean): void => throttle.chargeWorkTime(context, ms, isWasted);
-    const appended =
-      appendable.length === 0
-        ? []
-        : await new Promise<readonly AppendOutcome[]>((resolve) =>
-            broker.replicaManager.append(
-              { acks, timeoutMs, entries: appendable, transaction, trace, onWaiting: turn.passOn, onWork },
-              resolve,
-            ),
-          );
+    const append = { acks, timeoutMs, entries: appendable, transaction, trace, onWaiting: turn.passOn, onWork };
+    const appended = appendable.length === 0 ? [] : await appendInParts(broker, append);
     let next = 0;
     const outcomes = entries
       .map((entry) => (entry.ok ? takeOutcome(appended[next++]) : errorOutcome(entry)))
