@@ -41,6 +41,7 @@ export {
 } from './cluster/unregister-broker';
 export {
   alterPartitionReassignments,
+  MAX_CHANGED_PARTITIONS,
   type AlterPartitionReassignmentsRequest,
   type PartitionOutcomes,
   type PartitionReassignment,

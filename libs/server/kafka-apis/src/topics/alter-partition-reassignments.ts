@@ -1,8 +1,16 @@
 import { changeMetadata } from '@milena/broker-lifecycle';
 import { alterPartitionReassignmentsRpc } from '@milena/cluster-protocol';
-import { alterPartitionReassignments } from '@milena/kafka-protocol';
+import { MAX_CHANGED_PARTITIONS } from '@milena/controller';
+import { alterPartitionReassignments, type RequestOf } from '@milena/kafka-protocol';
+import { failure } from '@milena/model';
 import type { NodeApiHandler } from '../api-handler';
 import { errorFields } from '../error-fields';
+
+type RequestedTopic = RequestOf<typeof alterPartitionReassignments>['topics'][number];
+
+const TOO_MANY = errorFields(
+  failure('POLICY_VIOLATION', `more than ${MAX_CHANGED_PARTITIONS} partitions in one request`),
+);
 
 /**
  * AlterPartitionReassignments: forwarded to the active controller. Responds once this node's metadata image shows the
@@ -11,9 +19,10 @@ import { errorFields } from '../error-fields';
 export const alterPartitionReassignmentsApi: NodeApiHandler<typeof alterPartitionReassignments> = {
   api: alterPartitionReassignments,
   async handle({ topics, timeoutMs, allowReplicationFactorChange }, context) {
+    const { forwarded, excess } = splitAtLimit(topics);
     const response = await changeMetadata(context, alterPartitionReassignmentsRpc, {
       principal: context.connection.principal,
-      topics: topics.map(({ name, partitions }) => ({
+      topics: forwarded.map(({ name, partitions }) => ({
         name,
         partitions: partitions.map(({ partitionIndex, replicas }) => ({
           partition: partitionIndex,
@@ -30,6 +39,25 @@ export const alterPartitionReassignmentsApi: NodeApiHandler<typeof alterPartitio
       name,
       partitions: partitions.map(({ partition, result }) => ({ partitionIndex: partition, ...errorFields(result) })),
     }));
-    return { ...common, responses };
+    const rejections = excess.map(({ name, partitions }) => ({
+      name,
+      partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, ...TOO_MANY })),
+    }));
+    return { ...common, responses: [...responses, ...rejections] };
   },
 };
+
+/** Separates the partitions that exceed the controller's limit, so that it need not decode them only to reject them. */
+function splitAtLimit(topics: readonly RequestedTopic[]) {
+  const forwarded: RequestedTopic[] = [];
+  const excess: RequestedTopic[] = [];
+  let remaining = MAX_CHANGED_PARTITIONS;
+  for (const { name, partitions } of topics) {
+    if (remaining > 0) forwarded.push({ name, partitions: partitions.slice(0, remaining) });
+    if (remaining === 0 || partitions.length > remaining)
+      excess.push({ name, partitions: partitions.slice(remaining) });
+    // A topic without partitions counts as one.
+    remaining = Math.max(0, remaining - Math.max(1, partitions.length));
+  }
+  return { forwarded, excess };
+}

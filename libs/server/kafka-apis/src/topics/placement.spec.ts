@@ -18,6 +18,27 @@ function moving(topicId: string, partitionId: number): MetadataRecord {
 }
 
 describe('AlterPartitionReassignments', () => {
+  it("rejects the partitions beyond the controller's limit without forwarding them", async () => {
+    const broker = new FakeBroker();
+    broker.onController = (_method, bytes) => {
+      const topics = alterPartitionReassignmentsRpc.decodeRequest(bytes).topics.map(({ name, partitions }) => ({
+        name,
+        partitions: partitions.map(({ partition }) => ({ partition, result: success(null) })),
+      }));
+      return { ok: true, value: alterPartitionReassignmentsRpc.encodeResponse({ topics, metadataOffset: NO_OFFSET }) };
+    };
+    const partitions = Array.from({ length: 6_000 }, (_, partitionIndex) => ({ partitionIndex, replicas: [1] }));
+    const topics = ['a', 'b', 'c'].map((name) => ({ name, partitions }));
+    const { responses } = await broker.call(alterPartitionReassignments, 1, { topics, timeoutMs: 900 });
+    const summaries = responses.map(({ name, partitions: each }) => [name, each.length, each.at(-1)?.errorCode]);
+    expect(summaries).toEqual([
+      ['a', 6_000, 0],
+      ['b', 4_000, 0],
+      ['b', 2_000, errorCode('POLICY_VIOLATION')],
+      ['c', 6_000, errorCode('POLICY_VIOLATION')],
+    ]);
+  });
+
   it('forwards to the controller, and waits until the local image has the reassignments', async () => {
     const broker = new FakeBroker();
     broker.onController = () => {
