@@ -1,6 +1,6 @@
 import type { AclEntry } from '@milena/metadata';
 import { ByteWriter } from '@milena/bytes';
-import { unreachable } from '@milena/model';
+import { runAtOnce, unreachable, type Steps } from '@milena/model';
 import { writeBytes, writeText, writeTexts, writeVector } from '../jute/jute-writer';
 import { writeAcl } from './acl';
 import { OPERATION_IDS } from './operation';
@@ -39,14 +39,35 @@ export type ReplyBody =
 /** The reply to a request: either a body or an error. */
 export type Reply = ReplyBody | { readonly kind: 'error'; readonly error: ZookeeperError };
 
+/** Results of a multi that are encoded in one step. */
+const RESULTS_PER_STEP = 1_000;
+
+/** The request that a reply belongs to, and the zxid that it reports. */
+export interface ReplyHeader {
+  readonly xid: number;
+  readonly zxid: number;
+}
+
 /** Encodes a reply: int xid, long zxid, int error, then the body when there is no error. */
-export function encodeReply({ xid, zxid }: { readonly xid: number; readonly zxid: number }, reply: Reply): Buffer {
+export function encodeReply(header: ReplyHeader, reply: Reply): Buffer {
+  const writer = startReply(header, reply.kind === 'error' ? ZOOKEEPER_ERRORS[reply.error] : 0);
+  if (reply.kind !== 'error') writeBody(writer, reply);
+  return writer.finish();
+}
+
+/** Encodes the reply of a multi in steps. */
+export function* encodeResultsReply(header: ReplyHeader, results: Iterable<StepResult>): Steps<Buffer> {
+  const writer = startReply(header, 0);
+  yield* writeResults(writer, results);
+  return writer.finish();
+}
+
+function startReply({ xid, zxid }: ReplyHeader, error: number): ByteWriter {
   const writer = new ByteWriter(128);
   writer.int32(xid);
   writer.int64(zxid);
-  writer.int32(reply.kind === 'error' ? ZOOKEEPER_ERRORS[reply.error] : 0);
-  if (reply.kind !== 'error') writeBody(writer, reply);
-  return writer.finish();
+  writer.int32(error);
+  return writer;
 }
 
 function writeBody(writer: ByteWriter, body: ReplyBody): void {
@@ -80,7 +101,7 @@ function writeBody(writer: ByteWriter, body: ReplyBody): void {
         writeText(writer, user);
       });
     case 'results':
-      return writeResults(writer, body.results);
+      return runAtOnce(writeResults(writer, body.results));
     default:
       return unreachable(body);
   }
@@ -89,8 +110,11 @@ function writeBody(writer: ByteWriter, body: ReplyBody): void {
 /**
  * Writes the results of a multi, each after a header {int type, bool done, int error}. A header with `done` ends them.
  */
-function writeResults(writer: ByteWriter, results: readonly StepResult[]): void {
+function* writeResults(writer: ByteWriter, results: Iterable<StepResult>): Steps {
+  let count = 0;
   for (const result of results) {
+    count += 1;
+    if (count % RESULTS_PER_STEP === 0) yield;
     const error = result.step === 'error' ? errorNumber(result.error) : 0;
     writeStepHeader(writer, result.step === 'error' ? -1 : OPERATION_IDS[result.step], error);
     writeResult(writer, result, error);

@@ -83,7 +83,7 @@ export class ScenarioClients {
     };
     const request = { clients: [{ session, identities, packets: [writePacket(words)] }] };
     const { records, respond } = runAtOnce(decideWrites(this.log.znodes(), request, settings));
-    const { clients } = respond(this.log.nextOffset());
+    const { clients } = runAtOnce(respond(this.log.nextOffset()));
     this.#append(records);
     return clients.flatMap(({ sessionState, packets }) =>
       sessionState === 'live' ? packets.flatMap((packet) => replyText(packet, words)) : [sessionState],

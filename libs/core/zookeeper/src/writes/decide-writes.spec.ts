@@ -28,11 +28,9 @@ class WritesFixture {
     const request = { clients: clients.map(([session, ...packets]) => ({ session, identities: [], packets })) };
     const settings = { nowMs: 5, sizeInBytesMax: 2 ** 30, lastZxid: this.image.provenance.offset + 1 };
     const decision = runAtOnce(decideWrites(this.image.znodes, request, settings));
-    return decision
-      .respond(this.take(decision.records))
-      .clients.map(({ sessionState, packets }) =>
-        sessionState === 'live' ? packets.map((reply) => reply.readInt32BE(12)) : sessionState,
-      );
+    return runAtOnce(decision.respond(this.take(decision.records))).clients.map(({ sessionState, packets }) =>
+      sessionState === 'live' ? packets.map((reply) => reply.readInt32BE(12)) : sessionState,
+    );
   }
 
   attach() {
@@ -44,7 +42,7 @@ class WritesFixture {
     const settings = { nowMs: 5, sizeInBytesMax: 10_000, lastZxid: this.image.provenance.offset + 1 };
     const request = { clients: [{ session, identities: [], packets }] };
     const decision = runAtOnce(decideWrites(this.image.znodes, request, settings));
-    const [client] = decision.respond(this.take(decision.records)).clients;
+    const [client] = runAtOnce(decision.respond(this.take(decision.records))).clients;
     return client!.packets.map((reply) => ({ zxid: Number(reply.readBigInt64BE(4)), error: reply.readInt32BE(12) }));
   }
 }
@@ -121,7 +119,7 @@ describe('requests that change znodes', () => {
     const decision = runAtOnce(
       decideWrites(fixture.image.znodes, request, { nowMs: 5, sizeInBytesMax: 10_000, lastZxid: 1 }),
     );
-    const zxids = decision.respond(7).clients[0]!.packets.map((reply) => Number(reply.readBigInt64BE(4)));
+    const zxids = runAtOnce(decision.respond(7)).clients[0]!.packets.map((reply) => Number(reply.readBigInt64BE(4)));
     expect(zxids).toEqual([7, 8]);
   });
 
@@ -153,7 +151,7 @@ describe('raiseSequence', () => {
     const clients = [{ session: log.attach(), identities: isSuper ? [SUPER_USER] : [], packets }];
     const settings = { nowMs: 5, sizeInBytesMax: 10_000, lastZxid: 0, raisesSequences };
     const decision = runAtOnce(decideWrites(log.image.znodes, { clients }, settings));
-    return decision.respond(log.take(decision.records)).clients[0]!.packets[0]!.readInt32BE(12);
+    return runAtOnce(decision.respond(log.take(decision.records))).clients[0]!.packets[0]!.readInt32BE(12);
   }
 
   it('raises a counter and never lowers it', () => {

@@ -1,11 +1,11 @@
 import type { MetadataRecord, ZnodesImage } from '@milena/metadata';
 import type { Steps } from '@milena/model';
 import { KafkaMount } from '../projection/kafka-mount';
-import { encodeReply, type Reply } from '../protocol/reply';
+import type { Reply } from '../protocol/reply';
 import { createAccessCheck } from './access';
 import { applyWrite, parseWrite, type ParsedWrite } from './apply-write';
 import type { StepContext } from './decide-step';
-import { settledReply } from './settled-reply';
+import { encodeSettledReply, type ProvisionalReply } from './settled-reply';
 import type { ClientWrites, SessionState, WriteZnodesRequest, WriteZnodesResponse } from './write-requests';
 import { provisionalZxid, settledZxid, ZnodeDraft, type DraftLimits } from './znode-draft';
 
@@ -13,7 +13,7 @@ import { provisionalZxid, settledZxid, ZnodeDraft, type DraftLimits } from './zn
 export interface WriteDecision {
   readonly records: readonly MetadataRecord[];
   /** Builds the response. `baseOffset` is the offset of the first record; undefined if there are no records. */
-  respond(baseOffset: number | undefined): WriteZnodesResponse;
+  respond(baseOffset: number | undefined): Steps<WriteZnodesResponse>;
 }
 
 /** Time and limits for `decideWrites`. */
@@ -66,17 +66,15 @@ export function* decideWrites(
   return {
     records,
     // A zxid is an offset plus one, so the first record's offset is the zxid of the change before it.
-    respond(baseOffset = lastZxid) {
+    *respond(baseOffset = lastZxid) {
       const settle = (zxid: number): number => settledZxid(zxid, baseOffset);
-      return {
-        clients: decided.map(({ sessionState: state, replies }) => ({
-          sessionState: state,
-          packets: replies.map(({ xid, zxid, reply }) =>
-            encodeReply({ xid, zxid: settle(zxid) }, settledReply(reply, settle)),
-          ),
-        })),
-        zxid: settle(provisionalZxid(records.length)),
-      };
+      const responses: WriteZnodesResponse['clients'][number][] = [];
+      for (const { sessionState: state, replies } of decided) {
+        const packets: Buffer[] = [];
+        for (const reply of replies) packets.push(yield* encodeSettledReply(reply, settle));
+        responses.push({ sessionState: state, packets });
+      }
+      return { clients: responses, zxid: settle(provisionalZxid(records.length)) };
     },
   };
 }
@@ -97,7 +95,7 @@ function* withoutSession(
 
 interface DecidedClient {
   readonly sessionState: SessionState;
-  readonly replies: readonly { readonly xid: number; readonly zxid: number; readonly reply: Reply }[];
+  readonly replies: readonly ProvisionalReply[];
 }
 
 /** The records of one decision so far, and the znodes with those records applied. */
@@ -133,7 +131,7 @@ class WritesDraft {
     if (state !== 'live') return { sessionState: state, replies: [] };
     const { sessionId } = session;
     const isAllowed = createAccessCheck(identities);
-    const replies: DecidedClient['replies'][number][] = [];
+    const replies: ProvisionalReply[] = [];
     for (const packet of packets) {
       const { xid, request } = parseWrite(packet);
       const isEnd = request?.operation === 'closeSession';

@@ -29,7 +29,7 @@ class Writer {
     const request = { clients: [{ session: this.#session, identities: this.identities, packets }] };
     const settings = { nowMs: 1, sizeInBytesMax: 2 ** 30, lastZxid: this.log.nextOffset };
     const { records, respond } = runAtOnce(decideWrites(this.log.image.znodes, request, settings));
-    const replies = respond(this.log.nextOffset).clients.flatMap((client) => client.packets);
+    const replies = runAtOnce(respond(this.log.nextOffset)).clients.flatMap((client) => client.packets);
     this.log.batch(records);
     return { replies, written: () => records.map((record) => Buffer.from(encodeMetadataRecord(record))) };
   }

@@ -1,7 +1,7 @@
 import { writeZnodesRpc } from '@milena/cluster-protocol';
 import { ZNODES_FEATURE } from '@milena/controller';
 import { createDelta, type MetadataImage } from '@milena/metadata';
-import { failure, runAtOnce, type Steps } from '@milena/model';
+import { failure, runAtOnce, success, type Steps } from '@milena/model';
 import { runInSlices, type CallOrigin } from '@milena/platform';
 import { decideWrites, isKafkaChroot, type WriteZnodesRequest, type WriteZnodesResponse } from '@milena/zookeeper';
 import { CONTROLLER_LIMITS } from '../controller-server-options';
@@ -31,7 +31,7 @@ export const writeZnodesApi: ControllerApi<WriteZnodesRequest, WriteZnodesRespon
 };
 
 /**
- * Decides the writes in steps, and submits them in the last one. If the znodes have changed meanwhile, as when a session
+ * Decides the writes in steps, and submits them in the last one. The response is encoded in steps too. If the znodes have changed meanwhile, as when a session
  * expired, the writes are decided again at once.
  */
 function* write(
@@ -53,7 +53,7 @@ function* write(
   const ahead = controller.imagesFor(origin.callId);
   const decided = controller.isActive ? yield* decideOn(ahead.before, ahead.after) : undefined;
   if (decided !== undefined && ahead.after === undefined) yield* createDelta(ahead.before).prepare(decided.records);
-  const outcome = controller.submit(
+  const committed = controller.submit(
     (image, after) => {
       const isCurrent = decided !== undefined && image.znodes === ahead.before.znodes && after === ahead.after;
       const { records, respond } = isCurrent ? decided : runAtOnce(decideOn(image, after));
@@ -62,5 +62,8 @@ function* write(
     { operation: 'write znodes', timeoutMs: CONTROLLER_LIMITS.commitWaitMsMax, ...origin },
   );
   zookeeper.warnIfNearlyFull();
+  const outcome = committed.then(async (result) =>
+    result.ok ? success(await runInSlices(options.platform, result.value)) : result,
+  );
   return { outcome };
 }

@@ -143,7 +143,12 @@ export class ShimTestCluster {
         const request = writeZnodesRpc.decodeRequest(bytes);
         this.writes.push(request.clients.reduce((sum, { packets }) => sum + packets.length, 0));
         const settings = { nowMs: this.time.clock.wallMs(), sizeInBytesMax: 100_000_000, lastZxid: this.zxid };
-        return this.#carryOut(writeZnodesRpc, runAtOnce(decideWrites(image.znodes, request, settings)), trace);
+        const { records, respond } = runAtOnce(decideWrites(image.znodes, request, settings));
+        return this.#carryOut(
+          writeZnodesRpc,
+          { records, respond: (baseOffset) => runAtOnce(respond(baseOffset)) },
+          trace,
+        );
       }
       default: {
         const sessions = renewZookeeperSessionsRpc.decodeRequest(bytes);
