@@ -10,6 +10,12 @@ import { CatchUpReads } from './catch-up-reads';
 import { IncrementalFetchState } from './incremental-fetch-state';
 import { validateFollowerPosition, readForFollower, replicaResult } from './read-for-follower';
 
+/**
+ * Partitions with records in one response. The leader reads them in one step, and the follower appends them in one. The
+ * others come first in the next response, as they do when a response reaches its size limit.
+ */
+export const PARTITIONS_WITH_RECORDS_MAX = 250;
+
 /** The result of reading one partition at a follower's fetch position. */
 export interface PositionRead {
   readonly partition: Partition;
@@ -85,8 +91,10 @@ export class FollowerSession {
     arena.reset();
     this.#catchUp.dropUnwanted();
     let bytes = 0;
+    let partitionsLeft = PARTITIONS_WITH_RECORDS_MAX;
     return Array.from(this.#active, ([partition, position]) => {
-      const budget = { bytes: maxBytes - bytes, minOneBatch: bytes === 0, allocate: arena.take };
+      const bytesLeft = partitionsLeft > 0 ? maxBytes - bytes : 0;
+      const budget = { bytes: bytesLeft, minOneBatch: bytes === 0, allocate: arena.take };
       const result =
         validateFollowerPosition(partition, replicaId, position) ??
         readForFollower(
@@ -96,6 +104,7 @@ export class FollowerSession {
           this.#catchUp,
         );
       bytes += result.records.length;
+      if (result.records.length > 0) partitionsLeft -= 1;
       return { partition, position, result };
     });
   }

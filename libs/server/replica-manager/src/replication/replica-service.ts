@@ -11,7 +11,7 @@ import type {
 } from '@milena/replication';
 import { epochEnd } from '../partition/epoch-end';
 import type { FollowerSessions } from './follower-sessions';
-import { FollowerSession } from './follower-session';
+import { FollowerSession, PARTITIONS_WITH_RECORDS_MAX } from './follower-session';
 import type { HostedPartitions } from '../partition/hosted-partitions';
 import type { DelayedFetch } from '../fetch/fetch-purgatory';
 import { ReadArena } from '../fetch/read-arena';
@@ -119,7 +119,9 @@ class FollowerStream implements StreamHandlers {
     session.acknowledgePositions(request);
     const read = session.read(request, this.arena);
     const missingBytes = request.minBytes - read.reduce((sum, { result }) => sum + result.records.length, 0);
-    const isDecided = read.some(({ result }) => result.error !== 'NONE' || result.divergingEpoch !== undefined);
+    const isFull = read.filter(({ result }) => result.records.length > 0).length >= PARTITIONS_WITH_RECORDS_MAX;
+    const isDecided =
+      isFull || read.some(({ result }) => result.error !== 'NONE' || result.divergingEpoch !== undefined);
     const isAwaited =
       (this.options.propagatesHighWatermark && session.hasNewHighWatermark(read)) ||
       session.isJoiningEmptyPartition(request, read);

@@ -1,23 +1,29 @@
 import type { MetadataRecord } from '@milena/metadata';
-import type { Uuid } from '@milena/model';
+import { NO_EPOCH, ZERO_OFFSET, type Uuid } from '@milena/model';
+import { encodeBatch } from '@milena/record-batch';
 import { BrokerFixture, testUuid } from '../../testing/broker-fixture';
 
 const COUNT = 500;
 
-function topicRecords(fixture: BrokerFixture, topicId: Uuid): readonly MetadataRecord[] {
+function topicRecords(
+  fixture: BrokerFixture,
+  topicId: Uuid,
+  replicas = [1],
+  isr = replicas,
+): readonly MetadataRecord[] {
   const partition = (partitionId: number): MetadataRecord => ({
     type: 'PartitionRecord',
     topicId,
     partitionId,
-    replicas: [1],
-    isr: [1],
+    replicas,
+    isr,
     addingReplicas: [],
     removingReplicas: [],
     leader: 1,
     leaderEpoch: 0,
     partitionEpoch: 0,
     leaderRecoveryState: 'RECOVERED',
-    directories: fixture.partitionDirectories([1]),
+    directories: fixture.partitionDirectories(replicas),
   });
   return [{ type: 'TopicRecord', name: 'large', topicId }, ...Array.from({ length: COUNT }, (_, id) => partition(id))];
 }
@@ -62,4 +68,30 @@ it('deletes the remaining logs of a large topic if the broker stops between two 
   const names = fixture.disk(1).list('/data');
   expect(names.filter((name) => /^large-\d+$/.test(name))).toEqual([]);
   expect(fixture.broker(1).fatal).toEqual([]);
+});
+
+it('replicates a write to many partitions in several fetch responses', async () => {
+  const fixture = new BrokerFixture();
+  await fixture.start(1, 2);
+  fixture.log.append(topicRecords(fixture, testUuid(60), [1, 2]));
+  await fixture.time.advance(1_000);
+  const timestamp = fixture.time.clock.wallMs();
+  const records = [{ value: Buffer.from('a') }];
+  const entries = Array.from({ length: COUNT }, (_, partition) => ({
+    topicPartition: { topic: 'large', partition },
+    batches: encodeBatch({ baseOffset: ZERO_OFFSET, partitionLeaderEpoch: NO_EPOCH, timestamp, records }),
+  }));
+  let errors: readonly string[] = [];
+  fixture
+    .broker(1)
+    .server.context.replicaManager.append(
+      { acks: -1, timeoutMs: 100, entries, onWaiting() {}, onWork() {} },
+      (outcomes) => (errors = outcomes.map(({ error }) => error)),
+    );
+  const { replicaLogs } = fixture.broker(2).server.context;
+  const replicated = () => replicaLogs.list(undefined, Infinity).filter(({ logEndOffset }) => logEndOffset > 0).length;
+  await fixture.time.runUntil(() => replicated() > 0, 100);
+  expect(replicated()).toBeLessThan(COUNT);
+  await fixture.time.advance(100);
+  expect(errors).toEqual(entries.map(() => 'NONE'));
 });
