@@ -319,6 +319,7 @@ export function grpcRequests(cluster, methods) {
       { parent: name, all: true, validateOnly: true },
       largeRequest,
     ),
+    admin('TopicService/DiscardCorruptRecords', 'no corruption', { parent: name, partitionIndex: 0 }),
     admin('TopicService/GetTopic', all, { name }),
     admin('TopicService/ListTopics', page, { pageSize }),
     admin('TopicService/ListPartitions', `${page}, with logs`, { parent: name, pageSize, includeLogs: true }),
