@@ -24,7 +24,7 @@ export {
   type MigrationStatus,
 } from './migration/migration-status';
 export { MIGRATION_ZNODE_PATHS, migrationIn, type MigrationZnodes } from './migration/migration-znodes';
-export { forcedRelease, releaseMulti } from './migration/release';
+export { finalizationMulti, forcedRelease, releaseMulti } from './migration/release';
 export { syncWrites } from './migration/sync-writes';
 export { BrokerPushes } from './push/broker-pushes';
 export { PushInbox, type PushedChange } from './push/push-inbox';

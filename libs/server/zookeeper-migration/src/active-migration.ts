@@ -1,7 +1,7 @@
-import { decide } from '@milena/controller';
+import { decide, finalizeMigration } from '@milena/controller';
 import type { ZkMigration } from '@milena/metadata';
 import { failure, success, type Result } from '@milena/model';
-import type { Span } from '@milena/platform';
+import type { CallOrigin, Span } from '@milena/platform';
 import { callTo } from '@milena/zookeeper';
 import {
   checkMigration,
@@ -50,6 +50,14 @@ export const NO_FACTS: ObservedFacts = {
   unreachableBrokerIds: [],
 };
 
+/** A request to finalize the migration. */
+interface Finalization {
+  readonly principal: string;
+  readonly origin: Pick<CallOrigin, 'trace'>;
+  /** The monotonic time after which the caller no longer waits, so that the finalization must not begin. */
+  readonly deadlineMs: number;
+}
+
 export interface ActiveMigrationOptions extends MigrationDriverOptions {
   readonly zookeeper: ZookeeperAccess;
   /** The Raft leader epoch in which this controller is active. */
@@ -72,6 +80,7 @@ export class ActiveMigration {
   #session: NodeSession | undefined;
   #writer: DualWriter | undefined;
   #check: Promise<Result<MigrationCheck>> | undefined;
+  #finalization: Finalization | undefined;
   #reclaimPauseMs: number = RECLAIM_PAUSE_MS.min;
   #isOver = false;
 
@@ -101,6 +110,15 @@ export class ActiveMigration {
   /** Starts the next round without delay. */
   wake(): void {
     this.#pause.wake();
+  }
+
+  /**
+   * Starts to finalize the migration. /migration is marked before the commit: a quorum that was rolled back by force
+   * cannot mark it, and a mark rules out that rollback.
+   */
+  finalize(finalization: Finalization): void {
+    this.#finalization = finalization;
+    this.#writer?.wake();
   }
 
   onCommitted(change: TracedChange): void {
@@ -193,7 +211,9 @@ export class ActiveMigration {
     const [{ state }, beganMs] = [this.#migration, clock.monotonicMs()];
     const attributes = { 'milena.node.id': this.options.nodeId, 'milena.controller.epoch': claim.epoch };
     const span = tracer.startSpan('claim the controller role in ZooKeeper', { attributes });
-    const writer = new DualWriter(this.options, { session, claim, progress: this.progress });
+    const isFinalizing = (): boolean =>
+      this.#migration.state === 'MIGRATION' && clock.monotonicMs() < (this.#finalization?.deadlineMs ?? -Infinity);
+    const writer = new DualWriter(this.options, { session, claim, progress: this.progress, isFinalizing });
     this.#writer = writer;
     const claimed = await session.request(callTo.transaction(multi));
     if (claimed.ok) {
@@ -203,7 +223,8 @@ export class ActiveMigration {
     } else
       writer.end(`failed to claim the controller role: ${claimed.error} at ${multi.steps[claimed.step ?? 0]?.path}`);
     span.end(writer.isOver ? 'the claim ended' : undefined);
-    await writer.writeChanges();
+    const { isMarkedAsFinalized } = await writer.writeChanges();
+    if (isMarkedAsFinalized) return this.#commitFinalization();
     if (this.#migration.state === 'ROLLED_BACK' && (await writer.release()))
       logger.info('gave the controller role back to the brokers in ZooKeeper mode', { epoch: claim.epoch });
     const hasFailed = writer.isOver;
@@ -213,6 +234,20 @@ export class ActiveMigration {
     const { min, max } = RECLAIM_PAUSE_MS;
     this.#reclaimPauseMs = clock.monotonicMs() - beganMs > max ? min : Math.min(max, 2 * this.#reclaimPauseMs);
     return this.#reclaimPauseMs;
+  }
+
+  /** If the commit fails, the claim of the next round removes the mark. Resolves to the pause before that round. */
+  async #commitFinalization(): Promise<number> {
+    const { controller, platform } = this.options;
+    const request = this.#finalization;
+    this.#finalization = undefined;
+    // In a later leadership of this node, the mark may have been removed already.
+    if (this.#isOver || request === undefined) return 0;
+    const operation = 'finalize migration';
+    const decided = await controller.submit(finalizeMigration, { operation, ...request.origin });
+    if (decided.ok && decided.value.ok)
+      platform.logger.info('committed the end of the migration to KRaft', { operation, principal: request.principal });
+    return 0;
   }
 
   /** Makes the metadata log and ZooKeeper agree, or ends the writer. */

@@ -1,4 +1,5 @@
 import type { ZkBrokerAnnouncement } from '@milena/cluster-protocol';
+import { finalizeBlockers } from '@milena/metadata';
 import type { TraceContext } from '@milena/platform';
 import { migrationStatus, type MigrationStatus } from '@milena/zookeeper-controller';
 import type { TracedChange } from '@milena/zookeeper-controller-server';
@@ -36,8 +37,8 @@ export class ControllerMigration {
   status(): MigrationStatus {
     const { controller, metadataLog, zookeeper } = this.options;
     const image = controller.committedImage();
-    // The latest image shows whether a controller without the flag was able to finalize the migration.
-    const isStuck = zookeeper === undefined && controller.latestImage().zkMigration.state === 'MIGRATION';
+    const isStuck =
+      zookeeper === undefined && image.zkMigration.state === 'MIGRATION' && finalizeBlockers(image).length > 0;
     return migrationStatus({
       image,
       voterIds: metadataLog.describe().voters.map(({ id }) => id),

@@ -1,9 +1,10 @@
 import { controllerDefaults } from '@milena/controller';
-import { createDelta, type MetadataImage } from '@milena/metadata';
+import { createDelta, emptyImage, type MetadataImage } from '@milena/metadata';
 import type { TraceContext } from '@milena/platform';
 import { callTo } from '@milena/zookeeper';
 import {
   dualWrites,
+  finalizationMulti,
   holdsClaim,
   MIGRATION_PATH,
   progressWrite,
@@ -35,6 +36,8 @@ export interface ClaimedCluster {
   readonly session: NodeSession;
   readonly claim: MigrationClaim;
   readonly progress: WriteProgress;
+  /** Whether a request to finalize the migration is waiting. */
+  readonly isFinalizing: () => boolean;
 }
 
 /**
@@ -46,6 +49,7 @@ export class DualWriter extends FencedWriter {
   readonly #pause: WakeablePause;
   /** The changes after the image that `synchronize` took; undefined before that. */
   #backlog: TracedChange[] | undefined;
+  #lastWritten = emptyImage.provenance;
 
   constructor(
     private readonly driver: MigrationDriverOptions,
@@ -72,6 +76,11 @@ export class DualWriter extends FencedWriter {
     this.#pause.wake();
   }
 
+  /** Makes `writeChanges` check at once whether the migration is being finalized. */
+  wake(): void {
+    this.#pause.wake();
+  }
+
   override end(why: string): void {
     super.end(why);
     this.#backlog = undefined;
@@ -92,14 +101,19 @@ export class DualWriter extends FencedWriter {
     this.#written({ delta: createDelta(image), image, ...(trace === undefined ? {} : { trace }) });
   }
 
-  /** Writes and pushes the committed changes until the writer ends, or the migration has ended and all are written. */
-  async writeChanges(): Promise<void> {
+  /**
+   * Writes and pushes the committed changes until the writer ends, or the migration has ended and all are written, or
+   * it has marked /migration for a requested finalization.
+   */
+  async writeChanges(): Promise<{ readonly isMarkedAsFinalized: boolean }> {
     this.#startDuties();
     while (this.#backlog !== undefined) {
+      if (this.claimed.isFinalizing()) return { isMarkedAsFinalized: await this.#markAsFinalized() };
       if (this.#backlog.length > 0) await this.#writeAll(this.#backlog.splice(0));
       else if (isMigrating(this.driver.controller.committedImage())) await this.#pause.wait(RECHECK_MS);
-      else return;
+      else break;
     }
+    return { isMarkedAsFinalized: false };
   }
 
   /** Deletes /controller and /migration, so that the brokers elect a controller. Returns whether that succeeded. */
@@ -109,6 +123,15 @@ export class DualWriter extends FencedWriter {
     const released = await session.request(callTo.transaction(releaseMulti(claim)));
     if (!released.ok) this.end(`failed to delete /controller and /migration: ${released.error}`);
     return released.ok;
+  }
+
+  async #markAsFinalized(): Promise<boolean> {
+    const { session, claim } = this.claimed;
+    const marked = await session.request(callTo.transaction(finalizationMulti(claim, this.#lastWritten)));
+    this.end(
+      marked.ok ? 'the migration is being finalized' : `failed to mark /migration as finalized: ${marked.error}`,
+    );
+    return marked.ok;
   }
 
   async #writeAll(changes: readonly TracedChange[]): Promise<void> {
@@ -127,6 +150,7 @@ export class DualWriter extends FencedWriter {
   }
 
   #written(change: TracedChange): void {
+    this.#lastWritten = change.image.provenance;
     this.claimed.progress.advance(change.image.provenance.offset);
     if (!this.isOver && isMigrating(change.image)) this.#pushes.push(change);
   }

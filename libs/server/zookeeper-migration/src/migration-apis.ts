@@ -44,8 +44,8 @@ export function serveMigrationApis(migration: ControllerMigration): void {
     return isCurrent.ok ? success(success(migration.status())) : isCurrent;
   });
   serve(checkMigrationRpc, async () => success(await check(migration)));
-  serve(rollbackMigrationRpc, (request, origin) => rollBack(migration, request, origin));
-  serve(finalizeMigrationRpc, (request, origin) => finalize(migration, request, origin));
+  serve(rollbackMigrationRpc, (request, { trace }) => rollBack(migration, request, { ...(trace && { trace }) }));
+  serve(finalizeMigrationRpc, (request, { trace }) => finalize(migration, request, { ...(trace && { trace }) }));
 }
 
 function announce(migration: ControllerMigration, announcement: ZkBrokerAnnouncement): Result<null> {
@@ -76,59 +76,71 @@ async function check({ options, active }: ControllerMigration): Promise<Result<r
 
 async function rollBack(
   migration: ControllerMigration,
-  request: EndMigrationRequest,
-  origin: CallOrigin,
+  { principal, validateOnly, timeoutMs }: EndMigrationRequest,
+  origin: Pick<CallOrigin, 'trace'>,
 ): Outcome<MigrationStatus> {
-  const decideOn = (image: MetadataImage): Decision<Result<null>> => {
+  const { controller, platform } = migration.options;
+  const decideOn: DecideOnEnd = (image) => {
     const decision = rollBackMigration(image);
     const isStuck = migration.active === undefined && decision.respond(undefined).ok;
     return isStuck ? decide([], failure('INVALID_REQUEST', `${NO_FLAG}, so it cannot write to ZooKeeper`)) : decision;
   };
-  const ending = { operation: 'roll back migration', decideOn };
-  const outcome = await endMigration(migration, ending, request, origin);
-  if (!outcome.ok || !outcome.value.ok || request.validateOnly || outcome.value.value.isComplete) return outcome;
-  if (!migration.options.controller.isActive()) return NOT_ACTIVE;
-  const why = migration.active?.facts.problem ?? `${migration.writeBehindLag} records are still to be written`;
-  // The call itself fails, so that the caller's channel repeats it until the caller's timeout.
-  return failure('REQUEST_TIMED_OUT', `the rollback is committed and continues in ZooKeeper: ${why}`);
-}
-
-function finalize(
-  migration: ControllerMigration,
-  request: EndMigrationRequest,
-  origin: CallOrigin,
-): Outcome<MigrationStatus> {
-  const ending = { operation: 'finalize migration', decideOn: finalizeMigration };
-  return endMigration(migration, ending, request, origin);
-}
-
-/** One of the two ways to end a migration. */
-interface Ending {
-  readonly operation: string;
-  readonly decideOn: (image: MetadataImage) => Decision<Result<null>>;
-}
-
-/** Commits the final state, waits until ZooKeeper reflects it or the time is up, and returns the status. */
-async function endMigration(
-  migration: ControllerMigration,
-  { operation, decideOn }: Ending,
-  { principal, validateOnly, timeoutMs }: EndMigrationRequest,
-  { trace }: CallOrigin,
-): Outcome<MigrationStatus> {
-  const { controller, platform } = migration.options;
-  const { clock, timers, logger } = platform;
-  const deadlineMs = clock.monotonicMs() + Math.min(timeoutMs, ZOOKEEPER_WAIT_MS);
-  const validate: typeof decideOn = (image) => decide([], decideOn(image).respond(undefined));
-  // Both decisions are idempotent, so a repeated call needs no call id.
-  const options = { operation, ...(trace === undefined ? {} : { trace }) };
-  const wasEnded = ['ROLLED_BACK', 'POST_MIGRATION'].includes(controller.latestImage().zkMigration.state);
-  const decided = await controller.submit(validateOnly ? validate : decideOn, options);
+  const operation = 'roll back migration';
+  const deadlineMs = deadlineOf(migration, timeoutMs);
+  const wasEnded = controller.latestImage().zkMigration.state === 'ROLLED_BACK';
+  const decided = await controller.submit(validateOnly ? dryRun(decideOn) : decideOn, { operation, ...origin });
   if (!decided.ok) return decided;
   if (!decided.value.ok) return success(decided.value);
-  if (!validateOnly) {
-    if (!wasEnded) logger.info('committed the end of the migration to KRaft', { operation, principal });
-    while (migration.active?.facts.isZookeeperDone === false && clock.monotonicMs() < deadlineMs)
-      await new Promise<void>((resolve) => timers.after(POLL_MS, resolve));
+  if (validateOnly) return success(success(migration.status()));
+  if (!wasEnded) platform.logger.info('committed the end of the migration to KRaft', { operation, principal });
+  return statusOnceComplete(migration, 'ROLLED_BACK', deadlineMs, () => {
+    const why = migration.active?.facts.problem ?? `${migration.writeBehindLag} records are still to be written`;
+    return `the rollback is committed and continues in ZooKeeper: ${why}`;
+  });
+}
+
+async function finalize(
+  migration: ControllerMigration,
+  { principal, validateOnly, timeoutMs }: EndMigrationRequest,
+  origin: Pick<CallOrigin, 'trace'>,
+): Outcome<MigrationStatus> {
+  const deadlineMs = deadlineOf(migration, timeoutMs);
+  const options = { operation: 'check migration finalization', ...origin };
+  const checked = await migration.options.controller.submit(dryRun(finalizeMigration), options);
+  if (!checked.ok) return checked;
+  if (!checked.value.ok) return success(checked.value);
+  if (validateOnly) return success(success(migration.status()));
+  migration.active?.finalize({ principal, origin, deadlineMs });
+  return statusOnceComplete(migration, 'FINALIZED', deadlineMs, () => {
+    if (migration.active === undefined) return `${NO_FLAG}, and finalizes the migration when a broker contacts it`;
+    return `the finalization waits for ZooKeeper: ${migration.active.facts.problem ?? '/migration is not marked yet'}`;
+  });
+}
+
+/** The decision to end a migration. It is idempotent, so a repeated call needs no call id. */
+type DecideOnEnd = (image: MetadataImage) => Decision<Result<null>>;
+
+function dryRun(decideOn: DecideOnEnd): DecideOnEnd {
+  return (image) => decide([], decideOn(image).respond(undefined));
+}
+
+function deadlineOf({ options }: ControllerMigration, timeoutMs: number): number {
+  return options.platform.clock.monotonicMs() + Math.min(timeoutMs, ZOOKEEPER_WAIT_MS);
+}
+
+/** Waits for the end of the migration. At the deadline the call itself fails, so that the caller's channel repeats it. */
+async function statusOnceComplete(
+  migration: ControllerMigration,
+  phase: 'ROLLED_BACK' | 'FINALIZED',
+  deadlineMs: number,
+  whyNot: () => string,
+): Outcome<MigrationStatus> {
+  const { controller, platform } = migration.options;
+  for (;;) {
+    const status = migration.status();
+    if (status.isComplete && status.phase === phase) return success(success(status));
+    if (!controller.isActive()) return NOT_ACTIVE;
+    if (platform.clock.monotonicMs() >= deadlineMs) return failure('REQUEST_TIMED_OUT', whyNot());
+    await new Promise<void>((resolve) => platform.timers.after(POLL_MS, resolve));
   }
-  return success(success(migration.status()));
 }

@@ -1,4 +1,5 @@
 import {
+  alterClientQuotasRpc,
   announceZkBrokerRpc,
   checkMigrationRpc,
   createTopicsRpc,
@@ -9,7 +10,8 @@ import { decide } from '@milena/controller';
 import { topicRequest } from '@milena/controller-server/testing';
 import { offset } from '@milena/model';
 import { callTo } from '@milena/zookeeper';
-import { CONTROLLER_EPOCH_PATH, CONTROLLER_PATH, MIGRATION_PATH } from '@milena/zookeeper-controller';
+import { CONTROLLER_EPOCH_PATH, CONTROLLER_PATH, forcedRelease, MIGRATION_PATH } from '@milena/zookeeper-controller';
+import { readMigrationZnodes } from '@milena/zookeeper-controller-server';
 import { MigrationFixture } from './testing/migration-fixture';
 
 const END = { principal: 'User:operator', validateOnly: false, timeoutMs: 5_000 };
@@ -281,5 +283,90 @@ describe('after the load', () => {
     fixture.provision().elect(102);
     await fixture.untilHybrid();
     expect(loadedTopics()).toEqual(['between', 'old']);
+  });
+});
+
+describe('the finalization', () => {
+  beforeEach(async () => {
+    fixture = await MigrationFixture.dualWrite();
+  });
+
+  const finalize = () => fixture.call(finalizeMigrationRpc, END);
+  const state = () => fixture.controller().server.latestImage().zkMigration.state;
+  const setQuota = () => {
+    const entries = [{ entity: { user: 'alice' }, alterations: [{ key: 'producer_byte_rate', value: 1 }] }];
+    return fixture.call(alterClientQuotasRpc, { ...END, entries });
+  };
+
+  /** Does what `milena migrate rollback --force` does. Resolves to whether the rollback is allowed. */
+  async function rollBackByForce(): Promise<boolean> {
+    const znodes = await fixture.brokers.time.resolve(readMigrationZnodes(fixture.brokers.operator()));
+    const release = forcedRelease(znodes!);
+    if (release.ok) await fixture.zookeeper(callTo.transaction(release.value.multi!));
+    return release.ok;
+  }
+
+  it('rules out a rollback by force, and ends the need for ZooKeeper', async () => {
+    expect(await finalize()).toMatchObject({ value: { phase: 'FINALIZED' } });
+    expect(await rollBackByForce()).toBe(false);
+    fixture.controller(102).zookeeper.trouble(0, 'refuses');
+    fixture.quorum.elect(102);
+    expect(await setQuota()).toEqual(expect.any(Object));
+    expect(await finalize()).toMatchObject({ value: { phase: 'FINALIZED' } });
+  });
+
+  it.each([101, 102])('fails on controller %i, which has not yet seen a rollback by force', async (id) => {
+    const { zookeeper } = fixture.controller(id);
+    zookeeper.trouble(0, 'is silent');
+    expect(await rollBackByForce()).toBe(true);
+    if (id === 102) fixture.quorum.elect(id);
+    expect([await finalize(), await setQuota()]).toEqual(['REQUEST_TIMED_OUT', 'REQUEST_TIMED_OUT']);
+    zookeeper.trouble(0, 'none');
+    await fixture.pass(30_000);
+    expect([await setQuota(), state()]).toEqual(['NOT_CONTROLLER', 'MIGRATION']);
+  });
+
+  it('fails if a rollback by force overtakes it on the way to ZooKeeper', async () => {
+    const { zookeeper } = fixture.controller();
+    zookeeper.hold();
+    await finalize();
+    expect(await rollBackByForce()).toBe(true);
+    zookeeper.release();
+    await fixture.pass(3_000);
+    expect([await setQuota(), state()]).toEqual(['NOT_CONTROLLER', 'MIGRATION']);
+  });
+
+  it('is not done by a controller that restarts without the flag after a rollback by force', async () => {
+    expect(await rollBackByForce()).toBe(true);
+    fixture.restartWithoutFlag(102);
+    fixture.quorum.elect(102);
+    await fixture.pass(3_000);
+    expect([await finalize(), await setQuota(), state()]).toEqual(['REQUEST_TIMED_OUT', 'NOT_CONTROLLER', 'MIGRATION']);
+  });
+
+  it('is taken back in ZooKeeper if a failover loses its record', async () => {
+    const { quorum, brokers } = fixture;
+    const { zookeeper } = fixture.controller();
+    zookeeper.hold();
+    await finalize();
+    quorum.autoCommit = false;
+    zookeeper.release();
+    await brokers.until('the finalization is appended', () => state() === 'POST_MIGRATION');
+    expect(await fixture.migrationZnode()).toMatchObject({ isFinalized: true });
+    quorum.autoCommit = true;
+    quorum.elect(102, { keepTail: false });
+    expect(await setQuota()).toEqual(expect.any(Object));
+    expect(await fixture.migrationZnode()).toMatchObject({ controllerId: 102, isFinalized: false });
+    expect(await finalize()).toMatchObject({ value: { phase: 'FINALIZED' } });
+  });
+
+  it('does not begin after its caller has given up', async () => {
+    const { zookeeper } = fixture.controller(102);
+    zookeeper.trouble(0, 'refuses');
+    fixture.quorum.elect(102);
+    expect(await finalize()).toBe('REQUEST_TIMED_OUT');
+    zookeeper.trouble(0, 'none');
+    await fixture.pass(30_000);
+    expect(await fixture.status()).toMatchObject({ phase: 'DUAL_WRITE', findings: [] });
   });
 });

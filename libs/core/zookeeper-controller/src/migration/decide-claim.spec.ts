@@ -8,7 +8,7 @@ import { openZnodes } from '../znode-acl';
 import { decideClaim, holdsClaim, type KraftClaimant, type MigrationClaim } from './decide-claim';
 import { progressWrite } from './dual-writes';
 import { migrationIn } from './migration-znodes';
-import { forcedRelease, releaseMulti } from './release';
+import { finalizationMulti, forcedRelease, releaseMulti } from './release';
 
 const FIRST: KraftClaimant = {
   ...{ state: 'PRE_MIGRATION', migrationId: 'first' },
@@ -126,7 +126,7 @@ describe('the claim of a KRaft controller', () => {
     claim(store);
     claim(store, { state: 'POST_MIGRATION' });
     expect(decide(store, { state: 'POST_MIGRATION' }).kind).toBe('DONE');
-    expect(decide(store, { state: 'MIGRATION' }).kind).toBe('SUPERSEDED');
+    expect(decide(store, { state: 'MIGRATION', kraftEpoch: 4 }).kind).toBe('SUPERSEDED');
     expect(decide(store, { migrationId: 'second' }).kind).toBe('BLOCKED');
     expect(force(store).ok).toBe(false);
   });
@@ -154,6 +154,14 @@ describe('a rollback', () => {
     claim(store, { migrationId: 'second' });
     expect(decide(store, { state: 'MIGRATION', kraftEpoch: 9 }).kind).toBe('ABANDONED');
     expect(decide(store, { state: 'ROLLED_BACK', kraftEpoch: 9 }).kind).toBe('DONE');
+  });
+
+  it('by force fails if a finalization has marked /migration since it was read', () => {
+    const store = newCluster();
+    const held = claim(store);
+    const release = forcedRelease(store.migrationZnodes());
+    expect(store.multi(finalizationMulti(held, { offset: offset(10), epoch: 5 }))).toBeUndefined();
+    expect(release.ok && store.multi(release.value.multi!)).toBe('BadVersion');
   });
 
   it("by force never deletes a broker's /controller", () => {

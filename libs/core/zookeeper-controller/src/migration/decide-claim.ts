@@ -50,6 +50,7 @@ export type ClaimDecision =
 /**
  * Decides whether a KRaft controller may become the controller in ZooKeeper (KIP-866). A controller may claim again in
  * the same Raft epoch, which fences its own writes in flight. In POST_MIGRATION the claim marks /migration as finalized.
+ * In any other state it removes that mark, which a finalization that was never committed has left.
  */
 export function decideClaim(znodes: MigrationZnodes, claimant: KraftClaimant): ClaimDecision {
   const { state, migrationId, kraftEpoch } = claimant;
@@ -57,9 +58,10 @@ export function decideClaim(znodes: MigrationZnodes, claimant: KraftClaimant): C
   if (former === undefined) return { kind: 'BLOCKED', reason: NO_CONTROLLER_EPOCH };
   const found = migrationIn(znodes);
   if (found?.migrationId === migrationId) {
-    if (found.kraftEpoch > kraftEpoch || (found.isFinalized && state !== 'POST_MIGRATION'))
+    if (found.kraftEpoch > kraftEpoch)
       return { kind: 'SUPERSEDED', reason: `controller ${found.controllerId} claimed in epoch ${found.kraftEpoch}` };
-    if (found.isFinalized) return { kind: 'DONE', reason: `${MIGRATION_PATH} is marked as finalized` };
+    if (found.isFinalized && state === 'POST_MIGRATION')
+      return { kind: 'DONE', reason: `${MIGRATION_PATH} is marked as finalized` };
     return claim(znodes, former, claimant);
   }
   const reason = `${MIGRATION_PATH} is missing or belongs to another migration`;

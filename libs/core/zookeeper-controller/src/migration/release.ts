@@ -1,3 +1,4 @@
+import type { Provenance } from '@milena/metadata';
 import { failure, producerId, success, type Result } from '@milena/model';
 import {
   controllerEpochBody,
@@ -10,6 +11,8 @@ import {
 import { CONTROLLER_EPOCH_PATH, CONTROLLER_PATH, MIGRATION_PATH, PRODUCER_IDS_PATH } from '../kafka-paths';
 import type { FormerEpoch } from '../write/controller-claim';
 import { deletion, update } from '../write/write-group';
+import type { MigrationClaim } from './decide-claim';
+import { progressWrite } from './dual-writes';
 import {
   controllerEpochIn,
   hasKraftController,
@@ -24,6 +27,17 @@ const SKIPPED_PRODUCER_IDS = 1_000_000_000;
 /** Builds the multi that ends a rollback. Once it has succeeded, the brokers elect a controller among themselves. */
 export function releaseMulti(claim: FormerEpoch): MultiRequest {
   return { operation: 'multi', steps: [fence(claim), deletion(CONTROLLER_PATH), deletion(MIGRATION_PATH)] };
+}
+
+/**
+ * Builds the multi that ends the claim's controller epoch and marks /migration as finalized. It must precede the commit
+ * of the finalization. Of this multi and a `forcedRelease`, only the first succeeds. `written` is the last change that
+ * ZooKeeper has.
+ */
+export function finalizationMulti(claim: MigrationClaim, written: Provenance): MultiRequest {
+  const finalized = { ...claim, body: { ...claim.body, isFinalized: true } };
+  const nextEpoch = fence({ epoch: claim.epoch + 1, version: claim.version });
+  return { operation: 'multi', steps: [nextEpoch, ...progressWrite(finalized, written)] };
 }
 
 /**

@@ -21,6 +21,7 @@ import type { ControllerApi } from './controller-api';
  */
 export const brokerHeartbeatApi: ControllerApi<BrokerHeartbeatRequest, Result<BrokerHeartbeatResponse>> = {
   rpc: brokerHeartbeatRpc,
+  isBrokerLifecycle: true,
   async handle(controller, request, { trace }) {
     const { sessions, epoch } = controller;
     const before = controller.latestImage.broker(request.brokerId);

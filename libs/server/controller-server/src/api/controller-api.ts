@@ -9,6 +9,8 @@ export interface ControllerApi<Request, Response> {
   readonly rpc: Rpc<Request, Response>;
   /** Set if the RPC concerns only the quorum, and is therefore served while a migration suspends the controller. */
   readonly isForQuorum?: true;
+  /** Set if a request shows that a broker takes this quorum for its controller. */
+  readonly isBrokerLifecycle?: true;
   /** Fails only if the call itself failed (NOT_CONTROLLER, REQUEST_TIMED_OUT ...). Other errors are in the response. */
   handle(controller: QuorumController, request: Request, origin: CallOrigin): Promise<Result<Response>>;
 }
@@ -28,10 +30,11 @@ export function serveApi<Request, Response>(
 /** Returns the handler that `serveApi` registers. It never rejects. */
 export function apiHandler<Request, Response>(
   controller: QuorumController,
-  { rpc, isForQuorum, handle }: ControllerApi<Request, Response>,
+  { rpc, isForQuorum, isBrokerLifecycle, handle }: ControllerApi<Request, Response>,
 ): UnaryHandler {
   const handleIfActing = async (request: Request, origin: CallOrigin): Promise<Result<Response>> => {
     await controller.electionWait.waitForOutcome();
+    if (isBrokerLifecycle) controller.migration.noteBrokerRequest();
     const suspended = isForQuorum ? undefined : controller.migration.suspendedError();
     return suspended === undefined ? handle(controller, request, origin) : { ok: false, error: suspended };
   };

@@ -243,8 +243,14 @@ describe('the finalization', () => {
     expect(await cluster.step(finalizeMigration)).toMatch(/broker 1 has replicas, but has not registered/);
   });
 
-  it('is done by a controller without the flag, as in Kafka', async () => {
+  it.each<[string, (cluster: MigratingCluster) => Promise<unknown>]>([
+    ['sends a heartbeat', (cluster) => cluster.heartbeat(103, 1)],
+    ['registers', (cluster) => cluster.startBroker(103, 2)],
+  ])('is done by a controller without the flag, as in Kafka, once a broker %s', async (_, contact) => {
     const cluster = await (await dualWrite()).elect(103);
+    expect(await cluster.createTopic(103, 'new')).toEqual(NOT_CONTROLLER);
+    await contact(cluster);
+    await cluster.time.advance(10);
     expect(cluster.state).toBe('POST_MIGRATION');
     await cluster.elect(101);
     expect(await cluster.createTopic(101, 'new')).toHaveProperty('response');

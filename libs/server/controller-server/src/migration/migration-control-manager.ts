@@ -24,6 +24,7 @@ export class MigrationControlManager {
   /** The delta that led to each image whose batch has not been committed yet. */
   readonly #deltas = new WeakMap<MetadataImage, MetadataDelta>();
   #handOver: Timer | undefined;
+  #waitsForBroker = false;
 
   constructor(private readonly controller: ActingController) {
     const { server } = controller.options.config;
@@ -66,7 +67,7 @@ export class MigrationControlManager {
     ).error;
   }
 
-  /** Called after the first writes of a new active controller. As in Kafka, one without the flag finalizes. */
+  /** Called after the first writes of a new active controller. For one without the flag, see `noteBrokerRequest`. */
   start(epoch: number): void {
     const { latestImage: image, options } = this.controller;
     const { logger } = options.platform;
@@ -76,14 +77,9 @@ export class MigrationControlManager {
         `ignoring ${FLAG}: this quorum already has a cluster, and a migration needs newly formatted controllers`,
       );
     if (this.isEnabled || state !== 'MIGRATION') return;
-    const decision = finalizeMigration(image);
-    const outcome = decision.respond(undefined);
-    if (outcome.ok) {
-      logger.info(`finalizing the migration from ZooKeeper, because this controller runs without ${FLAG}`);
-      return this.controller.submitInBackground('finalize migration', () => decision, {
-        name: 'migration finalization',
-      });
-    }
+    const outcome = finalizeMigration(image).respond(undefined);
+    this.#waitsForBroker = outcome.ok;
+    if (outcome.ok) return logger.info(`waiting for a broker before finalizing the migration without ${FLAG}`);
     const reason = outcome.error.message;
     logger.error(
       `failed to finalize the migration; rejecting all changes until a controller with ${FLAG}=true is active`,
@@ -92,7 +88,20 @@ export class MigrationControlManager {
     this.#handOverSoon(epoch);
   }
 
+  /**
+   * As in Kafka, an active controller without the flag finalizes the migration. It cannot see a forced rollback in
+   * ZooKeeper, so it waits for a broker's registration or heartbeat: after that rollback, no broker follows this quorum.
+   */
+  noteBrokerRequest(): void {
+    if (!this.#waitsForBroker) return;
+    this.#waitsForBroker = false;
+    const { logger } = this.controller.options.platform;
+    logger.info(`finalizing the migration from ZooKeeper, because this controller runs without ${FLAG}`);
+    this.controller.submitInBackground('finalize migration', finalizeMigration, { name: 'migration finalization' });
+  }
+
   stop(): void {
+    this.#waitsForBroker = false;
     this.driverReason = undefined;
     this.#handOver?.cancel();
   }
@@ -114,6 +123,8 @@ export class MigrationControlManager {
     const { state } = this.controller.latestImage.zkMigration;
     if (state === 'PRE_MIGRATION') return 'the quorum has not loaded the metadata from ZooKeeper yet';
     if (state === 'ROLLED_BACK') return 'the migration was rolled back, so this quorum no longer controls the cluster';
+    if (this.#waitsForBroker)
+      return `the active controller runs without ${FLAG}=true, and finalizes the migration when a broker contacts it`;
     if (state === 'MIGRATION' && !this.isEnabled)
       return `the active controller runs without ${FLAG}=true, and cannot finalize the migration`;
     return this.driverReason;

@@ -1,6 +1,8 @@
 import { createTopicsRpc, describeMigrationRpc, rollbackMigrationRpc, type Rpc } from '@milena/cluster-protocol';
+import { decide } from '@milena/controller';
 import { createControllerServer, type ControllerServer } from '@milena/controller-server';
 import { FakeQuorum, testConfig, topicRequest } from '@milena/controller-server/testing';
+import { brokerRecord } from '@milena/metadata';
 import { timestampMs, type Result } from '@milena/model';
 import { noMeter, type PacketConnector, type ReadMetric } from '@milena/platform';
 import { createRecordingLogger, createSeededRandom, type NetworkProcess } from '@milena/platform/testing';
@@ -77,6 +79,20 @@ export class MigrationFixture {
     const fixture = await MigrationFixture.started();
     fixture.quorum.elect(101);
     await fixture.untilHybrid();
+    return fixture;
+  }
+
+  /** Returns a fixture in phase DUAL_WRITE whose brokers are registered in KRaft mode, but have stopped. */
+  static async dualWrite(): Promise<MigrationFixture> {
+    const fixture = await MigrationFixture.hybrid();
+    const { server } = fixture.controller();
+    const records = server
+      .committedImage()
+      .brokers()
+      .map((broker) => ({ ...brokerRecord(broker), isMigratingZkBroker: false }));
+    for (const { brokerId } of records) fixture.brokers.kill(brokerId);
+    await fixture.brokers.until('the znodes expire', () => server.committedImage().brokers().length === 0, 60_000);
+    await fixture.brokers.time.resolve(server.submit(() => decide(records, null), { operation: 'register' }));
     return fixture;
   }
 
