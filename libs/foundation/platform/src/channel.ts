@@ -37,7 +37,7 @@ export interface CallOrigin {
   readonly callId?: string;
   /**
    * The high watermark of the caller's metadata log when it sent this attempt. The active controller uses it to
-   * recognize a delayed admin request. Absent if the caller does not follow the log of a quorum.
+   * recognize a delayed admin request. Absent if the caller does not know one.
    */
   readonly metadataOffset?: number;
 }

@@ -168,10 +168,12 @@ function createRouting({ platform, metadataLog, bootstrap }: ActiveControllerCha
   return { endpointChooser, recordOutcome };
 }
 
-/** What the controller needs to recognize an attempt as delayed. In ZooKeeper mode, offsets are local to a broker. */
+/** What the controller needs to recognize an attempt as delayed. */
 function fencingToken(metadataLog: ActiveControllerChannelOptions['metadataLog']): Pick<CallOptions, 'metadataOffset'> {
-  const metadataOffset = metadataLog.quorumLink === undefined ? metadataLog.highWatermark() : undefined;
-  return metadataOffset === undefined ? {} : { metadataOffset };
+  const highWatermark = metadataLog.highWatermark();
+  if (highWatermark === undefined) return {};
+  // A broker in ZooKeeper mode has no offset of a quorum before its first push. Such an attempt must not pass a fence.
+  return { metadataOffset: Math.max(0, metadataLog.quorumLink?.toController(highWatermark) ?? highWatermark) };
 }
 
 /** The failed attempts of one call. */
