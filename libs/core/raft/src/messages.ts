@@ -244,6 +244,8 @@ export interface AddVoterRequest {
    * replica that adds itself must keep fetching for the change to commit.
    */
   readonly ackWhenCommitted: boolean;
+  /** The high watermark that the sender knew. The request fails if the voter set has changed since. */
+  readonly knownHighWatermark?: number;
 }
 
 /** Requests that the leader remove a voter, which may be the leader itself (KIP-853). */
@@ -255,6 +257,8 @@ export interface RemoveVoterRequest {
   readonly voter: ReplicaKey;
   /** Set by a controller that wants to take the voter's place: fails with DUPLICATE_VOTER while the voter is running. */
   readonly onlyIfInactive?: true;
+  /** The high watermark that the sender knew. The request fails if the voter set has changed since. */
+  readonly knownHighWatermark?: number;
 }
 
 /**

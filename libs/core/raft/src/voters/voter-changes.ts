@@ -84,7 +84,14 @@ function validateVoterChange(context: RaftContext, request: VoterChangeRequest):
   if ((history.latestOffset ?? 0) >= highWatermark) {
     return voterChangeError('REQUEST_TIMED_OUT', 'the previous voter set change is not committed yet; retry later');
   }
-  return validateByType(context, request);
+  return validateByType(context, request) ?? validateNotOvertaken(context, request);
+}
+
+/** Rejects a request that was sent before the latest change of the voter set, which it could undo (decision 33). */
+function validateNotOvertaken({ history }: RaftContext, request: VoterChangeRequest): VoterChangeError | undefined {
+  if (request.type === 'updateVoter' || request.knownHighWatermark === undefined) return undefined;
+  if (request.knownHighWatermark > (history.latestOffset ?? 0)) return undefined;
+  return voterChangeError('INVALID_UPDATE_VERSION', 'the voter set has changed since the request was sent; retry');
 }
 
 function validateByType(context: RaftContext, request: VoterChangeRequest): VoterChangeError | undefined {

@@ -1,8 +1,11 @@
 import { describeQuorumRpc } from '@milena/cluster-protocol';
-import { type Endpoint, type ErrorName, failure, NO_NODE, success } from '@milena/model';
+import { type Endpoint, type ErrorName, failure, NO_NODE, offset, success } from '@milena/model';
 import { createMemoryNetwork, createSeededRandom, createVirtualTime } from '@milena/platform/testing';
 import type { DescribeQuorumResponse } from '@milena/raft';
 import { createQuorumLeaderChannel, type LeaderCall } from './quorum-leader-channel';
+
+/** The call under test, apart from the DescribeQuorum request that precedes a change. */
+const rpc = { ...describeQuorumRpc, method: '/milena.test.v1.TestService/Call' };
 
 const endpointOf = (nodeId: number): Endpoint => ({ host: `controller-${nodeId}`, port: 9093 });
 
@@ -21,7 +24,7 @@ function setUp() {
   const serve = (nodeId: number) => {
     const process = network.join(`controller-${nodeId}`);
     const server = process.server(9093);
-    server.unary(describeQuorumRpc.method, () => {
+    server.unary(rpc.method, () => {
       fixture.calls.push(nodeId);
       const { leaderId, isSilent } = fixture;
       if (isSilent) return new Promise(() => undefined);
@@ -36,14 +39,14 @@ function setUp() {
         observers: [],
         ...(leaderId === NO_NODE ? {} : { leaderEndpoint: endpointOf(leaderId) }),
       };
-      return Promise.resolve(success(describeQuorumRpc.encodeResponse(response)));
+      return Promise.resolve(success(rpc.encodeResponse(response)));
     });
     server.start();
     return { process, server };
   };
   const send = async (kind: LeaderCall['kind'], timeoutMs = 2_000, alreadyMade?: ErrorName) => {
     const call = { kind, timeoutMs, ...(alreadyMade === undefined ? {} : { alreadyMade }) };
-    const requested = channel.send(describeQuorumRpc, { type: 'describeQuorum' }, call);
+    const requested = channel.send(rpc, { type: 'describeQuorum' }, call);
     const response = await time.resolve(requested, timeoutMs + 100);
     return response.ok ? response.value.error : response.error.code;
   };
@@ -102,7 +105,7 @@ it('tries an unresponsive controller only once per pass, even if others name it 
   const { fixture, serve, send, network } = setUp();
   const silent = network.join('controller-1').server(9093);
   let requested = 0;
-  silent.unary(describeQuorumRpc.method, () => {
+  silent.unary(rpc.method, () => {
     requested += 1;
     return new Promise(() => undefined);
   });
@@ -125,7 +128,7 @@ it('retries a change that may have been applied if `alreadyMade` is set, and tre
   const { network, fixture, serve, send } = setUp();
   const dying = network.join('controller-1');
   const server = dying.server(9093);
-  server.unary(describeQuorumRpc.method, () => {
+  server.unary(rpc.method, () => {
     dying.crash();
     return new Promise(() => undefined);
   });
@@ -140,9 +143,26 @@ it('retries a change that may have been applied if `alreadyMade` is set, and tre
 it('tries the next controller when one is not serving', async () => {
   const { network, fixture, serve, send } = setUp();
   const stopping = network.join('controller-1').server(9093);
-  stopping.unary(describeQuorumRpc.method, () => Promise.resolve(failure('BROKER_NOT_AVAILABLE', 'stopping')));
+  stopping.unary(rpc.method, () => Promise.resolve(failure('BROKER_NOT_AVAILABLE', 'stopping')));
   stopping.start();
   serve(2);
   fixture.leaderId = 2;
   expect(await send('change')).toBe('NONE');
+});
+
+it('repeats a change that the leader rejects as overtaken, with its new high watermark', async () => {
+  const { network, send } = setUp();
+  const server = network.join('controller-1').server(9093);
+  const tokens: unknown[] = [];
+  const described = () => {
+    const facts = { error: 'NONE', epoch: 3, leaderId: 1, clusterId: 'cluster', voters: [], observers: [] } as const;
+    const highWatermark = offset(10 + tokens.length);
+    return Promise.resolve(success(rpc.encodeResponse({ type: 'describeQuorum', ...facts, highWatermark })));
+  };
+  server.unary(describeQuorumRpc.method, described);
+  server.unary(rpc.method, (_, { metadataOffset }) =>
+    tokens.push(metadataOffset) > 1 ? described() : Promise.resolve(failure('INVALID_UPDATE_VERSION', 'late')),
+  );
+  server.start();
+  expect([await send('change'), tokens]).toEqual(['NONE', [10, 11]]);
 });

@@ -1,4 +1,4 @@
-import type { Rpc } from '@milena/cluster-protocol';
+import { describeQuorumRpc, type Rpc } from '@milena/cluster-protocol';
 import {
   endpointText,
   errorInfo,
@@ -9,8 +9,8 @@ import {
   type Failure,
   type Result,
 } from '@milena/model';
-import type { ChannelFailure, Connector, Platform, TraceContext, UnaryOutcome } from '@milena/platform';
-import type { RaftResponseBase } from '@milena/raft';
+import type { CallOrigin, ChannelFailure, Connector, Platform, TraceContext, UnaryOutcome } from '@milena/platform';
+import type { DescribeQuorumResponse, RaftResponseBase } from '@milena/raft';
 import { createChannelCache } from './channel-cache';
 import type { MetadataLog } from '../metadata-log';
 import { decodeOrUndefined } from './unary-call';
@@ -35,7 +35,8 @@ const FORWARDED: ReadonlySet<ErrorName> = new Set([
  * - `read`: repeats the pass until a leader responds or the call times out. Also skips a leader that cannot confirm its
  * leadership in time (REQUEST_TIMED_OUT).
  * - `change`: retried while it is certain that no node executed it. Otherwise it is retried only if `alreadyMade` names
- * the error that a retry gets when the change is already applied; that error then counts as success.
+ * the error that a retry gets when the change is already applied; that error then counts as success. Each attempt
+ * carries the leader's high watermark, so that a delayed one does not undo a later change of the voter set.
  */
 export interface LeaderCall {
   readonly kind: 'question' | 'read' | 'change';
@@ -72,6 +73,8 @@ export interface QuorumLeaderChannelOptions {
   readonly bootstrap: readonly Endpoint[];
 }
 
+type PassOptions = LeaderCall & Pick<CallOrigin, 'metadataOffset'> & { readonly deadlineMs: number };
+
 /** Creates a QuorumLeaderChannel. It connects on the first call. */
 export function createQuorumLeaderChannel(options: QuorumLeaderChannelOptions): QuorumLeaderChannel {
   const { platform, connector, metadataLog, bootstrap } = options;
@@ -83,7 +86,7 @@ export function createQuorumLeaderChannel(options: QuorumLeaderChannelOptions): 
   async function pass<Request, Response extends RaftResponseBase>(
     rpc: Rpc<Request, Response>,
     request: Uint8Array,
-    call: LeaderCall & { readonly deadlineMs: number },
+    call: PassOptions,
   ): Promise<Outcome<Response>> {
     const { endpoint: leader, foreignQuorum } = metadataLog?.leader() ?? {};
     if (foreignQuorum !== undefined) return { problem: failure('LEADER_NOT_AVAILABLE', foreignQuorum).error };
@@ -96,7 +99,7 @@ export function createQuorumLeaderChannel(options: QuorumLeaderChannelOptions): 
       if (remainingMs <= 0 || closed) break;
       if (silent.has(endpointText(endpoint))) continue;
       const timeoutMs = call.kind === 'change' ? remainingMs : Math.min(remainingMs, ATTEMPT_TIMEOUT_MS[call.kind]);
-      const callOptions = { timeoutMs, ...(call.trace === undefined ? {} : { trace: call.trace }) };
+      const callOptions = { timeoutMs, ...originOf(call) };
       const { host, port } = endpoint;
       const responded = await channels.unary({ host, port }, rpc.method, request, callOptions);
       const outcome = classifyResponse(rpc, responded, {
@@ -121,7 +124,8 @@ export function createQuorumLeaderChannel(options: QuorumLeaderChannelOptions): 
       const encoded = rpc.encodeRequest(request);
       let inDoubt: Result<Response> | undefined;
       for (;;) {
-        const outcome = await pass(rpc, encoded, { ...call, deadlineMs });
+        const token = call.kind === 'change' && (await fencingToken(pass, { ...call, deadlineMs }));
+        const outcome = await pass(rpc, encoded, { ...call, ...token, deadlineMs });
         const response: Result<Response> =
           'response' in outcome ? outcome.response : { ok: false, error: outcome.problem };
         if ('response' in outcome && !isFinalResponse(response, call, inDoubt !== undefined)) {
@@ -140,6 +144,25 @@ export function createQuorumLeaderChannel(options: QuorumLeaderChannelOptions): 
       channels.close();
     },
   };
+}
+
+function originOf({ trace, metadataOffset }: PassOptions): CallOrigin {
+  return { ...(trace === undefined ? {} : { trace }), ...(metadataOffset === undefined ? {} : { metadataOffset }) };
+}
+
+/** Reads the leader's high watermark. If that fails, the token is 0, with which no leader executes a change. */
+async function fencingToken(
+  pass: (
+    rpc: typeof describeQuorumRpc,
+    request: Uint8Array,
+    call: PassOptions,
+  ) => Promise<Outcome<DescribeQuorumResponse>>,
+  call: PassOptions,
+): Promise<Pick<CallOrigin, 'metadataOffset'>> {
+  const request = describeQuorumRpc.encodeRequest({ type: 'describeQuorum' });
+  const outcome = await pass(describeQuorumRpc, request, { ...call, kind: 'question' });
+  const described = 'response' in outcome && outcome.response.ok ? outcome.response.value : undefined;
+  return { metadataOffset: described?.highWatermark ?? 0 };
 }
 
 /**
@@ -176,6 +199,9 @@ function classifyResponse<Request, Response extends RaftResponseBase>(
 
 function classifyFailure(error: ChannelFailure, kind: LeaderCall['kind'], peer: string): Outcome<never> {
   const { reason, status, failure: remoteFailure, message } = error;
+  // The leader has not executed an overtaken change. The next pass has a new fencing token.
+  if (remoteFailure?.code === 'INVALID_UPDATE_VERSION')
+    return { problem: failure('LEADER_NOT_AVAILABLE', `${peer}: ${remoteFailure.message}`).error };
   if (remoteFailure !== undefined)
     return kind !== 'change' || FORWARDED.has(remoteFailure.code)
       ? { problem: remoteFailure }

@@ -44,6 +44,8 @@ export interface RaftService {
   close(): void;
 }
 
+const OVERTAKEN = failure('INVALID_UPDATE_VERSION', 'the voter set has changed since the request was sent; retry');
+
 type Reply = (response: RaftResponse | undefined) => void;
 
 type ServeUnary = <Request extends RaftRequest, Response extends RaftResponse>(
@@ -53,6 +55,11 @@ type ServeUnary = <Request extends RaftRequest, Response extends RaftResponse>(
 
 function asObserver(request: RaftRequest): RaftRequest {
   return request.type === 'fetch' || request.type === 'fetchSnapshot' ? { ...request, isObserverOnly: true } : request;
+}
+
+function withFencingToken(request: RaftRequest, { metadataOffset }: CallContext): RaftRequest {
+  const isFenced = request.type === 'addVoter' || request.type === 'removeVoter';
+  return isFenced && metadataOffset !== undefined ? { ...request, knownHighWatermark: metadataOffset } : request;
 }
 
 /** Registers the Raft RPCs on `host`. */
@@ -77,7 +84,9 @@ export function createRaftService(host: ServiceHost, handlers: RaftServiceHandle
       const request = rpc.decodeRequest(bytes);
       if (!handlers.accepts()) return Promise.resolve(notServing());
       return new Promise<Result<Uint8Array>>((resolve) => {
-        accept(rpc.method, caller, request, (response) => {
+        accept(rpc.method, caller, withFencingToken(request, caller), (response) => {
+          // The call itself fails, like any overtaken admin request, so that the metrics of gRPC calls count it.
+          if (response?.error === 'INVALID_UPDATE_VERSION') return resolve(OVERTAKEN);
           const fits = response !== undefined && isResponse(response);
           resolve(fits ? success(rpc.encodeResponse(response)) : notServing());
         });
