@@ -1,13 +1,14 @@
 import { MalformedInput } from '@milena/bytes';
 import { maxOffset, minOffset, NO_EPOCH, ZERO_OFFSET, type Offset } from '@milena/model';
 import type { Disk } from '@milena/platform';
-import type { BatchHeader } from '@milena/record-batch';
 import { LeaderEpochCache, ProducerState } from '@milena/replication';
 import { finishSwaps } from './compaction/swap-segments';
+import { EpochRebuilder } from './epoch-rebuilder';
 import { hasExpectedEpoch } from './integrity/segment-reader';
 import { LEADER_EPOCH_FILE } from './log-flusher';
 import { rewriteAfterFailedSync } from './checkpoints/failed-sync';
 import { parseLeaderEpochCheckpoint } from './checkpoints/leader-epoch-checkpoint';
+import { SuspectMarker } from './checkpoints/suspect-marker';
 import { UnsyncedMarker } from './checkpoints/unsynced-marker';
 import { LogSegment } from './segments/log-segment';
 import type { LogRecovery, PartitionLogOptions } from './partition-log-types';
@@ -27,6 +28,7 @@ export interface LoadedLog {
   readonly producers: ProducerState;
   readonly snapshots: ProducerSnapshots;
   readonly unsyncedMarker: UnsyncedMarker;
+  readonly suspectMarker: SuspectMarker;
   /** Closed segments whose indexes were rebuilt and are not yet fsynced. */
   readonly rebuilt: readonly LogSegment[];
   readonly logStartOffset: Offset;
@@ -51,7 +53,7 @@ function listSegments({ disk, dir, logger }: PartitionLogOptions): readonly Offs
   const files = names.map(parseSegmentFileName).filter((file) => file !== undefined);
   const bases = new Set(files.filter(({ kind }) => kind === 'log').map((file) => file.offset));
   for (const { offset: at, kind } of files) {
-    const isOrphan = kind !== 'snapshot' && kind !== 'unsynced' && !bases.has(at);
+    const isOrphan = kind.endsWith('index') && !bases.has(at);
     if (!isOrphan) continue;
     logger.warn('deleting index file of a missing log segment: the records of the segment are lost', {
       directory: dir,
@@ -108,8 +110,10 @@ function markCorrupt(segment: LogSegment, end: Offset): void {
 class LogLoader {
   readonly #segments = new SegmentList();
   readonly #epochs: LeaderEpochCache;
+  readonly #epochRebuilder: EpochRebuilder;
   readonly #rebuildsEpochs: boolean;
   readonly #marker: UnsyncedMarker;
+  readonly #suspectMarker: SuspectMarker;
   /** The checkpointed recovery point, or the marker if that is lower: a truncation may be newer than the checkpoint. */
   readonly #recoveryPoint: Offset;
   #end = ZERO_OFFSET;
@@ -128,10 +132,13 @@ class LogLoader {
 
   constructor(private readonly options: PartitionLogOptions) {
     const { disk, dir, recoveryRules, recoveryPoint } = options;
-    this.#marker = new UnsyncedMarker(options, disk.list(dir));
+    const names = disk.list(dir);
+    this.#marker = new UnsyncedMarker(options, names);
+    this.#suspectMarker = new SuspectMarker(options, names);
     this.#recoveryPoint = minOffset(recoveryPoint, this.#marker.offset ?? recoveryPoint);
     const epochs = recoveryRules === undefined ? loadEpochs(disk, dir) : undefined;
     this.#epochs = epochs ?? new LeaderEpochCache();
+    this.#epochRebuilder = new EpochRebuilder(this.#epochs);
     this.#rebuildsEpochs = epochs === undefined;
   }
 
@@ -149,6 +156,11 @@ class LogLoader {
         this.#dropFrom(all.slice(index + 1));
         break;
       }
+      this.#epochRebuilder.finish();
+      const { firstOutOfOrder } = this.#epochRebuilder;
+      // Where the log was durable, no batch can be left over from a truncation.
+      if (!cleanShutdown && firstOutOfOrder !== undefined && firstOutOfOrder >= firstUnsynced)
+        this.#suspectMarker.lowerTo(firstOutOfOrder);
     } catch (error) {
       for (const segment of all) segment.close().catch(() => undefined);
       throw error;
@@ -204,7 +216,7 @@ class LogLoader {
   /**
    * Whether a segment can follow the log loaded so far. Kafka's log cleaner leaves offset gaps between segments, and so does
    * a power failure that loses the unsynced tail of one segment but not the next segment. A gap after a scanned segment is
-   * therefore accepted only where the log is known to be durable and that segment's index shows no lost batch.
+   * therefore accepted only where the log has no unsynced write of Milena's, and that segment's index shows no lost batch.
    */
   #mayFollow({ baseOffset }: LogSegment): boolean {
     if (baseOffset <= this.#end) return baseOffset === this.#end;
@@ -217,13 +229,10 @@ class LogLoader {
 
   /** The offset up to which no closed segment can have lost an unsynced write. */
   #closedSegmentsDurableUpTo(): number {
-    const { cleanShutdown, isCheckpointed, recoveryPoint, firstDirtyOffset = ZERO_OFFSET } = this.options;
+    const { cleanShutdown, isCheckpointed, recoveryPoint } = this.options;
     if (cleanShutdown) return Infinity;
-    if (this.#marker.offset !== undefined) return this.#marker.offset;
-    // Kafka checkpoints the cleaner's progress at once, the recovery point only once a minute.
-    const checkpointed = maxOffset(recoveryPoint, firstDirtyOffset);
-    // Neither a marker nor a checkpoint: the partition directory was copied here.
-    return checkpointed === 0 && isCheckpointed === true ? Infinity : checkpointed;
+    // Without the marker, an unsynced closed segment is Kafka's. The checkpoints may not cover its cleaner's gaps yet.
+    return isCheckpointed === true ? (this.#marker.offset ?? Infinity) : recoveryPoint;
   }
 
   /**
@@ -232,16 +241,12 @@ class LogLoader {
    */
   #assignEpochs(segment: LogSegment): boolean {
     try {
-      for (const { header } of segment.headersFrom(segment.baseOffset)) this.#assignEpoch(header);
+      for (const { header } of segment.headersFrom(segment.baseOffset)) this.#epochRebuilder.add(header);
       return true;
     } catch (error) {
       if (error instanceof MalformedInput) return false;
       throw error;
     }
-  }
-
-  #assignEpoch({ partitionLeaderEpoch, baseOffset }: BatchHeader): void {
-    if (partitionLeaderEpoch >= 0) this.#epochs.assign(partitionLeaderEpoch, baseOffset);
   }
 
   /**
@@ -252,16 +257,14 @@ class LogLoader {
     const { config, cleanShutdown, recoveryPoint, recoveryRules, logger, dir } = this.options;
     this.#lastIndexedOffset = segment.offsetIndex.last?.lastOffset ?? -1;
     segment.resetIndexes();
-    if (takesEpochs) this.#epochs.truncateFromEnd(segment.baseOffset);
+    if (takesEpochs) this.#epochRebuilder.restartAt(segment.baseOffset);
     this.#scanned.push(segment);
     let validBytes = 0;
     let end = segment.baseOffset;
     for (const { header, position } of scanValidBatches(segment.file, segment.baseOffset)) {
-      // Leader epochs never decrease, so this batch is left over from a truncation that was not durable.
-      if (header.partitionLeaderEpoch < this.#epoch) break;
       if (recoveryRules?.accepts(header, { offset: end, epoch: this.#epoch }) === false) break;
       segment.indexBatch(header, position, config.indexIntervalBytes);
-      if (takesEpochs) this.#assignEpoch(header);
+      if (takesEpochs) this.#epochRebuilder.add(header);
       validBytes = position + header.sizeInBytes;
       end = header.nextOffset;
       this.#epoch = header.partitionLeaderEpoch;
@@ -346,6 +349,7 @@ class LogLoader {
       producers,
       snapshots,
       unsyncedMarker: this.#marker,
+      suspectMarker: this.#suspectMarker,
       rebuilt,
       logStartOffset: start,
       logEndOffset: this.#end,

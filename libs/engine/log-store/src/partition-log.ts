@@ -41,6 +41,7 @@ import {
   offsetOfMaxTimestamp,
   readLog,
 } from './query-log';
+import { resolveSuspectRecords } from './resolve-suspect-records';
 import { rollLog } from './roll-log';
 import type { AbortedTransaction } from './segments/transaction-index';
 import { truncateFullyAndStartAt, truncateTo } from './truncate-log';
@@ -189,6 +190,16 @@ export class PartitionLog {
     return this.#guarded(() => this.log.metadata.assign(topicId));
   }
 
+  /**
+   * Decides on the records from the first leader epoch that recovery found out of order, if there is one. Either that
+   * epoch is corrupt, or the records are left over from a truncation that a power failure undid. They are quarantined
+   * and truncated if another replica can supply them, and are retained otherwise, as in Kafka. Call this before the log
+   * is used. Throws DiskError.
+   */
+  resolveSuspectRecords({ hasOtherReplicas }: { readonly hasOtherReplicas: boolean }): void {
+    resolveSuspectRecords(this.#working(), hasOtherReplicas);
+  }
+
   /** Replaces the config. It applies from the next append on. */
   reconfigure(config: LogConfig): void {
     this.log.config = config;
@@ -245,7 +256,8 @@ export class PartitionLog {
 
   /**
    * Like `read`, but off the event loop, and every batch is verified. The result ends before a corrupt batch, or is
-   * CORRUPT_MESSAGE if the first one is corrupt. An I/O error resolves to KAFKA_STORAGE_ERROR.
+   * CORRUPT_MESSAGE if the first one is corrupt. A corrupt leader epoch is corrected from the leader epoch cache. An I/O
+   * error resolves to KAFKA_STORAGE_ERROR.
    */
   readAsync(read: LogRead): Promise<Result<LogReadResult>> {
     return this.#guardedAsync(() => readLogAsync(this.log, read));
@@ -274,7 +286,7 @@ export class PartitionLog {
     return this.#guardedAsync(() => offsetOfMaxTimestampAsync(this.log));
   }
 
-  /** The listener that is called each time an asynchronous read fails at a corrupt batch. */
+  /** The listener that is called each time an asynchronous read finds a corrupt batch. */
   set onCorruption(listener: ((corruption: LogCorruption) => void) | undefined) {
     this.log.onCorruption = listener;
   }

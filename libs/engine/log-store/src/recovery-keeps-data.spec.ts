@@ -82,7 +82,7 @@ describe.each(readdirSync(TESTDATA).filter((name) => name.endsWith('-compacted.j
     it.each<[string, Partial<PartitionLogOptions>]>([
       ['after a clean shutdown', { cleanShutdown: true }],
       ['below the recovery point', { recoveryPoint: checkpoint('recovery-point') }],
-      ['below the cleaner checkpoint', { firstDirtyOffset: checkpoint('cleaner') }],
+      ['after a crash, above all checkpoints', { recoveryPoint: at(1), isCheckpointed: true }],
     ])('serves every record that Kafka serves %s', (_name, options) => {
       const disk = copiedPartition();
       const log = open(disk, options);
@@ -104,8 +104,7 @@ describe('an offset gap between two segments', () => {
   it.each([
     [{ recoveryPoint: at(20) }, 60],
     [{ recoveryPoint: at(19) }, 2],
-    [{ firstDirtyOffset: at(20) }, 60],
-    [{ firstDirtyOffset: at(19) }, 2],
+    [{ recoveryPoint: at(19), isCheckpointed: true }, 60],
   ])('ends the log only where it may be a lost unsynced write: %j', async (options, end) => {
     const disk = await withGapBefore20();
     removeIndexes(disk);
@@ -128,7 +127,7 @@ describe('an offset gap between two segments', () => {
     corruptFile(disk, logName(0), () => Buffer.alloc(0));
     for (const name of [segmentFileName(at(0), 'index'), segmentFileName(at(0), 'timeindex')])
       corruptFile(disk, name, () => Buffer.alloc(0));
-    expect(contents(open(disk, { firstDirtyOffset: at(20) }))).toHaveLength(20);
+    expect(contents(open(disk, { recoveryPoint: at(20) }))).toHaveLength(20);
   });
 
   it('is a loss below the recovery point too when the offset index has an entry in the gap', async () => {
@@ -176,14 +175,11 @@ describe('a power failure that loses the tail of a closed segment', () => {
     expect(await logEndAfterLosingTail(disk, 20)).toBe(22);
   });
 
-  it.each([
-    ['without a checkpoint of its owner', { recoveryPoint: at(0), isCheckpointed: false }],
-    ['above the checkpoint', { recoveryPoint: at(10), isCheckpointed: true }],
-  ])('ends a log without a marker %s', async (_name, options) => {
+  it('ends a log whose owner has no checkpoint, and so no marker', async () => {
     const disk = await threeSegments();
     loseTail(disk, 20);
     removeIndexes(disk);
-    expect(open(disk, options).logEndOffset).toBe(22);
+    expect(open(disk, { isCheckpointed: false }).logEndOffset).toBe(22);
   });
 
   describe('after a truncation', () => {

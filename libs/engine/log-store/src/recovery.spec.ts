@@ -130,13 +130,15 @@ describe('recovery', () => {
 
   it('truncates where the leader epoch decreases, because truncated batches may reappear after their replacements', () => {
     const [former, disk] = [createMemoryDisk(), createMemoryDisk()];
-    fill(open(former), 2, { epoch: 1 });
-    fill(open(disk), 1, { epoch: 4 });
+    fill(open(former), 4, { epoch: 1 });
+    fill(open(disk), 2, { epoch: 4 });
     disk.crash('keep');
     corruptFile(disk, FIRST_LOG, (bytes) =>
       Buffer.concat([bytes, fileBytes(former, FIRST_LOG).subarray(bytes.length)]),
     );
-    expect(contents(open(disk))).toEqual(['0..1@4']);
+    const log = open(disk);
+    log.resolveSuspectRecords({ hasOtherReplicas: true });
+    expect(contents(log)).toEqual(['0..1@4', '2..3@4']);
   });
 
   it('truncates at a flipped bit in the middle, removes what follows, and reports whether durable data was lost', async () => {

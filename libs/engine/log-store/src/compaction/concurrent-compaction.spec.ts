@@ -182,11 +182,18 @@ describe('a log during compaction', () => {
     expect(blockingBeforeSwap).toEqual([]);
   });
 
+  it('is compacted although the leader epoch of a batch is corrupt', async () => {
+    const disk = createMemoryDisk();
+    const log = open(disk, { config: SEGMENTS });
+    await update(log, 20);
+    disk.flipBits(`${DIR}/00000000000000000000.log`, 15, 1);
+    expect((await compact(log)).isComplete).toBe(true);
+  });
+
   it.each([
     ['a record', 100],
     ['the base offset', 7],
     ['the length', 11],
-    ['the leader epoch', 15],
   ])('is left unchanged, and the corruption is reported, if %s of a batch is corrupt', async (_, position) => {
     const disk = createMemoryDisk();
     const log = open(disk, { config: SEGMENTS });

@@ -67,7 +67,7 @@ describe('an asynchronous read', () => {
     expect(await log.offsetOfMaxTimestampAsync()).toEqual(log.offsetOfMaxTimestamp());
   });
 
-  it('returns only the batches before a flipped bit, wherever it is, and then reports the corruption', async () => {
+  it('corrects a flipped leader epoch, stops before any other flipped bit, and reports both', async () => {
     const disk = createMemoryDisk();
     const log = open(disk);
     for (const epoch of [0, 1]) fill(log, 2, { epoch });
@@ -79,6 +79,11 @@ describe('an asynchronous read', () => {
       const reported: number[] = [];
       log.onCorruption = ({ offset }) => reported.push(offset);
       const before = Math.floor(position / batchBytes);
+      const isInEpoch = position % batchBytes >= 12 && position % batchBytes < 16;
+      if (isInEpoch) {
+        expect([valueOf(await log.readAsync(rest(log))).records, reported]).toEqual([intact, [2 * before]]);
+        continue;
+      }
       if (before > 0)
         expect(valueOf(await log.readAsync(rest(log))).records).toEqual(intact.subarray(0, before * batchBytes));
       expect(await log.readAsync(rest(log, 2 * before))).toMatchObject({ error: { code: 'CORRUPT_MESSAGE' } });

@@ -1,5 +1,5 @@
 import { addOffset, NO_EPOCH, type Offset } from '@milena/model';
-import { BATCH_HEADER_BYTES, tryReadBatchHeader, verifyCrc, type BatchHeader } from '@milena/record-batch';
+import { BATCH_HEADER_BYTES, stampBatch, tryReadBatchHeader, verifyCrc, type BatchHeader } from '@milena/record-batch';
 import type { BatchBoundary } from '../segments/batch-boundary';
 import type { LogSegment } from '../segments/log-segment';
 
@@ -11,6 +11,8 @@ export interface SegmentView {
   /** The segment's `readEnds`. A read that a truncation overtakes thus writes to a map that is no longer used. */
   readonly readEnds: Map<Offset, BatchBoundary>;
   readonly epochAt: (at: Offset) => number;
+  /** Called when a read has corrected the leader epoch of a batch, which is still corrupt on disk. */
+  readonly onEpochCorrected: (corruption: LogCorruption) => void;
 }
 
 /** The place at which a read found corrupt data. */
@@ -22,6 +24,9 @@ export interface LogCorruption {
   readonly offset: Offset;
   readonly reason: string;
 }
+
+/** The reason for a corrupt batch that has only a wrong leader epoch. */
+export const WRONG_EPOCH = 'leader epoch differs from the leader epoch cache';
 
 /** Thrown by a read whose first batch is corrupt. */
 export class CorruptBatch extends Error {
@@ -46,6 +51,7 @@ export async function readHeaderAt({ segment }: SegmentView, position: number): 
 /**
  * Reads the batches within `maxBytes` from `start`, but at least one, off the event loop. Returns those before the
  * first corrupt batch. Rejects with CorruptBatch if there are none, or with DiskError. `allocate` may be called twice.
+ * A corrupt leader epoch is corrected in the result, because the CRC shows that the records are intact.
  */
 export async function readVerified(
   view: SegmentView,
@@ -93,32 +99,48 @@ function intactPrefix(
     const after = at + header.sizeInBytes;
     if (after > Math.min(maxBytes, bytes.length)) break;
     const next = after < bytes.length ? tryReadBatchHeader(bytes.subarray(after)) : undefined;
-    defect = verifyCrc(bytes.subarray(at, after)) ? headerDefect(view, end, header, next) : 'CRC mismatch';
+    defect = verifyCrc(bytes.subarray(at, after)) ? offsetDefect(view, end, header, next) : 'CRC mismatch';
     if (defect !== undefined) break;
+    const epoch = trueEpoch(view, end, header, next);
+    if (epoch !== header.partitionLeaderEpoch) {
+      header = { ...header, partitionLeaderEpoch: epoch };
+      stampBatch(bytes.subarray(at, after), header);
+      const { position, offset } = end;
+      view.onEpochCorrected({ segmentBaseOffset: view.segment.baseOffset, position, offset, reason: WRONG_EPOCH });
+    }
     headers.push(header);
-    end = { position: start.position + after, offset: header.nextOffset, previousEpoch: header.partitionLeaderEpoch };
+    end = { position: start.position + after, offset: header.nextOffset, previousEpoch: epoch };
     header = next;
     at = after;
   }
   return { bytes, headers, end, defect };
 }
 
-/** Checks the base offset and the leader epoch, which the CRC does not cover. */
-function headerDefect(
-  { size, endOffset, epochAt }: SegmentView,
-  { position, offset, previousEpoch }: BatchBoundary,
-  { baseOffset, lastOffset, nextOffset, sizeInBytes, partitionLeaderEpoch: epoch }: BatchHeader,
+/** Checks the base offset, which the CRC does not cover. */
+function offsetDefect(
+  { size, endOffset }: SegmentView,
+  { position, offset }: BatchBoundary,
+  { baseOffset, nextOffset, sizeInBytes }: BatchHeader,
   next: BatchHeader | undefined,
 ): string | undefined {
   // Compaction leaves gaps. A batch after a gap needs the next header to show that its base offset has not shifted.
   const isFollowed = next !== undefined && nextOffset <= next.baseOffset && next.nextOffset <= endOffset;
   const isShifted = baseOffset > offset && position + sizeInBytes < size && !isFollowed;
-  if (baseOffset < offset || nextOffset > endOffset || isShifted) return 'base offset out of order';
+  return baseOffset < offset || nextOffset > endOffset || isShifted ? 'base offset out of order' : undefined;
+}
+
+/** Returns the leader epoch that a batch was written with. The CRC does not cover that field either. */
+function trueEpoch(
+  { epochAt }: SegmentView,
+  { offset, previousEpoch }: BatchBoundary,
+  { lastOffset, partitionLeaderEpoch: epoch }: BatchHeader,
+  next: BatchHeader | undefined,
+): number {
   const expected = epochAt(lastOffset);
-  if (epoch === expected || epoch === NO_EPOCH || expected === NO_EPOCH) return undefined;
-  // If a neighbour contradicts the cache in the same way, the cache is wrong, which must not make the log unreadable.
+  if (epoch === expected || epoch === NO_EPOCH || expected === NO_EPOCH) return epoch;
+  // If a neighbour contradicts the cache in the same way, the cache is wrong.
   const isCacheWrong =
     (epoch === previousEpoch && epochAt(addOffset(offset, -1)) !== epoch) ||
     (epoch === next?.partitionLeaderEpoch && epochAt(next.lastOffset) !== epoch);
-  return isCacheWrong ? undefined : 'leader epoch differs from the leader epoch cache';
+  return isCacheWrong ? epoch : expected;
 }

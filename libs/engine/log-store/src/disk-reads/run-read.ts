@@ -9,7 +9,9 @@ import { CorruptBatch, type LogCorruption, type SegmentView } from './read-verif
 const ATTEMPTS_MAX = 4;
 
 /** Captures the current extent of a segment of the log. */
-export function viewOf({ segments, logEndOffset, epochs }: LogState, segment: LogSegment): SegmentView {
+export function viewOf(log: LogState, segment: LogSegment): SegmentView {
+  const { segments, logEndOffset, epochs } = log;
+  const { generation } = segment;
   const endOffset = segments.endOf(segments.all.indexOf(segment), logEndOffset);
   return {
     segment,
@@ -17,6 +19,10 @@ export function viewOf({ segments, logEndOffset, epochs }: LogState, segment: Lo
     readEnds: segment.readEnds,
     endOffset,
     epochAt: (at: Offset) => epochs.epochAt(at),
+    onEpochCorrected(corruption) {
+      // After a truncation, the cache describes other batches.
+      if (segment.generation === generation) log.onCorruption?.(corruption);
+    },
   };
 }
 

@@ -5,6 +5,7 @@ import { at, batch, contents, DIR, fill, logName, NOW, open, SMALL, valueOf } fr
 import type { CopySource } from './fetch-copy';
 
 const BATCH_BYTES = batch(2).length;
+const EPOCH_BYTES = [12, 13, 14, 15];
 const pause = (): Promise<boolean> => Promise.resolve(true);
 
 class Replica {
@@ -36,10 +37,18 @@ class Replica {
 }
 
 describe('discarding corrupt records', () => {
-  it.each([0, 2, 4])('loses only batch %i, whichever of its bytes is corrupt', async (index) => {
+  it.each(EPOCH_BYTES)('loses nothing if only byte %i, of the leader epoch, is corrupt', async (byte) => {
+    const replica = Replica.withCorrupt();
+    replica.flip(BATCH_BYTES + byte);
+    expect(await replica.discard()).toEqual([]);
+    expect(contents(replica.log)).toEqual(contents(Replica.withCorrupt().log));
+  });
+
+  it.each([0, 2, 4])('loses only batch %i, whichever other byte is corrupt', async (index) => {
     const expected = ['0..1@0', '2..3@0', '4..5@0', '6..7@0', '8..9@0'];
     expected[index] = `${2 * index + 1}..${2 * index + 1}@0`;
     for (let byte = 0; byte < BATCH_BYTES; byte += 1) {
+      if (EPOCH_BYTES.includes(byte)) continue;
       const replica = Replica.withCorrupt();
       replica.flip(index * BATCH_BYTES + byte);
       expect(await replica.discard()).toEqual([`${2 * index}..${2 * index + 2}`]);

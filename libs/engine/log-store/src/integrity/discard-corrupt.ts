@@ -22,7 +22,7 @@ import { findAborted } from '../disk-reads/read-batches';
 import type { LogState } from '../log-state';
 import type { AbortedTransaction } from '../segments/transaction-index';
 import type { CorruptRange } from './corrupt-range';
-import { fetchCopy, type CopySource } from './fetch-copy';
+import { fetchCopy, ownCopy, type CopySource } from './fetch-copy';
 import { rewriteSegment, type Replacement } from './rewrite-segment';
 import { ScanInterrupted, type Pause, type SegmentReader } from './segment-reader';
 import { walkSegment } from './walk-segment';
@@ -68,17 +68,18 @@ export async function discardCorrupt(
     const standIn = standIns.get(from);
     return Promise.resolve(standIn && { ...standIn, firstDirtyOffset: from, corruptUpTo: undefined });
   };
+  const copySources = [...request.sources, ownCopy(reader)];
   for await (const range of walkSegment(reader)) {
     if ('header' in range) continue;
     const { position, bytes, from, upTo, reason } = range;
-    const lost = await lostOffsets(reader.log, range, request.sources);
+    const lost = await lostOffsets(reader.log, range, copySources);
     for (const each of lost)
       standIns.set(each.from, { records: await standInFor(reader, range, each), nextOffset: each.upTo });
     replacements.push({ position, bytes, wanted: { from, upTo, accepts: () => true } });
     discarded.push({ from, upTo, bytes, reason, lost });
     if (discarded.length === RANGES_MAX) break;
   }
-  const sources = [standInSource, ...request.sources];
+  const sources = [standInSource, ...copySources];
   for (const { wanted } of replacements) {
     if ((await fetchCopy(reader.log, sources, wanted)) !== undefined) continue;
     throw new ScanInterrupted(
@@ -89,7 +90,7 @@ export async function discardCorrupt(
   return discarded;
 }
 
-/** Returns the parts of a corrupt range that no other replica has. */
+/** Returns the parts of a corrupt range that no source has. */
 async function lostOffsets(log: LogState, range: OffsetRange, sources: readonly CopySource[]): Promise<OffsetRange[]> {
   const lost: OffsetRange[] = [];
   for (let from = maxOffset(range.from, log.logStartOffset); from < range.upTo;) {

@@ -2,11 +2,16 @@ import { MalformedInput } from '@milena/bytes';
 import { maxOffset, type Offset } from '@milena/model';
 import { batchesOf, verifyCrc, type BatchHeader, type BatchView } from '@milena/record-batch';
 import type { LogState } from '../log-state';
-import type { RangeCopy } from './read-copy';
-import { hasExpectedEpoch } from './segment-reader';
+import { readCopy, type RangeCopy } from './read-copy';
+import { hasExpectedEpoch, SegmentReader } from './segment-reader';
 
 /** Requests the first committed batches in [from, upTo) from another replica. Resolves to undefined on any failure. */
 export type CopySource = (from: Offset, upTo: Offset) => Promise<RangeCopy | undefined>;
+
+/** The segment of `reader` as a source for its own repair: it has the batches of which only the leader epoch is corrupt. */
+export function ownCopy({ log, segment }: SegmentReader): CopySource {
+  return (from, upTo) => readCopy(SegmentReader.correctingEpochs(log, segment), from, upTo);
+}
 
 /** Offsets to fetch from other replicas, and the condition under which their batches may be used. */
 export interface WantedCopy {

@@ -82,7 +82,7 @@ export class LogIntegrity {
         success({ records: Buffer.alloc(0), nextOffset: from, firstDirtyOffset, corruptUpTo: undefined }),
       );
     }
-    return this.#onSegment(from, (segment) => readCopy(new SegmentReader(this.log, segment), from, upTo));
+    return this.#onSegment(from, (segment) => readCopy(SegmentReader.correctingEpochs(this.log, segment), from, upTo));
   }
 
   /** Repairs as many of a segment's corrupt ranges as possible; `corruptRanges` shows the rest. Rolls an active segment. */

@@ -1,10 +1,11 @@
 import { maxOffset, minOffset, type Offset } from '@milena/model';
 import type { BatchView } from '@milena/record-batch';
 import { findAborted } from '../disk-reads/read-batches';
+import { WRONG_EPOCH } from '../disk-reads/read-verified';
 import type { LogState } from '../log-state';
 import type { LogSegment } from '../segments/log-segment';
 import type { CorruptRange } from './corrupt-range';
-import { fetchCopy, hasAllRecords, type CopySource, type WantedCopy } from './fetch-copy';
+import { fetchCopy, hasAllRecords, ownCopy, type CopySource, type WantedCopy } from './fetch-copy';
 import { rewriteSegment, type Replacement } from './rewrite-segment';
 import { SegmentReader, type Pause } from './segment-reader';
 import { walkSegment } from './walk-segment';
@@ -32,6 +33,8 @@ export async function repairSegment(log: LogState, segment: LogSegment, request:
   const replacements: Replacement[] = [];
   const ranges = segment.corruptRanges;
   const mayDiffer = request.isCompacted || segment.baseOffset < log.firstDirtyOffset;
+  const repairsItself = request.sources.length === 0 && ranges.some(({ reason }) => reason === WRONG_EPOCH);
+  const sources = repairsItself ? [ownCopy(reader)] : request.sources;
   for (const range of ranges) {
     const { position, bytes } = range;
     const wanted = completeCopy(range);
@@ -42,10 +45,10 @@ export async function repairSegment(log: LogState, segment: LogSegment, request:
       wanted,
       copyBytes: mayDiffer && range.upTo > log.logStartOffset ? bytes : undefined,
     };
-    if (await isAvailable(log, complete, request)) replacements.push(complete);
-    else replacements.push(...(await identicalPart(reader, range, request)));
+    if (await isAvailable(log, complete, sources)) replacements.push(complete);
+    else replacements.push(...(await identicalPart(reader, range, sources)));
   }
-  if (replacements.length > 0) return replaceBatches(reader, replacements, request.sources);
+  if (replacements.length > 0) return replaceBatches(reader, replacements, sources);
   for (const range of ranges.toReversed()) if (await adoptCompactedPrefix(reader, range, request)) return;
 }
 
@@ -63,9 +66,9 @@ async function replaceBatches(
 async function isAvailable(
   log: LogState,
   { wanted, copyBytes }: Replacement,
-  request: RepairRequest,
+  sources: readonly CopySource[],
 ): Promise<boolean> {
-  const bytes = await fetchCopy(log, request.sources, wanted);
+  const bytes = await fetchCopy(log, sources, wanted);
   return bytes !== undefined && bytes === (copyBytes ?? bytes);
 }
 
@@ -77,7 +80,7 @@ async function isAvailable(
 async function identicalPart(
   reader: SegmentReader,
   range: CorruptRange,
-  { sources }: RepairRequest,
+  sources: readonly CopySource[],
 ): Promise<readonly Replacement[]> {
   const wanted = identicalCopy(reader, range);
   const part = { upTo: range.from, bytes: 0 };
@@ -155,7 +158,7 @@ async function adoptCompactedPrefix(
       const bytes = segment === last ? range.position + range.bytes : segment.size;
       return { reader, replacement: { position: 0, bytes, wanted } };
     });
-  for (const { replacement } of steps) if (!(await isAvailable(log, replacement, request))) return false;
+  for (const { replacement } of steps) if (!(await isAvailable(log, replacement, sources))) return false;
   for (let step = steps.shift(); step !== undefined; step = steps.shift()) {
     await replaceBatches(step.reader, [step.replacement], sources);
   }

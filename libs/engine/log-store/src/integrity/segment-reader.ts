@@ -1,6 +1,7 @@
 import type { Offset } from '@milena/model';
 import { DiskError } from '@milena/platform';
-import { BATCH_HEADER_BYTES, tryReadBatchHeader, verifyCrc, type BatchHeader } from '@milena/record-batch';
+import { BATCH_HEADER_BYTES, stampBatch, tryReadBatchHeader, verifyCrc, type BatchHeader } from '@milena/record-batch';
+import { WRONG_EPOCH } from '../disk-reads/read-verified';
 import type { LogState } from '../log-state';
 import type { LogSegment } from '../segments/log-segment';
 
@@ -48,6 +49,7 @@ export class SegmentReader {
   readonly #generation: number;
   #chunk = Buffer.alloc(0);
   #chunkStart = 0;
+  #correctsEpochs = false;
 
   constructor(
     readonly log: LogState,
@@ -57,6 +59,13 @@ export class SegmentReader {
     this.size = segment.size;
     this.end = log.segments.endOf(log.segments.all.indexOf(segment), log.logEndOffset);
     this.#generation = segment.generation;
+  }
+
+  /** Creates a reader that returns a batch with a corrupt leader epoch as intact, with the epoch from the cache. */
+  static correctingEpochs(log: LogState, segment: LogSegment): SegmentReader {
+    const reader = new SegmentReader(log, segment);
+    reader.#correctsEpochs = true;
+    return reader;
   }
 
   /** Throws ScanInterrupted unless the bytes that this reader covers are still part of the log. */
@@ -98,11 +107,25 @@ export class SegmentReader {
     if (typeof header === 'string') return header;
     const { sizeInBytes, baseOffset, nextOffset } = header;
     if (baseOffset < from || nextOffset > this.end) return 'base offset out of order';
-    if (!hasExpectedEpoch(this.log, header)) return 'leader epoch differs from the leader epoch cache';
+    const hasWrongEpoch = !hasExpectedEpoch(this.log, header);
+    if (hasWrongEpoch && !(await this.#mayCorrectEpoch(header, position))) return WRONG_EPOCH;
     if (!(await this.#isPlausibleEnd(position + sizeInBytes, sizeInBytes))) return 'invalid batch length';
     const bytes = await this.bytes(position, sizeInBytes);
     if (bytes === undefined) return 'read error';
-    return verifyCrc(bytes) ? { header, position, bytes } : 'CRC mismatch';
+    if (!verifyCrc(bytes)) return 'CRC mismatch';
+    if (!hasWrongEpoch) return { header, position, bytes };
+    const corrected = { ...header, partitionLeaderEpoch: this.log.epochs.epochAt(baseOffset) };
+    const copy = Buffer.from(bytes);
+    stampBatch(copy, corrected);
+    return { header: corrected, position, bytes: copy };
+  }
+
+  /** If the next batch contradicts the leader epoch cache in the same way, the cache is wrong and the batch is right. */
+  async #mayCorrectEpoch({ partitionLeaderEpoch, sizeInBytes }: BatchHeader, position: number): Promise<boolean> {
+    if (!this.#correctsEpochs) return false;
+    const next = await this.#headerAt(position + sizeInBytes);
+    if (typeof next === 'string') return true;
+    return next.partitionLeaderEpoch !== partitionLeaderEpoch || hasExpectedEpoch(this.log, next);
   }
 
   async #headerAt(position: number): Promise<BatchHeader | string> {

@@ -1,0 +1,55 @@
+import { NO_EPOCH, type Offset } from '@milena/model';
+import type { BatchHeader } from '@milena/record-batch';
+import type { LeaderEpochCache } from '@milena/replication';
+
+/**
+ * Rebuilds a leader epoch cache from the batches of a log. The CRC does not cover a batch's leader epoch, so an epoch
+ * that is out of order with those of its neighbours is left out, and the batch belongs to the epoch before it.
+ */
+export class EpochRebuilder {
+  /** The latest batch. Its epoch is assigned once the next one is known. */
+  #pending: BatchHeader | undefined;
+  /** Whether the latest epoch of the cache comes from a batch, and not from the checkpoint, which has no checksum. */
+  #isConfirmed = false;
+  #firstOutOfOrder: Offset | undefined;
+
+  constructor(private readonly epochs: LeaderEpochCache) {}
+
+  /** The base offset of the first batch whose epoch was left out. */
+  get firstOutOfOrder(): Offset | undefined {
+    return this.#firstOutOfOrder;
+  }
+
+  /** Forgets the epochs from offset `at` on, because those batches are about to be added. */
+  restartAt(at: Offset): void {
+    if (this.#pending !== undefined && this.#pending.baseOffset >= at) this.#pending = undefined;
+    this.epochs.truncateFromEnd(at);
+  }
+
+  /** Adds the next batch of the log. */
+  add(header: BatchHeader): void {
+    if (header.partitionLeaderEpoch < 0) return;
+    this.#assignPending(header.partitionLeaderEpoch);
+    this.#pending = header;
+  }
+
+  /** Completes the cache after the last batch. */
+  finish(): void {
+    this.#assignPending(undefined);
+    this.#pending = undefined;
+  }
+
+  #assignPending(next: number | undefined): void {
+    if (this.#pending === undefined) return;
+    const { partitionLeaderEpoch: epoch, baseOffset } = this.#pending;
+    const { latestEpoch } = this.epochs;
+    const nextIsInOrder = next !== undefined && next >= latestEpoch;
+    const isTooHigh = nextIsInOrder && epoch > next;
+    // It takes two batches to overrule the checkpoint.
+    const isTooLow = epoch < latestEpoch && (this.#isConfirmed || next === undefined || nextIsInOrder);
+    if (isTooHigh || isTooLow) this.#firstOutOfOrder ??= baseOffset;
+    else this.epochs.assign(epoch, baseOffset);
+    if (isTooHigh && latestEpoch === NO_EPOCH) this.epochs.assign(next, baseOffset);
+    this.#isConfirmed = true;
+  }
+}

@@ -1,0 +1,25 @@
+import { BrokerFixture, TOPIC } from '../../testing/broker-fixture';
+
+const DIR = `/data/${TOPIC.name}-0`;
+
+describe('after a crash and a flipped bit in the leader epoch of the first batch', () => {
+  test.each([
+    ['the only replica retains its records', [1], 1, false],
+    ['a follower fetches its records again', [1, 2], 2, true],
+  ])('%s', async (_name, replicas, victim, isTruncated) => {
+    const fixture = new BrokerFixture();
+    await fixture.start(...replicas);
+    fixture.createTopic(replicas);
+    await fixture.time.advance(200);
+    for (const value of ['a', 'b', 'c']) await fixture.produced(1, [value]);
+    fixture.kill(victim);
+    fixture.disk(victim).flipBits(`${DIR}/${'0'.repeat(20)}.log`, 14, 1);
+    await fixture.start(victim);
+    await fixture.time.advance(2000);
+    fixture.changePartition({ leader: victim, isr: replicas });
+    await fixture.time.advance(2000);
+    const files = fixture.disk(victim).list(DIR);
+    expect(files.some((name) => name.endsWith('.quarantined'))).toBe(isTruncated);
+    expect(await fixture.readable(victim)).toEqual(['a', 'b', 'c']);
+  });
+});
