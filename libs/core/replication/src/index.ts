@@ -14,5 +14,11 @@ export type {
 export type { ReplicaEpochEndRequest, ReplicaEpochEndResponse } from './epoch-end-query';
 export { LeaderEpochCache, type EpochEntry } from './leader-epoch-cache';
 export { validateMarker, type TransactionMarker } from './validate-marker';
-export { ProducerState, type ProducerEntry, type ProducerVerdict } from './producer-state';
+export {
+  firstSequence,
+  ProducerState,
+  type ProducerBatch,
+  type ProducerEntry,
+  type ProducerVerdict,
+} from './producer-state';
 export type { FollowerFetch } from './replica-progress';

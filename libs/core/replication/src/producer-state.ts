@@ -58,7 +58,8 @@ export function addSequence(sequence: number, count: number): number {
   return sequence > SEQUENCE_MAX - count ? count - (SEQUENCE_MAX - sequence) - 1 : sequence + count;
 }
 
-function firstSequence({ lastSequence, offsetDelta }: ProducerBatch): number {
+/** Returns the sequence number of the first record of a batch. */
+export function firstSequence({ lastSequence, offsetDelta }: ProducerBatch): number {
   return lastSequence < offsetDelta ? SEQUENCE_MAX - (offsetDelta - lastSequence) + 1 : lastSequence - offsetDelta;
 }
 

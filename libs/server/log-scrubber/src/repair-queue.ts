@@ -79,12 +79,14 @@ export class RepairQueue {
       const { log } = partition;
       const pause = (): Promise<boolean> => Promise.resolve(!this.#isClosed);
       const discarded: DiscardedRange[] = [];
-      for (const base of new Set(log.integrity.corruptRanges().map((range) => range.segmentBaseOffset))) {
+      const bases = new Set(log.integrity.corruptRanges().map((range) => range.segmentBaseOffset));
+      for (const base of [...bases].toReversed()) {
         const outcome = await log.integrity.discardCorrupt(base, { ...request, pause });
         if (log.failure !== undefined) partition.diskFailed(log.failure);
+        if (log.integrity.hasStaleState) this.rebuildState(partition);
         if (!outcome.ok) return outcome;
         if (!request.validateOnly) this.#reportDiscarded(partition, outcome.value);
-        if (discarded.push(...outcome.value) >= DISCARDED_RANGES_MAX) break;
+        if (discarded.unshift(...outcome.value) >= DISCARDED_RANGES_MAX) break;
       }
       return success(discarded);
     });
@@ -107,7 +109,7 @@ export class RepairQueue {
     return done;
   }
 
-  /** Queues a partition whose derived state is stale after a repair, even if it has no segment to handle. */
+  /** Queues a partition whose derived state is stale after a repair or a discard, even if it has no segment to handle. */
   rebuildState(partition: Partition): void {
     if (this.#isClosed) return;
     if (!this.#queued.has(partition)) this.#queued.set(partition, new Map());

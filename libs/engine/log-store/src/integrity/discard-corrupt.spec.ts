@@ -111,6 +111,8 @@ describe('discarding corrupt records', () => {
     // The control bit of the attributes.
     replica.flip(BATCH_BYTES + 22, 0x20);
     await replica.discard();
-    expect(contents(replica.log)).toEqual(['0..1@0', '3..3@0']);
+    expect(contents(replica.log)).toEqual(['0..1@0', '2..3@0']);
+    await replica.log.abandon();
+    expect(open(replica.disk).lastStableOffset(at(4))).toBe(0);
   });
 });

@@ -1,40 +1,14 @@
-import {
-  addOffset,
-  maxOffset,
-  minOffset,
-  NO_EPOCH,
-  NO_PRODUCER_ID,
-  NO_TIMESTAMP,
-  type Offset,
-  type ProducerId,
-} from '@milena/model';
-import {
-  BATCH_HEADER_BYTES,
-  emptyBatch,
-  encodeBatch,
-  encodeTransactionMarker,
-  readBatchHeader,
-  stampBatch,
-  tryReadBatchHeader,
-  type TransactionMarker,
-} from '@milena/record-batch';
-import { findAborted } from '../disk-reads/read-batches';
+import { maxOffset, minOffset, type Offset } from '@milena/model';
 import type { LogState } from '../log-state';
-import type { AbortedTransaction } from '../segments/transaction-index';
-import type { CorruptRange } from './corrupt-range';
 import { fetchCopy, ownCopy, type CopySource } from './fetch-copy';
-import { rewriteSegment, type Replacement } from './rewrite-segment';
+import { findLostCommits } from './lost-commits';
+import { replaceBatches, type Replacement } from './rewrite-segment';
 import { ScanInterrupted, type Pause, type SegmentReader } from './segment-reader';
+import { standInFor, type OffsetRange } from './stand-in';
 import { walkSegment } from './walk-segment';
 
 /** Maximum number of ranges of a segment that one call handles. */
 const RANGES_MAX = 1024;
-
-/** The offsets [from, upTo). */
-interface OffsetRange {
-  readonly from: Offset;
-  readonly upTo: Offset;
-}
 
 /** An operator's request to give up the corrupt records that no replica has. */
 export interface DiscardRequest {
@@ -69,12 +43,15 @@ export async function discardCorrupt(
     return Promise.resolve(standIn && { ...standIn, firstDirtyOffset: from, corruptUpTo: undefined });
   };
   const copySources = [...request.sources, ownCopy(reader)];
+  const lostCommits = request.validateOnly ? undefined : await findLostCommits(reader, request.pause);
   for await (const range of walkSegment(reader)) {
     if ('header' in range) continue;
     const { position, bytes, from, upTo, reason } = range;
     const lost = await lostOffsets(reader.log, range, copySources);
-    for (const each of lost)
-      standIns.set(each.from, { records: await standInFor(reader, range, each), nextOffset: each.upTo });
+    for (const each of lost) {
+      const records = await standInFor(reader, { range, lost: each }, lostCommits?.get(from) ?? []);
+      standIns.set(each.from, { records, nextOffset: each.upTo });
+    }
     replacements.push({ position, bytes, wanted: { from, upTo, accepts: () => true } });
     discarded.push({ from, upTo, bytes, reason, lost });
     if (discarded.length === RANGES_MAX) break;
@@ -86,7 +63,7 @@ export async function discardCorrupt(
       `another replica has records between offsets ${wanted.from} and ${wanted.upTo} that do not fit this replica's leader epochs or batches`,
     );
   }
-  if (!request.validateOnly && replacements.length > 0) await rewriteSegment(reader, replacements, sources);
+  if (!request.validateOnly && replacements.length > 0) await replaceBatches(reader, replacements, sources);
   return discarded;
 }
 
@@ -106,59 +83,4 @@ async function lostOffsets(log: LogState, range: OffsetRange, sources: readonly 
     from = copiedUpTo === from ? lostUpTo : copiedUpTo;
   }
   return lost;
-}
-
-/**
- * Encodes what takes the place of lost offsets: the transaction markers that are known to be among them, and an empty
- * batch at the last offset, so that readers and followers get past the gap even at the end of the log.
- */
-async function standInFor(reader: SegmentReader, range: CorruptRange, lost: OffsetRange): Promise<Buffer> {
-  const { log } = reader;
-  const aborted = await findAborted(log, lost.from, lost.upTo);
-  const batches = new Map<Offset, Buffer>();
-  const committer = lost.from === range.from ? await lostCommitOf(reader, range, aborted) : undefined;
-  if (committer !== undefined) batches.set(lost.from, marker(log, committer, 'commit'));
-  // Without its abort marker, a consumer would skip the later, committed records of the producer too.
-  for (const { producerId, lastOffset } of aborted) {
-    if (lastOffset < lost.upTo) batches.set(lastOffset, marker(log, producerId, 'abort'));
-  }
-  const last = addOffset(lost.upTo, -1);
-  const placed = [...batches].sort(([left], [right]) => left - right);
-  if (!batches.has(last)) placed.push([last, placeholder(last)]);
-  for (const [at, batch] of placed) stampBatch(batch, { baseOffset: at, partitionLeaderEpoch: log.epochs.epochAt(at) });
-  return Buffer.concat(placed.map(([, batch]) => batch));
-}
-
-/**
- * Returns the producer whose commit marker the corrupt range seems to begin with. The corrupt header is only a hint: the
- * producer must have neither an aborted nor an open transaction there, so that a commit marker changes no outcome.
- */
-async function lostCommitOf(
-  reader: SegmentReader,
-  { position, bytes, upTo }: CorruptRange,
-  aborted: readonly AbortedTransaction[],
-): Promise<number | undefined> {
-  const start = bytes < BATCH_HEADER_BYTES ? undefined : await reader.bytes(position, BATCH_HEADER_BYTES);
-  const header = start && tryReadBatchHeader(start);
-  if (header?.isControl !== true || header.producerId === NO_PRODUCER_ID) return undefined;
-  const openSince = reader.log.producers.entry(header.producerId)?.currentTxnFirstOffset ?? -1;
-  const isOpen = openSince >= 0 && openSince < upTo;
-  return isOpen || aborted.some(({ producerId }) => producerId === header.producerId) ? undefined : header.producerId;
-}
-
-function marker({ producers }: LogState, id: number, outcome: TransactionMarker['outcome']): Buffer {
-  const producer = producers.entry(id as ProducerId);
-  return encodeTransactionMarker({
-    outcome,
-    producerId: id as ProducerId,
-    producerEpoch: producer?.epoch ?? 0,
-    coordinatorEpoch: producer?.coordinatorEpoch ?? 0,
-    timestamp: NO_TIMESTAMP,
-  });
-}
-
-function placeholder(baseOffset: Offset): Buffer {
-  const records = [{ value: null }];
-  const batch = encodeBatch({ baseOffset, partitionLeaderEpoch: NO_EPOCH, timestamp: NO_TIMESTAMP, records });
-  return emptyBatch(batch, readBatchHeader(batch));
 }

@@ -96,7 +96,10 @@ export class LogIntegrity {
     });
   }
 
-  /** Replaces a segment's corrupt ranges even where no replica has a copy (decision 73). Rolls an active segment. */
+  /**
+   * Replaces a segment's corrupt ranges even where no replica has a copy (decision 73). Rolls an active segment. Handle
+   * later segments first: the earlier corrupt ranges show where the producer state cannot be trusted.
+   */
   discardCorrupt(at: Offset, request: DiscardRequest): Promise<Result<readonly DiscardedRange[]>> {
     return this.#onSegment(at, async (segment) => {
       if (!request.validateOnly) {
@@ -108,7 +111,7 @@ export class LogIntegrity {
     });
   }
 
-  /** Whether a repair has replaced batches, and `rebuildDerivedState` has not succeeded since. Survives a restart. */
+  /** Whether a repair or a discard has replaced batches, and `rebuildDerivedState` has not succeeded since. Survives a restart. */
   get hasStaleState(): boolean {
     return this.log.staleState.offset !== undefined;
   }

@@ -6,7 +6,7 @@ import type { LogState } from '../log-state';
 import type { LogSegment } from '../segments/log-segment';
 import type { CorruptRange } from './corrupt-range';
 import { fetchCopy, hasAllRecords, ownCopy, type CopySource, type WantedCopy } from './fetch-copy';
-import { rewriteSegment, type Replacement } from './rewrite-segment';
+import { replaceBatches, type Replacement } from './rewrite-segment';
 import { SegmentReader, type Pause } from './segment-reader';
 import { walkSegment } from './walk-segment';
 
@@ -50,17 +50,6 @@ export async function repairSegment(log: LogState, segment: LogSegment, request:
   }
   if (replacements.length > 0) return replaceBatches(reader, replacements, sources);
   for (const range of ranges.toReversed()) if (await adoptCompactedPrefix(reader, range, request)) return;
-}
-
-/** The marker is written first, so that a crash after the rewrite cannot leave stale producer state unnoticed. */
-async function replaceBatches(
-  reader: SegmentReader,
-  replacements: readonly Replacement[],
-  sources: readonly CopySource[],
-): Promise<void> {
-  reader.check();
-  await reader.log.staleState.lowerTo(reader.segment.baseOffset);
-  await rewriteSegment(reader, replacements, sources);
 }
 
 async function isAvailable(

@@ -73,6 +73,20 @@ export async function rewriteSegment(
   await Promise.all([closed, log.flusher.flush()]);
 }
 
+/**
+ * Rewrites a segment with other batches in place of corrupt ones, and marks the state that was derived from it as stale.
+ * The marker is written first, so that a crash after the rewrite cannot leave stale producer state unnoticed.
+ */
+export async function replaceBatches(
+  reader: SegmentReader,
+  replacements: readonly Replacement[],
+  sources: readonly CopySource[],
+): Promise<void> {
+  reader.check();
+  await reader.log.staleState.lowerTo(reader.segment.baseOffset);
+  await rewriteSegment(reader, replacements, sources);
+}
+
 class SegmentWriter {
   readonly target: LogSegment;
   /** The corrupt ranges that were copied unchanged, at their new positions. */

@@ -42,6 +42,7 @@ describe('discarding corrupt records', () => {
     await fixture.time.advance(20_000);
     expect([1, 2, 3].flatMap((id) => fixture.broker(id).server.scrubber.corruptRanges())).toEqual([]);
     expect(fixture.partition.isr).toContain(3);
+    expect(fixture.disk(1).list(`/data/${TOPIC.name}-0`)).not.toContain('stale-producer-state');
     expect((await fixture.readable(fixture.partition.leader))[0]).toBe('b');
   });
 });

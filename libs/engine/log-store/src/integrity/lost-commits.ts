@@ -1,0 +1,57 @@
+import { NO_PRODUCER_ID, type Offset, type ProducerId } from '@milena/model';
+import { BATCH_HEADER_BYTES, readTransactionMarker, tryReadBatchHeader } from '@milena/record-batch';
+import { findAborted } from '../disk-reads/read-batches';
+import type { CorruptRange } from './corrupt-range';
+import { SegmentReader, type Pause } from './segment-reader';
+import { walkSegment } from './walk-segment';
+
+/** The producers that may have a commit marker in a corrupt range, by the first offset of the range. */
+type LostCommits = ReadonlyMap<Offset, readonly ProducerId[]>;
+
+/**
+ * Finds the transactions that are open before a corrupt range of a segment, and that the log would not commit without a
+ * marker in that range: the producer's next marker is an abort, or there is none. Reads on in later segments until that
+ * is known. Rejects with ScanInterrupted or DiskError.
+ */
+export async function findLostCommits({ log, segment }: SegmentReader, pause: Pause): Promise<LostCommits> {
+  const snapshot = log.snapshots.loadNewest(log.segments.first.baseOffset, segment.baseOffset);
+  const open = new Set(
+    snapshot.entries.filter((each) => each.currentTxnFirstOffset >= 0).map((each) => each.producerId),
+  );
+  /** For each producer, the ranges that its open transaction spans. */
+  const spanned = new Map<ProducerId, Offset[]>();
+  const found = new Map<Offset, ProducerId[]>();
+  const end = (producerId: ProducerId, { isCommitted }: { readonly isCommitted: boolean }): void => {
+    const ranges = isCommitted ? [] : (spanned.get(producerId) ?? []);
+    for (const from of ranges) found.set(from, [...(found.get(from) ?? []), producerId]);
+    spanned.delete(producerId);
+    open.delete(producerId);
+  };
+  for (const each of log.segments.from(snapshot.offset)) {
+    if (each.baseOffset > segment.baseOffset && spanned.size === 0) break;
+    const reader = new SegmentReader(log, each, pause);
+    let mayBeSkipped = false;
+    for await (const part of walkSegment(reader)) {
+      if (!('header' in part)) {
+        mayBeSkipped ||= !(await hasIntactLength(reader, part));
+        for (const id of each === segment ? open : []) spanned.set(id, [...(spanned.get(id) ?? []), part.from]);
+        for (const { producerId, lastOffset } of await findAborted(log, part.from, part.upTo))
+          if (lastOffset < part.upTo) end(producerId as ProducerId, { isCommitted: false });
+        continue;
+      }
+      const { producerId, isControl, isTransactional } = part.header;
+      if (producerId === NO_PRODUCER_ID) continue;
+      if (isControl) end(producerId, { isCommitted: readTransactionMarker(part.bytes)?.outcome === 'commit' });
+      // The producer state says nothing about a transaction that a start may have skipped.
+      else if (isTransactional && !mayBeSkipped) open.add(producerId);
+    }
+  }
+  for (const producerId of [...spanned.keys()]) end(producerId, { isCommitted: false });
+  return found;
+}
+
+/** Whether a range is one batch with a valid header. At any other range, a start skips the rest of the segment. */
+async function hasIntactLength(reader: SegmentReader, { position, bytes }: CorruptRange): Promise<boolean> {
+  const start = bytes < BATCH_HEADER_BYTES ? undefined : await reader.bytes(position, BATCH_HEADER_BYTES);
+  return start !== undefined && tryReadBatchHeader(start)?.sizeInBytes === bytes;
+}
