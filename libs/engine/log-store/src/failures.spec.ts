@@ -190,7 +190,8 @@ describe('a failing disk', () => {
   it('notifies the owner once when the background fsync of a rolled segment fails', async () => {
     const disk = createMemoryDisk();
     const reported: DiskError[] = [];
-    const log = open(disk, { onFailed: (error) => reported.push(error) });
+    const log = open(disk);
+    log.onFailed = (error) => reported.push(error);
     fill(log, 3);
     disk.fail({ operation: 'fdatasync', code: 'EIO', times: 1 });
     log.roll();

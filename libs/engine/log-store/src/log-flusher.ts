@@ -19,7 +19,6 @@ export interface FlushedLog {
   readonly epochs: LeaderEpochCache;
   readonly metadata: PartitionMetadata;
   readonly logEndOffset: () => Offset;
-  onFailed: (error: DiskError) => void;
 }
 
 /**
@@ -38,6 +37,8 @@ interface DirtyFlags {
  * permanently. A flush that fails only because the disk is full also rejects, but may be retried.
  */
 export class LogFlusher {
+  /** Called when `failure` is set. */
+  onFailed: (error: DiskError) => void = () => undefined;
   #recoveryPoint: Offset;
   #failure: DiskError | undefined;
   #isStopped = false;
@@ -94,15 +95,11 @@ export class LogFlusher {
     this.#isStopped = true;
   }
 
-  set onFailed(listener: (error: DiskError) => void) {
-    this.log.onFailed = listener;
-  }
-
   /** Marks the log as failed. Every later call fails with `error`. */
   fail(error: DiskError): void {
     if (this.#failure !== undefined) return;
     this.#failure = error;
-    this.log.onFailed(error);
+    this.onFailed(error);
   }
 
   /** Reports that `segment` was rolled. The next flush fsyncs its indexes, because recovery will trust them. */

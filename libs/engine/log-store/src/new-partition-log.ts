@@ -20,11 +20,11 @@ import { SegmentList } from './segments/segment-list';
  * empty partitions cause no disk I/O at creation, shutdown or startup.
  */
 export function newPartitionLog(options: PartitionLogOptions & { readonly topicId: Uuid }): PartitionLog {
-  const { disk, dir, logger, topicId, config, onFailed } = options;
+  const { disk, dir, logger, topicId, config } = options;
   const segments = new SegmentList();
   const epochs = new LeaderEpochCache();
   const metadata = new PartitionMetadata(disk, dir, { topicId, isDurable: false });
-  const flushed = { disk, dir, segments, epochs, metadata, onFailed, logEndOffset: () => state.logEndOffset };
+  const flushed = { disk, dir, segments, epochs, metadata, logEndOffset: () => state.logEndOffset };
   const state: LogState = {
     options,
     config,

@@ -31,7 +31,7 @@ function unsyncedParents(disk: Disk, dir: string): readonly string[] {
  * Throws DiskError on I/O errors, and Error if recovery finds a message format other than v2.
  */
 export function openPartitionLog(options: PartitionLogOptions): PartitionLog {
-  const { disk, dir, topicId, onFailed, isRenamed = false } = options;
+  const { disk, dir, topicId, isRenamed = false } = options;
   const parents = unsyncedParents(disk, dir);
   disk.makeDirectory(dir);
   const loaded = loadLog(options);
@@ -40,7 +40,7 @@ export function openPartitionLog(options: PartitionLogOptions): PartitionLog {
     invariant(metadata.assign(topicId).ok, 'a partition without a topic id must accept any topic id', { dir });
   }
   const { segments, epochs } = loaded;
-  const flushed = { disk, dir, segments, epochs, metadata, onFailed, logEndOffset: () => state.logEndOffset };
+  const flushed = { disk, dir, segments, epochs, metadata, logEndOffset: () => state.logEndOffset };
   const isAsLeft = loaded.isAsLeft && !isRenamed;
   const flusher = new LogFlusher(flushed, loaded.recoveryPoint, { parents, isAsLeft });
   for (const segment of loaded.rebuilt) flusher.rolled(segment);

@@ -1,6 +1,6 @@
 import type { LazyBytes } from '@milena/bytes';
 import type { Offset, TimestampMs, TopicPartition, Uuid } from '@milena/model';
-import type { Clock, Disk, DiskError, Logger } from '@milena/platform';
+import type { Clock, Disk, Logger } from '@milena/platform';
 import type { DiskReads } from './disk-reads/disk-reads';
 import type { LogConfig } from './log-config';
 import type { RecoveryRules } from './recovery-rules';
@@ -37,11 +37,6 @@ export interface PartitionLogOptions {
   readonly recoveryRules: RecoveryRules | undefined;
   /** Called when a truncation lowers the recovery point, so that the owner can update the checkpoint soon. */
   readonly onRecoveryPointLowered: () => void;
-  /**
-   * Called once, as soon as the log is marked as failed, even if that happens in the background with no caller to see
-   * the error.
-   */
-  readonly onFailed: (error: DiskError) => void;
 }
 
 /** The outcome of recovery when a log was opened. */

@@ -291,7 +291,10 @@ export class PartitionLog {
     this.log.onCorruption = listener;
   }
 
-  /** Replaces `PartitionLogOptions.onFailed`, for an owner that takes the log over from its log directory. */
+  /**
+   * The listener that is called once, as soon as the log is marked as failed, even if that happens in the background
+   * with no caller to see the error.
+   */
   set onFailed(listener: (error: DiskError) => void) {
     this.log.flusher.onFailed = listener;
   }

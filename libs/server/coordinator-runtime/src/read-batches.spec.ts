@@ -12,7 +12,6 @@ test('aborted records stay hidden if compaction drops their index entry during t
     ...{ config: DEFAULT_LOG_CONFIG, recoveryPoint: ZERO_OFFSET, cleanShutdown: false },
     recoveryRules: undefined,
     onRecoveryPointLowered() {},
-    onFailed() {},
   });
   const timestamp = timestampMs(1);
   const producer = { producerId: producerId(1), producerEpoch: 0, timestamp };

@@ -26,7 +26,6 @@ function openLog(time: VirtualTime, disk = createMemoryDisk(), cleanShutdown = f
     cleanShutdown,
     recoveryRules: undefined,
     onRecoveryPointLowered() {},
-    onFailed() {},
   });
 }
 

@@ -65,7 +65,6 @@ class Fixture {
       firstDirtyOffset,
       recoveryRules: undefined,
       onRecoveryPointLowered() {},
-      onFailed() {},
     });
   }
 

@@ -1,6 +1,6 @@
 import type { PartitionLog } from '@milena/log-store';
 import { failure, invariant, type Offset, type OffsetAndEpoch, type Result, ZERO_OFFSET } from '@milena/model';
-import type { CallOrigin, DiskError, DiskLock } from '@milena/platform';
+import type { CallOrigin, DiskLock } from '@milena/platform';
 import { type BootstrapVoters, INITIAL_QUORUM_STATE, type KraftUpgrade } from '@milena/raft';
 import { encodeBatch } from '@milena/record-batch';
 import { DiskReserve, RESERVE_FILE } from './storage/disk-reserve';
@@ -205,11 +205,11 @@ class Driver implements RaftDriver {
     if (mark !== undefined) checkQuorumStateExists(dir, restored, mark);
     const mayFetchAgain = this.#mayFetchAgain(bootstrap);
     const { logConfig } = this.#options;
+    const opened = await openMetadataLog({ platform, dir, logConfig, mark, mayFetchAgain });
     // During startup and shutdown, the failing call itself throws the error.
-    const onFailed = (error: DiskError): void => {
+    opened.log.onFailed = (error) => {
       if (this.#phase === 'running') this.#fail(error);
     };
-    const opened = await openMetadataLog({ platform, dir, logConfig, mark, mayFetchAgain, onFailed });
     this.#log = opened.log;
     this.#snapshots = opened.snapshots;
     if (mark !== undefined) checkQuorumStateIsCurrent(dir, restored, { mark, log: opened.log });

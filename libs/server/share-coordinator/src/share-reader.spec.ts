@@ -15,7 +15,6 @@ function createFixture() {
     ...{ config: { ...DEFAULT_LOG_CONFIG, tailMs: 0 }, recoveryPoint: ZERO_OFFSET, cleanShutdown: false },
     recoveryRules: undefined,
     onRecoveryPointLowered() {},
-    onFailed() {},
   });
   const header = { baseOffset: ZERO_OFFSET, partitionLeaderEpoch: 0, timestamp: timestampMs(0) };
   for (const job of 'abcd') log.appendAsLeader(encodeBatch({ ...header, records: [{ value: Buffer.from(job) }] }), 0);

@@ -204,7 +204,6 @@ export class LogDirectory {
       ...{ disk, clock, logger, reads, dir, recoveryPoint: ZERO_OFFSET, cleanShutdown: false, isCheckpointed: true },
       recoveryRules: undefined,
       onRecoveryPointLowered: () => this.checkpointSoon(),
-      onFailed() {},
       ...known,
       ...log,
     });

@@ -152,7 +152,6 @@ function openPartitions(
       isCheckpointed: true,
       ...events,
       recoveryRules: undefined,
-      onFailed() {},
     });
     found.logs.set(topicPartitionName(topicPartition), log);
     const { scannedSegments, truncatedBytes, lostDurableData } = log.recovery;

@@ -65,7 +65,6 @@ export function open(
   return openPartitionLog({
     recoveryRules: undefined,
     onRecoveryPointLowered() {},
-    onFailed() {},
     disk,
     clock: stillClock,
     logger: silentLogger,

@@ -1,10 +1,4 @@
-import {
-  DEFAULT_LOG_CONFIG,
-  type LogConfig,
-  openPartitionLog,
-  type PartitionLogOptions,
-  type PartitionLog,
-} from '@milena/log-store';
+import { DEFAULT_LOG_CONFIG, type LogConfig, openPartitionLog, type PartitionLog } from '@milena/log-store';
 import {
   invariant,
   maxOffset,
@@ -36,8 +30,6 @@ export interface OpenMetadataLogOptions {
   readonly mark: CommittedMark | undefined;
   /** Whether unreadable records can be fetched again from the quorum. */
   readonly mayFetchAgain: boolean;
-  /** Called when the log fails; see `PartitionLogOptions.onFailed`. */
-  readonly onFailed: PartitionLogOptions['onFailed'];
 }
 
 /** The recovered metadata log and its snapshots, ready for the Raft state machine. */
@@ -153,7 +145,6 @@ function openLog(options: OpenMetadataLogOptions, snapshots: readonly OffsetAndE
     cleanShutdown: false,
     recoveryRules: metadataRecoveryRules({ snapshots, mustKeep }),
     onRecoveryPointLowered() {},
-    onFailed: options.onFailed,
   });
 }
 

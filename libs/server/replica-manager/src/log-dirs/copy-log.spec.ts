@@ -12,7 +12,6 @@ function openLog(disk: MemoryDisk): PartitionLog {
     ...{ config: { ...DEFAULT_LOG_CONFIG, tailMs: 0 }, recoveryPoint: ZERO_OFFSET, cleanShutdown: false },
     recoveryRules: undefined,
     onRecoveryPointLowered() {},
-    onFailed() {},
   });
 }
 
