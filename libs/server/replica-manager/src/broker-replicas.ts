@@ -33,7 +33,7 @@ import { DeleteRecordsPurgatory } from './partition/delete-records-purgatory';
 import { HostedPartitions } from './partition/hosted-partitions';
 import type { Isolation } from './partition/isolation';
 import { LogMaintenance } from './log-maintenance';
-import { FetchPurgatory } from './fetch/fetch-purgatory';
+import { Purgatory } from './purgatory';
 import type { Partition } from './partition/partition';
 import { PartitionAssignment, type AbandonedReplicas } from './partition-assignment';
 import type { PartitionEvents } from './partition/partition-events';
@@ -101,7 +101,7 @@ export class BrokerReplicas implements ReplicaManager {
   readonly #appendOrder = new AppendOrder();
   readonly #decompression: ProduceDecompression;
   /** Delayed consumer fetches, by isolation level. */
-  readonly #consumerFetches: Readonly<Record<Isolation, FetchPurgatory>>;
+  readonly #consumerFetches: Readonly<Record<Isolation, Purgatory>>;
   readonly #followers: FollowerSessions;
   readonly #throttles: Readonly<Record<ThrottleSide, ReplicationThrottles>>;
   /** Whether consumers are sent to followers in their rack (`replica.selector.class`). */
@@ -137,10 +137,10 @@ export class BrokerReplicas implements ReplicaManager {
     this.#pendingDeletions = new DeleteRecordsPurgatory({ ...platform, hosted: this.#hosted, isAlive });
     this.#decompression = new ProduceDecompression(platform.meter, server);
     this.#consumerFetches = {
-      uncommitted: new FetchPurgatory(platform, limits.parkedFetchMax),
-      committed: new FetchPurgatory(platform, limits.parkedFetchMax),
+      uncommitted: new Purgatory(platform, limits.parkedFetchMax),
+      committed: new Purgatory(platform, limits.parkedFetchMax),
     };
-    this.#followers = new FollowerSessions(new FetchPurgatory(platform, limits.parkedFetchMax));
+    this.#followers = new FollowerSessions(new Purgatory(platform, limits.parkedFetchMax));
     const diskSpace = {
       ...platform,
       reserveBytes: server.number('log.dir.reserve.bytes'),

@@ -5,7 +5,7 @@ import { DiskFetch } from './disk-fetch';
 import type { FetchOutcome, FetchRequest } from './fetch-request';
 import type { HostedPartitions } from '../partition/hosted-partitions';
 import type { Isolation } from '../partition/isolation';
-import type { FetchPurgatory } from './fetch-purgatory';
+import type { Purgatory } from '../purgatory';
 import type { Partition } from '../partition/partition';
 import { preferredReadReplica } from './preferred-read-replica';
 import { failedFetch, readForClient } from './read-for-client';
@@ -19,7 +19,7 @@ const READ_NOW_BYTES_MAX = 64 * 1024;
 export interface ClientFetchContext {
   readonly hosted: HostedPartitions;
   /** Delayed consumer fetches, by isolation level. */
-  readonly parked: Readonly<Record<Isolation, FetchPurgatory>>;
+  readonly parked: Readonly<Record<Isolation, Purgatory>>;
   readonly traffic: BrokerTraffic;
   readonly clock: Clock;
   readonly image: () => MetadataImage;

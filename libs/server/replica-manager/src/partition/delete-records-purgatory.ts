@@ -1,6 +1,6 @@
 import { errorInfo, failure, NO_EPOCH, offset, success, type Offset, type Result } from '@milena/model';
 import type { Clock, Timers } from '@milena/platform';
-import { FetchPurgatory } from '../fetch/fetch-purgatory';
+import { Purgatory } from '../purgatory';
 import type { HostedPartitions } from './hosted-partitions';
 import type { Partition } from './partition';
 import type { LeaderDeletion } from './record-deletion';
@@ -21,10 +21,10 @@ export interface DeleteRecordsPurgatoryOptions {
  * smallest log start offset among the replicas on live brokers, so a new leader does not serve the records again.
  */
 export class DeleteRecordsPurgatory {
-  readonly #waiting: FetchPurgatory<Partition | 'metadata'>;
+  readonly #waiting: Purgatory<Partition | 'metadata'>;
 
   constructor(private readonly options: DeleteRecordsPurgatoryOptions) {
-    this.#waiting = new FetchPurgatory(options, WAITING_MAX);
+    this.#waiting = new Purgatory(options, WAITING_MAX);
   }
 
   /** Implements `ReplicaManager.awaitLowWatermark`. */
@@ -42,9 +42,7 @@ export class DeleteRecordsPurgatory {
       const waitMs = deadlineMs - clock.monotonicMs();
       if (waitMs <= 0 || this.#waiting.size >= WAITING_MAX)
         return failure('REQUEST_TIMED_OUT', 'the leader has deleted the records, but a live follower has not yet');
-      await new Promise<void>((resolve) =>
-        this.#waiting.park([partition, 'metadata'], { missingBytes: Infinity, waitMs }, resolve),
-      );
+      await new Promise<void>((resolve) => this.#waiting.park([partition, 'metadata'], { waitMs }, resolve));
     }
   }
 

@@ -1,4 +1,4 @@
-import type { FetchPurgatory } from '../fetch/fetch-purgatory';
+import type { Purgatory } from '../purgatory';
 import type { Partition } from '../partition/partition';
 import type { FollowerSession } from './follower-session';
 
@@ -6,7 +6,7 @@ import type { FollowerSession } from './follower-session';
 export class FollowerSessions {
   readonly open = new Set<FollowerSession>();
 
-  constructor(readonly parked: FetchPurgatory<FollowerSession>) {}
+  constructor(readonly parked: Purgatory<FollowerSession>) {}
 
   /** Notifies the sessions that fetch a partition that `bytes` were appended to it. */
   grew(partition: Partition, bytes: number): void {

@@ -13,7 +13,7 @@ import { epochEnd } from '../partition/epoch-end';
 import type { FollowerSessions } from './follower-sessions';
 import { FollowerSession, PARTITIONS_WITH_RECORDS_MAX } from './follower-session';
 import type { HostedPartitions } from '../partition/hosted-partitions';
-import type { DelayedFetch } from '../fetch/fetch-purgatory';
+import type { DelayedOperation } from '../purgatory';
 import { ReadArena } from '../fetch/read-arena';
 import type { ReplicationThrottles } from '../throttle/replication-throttles';
 import { LeaderFetchSpans } from '../tracing/leader-fetch-spans';
@@ -73,7 +73,7 @@ function requestError(
 
 /** The leader's side of one follower's fetch stream. At most one request is delayed; the next request completes it. */
 class FollowerStream implements StreamHandlers {
-  #parked: DelayedFetch | undefined;
+  #parked: DelayedOperation | undefined;
   #isOpen = true;
   readonly #session: FollowerSession;
   readonly #spans: LeaderFetchSpans | undefined;

@@ -1,10 +1,10 @@
 import { createVirtualTime } from '@milena/platform/testing';
-import { FetchPurgatory } from './fetch-purgatory';
-import type { Partition } from '../partition/partition';
+import { Purgatory } from './purgatory';
+import type { Partition } from './partition/partition';
 
 function setUp(max = 10) {
   const time = createVirtualTime();
-  const parked = new FetchPurgatory(time, max);
+  const parked = new Purgatory(time, max);
   const responded: string[] = [];
   // Delayed fetches use only a partition's object identity.
   const [one, two] = [{}, {}] as unknown as [Partition, Partition];

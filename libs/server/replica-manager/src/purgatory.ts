@@ -1,14 +1,14 @@
 import type { Clock, Timers } from '@milena/platform';
-import { DeadlineWheel, NOT_WAITING, type Waiting } from '../deadline-wheel';
-import type { Partition } from '../partition/partition';
+import { DeadlineWheel, NOT_WAITING, type Waiting } from './deadline-wheel';
+import type { Partition } from './partition/partition';
 
-/** A delayed (long-polling) fetch that waits for data. */
-export interface DelayedFetch {
-  /** Completes the fetch now with the available data. Does nothing if it has already completed. */
+/** A request that waits in a purgatory, such as a long-polling fetch. */
+export interface DelayedOperation {
+  /** Completes the operation now. Does nothing if it has already completed. */
   forceComplete(): void;
 }
 
-class DelayedFetchEntry<Source> implements DelayedFetch, Waiting {
+class DelayedOperationEntry<Source> implements DelayedOperation, Waiting {
   slot = NOT_WAITING;
   hasResponse = false;
 
@@ -16,7 +16,7 @@ class DelayedFetchEntry<Source> implements DelayedFetch, Waiting {
     readonly sources: readonly Source[],
     public missingBytes: number,
     readonly complete: () => void,
-    private readonly done: (parked: DelayedFetchEntry<Source>) => void,
+    private readonly done: (parked: DelayedOperationEntry<Source>) => void,
   ) {}
 
   forceComplete(): void {
@@ -28,14 +28,14 @@ class DelayedFetchEntry<Source> implements DelayedFetch, Waiting {
 }
 
 /**
- * The purgatory for delayed follower or consumer fetches. Each fetch waits for data in any of its sources (a consumer's
- * partitions or a follower's session), for a leader change, or for its deadline. The size is bounded: a fetch beyond
- * the limit completes at once.
+ * Holds delayed operations, like Kafka's DelayedOperationPurgatory. Each waits for a change or for data in any of its
+ * sources, such as a consumer's partitions or a follower's session, or for its deadline. The size is bounded: an
+ * operation beyond the limit completes at once.
  */
-export class FetchPurgatory<Source = Partition> {
-  readonly #bySource = new Map<Source, Set<DelayedFetchEntry<Source>>>();
-  readonly #wheel: DeadlineWheel<DelayedFetchEntry<Source>>;
-  #due: DelayedFetchEntry<Source>[] = [];
+export class Purgatory<Source = Partition> {
+  readonly #bySource = new Map<Source, Set<DelayedOperationEntry<Source>>>();
+  readonly #wheel: DeadlineWheel<DelayedOperationEntry<Source>>;
+  #due: DelayedOperationEntry<Source>[] = [];
   #depth = 0;
   #size = 0;
 
@@ -50,13 +50,16 @@ export class FetchPurgatory<Source = Partition> {
     return this.#size;
   }
 
-  /** Delays a fetch until `missingBytes` have arrived or `waitMs` have passed, then calls `answer` once. */
+  /**
+   * Delays an operation until a source has changed or `waitMs` have passed, then calls `response` once. A fetch also
+   * completes when `missingBytes` have arrived.
+   */
   park(
     sources: readonly Source[],
-    wait: { readonly missingBytes: number; readonly waitMs: number },
+    wait: { readonly missingBytes?: number; readonly waitMs: number },
     response: () => void,
-  ): DelayedFetch {
-    const parked = new DelayedFetchEntry<Source>(sources, wait.missingBytes, response, (responded) =>
+  ): DelayedOperation {
+    const parked = new DelayedOperationEntry<Source>(sources, wait.missingBytes ?? Infinity, response, (responded) =>
       this.#forget(responded),
     );
     this.#size += 1;
@@ -79,13 +82,13 @@ export class FetchPurgatory<Source = Partition> {
     this.#completeDue();
   }
 
-  /** Completes all fetches that wait for `source`, because its state has changed. */
+  /** Completes all operations that wait for `source`, because its state has changed. */
   changed(source: Source): void {
     for (const parked of this.#bySource.get(source) ?? []) this.#due.push(parked);
     this.#completeDue();
   }
 
-  /** Runs `work` and completes fetches only afterwards, so that one response carries all that `work` appended. */
+  /** Runs `work` and completes operations only afterwards, so that one response carries all that `work` appended. */
   deferCompletion<T>(work: () => T): T {
     this.#depth += 1;
     try {
@@ -96,7 +99,7 @@ export class FetchPurgatory<Source = Partition> {
     }
   }
 
-  /** Completes all delayed fetches and stops the timer. */
+  /** Completes all delayed operations and stops the timer. */
   close(): void {
     const waiting = new Set([...this.#bySource.values()].flatMap((parked) => [...parked]));
     for (const parked of waiting) parked.forceComplete();
@@ -110,7 +113,7 @@ export class FetchPurgatory<Source = Partition> {
     for (const parked of due) parked.forceComplete();
   }
 
-  #forget(parked: DelayedFetchEntry<Source>): void {
+  #forget(parked: DelayedOperationEntry<Source>): void {
     this.#size -= 1;
     this.#wheel.remove(parked);
     for (const source of parked.sources) {
