@@ -1,6 +1,7 @@
 import { Prose, ResourceLink } from '@milena/console-kit';
 import { ClusterHealth_Status as Status, type ClusterHealth, type HealthFinding } from '@milena/proto/admin/cluster';
 import type { ReactNode } from 'react';
+import { DiscardCorruptButton } from './discard-corrupt';
 
 const RESOURCES_SHOWN_MAX = 12;
 const CHECK_ICON = 'm7 12.5 3.5 3.5L17 9';
@@ -51,7 +52,7 @@ export function HealthReport({ health: { status, findings } }: { readonly health
 }
 
 function Finding({
-  finding: { severity, problem, action, resources },
+  finding: { code, severity, problem, action, resources },
 }: {
   readonly finding: HealthFinding;
 }): ReactNode {
@@ -71,6 +72,7 @@ function Finding({
           {resources.length > RESOURCES_SHOWN_MAX && <span className="muted">and more</span>}
         </p>
       )}
+      {code === 'REPLICA_UNREPAIRABLE' && <DiscardCorruptButton partitions={resources} />}
     </li>
   );
 }

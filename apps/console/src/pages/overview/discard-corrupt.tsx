@@ -1,0 +1,111 @@
+import { callUnaryMethod, useTransport } from '@connectrpc/connect-query';
+import {
+  ActionButton,
+  ActionForm,
+  Button,
+  DataTable,
+  ErrorNotice,
+  Notice,
+  Select,
+  useLocalPages,
+  useMay,
+  type Column,
+} from '@milena/console-kit';
+import { formatBytes } from '@milena/console-kit/format';
+import { TopicService } from '@milena/proto/admin/topic';
+import type { DiscardedRange } from '@milena/proto/admin/verification';
+import { useMutation } from '@tanstack/react-query';
+import { useState, type ReactNode } from 'react';
+
+const { discardCorruptRecords } = TopicService.method;
+
+interface DiscardCorruptProps {
+  /** Resource names of the partitions whose repair has failed, e.g. `topics/orders/partitions/0`. */
+  readonly partitions: readonly string[];
+}
+
+/** Opens the dialog that gives up the corrupt records of one partition. */
+export function DiscardCorruptButton({ partitions }: DiscardCorruptProps): ReactNode {
+  const may = useMay();
+  const allowed = partitions.filter((name) => may('DELETE', 'TOPIC', parsePartition(name).topic));
+  return (
+    <ActionButton label="Discard corrupt records" isWide isAllowed={may('ALTER', 'CLUSTER') && allowed.length > 0}>
+      <DiscardCorruptForm partitions={allowed} />
+    </ActionButton>
+  );
+}
+
+/** Discards records only after a preview of the selected partition has shown what would be lost. */
+function DiscardCorruptForm({ partitions }: DiscardCorruptProps): ReactNode {
+  const transport = useTransport();
+  const [selected, setSelected] = useState(partitions[0] ?? '');
+  const preview = useMutation({
+    mutationFn: (name: string) =>
+      callUnaryMethod(transport, discardCorruptRecords, { ...discardRequest(name), validateOnly: true }),
+  });
+  const current = preview.variables === selected ? preview : undefined;
+  // The selected partition leaves the finding if a repair succeeds while the dialog is open.
+  const options = Object.fromEntries([...partitions, selected].map((name) => [name, partitionLabel(name)]));
+  return (
+    <ActionForm
+      method={discardCorruptRecords}
+      request={() => discardRequest(selected)}
+      submitLabel="Discard records"
+      confirmName={partitionLabel(selected)}
+      isDisabled={current?.data === undefined || current.data.ranges.length === 0}
+    >
+      <Notice tone="warning">
+        The corrupt records of which no replica has an intact copy are lost. This cannot be undone. If you have a
+        backup, restore the segment instead.
+      </Notice>
+      <Select label="Partition" options={options} value={selected} onChange={setSelected} />
+      <div className="row">
+        <Button isPending={current?.isPending ?? false} onPress={() => preview.mutate(selected)}>
+          Preview
+        </Button>
+        <span className="muted">Discarding needs a preview, which changes nothing.</span>
+      </div>
+      <ErrorNotice error={current?.error} />
+      {current?.data && <CorruptRanges ranges={current.data.ranges} />}
+    </ActionForm>
+  );
+}
+
+const COLUMNS: readonly Column<DiscardedRange>[] = [
+  { title: 'Broker', kind: 'number', cell: ({ brokerId }) => brokerId },
+  { title: 'Corrupt offsets', cell: offsetsText },
+  { title: 'Lost offsets', kind: 'text', cell: ({ lost }) => lost.map(offsetsText).join(', ') || 'None' },
+  { title: 'Size', kind: 'number', cell: ({ corruptBytes }) => formatBytes(corruptBytes) },
+  { title: 'Reason', kind: 'text', cell: ({ reason }) => reason },
+];
+
+function CorruptRanges({ ranges }: { readonly ranges: readonly DiscardedRange[] }): ReactNode {
+  return (
+    <DataTable
+      label="Preview"
+      columns={COLUMNS}
+      rowKey={({ brokerId, startOffset, endOffset }) => `${brokerId} ${startOffset} ${endOffset}`}
+      empty="No broker knows of corruption in this partition."
+      {...useLocalPages(ranges)}
+    />
+  );
+}
+
+function parsePartition(name: string) {
+  const [, topic = '', , index] = name.split('/');
+  return { topic, index: Number(index) };
+}
+
+function partitionLabel(name: string): string {
+  const { topic, index } = parsePartition(name);
+  return `${topic}-${index}`;
+}
+
+function discardRequest(name: string) {
+  const { topic, index } = parsePartition(name);
+  return { parent: `topics/${topic}`, partitionIndex: index };
+}
+
+function offsetsText({ startOffset, endOffset }: Pick<DiscardedRange, 'startOffset' | 'endOffset'>): string {
+  return endOffset > startOffset ? `${startOffset} to ${endOffset - 1n}` : 'None';
+}
