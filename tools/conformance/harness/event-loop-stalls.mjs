@@ -5,9 +5,25 @@ import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
+import { median } from './process.mjs';
 
 /** The most CPU time for which one request may hold an event loop. */
 export const stallLimitMs = 100;
+
+/** CPU time of the workload in `slowdown` on the machine that docs/reference/request-costs.md was measured on. */
+const referenceMs = 40;
+
+/** How many times slower this machine is than the reference; at least 1. The limits grow by that factor. */
+export function slowdown() {
+  const timesMs = Array.from({ length: 5 }, () => {
+    const before = process.threadCpuUsage();
+    const objects = new Map();
+    for (let index = 0; index < 100_000; index++) objects.set(`/${index}`, { index });
+    const { user, system } = process.threadCpuUsage(before);
+    return (user + system) / 1000;
+  });
+  return Math.max(1, median(timesMs) / referenceMs);
+}
 
 /**
  * Creates a stall meter. Pass its `env` to `startCluster`, and call `close` after the cluster has stopped.

@@ -1,9 +1,9 @@
 import { loadSource } from '../../generate/load-source.mjs';
 import { startCluster } from '../harness/cluster.mjs';
-import { createStallMeter, stallLimitMs, stallTable } from '../harness/event-loop-stalls.mjs';
+import { createStallMeter, slowdown, stallLimitMs, stallTable } from '../harness/event-loop-stalls.mjs';
 import { adminMethods, grpcRequests } from '../harness/expensive-requests/grpc-requests.mjs';
 import { zookeeperRequests } from '../harness/expensive-requests/zookeeper-requests.mjs';
-import { expect, median } from '../harness/process.mjs';
+import { expect } from '../harness/process.mjs';
 
 export const title =
   'no ZooKeeper or admin request holds an event loop for longer than docs/reference/request-costs.md allows';
@@ -28,21 +28,6 @@ const settings = [
   'super.users=User:ANONYMOUS',
   'offsets.topic.num.partitions=1',
 ];
-
-/** CPU time of the workload in `slowdown` on the machine that docs/reference/request-costs.md was measured on. */
-const referenceMs = 40;
-
-/** How many times slower this machine is than the reference; at least 1. The limits grow by that factor. */
-function slowdown() {
-  const timesMs = Array.from({ length: 5 }, () => {
-    const before = process.threadCpuUsage();
-    const objects = new Map();
-    for (let index = 0; index < 100_000; index++) objects.set(`/${index}`, { index });
-    const { user, system } = process.threadCpuUsage(before);
-    return (user + system) / 1000;
-  });
-  return Math.max(1, median(timesMs) / referenceMs);
-}
 
 /**
  * Measures the requests in order and prints their table. Returns a line for each request that exceeds its limit: 100 ms, or

@@ -9,7 +9,7 @@ export const ACCEPTED_STALLS_MS = {
   CreateTopics: 250,
   CreatePartitions: 400,
   DeleteTopics: 250,
-  AlterPartitionReassignments: 500,
+  AlterPartitionReassignments: 250,
   CreateAcls: 300,
   DeleteAcls: 250,
   DeleteGroups: 300,
