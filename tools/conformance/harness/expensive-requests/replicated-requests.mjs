@@ -23,6 +23,7 @@ const errorsIn = (value) =>
 /**
  * Returns the requests, which must be sent in order. `connection` leads to the broker `leader`. Each `send` resolves when
  * the follower has done its part too.
+ * @returns {{ api: string, request: string, send: () => Promise<unknown>, allowedMs?: number }[]}
  */
 export function replicatedRequests({ protocol, connection, leader, follower }) {
   async function call(api, body) {
