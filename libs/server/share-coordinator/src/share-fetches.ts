@@ -16,7 +16,7 @@ export interface ShareFetch extends AcquireLimits {
   readonly closed: AbortSignal;
 }
 
-/** The result of a share fetch for one partition. Only partitions with records or an error are included. */
+/** The result of a share fetch for one partition. */
 export interface SharedRecordsFetched extends SessionPartition {
   readonly error: ErrorName;
   readonly records: Buffer;
@@ -28,7 +28,8 @@ interface Found extends SessionPartition {
   readonly read: ShareRead | undefined;
 }
 
-const NOTHING = { records: Buffer.alloc(0), acquired: [] };
+/** The fields of a partition's result when nothing was acquired. */
+export const NO_RECORDS = { records: Buffer.alloc(0), acquired: [] };
 
 /** Acquires records for share fetches, waiting for records if there are none. */
 export class ShareFetches {
@@ -39,7 +40,10 @@ export class ShareFetches {
     private readonly partitions: SharePartitionManager,
   ) {}
 
-  /** Resolves when `minBytes` are available, a partition has an error, or `maxWaitMs` has passed. */
+  /**
+   * Resolves when `minBytes` are available, a partition has an error, or `maxWaitMs` has passed. Returns only the
+   * partitions with records or an error.
+   */
   async fetch(fetch: ShareFetch): Promise<readonly SharedRecordsFetched[]> {
     const { clock } = this.platform;
     // MaxBytes 0 acquires nothing, so it must not wait: it would take the wake-up of a member that wants records.
@@ -68,8 +72,8 @@ export class ShareFetches {
     for (const { topicId, partition } of partitions) {
       const here = this.partitions.find({ groupId, topicId, partition });
       const read = here.ok && bytes < maxBytes ? here.value.led.read(maxBytes - bytes) : undefined;
-      if (!here.ok) failed.push({ topicId, partition, error: here.error.code, ...NOTHING });
-      else if (typeof read === 'string') failed.push({ topicId, partition, error: read, ...NOTHING });
+      if (!here.ok) failed.push({ topicId, partition, error: here.error.code, ...NO_RECORDS });
+      else if (typeof read === 'string') failed.push({ topicId, partition, error: read, ...NO_RECORDS });
       else found.push({ topicId, partition, shared: here.value, read });
       if (typeof read === 'object') bytes += read.records.length;
     }

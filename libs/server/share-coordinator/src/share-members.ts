@@ -1,11 +1,12 @@
 import type { GroupConfigs } from '@milena/coordinator-runtime';
 import { failure, success, type ErrorName, type Result } from '@milena/model';
 import { acknowledgementsOf, type AcknowledgementBatch } from '@milena/share-partitions';
-import type { ShareFetch, ShareFetches, SharedRecordsFetched } from './share-fetches';
+import { NO_RECORDS, type ShareFetch, type ShareFetches, type SharedRecordsFetched } from './share-fetches';
 import { shareRecordSettings } from './share-record-settings';
 import {
   INITIAL_SESSION_EPOCH,
   FINAL_SESSION_EPOCH,
+  takeUnreported,
   type SessionPartition,
   type ShareSession,
   type ShareSessions,
@@ -76,8 +77,11 @@ export class ShareMembers {
     const denied: SharedRecordsFetched[] = [];
     for (const place of session.value.partitions.values())
       if (request.mayRead(place)) partitions.push(place);
-      else denied.push({ ...place, error: 'TOPIC_AUTHORIZATION_FAILED', records: Buffer.alloc(0), acquired: [] });
+      else denied.push({ ...place, error: 'TOPIC_AUTHORIZATION_FAILED', ...NO_RECORDS });
     const fetched = request.isRenewal ? [] : [...denied, ...(await fetches.fetch({ ...request, partitions }))];
+    const wantsRecords = !request.isRenewal && request.recordsMax > 0 && request.maxBytes > 0;
+    const empty = wantsRecords ? takeUnreported(session.value, fetched) : [];
+    for (const place of empty) fetched.push({ ...place, error: 'NONE', ...NO_RECORDS });
     return success({ lockMs: this.#lockMs(request), outcomes, fetched });
   }
 

@@ -1,4 +1,4 @@
-import { failure, KeyCounts, success, type Result, type Uuid } from '@milena/model';
+import { failure, KeyCounts, success, type ErrorName, type Result, type Uuid } from '@milena/model';
 import type { Clock } from '@milena/platform';
 
 /** The share session epoch that opens a session. */
@@ -26,9 +26,11 @@ export interface SessionRequest {
 /** A share session: the partitions that a member fetches from this broker, so that requests need not list them. */
 export interface ShareSession extends SessionRequest {
   readonly partitions: ReadonlyMap<string, SessionPartition>;
+  /** Keys of the partitions that the next response lists even without records: new ones, and those that had an error. */
+  readonly unreported: Set<string>;
 }
 
-interface CachedSession extends SessionRequest {
+interface CachedSession extends ShareSession {
   readonly partitions: Map<string, SessionPartition>;
   epoch: number;
   usedMs: number;
@@ -63,9 +65,16 @@ export class ShareSessions {
   ): Result<ShareSession> {
     const session = step.epoch === INITIAL_SESSION_EPOCH ? this.#begin(step) : this.#advance(step);
     if (!session.ok) return session;
-    const { partitions } = session.value;
-    for (const partition of added) partitions.set(nameOf(partition), partition);
-    for (const partition of removed) partitions.delete(nameOf(partition));
+    const { partitions, unreported } = session.value;
+    for (const partition of added) {
+      const name = nameOf(partition);
+      if (!partitions.has(name)) unreported.add(name);
+      partitions.set(name, partition);
+    }
+    for (const name of removed.map(nameOf)) {
+      partitions.delete(name);
+      unreported.delete(name);
+    }
     return session;
   }
 
@@ -91,7 +100,7 @@ export class ShareSessions {
     if (step.closed.aborted) return notFound();
     const { groupId, memberId, closed } = step;
     const onClosed = (): void => this.#lose(name, session);
-    const member = { groupId, memberId, closed, partitions: new Map() };
+    const member = { groupId, memberId, closed, partitions: new Map(), unreported: new Set<string>() };
     const session: CachedSession = { ...member, epoch: 1, usedMs: this.clock.monotonicMs(), onClosed };
     closed.addEventListener('abort', onClosed);
     this.#sessions.set(name, session);
@@ -135,6 +144,21 @@ export class ShareSessions {
     this.#sessions.delete(name);
     this.#members.remove(groupId);
   }
+}
+
+/**
+ * Notes the results of a fetch in its session. Returns the partitions without a result that the response must list too,
+ * as Kafka's does: those that are new in the session, and those whose error has ended.
+ */
+export function takeUnreported(
+  { partitions, unreported }: ShareSession,
+  results: readonly (SessionPartition & { readonly error: ErrorName })[],
+): readonly SessionPartition[] {
+  for (const result of results) unreported.delete(nameOf(result));
+  const empty = [...unreported].flatMap((name) => partitions.get(name) ?? []);
+  unreported.clear();
+  for (const result of results) if (result.error !== 'NONE') unreported.add(nameOf(result));
+  return empty;
 }
 
 function sessionName({ groupId, memberId }: SessionRequest): string {

@@ -46,8 +46,7 @@ class ShareFixture extends GroupCoordinatorFixture {
     return this.time.resolve(this.shares(this.coordinatorId).groups.heartbeat(request), 60_000);
   }
 
-  /** Fetches as a member. Returns the acquired offset ranges with their delivery counts, or the error. */
-  async take(id: number, memberId: string, epoch: number, more: Partial<ShareMemberFetch> = {}) {
+  fetchShared(id: number, memberId: string, epoch: number, more: Partial<ShareMemberFetch> = {}) {
     const request = {
       ...WANTED,
       groupId: 'g',
@@ -60,7 +59,12 @@ class ShareFixture extends GroupCoordinatorFixture {
       removed: [],
       mayRead: () => true,
     };
-    const response = await this.time.resolve(this.shares(id).members.fetch({ ...request, ...more }), 60_000);
+    return this.time.resolve(this.shares(id).members.fetch({ ...request, ...more }), 60_000);
+  }
+
+  /** Fetches as a member. Returns the acquired offset ranges with their delivery counts, or the error. */
+  async take(id: number, memberId: string, epoch: number, more: Partial<ShareMemberFetch> = {}) {
+    const response = await this.fetchShared(id, memberId, epoch, more);
     if (!response.ok) return response.error.code;
     const [fetched] = response.value.fetched;
     if (fetched !== undefined && fetched.error !== 'NONE') return fetched.error;
@@ -153,6 +157,28 @@ class DeadLetterFixture extends ShareFixture {
 }
 
 const accept = (firstOffset: number, lastOffset: number) => ({ firstOffset, lastOffset, acknowledgeTypes: [1] });
+
+describe('a ShareFetch response', () => {
+  test('lists a partition without records when it joins the session and when its error ends', async () => {
+    const brokers = new ShareFixture();
+    await brokers.startShares();
+    await brokers.join('m');
+    expect(await brokers.take(1, 'm', 0, { recordsMax: 10, batchSize: 10 })).toEqual([[0, 4, 1]]);
+    const listed = async (epoch: number, more: Partial<ShareMemberFetch> = {}) => {
+      const response = await brokers.fetchShared(1, 'n', epoch, more);
+      return response.ok ? response.value.fetched.map(({ error }) => error) : response.error.code;
+    };
+    expect(await listed(0)).toEqual(['NONE']);
+    expect(await listed(1)).toEqual([]);
+    expect(await listed(2, { mayRead: () => false })).toEqual(['TOPIC_AUTHORIZATION_FAILED']);
+    expect(await listed(3)).toEqual(['NONE']);
+    expect(await listed(4)).toEqual([]);
+    expect(await listed(5, { added: [], removed: [PLACE] })).toEqual([]);
+    // A request that asks for no records reads no partition.
+    expect(await listed(6, { recordsMax: 0 })).toEqual([]);
+    expect(await listed(7)).toEqual(['NONE']);
+  });
+});
 
 describe('a share group', () => {
   test('resumes from the accepted records after a leader change, and never gives a record to two members at once', async () => {
