@@ -183,3 +183,20 @@ describe('described broker configs', () => {
     ]);
   });
 });
+
+describe.each([
+  'leader.replication.throttled.rate',
+  'follower.replication.throttled.rate',
+  'replica.alter.log.dirs.io.max.bytes.per.second',
+])('the throttle rate %s', (key) => {
+  const described = (given?: Parameters<typeof layers>[0]) =>
+    describeBrokerConfigEntries(layers(given)).find(({ name }) => name === key);
+
+  it('is not described while it is not set', () => {
+    expect(described()).toBeUndefined();
+  });
+
+  it.each(['server', 'cluster', 'broker'])('is described when the %s layer sets it', (layer) => {
+    expect(described({ [layer]: { [key]: '5' } })).toMatchObject({ value: '5' });
+  });
+});

@@ -13,6 +13,13 @@ import { TOPIC_SYNONYMS } from './topic-synonyms';
 
 const NON_BROKER_SCOPES: readonly KeyDefinition['scope'][] = ['gateway', 'zookeeper', 'zookeeper mode'];
 
+/** Kafka describes these keys only while they are set, and its tools parse the value of each one that is described. */
+const THROTTLE_RATE_KEYS: readonly (keyof typeof SERVER_KEYS)[] = [
+  'leader.replication.throttled.rate',
+  'follower.replication.throttled.rate',
+  'replica.alter.log.dirs.io.max.bytes.per.second',
+];
+
 /** Describes all configs of a topic. `own` holds the overrides set on the topic. */
 export function describeTopicConfigEntries(
   own: ReadonlyMap<string, string>,
@@ -56,12 +63,14 @@ export function describeClientMetricsConfigEntries(own: ReadonlyMap<string, stri
 
 /**
  * Describes all configs of a broker, including unknown dynamic configs. Configs that only gateways, ZooKeeper shims or
- * ZooKeeper mode use are omitted.
+ * ZooKeeper mode use are omitted, and so are throttle rates that are not set.
  */
 export function describeBrokerConfigEntries(layers: ServerConfigLayers): readonly DescribedConfig[] {
   const config = layeredServerConfig(layers);
   const all = Object.keys(SERVER_KEYS) as (keyof typeof SERVER_KEYS)[];
-  const keys = all.filter((name) => !NON_BROKER_SCOPES.includes(SERVER_KEYS[name].scope));
+  const keys = all
+    .filter((name) => !NON_BROKER_SCOPES.includes(SERVER_KEYS[name].scope))
+    .filter((name) => !THROTTLE_RATE_KEYS.includes(name) || config.text(name) !== undefined);
   const others = [...new Set([...layers.broker.keys(), ...layers.cluster.keys()])].filter(isUnknown);
   return [
     ...keys.map((name) => {
