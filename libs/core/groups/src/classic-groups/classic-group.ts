@@ -96,9 +96,12 @@ export class ClassicGroup {
     return this.#subscribedTopics;
   }
 
-  /** Whether a member of the current generation is known to subscribe to the topic. */
+  /**
+   * Whether a member may subscribe to the topic. As in Kafka, that holds for every topic while the subscriptions are
+   * unknown: before the first generation, or if one cannot be parsed.
+   */
   isSubscribedTo(topic: string): boolean {
-    return this.members.size > 0 && this.#subscribedTopics?.has(topic) === true;
+    return this.members.size > 0 && (this.#subscribedTopics?.has(topic) ?? true);
   }
 
   transitionTo(state: GroupState, wallMs: number): void {

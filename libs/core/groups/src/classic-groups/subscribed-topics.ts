@@ -20,7 +20,8 @@ export function subscribedTopics(group: Subscribers): ReadonlySet<string> | unde
   const topics = new Set<string>();
   try {
     for (const member of group.members.values()) {
-      const subscription = consumerSubscription.decode(member.metadataFor(group.protocolName));
+      // Like Kafka, read only the fields of version 0: some clients claim a version whose fields they do not send.
+      const subscription = consumerSubscription.decode(member.metadataFor(group.protocolName), 0);
       for (const topic of subscription.topics) topics.add(topic);
     }
   } catch (error) {

@@ -17,10 +17,10 @@ export interface VersionedBytes<F extends Fields> {
   readonly versionMax: number;
   encode(version: number, message: MessageInput<F>): Buffer;
   /**
-   * Decodes a message. A version above `versionMax` only appends fields, so it is read as `versionMax`. Throws
-   * MalformedInput.
+   * Decodes a message. A later version only appends fields, so one above `upToVersion` (default: `versionMax`) is read
+   * as that version. Throws MalformedInput.
    */
-  decode(bytes: Buffer): Message<F>;
+  decode(bytes: Buffer, upToVersion?: number): Message<F>;
 }
 
 /** Creates the codec of an embedded message with versions 0 to `versionMax`. */
@@ -39,10 +39,10 @@ export function defineVersionedBytes<F extends Fields>(fields: F, versionMax: nu
       codec.writer.write(writer, message);
       return joinFrame(writer.finish());
     },
-    decode(bytes) {
+    decode(bytes, upToVersion = versionMax) {
       const reader = new ByteReader(bytes);
       const version = reader.int16();
-      const codec = versions[Math.min(version, versionMax)];
+      const codec = versions[Math.min(version, upToVersion)];
       if (codec === undefined) throw new MalformedInput(`invalid consumer protocol version ${version}`);
       return codec.reader.read(reader);
     },
