@@ -1,4 +1,5 @@
 import { consumerAssignment, consumerSubscription } from '@milena/kafka-protocol';
+import { CONSUMER_GROUPS } from './testing/fixtures';
 import { Scenario } from './testing/scenario';
 import { applicationOf } from './testing/streams-application';
 
@@ -165,5 +166,36 @@ describe('a group id that is used with several protocols', () => {
       scenario.join(name, { groupId, topics, protocols: [{ name, metadata: valid }, common] });
     }
     expect(outputOf(scenario, () => scenario.consume('n', { groupId, memberEpoch: -1 }))).toContain('n: epoch -1');
+  });
+});
+
+describe('group.consumer.migration.policy', () => {
+  function withPolicy(canUpgrade: boolean, canDowngrade: boolean): Scenario {
+    const scenario = new Scenario({ consumerGroups: { ...CONSUMER_GROUPS, canUpgrade, canDowngrade } });
+    scenario.setTopics(new Map([['t', 2]]));
+    return scenario;
+  }
+
+  it.each([{}, { requiresKnownMemberId: true }, { groupInstanceId: 'i' }])(
+    'disabled rejects a classic member %j of a consumer group',
+    (request) => {
+      const scenario = withPolicy(false, false);
+      scenario.consume('a', { ...JOINING, instanceId: 'i' });
+      expect(outputOf(scenario, () => scenario.join('x', { groupId, topics, ...request }))).toEqual([
+        expect.stringContaining('x: INCONSISTENT_GROUP_PROTOCOL'),
+      ]);
+    },
+  );
+
+  it.each([
+    ['upgrade', true, false, 'consumer'],
+    ['downgrade', false, true, 'consumer'],
+    ['disabled', false, false, 'empty consumer'],
+  ] as const)('%s admits a classic member (%s, %s) to the group: %s', (_, canUpgrade, canDowngrade, group) => {
+    const scenario = withPolicy(canUpgrade, canDowngrade);
+    GROUPS[group](scenario);
+    scenario.join('x', { groupId, topics });
+    scenario.wait(1);
+    expect(scenario.lines).toContainEqual(expect.stringContaining('x: joined'));
   });
 });

@@ -92,6 +92,6 @@ export const CONSUMER_GROUP_KEYS = {
     values: ['disabled', 'upgrade', 'downgrade', 'bidirectional'],
     scope: 'broker',
     update: 'read-only',
-    doc: 'Controls online migration between the classic and the KIP-848 consumer protocol. `upgrade` converts a classic group when its first KIP-848 member joins, `downgrade` converts it back when the last such member leaves, `bidirectional` allows both and `disabled` neither.',
+    doc: 'Controls online migration between the classic and the KIP-848 consumer protocol. `upgrade` converts a classic group when its first KIP-848 member joins, `downgrade` converts it back when the last such member leaves, `bidirectional` allows both and `disabled` neither. With `disabled`, a classic member cannot join a consumer group that has members.',
   },
 } as const satisfies KeyTable;

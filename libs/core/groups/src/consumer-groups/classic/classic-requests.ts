@@ -33,6 +33,11 @@ export class ClassicRequests {
   joinGroup(edit: GroupEdit, request: JoinGroupRequest, respond: Respond<JoinGroupResponse>): void {
     const { outbox, newMemberId } = this.context;
     const { groupId, groupInstanceId, clientId, requiresKnownMemberId, rebalanceTimeoutMs, sessionTimeoutMs } = request;
+    const { canUpgrade, canDowngrade } = edit.around.settings;
+    // group.consumer.migration.policy=disabled allows no group with members of both protocols.
+    if (!canUpgrade && !canDowngrade) {
+      return outbox.addResponse(respond, failedJoin(request.memberId, 'INCONSISTENT_GROUP_PROTOCOL'));
+    }
     const memberId = request.memberId === '' ? newMemberId(groupInstanceId ?? clientId) : request.memberId;
     if (subscriptionOf(edit.group, memberId, request) === undefined) {
       return outbox.addResponse(respond, failedJoin(request.memberId, 'INCONSISTENT_GROUP_PROTOCOL'));
