@@ -6,7 +6,13 @@ import { findRecord } from './find-record';
 import { stampTimestamps } from './stamp-batch';
 
 const NOW = timestampMs(1767225600000);
-const RULES: RecordRules = { mustHaveKey: false, timestampType: 'CreateTime', oldest: NOW - 1000, newest: NOW + 1000 };
+const RULES: RecordRules = {
+  mustHaveKey: false,
+  decompressedRecordBytesMax: Infinity,
+  timestampType: 'CreateTime',
+  oldest: NOW - 1000,
+  newest: NOW + 1000,
+};
 const at = (ms: number) => timestampMs(NOW + ms);
 
 function batchOf(records: readonly NewRecord[], timestamp: TimestampMs = NOW): Buffer {

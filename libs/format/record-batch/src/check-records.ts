@@ -7,6 +7,8 @@ import { walkRecordsInSteps, type WalkedRecord } from './record-walk';
 export interface RecordRules {
   /** Whether a key is required, as it is for compacted topics. */
   readonly mustHaveKey: boolean;
+  /** `max.decompressed.message.bytes`: the size limit of a record in a compressed batch, without its length prefix. */
+  readonly decompressedRecordBytesMax: number;
   /** `message.timestamp.type` of the topic. */
   readonly timestampType: TimestampType;
   /**
@@ -66,7 +68,14 @@ export function* checkRecords(
   };
   let isUntimely = false;
   let maxTimestamp: number = NO_TIMESTAMP;
-  const check = ({ index, timestampDelta, hasKey }: WalkedRecord): void => {
+  const bodyBytesMax = header.compression === 'none' ? Infinity : rules.decompressedRecordBytesMax;
+  const check = ({ index, timestampDelta, hasKey, bodyBytes }: WalkedRecord): void => {
+    // As in Kafka, a record that is too large fails the batch at once, and is not listed as a record error.
+    if (bodyBytes > bodyBytesMax) {
+      throw new MalformedInput(
+        `record ${index} has ${bodyBytes} bytes when decompressed, more than max.decompressed.message.bytes (${bodyBytesMax})`,
+      );
+    }
     const timestamp = header.baseTimestamp + timestampDelta;
     if (timestamp > maxTimestamp && timestamp <= Number.MAX_SAFE_INTEGER) maxTimestamp = timestamp;
     if (rules.mustHaveKey && !hasKey) return reject(index, NO_KEY);

@@ -12,7 +12,13 @@ import { stampTimestamps } from './stamp-batch';
 import { validateProducedBatch } from './validate-produced-batch';
 
 const NOW = timestampMs(1767225600000);
-const ANY_TIME = { mustHaveKey: false, timestampType: 'CreateTime', oldest: -Infinity, newest: Infinity } as const;
+const ANY_TIME = {
+  mustHaveKey: false,
+  decompressedRecordBytesMax: Infinity,
+  timestampType: 'CreateTime',
+  oldest: -Infinity,
+  newest: Infinity,
+} as const;
 
 const batch = fc
   .array(

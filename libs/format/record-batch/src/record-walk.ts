@@ -31,6 +31,8 @@ export interface WalkedRecord {
   /** Start of the record, including its length prefix; `end` is its end. */
   start: number;
   end: number;
+  /** Size of the record without its length prefix. */
+  bodyBytes: number;
   /** Position of the offset delta, which follows the timestamp delta. */
   afterTimestamp: number;
 }
@@ -143,6 +145,7 @@ export function* walkRecordsInSteps(
     record.keyStart = cursor.position - Math.max(0, keyBytes);
     record.hasValue = cursor.field() >= 0;
     record.end = cursor.end;
+    record.bodyBytes = size;
     let headersLeft = cursor.varint();
     if (headersLeft < 0) throw new MalformedInput(`invalid record header count ${headersLeft}`);
     itemsInStep += 1;
@@ -174,6 +177,7 @@ function beforeFirstRecord(): WalkedRecord {
     hasValue: false,
     start: 0,
     end: 0,
+    bodyBytes: 0,
     afterTimestamp: 0,
   };
 }

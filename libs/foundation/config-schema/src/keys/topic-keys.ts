@@ -122,8 +122,9 @@ export const TOPIC_KEYS = {
     unit: 'bytes',
     scope: 'topic',
     update: 'cluster-wide',
-    doc: 'Maximum size in bytes of a compressed record batch after decompression. The broker rejects larger batches, which protects it against decompression bombs.',
-    differs: 'The effective limit is capped at 64 MiB or eight times max.message.bytes, whichever is larger.',
+    doc: 'Maximum size in bytes of one record of a compressed batch after decompression. The broker rejects a produced batch that has a larger record.',
+    differs:
+      'The whole batch may decompress to at most 64 MiB or eight times max.message.bytes, whichever is larger. The limits do not apply to batches that are already stored.',
   },
   'max.message.bytes': {
     type: 'int',

@@ -25,7 +25,10 @@ export function openRecords(
     if (Buffer.isBuffer(records)) return success(records);
     return records === 'corrupt'
       ? failure('UNKNOWN_SERVER_ERROR', `Failed to decompress the record batch: it is not valid ${compression} data.`)
-      : failure('INVALID_RECORD', `The record batch exceeds the limit of ${recordsBytesMax} bytes when decompressed.`);
+      : failure(
+          'INVALID_RECORD',
+          `The record batch exceeds the limit of ${recordsBytesMax} bytes when decompressed. The limit follows from max.decompressed.message.bytes and max.message.bytes.`,
+        );
   };
   const records = compressor.decompress(compression, bytes, recordsBytesMax, inline);
   return records instanceof Promise ? records.then(opened) : opened(records);

@@ -7,10 +7,10 @@ import {
 } from '@milena/config-schema';
 import type { LogConfig } from '@milena/log-store';
 import type { MetadataImage } from '@milena/metadata';
-import type { Compression } from '@milena/record-batch';
+import { STORED_RECORDS_BYTES_MAX, type Compression } from '@milena/record-batch';
 import { throttleSettings, type ThrottleSettings } from '../throttle/throttle-settings';
 
-/** Lowest built-in limit on the decompressed size of a batch. `max.decompressed.message.bytes` can set a lower one. */
+/** Lowest built-in limit on the decompressed size of a batch. */
 const RECORDS_BYTES_MIN = 64 * 1024 * 1024;
 /** Built-in limit on the decompressed size of a batch, as a multiple of `max.message.bytes`. */
 const RECORDS_RATIO = 8;
@@ -22,6 +22,8 @@ export interface TopicSettings {
   readonly messageBytesMax: number;
   /** Maximum decompressed size of the records in a produced batch. It never applies to stored batches. */
   readonly recordsBytesMax: number;
+  /** `max.decompressed.message.bytes`: maximum size of one record in a produced batch that is compressed. */
+  readonly decompressedRecordBytesMax: number;
   /** Whether `cleanup.policy` includes `compact`, so that every record must have a key. */
   readonly isCompacted: boolean;
   readonly compaction: CompactionSettings;
@@ -68,6 +70,7 @@ export function topicSettings(
     minInsyncReplicas: config.number('min.insync.replicas'),
     messageBytesMax: config.number('max.message.bytes'),
     recordsBytesMax: recordsBytesMax(config),
+    decompressedRecordBytesMax: config.number('max.decompressed.message.bytes'),
     isCompacted: config.list('cleanup.policy').includes('compact'),
     compaction: {
       minDirtyRatio: config.number('min.cleanable.dirty.ratio'),
@@ -85,10 +88,10 @@ export function topicSettings(
   };
 }
 
-/** Limits the decompressed size to stop decompression bombs. Kafka's default of 2 GiB is effectively no limit. */
+/** Limits the decompressed size to stop decompression bombs. Kafka limits only the size of each record. */
 function recordsBytesMax(config: TopicConfig): number {
   const bearable = Math.max(RECORDS_BYTES_MIN, RECORDS_RATIO * config.number('max.message.bytes'));
-  return Math.min(config.number('max.decompressed.message.bytes'), bearable);
+  return Math.min(STORED_RECORDS_BYTES_MAX, bearable);
 }
 
 function topicCompression(config: TopicConfig): TopicCompression {

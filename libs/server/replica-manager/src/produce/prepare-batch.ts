@@ -13,6 +13,9 @@ import { openRecords } from '../partition/open-records';
 import type { TopicSettings } from '../partition/topic-settings';
 import type { ProduceDecompression } from './produce-decompression';
 
+/** Maximum size of the varint that precedes a record. */
+const LENGTH_PREFIX_BYTES_MAX = 5;
+
 export interface BatchPreparation {
   readonly settings: TopicSettings;
   readonly nowMs: number;
@@ -32,11 +35,13 @@ export function prepareBatch(
   preparation: BatchPreparation,
 ): BatchResult<Buffer> | Promise<BatchResult<Buffer>> {
   const { compressor, decompression, settings } = preparation;
-  const { messageBytesMax, recordsBytesMax } = settings;
-  const valid = validateProducedBatch(batch, messageBytesMax, settings.log.timestampType);
+  const valid = validateProducedBatch(batch, settings.messageBytesMax, settings.log.timestampType);
   if (!valid.ok) return valid;
   const header = valid.value;
   const { compression } = header;
+  // Beyond this size one of the records is too large, so decompression can stop early.
+  const allowedBytes = header.recordCount * (settings.decompressedRecordBytesMax + LENGTH_PREFIX_BYTES_MAX);
+  const recordsBytesMax = Math.min(settings.recordsBytesMax, allowedBytes);
   // Recompression reads the records later, so it cannot borrow them.
   const inline = targetCodec(header, settings) === undefined ? decompression : undefined;
   const records = openRecords(batch, { compressor, compression, recordsBytesMax, inline });
@@ -88,6 +93,7 @@ async function recompress(
 function rulesOf({ settings, nowMs }: BatchPreparation): RecordRules {
   return {
     mustHaveKey: settings.isCompacted,
+    decompressedRecordBytesMax: settings.decompressedRecordBytesMax,
     timestampType: settings.log.timestampType,
     oldest: nowMs - settings.timestampBeforeMaxMs,
     newest: nowMs + settings.timestampAfterMaxMs,

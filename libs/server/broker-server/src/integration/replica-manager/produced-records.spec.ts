@@ -168,14 +168,38 @@ describe('produced records', () => {
     ]);
   });
 
-  it("are rejected when they decompress to more than the topic's limit", async () => {
+  it('are limited one by one by max.decompressed.message.bytes, and only if they are compressed', async () => {
     const { make, produceAll } = await setUp({ 'max.decompressed.message.bytes': '600' });
-    const [enough, tooMany] = [1, 2].map((count) => make({ records: Array(count).fill({ value: LONG }) }));
-    expect(await produceAll(await compressed(tooMany!), await compressed(enough!), tooMany!)).toMatchObject([
+    // The limit counts a record without its length prefix. The other fields of these records take 7 bytes.
+    const batchOf = (...sizes: number[]) => make({ records: sizes.map((size) => ({ value: Buffer.alloc(size - 7) })) });
+    const outcomes = await produceAll(
+      await compressed(batchOf(600, 600, 600)),
+      await compressed(batchOf(100, 601, 100)),
+      await compressed(batchOf(100_000)),
+      batchOf(601),
+    );
+    expect(outcomes).toMatchObject([
+      { error: 'NONE' },
+      { error: 'INVALID_RECORD', logStartOffset: 0 },
       { error: 'INVALID_RECORD', logStartOffset: 0 },
       { error: 'NONE' },
-      { error: 'NONE' },
     ]);
+  });
+
+  it.each([
+    [{}, 64 << 20],
+    [{ 'max.message.bytes': '2000000000' }, 2_147_483_639],
+    [{ 'max.decompressed.message.bytes': '600' }, 2 * 605],
+  ])('are decompressed with %j only up to %d bytes for two records', async (config, expected) => {
+    const limits: number[] = [];
+    const decompress: Compressor['decompress'] = (...call) => {
+      limits.push(call[2]);
+      return memoryCompressor.decompress(...call);
+    };
+    const compressor: Compressor = { ...memoryCompressor, decompress, timed: () => compressor };
+    const { make, produceAll } = await setUp(config, compressor);
+    await produceAll(await compressed(make({ records: [{ value: LONG }, { value: LONG }] })));
+    expect(limits).toEqual([expected]);
   });
 
   it('need a key on a compacted topic, and the error gives their index in the batch', async () => {
