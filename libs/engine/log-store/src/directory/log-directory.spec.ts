@@ -290,6 +290,20 @@ describe('log directory', () => {
     expect(deleted()).toEqual([]);
   });
 
+  it('yields to the event loop while it removes the directories of many deleted partitions', async () => {
+    const disk = createMemoryDisk();
+    const time = createVirtualTime();
+    const directory = await openDirectory(disk, time);
+    const partitions = Array.from({ length: 250 }, (_, partition) => ({ topic: 'orders', partition }));
+    for (const partition of partitions) fill(valueOf(directory.getOrCreate(partition, TOPIC_ID)), 1);
+    await Promise.all(partitions.map((partition) => directory.delete(partition)));
+    const remaining = () => disk.list('/data').filter((name) => name.endsWith('-delete')).length;
+    // This timer is due together with those of the removals, and runs after them.
+    const afterFirstTurn = new Promise((resolve) => time.timers.after(60_000, () => resolve(remaining())));
+    await time.advance(60_010);
+    expect([await afterFirstTurn, remaining()]).toEqual([150, 0]);
+  });
+
   it('shortens the directory name when a topic with the longest legal name is deleted', async () => {
     const disk = createMemoryDisk();
     const directory = await openDirectory(disk, createVirtualTime());

@@ -38,6 +38,8 @@ import type { PartitionLog } from '../partition-log';
 const FLUSHES_MAX = 16;
 /** Delay before retrying the removal of a deleted partition's directory that a checkpoint may still refer to. */
 const REMOVE_AGAIN_MS = 1_000;
+/** Directories that are removed before yielding to the event loop. Those of a large topic all become due at once. */
+const REMOVALS_PER_TURN = 100;
 
 /** The dependencies and settings of a log directory. */
 export interface LogDirectoryOptions extends Pick<PartitionLogOptions, 'reads'> {
@@ -102,6 +104,9 @@ export class LogDirectory {
   #isCheckpointDue = false;
   #isCheckpointing = false;
   #isClosed = false;
+  /** Directories whose delay is over, and that wait for a later turn of the event loop. */
+  readonly #dueRemovals: string[] = [];
+  #removalsLeft = REMOVALS_PER_TURN;
 
   constructor(
     readonly options: LogDirectoryOptions,
@@ -320,9 +325,19 @@ export class LogDirectory {
 
   #removeLater(dir: string, delayMs = this.options.deleteDelayMs ?? 60_000): void {
     if (this.#isClosed) return;
-    const { timers, logger } = this.options;
-    const remove = (): void => {
+    const onDue = (): void => {
       this.#removals.delete(dir);
+      this.#dueRemovals.push(dir);
+      this.#removeDue();
+    };
+    this.#removals.set(dir, this.options.timers.after(delayMs, onDue));
+  }
+
+  #removeDue(): void {
+    if (this.#isClosed || this.#removalsLeft === 0) return;
+    const { timers, logger } = this.options;
+    for (const dir of this.#dueRemovals.splice(0, this.#removalsLeft)) {
+      this.#removalsLeft -= 1;
       try {
         this.#remove(dir);
       } catch (error) {
@@ -331,8 +346,12 @@ export class LogDirectory {
           error,
         });
       }
-    };
-    this.#removals.set(dir, timers.after(delayMs, remove));
+    }
+    if (this.#removalsLeft > 0) return;
+    timers.after(0, () => {
+      this.#removalsLeft = REMOVALS_PER_TURN;
+      this.#removeDue();
+    });
   }
 
   #remove(dir: string): void {
