@@ -9,6 +9,8 @@ import type { RaftTracing } from '../tracing/raft-tracing';
  * Bytes of the log that are delivered to one listener before yielding to the event loop: about 2,000 partition records.
  */
 const CHUNK_BYTES = 256 * 1024;
+/** Records in a chunk of several batches. A leader change is a small record, but costs a broker more than most. */
+const CHUNK_RECORDS = 2_000;
 
 /** A committed batch of the log, decoded once and shared by all listeners. */
 export class DeliveredBatch {
@@ -42,6 +44,7 @@ export class CommittedBatches {
     const batches: DeliveredBatch[] = [];
     for (const view of batchesOf(records)) {
       if (view.header.lastOffset >= highWatermark) break;
+      if (batches.length > 0 && view.header.nextOffset - from > CHUNK_RECORDS) break;
       batches.push(new DeliveredBatch(view, this.tracing?.traceOf(view.header.lastOffset)));
     }
     invariant(batches.length > 0, 'the log must contain the records below the high watermark', { from, highWatermark });
