@@ -10,6 +10,8 @@ import { startIsrChangeTrace } from './isr-change-trace';
 
 const CALL_TIMEOUT_MS = 5_000;
 const BACKOFF = { initialMs: 50, maxMs: 1_000 };
+/** ISR changes per request. They become one metadata batch, which every node applies in one step. */
+const PROPOSALS_MAX = 2_000;
 
 export interface AlterPartitionSenderOptions {
   readonly nodeId: number;
@@ -35,6 +37,7 @@ export class AlterPartitionSender {
     this.#sender = new BatchingSender({
       timers,
       backoff: BACKOFF,
+      batchEntriesMax: PROPOSALS_MAX,
       send: (proposals) => {
         const trace = startIsrChangeTrace(tracer, nodeId, proposals);
         const request = this.#request(proposals);
@@ -44,8 +47,8 @@ export class AlterPartitionSender {
       },
       onResponse: (proposals, response, backoffs) => {
         together(() => this.#settle(proposals, response));
-        // After a failed request, the backoff continues until the queue is empty.
-        return response.ok && backoffs === 0 ? 'continue' : 'back off';
+        // After a failed request, the backoff continues until the queue is empty, unless a backlog fills the requests.
+        return response.ok && (backoffs === 0 || proposals.size === PROPOSALS_MAX) ? 'continue' : 'back off';
       },
     });
   }
