@@ -43,9 +43,9 @@ export {
   alterPartitionReassignments,
   MAX_CHANGED_PARTITIONS,
   type AlterPartitionReassignmentsRequest,
-  type PartitionOutcomes,
   type PartitionReassignment,
 } from './partitions/alter-partition-reassignments';
+export type { DecisionPart, PartitionOutcomes } from './partitions/decision-part';
 export { electLeaders, type ElectionType, type ElectLeadersRequest } from './partitions/elect-leaders';
 export { registerController, type RegisterControllerRequest } from './cluster/register-controller';
 export { assignDirectories, type AssignDirectoriesRequest } from './partitions/assign-directories';

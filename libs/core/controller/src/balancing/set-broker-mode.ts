@@ -1,8 +1,8 @@
 import type { MetadataImage, MetadataRecord } from '@milena/metadata';
 import { failure, success, unreachable, type Result } from '@milena/model';
 import type { ControllerDefaults } from '../controller-defaults';
-import type { Decision } from '../decision';
 import { MAX_CHANGED_PARTITIONS } from '../partitions/alter-partition-reassignments';
+import { CHANGES_PER_PART, type DecisionPart } from '../partitions/decision-part';
 import { partitionChange } from '../partitions/partition-change';
 import { partitionRules } from '../partitions/partition-rules';
 import { sweepBroker } from '../partitions/partition-sweep';
@@ -17,18 +17,34 @@ type Change = Result<readonly MetadataRecord[]>;
 
 /**
  * Handles SetBrokerMode. Every change is idempotent. The start of maintenance is followed by a sweep that moves the
- * broker's leaderships. A decommission is only recorded here; the executor carries it out.
+ * broker's leaderships. Its end returns them in parts. A decommission is only recorded here; the executor carries it out.
  */
 export function setBrokerMode(
   image: MetadataImage,
   request: SetBrokerModeRequest,
   { defaults }: { readonly defaults: ControllerDefaults },
-): Decision<BalancingResponse> {
+): DecisionPart<BalancingResponse> {
   const { brokerId } = request;
   const rejection = unsupportedError(image) ?? limitsError(request) ?? unknownBrokerError(image, brokerId);
   const decision = balancingDecision(request, rejection ?? changeOf(image, request, defaults));
-  if (request.change !== 'START_MAINTENANCE' || decision.records.length === 0) return decision;
-  return { ...decision, unfinished: { sweep: sweepBroker(image, brokerId), brokerId } };
+  if (request.change === 'END_MAINTENANCE')
+    return { ...decision, next: moreLeadershipsBack(request, defaults, { records: decision.records, parts: 1 }) };
+  if (request.change !== 'START_MAINTENANCE' || decision.records.length === 0) return { ...decision, next: undefined };
+  return { ...decision, next: undefined, unfinished: { sweep: sweepBroker(image, brokerId), brokerId } };
+}
+
+/** The part that follows `records` at the end of maintenance. Automatic leader rebalancing does what exceeds the limit. */
+function moreLeadershipsBack(
+  request: SetBrokerModeRequest,
+  defaults: ControllerDefaults,
+  { records, parts }: { readonly records: readonly MetadataRecord[]; readonly parts: number },
+): DecisionPart<BalancingResponse>['next'] {
+  if (records.length < CHANGES_PER_PART || parts * CHANGES_PER_PART >= MAX_CHANGED_PARTITIONS) return undefined;
+  return (image) => {
+    const elections = leadershipsBack(image, request.brokerId, defaults);
+    const next = moreLeadershipsBack(request, defaults, { records: elections, parts: parts + 1 });
+    return { ...balancingDecision(request, success(elections)), next };
+  };
 }
 
 /** An unregistered id is known while it has replicas, so that a broker that was unregistered by hand can be emptied. */
@@ -87,13 +103,13 @@ function decommission(image: MetadataImage, request: SetBrokerModeRequest): Chan
   return decommissionError(image, request) ?? success([record, ...superseded]);
 }
 
-/** Preferred leader elections for one batch of the broker's partitions. Automatic leader rebalancing does the rest. */
+/** Preferred leader elections for one batch of the broker's partitions. */
 function leadershipsBack(image: MetadataImage, brokerId: number, defaults: ControllerDefaults): MetadataRecord[] {
   const rulesOf = partitionRules(image, defaults);
   const records: MetadataRecord[] = [];
   for (const { topic, partition, state: before } of image.hostedPartitions(brokerId, 'isr')) {
-    if (records.length === MAX_CHANGED_PARTITIONS) break;
-    if (before.replicas[0] !== brokerId) continue;
+    if (records.length === CHANGES_PER_PART) break;
+    if (before.replicas[0] !== brokerId || before.leader === brokerId) continue;
     const current = rulesOf(topic.name);
     const rules = { ...current, isInMaintenance: (id: number) => id !== brokerId && current.isInMaintenance(id) };
     const record = partitionChange({ topicId: topic.id, partitionId: partition, before, rules, election: 'PREFERRED' });

@@ -33,7 +33,7 @@ describe('alterPartitionReassignments', () => {
     });
   });
 
-  it('handles no more partitions than fit into one batch', () => {
+  it('handles no more partitions than the limit of a request', () => {
     const many = Array.from({ length: MAX_CHANGED_PARTITIONS + 1 }, (_, partition) => ({ partition, target: [1] }));
     expect(reassign({}, many).errors.slice(-2)).toEqual(['UNKNOWN_TOPIC_OR_PARTITION', 'POLICY_VIOLATION']);
   });

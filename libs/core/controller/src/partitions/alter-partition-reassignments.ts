@@ -1,14 +1,22 @@
 import type { MetadataImage, PartitionChangeRecord, PartitionState } from '@milena/metadata';
-import { failure, NO_OFFSET, success, type Failure, type Offset, type Result, type Uuid } from '@milena/model';
+import { failure, success, type Failure, type Result, type Uuid } from '@milena/model';
 import type { ControllerDefaults } from '../controller-defaults';
-import type { Decision } from '../decision';
 import { replicaListError } from '../topics/manual-assignment';
+import {
+  CHANGES_PER_PART,
+  nextPart,
+  type DecisionPart,
+  type PartitionDecisions,
+  type PartitionOutcome,
+  type PartitionOutcomes,
+} from './decision-part';
 import { endedThrottleRecords } from './ended-throttle-records';
 import { partitionChange, type PartitionTarget } from './partition-change';
 import { partitionRules, type PartitionRules } from './partition-rules';
 import { cancelledReassignment, isReassigning, reassignmentTo, targetReplicas } from './reassignment';
+import { resumedThrottleRecords } from './resumed-throttle-records';
 
-/** Maximum number of partitions changed per request, because their records form one atomic batch. */
+/** Maximum number of partitions changed per request. */
 export const MAX_CHANGED_PARTITIONS = 10_000;
 
 /** The requested reassignment of one partition. */
@@ -28,19 +36,6 @@ export interface AlterPartitionReassignmentsRequest {
   readonly timeoutMs: number;
 }
 
-/** The result of a request for one partition. */
-export interface PartitionOutcome {
-  readonly partition: number;
-  readonly result: Result<null>;
-}
-
-/** The per-partition results of a request, in request order. */
-export interface PartitionOutcomes {
-  readonly topics: readonly { readonly name: string; readonly partitions: readonly PartitionOutcome[] }[];
-  /** Offset of the last metadata record written for the request; NO_OFFSET if none was written. */
-  readonly metadataOffset: Offset;
-}
-
 /**
  * Starts, replaces and cancels reassignments; partitions fail independently. A reassignment completes immediately if
  * its `awaitedReplicas` are in sync, otherwise with the partition change that adds the last of them to the ISR. Adding
@@ -50,30 +45,51 @@ export function alterPartitionReassignments(
   image: MetadataImage,
   request: AlterPartitionReassignmentsRequest,
   { defaults }: { readonly defaults: ControllerDefaults },
-): Decision<PartitionOutcomes> {
-  const rulesOf = partitionRules(image, defaults);
-  const records: PartitionChangeRecord[] = [];
+): DecisionPart<PartitionOutcomes> {
+  return nextPart(reassignments(image, request, defaults), image);
+}
+
+function* reassignments(
+  first: MetadataImage,
+  request: AlterPartitionReassignmentsRequest,
+  defaults: ControllerDefaults,
+): PartitionDecisions {
+  const { allowReplicationFactorChange, validateOnly } = request;
+  let image = first;
+  let rulesOf = partitionRules(image, defaults);
+  let changes: PartitionChangeRecord[] = [];
+  const withThrottles = (names: readonly string[]) => [
+    ...resumedThrottleRecords({ first, image }, changes),
+    ...changes,
+    ...endedThrottleRecords(
+      image,
+      names.map((name) => image.topicByName(name)),
+      changes,
+    ),
+  ];
   const decided = new Set<string>();
-  const topics = request.topics.map(({ name, partitions }) => ({
-    name,
-    partitions: partitions.map((wanted): PartitionOutcome => {
+  const topics: PartitionOutcomes['topics'][number][] = [];
+  for (const { name, partitions } of request.topics) {
+    const outcomes: PartitionOutcome[] = [];
+    topics.push({ name, partitions: outcomes });
+    for (const wanted of partitions) {
+      if (changes.length === CHANGES_PER_PART) {
+        image = yield withThrottles(topics.map((topic) => topic.name));
+        rulesOf = partitionRules(image, defaults);
+        changes = [];
+      }
       const key = `${name}-${wanted.partition}`;
       const change = decided.has(key)
         ? failure('INVALID_REQUEST', `duplicate partition ${key} in the request`)
         : decided.size >= MAX_CHANGED_PARTITIONS
           ? failure('POLICY_VIOLATION', `more than ${MAX_CHANGED_PARTITIONS} partitions in one request`)
-          : changeOf(image, name, wanted, { ...request, rules: rulesOf(name) });
+          : changeOf(image, name, wanted, { allowReplicationFactorChange, rules: rulesOf(name) });
       decided.add(key);
-      if (!change.ok) return { partition: wanted.partition, result: change };
-      if (change.value !== undefined && !request.validateOnly) records.push(change.value);
-      return { partition: wanted.partition, result: success(null) };
-    }),
-  }));
-  const named = request.validateOnly ? [] : request.topics.map(({ name }) => image.topicByName(name));
-  return {
-    records: [...records, ...endedThrottleRecords(image, named, records)],
-    respond: (appended) => ({ topics, metadataOffset: appended?.lastOffset ?? NO_OFFSET }),
-  };
+      if (change.ok && change.value !== undefined && !validateOnly) changes.push(change.value);
+      outcomes.push({ partition: wanted.partition, result: change.ok ? success(null) : change });
+    }
+  }
+  return { records: validateOnly ? [] : withThrottles(topics.map(({ name }) => name)), topics };
 }
 
 interface ReassignmentOptions {

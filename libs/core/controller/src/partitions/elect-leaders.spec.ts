@@ -67,14 +67,16 @@ describe('elections for partitions led by their second replica', () => {
   function elected(length: number, requested: Partial<ElectLeadersRequest>) {
     const { scenario } = clusterWith(Array.from({ length }, () => ({ leader: 2 })));
     const request = { ...REQUEST_DEFAULTS, electionType: 'PREFERRED', topics: undefined, ...requested } as const;
-    const { records, respond } = electLeaders(scenario.image, request, {
-      defaults: scenario.defaults,
-      logsOf: () => [],
-    });
-    const errors = respond(undefined).topics.map(({ partitions }) =>
-      partitions.map(({ result }) => (result.ok ? 'NONE' : result.error.code)),
-    );
-    return { held: records.length, errors };
+    let part = electLeaders(scenario.image, request, { defaults: scenario.defaults, logsOf: () => [] });
+    let held = part.records.length;
+    while (part.next !== undefined) {
+      part = part.next(scenario.image);
+      held += part.records.length;
+    }
+    const errors = part
+      .respond(undefined)
+      .topics.map(({ partitions }) => partitions.map(({ result }) => (result.ok ? 'NONE' : result.error.code)));
+    return { held, errors };
   }
 
   it('run once for a duplicate partition', () => {
@@ -99,7 +101,7 @@ describe('elections for partitions led by their second replica', () => {
     expect(elected(1, { electionType: 'UNCLEAN' })).toEqual({ held: 0, errors: [] });
   });
 
-  it('are limited to one batch', () => {
+  it('are limited in number', () => {
     const { held, errors } = elected(MAX_CHANGED_PARTITIONS + 1, {});
     expect([held, errors[0]?.at(-1)]).toEqual([MAX_CHANGED_PARTITIONS, 'POLICY_VIOLATION']);
   });

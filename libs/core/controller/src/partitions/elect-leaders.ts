@@ -1,12 +1,19 @@
-import type { MetadataImage, MetadataRecord, PartitionState, TopicImage } from '@milena/metadata';
-import { failure, NO_NODE, NO_OFFSET, success, type Result, type TopicPartition } from '@milena/model';
+import type { MetadataImage, PartitionChangeRecord, PartitionState, TopicImage } from '@milena/metadata';
+import { failure, NO_NODE, success, type Result, type TopicPartition } from '@milena/model';
 import type { ControllerDefaults } from '../controller-defaults';
-import type { Decision } from '../decision';
-import { MAX_CHANGED_PARTITIONS, type PartitionOutcome, type PartitionOutcomes } from './alter-partition-reassignments';
+import { MAX_CHANGED_PARTITIONS } from './alter-partition-reassignments';
+import {
+  CHANGES_PER_PART,
+  nextPart,
+  type DecisionPart,
+  type PartitionDecisions,
+  type PartitionOutcome,
+  type PartitionOutcomes,
+} from './decision-part';
 import type { ElectionKind } from './elect-leader';
 import type { ReplicaLogEnd } from './most-complete-log';
 import { partitionChange } from './partition-change';
-import { partitionRules } from './partition-rules';
+import { partitionRules, type PartitionRules } from './partition-rules';
 import { uncleanCandidate } from './recover-leader';
 
 /** PREFERRED: the first replica, if it is in sync. UNCLEAN: the most complete active replica of an offline partition. */
@@ -35,11 +42,20 @@ export interface ElectLeadersContext {
  */
 export function electLeaders(
   image: MetadataImage,
+  request: ElectLeadersRequest,
+  context: ElectLeadersContext,
+): DecisionPart<PartitionOutcomes> {
+  return nextPart(elections(image, request, context), image);
+}
+
+function* elections(
+  first: MetadataImage,
   { electionType, topics: requested, validateOnly }: ElectLeadersRequest,
   { defaults, logsOf }: ElectLeadersContext,
-): Decision<PartitionOutcomes> {
-  const rulesOf = partitionRules(image, defaults);
-  const records: MetadataRecord[] = [];
+): PartitionDecisions {
+  let image = first;
+  let rulesOf = partitionRules(image, defaults);
+  let records: PartitionChangeRecord[] = [];
   const seen = new Set<string>();
   let held = 0;
   const elect = (name: string, topic: TopicImage | undefined, partition: number): Result<null> => {
@@ -56,35 +72,59 @@ export function electLeaders(
     }
     // A request for all partitions has no duplicates, and there may be millions, so do not track them.
     if (requested !== undefined) seen.add(key);
-    const rules = rulesOf(name);
-    const logs = logsOf({ topic: name, partition }).filter(({ brokerId }) => rules.isActive(brokerId));
-    const record = partitionChange({
-      topicId: topic.id,
-      partitionId: partition,
-      before,
-      rules,
-      election: electionType,
-      uncleanLeader: uncleanCandidate(before, logs, rules),
-    });
-    // A partition that has a leader may change it only for its preferred replica.
-    const isOther = before.leader !== NO_NODE && record?.leader !== before.replicas[0];
-    if (record?.leader === undefined || record.leader === NO_NODE || isOther) return unavailable(electionType, before);
+    const record = election({ topic, partition, before }, { electionType, rules: rulesOf(name), logsOf });
+    if (record === undefined) return unavailable(electionType, before);
     // Only successful elections count towards the limit.
     held += 1;
     if (!validateOnly) records.push(record);
     return success(null);
   };
-  const topics =
-    requested === undefined
-      ? electAll(image, elect)
-      : requested.map(({ name, partitions }) => {
-          const topic = image.topicByName(name);
-          return {
-            name,
-            partitions: partitions.map((index) => ({ partition: index, result: elect(name, topic, index) })),
-          };
-        });
-  return { records, respond: (appended) => ({ topics, metadataOffset: appended?.lastOffset ?? NO_OFFSET }) };
+  const topics: PartitionOutcomes['topics'][number][] = [];
+  for (const { name, partitions } of requested ?? allTopics(first)) {
+    const outcomes: PartitionOutcome[] = [];
+    let topic = image.topicByName(name);
+    for (const partition of partitions) {
+      if (records.length === CHANGES_PER_PART) {
+        image = yield records;
+        rulesOf = partitionRules(image, defaults);
+        topic = image.topicByName(name);
+        records = [];
+      }
+      const result = elect(name, topic, partition);
+      if (requested !== undefined || result.ok || result.error.code !== 'ELECTION_NOT_NEEDED')
+        outcomes.push({ partition, result });
+    }
+    if (requested !== undefined || outcomes.length > 0) topics.push({ name, partitions: outcomes });
+  }
+  return { records, topics };
+}
+
+interface ElectionOptions extends Pick<ElectLeadersContext, 'logsOf'> {
+  readonly electionType: ElectionType;
+  readonly rules: PartitionRules;
+}
+
+/** The record of an election; undefined if no replica can win it. */
+function election(
+  {
+    topic,
+    partition,
+    before,
+  }: { readonly topic: TopicImage; readonly partition: number; readonly before: PartitionState },
+  { electionType, rules, logsOf }: ElectionOptions,
+): PartitionChangeRecord | undefined {
+  const logs = logsOf({ topic: topic.name, partition }).filter(({ brokerId }) => rules.isActive(brokerId));
+  const record = partitionChange({
+    topicId: topic.id,
+    partitionId: partition,
+    before,
+    rules,
+    election: electionType,
+    uncleanLeader: uncleanCandidate(before, logs, rules),
+  });
+  // A partition that has a leader may change it only for its preferred replica.
+  const isOther = before.leader !== NO_NODE && record?.leader !== before.replicas[0];
+  return record?.leader === undefined || record.leader === NO_NODE || isOther ? undefined : record;
 }
 
 function isNeeded({ leader, replicas }: PartitionState, type: ElectionType): boolean {
@@ -100,16 +140,6 @@ function unavailable(type: ElectionType, { replicas }: PartitionState): Result<n
     : failure('ELIGIBLE_LEADERS_NOT_AVAILABLE', `none of brokers ${replicas.join()} is active`);
 }
 
-function electAll(
-  image: MetadataImage,
-  elect: (name: string, topic: TopicImage, partition: number) => Result<null>,
-): PartitionOutcomes['topics'] {
-  return [...image.topics()].flatMap((topic) => {
-    const partitions: PartitionOutcome[] = [];
-    for (let partition = 0; partition < topic.partitionCount; partition++) {
-      const result = elect(topic.name, topic, partition);
-      if (result.ok || result.error.code !== 'ELECTION_NOT_NEEDED') partitions.push({ partition, result });
-    }
-    return partitions.length === 0 ? [] : [{ name: topic.name, partitions }];
-  });
+function* allTopics(image: MetadataImage): Iterable<{ readonly name: string; readonly partitions: Iterable<number> }> {
+  for (const { name, partitionCount } of image.topics()) yield { name, partitions: Array(partitionCount).keys() };
 }

@@ -1,7 +1,8 @@
 import type { PartitionState } from '@milena/metadata';
 import { failure, ZERO_UUID, type Result } from '@milena/model';
 import { unregisterBroker } from '../cluster/unregister-broker';
-import { alterPartitionReassignments, type PartitionOutcomes } from '../partitions/alter-partition-reassignments';
+import { alterPartitionReassignments } from '../partitions/alter-partition-reassignments';
+import type { PartitionOutcomes } from '../partitions/decision-part';
 import { assignDirectories } from '../partitions/assign-directories';
 import { electLeaders } from '../partitions/elect-leaders';
 import type { Scenario } from './scenario';

@@ -3,9 +3,7 @@ import type { MetadataImage } from '@milena/metadata';
 import { failure } from '@milena/model';
 import type { ControllerApi } from '../api/controller-api';
 import type { QuorumController } from '../quorum-controller';
-
-const OVERTAKEN =
-  'a later request may have changed the same resource, and the metadata of the forwarding node is behind; retry';
+import { OVERTAKEN } from './request-fence';
 
 /** The resources, by key, over which an admin request conflicts with others. */
 export interface Conflicts {

@@ -1,3 +1,9 @@
+import { configResourceKey } from '@milena/metadata';
+
+/** The message of the INVALID_UPDATE_VERSION error for a request that a later one has overtaken. */
+export const OVERTAKEN =
+  'a later request may have changed the same resource, and the metadata of the forwarding node is behind; retry';
+
 /** Number of resources whose fences are retained. Beyond it, one fence covers all resources. */
 const RESOURCES_MAX = 10_000;
 /** Names are not validated yet. Resources whose keys begin alike share a fence, which costs at most a retry. */
@@ -28,6 +34,16 @@ export class RequestFence {
     if (this.#fences.size + resources.length > RESOURCES_MAX) return this.reset(highWatermark);
     for (const key of resources) this.#fences.set(shortened(key), highWatermark);
   }
+}
+
+/** The resource key of a topic, which its configs share. */
+export function topicKey({ name }: { readonly name: string }): string {
+  return configResourceKey({ type: 'TOPIC', name });
+}
+
+/** The resource key of a broker or a controller. */
+export function nodeKey(nodeId: number): string {
+  return `node:${nodeId}`;
 }
 
 function shortened(key: string): string {

@@ -17,6 +17,7 @@ import { updateFeaturesApi } from '../api/update-features-api';
 import { cancelBalanceApi, setBrokerModeApi, startBalanceApi } from '../balancing/balancing-apis';
 import type { QuorumController } from '../quorum-controller';
 import { adminApi, type Conflicts } from './admin-api';
+import { nodeKey, topicKey } from './request-fence';
 
 /** Registers the handlers of the requests that change the cluster for an administrator, each with its conflicts. */
 export function serveAdminApis(host: ServiceHost, controller: QuorumController): void {
@@ -39,9 +40,9 @@ export function serveAdminApis(host: ServiceHost, controller: QuorumController):
   serve(incrementalAlterConfigsApi, ({ resources }) => exclusive(resources.map(configKey)));
   serve(startBalanceApi, () => exclusive(['balance']));
   serve(cancelBalanceApi, () => exclusive(['balance']));
-  serve(setBrokerModeApi, ({ brokerId }) => exclusive([`node:${brokerId}`]));
-  serve(unregisterBrokerApi, ({ brokerId }) => exclusive([`node:${brokerId}`]));
-  serve(unregisterControllerApi, ({ controllerId }) => exclusive([`node:${controllerId}`]));
+  serve(setBrokerModeApi, ({ brokerId }) => exclusive([nodeKey(brokerId)]));
+  serve(unregisterBrokerApi, ({ brokerId }) => exclusive([nodeKey(brokerId)]));
+  serve(unregisterControllerApi, ({ controllerId }) => exclusive([nodeKey(controllerId)]));
   serve(updateFeaturesApi, ({ updates }) => exclusive(updates.map(({ name }) => `feature:${name}`)));
   serve(alterClientQuotasApi, ({ entries }) =>
     exclusive(entries.map(({ entity }) => `quota:${quotaEntityKey(entity)}`)),
@@ -62,10 +63,6 @@ export function serveAdminApis(host: ServiceHost, controller: QuorumController):
 
 function exclusive(resources: readonly string[]): Conflicts {
   return { yieldsOn: resources, changes: resources };
-}
-
-function topicKey({ name }: { readonly name: string }): string {
-  return configResourceKey({ type: 'TOPIC', name });
 }
 
 function configKey({ resource }: { readonly resource: ConfigResource }): string {

@@ -4,6 +4,8 @@ import {
   type AlterPartitionReassignmentsRequest,
   type PartitionOutcomes,
 } from '@milena/controller';
+import { topicKey } from '../admin/request-fence';
+import { submitInParts } from '../admin/submit-in-parts';
 import type { ControllerApi } from './controller-api';
 import { logPartitionOutcomes } from './log-partition-outcomes';
 
@@ -12,11 +14,16 @@ export const alterPartitionReassignmentsApi: ControllerApi<AlterPartitionReassig
   rpc: alterPartitionReassignmentsRpc,
   async handle(controller, request, origin) {
     const { defaults } = controller;
-    const result = await controller.submit((image) => alterPartitionReassignments(image, request, { defaults }), {
-      operation: 'alter partition reassignments',
-      timeoutMs: request.timeoutMs,
-      ...origin,
-    });
+    const result = await submitInParts(
+      controller,
+      (image) => alterPartitionReassignments(image, request, { defaults }),
+      {
+        operation: 'alter partition reassignments',
+        timeoutMs: request.timeoutMs,
+        yieldsOn: request.topics.map(topicKey),
+        ...origin,
+      },
+    );
     if (result.ok && !request.validateOnly) {
       logPartitionOutcomes(controller, 'altered partition reassignments', result.value);
     }

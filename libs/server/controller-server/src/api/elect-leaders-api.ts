@@ -2,6 +2,7 @@ import { electLeadersRpc } from '@milena/cluster-protocol';
 import { electLeaders, type ElectLeadersRequest, type PartitionOutcomes } from '@milena/controller';
 import { isActiveBroker, type MetadataImage } from '@milena/metadata';
 import { NO_NODE, topicPartitionName } from '@milena/model';
+import { submitInParts } from '../admin/submit-in-parts';
 import { requestReplicaLogs, type LogComparison } from '../request-replica-logs';
 import type { ControllerApi } from './controller-api';
 import { logPartitionOutcomes } from './log-partition-outcomes';
@@ -15,9 +16,10 @@ export const electLeadersApi: ControllerApi<ElectLeadersRequest, PartitionOutcom
     const reported = comparisons.length === 0 ? undefined : await requestReplicaLogs(controller, comparisons);
     const decideOn = (image: MetadataImage) =>
       electLeaders(image, request, { defaults, logsOf: (partition) => reported?.(image, partition) ?? [] });
-    const result = await controller.submit(decideOn, {
+    const result = await submitInParts(controller, decideOn, {
       operation: 'elect leaders',
       timeoutMs: request.timeoutMs,
+      yieldsOn: [],
       ...origin,
     });
     if (result.ok && !request.validateOnly) {

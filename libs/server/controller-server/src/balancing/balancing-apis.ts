@@ -9,12 +9,15 @@ import {
   type BalancingResponse,
   type CancelBalanceRequest,
   type Decision,
+  type DecisionPart,
   type SetBrokerModeRequest,
   type StartBalanceRequest,
 } from '@milena/controller';
 import type { MetadataImage } from '@milena/metadata';
 import { success, type Result } from '@milena/model';
 import type { RequestOptions } from '../acting-controller';
+import { nodeKey } from '../admin/request-fence';
+import { submitInParts } from '../admin/submit-in-parts';
 import type { ControllerApi } from '../api/controller-api';
 import type { QuorumController } from '../quorum-controller';
 import { logBalancing } from './log-balancing';
@@ -48,9 +51,17 @@ export const cancelBalanceApi: ControllerApi<CancelBalanceRequest, BalancingResp
 /** The controller's handler of SetBrokerMode requests. */
 export const setBrokerModeApi: ControllerApi<SetBrokerModeRequest, BalancingResponse> = {
   rpc: setBrokerModeRpc,
-  handle(controller, request, origin) {
-    const options = { operation: 'set broker mode', timeoutMs: request.timeoutMs, ...origin };
-    return submit(controller, options, (image) => setBrokerMode(image, request, controller));
+  async handle(controller, request, origin) {
+    const before = controller.latestImage;
+    let first: DecisionPart<BalancingResponse> | undefined;
+    const outcome = await submitInParts(controller, (image) => (first = setBrokerMode(image, request, controller)), {
+      operation: 'set broker mode',
+      timeoutMs: request.timeoutMs,
+      yieldsOn: [nodeKey(request.brokerId)],
+      ...origin,
+    });
+    if (outcome.ok) logBalancing(controller.options.platform.logger, before, first?.records ?? []);
+    return outcome;
   },
 };
 
