@@ -14,6 +14,7 @@ export const covers = [
   'libs/server/replica-manager/src/produce/',
   'libs/server/replica-manager/src/replication/',
   'libs/server/kafka-apis/src/records/',
+  'libs/core/controller/src/partitions/',
 ];
 export const isAlone = true;
 
@@ -34,7 +35,7 @@ export async function run(note) {
     for (const request of replicatedRequests({ protocol, connection, leader, follower })) {
       // Most requests change the cluster for the next ones, so they cannot be repeated.
       const measured = await meter.measure(cluster, { ...request, tries: 1 });
-      rows.push({ ...request, ...measured, limitMs: (request.allowedMs ?? STALL_MS_MAX) * slowdown() });
+      rows.push({ ...request, ...measured, limitMs: STALL_MS_MAX * slowdown() });
     }
     for (const line of stallTable(rows).split('\n')) note(line);
     connection.close();

@@ -9,8 +9,6 @@ const NAME = 'large';
 const timeoutMs = 60_000;
 /** Slightly less than the elements that a Produce request may have. */
 const PRODUCE_ENTRIES = 24_980;
-/** For the exceptions of docs/reference/request-costs.md: one metadata batch changes 10,000 existing partitions. */
-const allowedMs = 600;
 const ALL = '10,000 partitions';
 const times = (count, make) => Array.from({ length: count }, (_, index) => make(index));
 
@@ -23,7 +21,7 @@ const errorsIn = (value) =>
 /**
  * Returns the requests, which must be sent in order. `connection` leads to the broker `leader`. Each `send` resolves when
  * the follower has done its part too.
- * @returns {{ api: string, request: string, send: () => Promise<unknown>, allowedMs?: number }[]}
+ * @returns {{ api: string, request: string, send: () => Promise<unknown> }[]}
  */
 export function replicatedRequests({ protocol, connection, leader, follower }) {
   async function call(api, body) {
@@ -76,17 +74,15 @@ export function replicatedRequests({ protocol, connection, leader, follower }) {
     { api: 'Produce', request: '24,980 batches for one partition', send: () => produce(PRODUCE_ENTRIES, () => 0) },
     { api: 'Produce', request: ALL, send: () => produce(CHANGES_MAX, (index) => index) },
     { api: 'Fetch', request: ALL, send: fetch },
-    { api: 'AlterPartitionReassignments', request: `${ALL} lose a replica`, send: () => reassign([leader]), allowedMs },
+    { api: 'AlterPartitionReassignments', request: `${ALL} lose a replica`, send: () => reassign([leader]) },
     {
       api: 'AlterPartitionReassignments',
       request: `${ALL} get a replica`,
       send: () => reassign([follower, leader]),
-      allowedMs,
     },
-    { api: 'ElectLeaders', request: ALL, send: elect, allowedMs },
+    { api: 'ElectLeaders', request: ALL, send: elect },
     {
       api: 'DeleteTopics',
-      allowedMs: 300,
       request: ALL,
       send: () => call(protocol.deleteTopics, { timeoutMs, topics: [{ name: NAME }] }),
     },
