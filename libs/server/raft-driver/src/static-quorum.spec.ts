@@ -130,6 +130,18 @@ describe('KAFKA-19489: conflicting voter sets must not form two quorums', () => 
     await expect(cluster.run(1, 'voter')).rejects.toThrow(/was formatted with voters/);
   });
 
+  it('a static voter starts with a bootstrap checkpoint that has only metadata records', async () => {
+    const cluster = new DriverCluster({ voters: [1], areStatic: true });
+    await cluster.replaceDisk(1);
+    cluster.disk(1).makeDirectory(DIR);
+    const checkpoint = { kraftVersion: 0, voters: [], records: [Buffer.from('record')] };
+    await cluster.time.resolve(writeBootstrapCheckpoint(cluster.disk(1), DIR, checkpoint, timestampMs(0)));
+    await cluster.run(1, 'voter');
+    await cluster.time.advance(10_000);
+    expect(cluster.active()).toMatchObject({ nodeId: 1 });
+    expect(kraftVersions(cluster)).toEqual([0]);
+  });
+
   it('a node formatted without voters does not start without static voters or bootstrap servers', async () => {
     const cluster = new DriverCluster({ voters: [1] });
     await cluster.replaceDisk(1);

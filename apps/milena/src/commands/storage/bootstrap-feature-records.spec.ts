@@ -2,7 +2,7 @@ import { decodeMetadataRecord } from '@milena/metadata';
 import { bootstrapFeatureRecords } from './bootstrap-feature-records';
 
 const records = (features: readonly string[], release?: string) =>
-  bootstrapFeatureRecords(features, release).map((value) => decodeMetadataRecord(value));
+  bootstrapFeatureRecords(features, release, 1).map((value) => decodeMetadataRecord(value));
 
 describe('the features of a new cluster', () => {
   it('are not written if none is given, so the first controller uses the highest levels', () => {
@@ -19,7 +19,7 @@ describe('the features of a new cluster', () => {
   it.each([
     [['metadata.version=1'], undefined, /level 1 of metadata\.version is not supported/],
     [['nothing=1'], undefined, /unknown feature; supported features are metadata\.version/],
-    [['kraft.version=0'], undefined, /level 0 of kraft\.version/],
+    [['kraft.version=0'], undefined, /kraft\.version is 0 with controller\.quorum\.voters, and 1 without/],
     [['metadata.version=27'], '4.1', /cannot be combined with --release-version/],
     [[], '2.8', /must be one of .*4\.1/],
     [[], '4.0-IV0', /level 22 of metadata\.version/],

@@ -25,20 +25,28 @@ const METADATA_VERSIONS: ReadonlyMap<string, number> = new Map([
 /**
  * Encodes the bootstrap FeatureLevelRecords of a new cluster, one per feature. Returns none if neither `--feature` nor
  * `--release-version` is given, so all features start at their highest levels. Throws a CommandFailure for an
- * unsupported feature or level.
+ * unsupported feature or level. `kraftVersion` is 0 for a static quorum and 1 for a dynamic one; no other is accepted.
  */
 export function bootstrapFeatureRecords(
   features: readonly string[],
   releaseVersion: string | undefined,
+  kraftVersion: 0 | 1,
 ): readonly Buffer[] {
   if (features.length === 0 && releaseVersion === undefined) return [];
   const levels = new Map(SUPPORTED_FEATURES.map(({ name, maxLevel }) => [name, maxLevel]));
+  levels.set(KRAFT_VERSION_FEATURE, kraftVersion);
   if (releaseVersion !== undefined) levels.set(METADATA_VERSION_FEATURE, levelOfRelease(releaseVersion));
   for (const { name, value } of keyValues(features, '--feature')) {
     if (name === METADATA_VERSION_FEATURE && releaseVersion !== undefined) {
       throw new CommandFailure(2, `--feature ${name}: cannot be combined with --release-version, which also sets it`);
     }
     levels.set(name, supportedLevel(name, value));
+  }
+  if (levels.get(KRAFT_VERSION_FEATURE) !== kraftVersion) {
+    throw new CommandFailure(
+      2,
+      `--feature kraft.version=${1 - kraftVersion}: the level of kraft.version is 0 with controller.quorum.voters, and 1 without`,
+    );
   }
   return [...levels].map(([name, featureLevel]) =>
     encodeMetadataRecord({ type: 'FeatureLevelRecord', name, featureLevel }),
@@ -62,8 +70,7 @@ function supportedLevel(name: string, value: string, place = `--feature ${name}=
     const known = SUPPORTED_FEATURES.map((each) => each.name).join(', ');
     throw new CommandFailure(2, `${place}: unknown feature; supported features are ${known}`);
   }
-  // kraft.version 1 means that the voter set is stored in the log; only a static quorum has level 0.
-  const minLevel = name === KRAFT_VERSION_FEATURE ? 1 : feature.minLevel;
+  const { minLevel } = feature;
   const level = /^\d{1,5}$/.test(value) ? Number(value) : -1;
   if (level >= minLevel && level <= feature.maxLevel) return level;
   throw new CommandFailure(

@@ -35,7 +35,9 @@ export async function storageInfo(
     logFolders: found.logDirs,
     metadataLogFolder: config.metadataDir,
     ...found.properties,
-    ...(found.checkpoint === undefined ? {} : { firstVoters: voterTexts(found.checkpoint) }),
+    ...(found.checkpoint === undefined || found.checkpoint.kraftVersion === 0
+      ? {}
+      : { firstVoters: voterTexts(found.checkpoint) }),
     ...(found.quorumState === undefined ? {} : { quorumState: found.quorumState }),
   });
 }

@@ -1,8 +1,9 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { decodeMetadataRecord } from '@milena/metadata';
 import { nodeDisk } from '@milena/platform-node';
-import { readMetaProperties } from '@milena/raft-driver';
+import { metadataDir, readBootstrapCheckpoint, readMetaProperties } from '@milena/raft-driver';
 import { commandOutcome } from '../../../test/command-outcome';
 import { dumpMetadata } from '../metadata/metadata-dump';
 import { formatStorageCommand, type FormatOptions } from './storage';
@@ -142,6 +143,41 @@ describe('storage format', () => {
     expect(await format(config)).toMatchObject({ code: 0 });
     expect(existsSync(checkpoint())).toBe(false);
     expect(await info(config)).not.toHaveProperty('firstVoters');
+  });
+
+  const SCRAM = { addScram: ['SCRAM-SHA-256=[name=admin,password=secret]'] };
+
+  it.each([
+    [{ feature: ['group.version=0', 'kraft.version=0'] }, { name: 'group.version', featureLevel: 0 }],
+    [{ releaseVersion: '4.1' }, { name: 'metadata.version', featureLevel: 27 }],
+    [SCRAM, { type: 'UserScramCredentialRecord', user: 'admin' }],
+  ])('stores %j for a static quorum, without voters', async (options, record) => {
+    const config = configured(...CONTROLLER, STATIC);
+    expect(await format(config, options)).toMatchObject({ code: 0 });
+    const stored = readBootstrapCheckpoint(nodeDisk, metadataDir(data()));
+    expect(stored?.records?.map((value) => decodeMetadataRecord(value))).toContainEqual(
+      expect.objectContaining(record),
+    );
+    expect(await info(config)).not.toHaveProperty('firstVoters');
+  });
+
+  it('rejects kraft.version 1 for a static quorum', async () => {
+    const { code, message } = await format(configured(...CONTROLLER, STATIC), { feature: ['kraft.version=1'] });
+    expect({ code, message }).toEqual({ code: 2, message: expect.stringContaining('kraft.version=1') as string });
+  });
+
+  it.each([
+    ['a broker of a static quorum', [...BROKER, 'controller.quorum.voters=2@two.example:19093'], {}],
+    ['a broker of a dynamic quorum', [...BROKER, ASKING], {}],
+    ['a controller that joins a quorum', [...CONTROLLER, ASKING], { initialControllers: false as const }],
+  ])('warns that the initial metadata has no effect on %s', async (_, lines, options) => {
+    const stderr = jest.spyOn(process.stderr, 'write').mockReturnValue(true);
+    const { code } = await format(configured(...lines), { ...options, ...SCRAM, releaseVersion: '4.1' });
+    const warnings = stderr.mock.calls.map(([text]) => text);
+    stderr.mockRestore();
+    expect(code).toBe(0);
+    expect(warnings).toEqual([expect.stringContaining('no effect on node 1')]);
+    expect(existsSync(checkpoint())).toBe(false);
   });
 
   it('rejects a broker as a voter', async () => {

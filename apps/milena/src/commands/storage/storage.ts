@@ -45,7 +45,7 @@ export async function formatStorageCommand(options: FormatOptions, environment: 
   }
   const voters = firstVoters(config, options);
   const bootstrapRecords = [
-    ...bootstrapFeatureRecords(options.feature, options.releaseVersion),
+    ...bootstrapFeatureRecords(options.feature, options.releaseVersion, config.quorum.voters.length > 0 ? 0 : 1),
     ...(options.addScram ?? []).map(addScramRecord),
   ];
   if (config.zkMigration !== undefined && bootstrapRecords.length > 0) {
@@ -55,9 +55,9 @@ export async function formatStorageCommand(options: FormatOptions, environment: 
     );
   }
   if (voters.kind === 'none' && bootstrapRecords.length > 0) {
-    throw new CommandFailure(
-      2,
-      '--add-scram, --feature and --release-version apply only to the initial voters of a new quorum: add --standalone or --initial-controllers',
+    // Kafka accepts them on every node, so scripts format all nodes with the same options.
+    process.stderr.write(
+      `warning: --add-scram, --feature and --release-version have no effect on node ${config.nodeId}, because it is not an initial controller of a new quorum\n`,
     );
   }
   const formatted = await formatStorage({
@@ -91,7 +91,7 @@ export function printRandomUuid(): void {
 function firstVoters(config: NodeConfig, { standalone, initialControllers }: FormatOptions): FirstVoters {
   const given = standalone === true || typeof initialControllers === 'string';
   if (config.quorum.voters.length > 0) {
-    if (!given) return { kind: 'none' };
+    if (!given) return { kind: config.quorum.voters.some(({ id }) => id === config.nodeId) ? 'static' : 'none' };
     throw new CommandFailure(
       2,
       'controller.quorum.voters already defines the voters; remove it, or omit --standalone and --initial-controllers',

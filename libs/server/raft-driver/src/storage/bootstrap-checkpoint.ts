@@ -24,6 +24,7 @@ const MAX_BYTES = 1024 * 1024;
 
 /** The content of the bootstrap checkpoint. */
 export interface BootstrapCheckpoint {
+  /** 0 for a static quorum, whose checkpoint has no voters. */
   readonly kraftVersion: number;
   readonly voters: Voters['voters'];
   /** Values of a new cluster's bootstrap metadata records (KIP-1170); absent if the format command wrote none. */
@@ -36,15 +37,13 @@ export class UnusableBootstrapCheckpoint extends Error {
 }
 
 /**
- * Encodes the checkpoint: a control batch with the snapshot header, kraft.version and voters, a data batch if there are
- * metadata records, and a control batch with the snapshot footer.
+ * Encodes the checkpoint: a control batch with the snapshot header, kraft.version and voters (only the header for a
+ * static quorum), a data batch if there are metadata records, and a control batch with the snapshot footer.
  */
 function encodeBootstrapCheckpoint(checkpoint: BootstrapCheckpoint, timestamp: TimestampMs): Buffer {
-  const head: readonly ControlRecord[] = [
-    { type: 'snapshot-header', lastContainedLogTimestamp: 0 as TimestampMs },
-    { type: 'kraft-version', kraftVersion: checkpoint.kraftVersion },
-    { type: 'voters', voters: checkpoint.voters },
-  ];
+  const { kraftVersion, voters } = checkpoint;
+  const head: ControlRecord[] = [{ type: 'snapshot-header', lastContainedLogTimestamp: 0 as TimestampMs }];
+  if (kraftVersion > 0) head.push({ type: 'kraft-version', kraftVersion }, { type: 'voters', voters });
   const common = { partitionLeaderEpoch: 0, timestamp };
   const batches = [encodeControlBatch({ ...common, baseOffset: ZERO_OFFSET, records: head })];
   if (checkpoint.records !== undefined && checkpoint.records.length > 0) {
@@ -61,8 +60,8 @@ function endOf(batches: readonly Buffer[]): Offset {
 }
 
 /**
- * Decodes the checkpoint. Throws UnusableBootstrapCheckpoint if it is corrupt, incomplete, or lacks kraft.version or
- * voters.
+ * Decodes the checkpoint. Throws UnusableBootstrapCheckpoint if it is corrupt, incomplete, or has only one of
+ * kraft.version and voters.
  */
 export function decodeBootstrapCheckpoint(content: Buffer): BootstrapCheckpoint {
   try {
@@ -72,10 +71,10 @@ export function decodeBootstrapCheckpoint(content: Buffer): BootstrapCheckpoint 
     if (control[0]?.type !== 'snapshot-header' || control.at(-1)?.type !== 'snapshot-footer') {
       throw new UnusableBootstrapCheckpoint('the bootstrap checkpoint has no header or no footer');
     }
-    if (kraftVersion === undefined || voters === undefined) {
+    if ((kraftVersion === undefined) !== (voters === undefined)) {
       throw new UnusableBootstrapCheckpoint('the bootstrap checkpoint has no voters record or no kraft.version record');
     }
-    const found = { kraftVersion: kraftVersion.kraftVersion, voters: voters.voters };
+    const found = { kraftVersion: kraftVersion?.kraftVersion ?? 0, voters: voters?.voters ?? [] };
     return records.length === 0 ? found : { ...found, records };
   } catch (cause) {
     if (!(cause instanceof MalformedInput)) throw cause;
@@ -104,7 +103,7 @@ function contentOf(content: Buffer): {
 }
 
 /**
- * Reads the checkpoint in the metadata log's directory; undefined if the node was formatted without voters. Throws
+ * Reads the checkpoint in the metadata log's directory; undefined if formatting wrote none. Throws
  * UnusableBootstrapCheckpoint with the file's path.
  */
 export function readBootstrapCheckpoint(disk: Disk, dir: string): BootstrapCheckpoint | undefined {

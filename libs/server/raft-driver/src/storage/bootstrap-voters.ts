@@ -15,7 +15,7 @@ export function bootstrapVoters(
   { staticVoters = [], bootstrapServers = [] }: Pick<RaftDriverOptions, 'staticVoters' | 'bootstrapServers'>,
 ): BootstrapVoters {
   const checkpoint = readBootstrapCheckpoint(disk, dir);
-  if (checkpoint === undefined) {
+  if (checkpoint === undefined || checkpoint.kraftVersion === 0) {
     if (staticVoters.length === 0 && bootstrapServers.length === 0) {
       throw new UnusableBootstrapCheckpoint(
         `${dir} was formatted without voters; set controller.quorum.bootstrap.servers or controller.quorum.voters`,

@@ -1,8 +1,8 @@
 import { dirname } from 'node:path';
 import { METADATA_PARTITION, randomUuid, topicPartitionName, type Uuid } from '@milena/model';
 import type { Platform } from '@milena/platform';
-import type { VoterEndpoint, Voters } from '@milena/record-batch';
-import { writeBootstrapCheckpoint } from './bootstrap-checkpoint';
+import type { VoterEndpoint } from '@milena/record-batch';
+import { writeBootstrapCheckpoint, type BootstrapCheckpoint } from './bootstrap-checkpoint';
 import {
   checkMetaProperties,
   type MetaProperties,
@@ -18,10 +18,11 @@ const KRAFT_VERSION_RANGE = { kraftVersionMin: 0, kraftVersionMax: 1 };
 /**
  * The initial voters of a new quorum. `none`: for a broker, or a controller that joins an existing quorum.
  * `standalone`: only this node. `initial`: the listed voters, which include this node and must all be formatted with
- * the same list.
+ * the same list. `static`: the voters of `controller.quorum.voters`, which are not stored.
  */
 export type FirstVoters =
   | { readonly kind: 'none' }
+  | { readonly kind: 'static' }
   | { readonly kind: 'standalone'; readonly endpoint: VoterEndpoint }
   | { readonly kind: 'initial'; readonly voters: readonly FirstVoter[] };
 
@@ -41,7 +42,7 @@ export interface FormatStorageOptions {
   readonly clusterId: string;
   readonly nodeId: number;
   readonly voters: FirstVoters;
-  /** Values of a new cluster's bootstrap metadata records. Only initial voters store them. */
+  /** Values of a new cluster's bootstrap metadata records. They are not stored if `voters` is `none`. */
   readonly bootstrapRecords?: readonly Buffer[];
   /** Skips log directories that already have this node's meta.properties, instead of failing. */
   readonly ignoreFormatted?: boolean;
@@ -80,7 +81,7 @@ export async function formatStorage(options: FormatStorageOptions): Promise<read
     const directoryId = (holdsMetadata ? ownDirectoryId : undefined) ?? randomUuid((count) => random.bytes(count));
     const properties = { clusterId, nodeId, directoryId };
     disk.makeDirectory(logDir);
-    if (holdsMetadata) await writeFirstVoters(options, directoryId);
+    if (holdsMetadata) await writeCheckpoint(options, directoryId);
     await writeMetaProperties(disk, logDir, properties);
     await disk.fsyncDirectory(dirname(logDir));
     formatted.push({ logDir, properties, written: true });
@@ -102,17 +103,23 @@ function directoryIdAmongVoters({ voters, nodeId }: FormatStorageOptions): Uuid 
   return self.directoryId;
 }
 
-async function writeFirstVoters(options: FormatStorageOptions, directoryId: Uuid): Promise<void> {
-  const { platform, voters, nodeId, metadataLogDir, bootstrapRecords = [] } = options;
-  if (voters.kind === 'none') return;
-  const first =
-    voters.kind === 'initial' ? voters.voters : [{ voterId: nodeId, directoryId, endpoints: [voters.endpoint] }];
-  const entries: Voters['voters'] = first.map((voter) => ({ ...voter, ...KRAFT_VERSION_RANGE }));
+async function writeCheckpoint(options: FormatStorageOptions, directoryId: Uuid): Promise<void> {
+  const { platform, metadataLogDir } = options;
+  const checkpoint = checkpointOf(options, directoryId);
+  if (checkpoint === undefined) return;
   const dir = metadataDir(metadataLogDir);
   platform.disk.makeDirectory(dir);
-  const checkpoint = { kraftVersion: 1, voters: entries, records: bootstrapRecords };
   await writeBootstrapCheckpoint(platform.disk, dir, checkpoint, platform.clock.wallMs());
   await platform.disk.fsyncDirectory(metadataLogDir);
+}
+
+function checkpointOf(options: FormatStorageOptions, directoryId: Uuid): BootstrapCheckpoint | undefined {
+  const { voters, nodeId, bootstrapRecords: records = [] } = options;
+  if (voters.kind === 'none') return undefined;
+  if (voters.kind === 'static') return records.length === 0 ? undefined : { kraftVersion: 0, voters: [], records };
+  const first =
+    voters.kind === 'initial' ? voters.voters : [{ voterId: nodeId, directoryId, endpoints: [voters.endpoint] }];
+  return { kraftVersion: 1, voters: first.map((voter) => ({ ...voter, ...KRAFT_VERSION_RANGE })), records };
 }
 
 /** Returns the metadata log's directory, `__cluster_metadata-0`, inside a log directory. */
