@@ -256,6 +256,23 @@ describe('the controller listener serves admin clients (KIP-919)', () => {
     await expect(admin.request(metadata, { topics: [] })).rejects.toThrow('supports no version of Metadata');
   });
 
+  it('applies a connection limit that is set for the controller, and not the default of the brokers', async () => {
+    const controller = await activeController({}, 'PLAINTEXT');
+    const admin = await client(controller);
+    const limit = async (resourceName: string, value: string): Promise<void> => {
+      const configs = [{ name: 'max.connections', configOperation: 0, value }];
+      const resources = [{ resourceType: 4, resourceName, configs }];
+      const altered = await admin.request(incrementalAlterConfigs, { resources, validateOnly: false });
+      expect(altered.responses).toMatchObject([{ errorCode: 0 }]);
+    };
+    await limit('', '1');
+    await client(controller);
+    await limit(`${CONTROLLER_ID}`, '2');
+    await expect(client(controller)).rejects.toThrow();
+    await limit(`${CONTROLLER_ID}`, '10');
+    await client(controller);
+  });
+
   it('requires the operator role if the controller has no authorizer', async () => {
     const controller = await activeController(TLS_KEYS, 'SSL');
     await expect(client(controller, tlsAs('admin'))).rejects.toThrow();

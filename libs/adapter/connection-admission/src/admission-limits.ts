@@ -1,4 +1,4 @@
-import type { ServerConfig } from '@milena/config-schema';
+import { layeredServerConfig, type ServerConfig } from '@milena/config-schema';
 import { addressBytes } from '@milena/model';
 
 /** The connection limits of one listener. Kafka's keys are in brackets. */
@@ -31,4 +31,13 @@ export function admissionLimits(server: ServerConfig, capacity: number): Admissi
     connectionsPerIpMax: (ip) => overrides.get(addressBytes(ip)?.join()) ?? perIp,
     creationRateMax: Math.max(1, server.number('max.connection.creation.rate')),
   };
+}
+
+/** Reads the limits as `admissionLimits` does, with a node's own dynamic configs applied over its static ones. */
+export function dynamicAdmissionLimits(
+  server: ServerConfig,
+  own: ReadonlyMap<string, string>,
+  capacity: number,
+): AdmissionLimits {
+  return admissionLimits(layeredServerConfig({ server, cluster: new Map(), broker: own }), capacity);
 }

@@ -1,6 +1,11 @@
 import { createControllerApiHandler } from '@milena/kafka-apis/controller-apis';
 import type { NodeConfig } from '@milena/config';
-import { admissionLimits, ConnectionAdmission } from '@milena/connection-admission';
+import {
+  admissionLimits,
+  ConnectionAdmission,
+  dynamicAdmissionLimits,
+  type AdmissionLimits,
+} from '@milena/connection-admission';
 import type { ControllerServer } from '@milena/controller-server';
 import { connectionLimits, KafkaListener } from '@milena/kafka-listener';
 import { invariant, type Uuid } from '@milena/model';
@@ -53,8 +58,7 @@ export function serveAdminClients(options: AdminClientsOptions): AdminClients {
       logins: () => undefined,
     },
   );
-  // The connection creation rate limit must not delay a Raft election.
-  const limits = { ...admissionLimits(config.server, clientConnectionsMax(config)), creationRateMax: Infinity };
+  const limits = controllerLimits(config, controller);
   const listener = new KafkaListener({
     ...{ name, ...bind, logger: platform.logger, meter: platform.meter },
     // A controller that has not caught up with the metadata log lacks ACLs, and must not authorize anything.
@@ -75,5 +79,31 @@ export function serveAdminClients(options: AdminClientsOptions): AdminClients {
       controllerChannel.close();
       quorum.close();
     },
+  };
+}
+
+/**
+ * The connection limits of the controller listener, which follow the dynamic configs of a dedicated controller's own
+ * node id. Dynamic configs that are meant for brokers do not apply, so that they cannot lock the voters out.
+ */
+function controllerLimits(config: NodeConfig, controller: ControllerServer): AdmissionLimits {
+  const { server, nodeId, roles } = config;
+  const capacity = clientConnectionsMax(config);
+  let appliedImage: ReturnType<ControllerServer['committedImage']> | undefined;
+  let limits = admissionLimits(server, capacity);
+  const current = (): AdmissionLimits => {
+    const image = controller.committedImage();
+    if (roles.broker || image === appliedImage) return limits;
+    appliedImage = image;
+    limits = dynamicAdmissionLimits(server, image.config({ type: 'BROKER', name: `${nodeId}` }), capacity);
+    return limits;
+  };
+  return {
+    get connectionsMax() {
+      return current().connectionsMax;
+    },
+    connectionsPerIpMax: (ip) => current().connectionsPerIpMax(ip),
+    // The connection creation rate limit must not delay a Raft election.
+    creationRateMax: Infinity,
   };
 }

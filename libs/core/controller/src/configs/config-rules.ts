@@ -77,8 +77,8 @@ function brokerRules(image: MetadataImage, name: string, server: ServerConfig): 
   if (name !== '' && !/^(0|[1-9]\d{0,9})$/.test(name)) {
     return failure('INVALID_REQUEST', `'${name}' is not a valid broker id`);
   }
-  if (name !== '' && image.broker(Number(name)) === undefined) {
-    return failure('BROKER_ID_NOT_REGISTERED', `there is no broker ${name}`);
+  if (name !== '' && !isNode(image, Number(name), server)) {
+    return failure('BROKER_ID_NOT_REGISTERED', `there is no broker or controller ${name}`);
   }
   return success({
     check: (entries) => {
@@ -88,6 +88,12 @@ function brokerRules(image: MetadataImage, name: string, server: ServerConfig): 
     isList: (key) => serverKey(key)?.type === 'list',
     inherited: (key) => (serverKey(key) === undefined ? undefined : clusterServer(image, server).text(key as never)),
   });
+}
+
+/** Whether a BROKER resource can have this id. As in Kafka, that resource type also holds a controller's configs. */
+function isNode(image: MetadataImage, nodeId: number, server: ServerConfig): boolean {
+  if (image.broker(nodeId) !== undefined || image.controllers().some(({ id }) => id === nodeId)) return true;
+  return server.list('controller.quorum.voters').some((voter) => Number.parseInt(voter, 10) === nodeId);
 }
 
 /**

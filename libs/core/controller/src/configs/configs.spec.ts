@@ -1,4 +1,5 @@
-import { NO_OFFSET } from '@milena/model';
+import { NO_OFFSET, ZERO_UUID } from '@milena/model';
+import { registerController } from '../cluster/register-controller';
 import { Scenario } from '../testing/scenario';
 import { createPartitions } from '../topics/create-partitions';
 import { alterConfigs } from './alter-configs';
@@ -149,5 +150,33 @@ describe('adding partitions to several topics', () => {
     ]);
     expect(add(wanted('a', 10_003), wanted('b', 2))).toEqual(['a ok', 'b POLICY_VIOLATION']);
     expect(scenario.image.topicByName('a')?.partitionCount).toBe(10_003);
+  });
+});
+
+describe('the configuration of a dedicated controller', () => {
+  const resource = { type: 'BROKER' as const, name: '3000' };
+  const request = { ...ASKED, resources: [{ resource, changes: [set('max.connections', '5')] }] };
+
+  it('can be changed once the controller has registered', () => {
+    const { scenario, alter } = setUp();
+    const outcome = () => alter(...request.resources).resources[0]?.result;
+    expect(outcome()).toMatchObject({ error: { code: 'BROKER_ID_NOT_REGISTERED' } });
+    const registration = { clusterId: 'c', controllerId: 3000, incarnationId: ZERO_UUID, listeners: [], features: [] };
+    scenario.commit(registerController(scenario.image, registration, { clusterId: 'c' }));
+    expect(outcome()).toMatchObject({ ok: true });
+    expect(scenario.image.configValue(resource, 'max.connections')).toBe('5');
+  });
+
+  it.each([
+    ['3000@host:9093', true],
+    ['30000@host:9093', false],
+  ])('of the static voter %s can be changed without a registration: %s', (voter, ok) => {
+    const { scenario } = setUp();
+    const voters = { text: voter, parsed: [voter], origin: { source: 'file', place: 'f:1' } as const };
+    const server = scenario.server.with(new Map([['controller.quorum.voters', voters]]));
+    const { resources } = scenario.commit(
+      incrementalAlterConfigs(scenario.image, request, { defaults: scenario.defaults, server }),
+    );
+    expect(resources[0]?.result.ok).toBe(ok);
   });
 });
