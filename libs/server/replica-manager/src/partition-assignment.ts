@@ -164,8 +164,14 @@ export class PartitionAssignment {
   }
 
   #applyState(partition: Partition, state: PartitionState): void {
-    const { nodeId, places } = this.options;
+    const { nodeId, places, logger } = this.options;
     const before = partition.leader;
+    const { latestEpoch } = partition.log;
+    // No checksum covers the epoch of a batch. As in Kafka, the new leader drops the higher epochs from its cache.
+    if (state.leader === nodeId && state.leaderEpoch < latestEpoch) {
+      const facts = { ...partition.topicPartition, leaderEpoch: state.leaderEpoch, latestEpoch };
+      logger.warn('log has a higher leader epoch than the metadata; it may be corrupt', facts);
+    }
     partition.applyState(state);
     if (assignedDirectory(state, nodeId) !== partition.directory.id) places?.enqueue(partition);
     if (before.leaderEpoch !== state.leaderEpoch) this.#leaderChanges.push(partition);

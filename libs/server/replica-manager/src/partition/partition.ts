@@ -262,7 +262,6 @@ export class Partition {
     }
     const epochStartOffset = this.log.logEndOffset;
     const leaderState = newLeaderState(this.#options, state, {
-      latestEpoch: this.log.latestEpoch,
       epochStartOffset,
       highWatermark: this.#highWatermark,
       minInsyncReplicas: this.#settings.minInsyncReplicas,

@@ -23,3 +23,23 @@ describe('after a crash and a flipped bit in the leader epoch of the first batch
     expect(await fixture.readable(victim)).toEqual(['a', 'b', 'c']);
   });
 });
+
+test.each([[[1]], [[1, 2]]])(
+  'of replicas %j, one whose log ends in a leader epoch that was never issued leads, as in Kafka',
+  async (replicas) => {
+    const fixture = new BrokerFixture();
+    await fixture.start(...replicas);
+    fixture.createTopic(replicas);
+    await fixture.time.advance(200);
+    await fixture.produced(1, ['a', 'b']);
+    fixture.kill(1);
+    // Recovery cannot notice this flip, because the epochs still increase.
+    fixture.disk(1).flipBits(`${DIR}/${'0'.repeat(20)}.log`, 14, 1);
+    await fixture.start(1);
+    fixture.changePartition({ leader: 1, isr: replicas });
+    await fixture.time.advance(2000);
+    expect(await fixture.produced(1, ['c'])).toMatchObject({ error: 'NONE', baseOffset: 2 });
+    await fixture.time.advance(2000);
+    expect(await fixture.readable(1)).toEqual(['a', 'b', 'c']);
+  },
+);
