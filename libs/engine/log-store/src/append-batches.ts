@@ -49,7 +49,12 @@ export function appendAsFollower(log: LogState, batches: Buffer): Result<LogAppe
       );
     }
     // The leader's log start offset is inside this batch, so a new replica must start below it (KAFKA-6361).
-    truncateFullyAndStartAt(log, first.baseOffset, log.logStartOffset);
+    const { logStartOffset } = log;
+    truncateFullyAndStartAt(log, first.baseOffset);
+    // The start offset returns only after the write, so that a failed write does not leave it above the end offset.
+    const outcome = append(log, placed.value);
+    log.logStartOffset = logStartOffset;
+    return outcome.ok ? success(appended(log, outcome.value)) : outcome;
   }
   return append(log, placed.value);
 }

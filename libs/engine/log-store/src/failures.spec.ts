@@ -139,6 +139,17 @@ describe('a failing disk', () => {
     expect(log.appendAsLeader(batch(1), 0)).toMatchObject({ error: { code: 'KAFKA_STORAGE_ERROR' } });
   });
 
+  it('does not end below its start offset when a full disk rejects a batch that begins below that offset', () => {
+    const disk = createMemoryDisk();
+    const log = open(disk);
+    log.truncateFullyAndStartAt(at(1));
+    disk.fail({ operation: 'pwrite', code: 'ENOSPC', pathIncludes: '.log', times: 1 });
+    expect(() => log.appendAsFollower(batch(2))).toThrow(DiskError);
+    expect(log.logStartOffset).toBeLessThanOrEqual(log.logEndOffset);
+    valueOf(log.appendAsFollower(batch(2)));
+    expect(log.logEndOffset).toBe(2);
+  });
+
   it('marks the log as failed permanently after a failed fsync', async () => {
     const disk = createMemoryDisk();
     const log = open(disk);

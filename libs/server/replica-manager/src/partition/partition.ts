@@ -328,6 +328,8 @@ export class Partition {
       const deleted = logStart > this.log.logStartOffset ? this.log.deleteRecordsBefore(logStart) : undefined;
       return deleted?.ok === false ? deleted : { ok: true, value: undefined };
     });
+    // A new replica restarts below a batch that contains its log start offset, and may then fail to write that batch.
+    if (!outcome.ok && this.#highWatermark > this.log.logEndOffset && this.#role.kind === 'follower') this.#truncated();
     if (this.#highWatermark > committed) this.#highWatermarkAdvanced();
     return records.length > 0 && !isTaken
       ? failure('KAFKA_STORAGE_ERROR', 'The disk of the log directory is full.')
