@@ -3,7 +3,7 @@ import { offset, timestampMs, ZERO_OFFSET } from '@milena/model';
 import { silentLogger } from '@milena/platform';
 import { createMemoryDisk, createVirtualTime, type MemoryDisk } from '@milena/platform/testing';
 import { encodeBatch } from '@milena/record-batch';
-import { copySlice } from './copy-log';
+import { completeCopy, copySlice } from './copy-log';
 
 function openLog(disk: MemoryDisk): PartitionLog {
   return openPartitionLog({
@@ -58,4 +58,14 @@ test('a copy starts over if its log was copied again from a leader that has remo
   expect(contents(to)).toEqual(contents(from));
   await to.close();
   expect(openLog(disk).purgeOffset).toBe(3);
+});
+
+test('a copy is not complete if the last offsets of its log have no batch', () => {
+  const from = openLog(createMemoryDisk());
+  const records = [{ value: Buffer.from('a') }];
+  for (const baseOffset of [ZERO_OFFSET, offset(5)])
+    from.appendAsFollower(encodeBatch({ baseOffset, partitionLeaderEpoch: 0, timestamp: timestampMs(0), records }));
+  from.truncateTo(offset(3));
+  expect(from.logEndOffset).toBe(3);
+  expect(completeCopy(from, openLog(createMemoryDisk()), 1 << 20)).toMatchObject({ ok: false });
 });

@@ -1,5 +1,5 @@
 import type { LogRead, LogReadResult, PartitionLog } from '@milena/log-store';
-import { success, type Result } from '@milena/model';
+import { failure, success, type Result } from '@milena/model';
 
 /**
  * Copies the next records, up to `maxBytes`, from a live log to its future log. Returns the bytes copied, or 0 if `to`
@@ -38,6 +38,11 @@ export function completeCopy(from: PartitionLog, to: PartitionLog, maxBytes: num
     const copied = wanted === undefined ? success(0) : append(to, from.read(wanted));
     if (!copied.ok) return copied;
     if (copied.value === 0) break;
+  }
+  // A switch to a shorter copy would assign the missing offsets again.
+  if (to.logEndOffset !== from.logEndOffset) {
+    const message = `the copy ends at offset ${to.logEndOffset}, but the log ends at ${from.logEndOffset}`;
+    return failure('KAFKA_STORAGE_ERROR', message);
   }
   if (from.latestEpoch > to.latestEpoch) to.assignEpochStartOffset(from.latestEpoch, to.logEndOffset);
   if (from.logStartOffset <= to.logStartOffset) return success(undefined);
