@@ -6,7 +6,7 @@ export class InvariantViolation extends Error {
 
   constructor(
     message: string,
-    readonly facts: Readonly<Record<string, unknown>>,
+    readonly facts: object,
   ) {
     super(`${message} ${JSON.stringify(facts)}`);
   }
@@ -14,13 +14,10 @@ export class InvariantViolation extends Error {
 
 /**
  * Throws InvariantViolation unless `condition` holds. It is enabled in production, so that an impossible state stops
- * the process before it spreads. Never use it for external input; return a Failure instead.
+ * the process before it spreads. Never use it for external input; return a Failure instead. On the data path, pass an
+ * object that already exists as `facts`, so that the check allocates nothing.
  */
-export function invariant(
-  condition: boolean,
-  message: string,
-  facts: Readonly<Record<string, unknown>> = {},
-): asserts condition {
+export function invariant(condition: boolean, message: string, facts: object = {}): asserts condition {
   if (!condition) throw new InvariantViolation(message, facts);
 }
 
