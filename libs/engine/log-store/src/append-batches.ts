@@ -30,7 +30,11 @@ export function appendAsLeader(
   const now = options.clock.wallMs();
   const placed = placeLeaderBatches(batches, { logEndOffset, leaderEpoch, config, producers, firstNewProducerId, now });
   if (!placed.ok) return placed;
-  if (placed.value.kind === 'append') return append(log, placed.value);
+  if (placed.value.kind === 'append') {
+    const isContiguous = placed.value.headers[0]?.baseOffset === logEndOffset;
+    invariant(isContiguous, "a leader's batch must begin at the log end offset", options.topicPartition);
+    return append(log, placed.value);
+  }
   const { firstOffset, lastOffset, timestamp } = placed.value;
   return success(appended(log, { firstOffset, lastOffset, appendTimestamp: timestamp, isDuplicate: true }));
 }
@@ -94,8 +98,15 @@ function nextRun(headers: readonly LoggedBatch[], index: number, bytesMax: numbe
 }
 
 function writeRun(log: LogState, bytes: Buffer, headers: readonly LoggedBatch[]): void {
+  const { topicPartition } = log.options;
+  const first = headers[0];
   const last = headers.at(-1);
-  invariant(last !== undefined, 'a segment write must contain at least one batch');
+  invariant(
+    first !== undefined && last !== undefined,
+    'a segment write must contain at least one batch',
+    topicPartition,
+  );
+  invariant(first.baseOffset >= log.logEndOffset, 'a batch must not begin below the log end offset', topicPartition);
   let maxTimestamp: TimestampMs = NO_TIMESTAMP;
   for (const header of headers) if (header.maxTimestamp > maxTimestamp) maxTimestamp = header.maxTimestamp;
   const incoming = { bytes: bytes.length, lastOffset: last.lastOffset, maxTimestamp };

@@ -56,6 +56,8 @@ export async function compactLog(
       if (group.length === 1 && cleaned.size === bytesBefore) await cleaned.abandon();
       else {
         try {
+          // The log may have changed between the last check of `cleanSegments` and this continuation.
+          run.check(group);
           log.purgeMarker.raiseTo(filter.purgeOffset);
         } catch (error) {
           await cleaned.abandon();

@@ -1,4 +1,4 @@
-import type { Offset } from '@milena/model';
+import { invariant, type Offset } from '@milena/model';
 import type { Disk, Logger } from '@milena/platform';
 import type { LogState } from '../log-state';
 import { scanHeaders } from '../segments/batch-scan';
@@ -17,6 +17,9 @@ export function swapIn(log: LogState, replaced: readonly LogSegment[]): void {
   const [first] = replaced;
   if (first === undefined) return;
   const { baseOffset, createdAt } = first;
+  const index = log.segments.all.indexOf(first);
+  const areClosed = replaced.every((each, at) => each === log.segments.all[index + at] && each !== log.segments.active);
+  invariant(areClosed, 'compaction must replace adjacent, closed segments of the log', { dir, baseOffset });
   failLogOnError(log, () => {
     renameFiles(disk, dir, baseOffset, CLEANED, SWAP);
     log.superseded.add(replaced);

@@ -1,4 +1,4 @@
-import { failure, success, type Offset, type Result, type TimestampMs } from '@milena/model';
+import { failure, invariant, success, type Offset, type Result, type TimestampMs } from '@milena/model';
 import { DiskError } from '@milena/platform';
 import type { LogState } from '../log-state';
 import { countDeletableSegments } from '../retention';
@@ -27,7 +27,13 @@ export function deleteOldSegments(log: LogState, now: TimestampMs, highWatermark
   // Deleting the closed segments frees the space that the next call needs for the roll.
   if (count > 0 && count === segments.all.length && !tryRollForDeletion(log)) count -= 1;
   if (count === 0) return 0;
-  moveLogStart(log, segments.endOf(count - 1, log.logEndOffset));
+  const end = segments.endOf(count - 1, log.logEndOffset);
+  invariant(end <= highWatermark, 'retention must not delete uncommitted records', {
+    dir: log.options.dir,
+    end,
+    highWatermark,
+  });
+  moveLogStart(log, end);
   dropFirst(log, count);
   return count;
 }
@@ -51,6 +57,13 @@ function moveLogStart(log: LogState, to: Offset): void {
 
 function dropFirst(log: LogState, count: number): void {
   if (count === 0) return;
+  const { logStartOffset, options } = log;
+  const retainedFrom = log.segments.all[count]?.baseOffset;
+  invariant(
+    retainedFrom !== undefined && retainedFrom <= logStartOffset,
+    'only closed segments below the log start offset may be deleted',
+    { dir: options.dir, retainedFrom, logStartOffset },
+  );
   removeSegments(log, log.segments.takeFirst(count));
   const first = log.segments.first.baseOffset;
   log.snapshots.removeWhere((at) => at < first);
