@@ -1,7 +1,7 @@
 import { MalformedInput } from '@milena/bytes';
 import type { ServerConfig } from '@milena/config-schema';
 import type { Compaction } from '@milena/log-store';
-import type { Offset } from '@milena/model';
+import { invariant, type Offset } from '@milena/model';
 import {
   DiskError,
   type Clock,
@@ -164,6 +164,11 @@ export class LogCleaner {
   async #compact({ partition, part }: CleanableLog, config: ServerConfig): Promise<void> {
     const { clock, compressor, random, logger } = this.options;
     const { log, settings, topicPartition, directory } = partition;
+    invariant(
+      part.firstUncleanable <= partition.highWatermark,
+      'compaction must stop at the high watermark',
+      topicPartition,
+    );
     const beganMs = clock.monotonicMs();
     const before = log.firstDirtyOffset;
     try {

@@ -1,5 +1,5 @@
 import type { PartitionLog } from '@milena/log-store';
-import { success, type Result } from '@milena/model';
+import { InvariantViolation, success, type Result } from '@milena/model';
 import { DiskError, type Logger } from '@milena/platform';
 import type { BrokerDirectories } from './broker-directories';
 import type { BrokerDirectory } from './broker-directory';
@@ -127,6 +127,7 @@ export class ReplicaMoves {
       hasArrived = await this.#move(move);
       if (hasArrived) logger.info('replica moved to another log directory', facts);
     } catch (error) {
+      if (error instanceof InvariantViolation) throw error;
       logger.error('failed to move replica to another log directory; abandoning the move', { ...facts, error });
       if (error instanceof DiskError && error.path.startsWith(target.path)) this.#failed(target, error);
     }

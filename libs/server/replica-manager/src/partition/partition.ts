@@ -1,5 +1,6 @@
 import {
   failure,
+  invariant,
   maxOffset,
   minOffset,
   NO_EPOCH,
@@ -124,6 +125,11 @@ export class Partition {
 
   /** Switches to a complete copy of the log in another log directory. */
   moveTo(directory: BrokerDirectory, log: PartitionLog): void {
+    invariant(
+      log.logEndOffset === this.log.logEndOffset,
+      'a move must not change the log end offset',
+      this.topicPartition,
+    );
     this.#acknowledged.close();
     this.#directory = directory;
     this.#log = this.#watched(log);
@@ -294,6 +300,9 @@ export class Partition {
   appendAsLeader(batches: Buffer): Result<LogAppend> {
     const before = this.log.logEndOffset;
     const { leaderEpoch } = this.#leader;
+    const isLeader = this.leaderState?.leaderEpoch === leaderEpoch;
+    invariant(isLeader, 'only the leader of the latest leader epoch may assign offsets', this.topicPartition);
+    invariant(this.highWatermark <= before, 'a leader must not append below its high watermark', this.topicPartition);
     const appended = this.#onLog(() => this.log.appendAsLeader(batches, leaderEpoch, this.firstNewProducerId));
     if (!appended.ok || appended.value.isDuplicate || this.log.logEndOffset === before) return appended;
     for (const bytes of Object.values(this.#unreadable)) bytes.appended(this.log.logEndOffset, batches.length);
@@ -309,6 +318,7 @@ export class Partition {
    * which frees space. A log that the leader's records cannot continue is emptied instead.
    */
   appendAsFollower(records: Buffer, leader: ReplicaFetchResult): Result<void> {
+    invariant(this.#role.kind !== 'leader', 'a leader must not append fetched records', this.topicPartition);
     this.#leaderMinCleanOffset = leader.minCleanOffset;
     this.#newProducers.leaderReported(leader.firstNewProducerId);
     if (this.#mustCopyAgain(leader)) return this.#startCopy(leader);
@@ -379,6 +389,7 @@ export class Partition {
 
   /** Truncates a follower's log to offset `to`. */
   truncateTo(to: Offset): Result<void> {
+    invariant(this.#role.kind !== 'leader', 'a leader must not truncate its log', this.topicPartition);
     return this.#onLog(() => {
       this.log.truncateTo(to);
       return this.#truncated();
@@ -387,6 +398,7 @@ export class Partition {
 
   /** Truncates a follower's log fully and restarts it at `startOffset`. */
   restartAt(startOffset: Offset): Result<void> {
+    invariant(this.#role.kind !== 'leader', 'a leader must not discard its log', this.topicPartition);
     return this.#onLog(() => {
       this.log.truncateFullyAndStartAt(startOffset);
       return this.#truncated();
@@ -482,6 +494,8 @@ export class Partition {
 
   #advance(state: LeaderState): void {
     if (!state.advanceHighWatermark(this.log.logEndOffset, this.#now())) return;
+    const isInLog = state.highWatermark <= this.log.logEndOffset;
+    invariant(isInLog, 'the high watermark must not advance beyond the log end offset', this.topicPartition);
     this.replicatedAcks.reached(state.highWatermark);
     this.localAcks.reached(state.highWatermark);
     this.#highWatermarkAdvanced();
