@@ -1,5 +1,6 @@
 import type { LeaderRecoveryState, PartitionChangeRecord, PartitionState } from '@milena/metadata';
 import { NO_NODE, ZERO_UUID, isSameList, type Uuid } from '@milena/model';
+import { assertPartitionChange } from './assert-partition-change';
 import { electLeader, type ElectionKind } from './elect-leader';
 import type { PartitionRules } from './partition-rules';
 import { completedReassignment } from './reassignment';
@@ -80,7 +81,14 @@ export function partitionChange(input: PartitionChangeInput): PartitionChangeRec
     ...(isSameList(after.lastKnownElr, before.lastKnownElr) ? {} : { lastKnownElr: after.lastKnownElr }),
   };
   if (Object.keys(change).length === 0) return undefined;
-  return { type: 'PartitionChangeRecord', topicId: input.topicId, partitionId: input.partitionId, ...change };
+  const record = {
+    type: 'PartitionChangeRecord' as const,
+    topicId: input.topicId,
+    partitionId: input.partitionId,
+    ...change,
+  };
+  assertPartitionChange(input, record);
+  return record;
 }
 
 function targetAssignment({ before, target = {} }: PartitionChangeInput): Assignment {

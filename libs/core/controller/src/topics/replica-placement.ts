@@ -1,3 +1,5 @@
+import { invariant } from '@milena/model';
+
 /** A broker that replicas can be placed on. */
 export interface PlacementBroker {
   readonly id: number;
@@ -64,6 +66,7 @@ export function placeReplicas({
         (each) => (each.usable ? 0 : 1),
         ({ replicas }) => replicas,
       ]);
+      invariant(!chosen.includes(next), 'a broker must have at most one replica of a partition', next);
       racks.set(next.rack, (racks.get(next.rack) ?? 0) + 1);
       chosen.push(next);
     }
