@@ -1,3 +1,4 @@
+import { invariant } from '@milena/model';
 import type { GroupContext } from '../group-context';
 import type { JoinGroupResponse } from '../membership-requests';
 import { resetAssignmentsWithError } from './assignment';
@@ -123,6 +124,8 @@ function becomeEmpty(context: GroupContext, group: ClassicGroup): void {
 
 function beginGeneration(context: GroupContext, group: ClassicGroup): void {
   const { monotonicMs, wallMs } = context.now();
+  const hasLeader = group.leaderId !== undefined && group.members.has(group.leaderId);
+  invariant(hasLeader, 'the leader of a generation must be a member', { groupId: group.groupId });
   group.protocolName = group.selectProtocol();
   group.transitionTo('CompletingRebalance', wallMs);
   group.updateSubscribedTopics();

@@ -6,7 +6,7 @@ import {
   type CoordinatorRecord,
   type CurrentAssignment,
 } from '@milena/group-metadata';
-import type { Uuid } from '@milena/model';
+import { invariant, type Uuid } from '@milena/model';
 import type { ConsumerGroupTimes, ConsumerGroupSettings } from '../group-settings';
 import type { TopicsView } from '../topics-view';
 import { topicIdsOf, type TopicsHashes } from './subscriptions';
@@ -36,6 +36,10 @@ export class GroupEdit {
   }
 
   write(change: ConsumerGroupChange): void {
+    if (change.type === 'ConsumerGroupTargetMetadata' && change.value !== undefined) {
+      const facts = { groupId: this.groupId, groupEpoch: this.group.epoch, ...change.value };
+      invariant(facts.assignmentEpoch === facts.groupEpoch, 'a new target assignment must have the group epoch', facts);
+    }
     this.records.push({ ...change, groupId: this.groupId });
     this.group = replayConsumerGroup(this.group, change);
   }

@@ -8,6 +8,7 @@ import {
 } from '@milena/group-metadata';
 import { success, type Result } from '@milena/model';
 import { admitMember } from './admit-member';
+import { assertReconciled } from './assert-assignment';
 import { changeMember } from './change-member';
 import {
   JOIN_GROUP_MEMBER_EPOCH,
@@ -56,7 +57,9 @@ export function handleHeartbeat(
 export function reconcileMember(edit: GroupEdit, memberId: string, owned: Partitions | undefined): CurrentAssignment {
   const before = edit.group.positions.get(memberId);
   const position = reconcile(edit.group, { memberId, topicIds: edit.topicIdsOf(memberId), owned });
-  if (before === undefined || !isSameAssignment(before, position)) edit.writeCurrentAssignment(memberId, position);
+  if (before !== undefined && isSameAssignment(before, position)) return position;
+  assertReconciled(edit, memberId, position);
+  edit.writeCurrentAssignment(memberId, position);
   return position;
 }
 

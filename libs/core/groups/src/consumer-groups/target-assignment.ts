@@ -1,5 +1,6 @@
 import { hasSamePartitions, NO_PARTITIONS, type ConsumerGroup } from '@milena/group-metadata';
 import type { AssignorName } from '../group-settings';
+import { assertDisjoint } from './assert-assignment';
 import type { AssignorInput, Assignment } from './assignors/assignor';
 import { rangeAssignment } from './assignors/range';
 import { uniformAssignment } from './assignors/uniform';
@@ -45,6 +46,7 @@ function computeTargetAssignment(edit: GroupEdit): void {
     })),
     partitionCount: (topicId) => around.topics.byId(topicId)?.partitionCount ?? 0,
   });
+  assertDisjoint(edit.groupId, assignment);
   for (const memberId of memberIds) {
     const value = assignment.get(memberId) ?? NO_PARTITIONS;
     const before = group.targets.get(memberId);

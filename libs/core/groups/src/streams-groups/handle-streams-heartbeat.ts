@@ -3,6 +3,7 @@ import { failure, success, type Result } from '@milena/model';
 import { JOIN_GROUP_MEMBER_EPOCH } from '../consumer-groups/consumer-heartbeat';
 import type { MemberDeadlines } from '../consumer-groups/member-deadlines';
 import { admitStreamsMember } from './admit-streams-member';
+import { assertReconciledTasks } from './assert-reconciled-tasks';
 import { agreeOnTopology, beginEpochIfNeeded, changeStreamsMember } from './change-streams-group';
 import type { ConfiguredTopology } from './configured-topology';
 import { endpointsOf } from './endpoints';
@@ -39,7 +40,10 @@ export function handleStreamsHeartbeat(
   updateTransientState(notes, request);
   if (isAssignmentDue(edit) && !notes.firstSharing.isSet) computeStreamsTargetAssignment(edit, { configured, notes });
   const position = reconcileTasks(edit.group, memberId, owned);
-  if (position !== before) edit.writeCurrentAssignment(memberId, position);
+  if (position !== before) {
+    assertReconciledTasks(edit, memberId, position);
+    edit.writeCurrentAssignment(memberId, position);
+  }
   const isMoved = !hasSameTasks(before.assigned, position.assigned);
   const endpoint = edit.group.members.get(memberId)?.userEndpoint;
   const isElsewhere = endpoint?.host !== formerEndpoint?.host || endpoint?.port !== formerEndpoint?.port;
