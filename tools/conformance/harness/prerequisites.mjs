@@ -32,7 +32,7 @@ const slowBuildMs = 1_200_000;
 const goFlags = ['-trimpath', '-gcflags', 'all=-N -l -dwarf=false', '-ldflags', '-s -w'];
 
 /** A cache directory whose name includes a hash of its inputs. */
-const cached = (name, ...ingredients) =>
+export const cached = (name, ...ingredients) =>
   join(cache, `${name}-${createHash('sha256').update(ingredients.join('\n')).digest('hex').slice(0, 12)}`);
 const ours = (...path) => join(import.meta.dirname, ...path);
 const clientSource = ours('..', '..', 'bench', 'compare', 'client.c');
@@ -100,7 +100,7 @@ export const olderNodes = () =>
   olderVersions.map((version) => join(olderFolder, 'node_modules', `v${version}`, 'bin', 'node'));
 
 /** Creates `folder` atomically with `make(temporary)`, unless it exists. */
-async function once(folder, make) {
+export async function once(folder, make) {
   if (existsSync(folder)) return;
   const temporary = `${folder}.making-${process.pid}`;
   rmSync(temporary, { recursive: true, force: true });
@@ -113,12 +113,13 @@ async function once(folder, make) {
   }
 }
 
-function copyJars(folder) {
-  return once(jars(folder), async (into) => {
-    const goal = ['dependency:copy-dependencies', '-DincludeScope=runtime', `-DoutputDirectory=${into}`];
-    await run('mvn', ['-q', '-B', '-f', ours(folder, 'pom.xml'), ...goal], { timeoutMs: 600_000 });
-  });
+/** Downloads the runtime dependencies of a Maven project into a directory. */
+export function copyDependencies(pom, into) {
+  const goal = ['dependency:copy-dependencies', '-DincludeScope=runtime', `-DoutputDirectory=${into}`];
+  return run('mvn', ['-q', '-B', '-f', pom, ...goal], { timeoutMs: 600_000 });
 }
+
+const copyJars = (folder) => once(jars(folder), (into) => copyDependencies(ours(folder, 'pom.xml'), into));
 
 async function goIsThere() {
   const { stdout } = await run('go', ['version']).catch(() => {

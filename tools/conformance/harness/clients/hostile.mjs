@@ -7,7 +7,8 @@ import { performance } from 'node:perf_hooks';
 import { setTimeout as delay } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
-import { attackOn, KINDS, seededRandom } from './hostile-bytes.mjs';
+import { attackOn, KINDS } from './hostile-bytes.mjs';
+import { seededRandom } from '../seeded-random.mjs';
 
 /**
  * Attacks the targets (`{ kind, host, port }`) in turn until there were that many connections, or the time is over; at most

@@ -1,5 +1,5 @@
 // 200 random ACL sets: which topics their user sees, and which operations are allowed on each.
-import { seededRandom } from '../../../clients/hostile-bytes.mjs';
+import { seededRandom } from '../../../seeded-random.mjs';
 import { newTopic } from '../../kafka-protocol/topics.mjs';
 import { asUser } from '../users.mjs';
 
