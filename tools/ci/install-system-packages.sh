@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Installs the Debian packages that conformance needs and that are missing. Without root or apt-get it only names them;
+# Installs the Debian packages that conformance and the endurance test need and that are missing. Without root or apt-get it only names them;
 # the cases that need them then fail. --containers adds the packages for images and Kubernetes, which only the full run tests.
 set -euo pipefail
 
@@ -16,6 +16,7 @@ command -v mkfs.xfs >/dev/null || packages+=(xfsprogs)
 command -v go >/dev/null || packages+=(golang)
 { command -v cc && [ -e /usr/include/dlfcn.h ]; } >/dev/null || packages+=(gcc libc6-dev)
 { command -v ip && command -v iptables; } >/dev/null || packages+=(iproute2 iptables)
+command -v nft >/dev/null || packages+=(nftables)
 if [ "${1:-}" = --containers ]; then
   command -v buildah >/dev/null || packages+=(buildah)
   command -v mmdebstrap >/dev/null || packages+=(mmdebstrap debian-archive-keyring)

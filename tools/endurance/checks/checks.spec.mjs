@@ -1,0 +1,158 @@
+// Each check passes a correct history, and fails one with the defect that it exists for.
+import { ACKS_1_TOPIC, COMPACTED_TOPIC, LARGE_TOPIC, ORDERS_TOPIC } from '../clients/workload.mjs';
+import { History } from '../history.mjs';
+import { checkCoordination } from './check-coordination.mjs';
+import { checkQuietPeriods } from './check-quiet-periods.mjs';
+import { checkDelivery, checkRecords } from './check-records.mjs';
+import { longestPauses } from './longest-pauses.mjs';
+
+const MINUTE = 60_000;
+
+/** Entries without a time get one from their order. */
+function historyOf(entries) {
+  const history = new History(() => {});
+  entries.forEach((entry, index) => history.add({ client: 'c', at: 10_000 + index, ...entry }));
+  return history;
+}
+
+const messagesOf = (findings) => findings.map(({ message }) => message);
+const period = (fields) => ({ type: 'fault', title: '', mayLoseAcks1: false, notes: [], ...fields });
+
+/** The entries of one partition. A record is named by its sequence number. */
+function partition(topic) {
+  const record = (sequence, offset) => ({ topic, partition: 0, offset, producer: 'p', sequence });
+  return {
+    ack: (sequence, offset, more = {}) => ({ type: 'ack', ...record(sequence, offset), ...more }),
+    read: (group, sequence, offset) => ({ type: 'read', group, ...record(sequence, offset) }),
+    /** The final log, from `start` on. */
+    audit: (sequences, start = 0) => [
+      ...sequences.map((sequence, index) => ({ type: 'read', group: 'audit', ...record(sequence, start + index) })),
+      { type: 'log-start', topic, partition: 0, offset: start },
+    ],
+  };
+}
+
+/** The findings about the log itself, without those about delivery to the groups. */
+const logFindings = (entries, timeline = []) =>
+  messagesOf(checkRecords(historyOf(entries), timeline).findings).filter((text) => !text.includes('never reached'));
+
+describe('records with acks=all', () => {
+  const { ack, read, audit } = partition(LARGE_TOPIC);
+
+  it.each([
+    ['all records are in the final log', [ack(0, 0), ack(1, 1), ...audit([0, 1])]],
+    ['retention has deleted a record', [ack(0, 0), ack(1, 1), ...audit([1], 1)]],
+    ['an acknowledgement has no offset', [ack(0, -1), ...audit([0])]],
+    ['a group reads a record twice', [ack(0, 0), read('g', 0, 0), read('g', 0, 0), ...audit([0])]],
+  ])('pass if %s', (_, entries) => expect(logFindings(entries)).toEqual([]));
+
+  it.each([
+    ['a record is gone after it was read', [ack(0, 0), ack(1, 1), read('g', 1, 1), ...audit([0])], /^1 .* lost: p\/1 /],
+    ['an offset was reused before retention deleted it', [ack(0, 0), ack(1, 0), ...audit([], 1)], /^1 .* lost: p\/0 /],
+    ['an offset was reused in a run that has no audit', [ack(0, 0), ack(1, 0)], /^1 .* lost: p\/0 /],
+    ['a record is in the log twice', [ack(0, 0), ...audit([0, 0])], /^1 records are duplicated/],
+    ['two records are swapped', [ack(0, 1), ack(1, 0), ...audit([1, 0])], /^1 records are out of order/],
+    ['an aborted record was read', [{ ...read('g', 0, 0), producer: 'aborted' }], /^1 records of aborted/],
+  ])('fail if %s', (_, entries, pattern) => expect(logFindings(entries)).toEqual([expect.stringMatching(pattern)]));
+});
+
+describe('records with acks=1', () => {
+  const { ack, read, audit } = partition(ACKS_1_TOPIC);
+  const lostOne = [ack(0, 0), ack(1, 0), ...audit([1])];
+  const fault = { from: 9_000, until: 20_000 };
+
+  it('may be lost only in a period in which Apache Kafka may lose them', () => {
+    expect(logFindings(lostOne, [period({ ...fault, mayLoseAcks1: true })])).toEqual([]);
+    expect(logFindings(lostOne, [period(fault)])).toEqual([expect.stringMatching(/^1 records with acks=1 are lost/)]);
+    expect(logFindings(lostOne, [period({ from: 15_000, until: 20_000, mayLoseAcks1: true })])).toHaveLength(1);
+  });
+
+  it('must not be lost once a consumer has read them', () => {
+    const entries = [ack(0, 0), read('g', 0, 0), ...audit([1])];
+    expect(logFindings(entries, [period({ ...fault, mayLoseAcks1: true })])).toHaveLength(1);
+  });
+
+  it('may be duplicated', () => {
+    expect(checkRecords(historyOf([ack(0, 1), ...audit([0, 0])]), []).counts.duplicatedAcks1).toBe(1);
+    expect(logFindings([ack(0, 1), ...audit([0, 0])])).toEqual([]);
+  });
+});
+
+describe('a compacted topic', () => {
+  const { ack, audit } = partition(COMPACTED_TOPIC);
+  const acks = [ack(0, 0, { key: 'a' }), ack(1, 1, { key: 'a' }), ack(2, 2, { key: 'b' })];
+  const deleted = [...acks, ack(3, 3, { key: 'b', isTombstone: true })];
+
+  it('passes with any amount of compaction', () => {
+    for (const log of [[0, 1, 2, 3], [1, 3], [1]]) expect(logFindings([...deleted, ...audit(log)])).toEqual([]);
+  });
+
+  it.each([
+    ['an older value', [...acks, ...audit([0, 2])]],
+    ['a missing key', [...acks, ...audit([1])]],
+    ['a deleted key that is back', [...deleted, ...audit([1, 2])]],
+  ])('fails with %s', (_, entries) => expect(logFindings(entries)).toEqual([expect.stringMatching(/^1 keys/)]));
+});
+
+it('requires each order to reach every group, also through the pipelines', () => {
+  const orders = partition(ORDERS_TOPIC);
+  const entries = [
+    orders.ack(0, 0),
+    ...['app.share', 'app.pipeline-java', 'app.pipeline-librdkafka'].map((group) => orders.read(group, 0, 0)),
+    partition('app.invoices-java').read('app.billing-of-java', 0, 0),
+  ];
+  expect(messagesOf(checkDelivery(historyOf(entries)))).toEqual([
+    expect.stringContaining('never reached group app.billing-of-librdkafka'),
+  ]);
+});
+
+describe('coordination', () => {
+  const position = { group: 'g', topic: 't', partition: 0 };
+  const commit = (offset, at) => ({ type: 'commit', ...position, offset, at });
+  const fetch = (offset, sentAt, at) => ({ type: 'offset-fetch', ...position, offset, sentAt, at });
+  const accept = (offset) => ({ type: 'accept', ...position, offset });
+  const write = (version) => ({ type: 'lock-write', version });
+  const findings = (entries) => checkCoordination(historyOf(entries));
+
+  it('passes a fetch that overlaps a commit', () => {
+    expect(findings([commit(5, 20), fetch(3, 10, 30), accept(1), accept(2), write(1), write(3)])).toEqual([]);
+  });
+
+  it.each([
+    ['a fetch that misses a commit', [commit(5, 20), fetch(3, 21, 30)]],
+    ['a fetch that goes behind an earlier one', [fetch(5, 10, 20), fetch(3, 21, 30)]],
+    ['a record that is accepted twice', [accept(1), accept(1)]],
+    ['a lost write under the lock', [write(1), write(1)]],
+  ])('fails %s', (_, entries) => expect(findings(entries)).toHaveLength(1));
+});
+
+describe('quiet periods', () => {
+  const quiet = (minute) => period({ type: 'quiet', from: minute * MINUTE, until: (minute + 1) * MINUTE });
+  const timeline = [period({ from: 0, until: MINUTE }), quiet(1), quiet(6), quiet(12)];
+  const findings = (entries) => messagesOf(checkQuietPeriods(historyOf(entries), timeline));
+  const samples = (...counts) =>
+    [2, 7, 13].map((minute, index) => {
+      const resources = { memoryBytes: 1, diskBytes: 1, descriptors: counts[index] };
+      return { type: 'sample', role: 'broker', at: minute * MINUTE, ...resources };
+    });
+
+  it.each(['error', 'warning', 'change'])('allow an entry of type %s only outside of them', (type) => {
+    expect(findings([{ type, at: 0.5 * MINUTE, message: 'x' }])).toEqual([]);
+    expect(findings([{ type, at: 6.5 * MINUTE, message: 'x' }])).toEqual(['1 things happened in a quiet period: c: x']);
+  });
+
+  it('allow resources to grow only during the warm-up', () => {
+    expect(findings(samples(10, 400, 420))).toEqual([]);
+    expect(findings(samples(10, 400, 800))).toEqual(['descriptors of the role broker grew from 400 to 800']);
+  });
+});
+
+it('measures pauses and progress for each partition', () => {
+  const ack = (number, at) => ({ type: 'ack', topic: 't', partition: number, at, sentAt: at - 1 });
+  const history = historyOf([ack(0, 10), ack(1, 10), ack(0, 20), ack(0, 30), ack(1, 30), ack(0, 40)]);
+  expect(longestPauses(history)[0]).toMatchObject({ flow: 'c writes t-1', ms: 20 });
+  expect(history.behind(['c writes t-0', 'c writes t-1', 'c writes t-2'], 35)).toEqual([
+    'c writes t-1',
+    'c writes t-2',
+  ]);
+});

@@ -1,0 +1,143 @@
+// The nodes of a run, and what the observer last saw of their partitions.
+import { join } from 'node:path';
+import { expect, run } from '../../conformance/harness/process.mjs';
+import { writeProperties } from '../../conformance/harness/properties.mjs';
+import { mountXfsVolume } from '../../conformance/harness/xfs-volume.mjs';
+import { createHosts } from '../hosts/network.mjs';
+import { waitFor } from '../wait-for.mjs';
+import { nodeProperties } from './node-properties.mjs';
+import { Node } from './node.mjs';
+import { Operator } from './operator.mjs';
+
+/**
+ * What differs between Milena and Apache Kafka.
+ * @typedef {object} System
+ * @property {string} name
+ * @property {string[]} roles
+ * @property {boolean} hasAdminGateway
+ * @property {(node: Node) => object} propertiesOf Added to `nodeProperties`.
+ * @property {string[]} formatCommand
+ * @property {(node: Node) => { argv: string[], env: object }} commandOf
+ * @property {(line: string) => { warning?: string, isReady?: boolean }} readLogLine
+ * @property {(node: Node, operator: Operator) => Promise<string | undefined>} whyNotReady
+ * @property {(node: Node, operator: Operator) => Promise<string[]>} changeCounters Lines that a quiet period must not change.
+ */
+
+/** Four brokers for three replicas, so that one broker can be decommissioned. */
+const NODES = [
+  ...[101, 102, 103].map((id) => ({ name: `controller-${id}`, role: 'controller', id })),
+  ...[1, 2, 3, 4].map((id) => ({ name: `broker-${id}`, role: 'broker', id })),
+  { name: 'gateway', role: 'gateway', id: undefined },
+  { name: 'shim', role: 'shim', id: undefined },
+];
+export const NODE_NAMES = NODES.map(({ name }) => name);
+const CLUSTER_ID = 'ZW5kdXJhbmNlLXRlc3QtMQ';
+
+export class Cluster {
+  /** @type {Record<string, { leader: number, replicas: number[], isr: number[] }>} By `topic-partition`. */
+  partitions = {};
+  /** When the observer requested `partitions`. */
+  #observedAt = 0;
+  #history;
+
+  /** @param {{ system: System, nodes: Node[], clientHost: any, operator: Operator, folder: string, history: any }} options */
+  constructor({ system, nodes, clientHost, operator, folder, history }) {
+    this.system = system;
+    this.nodes = nodes;
+    this.clientHost = clientHost;
+    this.operator = operator;
+    this.folder = folder;
+    this.#history = history;
+  }
+
+  withRole(role) {
+    return this.nodes.filter((node) => node.role === role);
+  }
+
+  withId(id) {
+    const found = this.nodes.find((node) => node.id === id);
+    expect(found !== undefined, `the cluster has no node ${id}`);
+    return found;
+  }
+
+  /** Takes a report of the observer. */
+  observe({ sentAt, partitions }) {
+    const changed = Object.keys({ ...this.partitions, ...partitions }).filter(
+      (name) => JSON.stringify(this.partitions[name]) !== JSON.stringify(partitions[name]),
+    );
+    if (changed.length > 0) {
+      const example = `${changed[0]}: ${JSON.stringify(partitions[changed[0]])}`;
+      this.#history.report('change', 'observer', `${changed.length} partitions changed, such as ${example}`);
+    }
+    this.partitions = partitions;
+    this.#observedAt = sentAt;
+  }
+
+  /** Waits until all nodes are ready, and then until all replicas are in sync. */
+  async waitUntilHealthy() {
+    for (const node of this.nodes) await this.waitUntilReady(node);
+    await this.waitForPartitions('are under-replicated', ({ leader, replicas, isr }) => {
+      return leader >= 0 && isr.length === replicas.length;
+    });
+  }
+
+  waitUntilReady(node) {
+    return waitFor(async () => {
+      expect(node.isRunning, `${node.name} has exited`);
+      const reason = await this.system.whyNotReady(node, this.operator);
+      return reason === undefined ? undefined : `${node.name} is not ready: ${reason}`;
+    });
+  }
+
+  /** Waits until every partition satisfies `isDone` in a new report of the observer. `problem` describes the others. */
+  waitForPartitions(problem, isDone) {
+    const since = Date.now();
+    return waitFor(() => {
+      if (this.#observedAt < since) return 'no broker responds to Metadata requests';
+      const pending = Object.entries(this.partitions).filter(([name, state]) => !isDone(state, name));
+      if (pending.length === 0) return undefined;
+      return `${pending.length} partitions ${problem}, such as ${JSON.stringify(pending[0])}`;
+    });
+  }
+
+  /** Replaces the disk of a stopped node by an empty one. A controller then rejoins the quorum by itself. */
+  async replaceDisk(node) {
+    node.erase();
+    await this.format(node, node.role === 'controller' ? ['--no-initial-controllers'] : []);
+  }
+
+  format(node, options) {
+    const [program, ...args] = this.system.formatCommand;
+    return run(program, [...args, '--config', node.configFile, '--cluster-id', CLUSTER_ID, ...options]);
+  }
+}
+
+/**
+ * Creates the hosts, volumes, certificates and configuration files, formats the volumes and starts the nodes.
+ * @param {{ system: System, cliCommand: string, folder: string, history: any, logs: any }} options
+ */
+export async function startCluster({ system, cliCommand, folder, history, logs }) {
+  const planned = NODES.filter(({ role }) => system.roles.includes(role));
+  const hosts = await createHosts([...planned, { name: 'clients', role: 'clients' }], folder);
+  const operator = new Operator({ command: cliCommand, folder: join(folder, 'admin'), hosts });
+  await operator.createCertificateAuthority();
+  const createNode = async ({ id }, index) => {
+    const volume = id === undefined ? undefined : await mountXfsVolume();
+    const node = new Node({ host: hosts[index], id, volume, folder, system, history, logs });
+    await operator.installCertificate(node);
+    writeProperties(node.configFile, { ...nodeProperties(node, operator), ...system.propertiesOf(node) });
+    return node;
+  };
+  const nodes = await Promise.all(planned.map(createNode));
+  const cluster = new Cluster({ system, nodes, clientHost: hosts.at(-1), operator, folder, history });
+  const controllers = cluster.withRole('controller');
+  const voters = controllers.map(({ id, host }) => `${id}@${host.address}:9093:${`${id}`.padEnd(22, 'A')}`);
+  const admin = `SCRAM-SHA-512=[name=admin,password=${operator.credentials.adminPassword}]`;
+  await Promise.all([
+    ...controllers.map((node) => cluster.format(node, ['--initial-controllers', voters.join(), '--add-scram', admin])),
+    ...cluster.withRole('broker').map((node) => cluster.format(node, [])),
+  ]);
+  for (const node of nodes) node.start();
+  for (const node of nodes) await cluster.waitUntilReady(node);
+  return cluster;
+}

@@ -1,0 +1,62 @@
+// What each kind of event of the schedule does, and what Apache Kafka promises during it.
+import { sleepSeconds } from '../wait-for.mjs';
+import { DISK_FAULTS, flipBit } from './disk-events.mjs';
+import { lastReplica } from './last-replica.mjs';
+import { cut, delay } from './network-events.mjs';
+import * as operator from './operator-events.mjs';
+import { jumpClock, killAll, PROCESS_FAULTS } from './process-events.mjs';
+
+/**
+ * @typedef {object} EventKind
+ * @property {(event: any) => Promise<unknown>} run Takes the parameters of the event with `cluster`, the target `node`
+ *   and `note(text)`. Resolves when the fault has ended.
+ * @property {(event: any) => boolean} mayLoseAcks1 Whether Apache Kafka may lose records that were acknowledged with
+ *   `acks=1`. It does whenever a partition gets another leader, even in a controlled shutdown, because the old leader
+ *   acknowledges records until it learns of the change.
+ * @property {boolean} [isMilenaOnly] Apache Kafka lacks the feature, or does not survive the fault.
+ */
+
+/** A broker of Apache Kafka keeps its session of 9 s through such an outage: it sends a heartbeat every 2 s. */
+const HARMLESS_OUTAGE_SECONDS = 5;
+
+const never = () => false;
+const always = () => true;
+const onBroker = ({ node }) => node.role === 'broker';
+const ifSessionEnds = (event) => onBroker(event) && event.seconds > HARMLESS_OUTAGE_SECONDS;
+
+/** Runs a fault of `PROCESS_FAULTS` or `DISK_FAULTS` for the event's time. */
+const lasting =
+  (fail) =>
+  async ({ cluster, node, seconds }) => {
+    const bringBack = await fail(node, cluster);
+    await sleepSeconds(seconds);
+    await bringBack();
+  };
+const cutBy = (how) => ({ run: (event) => cut({ ...event, how }), mayLoseAcks1: ifSessionEnds });
+
+/** @type {Record<string, EventKind>} */
+export const EVENTS = {
+  kill: { run: lasting(PROCESS_FAULTS.kill), mayLoseAcks1: onBroker },
+  pause: { run: lasting(PROCESS_FAULTS.pause), mayLoseAcks1: ifSessionEnds },
+  restart: { run: lasting(PROCESS_FAULTS.restart), mayLoseAcks1: onBroker },
+  'kill-all': { run: killAll, mayLoseAcks1: always },
+  drop: cutBy('drop'),
+  reject: cutBy('reject'),
+  reset: cutBy('reset'),
+  'brief-cut': { run: cut, mayLoseAcks1: ifSessionEnds },
+  delay: { run: delay, mayLoseAcks1: never },
+  'power-failure': { run: lasting(DISK_FAULTS['power-failure']), mayLoseAcks1: onBroker },
+  'drop-volume': { run: lasting(DISK_FAULTS['drop-volume']), mayLoseAcks1: onBroker },
+  'freeze-disk': { run: lasting(DISK_FAULTS['freeze-disk']), mayLoseAcks1: ifSessionEnds },
+  'fill-disk': { run: lasting(DISK_FAULTS['fill-disk']), mayLoseAcks1: onBroker },
+  'replace-disk': { run: lasting(DISK_FAULTS['replace-disk']), mayLoseAcks1: onBroker },
+  'flip-bit': { run: flipBit, mayLoseAcks1: onBroker, isMilenaOnly: true },
+  'clock-jump': { run: jumpClock, mayLoseAcks1: never },
+  'last-replica': { run: lastReplica, mayLoseAcks1: always },
+  'rolling-restart': { run: operator.rollingRestart, mayLoseAcks1: always },
+  'rotate-certificates': { run: operator.rotateCertificates, mayLoseAcks1: never, isMilenaOnly: true },
+  'rotate-password': { run: operator.rotatePassword, mayLoseAcks1: never },
+  balance: { run: operator.balance, mayLoseAcks1: always },
+  decommission: { run: operator.decommission, mayLoseAcks1: always, isMilenaOnly: true },
+  'change-topics': { run: operator.changeTopics, mayLoseAcks1: never },
+};

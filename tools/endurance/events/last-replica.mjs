@@ -1,0 +1,43 @@
+// Shrinks an ISR to its last member and then to none, with one broker that loses its newest writes. The configuration
+// promises to survive that, whichever broker returns first (KIP-966).
+import { ORDERS_TOPIC } from '../clients/workload.mjs';
+import { sleepSeconds } from '../wait-for.mjs';
+import { DISK_FAULTS } from './disk-events.mjs';
+import { PROCESS_FAULTS } from './process-events.mjs';
+
+const PARTITION = `${ORDERS_TOPIC}-0`;
+/** Longer than `broker.session.timeout.ms`, so that a broker that is down is fenced. */
+const SESSION_SECONDS = 11;
+/** Time for records to be acknowledged that only two replicas have. */
+const TRAFFIC_SECONDS = 4;
+
+export async function lastReplica({ cluster, note, ...event }) {
+  const { firstFails, intactFails, lossyFails, isLossyLast, isLossyLeader, returnsFirst } = event;
+  const [leader, follower, first] = cluster.partitions[PARTITION].replicas.map((id) => cluster.withId(id));
+  const lossy = isLossyLeader ? leader : follower;
+  const intact = isLossyLeader ? follower : leader;
+  note(`first: ${first.name}, lossy: ${lossy.name}, intact: ${intact.name}`);
+  const leavesIsr = (node) =>
+    cluster.waitForPartitions(
+      `still have ${node.name} in the ISR`,
+      ({ isr }, name) => name !== PARTITION || !isr.includes(node.id),
+    );
+
+  const bringBack = { first: await PROCESS_FAULTS[firstFails](first) };
+  await leavesIsr(first);
+  await sleepSeconds(TRAFFIC_SECONDS);
+  const failures = [
+    { role: 'lossy', node: lossy, fail: () => DISK_FAULTS[lossyFails](lossy, cluster) },
+    { role: 'intact', node: intact, fail: () => PROCESS_FAULTS[intactFails](intact) },
+  ];
+  const [second, last] = isLossyLast ? failures.reverse() : failures;
+  bringBack[second.role] = await second.fail();
+  await leavesIsr(second.node);
+  bringBack[last.role] = await last.fail();
+  await sleepSeconds(SESSION_SECONDS);
+
+  await bringBack[returnsFirst]();
+  // A cluster that wrongly elects this broker has time to do so.
+  await sleepSeconds(SESSION_SECONDS);
+  for (const [role, start] of Object.entries(bringBack)) if (role !== returnsFirst) await start();
+}

@@ -1,0 +1,34 @@
+// Faults of a process and of its clock.
+import { sleepSeconds } from '../wait-for.mjs';
+
+/**
+ * Each of these makes a node fail, and returns the function that brings it back.
+ * @type {Record<string, (node: import('../cluster/node.mjs').Node) => Promise<() => unknown>>}
+ */
+export const PROCESS_FAULTS = {
+  async kill(node) {
+    await node.stop('SIGKILL');
+    return () => node.start();
+  },
+  async restart(node) {
+    await node.stop('SIGTERM');
+    return () => node.start();
+  },
+  async pause(node) {
+    node.signal('SIGSTOP');
+    return () => node.signal('SIGCONT');
+  },
+};
+
+export async function killAll({ cluster, seconds }) {
+  await Promise.all(cluster.nodes.map((node) => node.stop('SIGKILL')));
+  await sleepSeconds(seconds);
+  for (const node of cluster.nodes) node.start();
+}
+
+/** Moves the clock and later corrects it, so that it jumps in both directions. */
+export async function jumpClock({ node, seconds, bySeconds }) {
+  node.setClockOffset(bySeconds);
+  await sleepSeconds(seconds);
+  node.setClockOffset(0);
+}

@@ -1,0 +1,84 @@
+// Everything that the clients and the runner have seen, in the order of arrival. The checks and the report read only this.
+
+/**
+ * An entry has a `type`, the `client` or node that it comes from, and the time `at` in epoch milliseconds. A position is
+ * `topic`, `partition` and `offset`. A record is named by `producer` and `sequence`, and was first sent at `sentAt`.
+ *
+ * | type             | meaning                                         | further fields                          |
+ * | ---------------- | ----------------------------------------------- | --------------------------------------- |
+ * | ack              | a record was acknowledged                       | position, record, bytes, key, isTombstone |
+ * | read             | a consumer received a record                    | group, position, record                 |
+ * | commit           | an offset commit succeeded                      | group, position                         |
+ * | offset-fetch     | the observer fetched a committed offset         | group, position, sentAt                 |
+ * | accept           | a share group's acknowledgement succeeded       | group, position                         |
+ * | lock-write       | the holder of the lock wrote                    | version, sentAt                         |
+ * | call             | a call to the gateway succeeded                 | sentAt                                  |
+ * | log-start        | the log start offset after the final audit      | position                                |
+ * | flushed, audited | a client has finished                           |                                         |
+ * | error, warning   | a client or a node reported a problem           | message                                 |
+ * | change           | a leader, an ISR or an assignment has changed   | message                                 |
+ * | sample           | the resources that a node uses                  | role, memoryBytes, descriptors, diskBytes |
+ * | violation        | something happened that must never happen       | message                                 |
+ *
+ * @typedef {any} Entry
+ */
+
+/** The types of entry that must not occur in a quiet period. */
+export const DISTURBANCES = ['error', 'warning', 'change'];
+
+/** `topic-partition` of an entry. */
+export const partitionOf = ({ topic, partition }) => `${topic}-${partition}`;
+
+/**
+ * The name of the flow in which an entry is progress, or undefined. Each partition is a flow of its own, so that a client
+ * that is stuck on one partition is noticed.
+ * @param {Entry} entry
+ */
+export function flowOf(entry) {
+  if (entry.type === 'ack') return `${entry.client} writes ${partitionOf(entry)}`;
+  if (entry.type === 'read' && entry.group !== 'audit') return `${entry.group} reads ${partitionOf(entry)}`;
+  if (entry.type === 'commit') return `${entry.group} commits ${partitionOf(entry)}`;
+  if (entry.type === 'accept') return `${entry.group} accepts ${partitionOf(entry)}`;
+  if (entry.type === 'lock-write') return `${entry.client} takes the lock`;
+  if (entry.type === 'call') return `${entry.client} calls the gateway`;
+  return undefined;
+}
+
+export class History {
+  /** @type {Map<string, Entry[]>} */
+  #byType = new Map();
+  /** @type {Map<string, number>} */
+  #caughtUpTo = new Map();
+  #onEntry;
+
+  /** @param {(entry: Entry) => void} onEntry */
+  constructor(onEntry) {
+    this.#onEntry = onEntry;
+  }
+
+  /** @param {Entry} entry */
+  add(entry) {
+    this.of(entry.type).push(entry);
+    const flow = flowOf(entry);
+    if (flow !== undefined)
+      this.#caughtUpTo.set(flow, Math.max(this.#caughtUpTo.get(flow) ?? 0, entry.sentAt ?? entry.at));
+    this.#onEntry(entry);
+  }
+
+  /** Adds an entry that consists of a message. */
+  report(type, client, message) {
+    this.add({ type, client, at: Date.now(), message });
+  }
+
+  /** @returns {Entry[]} */
+  of(type) {
+    const entries = this.#byType.get(type) ?? [];
+    this.#byType.set(type, entries);
+    return entries;
+  }
+
+  /** The flows that have not yet completed any work that began after `time`. */
+  behind(flows, time) {
+    return flows.filter((flow) => (this.#caughtUpTo.get(flow) ?? 0) <= time);
+  }
+}

@@ -1,0 +1,113 @@
+// Hosts as network namespaces on one bridge, each with a firewall. The runner's own namespace is the operator's host.
+import { writeFileSync } from 'node:fs';
+import { hostname } from 'node:os';
+import { join } from 'node:path';
+import { run } from '../../conformance/harness/process.mjs';
+import { readPortTable } from './port-table.mjs';
+
+/** @typedef {{ name: string, role: string, address: string, namespace: string }} Host */
+
+/** The address of the runner. No fault applies to it, except a delay on the other host's link. */
+export const OPERATOR_ADDRESS = '10.77.0.254';
+
+/** What a host does with the TCP packets that a cut keeps from it. */
+const VERDICTS = {
+  drop: 'drop',
+  reject: 'reject with icmp type admin-prohibited',
+  // The resets that the other side's rule sends must pass.
+  reset: 'tcp flags & rst == 0 reject with tcp reset',
+};
+
+/**
+ * The arguments that run a command on a host. `ip netns exec` would also copy the mounts, and so keep every volume
+ * mounted for as long as the command runs.
+ * @param {Host} host
+ */
+export const onHost = (host, ...command) => ['nsenter', `--net=${host.namespace}`, ...command];
+
+function runOn(host, command, options) {
+  const [program, ...args] = onHost(host, ...command);
+  return run(program, args, options);
+}
+
+const nft = (host, script) => runOn(host, ['nft', '--file', '-'], { input: script });
+const addressesOf = (hosts) => `{ ${hosts.map(({ address }) => address).join(', ')} }`;
+
+function firewallOf(host, hosts) {
+  const sources = [...hosts, { role: 'operator', address: OPERATOR_ADDRESS }];
+  const open = readPortTable()
+    .filter(({ roles }) => roles.includes(host.role))
+    .map(({ ports, sourceRoles }) => {
+      const allowed = sources.filter(({ role }) => sourceRoles.includes(role));
+      return `tcp dport { ${ports} } ip saddr ${addressesOf(allowed)} accept`;
+    });
+  return `table ip firewall {
+    set denied { type ipv4_addr . inet_service; flags dynamic; }
+    chain input {
+      type filter hook input priority 0;
+      iif lo accept
+      ${open.join('\n')}
+      tcp flags & (syn | ack) == syn add @denied { ip saddr . tcp dport } drop
+    }
+  }`;
+}
+
+/**
+ * Creates the hosts. They disappear with the runner's network and mount namespaces.
+ * @param {{ name: string, role: string }[]} wanted
+ * @param {string} folder Where the namespaces are mounted.
+ * @returns {Promise<Host[]>}
+ */
+export async function createHosts(wanted, folder) {
+  const ip = (commands) => ({ input: `${commands.join('\n')}\n` });
+  const bridge = ['link add lan type bridge', `addr add ${OPERATOR_ADDRESS}/24 dev lan`, 'link set lan up'];
+  await run('ip', ['-batch', '-'], ip(['link set lo up', ...bridge]));
+  const hosts = wanted.map(({ name, role }, index) => ({
+    name,
+    role,
+    address: `10.77.0.${index + 1}`,
+    namespace: join(folder, `${name}.net`),
+  }));
+  for (const host of hosts) {
+    writeFileSync(host.namespace, '');
+    await run('unshare', [`--net=${host.namespace}`, 'true']);
+    const link = `link add name ${host.name} type veth peer name eth0 netns ${host.namespace}`;
+    await run('ip', ['-batch', '-'], ip([link, `link set dev ${host.name} master lan up`]));
+    const setUp = ['link set lo up', `addr add ${host.address}/24 dev eth0`, 'link set eth0 up'];
+    await runOn(host, ['ip', '-batch', '-'], ip(setUp));
+    await nft(host, firewallOf(host, hosts));
+  }
+  // Java looks up the name of each address that it connects to, and no name server can be reached.
+  const names = [`127.0.0.1 localhost ${hostname()}`, ...hosts.map(({ address, name }) => `${address} ${name}`)];
+  writeFileSync(join(folder, 'hosts'), `${names.join('\n')}\n`);
+  await run('mount', ['--bind', join(folder, 'hosts'), '/etc/hosts']);
+  return hosts;
+}
+
+/** The connections that the firewall of `host` has denied, as `{ from, port }`. */
+export async function deniedConnections(host) {
+  const { stdout } = await runOn(host, ['nft', 'list', 'set', 'ip', 'firewall', 'denied']);
+  return [...stdout.matchAll(/(\d+\.\d+\.\d+\.\d+) \. (\d+)/g)].map(([, from, port]) => ({ from, port }));
+}
+
+/**
+ * Keeps the packets of `senders` from `receivers`. Returns a function that ends the cut.
+ * @param {{ senders: Host[], receivers: Host[], how: keyof typeof VERDICTS }} options
+ */
+export async function cutLinks({ senders, receivers, how }) {
+  const table = `ip cut_${crypto.randomUUID().slice(0, 8)}`;
+  const rule = `ip saddr ${addressesOf(senders)} ip protocol tcp ${VERDICTS[how]}`;
+  const script = `table ${table} {\n chain input {\n type filter hook input priority -10;\n ${rule}\n }\n}`;
+  await Promise.all(receivers.map((host) => nft(host, script)));
+  return () => Promise.all(receivers.map((host) => nft(host, `delete table ${table}`)));
+}
+
+/**
+ * Makes the link of `host` slow, with a queue in which packets wait for up to 400 ms. This needs no netem, which
+ * small kernels lack. Returns a function that ends the delay.
+ */
+export async function delayLink(host) {
+  const queue = ['tbf', 'rate', '4mbit', 'burst', '16kb', 'latency', '400ms'];
+  await runOn(host, ['tc', 'qdisc', 'add', 'dev', 'eth0', 'root', ...queue]);
+  return () => runOn(host, ['tc', 'qdisc', 'del', 'dev', 'eth0', 'root']);
+}

@@ -1,0 +1,130 @@
+// One run, as the first process of new network, mount and PID namespaces. When it exits, the kernel ends every process
+// and removes every host and volume. run.mjs starts it with its options as JSON.
+import { spawnSync } from 'node:child_process';
+import { openSync, readFileSync, writeFileSync, writeSync } from 'node:fs';
+import { join } from 'node:path';
+import { checkCoordination } from './checks/check-coordination.mjs';
+import { checkQuietPeriods } from './checks/check-quiet-periods.mjs';
+import { checkDelivery, checkRecords } from './checks/check-records.mjs';
+import { checkReplicas } from './checks/check-replicas.mjs';
+import { longestPauses } from './checks/longest-pauses.mjs';
+import { startClients, startObservers } from './clients/start-clients.mjs';
+import { apacheKafkaSystem } from './cluster/apache-kafka.mjs';
+import { startCluster } from './cluster/cluster.mjs';
+import { milenaSystem } from './cluster/milena.mjs';
+import { startTraceCollector } from './cluster/trace-collector.mjs';
+import { History } from './history.mjs';
+import { deniedConnections } from './hosts/network.mjs';
+import { clock } from './report/chart.mjs';
+import { reportPage } from './report/report-page.mjs';
+import { runStep, waitForClients } from './run-step.mjs';
+import { sleepSeconds, waitFor } from './wait-for.mjs';
+
+const options = JSON.parse(process.argv[2]);
+const { release, steps, folder, out } = options;
+const system = options.system === 'kafka' ? apacheKafkaSystem : milenaSystem(release);
+const historyFile = openSync(join(out, 'history.ndjson'), 'w');
+const history = new History((entry) => writeSync(historyFile, `${JSON.stringify(entry)}\n`));
+/** @type {import('./run-step.mjs').Period[]} */
+const timeline = [];
+const print = (line) => console.log(`${clock(Date.now() - (timeline[0]?.from ?? Date.now())).padStart(5)}  ${line}`);
+/** Each line of a log starts with the runner's time, because the clocks of the nodes jump. */
+const logs = {
+  open(name) {
+    const file = openSync(join(out, `${name}.log`), 'w');
+    return (line) => writeSync(file, `${new Date().toISOString()} ${line}\n`);
+  },
+};
+
+/** Lets the clients finish, reads all topics again, and compares the replicas. */
+async function audit({ cluster, clients }) {
+  print('audit');
+  clients.send('stop-writing');
+  await waitFor(() =>
+    history.of('flushed').length < clients.producerCount ? 'a producer has not finished' : undefined,
+  );
+  await sleepSeconds(2);
+  // If records do not arrive, `checkRecords` reports them.
+  await waitFor(() => checkDelivery(history)[0]?.message).catch(() => {});
+  clients.send('audit');
+  await waitFor(() => (history.of('audited').length === 0 ? 'the audit has not read all topics' : undefined));
+  clients.stop();
+  await cluster.waitUntilHealthy();
+  for (const node of cluster.nodes) node.signal('SIGSTOP');
+  await sleepSeconds(0.5);
+  return checkReplicas(cluster);
+}
+
+/** The firewall has denied nothing, and every node that can has exported spans. */
+async function checkDeployment({ nodes }, exporters) {
+  const nameOf = (address) => nodes.find(({ host }) => host.address === address)?.name ?? address;
+  const problems = [];
+  for (const { name, host } of nodes) {
+    for (const { from, port } of await deniedConnections(host))
+      problems.push(`${nameOf(from)} connects to port ${port} of ${name}, which the manual does not list`);
+    if (system.hasAdminGateway && !exporters.has(host.address)) problems.push(`${name} has exported no trace`);
+  }
+  return problems.map((message) => ({ message }));
+}
+
+/** Runs the schedule, and returns the findings that need the cluster. A step that fails ends the run. */
+async function exercise() {
+  const exporters = await startTraceCollector();
+  print(`starting ${system.name}`);
+  const cluster = await startCluster({ system, cliCommand: release.cli.command, folder, history, logs });
+  await cluster.operator.setUpApplication();
+  startObservers({ cluster, history, logs });
+  print('starting the clients');
+  const run = { cluster, history, timeline, print, clients: startClients({ cluster, history, logs }) };
+  try {
+    await waitForClients(run);
+    await cluster.waitUntilHealthy();
+    for (const step of steps) await runStep(run, step);
+    return [...(await audit(run)), ...(await checkDeployment(cluster, exporters))];
+  } catch (error) {
+    run.clients.logStacks();
+    await sleepSeconds(1);
+    throw error;
+  }
+}
+
+function conclude(clusterFindings) {
+  const { counts, findings: recordFindings } = checkRecords(history, timeline);
+  const findings = [
+    ...history
+      .of('violation')
+      .slice(0, 10)
+      .map(({ client, message, at }) => ({ message: `${client}: ${message}`, at })),
+    ...clusterFindings,
+    ...recordFindings,
+    ...checkCoordination(history),
+    ...checkQuietPeriods(history, timeline),
+  ];
+  const pauses = longestPauses(history);
+  const describePause = (pause) => (pause === undefined ? '-' : `${(pause.ms / 1000).toFixed(1)} s (${pause.flow})`);
+  const figures = {
+    'acknowledged records': counts.acknowledged,
+    'lost with acks=all': counts.lost,
+    'lost with acks=1': counts.lostAcks1,
+    'duplicates with idempotence': counts.duplicated,
+    'duplicates with acks=1': counts.duplicatedAcks1,
+    'longest pause of a producer': describePause(pauses.find(({ flow }) => flow.includes(' writes '))),
+    'longest pause of any client': describePause(pauses[0]),
+  };
+  const page = join(out, 'report.html');
+  const { command } = options;
+  writeFileSync(page, reportPage({ systemName: system.name, command, findings, figures, pauses, history, timeline }));
+  for (const [label, value] of Object.entries(figures)) console.log(`${label}: ${value}`);
+  for (const { message } of findings) console.log(`FAILED: ${message}`);
+  console.log(`${findings.length === 0 ? 'Passed' : 'Failed'}. Report: ${page}\nTo repeat the schedule: ${command}`);
+  process.exit(findings.length === 0 ? 0 : 1);
+}
+
+// The kernel cannot end a process that waits for a frozen file system.
+process.on('exit', () => {
+  for (const [, mountPoint] of readFileSync('/proc/self/mounts', 'utf8').matchAll(/^\S+ (\S+) xfs /gm))
+    if (mountPoint.startsWith(folder)) spawnSync('fsfreeze', ['--unfreeze', mountPoint]);
+});
+for (const signal of ['SIGINT', 'SIGTERM'])
+  process.on(signal, () => conclude([{ message: `interrupted by ${signal}` }]));
+conclude(await exercise().catch((error) => [{ message: error.message, at: Date.now() }]));

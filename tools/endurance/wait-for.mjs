@@ -1,0 +1,21 @@
+import { setTimeout as delay } from 'node:timers/promises';
+
+/**
+ * The time within which the cluster and every client must recover once a fault has ended. With their default timeouts,
+ * clients notice a dead connection after 30 s (Java) or 60 s (librdkafka), and groups a dead member after 45 s.
+ */
+export const RECOVERY_TIMEOUT_MS = 120_000;
+
+/**
+ * Polls until `whyNot` returns undefined. Throws with its last result after `RECOVERY_TIMEOUT_MS`.
+ * @param {() => string | undefined | Promise<string | undefined>} whyNot
+ */
+export async function waitFor(whyNot) {
+  const deadline = Date.now() + RECOVERY_TIMEOUT_MS;
+  for (let reason = await whyNot(); reason !== undefined; reason = await whyNot()) {
+    if (Date.now() > deadline) throw new Error(`after ${RECOVERY_TIMEOUT_MS / 1000} s, ${reason}`);
+    await delay(250);
+  }
+}
+
+export const sleepSeconds = (seconds) => delay(seconds * 1000);
