@@ -3,7 +3,7 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import { root } from '../conformance/harness/cluster.mjs';
-import { seededRandom } from '../conformance/harness/clients/hostile-bytes.mjs';
+import { seededRandom } from '../conformance/harness/seeded-random.mjs';
 
 export const title = 'plans for 100,000 partitions with replication factor 3 on 50 brokers; times are CPU time';
 

@@ -4,7 +4,7 @@ import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { performance } from 'node:perf_hooks';
 
 /** A step that takes this long is considered hung. */
-const STEP_TIMEOUT_MS = 60 * 60_000;
+const STEP_TIMEOUT_MS = 90 * 60_000;
 
 /**
  * @typedef {object} Step

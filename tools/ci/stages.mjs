@@ -7,9 +7,10 @@ import { commitNumber } from './commit.mjs';
 /** Where the steps write their reports. */
 export const REPORTS = 'dist/ci';
 
-/** The gate may take 35 minutes. The rotation ends by this time, give or take the 10 % that it may overrun. */
-const GATE_SECONDS = 33.5 * 60;
-const ROTATION_SECONDS = 7.25 * 60;
+/** The gate may take 45 minutes. The rotation ends by this time, give or take the 10 % that it may overrun. */
+const GATE_SECONDS = 43.5 * 60;
+/** The rotation gets its minimum even if the gate is late, so that a slow machine still runs the changed cases. */
+const ROTATION_SECONDS = { min: 5 * 60, max: 11 * 60 };
 /** Recorded time of the cases in one part of the full run; the rest of the hour is for installation and slow machines. */
 const SHARD_SECONDS = 30 * 60;
 /** A seed of the cluster profile takes about two CPU seconds on a slow machine, so a part takes 40 minutes there. */
@@ -43,7 +44,8 @@ const quick = {
 /** @returns {Stage[]} */
 export function gateStages() {
   const from = `--from ${commitNumber()}`;
-  const rotationSeconds = (elapsed) => Math.max(0, Math.floor(Math.min(ROTATION_SECONDS, GATE_SECONDS - elapsed)));
+  const rotationSeconds = (elapsed) =>
+    Math.floor(Math.max(ROTATION_SECONDS.min, Math.min(ROTATION_SECONDS.max, GATE_SECONDS - elapsed)));
   return [
     quick,
     {
@@ -74,7 +76,7 @@ export function gateStages() {
 }
 
 /**
- * The parts of the full run. Each one runs alone on a clean clone, in less than an hour on two cores.
+ * The parts of the full run. Each one runs alone on a clean clone, in about an hour or less on two cores.
  * @returns {Stage[]}
  */
 export function fullStages() {
@@ -100,6 +102,7 @@ export function fullStages() {
         sim(`--profile cluster --seeds ${CLUSTER_SEEDS_PER_PART} --from ${first + part * CLUSTER_SEEDS_PER_PART}`),
       ],
     })),
+    { name: 'endurance', steps: [systemPackages, { command: `npm run -s endurance -- --minutes 60 --seed ${first}` }] },
     { name: 'mutation', steps: [{ command: 'npm run -s mutate' }] },
     ...Array.from({ length: shards }, (_, index) => ({
       name: `conformance-${index + 1}`,
