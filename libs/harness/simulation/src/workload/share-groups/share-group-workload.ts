@@ -134,7 +134,12 @@ export class ShareGroupWorkload {
   /** Checks SH8: waits until the share-partition start offsets reach the log end offsets, then checks every record. */
   async conclude(): Promise<void> {
     await this.#producing;
-    // A broker does not retry a failed state write by itself: the acknowledgements of these records cause the next one.
+    // The backlog must finish without new records, whose acknowledgements would make up for a failed state write.
+    for (const partition of this.#queue) {
+      const { size } = await readToEnd(this.options.world, this.#admin, partition);
+      if (size > 0) await this.#untilStartOffset(partition, size);
+    }
+    // SH7 requires dead letters only of records that were produced after healing.
     const last = this.#createProducer(LAST_PRODUCER);
     const producing = last.run();
     await this.#admin.pause(PRODUCE_PAUSE_MS_MAX / 5);
