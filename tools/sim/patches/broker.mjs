@@ -41,6 +41,19 @@ export const BROKER_BUGS = [
     ],
   },
   {
+    bug: 'compaction ignores open transactions',
+    profile: 'cluster',
+    patches: [
+      {
+        file: 'choose-log.ts',
+        after: 'firstUnstable:',
+        find: 'firstUncleanableOffset',
+        replace: 'partition.highWatermark',
+      },
+      { file: 'aborted-records.ts', find: 'producers.transactions.firstUndecided ?? upTo', replace: 'upTo' },
+    ],
+  },
+  {
     bug: '5 follower acknowledges before its sync',
     profile: 'cluster',
     patches: [{ file: 'partition.ts', find: 'this.#acknowledged.settled()', replace: 'undefined' }],

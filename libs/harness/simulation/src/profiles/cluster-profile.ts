@@ -4,6 +4,7 @@ import { uuidFromBytes, type TopicPartition } from '@milena/model';
 import type { SeededRandom } from '@milena/platform/testing';
 import { playBrokerOutage } from '../broker-outage';
 import { AcknowledgedRecords } from '../checkers/acknowledged-records';
+import { CommittedKeys } from '../checkers/committed-keys';
 import { checkLogMatching } from '../checkers/log-matching';
 import { checkNoDeletionMissed } from '../checkers/missed-deletions';
 import {
@@ -77,6 +78,7 @@ export async function runClusterSeed(seed: number, options: ProfileOptions = {})
     checkAfterEvent: () => {
       for (const node of cluster.controllers) node.checkLeadership();
       cluster.records.check();
+      cluster.committedKeys.check();
     },
     acknowledged: () => traffic.history.acknowledged,
     play: (run) => cluster.play(run),
@@ -93,6 +95,8 @@ class SimulatedCluster {
   readonly brokers: readonly BrokerNode[];
   /** Checks that committed records are on enough replicas. */
   readonly records: AcknowledgedRecords;
+  /** Checks the compactions of `__consumer_offsets`, the compacted topic that transactions write to. */
+  readonly committedKeys: CommittedKeys;
   readonly #random: SeededRandom;
   readonly #guarantee: DurabilityGuarantee;
   readonly #checkers: QuorumCheckers;
@@ -142,6 +146,7 @@ class SimulatedCluster {
       image: () => this.#image,
       survivesCrashes: this.#guarantee.name !== 'one power cut',
     });
+    this.committedKeys = new CommittedKeys(world, this.brokers, this.#offsetsPartitions);
     this.#checkers.truth.watch((records, after) => markUnevenElections(world, this.brokers, records, after));
     const onReported: RecordTrafficOptions['onReported'] = (...what) => this.records.checkSeenByClient(...what);
     this.traffic = new RecordTraffic({ world, random, bootstrap, countMax: 3, onReported });
@@ -211,12 +216,18 @@ class SimulatedCluster {
       'P1: records of a topic are missing',
       Promise.resolve(this.#recreated?.conclude()),
     );
-    const stable = Promise.resolve(this.#transactions?.conclude());
-    await this.#until(run, TRANSACTIONS_MS, 'T7: a transaction stayed open', stable);
+    await this.#concludeTransactions(run);
     if (shareGroup) await this.#until(run, SHARE_GROUP_MS, 'SH8: records are unfinished', shareGroup.conclude());
     this.#checkState();
     checkReplicasEqual(world, this.brokers, traffic.partitions);
     checkNoDeletionMissed(world, this.brokers, this.#compactedPartitions);
+  }
+
+  async #concludeTransactions(run: Run): Promise<void> {
+    const transactions = this.#transactions;
+    if (transactions === undefined) return;
+    await this.#until(run, TRANSACTIONS_MS, 'a slow transaction did not end', transactions.abortSlowTransaction());
+    await this.#until(run, TRANSACTIONS_MS, 'T7: a transaction stayed open', transactions.conclude());
   }
 
   async #playFaults(run: Run): Promise<void> {

@@ -81,6 +81,11 @@ export class TransactionWorkload {
     for (const producer of this.#producers) producer.stop();
   }
 
+  /** Holds one transaction open during a compaction of `__consumer_offsets`. Call it after `run` has resolved. */
+  async abortSlowTransaction(): Promise<void> {
+    await this.#producers[0]?.abortSlowTransaction();
+  }
+
   /** Checks T7: resolves once no transaction is open, then checks all records and fetches. */
   async conclude(): Promise<void> {
     const values: string[] = [];

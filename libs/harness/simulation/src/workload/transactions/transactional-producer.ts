@@ -25,7 +25,14 @@ interface TransactAction {
   readonly withOffset?: boolean;
   /** The first partition gets a second batch, so that a fetch can begin inside the transaction. */
   readonly withSecondBatch?: boolean;
+  /** With `withOffset`: the transaction stays open until its offset is in a closed segment and the log cleaner has run. */
+  readonly isSlow?: boolean;
 }
+
+/** Longer than `segment.ms` of `__consumer_offsets`, so that the next append rolls the segment. */
+const ROLL_MS = 1_100;
+/** Longer than `log.cleaner.backoff.ms`. */
+const CLEANER_MS = 600;
 
 /** Errors that mean that the producer cannot continue its transaction. */
 const FATAL: ReadonlySet<ErrorName> = new Set<ErrorName>([
@@ -80,6 +87,11 @@ export class TransactionalProducer {
     this.#stream.end();
   }
 
+  /** P21: aborts a transaction that was open during a compaction. The other transactions are too short to meet one. */
+  async abortSlowTransaction(): Promise<void> {
+    await this.#transact({ do: 'transact', ends: 'abort', withOffset: true, isSlow: true });
+  }
+
   /** T7, T10: resolves once the group has no pending offset, and checks the offset that remains. */
   async conclude(): Promise<void> {
     while (!(await this.#fetchOffset(true))) await this.options.client.pause(30);
@@ -89,6 +101,7 @@ export class TransactionalProducer {
     ends,
     withOffset = false,
     withSecondBatch = false,
+    isSlow = false,
   }: TransactAction): Promise<'committed' | 'aborted'> {
     const { partitions, history, name } = this.options;
     const identity = (this.#identity ??= await this.#initialize());
@@ -99,7 +112,8 @@ export class TransactionalProducer {
     const isWritten =
       (await this.#write(identity, values)) &&
       (!withSecondBatch || (await this.#succeeds(this.#requests.produce(identity, partitions[0], second)))) &&
-      (!withOffset || (await this.#sendOffset(identity, number)));
+      (!withOffset || (await this.#sendOffset(identity, number))) &&
+      (!isSlow || (await this.#awaitCompaction(identity, number)));
     await this.#wakeZombie();
     // Alternates, so that both kinds of OffsetFetch meet pending, committed and aborted offsets.
     if (withOffset) await this.#fetchOffset(number % 2 === 0);
@@ -134,6 +148,15 @@ export class TransactionalProducer {
     if (this.options.version === 1 && !(await this.#succeeds(() => requests.addOffsets(identity)))) return false;
     const isSent = await this.#succeeds(() => requests.txnOffsetCommit(identity, offset));
     if (isSent) this.#offsets.pending(offset);
+    return isSent;
+  }
+
+  /** Sends the offset again to roll its segment, and waits for the log cleaner. Resolves to whether the send succeeded. */
+  async #awaitCompaction(identity: Identity, offset: number): Promise<boolean> {
+    const { client } = this.options;
+    await client.pause(ROLL_MS);
+    const isSent = await this.#succeeds(() => this.#requests.txnOffsetCommit(identity, offset));
+    await client.pause(CLEANER_MS);
     return isSent;
   }
 
