@@ -194,7 +194,14 @@ async function runPlanted(bugs, allBugs) {
     take,
   );
   const stale = bugs.length - caught.size;
-  await runAll(search, take, ({ plantedBug }) => !caught.has(plantedBug));
+  // The search can take many minutes, and one bug that has escaped makes it run all seeds.
+  for (const { bug } of bugs) if (!caught.has(bug)) console.log(`searching for a seed that catches: ${bug}`);
+  const takeAndPrint = (task, report) => {
+    if (report.violation !== undefined && !caught.has(task.plantedBug))
+      console.log(`seed ${report.seed} catches: ${task.plantedBug}`);
+    take(task, report);
+  };
+  await runAll(search, takeAndPrint, ({ plantedBug }) => !caught.has(plantedBug));
   if (flags.record) {
     const seedOf = ({ bug }) => [bug, caught.get(bug)?.seed ?? known[bug]];
     writeFileSync(file, `${JSON.stringify(Object.fromEntries(allBugs.map(seedOf)), null, 2)}\n`);
