@@ -9,22 +9,35 @@ export interface CommandOutcome {
   readonly message: string;
 }
 
-/** Runs a command in this process and captures its stdout. Errors other than CommandFailure are rethrown. */
-export async function commandOutcome(command: () => Promise<void>): Promise<CommandOutcome> {
-  let stdout = '';
-  const { stdout: stream } = process;
+/** Runs `work`, and returns its result with the text that it wrote to `stream`, which does not get that text. */
+export async function capturing<T>(
+  stream: NodeJS.WriteStream,
+  work: () => Promise<T>,
+): Promise<{ readonly result: T; readonly text: string }> {
+  let text = '';
   const write = stream.write.bind(stream);
-  stream.write = (text: Uint8Array | string) => {
-    stdout += text.toString();
+  stream.write = (chunk: Uint8Array | string) => {
+    text += chunk.toString();
     return true;
   };
   try {
-    await command();
-    return { code: 0, stdout, message: '' };
-  } catch (error) {
-    if (!(error instanceof CommandFailure)) throw error;
-    return { code: error.exitCode, stdout, message: error.message };
+    const result = await work();
+    return { result, text };
   } finally {
     stream.write = write;
   }
+}
+
+/** Runs a command in this process and captures its stdout. Errors other than CommandFailure are rethrown. */
+export async function commandOutcome(command: () => Promise<void>): Promise<CommandOutcome> {
+  const { result, text } = await capturing(process.stdout, async () => {
+    try {
+      await command();
+      return { code: 0, message: '' };
+    } catch (error) {
+      if (!(error instanceof CommandFailure)) throw error;
+      return { code: error.exitCode, message: error.message };
+    }
+  });
+  return { ...result, stdout: text };
 }

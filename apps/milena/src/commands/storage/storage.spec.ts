@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { decodeMetadataRecord } from '@milena/metadata';
 import { nodeDisk } from '@milena/platform-node';
 import { metadataDir, readBootstrapCheckpoint, readMetaProperties } from '@milena/raft-driver';
-import { commandOutcome } from '../../../test/command-outcome';
+import { capturing, commandOutcome } from '../../../test/command-outcome';
 import { dumpMetadata } from '../metadata/metadata-dump';
 import { formatStorageCommand, type FormatOptions } from './storage';
 import { storageInfo } from './storage-info';
@@ -171,12 +171,11 @@ describe('storage format', () => {
     ['a broker of a dynamic quorum', [...BROKER, ASKING], {}],
     ['a controller that joins a quorum', [...CONTROLLER, ASKING], { initialControllers: false as const }],
   ])('warns that the initial metadata has no effect on %s', async (_, lines, options) => {
-    const stderr = jest.spyOn(process.stderr, 'write').mockReturnValue(true);
-    const { code } = await format(configured(...lines), { ...options, ...SCRAM, releaseVersion: '4.1' });
-    const warnings = stderr.mock.calls.map(([text]) => text);
-    stderr.mockRestore();
-    expect(code).toBe(0);
-    expect(warnings).toEqual([expect.stringContaining('no effect on node 1')]);
+    const { result, text } = await capturing(process.stderr, () =>
+      format(configured(...lines), { ...options, ...SCRAM, releaseVersion: '4.1' }),
+    );
+    expect(result.code).toBe(0);
+    expect(text).toContain('no effect on node 1');
     expect(existsSync(checkpoint())).toBe(false);
   });
 

@@ -363,7 +363,8 @@ export class Partition {
     return this.#onLog(() => {
       this.log.startCopyOf({ logStartOffset: offset(Math.max(0, logStartOffset)), purgeOffset });
       this.#copySourceId = this.#leader.leaderId;
-      return this.#truncated();
+      this.#truncated();
+      return { ok: true, value: undefined };
     });
   }
 
@@ -392,7 +393,8 @@ export class Partition {
     invariant(this.#role.kind !== 'leader', 'a leader must not truncate its log', this.topicPartition);
     return this.#onLog(() => {
       this.log.truncateTo(to);
-      return this.#truncated();
+      this.#truncated();
+      return { ok: true, value: undefined };
     });
   }
 
@@ -401,16 +403,16 @@ export class Partition {
     invariant(this.#role.kind !== 'leader', 'a leader must not discard its log', this.topicPartition);
     return this.#onLog(() => {
       this.log.truncateFullyAndStartAt(startOffset);
-      return this.#truncated();
+      this.#truncated();
+      return { ok: true, value: undefined };
     });
   }
 
-  #truncated(): Result<void> {
+  #truncated(): void {
     this.#highWatermark = highWatermarkAfterTruncation(this.#highWatermark, this.log);
     this.#stableEnd = minOffset(this.#stableEnd, this.#highWatermark);
     for (const bytes of Object.values(this.#unreadable)) bytes.clear();
     this.#acknowledged.truncated();
-    return { ok: true, value: undefined };
   }
 
   /**
