@@ -1,5 +1,5 @@
 export { DEFAULT_LOG_CONFIG, type LogConfig } from './log-config';
-export type { LogAppend, LogRead, LogReadResult, PartitionLogOptions, TimestampedOffset } from './partition-log-types';
+export type { LogAppend, LogRead, LogReadResult, TimestampedOffset } from './partition-log-types';
 export type { CleanablePart } from './compaction/cleanable-part';
 export type { Compaction } from './compaction/compaction-request';
 export type { AbortedTransaction } from './segments/transaction-index';
