@@ -62,7 +62,7 @@ async function checkDeployment({ nodes }, exporters) {
   for (const { name, host } of nodes) {
     for (const { from, port } of await deniedConnections(host))
       problems.push(`${nameOf(from)} connects to port ${port} of ${name}, which the manual does not list`);
-    if (system.hasAdminGateway && !exporters.has(host.address)) problems.push(`${name} has exported no trace`);
+    if (system.isMilena && !exporters.has(host.address)) problems.push(`${name} has exported no trace`);
   }
   return problems.map((message) => ({ message }));
 }

@@ -86,7 +86,7 @@ async function electPreferredLeaders(run) {
 async function runEvents(run, planned) {
   const { cluster, print } = run;
   const applies = ({ kind, target, node }) =>
-    (cluster.system.hasAdminGateway || !EVENTS[kind].isMilenaOnly) && (target === undefined || node !== undefined);
+    (cluster.system.isMilena || !EVENTS[kind].isMilenaOnly) && (target === undefined || node !== undefined);
   const events = (await withNodes(cluster, planned)).filter(applies);
   if (events.length === 0) return print(`skipped, as it does not apply: ${planned.map(describeEvent).join('; ')}`);
   /** @param {import('./schedule.mjs').Event} event */

@@ -8,7 +8,7 @@ const JAVA = ['java', '-Xmx512m', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC',
 export const apacheKafkaSystem = {
   name: 'Apache Kafka 4.4',
   roles: ['controller', 'broker'],
-  hasAdminGateway: false,
+  isMilena: false,
   propertiesOf: () => ({
     'listener.name.internal.ssl.client.auth': 'required',
     'listener.name.controller.ssl.client.auth': 'required',

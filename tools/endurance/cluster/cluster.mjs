@@ -14,7 +14,7 @@ import { Operator } from './operator.mjs';
  * @typedef {object} System
  * @property {string} name
  * @property {string[]} roles
- * @property {boolean} hasAdminGateway
+ * @property {boolean} isMilena
  * @property {(node: Node) => object} propertiesOf Added to `nodeProperties`.
  * @property {string[]} formatCommand
  * @property {(node: Node) => { argv: string[], env: object }} commandOf

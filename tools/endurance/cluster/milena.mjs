@@ -42,7 +42,7 @@ function readLogLine(line) {
 export const milenaSystem = (release) => ({
   name: 'Milena',
   roles: Object.keys(SERVICES),
-  hasAdminGateway: true,
+  isMilena: true,
   propertiesOf: (node) => ({ ...listenersOf(node), 'audit.log.file': join(node.folder, 'audit.log') }),
   formatCommand: [release.cli.command, 'storage', 'format'],
   commandOf: (node) => ({

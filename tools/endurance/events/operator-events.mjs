@@ -6,7 +6,7 @@ export async function rollingRestart({ cluster }) {
   const { leaderId } = await cluster.operator.describeQuorum();
   const controllers = cluster.withRole('controller').toSorted((a, b) => +(a.id === leaderId) - +(b.id === leaderId));
   for (const node of new Set([...controllers, ...cluster.nodes])) {
-    if (cluster.system.hasAdminGateway && node.id !== undefined)
+    if (cluster.system.isMilena && node.id !== undefined)
       await cluster.operator.milena(['broker', 'restart-check', `${node.id}`, '--wait', '--timeout', '120']);
     await node.stop('SIGTERM');
     node.start();
@@ -29,7 +29,7 @@ export async function balance({ cluster, node }) {
     return `${partition}=${replicas}`;
   });
   await cluster.operator.milena(['topic', 'reassign', LARGE_TOPIC, ...assignments, '--wait']);
-  if (cluster.system.hasAdminGateway) await cluster.operator.milena(['cluster', 'balance', '--execute']);
+  if (cluster.system.isMilena) await cluster.operator.milena(['cluster', 'balance', '--execute']);
 }
 
 /** docs/operate/add-and-remove-brokers.md: removes a broker, and adds an empty one with the same id. */
