@@ -12,6 +12,7 @@ import sys
 import threading
 import time
 import zlib
+from concurrent import futures
 from pathlib import Path
 
 from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
@@ -20,6 +21,7 @@ workload = json.loads(Path(sys.argv[1]).read_text())
 stopped_writing = threading.Event()
 ROUND_SECONDS = 0.5
 RECORDS_PER_ROUND = 6
+FAILURES = (KafkaException, BufferError, TimeoutError)
 LETTERS = random.randbytes(1_000_000).hex().encode()
 printing = threading.Lock()
 
@@ -119,7 +121,7 @@ class Client:
             try:
                 self.follow_password()
                 self.round()
-            except (KafkaException, BufferError) as error:
+            except FAILURES as error:
                 record("error", self.name, message=str(error))
                 time.sleep(ROUND_SECONDS)
 
@@ -188,11 +190,7 @@ class ConsumerClient(Client):
 
 
 class PipelineClient(Client):
-    """Replaces its producer after any error. The new producer's init_transactions decides the open transaction.
-
-    A retry would not do: send_offsets_to_transaction times out for good if the group's coordinator has left the metadata
-    (https://github.com/confluentinc/librdkafka/issues/5511).
-    """
+    """Replaces its producer after any error. The new producer's init_transactions decides the open transaction."""
 
     TIMEOUT_SECONDS = 30
 
@@ -209,11 +207,8 @@ class PipelineClient(Client):
             if messages:
                 self.copy(messages, offsets)
             time.sleep(ROUND_SECONDS)
-        except (KafkaException, BufferError):
-            # Destroying such a producer can block too, so another thread drops the last reference.
-            abandoned = [self.producer]
+        except FAILURES:
             self.producer = None
-            threading.Timer(1, abandoned.clear).start()
             raise
 
     def restart(self):
@@ -232,9 +227,22 @@ class PipelineClient(Client):
             self.producer.flush(self.TIMEOUT_SECONDS)
             self.producer.abort_transaction(self.TIMEOUT_SECONDS)
         self.send(messages, lambda message: message.headers())
-        self.producer.send_offsets_to_transaction(offsets, self.consumer.consumer_group_metadata(), self.TIMEOUT_SECONDS)
+        self.send_offsets(offsets)
         self.producer.commit_transaction(self.TIMEOUT_SECONDS)
         self.committed(offsets)
+
+    def send_offsets(self, offsets):
+        """Calls librdkafka in another thread, because the call can ignore its timeout and block for good.
+
+        That happens if the group's coordinator has left the metadata (https://github.com/confluentinc/librdkafka/issues/5511).
+        """
+        group = self.consumer.consumer_group_metadata()
+        thread = futures.ThreadPoolExecutor(1)
+        call = thread.submit(self.producer.send_offsets_to_transaction, offsets, group, self.TIMEOUT_SECONDS)
+        thread.shutdown(wait=False)
+        if futures.wait([call], self.TIMEOUT_SECONDS).not_done:
+            raise TimeoutError("send_offsets_to_transaction did not return")
+        call.result()
 
     def send(self, messages, headers_of):
         self.producer.begin_transaction()
