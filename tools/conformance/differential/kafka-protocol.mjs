@@ -17,7 +17,12 @@ export const covers = [
 const set = { 'group.initial.rebalance.delay.ms': '0', 'offsets.topic.replication.factor': '1' };
 
 export async function run(note) {
-  const [kafka, milena] = await Promise.allSettled([startApacheKafka({ set }), startCombinedNodes({ count: 1, set })]);
+  // Kafka's first retention check, 30 s after its start, would delete the records that have timestamps in the past.
+  const withoutRetention = { ...set, 'log.initial.task.delay.ms': '3600000' };
+  const [kafka, milena] = await Promise.allSettled([
+    startApacheKafka({ set: withoutRetention }),
+    startCombinedNodes({ count: 1, set }),
+  ]);
   try {
     if (kafka.status === 'rejected') throw kafka.reason;
     if (milena.status === 'rejected') throw milena.reason;
