@@ -1,7 +1,7 @@
-import { maxOffset, minOffset, type Offset } from '@milena/model';
+import { maxOffset, minOffset, type Offset, type ProducerId } from '@milena/model';
 import type { LogState } from '../log-state';
 import { fetchCopy, ownCopy, type CopySource } from './fetch-copy';
-import { findLostCommits } from './lost-commits';
+import { findLostCommits, type LostCommits } from './lost-commits';
 import { replaceBatches, type Replacement } from './rewrite-segment';
 import { ScanInterrupted, type Pause, type SegmentReader } from './segment-reader';
 import { standInFor, type OffsetRange } from './stand-in';
@@ -43,13 +43,18 @@ export async function discardCorrupt(
     return Promise.resolve(standIn && { ...standIn, firstDirtyOffset: from, corruptUpTo: undefined });
   };
   const copySources = [...request.sources, ownCopy(reader)];
-  const lostCommits = request.validateOnly ? undefined : await findLostCommits(reader, request.pause);
+  let lostCommits: LostCommits | undefined;
+  const mayHaveCommitted = async (from: Offset): Promise<readonly ProducerId[]> => {
+    if (request.validateOnly) return [];
+    lostCommits ??= await findLostCommits(reader, request.pause);
+    return lostCommits.get(from) ?? [];
+  };
   for await (const range of walkSegment(reader)) {
     if ('header' in range) continue;
     const { position, bytes, from, upTo, reason } = range;
     const lost = await lostOffsets(reader.log, range, copySources);
     for (const each of lost) {
-      const records = await standInFor(reader, { range, lost: each }, lostCommits?.get(from) ?? []);
+      const records = await standInFor(reader, { range, lost: each }, () => mayHaveCommitted(from));
       standIns.set(each.from, { records, nextOffset: each.upTo });
     }
     replacements.push({ position, bytes, wanted: { from, upTo, accepts: () => true } });

@@ -6,7 +6,7 @@ import { SegmentReader, type Pause } from './segment-reader';
 import { walkSegment } from './walk-segment';
 
 /** The producers that may have a commit marker in a corrupt range, by the first offset of the range. */
-type LostCommits = ReadonlyMap<Offset, readonly ProducerId[]>;
+export type LostCommits = ReadonlyMap<Offset, readonly ProducerId[]>;
 
 /**
  * Finds the transactions that are open before a corrupt range of a segment, and that the log would not commit without a

@@ -32,7 +32,11 @@ function encoded([id, kind]: Step, index: number): Buffer {
 }
 
 /** Writes the steps, corrupts the batch at offset `lost`, restarts, and discards the batch. */
-async function discarded(lost: number, corrupt: (batch: Buffer) => void, { hasSnapshots = true } = {}) {
+async function discarded(
+  lost: number,
+  corrupt: (batch: Buffer) => void,
+  { hasSnapshots = true, index = (bytes: Buffer) => bytes } = {},
+) {
   const disk = createMemoryDisk();
   const written = open(disk);
   for (const each of STEPS.map(encoded)) valueOf(written.appendAsLeader(each, 0));
@@ -40,6 +44,7 @@ async function discarded(lost: number, corrupt: (batch: Buffer) => void, { hasSn
   fill(written, 1);
   await written.close();
   corruptFile(disk, logName(0), (bytes) => (corrupt([...batchesOf(bytes)][lost]!.bytes), bytes));
+  corruptFile(disk, logName(0).replace('log', 'txnindex'), index);
   for (const name of disk.list(DIR)) if (!hasSnapshots && name.endsWith('.snapshot')) disk.removeFile(`${DIR}/${name}`);
   const log = open(disk, { cleanShutdown: true, isCheckpointed: true, recoveryPoint: at(12) });
   await discard(log);
@@ -71,7 +76,10 @@ const INTACT = {
     [4, 7],
   ],
 };
-const flip = (byte: number) => (bytes: Buffer) => void bytes.writeUInt8(bytes.readUInt8(byte) ^ 1, byte);
+const flip =
+  (byte: number, mask = 1) =>
+  (bytes: Buffer) =>
+    void bytes.writeUInt8(bytes.readUInt8(byte) ^ mask, byte);
 
 describe('after corrupt records are discarded, this replica and a new one', () => {
   it.each(MARKER_OFFSETS)('know the outcome of the marker at offset %i, even if it was zeroed', async (lost) => {
@@ -80,11 +88,32 @@ describe('after corrupt records are discarded, this replica and a new one', () =
   });
 
   it.each(MARKER_OFFSETS)('know the outcome of the marker at offset %i, which the start has skipped', async (lost) => {
-    // The CRC, the attributes, the producer id (2 becomes 3, whose transaction is open), and the record.
+    // The CRC, the attributes, the producer id (which then names the other producer), and the record.
     for (const byte of [18, 22, 50, 70]) {
-      const log = await discarded(lost, flip(byte), { hasSnapshots: false });
+      // With two corrupt bits, the marker cannot be restored from its CRC.
+      const log = await discarded(lost, flip(byte, 3), { hasSnapshots: false });
       expect([byte, ...[log, newReplicaOf(log)].map(transactionsOf)]).toEqual([byte, INTACT, INTACT]);
     }
+  });
+
+  it.each([
+    ['is empty', (bytes: Buffer) => bytes.subarray(0, 0)],
+    ['is zeroed', (bytes: Buffer) => bytes.fill(0)],
+    ['names another producer', (bytes: Buffer) => (flip(9)(bytes), bytes)],
+    ['has another offset', (bytes: Buffer) => (flip(25)(bytes), bytes)],
+  ])('know the outcome of a marker with a flipped bit, if the transaction index %s', async (_name, index) => {
+    for (const lost of MARKER_OFFSETS) {
+      // The length, the magic byte, the CRC, the producer id, and the type of the marker.
+      for (const byte of [11, 16, 18, 50, 69]) {
+        const log = await discarded(lost, flip(byte), { index });
+        expect([lost, byte, ...[log, newReplicaOf(log)].map(transactionsOf)]).toEqual([lost, byte, INTACT, INTACT]);
+      }
+    }
+  });
+
+  it('do not commit a transaction whose abort marker and transaction index are both zeroed', async () => {
+    const zero = (bytes: Buffer) => bytes.fill(0);
+    await expect(discarded(7, zero, { index: zero })).rejects.toThrow('the transaction index of segment 0');
   });
 
   it('hold back an open transaction that the start has skipped with the rest of the segment', async () => {

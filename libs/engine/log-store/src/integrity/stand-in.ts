@@ -39,16 +39,24 @@ export interface OffsetRange {
  * - an empty batch for each producer whose last batch is lost, which preserves its sequence number as compaction does;
  * - an empty batch at the last offset, so that readers and followers get past the gap even at the end of the log.
  *
- * `mayHaveCommitted` are producers that get a commit marker if their transaction is neither aborted nor still open.
+ * `mayHaveCommitted` finds the producers that get a commit marker if their transaction is neither aborted nor still open.
  */
 export async function standInFor(
   reader: SegmentReader,
   { range, lost }: { readonly range: CorruptRange; readonly lost: OffsetRange },
-  mayHaveCommitted: readonly ProducerId[],
+  mayHaveCommitted: () => Promise<readonly ProducerId[]>,
 ): Promise<Buffer> {
   const { log } = reader;
+  const stored = lost.from === range.from ? await markerSizedStart(reader, range) : undefined;
+  const restored = stored && restoreMarker(stored);
+  // The transaction index has no checksum, so it decides only what the marker itself cannot prove.
+  if (restored !== undefined && range.bytes === restored.length && lost.upTo === lost.from + 1) {
+    stampBatch(restored, { baseOffset: lost.from, partitionLeaderEpoch: log.epochs.epochAt(lost.from) });
+    return restored;
+  }
   const aborted = await findAborted(log, lost.from, lost.upTo);
-  const markerOwner = lost.from === range.from ? await ownerOfCorruptMarker(reader, range) : undefined;
+  const candidates = await mayHaveCommitted();
+  const markerOwner = stored && ownerOfCorruptMarker(log, stored);
   const batches = new Map<Offset, Buffer>();
   const taken = new Set<number>();
   const place = (at: Offset, batch: Buffer): void => {
@@ -68,7 +76,7 @@ export async function standInFor(
     if (last === undefined || last.lastOffset >= lost.upTo || last.lastOffset - last.offsetDelta < lost.from) continue;
     place(addOffset(last.lastOffset, -last.offsetDelta), emptyBatchOf(producer, last));
   }
-  const ended = mayHaveCommitted.filter((id) => !isOpenAt(log.producers.entry(id), lost.from));
+  const ended = candidates.filter((id) => !isOpenAt(log.producers.entry(id), lost.from));
   let free = lost.from;
   for (const id of new Set(markerOwner === undefined ? ended : [markerOwner, ...ended])) {
     while (taken.has(free)) free = addOffset(free, 1);
@@ -84,17 +92,31 @@ function isOpenAt(producer: ProducerEntry | undefined, at: Offset): boolean {
   return producer !== undefined && producer.currentTxnFirstOffset >= 0 && producer.currentTxnFirstOffset <= at;
 }
 
+/** Reads as many bytes of a corrupt range as a transaction marker has, if there are that many. */
+async function markerSizedStart(reader: SegmentReader, { position, bytes }: CorruptRange): Promise<Buffer | undefined> {
+  const markerBytes = marker(reader.log, NO_PRODUCER_ID, 'commit').length;
+  return bytes < markerBytes ? undefined : reader.bytes(position, markerBytes);
+}
+
+/** Returns the transaction marker that differs from `stored` in one bit, if there is one. Its CRC proves the result. */
+function restoreMarker(stored: Buffer): Buffer | undefined {
+  for (let bit = 0; bit < stored.length * 8; bit += 1) {
+    const probe = Buffer.from(stored);
+    probe.writeUInt8(probe.readUInt8(bit >> 3) ^ (1 << (bit % 8)), bit >> 3);
+    const header = tryReadBatchHeader(probe);
+    if (header?.isControl === true && header.sizeInBytes === probe.length && verifyCrc(probe)) return probe;
+  }
+  return undefined;
+}
+
 /**
  * Returns the producer whose transaction marker a corrupt range begins with, if the header shows that. A start that has
  * skipped the marker leaves the transaction open in the producer state. The control bit proves nothing, because one
  * flip sets it, but no data batch has both the size of a marker and no sequence number.
  */
-async function ownerOfCorruptMarker(reader: SegmentReader, range: CorruptRange): Promise<ProducerId | undefined> {
-  const { log } = reader;
-  const markerBytes = marker(log, NO_PRODUCER_ID, 'commit').length;
-  const stored = range.bytes < markerBytes ? undefined : await reader.bytes(range.position, markerBytes);
-  const header = stored && tryReadBatchHeader(stored);
-  if (stored === undefined || header?.sizeInBytes !== markerBytes || header.baseSequence !== -1) return undefined;
+function ownerOfCorruptMarker(log: LogState, stored: Buffer): ProducerId | undefined {
+  const header = tryReadBatchHeader(stored);
+  if (header?.sizeInBytes !== stored.length || header.baseSequence !== -1) return undefined;
   // If the producer id is what is corrupt, it may name another producer, whose transaction really is open.
   const probe = Buffer.from(stored);
   for (const { producerId } of log.producers.entries()) {
