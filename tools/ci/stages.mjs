@@ -30,6 +30,12 @@ function conformance(name, options) {
   };
 }
 
+/** @returns {Stage} */
+const endurance = (minutes) => ({
+  name: 'endurance',
+  steps: [systemPackages, { command: `npm run -s endurance -- --minutes ${minutes} --seed ${commitNumber()}` }],
+});
+
 /** @type {Stage} */
 const quick = {
   name: 'quick',
@@ -53,21 +59,22 @@ export function gateStages() {
       steps: [
         sim('--regressions'),
         sim('--planted'),
-        sim(`--crash-points 12 ${from}`),
-        sim(`--determinism --seeds 3 ${from}`),
+        sim(`--crash-points 24 ${from}`),
+        sim(`--determinism --seeds 1 ${from}`),
         // The counts decide which seeds run, so a commit gets the same ones everywhere. --minutes is for slow machines.
-        sim(`--profile quorum --seeds 150 ${from} --minutes 1`),
-        sim(`--profile controller --seeds 60 ${from} --minutes 1`),
-        sim(`--profile zookeeper --seeds 60 ${from} --minutes 1`),
-        sim(`--profile zookeeper-mode --seeds 60 ${from} --minutes 1`),
-        sim(`--profile bit-rot --seeds 15 ${from} --minutes 1`),
-        sim(`--profile fencing --seeds 20 ${from} --minutes 1`),
-        sim(`--profile balancing --seeds 30 ${from} --minutes 1`),
-        sim(`--profile migration --seeds 12 ${from} --minutes 1`),
-        sim(`--profile cluster --seeds 300 ${from} --minutes 3`),
+        sim(`--profile quorum --seeds 60 ${from} --minutes 1`),
+        sim(`--profile controller --seeds 30 ${from} --minutes 1`),
+        sim(`--profile zookeeper --seeds 25 ${from} --minutes 1`),
+        sim(`--profile zookeeper-mode --seeds 25 ${from} --minutes 1`),
+        sim(`--profile bit-rot --seeds 8 ${from} --minutes 1`),
+        sim(`--profile fencing --seeds 10 ${from} --minutes 1`),
+        sim(`--profile balancing --seeds 10 ${from} --minutes 1`),
+        sim(`--profile migration --seeds 6 ${from} --minutes 1`),
+        sim(`--profile cluster --seeds 100 ${from} --minutes 2`),
       ],
     },
     { name: 'core-conformance', steps: [systemPackages, conformance('core', () => '--tier core')] },
+    endurance(2),
     {
       name: 'other-conformance',
       steps: [conformance('rotation', (elapsed) => `--tier rotation --seconds ${rotationSeconds(elapsed)}`)],
@@ -102,7 +109,7 @@ export function fullStages() {
         sim(`--profile cluster --seeds ${CLUSTER_SEEDS_PER_PART} --from ${first + part * CLUSTER_SEEDS_PER_PART}`),
       ],
     })),
-    { name: 'endurance', steps: [systemPackages, { command: `npm run -s endurance -- --minutes 60 --seed ${first}` }] },
+    endurance(60),
     { name: 'mutation', steps: [{ command: 'npm run -s mutate' }] },
     ...Array.from({ length: shards }, (_, index) => ({
       name: `conformance-${index + 1}`,

@@ -4,6 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { openSync, readFileSync, writeFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { checkCoordination } from './checks/check-coordination.mjs';
+import { checkMaintenance } from './checks/check-maintenance.mjs';
 import { checkQuietPeriods } from './checks/check-quiet-periods.mjs';
 import { checkDelivery, checkRecords } from './checks/check-records.mjs';
 import { checkReplicas } from './checks/check-replicas.mjs';
@@ -52,7 +53,7 @@ async function audit({ cluster, clients }) {
   await cluster.waitUntilHealthy();
   for (const node of cluster.nodes) node.signal('SIGSTOP');
   await sleepSeconds(0.5);
-  return checkReplicas(cluster);
+  return [...checkReplicas(cluster), ...checkMaintenance(cluster.withRole('controller'), history)];
 }
 
 /** The firewall has denied nothing, and every node that can has exported spans. */
@@ -79,7 +80,11 @@ async function exercise() {
   try {
     await waitForClients(run);
     await cluster.waitUntilHealthy();
-    for (const step of steps) await runStep(run, step);
+    for (const step of steps) {
+      await runStep(run, step);
+      // The logs then end with the step that has done the harm.
+      if (checkRecords(history, timeline).findings.length > 0) break;
+    }
     return [...(await audit(run)), ...(await checkDeployment(cluster, exporters))];
   } catch (error) {
     run.clients.logStacks();

@@ -92,9 +92,10 @@ async function runEvents(run, planned) {
   /** @param {import('./schedule.mjs').Event} event */
   const describe = ({ node, target, ...event }) =>
     describeEvent({ ...event, target: target === node?.name ? target : `${node.name} (${target})` });
-  // Two harmless outages can add up to one that ends a session.
-  const isOverlap = events.filter(({ kind }) => kind !== 'clock-jump').length > 1;
-  const mayLoseAcks1 = isOverlap || events.some((event) => EVENTS[event.kind].mayLoseAcks1(event));
+  // Harmless outages of a broker and of a controller can add up to one that ends the broker's session.
+  const hits = (role) => events.some(({ kind, node }) => kind !== 'clock-jump' && node?.role === role);
+  const mayLoseAcks1 =
+    (hits('broker') && hits('controller')) || events.some((event) => EVENTS[event.kind].mayLoseAcks1(event));
   await during(run, { type: 'fault', title: events.map(describe).join('; '), mayLoseAcks1 }, async (period) => {
     const note = (text) => {
       period.notes.push(text);

@@ -33,9 +33,11 @@ function checkPartition(seen, logStart) {
     else lastSequences.set(entry.producer, entry.sequence);
     present.add(recordOf(entry));
   }
-  // A response to a retried batch may have no offset.
+  // A response to a retried batch may have no offset. Only the audit can show that such a record is lost.
   const isKept = (entry) =>
-    entry.offset < 0 ? present.has(recordOf(entry)) : recordOf(log.get(entry.offset) ?? {}) === recordOf(entry);
+    entry.offset < 0
+      ? logStart === Infinity || present.has(recordOf(entry))
+      : recordOf(log.get(entry.offset) ?? {}) === recordOf(entry);
   return { lost: distinct(seen.filter((entry) => !isKept(entry))), duplicated, reordered };
 }
 
@@ -74,7 +76,7 @@ export function checkDelivery(history) {
 }
 
 /**
- * Checks the records after the final audit. Records with `acks=1` may be duplicated and reordered by retries, and be
+ * Checks the records. Before the final audit, only an offset that was used again shows a loss. Records with `acks=1` may be duplicated and reordered by retries, and be
  * lost in the periods that allow it.
  * @param {History} history
  * @param {import('../run-step.mjs').Period[]} timeline
