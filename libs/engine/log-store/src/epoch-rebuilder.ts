@@ -11,14 +11,8 @@ export class EpochRebuilder {
   #pending: BatchHeader | undefined;
   /** Whether the latest epoch of the cache comes from a batch, and not from the checkpoint, which has no checksum. */
   #isConfirmed = false;
-  #firstOutOfOrder: Offset | undefined;
 
   constructor(private readonly epochs: LeaderEpochCache) {}
-
-  /** The base offset of the first batch whose epoch was left out. */
-  get firstOutOfOrder(): Offset | undefined {
-    return this.#firstOutOfOrder;
-  }
 
   /** Forgets the epochs from offset `at` on, because those batches are about to be added. */
   restartAt(at: Offset): void {
@@ -47,8 +41,7 @@ export class EpochRebuilder {
     const isTooHigh = nextIsInOrder && epoch > next;
     // It takes two batches to overrule the checkpoint.
     const isTooLow = epoch < latestEpoch && (this.#isConfirmed || next === undefined || nextIsInOrder);
-    if (isTooHigh || isTooLow) this.#firstOutOfOrder ??= baseOffset;
-    else this.epochs.assign(epoch, baseOffset);
+    if (!isTooHigh && !isTooLow) this.epochs.assign(epoch, baseOffset);
     if (isTooHigh && latestEpoch === NO_EPOCH) this.epochs.assign(next, baseOffset);
     this.#isConfirmed = true;
   }

@@ -49,14 +49,13 @@ describe('a flipped bit in a leader epoch', () => {
     ['a crash above a recovery point', { recoveryPoint: at(6) }, undefined],
     ['the loss of the leader epoch checkpoint', { cleanShutdown: true }, 'leader-epoch-checkpoint'],
     ['the loss of an index', { cleanShutdown: true }, logName(6).replace('log', 'timeindex')],
-  ])('costs the only replica no record after %s, and is repaired', async (_name, options, lostFile) => {
+  ])('costs no record after %s, and is repaired', async (_name, options, lostFile) => {
     for (const index of EPOCHS.keys()) {
       for (const bit of [0, 1, 2, 3, 8, 30, 31]) {
         const disk = await written();
         flipEpoch(disk, { index, bit });
         if (lostFile !== undefined) disk.removeFile(`${DIR}/${lostFile}`);
         const log = open(disk, { ...options, isCheckpointed: true });
-        log.resolveSuspectRecords({ hasOtherReplicas: false });
         log.assignEpochStartOffset(6, log.logEndOffset);
         const served = await servedEpochs(log);
         expect([index, bit, served.length]).toEqual([index, bit, EPOCHS.length]);
@@ -80,20 +79,6 @@ describe('a flipped bit in a leader epoch', () => {
       await scrub(log);
       expect(contents(log)).toEqual(contents(open(await written(epochs))));
     }
-  });
-
-  it('makes a replicated log end before the batch, also if a clean shutdown comes first', async () => {
-    const disk = await written();
-    flipEpoch(disk, { index: 1, bit: 8 });
-    await open(disk).close();
-    const log = open(disk, { cleanShutdown: true });
-    log.resolveSuspectRecords({ hasOtherReplicas: true });
-    expect([contents(log), log.latestEpoch, quarantined(disk).length]).toEqual([['0..1@2'], 2, 2]);
-    fill(log, 2, { epoch: 6 });
-    await log.close();
-    const restarted = open(disk, { cleanShutdown: true });
-    restarted.resolveSuspectRecords({ hasOtherReplicas: true });
-    expect(restarted.logEndOffset).toBe(6);
   });
 
   it('of the checkpoint changes no batch', async () => {

@@ -8,7 +8,6 @@ import { hasExpectedEpoch } from './integrity/segment-reader';
 import { LEADER_EPOCH_FILE } from './log-flusher';
 import { rewriteAfterFailedSync } from './checkpoints/failed-sync';
 import { parseLeaderEpochCheckpoint } from './checkpoints/leader-epoch-checkpoint';
-import { SuspectMarker } from './checkpoints/suspect-marker';
 import { UnsyncedMarker } from './checkpoints/unsynced-marker';
 import { LogSegment } from './segments/log-segment';
 import type { LogRecovery, PartitionLogOptions } from './partition-log-types';
@@ -28,7 +27,6 @@ export interface LoadedLog {
   readonly producers: ProducerState;
   readonly snapshots: ProducerSnapshots;
   readonly unsyncedMarker: UnsyncedMarker;
-  readonly suspectMarker: SuspectMarker;
   /** Closed segments whose indexes were rebuilt and are not yet fsynced. */
   readonly rebuilt: readonly LogSegment[];
   readonly logStartOffset: Offset;
@@ -113,7 +111,6 @@ class LogLoader {
   readonly #epochRebuilder: EpochRebuilder;
   readonly #rebuildsEpochs: boolean;
   readonly #marker: UnsyncedMarker;
-  readonly #suspectMarker: SuspectMarker;
   /** The checkpointed recovery point, or the marker if that is lower: a truncation may be newer than the checkpoint. */
   readonly #recoveryPoint: Offset;
   #end = ZERO_OFFSET;
@@ -132,9 +129,7 @@ class LogLoader {
 
   constructor(private readonly options: PartitionLogOptions) {
     const { disk, dir, recoveryRules, recoveryPoint } = options;
-    const names = disk.list(dir);
-    this.#marker = new UnsyncedMarker(options, names);
-    this.#suspectMarker = new SuspectMarker(options, names);
+    this.#marker = new UnsyncedMarker(options, disk.list(dir));
     this.#recoveryPoint = minOffset(recoveryPoint, this.#marker.offset ?? recoveryPoint);
     const epochs = recoveryRules === undefined ? loadEpochs(disk, dir) : undefined;
     this.#epochs = epochs ?? new LeaderEpochCache();
@@ -157,10 +152,6 @@ class LogLoader {
         break;
       }
       this.#epochRebuilder.finish();
-      const { firstOutOfOrder } = this.#epochRebuilder;
-      // Where the log was durable, no batch can be left over from a truncation.
-      if (!cleanShutdown && firstOutOfOrder !== undefined && firstOutOfOrder >= firstUnsynced)
-        this.#suspectMarker.lowerTo(firstOutOfOrder);
     } catch (error) {
       for (const segment of all) segment.close().catch(() => undefined);
       throw error;
@@ -349,7 +340,6 @@ class LogLoader {
       producers,
       snapshots,
       unsyncedMarker: this.#marker,
-      suspectMarker: this.#suspectMarker,
       rebuilt,
       logStartOffset: start,
       logEndOffset: this.#end,

@@ -10,7 +10,6 @@ import type { PartitionMetadata } from './checkpoints/partition-metadata';
 import type { ProducerSnapshots } from './checkpoints/producer-snapshots';
 import type { PurgeMarker } from './checkpoints/purge-marker';
 import type { StaleStateMarker } from './checkpoints/stale-state-marker';
-import type { SuspectMarker } from './checkpoints/suspect-marker';
 import type { UnsyncedMarker } from './checkpoints/unsynced-marker';
 import type { SegmentList } from './segments/segment-list';
 
@@ -22,7 +21,6 @@ export interface LogState {
   readonly snapshots: ProducerSnapshots;
   readonly unsyncedMarker: UnsyncedMarker;
   readonly purgeMarker: PurgeMarker;
-  readonly suspectMarker: SuspectMarker;
   readonly staleState: StaleStateMarker;
   readonly metadata: PartitionMetadata;
   readonly flusher: LogFlusher;

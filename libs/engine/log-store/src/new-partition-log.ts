@@ -5,7 +5,6 @@ import { ProducerSnapshots } from './checkpoints/producer-snapshots';
 import { PurgeMarker } from './checkpoints/purge-marker';
 import { parentDirectory } from './checkpoints/small-file';
 import { StaleStateMarker } from './checkpoints/stale-state-marker';
-import { SuspectMarker } from './checkpoints/suspect-marker';
 import { UnsyncedMarker } from './checkpoints/unsynced-marker';
 import { SupersededSegments } from './compaction/superseded-segments';
 import { DiskReads } from './disk-reads/disk-reads';
@@ -35,7 +34,6 @@ export function newPartitionLog(options: PartitionLogOptions & { readonly topicI
     snapshots: new ProducerSnapshots(disk, dir, logger),
     unsyncedMarker: new UnsyncedMarker(options, []),
     purgeMarker: new PurgeMarker(options, []),
-    suspectMarker: new SuspectMarker(options, []),
     staleState: new StaleStateMarker(disk, dir),
     flusher: new LogFlusher(flushed, ZERO_OFFSET, { parents: [parentDirectory(dir)], isAsLeft: false }),
     recovery: { scannedSegments: 0, truncatedBytes: 0, lostDurableData: false },

@@ -41,7 +41,6 @@ import {
   offsetOfMaxTimestamp,
   readLog,
 } from './query-log';
-import { resolveSuspectRecords } from './resolve-suspect-records';
 import { rollLog } from './roll-log';
 import type { AbortedTransaction } from './segments/transaction-index';
 import { truncateFullyAndStartAt, truncateTo } from './truncate-log';
@@ -188,16 +187,6 @@ export class PartitionLog {
   /** Writes partition.metadata if the log has no topic id. Returns INCONSISTENT_TOPIC_ID if it has a different one. */
   assignTopicId(topicId: Uuid): Result<void> {
     return this.#guarded(() => this.log.metadata.assign(topicId));
-  }
-
-  /**
-   * Decides on the records from the first leader epoch that recovery found out of order, if there is one. Either that
-   * epoch is corrupt, or the records are left over from a truncation that a power failure undid. They are quarantined
-   * and truncated if another replica can supply them, and are retained otherwise, as in Kafka. Call this before the log
-   * is used. Throws DiskError.
-   */
-  resolveSuspectRecords({ hasOtherReplicas }: { readonly hasOtherReplicas: boolean }): void {
-    resolveSuspectRecords(this.#working(), hasOtherReplicas);
   }
 
   /** Replaces the config. It applies from the next append on. */

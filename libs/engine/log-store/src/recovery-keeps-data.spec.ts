@@ -172,7 +172,8 @@ describe('a power failure that loses the tail of a closed segment', () => {
     const current = restarts ? (await openDirectory(disk)).get(ORDERS)! : log;
     current.roll();
     fill(current, 1, { epoch: 1 });
-    expect(await logEndAfterLosingTail(disk, 20)).toBe(22);
+    // The append after the truncation has started a segment at offset 22.
+    expect(await logEndAfterLosingTail(disk, 22)).toBe(24);
   });
 
   it('ends a log whose owner has no checkpoint, and so no marker', async () => {
@@ -192,19 +193,20 @@ describe('a power failure that loses the tail of a closed segment', () => {
 
     it('is looked for from the truncation on, although the checkpoint is higher', async () => {
       const { disk, log } = await checkpointed();
-      log.truncateTo(at(22));
+      log.truncateTo(at(20));
       fill(log, 4, { epoch: 1 });
       disk.crash('keep');
-      expect(open(disk, { recoveryPoint: at(60), isCheckpointed: true }).recoveryPoint).toBe(22);
+      expect(open(disk, { recoveryPoint: at(60), isCheckpointed: true }).recoveryPoint).toBe(20);
     });
 
     it('needs no marker when the truncation is not below the recovery point', async () => {
       const { disk, directory, log } = await checkpointed();
-      log.truncateTo(at(42));
+      const { logEndOffset } = log;
+      log.roll();
       await log.flush();
       await directory.checkpoint();
       fill(log, 2);
-      log.truncateTo(at(42));
+      log.truncateTo(logEndOffset);
       expect(markers(disk)).toEqual([]);
     });
 

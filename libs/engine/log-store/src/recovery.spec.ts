@@ -1,5 +1,5 @@
 import { timestampMs } from '@milena/model';
-import { createMemoryDisk, type MemoryDisk } from '@milena/platform/testing';
+import { createMemoryDisk, createSeededRandom, type MemoryDisk } from '@milena/platform/testing';
 import { batchesOf } from '@milena/record-batch';
 import fc from 'fast-check';
 import type { RecoveryRules } from './recovery-rules';
@@ -128,18 +128,30 @@ describe('recovery', () => {
     expect(contents(open(disk))).toEqual(['0..1@0', '2..3@0']);
   });
 
-  it('truncates where the leader epoch decreases, because truncated batches may reappear after their replacements', () => {
-    const [former, disk] = [createMemoryDisk(), createMemoryDisk()];
-    fill(open(former), 4, { epoch: 1 });
-    fill(open(disk), 2, { epoch: 4 });
-    disk.crash('keep');
-    corruptFile(disk, FIRST_LOG, (bytes) =>
-      Buffer.concat([bytes, fileBytes(former, FIRST_LOG).subarray(bytes.length)]),
-    );
-    const log = open(disk);
-    log.resolveSuspectRecords({ hasOtherReplicas: true });
-    expect(contents(log)).toEqual(['0..1@4', '2..3@4']);
-  });
+  it.each([
+    ['a follower', (log: PartitionLog) => (log.truncateTo(at(2)), log)],
+    [
+      'recovery',
+      (_: PartitionLog, disk: MemoryDisk) => (
+        disk.flipBits(`${DIR}/${FIRST_LOG}`, 2 * batch(2).length - 1, 1),
+        open(disk)
+      ),
+    ],
+  ])(
+    'never mixes new batches with those that %s has truncated, if a power failure undoes the truncation',
+    async (_name, truncate) => {
+      for (let seed = 0; seed < 50; seed += 1) {
+        const disk = createMemoryDisk({ random: createSeededRandom(seed) });
+        const former = open(disk);
+        fill(former, 4, { epoch: 1 });
+        await former.flush();
+        fill(truncate(former, disk), 1, { epoch: 4 });
+        disk.crash('prefix');
+        const epochs = contents(open(disk)).map((each) => each.split('@')[1]);
+        expect([seed, epochs]).toEqual([seed, epochs.toSorted()]);
+      }
+    },
+  );
 
   it('truncates at a flipped bit in the middle, removes what follows, and reports whether durable data was lost', async () => {
     const disk = createMemoryDisk();

@@ -228,7 +228,7 @@ export class PartitionAssignment {
       this.#removeLog(directory, topicPartition, 'stray');
     }
     const failed: { by?: DiskError } = {};
-    const log = this.#openLog(directory, { topicPartition, topicId, settings }, state, (error) => (failed.by = error));
+    const log = this.#openLog(directory, { topicPartition, topicId, settings }, (error) => (failed.by = error));
     if (!log.ok) {
       onDirectoryFailed(directory, failed.by ?? new Error(log.error.message));
       return undefined;
@@ -285,17 +285,12 @@ export class PartitionAssignment {
   #openLog(
     directory: BrokerDirectory,
     { topicPartition, topicId, settings }: Pick<Partition, 'topicPartition' | 'topicId' | 'settings'>,
-    { replicas, addingReplicas }: PartitionState,
     onFailed: (error: DiskError) => void,
   ): Result<PartitionLog> {
-    // A replica that a reassignment is still adding may have no records yet.
-    const hasOtherReplicas = replicas.some((id) => id !== this.options.nodeId && !addingReplicas.includes(id));
     const open = (): Result<PartitionLog> =>
       onDisk(() => {
         this.#markIfMovedAway(directory, topicPartition, topicId);
-        const log = directory.logs.getOrCreate(topicPartition, topicId, settings.log);
-        if (log.ok) log.value.resolveSuspectRecords({ hasOtherReplicas });
-        return log;
+        return directory.logs.getOrCreate(topicPartition, topicId, settings.log);
       }, onFailed);
     const opened = open();
     if (opened.ok || opened.error.code !== 'INCONSISTENT_TOPIC_ID') return opened;

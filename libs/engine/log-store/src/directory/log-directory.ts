@@ -39,7 +39,7 @@ const FLUSHES_MAX = 16;
 /** Delay before retrying the removal of a deleted partition's directory that a checkpoint may still refer to. */
 const REMOVE_AGAIN_MS = 1_000;
 /** Directories that are removed before yielding to the event loop. Those of a large topic all become due at once. */
-const REMOVALS_PER_TURN = 100;
+const REMOVALS_BETWEEN_YIELDS = 100;
 
 /** The dependencies and settings of a log directory. */
 export interface LogDirectoryOptions extends Pick<PartitionLogOptions, 'reads'> {
@@ -106,7 +106,7 @@ export class LogDirectory {
   #isClosed = false;
   /** Directories whose delay is over, and that wait for a later turn of the event loop. */
   readonly #dueRemovals: string[] = [];
-  #removalsLeft = REMOVALS_PER_TURN;
+  #removalsLeft = REMOVALS_BETWEEN_YIELDS;
 
   constructor(
     readonly options: LogDirectoryOptions,
@@ -349,7 +349,7 @@ export class LogDirectory {
     }
     if (this.#removalsLeft > 0) return;
     timers.after(0, () => {
-      this.#removalsLeft = REMOVALS_PER_TURN;
+      this.#removalsLeft = REMOVALS_BETWEEN_YIELDS;
       this.#removeDue();
     });
   }

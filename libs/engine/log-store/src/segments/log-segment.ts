@@ -75,6 +75,8 @@ export class LogSegment {
   #rollTimestamp: TimestampMs | undefined;
   #pendingSync: Promise<void> = Promise.resolve();
   #isRemoved = false;
+  /** Whether the segment has lost batches to a truncation and has not been empty since. */
+  #isTruncated = false;
   /** The suffix added to the file names when the segment was removed from the log; empty until then. */
   #ending = '';
   /** The handle of the log file under its original name, after compaction has replaced the segment. */
@@ -252,12 +254,16 @@ export class LogSegment {
   }
 
   /**
-   * Whether the log must roll before this append: because of the segment size, the time since the first record (by
-   * record timestamps, or by the wall clock if records have none), a full index, or a relative offset beyond int32.
+   * Whether the log must roll before this append: because of a truncation, the segment size, the time since the first
+   * record (by record timestamps, or by the wall clock if records have none), a full index, or a relative offset beyond
+   * int32.
    */
   mustRoll(config: LogConfig, incoming: RollParams, now: TimestampMs): boolean {
     if (incoming.lastOffset - this.baseOffset > INT32_MAX) return true;
     if (this.#size === 0) return false;
+    // The append would overwrite the last block in place. A power failure could keep that write and undo the
+    // truncation, and recovery could not tell the resulting mix of old and new batches from a flipped leader epoch.
+    if (this.#isTruncated) return true;
     if (this.#size + incoming.bytes > Math.min(config.segmentBytes, INT32_MAX)) return true;
     const indexBytes = config.segmentIndexBytes;
     if (this.offsetIndex.isFull(indexBytes) || this.timeIndex.isFull(indexBytes)) return true;
@@ -409,7 +415,10 @@ export class LogSegment {
     this.#lastIndexed = 0;
     this.tail.truncate(position);
     this.readEnds = new Map();
-    if (position < this.#size) this.#generation += 1;
+    if (position < this.#size) {
+      this.#generation += 1;
+      this.#isTruncated = position > 0;
+    }
     this.corruptRanges = this.corruptRanges.filter((range) => range.position + range.bytes <= position);
     this.#file.truncate(position);
     this.#size = position;

@@ -4,9 +4,9 @@ const DIR = `/data/${TOPIC.name}-0`;
 
 describe('after a crash and a flipped bit in the leader epoch of the first batch', () => {
   test.each([
-    ['the only replica retains its records', [1], 1, false],
-    ['a follower fetches its records again', [1, 2], 2, true],
-  ])('%s', async (_name, replicas, victim, isTruncated) => {
+    ['the only replica retains its records', [1], 1],
+    ['a follower retains its records', [1, 2], 2],
+  ])('%s', async (_name, replicas, victim) => {
     const fixture = new BrokerFixture();
     await fixture.start(...replicas);
     fixture.createTopic(replicas);
@@ -19,7 +19,7 @@ describe('after a crash and a flipped bit in the leader epoch of the first batch
     fixture.changePartition({ leader: victim, isr: replicas });
     await fixture.time.advance(2000);
     const files = fixture.disk(victim).list(DIR);
-    expect(files.some((name) => name.endsWith('.quarantined'))).toBe(isTruncated);
+    expect(files.some((name) => name.endsWith('.quarantined'))).toBe(false);
     expect(await fixture.readable(victim)).toEqual(['a', 'b', 'c']);
   });
 });
