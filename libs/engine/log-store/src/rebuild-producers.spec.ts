@@ -8,7 +8,7 @@ const ID = producerId(1);
 const filler = (bytes: number) => batch(1, { records: [{ value: Buffer.alloc(bytes) }] });
 
 /** Returns the producer's state after a clean shutdown: its epoch and the sequences that it may retry. */
-async function afterStop(segments: readonly (readonly Buffer[])[], meanwhile?: (disk: MemoryDisk) => void) {
+async function afterStop(segments: readonly (readonly Buffer[])[]) {
   const disk = createMemoryDisk();
   const log = open(disk, { config: DEFAULT_LOG_CONFIG });
   for (const batches of segments) {
@@ -16,7 +16,6 @@ async function afterStop(segments: readonly (readonly Buffer[])[], meanwhile?: (
     log.roll();
   }
   await log.close();
-  meanwhile?.(disk);
   const entry = open(disk, { config: DEFAULT_LOG_CONFIG, cleanShutdown: true }).producer(ID);
   return { epoch: entry?.epoch, sequences: entry?.batches.map(({ lastSequence }) => lastSequence) };
 }
@@ -24,11 +23,10 @@ async function afterStop(segments: readonly (readonly Buffer[])[], meanwhile?: (
 describe("a producer's batches before the snapshot", () => {
   const first = () => [idempotent(1, 0), idempotent(1, 1)];
 
-  it('are restored from the last MiB only', async () => {
-    const half = () => filler(600_000);
-    expect((await afterStop([first(), [half()]])).sequences).toEqual([0, 1]);
-    expect((await afterStop([first(), [half()], [half()]])).sequences).toEqual([1]);
-    expect((await afterStop([[...first(), half(), half(), half()]])).sequences).toEqual([1]);
+  it('are restored however much other producers have written since, so that every retry is a duplicate', async () => {
+    const seven = Array.from({ length: 7 }, (_, sequence) => idempotent(1, sequence));
+    const large = () => filler(600_000);
+    expect((await afterStop([seven, [large(), large()], [large()]])).sequences).toEqual([2, 3, 4, 5, 6]);
   });
 
   it('are not restored from an epoch that a marker has ended', async () => {
@@ -42,7 +40,7 @@ describe("a producer's batches before the snapshot", () => {
     expect(await afterStop([[...first(), marker]])).toEqual({ epoch: 1, sequences: [] });
   });
 
-  it('are not read from a segment that the scrubber could not read', async () => {
+  it('are restored although the scrubber could not read their segment', async () => {
     const disk = createMemoryDisk();
     const log = open(disk);
     for (const each of first()) valueOf(log.appendAsLeader(each, 0));
@@ -51,15 +49,7 @@ describe("a producer's batches before the snapshot", () => {
     disk.fail({ operation: 'pread', pathIncludes: logName(0), code: 'EIO', times: Infinity });
     valueOf(await log.integrity.scan(at(0), () => Promise.resolve(true)));
     log.truncateTo(at(2));
-    expect(log.producer(ID)?.batches).toMatchObject([{ lastSequence: 1 }]);
-  });
-
-  it('do not replace its last batch when corruption hides that batch', async () => {
-    const before = [...first(), filler(150_000), filler(150_000)];
-    const rot = (disk: MemoryDisk) =>
-      disk.flipBits(`${DIR}/00000000000000000000.log`, Buffer.concat(before).length + 16, 0x40);
-    const behind = [idempotent(1, 2), filler(150_000), filler(150_000), batch(1, { timestamp: timestampMs(NOW + 1) })];
-    expect((await afterStop([[...before, ...behind]], rot)).sequences).toEqual([2]);
+    expect(log.producer(ID)?.batches).toMatchObject([{ lastSequence: 0 }, { lastSequence: 1 }]);
   });
 });
 

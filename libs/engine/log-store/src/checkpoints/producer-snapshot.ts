@@ -9,8 +9,12 @@ const ENTRY_BYTES = 46;
 const NOTHING = -1;
 
 /**
- * Encodes a producer snapshot file: int16 version, uint32 CRC-32C of the rest, int32 count, then one entry per
- * producer. The format stores only the last batch of each producer.
+ * Encodes a producer snapshot file in Kafka's format: int16 version, uint32 CRC-32C of the rest, int32 count, then the
+ * entries. An entry describes one batch.
+ *
+ * Kafka writes only the last batch of each producer. After a restart it therefore rejects the retry of an earlier batch
+ * that was in flight, and the producer writes that batch again in a new epoch. This writes all retained batches, oldest
+ * first. Kafka can load the result, because it lets the last entry of a producer replace the others.
  */
 export function encodeProducerSnapshot(entries: Iterable<ProducerEntry>): Buffer {
   const writer = new ByteWriter(1024);
@@ -19,16 +23,19 @@ export function encodeProducerSnapshot(entries: Iterable<ProducerEntry>): Buffer
   writer.int32(0);
   let count = 0;
   for (const entry of entries) {
-    const batch = entry.batches.at(-1);
-    writer.int64(entry.producerId);
-    writer.int16(entry.epoch);
-    writer.int32(batch?.lastSequence ?? NOTHING);
-    writer.int64(batch?.lastOffset ?? NOTHING);
-    writer.int32(batch?.offsetDelta ?? 0);
-    writer.int64(entry.lastTimestamp);
-    writer.int32(entry.coordinatorEpoch);
-    writer.int64(entry.currentTxnFirstOffset);
-    count += 1;
+    const last = entry.batches.at(-1);
+    for (const batch of last === undefined ? [undefined] : entry.batches) {
+      writer.int64(entry.producerId);
+      writer.int16(entry.epoch);
+      writer.int32(batch?.lastSequence ?? NOTHING);
+      writer.int64(batch?.lastOffset ?? NOTHING);
+      writer.int32(batch?.offsetDelta ?? 0);
+      // Kafka skips expired entries, so an earlier entry must not outlive the last one.
+      writer.int64(batch === last ? entry.lastTimestamp : Math.min(batch?.timestamp ?? NOTHING, entry.lastTimestamp));
+      writer.int32(entry.coordinatorEpoch);
+      writer.int64(entry.currentTxnFirstOffset);
+      count += 1;
+    }
   }
   writer.patchInt32(ENTRIES_POSITION, count);
   const bytes = writer.finish();
@@ -59,6 +66,7 @@ export function decodeProducerSnapshot(bytes: Buffer): readonly ProducerEntry[] 
       lastOffset === NO_OFFSET ? [] : [{ lastSequence, lastOffset, offsetDelta, timestamp: lastTimestamp }];
     const coordinatorEpoch = reader.int32();
     const currentTxnFirstOffset = reader.int64() as Offset;
+    if (entries.at(-1)?.producerId === producerId) batches.unshift(...(entries.pop()?.batches ?? []));
     entries.push({ producerId, epoch, batches, lastTimestamp, coordinatorEpoch, currentTxnFirstOffset });
   }
   return entries;

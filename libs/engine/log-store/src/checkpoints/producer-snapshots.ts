@@ -7,7 +7,7 @@ import { parseSegmentFileName, segmentFileName } from '../segments/segment-files
 import { writeFile } from './small-file';
 
 /** The producer state loaded from a snapshot. It covers all records below `offset`. */
-export interface LoadedProducers {
+interface LoadedProducers {
   readonly offset: Offset;
   readonly entries: readonly ProducerEntry[];
 }

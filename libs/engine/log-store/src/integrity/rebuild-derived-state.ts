@@ -4,7 +4,6 @@ import { ProducerState } from '@milena/replication';
 import { reportCorruption } from '../disk-reads/run-read';
 import type { LogState } from '../log-state';
 import { applyToProducerState, loggedBatch } from '../logged-batch';
-import { withWindows } from '../rebuild-producers';
 import { scanHeaders } from '../segments/batch-scan';
 import type { LogSegment } from '../segments/log-segment';
 import type { AbortedTransaction } from '../segments/transaction-index';
@@ -37,7 +36,7 @@ export async function rebuildDerivedState(
   if (segments.from(snapshot.offset).some(({ corruptRanges }) => corruptRanges.length > 0))
     throw new ScanInterrupted('the log still has a corrupt range');
   const producers = new ProducerState();
-  producers.restore(withWindows(snapshot, segments));
+  producers.restore(snapshot.entries);
   const replay = { log, request, producers, from: snapshot.offset };
   const rewritten = new Set<Offset>();
   for (let [segment] = segments.from(snapshot.offset); segment !== undefined;) {
