@@ -36,8 +36,11 @@ export async function lastReplica({ cluster, note, ...event }) {
   bringBack[last.role] = await last.fail();
   await sleepSeconds(SESSION_SECONDS);
 
-  await bringBack[returnsFirst]();
-  // A cluster that wrongly elects this broker has time to do so.
-  await sleepSeconds(SESSION_SECONDS);
-  for (const [role, start] of Object.entries(bringBack)) if (role !== returnsFirst) await start();
+  // The only broker with all records returns last, unless it returns first.
+  const order = [...new Set([returnsFirst, 'lossy', 'first', 'intact'])];
+  for (const [index, role] of order.entries()) {
+    await bringBack[role]();
+    // A cluster that wrongly elects this broker has time to do so.
+    if (index === 0 || (role === 'lossy' && returnsFirst !== 'intact')) await sleepSeconds(SESSION_SECONDS);
+  }
 }
