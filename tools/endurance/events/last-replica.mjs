@@ -38,9 +38,11 @@ export async function lastReplica({ cluster, note, ...event }) {
 
   // The only broker with all records returns last, unless it returns first.
   const order = [...new Set([returnsFirst, 'lossy', 'first', 'intact'])];
-  for (const [index, role] of order.entries()) {
+  for (const role of order) {
     await bringBack[role]();
-    // A cluster that wrongly elects this broker has time to do so.
-    if (index === 0 || (role === 'lossy' && returnsFirst !== 'intact')) await sleepSeconds(SESSION_SECONDS);
+    if (role !== returnsFirst && (role !== 'lossy' || returnsFirst === 'intact')) continue;
+    // A cluster that wrongly elects this broker has time to do so, and to acknowledge records.
+    await cluster.waitUntilReady({ first, lossy, intact }[role]);
+    await sleepSeconds(TRAFFIC_SECONDS);
   }
 }
