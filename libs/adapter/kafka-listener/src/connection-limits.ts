@@ -36,11 +36,13 @@ export interface ConnectionLimits {
   readonly responseBacklogBytesMax: number;
   /** A client that reads nothing of its response backlog for this long is disconnected. */
   readonly responseStallTimeoutMs: number;
+  /** Set for SASL listeners: the maximum request size before authentication [sasl.server.max.receive.size]. */
+  readonly beforeLogin?: { readonly requestBytesMax: number };
   /**
-   * For SASL listeners: the maximum request size before authentication [sasl.server.max.receive.size], and the
-   * authentication timeout.
+   * Time in which a client of a SASL listener must authenticate. Some clients do not retry a connection that closes
+   * during authentication, so this is as long as librdkafka and the Java client wait at most to set one up.
    */
-  readonly beforeLogin?: { readonly requestBytesMax: number; readonly timeoutMs: number };
+  readonly authenticationTimeoutMs: number;
 }
 
 export const DEFAULT_CONNECTION_LIMITS: ConnectionLimits = {
@@ -54,6 +56,7 @@ export const DEFAULT_CONNECTION_LIMITS: ConnectionLimits = {
   heldBytesMax: 256 * 1024 * 1024,
   responseBacklogBytesMax: 256 * 1024,
   responseStallTimeoutMs: 60_000,
+  authenticationTimeoutMs: 30_000,
 };
 
 /** Reads the connection limits that Kafka's config keys set. The other limits keep their defaults. */

@@ -247,7 +247,7 @@ describe('a kafka listener', () => {
       if (frame.toString() === 'password') connection.markAuthenticated();
       return echo(frame, connection, turn);
     };
-    const limits = { beforeLogin: { requestBytesMax: 100, timeoutMs: 60_000 } };
+    const limits = { beforeLogin: { requestBytesMax: 100 } };
     await listen(handle, { limits, admission: admissionWith({ connectionsMax: 2 }) });
     const clients: Client[] = [];
     for (const body of ['password', 'guess', 'password']) {
@@ -281,6 +281,25 @@ describe('a kafka listener', () => {
   it('closes a connection that never sends anything', async () => {
     await listen(echo, { limits: { firstByteTimeoutMs: 20 } });
     await new Client(endpoint).closed;
+  });
+
+  it('gives a slow client 30 seconds to authenticate, and then closes its connection', async () => {
+    jest.useFakeTimers({ doNotFake: ['nextTick', 'queueMicrotask', 'setImmediate', 'setTimeout', 'clearTimeout'] });
+    try {
+      await listen(echo, { limits: { beforeLogin: { requestBytesMax: 100 } } });
+      const client = new Client(endpoint);
+      const exchange = (body: string) => {
+        client.send(body);
+        return Promise.race([client.receive(), client.closed.then(() => 'closed')]);
+      };
+      expect(await exchange('first message')).toBe('first message');
+      jest.advanceTimersByTime(29_000);
+      expect(await exchange('late message')).toBe('late message');
+      jest.advanceTimersByTime(10_000);
+      expect(await exchange('too late')).toBe('closed');
+    } finally {
+      jest.useRealTimers();
+    }
   });
 
   it('closes an idle connection', async () => {

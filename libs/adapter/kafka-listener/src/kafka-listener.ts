@@ -1,5 +1,4 @@
 import { createServer, type Server, type Socket } from 'node:net';
-import { performance } from 'node:perf_hooks';
 import {
   listenOn,
   type AdmittedConnection,

@@ -70,7 +70,7 @@ export class ServedConnection {
   #lastSentMs = 0;
 
   constructor(private readonly options: ServedConnectionOptions) {
-    const { beforeLogin, requestBytesMax } = options.limits;
+    const { authenticationTimeoutMs, beforeLogin, requestBytesMax } = options.limits;
     const { authenticate = () => true } = options;
     const admit = (): void => {
       this.#authenticationDeadlineMs = Infinity;
@@ -83,7 +83,7 @@ export class ServedConnection {
       markAuthenticated: admit,
       closeAfterResponse: () => this.drain(),
     };
-    this.#authenticationDeadlineMs = options.now() + (beforeLogin?.timeoutMs ?? Infinity);
+    this.#authenticationDeadlineMs = beforeLogin === undefined ? Infinity : options.now() + authenticationTimeoutMs;
     this.#assembler = new FrameAssembler(options.buffers, beforeLogin?.requestBytesMax ?? requestBytesMax);
     this.#requests = new RequestPipeline({
       capacity: options.limits.queuedRequestsMax,

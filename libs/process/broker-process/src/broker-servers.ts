@@ -34,7 +34,6 @@ import type { RequestGate } from './request-gate';
 
 /** Maximum size of an inter-broker gRPC message. A single record batch may exceed every fetch limit. */
 const PEER_MESSAGE_BYTES_MAX = 128 * 1024 * 1024;
-const AUTHENTICATION_TIMEOUT_MS = 10_000;
 
 /** The servers of a broker, for clients and for other brokers. Created after the logs are open. */
 export interface BrokerServers {
@@ -160,7 +159,7 @@ function clientListener(
   const { hasSasl, keys } = config.security(name);
   const saslBytesMax = keys().number('sasl.server.max.receive.size');
   const requestBytesMax = saslBytesMax < 0 ? config.server.number('socket.request.max.bytes') : saslBytesMax;
-  const beforeLogin = { requestBytesMax, timeoutMs: AUTHENTICATION_TIMEOUT_MS };
+  const beforeLogin = { requestBytesMax };
   return new KafkaListener({
     ...{ ...listener, logger, meter },
     handshake: name === config.listeners.peer?.name ? undefined : security.handshake(name),
