@@ -8,6 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { createInterface } from 'node:readline';
 import { metadataOf } from './clients/kcat.mjs';
 import { expect, run, until } from './process.mjs';
+import { fetchFrom } from './secured/client-security.mjs';
 
 export const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..', '..');
 /** The command line's bundle. `CLUSTER_BUNDLE` selects that of another build, to compare two versions. */
@@ -18,7 +19,10 @@ const asServices = ['group.initial.rebalance.delay.ms=3000', 'group.disconnected
 
 /** Runs the `milena` command line and gives its standard output parsed as JSON. */
 export async function milenaJson(...args) {
-  const { stdout } = await run(process.execPath, [milena, ...args, '-o', 'json'], { timeoutMs: 30_000 });
+  // The controllers of a secured cluster accept only certificates with a role, not the clients' password.
+  const operatorConfig = args.includes('--bootstrap-controller') && process.env.CONFORMANCE_OPERATOR_CONFIG;
+  const env = operatorConfig ? { MILENA_COMMAND_CONFIG: operatorConfig } : {};
+  const { stdout } = await run(process.execPath, [milena, ...args, '-o', 'json'], { timeoutMs: 30_000, env });
   return JSON.parse(stdout);
 }
 
@@ -29,6 +33,7 @@ export async function milenaJson(...args) {
  * @property {number} [gateways]
  * @property {number} [shims]
  * @property {boolean} [demo] Whether to create the example topics and traffic of `milena dev --demo`.
+ * @property {boolean} [secure] Whether to pass `--secure`. Cases use the cluster kind `secured` instead.
  * @property {string[]} [set] Configuration overrides, as `key=value`.
  * @property {NodeJS.ProcessEnv} [env]
  * @property {(chunk: Buffer) => void} [log]
@@ -46,6 +51,7 @@ export async function startCluster({
   gateways = 0,
   shims = 0,
   demo = false,
+  secure = false,
   set = [],
   env = {},
   log,
@@ -54,6 +60,7 @@ export async function startCluster({
   const data = mkdtempSync(join(tmpdir(), 'milena-conformance-'));
   const counts = Object.entries({ controllers, brokers, gateways, shims });
   const args = [milena, 'dev', '--json', '--any-port', '--data', data, ...(demo ? ['--demo'] : [])];
+  if (secure) args.push('--secure');
   args.push(...counts.flatMap(([kind, count]) => [`--${kind}`, `${count}`]));
   for (const setting of [...asServices, ...set]) args.push('--set', setting);
   const started = performance.now();
@@ -222,7 +229,7 @@ export class Cluster {
   /** Waits until a process's /readyz succeeds. */
   isReady(role, id, timeoutMs) {
     return until(`${role} ${id} to be ready`, timeoutMs, async () => {
-      return (await fetch(`http://${this.monitor(role, id)}/readyz`).catch(() => undefined))?.ok === true;
+      return (await fetchFrom(this.monitor(role, id), '/readyz').catch(() => undefined))?.ok === true;
     });
   }
 

@@ -5,6 +5,7 @@ import { readAll } from './clients/kcat.mjs';
 import { milenaJson } from './cluster.mjs';
 import { expect, run, until } from './process.mjs';
 import { readProperties } from './properties.mjs';
+import { fetchFrom } from './secured/client-security.mjs';
 
 /** Generous, because several processes start at once. */
 export const WAIT_MS = 60_000;
@@ -36,7 +37,7 @@ export async function untilNotReady(cluster, role, id, pattern) {
   let page = '';
   await until(`/readyz of ${role} ${id} to match ${pattern}`, WAIT_MS, async () => {
     expect(cluster.isAlive(role, id), `${role} ${id} has exited`);
-    const response = await fetch(`http://${cluster.monitor(role, id)}/readyz`).catch(() => undefined);
+    const response = await fetchFrom(cluster.monitor(role, id), '/readyz').catch(() => undefined);
     page = (await response?.text()) ?? '';
     return pattern.test(page);
   }).catch((error) => {

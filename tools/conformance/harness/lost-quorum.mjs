@@ -6,6 +6,7 @@ import { produceLines, readAll } from './clients/kcat.mjs';
 import { milena, milenaJson, startCluster } from './cluster.mjs';
 import { expect, run, until } from './process.mjs';
 import { readProperties } from './properties.mjs';
+import { fetchFrom } from './secured/client-security.mjs';
 
 const RECORDS = 100;
 /** More than the restarts of the brokers cause, so that only a recovery can raise the leader epoch above it. */
@@ -135,7 +136,7 @@ export async function restartBrokers(cluster) {
 /** Waits until every broker has applied a change by the current quorum or has exited. Returns those that have exited. */
 export async function exitedBrokers(cluster, controller) {
   const epochOf = async (role, id) => {
-    const page = await fetch(`http://${cluster.monitor(role, id)}/metrics`).then((response) => response.text());
+    const page = await fetchFrom(cluster.monitor(role, id), '/metrics').then((response) => response.text());
     return /^kafka_server_raftmetrics_log_end_epoch\S* (\d+)/m.exec(page)?.[1];
   };
   const epoch = await epochOf('controller', controller);

@@ -2,18 +2,21 @@
 
 Each batch has five records and is one second younger than the one before, so that segment.ms sets the size of a segment.
 """
+import json
+import os
 import sys
 import time
 
 from confluent_kafka import Producer
 
+SECURITY = json.loads(os.environ.get("CONFORMANCE_CLIENT_SECURITY", "{}"))
 BATCHES = 150
 START_MS = int(time.time() * 1000) - 3_600_000
 
 
 def fill(topic, key_of=lambda batch, record: f"{batch}-{record}", batches=BATCHES, settings=None):
     failures = []
-    producer = Producer({"bootstrap.servers": sys.argv[1], "enable.idempotence": True, **(settings or {})})
+    producer = Producer({"bootstrap.servers": sys.argv[1], **SECURITY, "enable.idempotence": True, **(settings or {})})
     is_transactional = "transactional.id" in (settings or {})
     if is_transactional:
         producer.init_transactions(60)

@@ -3,6 +3,8 @@ import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 
 const callTimeoutMs = 60_000;
+/** The first call also waits for the program to start, and Java compiles its program then. */
+const firstCallTimeoutMs = 180_000;
 /** Characters of the client's stderr that are retained for a failure report. */
 const complaintChars = 3_000;
 
@@ -14,6 +16,7 @@ export function startClient({ name, command, args }, bootstrap) {
   const child = spawn(command, [...args, bootstrap], { stdio: ['pipe', 'pipe', 'pipe'] });
   let said = '';
   let waiting;
+  let timeoutMs = firstCallTimeoutMs;
   const settle = (answer) => {
     waiting?.(answer);
     waiting = undefined;
@@ -32,8 +35,8 @@ export function startClient({ name, command, args }, bootstrap) {
     new Promise((resolve) => {
       const timer = setTimeout(() => {
         child.kill('SIGKILL'); // a late response would be mistaken for that of the next call
-        settle({ error: `no answer within ${callTimeoutMs} ms` });
-      }, callTimeoutMs);
+        settle({ error: `no answer within ${timeoutMs} ms` });
+      }, timeoutMs);
       waiting = (answer) => (clearTimeout(timer), resolve(answer));
       child.stdin.write(`${JSON.stringify(request)}\n`);
     });
@@ -44,6 +47,7 @@ export function startClient({ name, command, args }, bootstrap) {
     async call(action, options = {}) {
       if (hasEnded()) throw new Error(`${action}: its program has ended`);
       const { result, error, missing } = await responseTo({ action, ...options });
+      timeoutMs = callTimeoutMs;
       if (missing !== undefined) throw new Missing(missing);
       if (error !== undefined) throw new Error(`${action}: ${error}`);
       return result;

@@ -1,7 +1,21 @@
 """Has a Python client do what it is told on stdin, JSON a line, and answers on stdout (README.md)."""
 import json
+import os
 import sys
 import threading
+
+# The librdkafka properties for a secured cluster; empty for any other.
+SECURITY = json.loads(os.environ.get("CONFORMANCE_CLIENT_SECURITY", "{}"))
+
+
+def sasl_options():
+    """The SASL options of kafka-python and aiokafka for a secured cluster."""
+    return {
+        "security_protocol": SECURITY["security.protocol"],
+        "sasl_mechanism": SECURITY["sasl.mechanism"],
+        "sasl_plain_username": SECURITY["sasl.username"],
+        "sasl_plain_password": SECURITY["sasl.password"],
+    }
 
 
 class Missing(Exception):

@@ -1,3 +1,5 @@
+import java.io.FileReader;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Properties;
@@ -56,8 +58,10 @@ public class CountWords {
         System.exit(streams.close(Duration.ofSeconds(20)) ? 0 : 1);
     }
 
-    private static Properties settings(String[] args) {
+    private static Properties settings(String[] args) throws IOException {
         Properties settings = new Properties();
+        String securityFile = System.getenv().getOrDefault("MILENA_COMMAND_CONFIG", "");
+        if (!securityFile.isEmpty()) settings.load(new FileReader(securityFile));
         settings.put(StreamsConfig.BOOTSTRAP_SERVERS_CONFIG, args[0]);
         settings.put(StreamsConfig.GROUP_PROTOCOL_CONFIG, args[1]);
         settings.put(StreamsConfig.APPLICATION_ID_CONFIG, args[2]);

@@ -1,3 +1,5 @@
+import java.io.FileReader;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -21,8 +23,10 @@ import org.apache.kafka.common.serialization.StringDeserializer;
  * releases the first time; for every thirteenth it asks for more time, and has it back with its next records.
  */
 public class ShareMember {
-    public static void main(String[] args) {
+    public static void main(String[] args) throws IOException {
         Properties settings = new Properties();
+        String securityFile = System.getenv().getOrDefault("MILENA_COMMAND_CONFIG", "");
+        if (!securityFile.isEmpty()) settings.load(new FileReader(securityFile));
         settings.put("bootstrap.servers", args[0]);
         settings.put("group.id", args[2]);
         settings.put("share.acknowledgement.mode", "explicit");

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { root } from '../cluster.mjs';
 import { grpcurl } from '../prerequisites.mjs';
 import { run } from '../process.mjs';
+import { clientCredentials, fetchFrom } from '../secured/client-security.mjs';
 
 export const adminPackage = 'milena.admin.v1';
 const buf = join(root, 'node_modules', '.bin', 'buf');
@@ -28,15 +29,28 @@ function said(failure) {
   return [JSON.stringify(failure), ...details].join('\n');
 }
 
-/** Runs grpcurl; its arguments after `-plaintext`. */
-export function runGrpcurl(...args) {
-  return run(grpcurl(), ['-plaintext', '-max-time', '20', ...args], { anyExit: true, timeoutMs: 30_000 });
+/** The options with which grpcurl and `buf curl` trust and authenticate to a secured cluster; else undefined. */
+function securityOptions() {
+  const credentials = clientCredentials();
+  return credentials && ['--cacert', credentials.caFile, '-H', `authorization: ${credentials.authorization}`];
 }
 
-/** Runs `buf curl` against `http://address/path`. */
+/** The options with which grpcurl connects to the cluster. */
+export const grpcurlSecurity = () => securityOptions() ?? ['-plaintext'];
+
+/** Runs grpcurl with the cluster's security settings. */
+export function runGrpcurl(...args) {
+  return run(grpcurl(), [...grpcurlSecurity(), '-max-time', '20', ...args], { anyExit: true, timeoutMs: 30_000 });
+}
+
+/** Runs `buf curl` against `address/path`, with the cluster's security settings. */
 export function runBufCurl(address, path, ...args) {
-  const plain = ['curl', '--protocol', 'grpc', '--http2-prior-knowledge', ...args, `http://${address}/${path}`];
-  return run(buf, plain, { anyExit: true, timeoutMs: 30_000 });
+  const security = securityOptions();
+  const target =
+    security === undefined
+      ? ['--http2-prior-knowledge', `http://${address}/${path}`]
+      : [...security, `https://${address}/${path}`];
+  return run(buf, ['curl', '--protocol', 'grpc', ...args, ...target], { anyExit: true, timeoutMs: 30_000 });
 }
 
 function viaGrpcurl({ grpc, headers = /** @type {string[]} */ ([]) }) {
@@ -62,7 +76,7 @@ function viaBufCurl({ grpc }) {
 
 function viaHttp({ http }) {
   return async (method, request) => {
-    const response = await fetch(`http://${http}/${adminPackage}.${method}`, {
+    const response = await fetchFrom(http, `/${adminPackage}.${method}`, {
       method: 'POST',
       headers: { 'content-type': 'application/json' },
       body: JSON.stringify(request),

@@ -2,6 +2,7 @@
 import kafkajs from 'kafkajs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { until } from '../process.mjs';
+import { kafkajsSecurity } from '../secured/client-security.mjs';
 
 const { Kafka, logLevel } = kafkajs;
 const pollMs = 200;
@@ -9,6 +10,7 @@ const pollMs = 200;
 /** Starts polling the committed offsets of `group` for `topic`. Failed requests are retried. */
 export function watchCommitted({ bootstrap, topic, group }) {
   const kafka = new Kafka({
+    ...kafkajsSecurity(),
     clientId: 'watcher',
     brokers: bootstrap.split(','),
     logLevel: logLevel.NOTHING,

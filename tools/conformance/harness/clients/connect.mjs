@@ -3,7 +3,8 @@ import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { connectClassPath } from '../prerequisites.mjs';
 import { expect, until } from '../process.mjs';
-import { reservePort, writeProperties } from '../properties.mjs';
+import { readProperties, reservePort, writeProperties } from '../properties.mjs';
+import { javaSecurityFile } from '../secured/client-security.mjs';
 
 const mainClass = 'org.apache.kafka.connect.cli.ConnectDistributed';
 const host = '127.0.0.1';
@@ -18,6 +19,12 @@ export async function startWorker({ bootstrap, folder, name }) {
     [`${topic}.storage.topic`, `connect-${topic}`],
     [`${topic}.storage.replication.factor`, '3'],
   ]);
+  const securityFile = javaSecurityFile();
+  const ownSecurity = Object.entries(securityFile === undefined ? {} : readProperties(securityFile));
+  // A worker does not pass its own settings to the clients of its connectors.
+  const security = ['', 'producer.', 'consumer.', 'admin.'].flatMap((prefix) =>
+    ownSecurity.map(([key, value]) => [`${prefix}${key}`, value]),
+  );
   writeProperties(config, {
     'bootstrap.servers': bootstrap,
     'group.id': 'connect',
@@ -30,6 +37,7 @@ export async function startWorker({ bootstrap, folder, name }) {
     'heartbeat.interval.ms': '1000',
     'offset.storage.partitions': '3',
     listeners: address,
+    ...Object.fromEntries(security),
     ...Object.fromEntries(storage),
   });
   const java = ['-Xmx512m', '-XX:TieredStopAtLevel=1', '-cp', connectClassPath(), mainClass, config];

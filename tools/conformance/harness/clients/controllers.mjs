@@ -5,6 +5,7 @@ import { milena, milenaJson, root } from '../cluster.mjs';
 import { kafkaClassPath } from '../prerequisites.mjs';
 import { run, until } from '../process.mjs';
 import { readProperties, reservePort, writeProperties } from '../properties.mjs';
+import { javaToolSecurity } from '../secured/client-security.mjs';
 
 const host = '127.0.0.1';
 const main = join(root, 'dist', 'apps', 'controller-quorum', 'main.js');
@@ -16,7 +17,7 @@ export async function kafkaMetadataQuorum(
 ) {
   const java = ['-Xmx256m', '-XX:TieredStopAtLevel=1', '-cp', kafkaClassPath()];
   const command = ['org.apache.kafka.tools.MetadataQuorumCommand', '--bootstrap-server', bootstrap];
-  const withConfig = config === undefined ? [] : ['--command-config', config];
+  const withConfig = config === undefined ? javaToolSecurity() : ['--command-config', config];
   const { stdout } = await run('java', [...java, ...command, ...withConfig, ...args], { timeoutMs: 90_000 });
   return stdout;
 }

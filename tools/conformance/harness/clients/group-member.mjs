@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { kafkaClassPath, python } from '../prerequisites.mjs';
 import { expect, until } from '../process.mjs';
+import { javaToolSecurity, librdkafkaSecurity } from '../secured/client-security.mjs';
 
 const script = (name) => (bootstrap, topic, group) => [
   process.execPath,
@@ -38,7 +39,8 @@ export const memberClients = {
 
 /** librdkafka, by default as a KIP-848 member; kcat's version is too old for that. */
 function librdkafka(bootstrap, topic, group, set) {
-  return [python(), [join(import.meta.dirname, 'consumer.py'), bootstrap, topic, group, JSON.stringify(set)]];
+  const settings = JSON.stringify({ ...librdkafkaSecurity(), ...set });
+  return [python(), [join(import.meta.dirname, 'consumer.py'), bootstrap, topic, group, settings]];
 }
 
 /** Java's console consumer as a member of the KIP-848 protocol. It does not report its assignment. */
@@ -47,7 +49,16 @@ function java(bootstrap, topic, group) {
   const consumed = ['group.protocol=consumer', 'auto.commit.interval.ms=300'];
   const properties = consumed.flatMap((each) => ['--consumer-property', each]);
   const jvm = ['-Xmx256m', '-XX:TieredStopAtLevel=1', '-cp', kafkaClassPath()];
-  const args = ['--bootstrap-server', bootstrap, '--topic', topic, '--group', group, '--from-beginning'];
+  const args = [
+    '--bootstrap-server',
+    bootstrap,
+    ...javaToolSecurity(),
+    '--topic',
+    topic,
+    '--group',
+    group,
+    '--from-beginning',
+  ];
   return ['java', [...jvm, 'org.apache.kafka.tools.consumer.ConsoleConsumer', ...args, ...printed, ...properties]];
 }
 

@@ -1,6 +1,7 @@
 // Apache Kafka's command-line tools, unmodified, from its published jars: what bin/kafka-topics.sh and its like run.
 import { kafkaClassPath } from '../prerequisites.mjs';
 import { run } from '../process.mjs';
+import { javaToolSecurity } from '../secured/client-security.mjs';
 
 /** Main class of every script that talks to brokers. */
 export const mainClasses = {
@@ -37,7 +38,8 @@ export const mainClasses = {
 /** Runs a tool against `bootstrap` and returns its output. Rejects on a non-zero exit code. */
 export async function kafkaTool(name, bootstrap, ...args) {
   const java = ['-Xmx256m', '-XX:TieredStopAtLevel=1', '-cp', kafkaClassPath(), mainClasses[name]];
-  const { stdout } = await run('java', [...java, '--bootstrap-server', bootstrap, ...args], { timeoutMs: 60_000 });
+  const connection = ['--bootstrap-server', bootstrap, ...javaToolSecurity()];
+  const { stdout } = await run('java', [...java, ...connection, ...args], { timeoutMs: 60_000 });
   return stdout;
 }
 

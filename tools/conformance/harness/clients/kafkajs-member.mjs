@@ -1,12 +1,14 @@
 // A member of a consumer group by kafkajs, unmodified. Prints one JSON line per assignment and per record; SIGTERM leaves the group.
 //   node kafkajs-member.mjs <bootstrap> <topic> <group>
 import kafkajs from 'kafkajs';
+import { kafkajsSecurity } from '../secured/client-security.mjs';
 
 const { Kafka, logLevel } = kafkajs;
 const [bootstrap, topic, groupId] = process.argv.slice(2);
 const print = (line) => process.stdout.write(`${JSON.stringify(line)}\n`);
 
 const kafka = new Kafka({
+  ...kafkajsSecurity(),
   clientId: 'kafkajs',
   brokers: bootstrap.split(','),
   logLevel: logLevel.WARN,

@@ -5,6 +5,7 @@ import { zstdCompress, zstdDecompress } from 'node:zlib';
 import kafkajs from 'kafkajs';
 import lz4 from 'lz4-napi';
 import snappy from 'snappy';
+import { kafkajsSecurity } from '../secured/client-security.mjs';
 
 const { CompressionCodecs, CompressionTypes, Kafka, logLevel } = kafkajs;
 // kafkajs has only gzip built in.
@@ -14,7 +15,12 @@ CompressionCodecs[CompressionTypes.LZ4] = codec(lz4.compressFrame, (bytes) => lz
 CompressionCodecs[CompressionTypes.ZSTD] = codec(promisify(zstdCompress), promisify(zstdDecompress));
 
 const [bootstrap, topic, count] = process.argv.slice(2);
-const kafka = new Kafka({ clientId: 'reader', brokers: bootstrap.split(','), logLevel: logLevel.NOTHING });
+const kafka = new Kafka({
+  ...kafkajsSecurity(),
+  clientId: 'reader',
+  brokers: bootstrap.split(','),
+  logLevel: logLevel.NOTHING,
+});
 const consumer = kafka.consumer({ groupId: `reader-${process.pid}` });
 const offsets = [];
 await consumer.connect();

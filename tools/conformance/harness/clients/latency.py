@@ -4,10 +4,12 @@ produce() to the delivery report as percentiles.
 """
 import argparse
 import json
+import os
 import time
 
 from confluent_kafka import Producer
 
+SECURITY = json.loads(os.environ.get("CONFORMANCE_CLIENT_SECURITY", "{}"))
 VALUE = b"x" * 100
 
 
@@ -23,7 +25,7 @@ def arguments():
 
 def main():
     args = arguments()
-    producer = Producer({"bootstrap.servers": args.bootstrap, "acks": "all", "linger.ms": 0})
+    producer = Producer({"bootstrap.servers": args.bootstrap, **SECURITY, "acks": "all", "linger.ms": 0})
     took = []
     failures = []
 

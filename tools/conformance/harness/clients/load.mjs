@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, until } from '../process.mjs';
 import { python } from '../prerequisites.mjs';
+import { librdkafkaSecurity } from '../secured/client-security.mjs';
 
 /** Starts the load; `stop()` ends it, waits for every outcome and returns the rows. `launcher` is a command line that runs the load, such as nsenter. */
 export async function startLoad({
@@ -35,7 +36,7 @@ export async function startLoad({
     '--seconds',
     `${seconds}`,
     '--set',
-    JSON.stringify(set),
+    JSON.stringify({ ...librdkafkaSecurity(), ...set }),
   ];
   const [command, ...leading] = [...launcher, python()];
   const child = spawn(command, [...leading, ...args, '--rate', `${rate}`, '--acks', acks], {

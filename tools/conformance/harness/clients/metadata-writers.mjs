@@ -4,6 +4,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import kafkajs from 'kafkajs';
 import { adminCallers, AdminError } from './admin-callers.mjs';
+import { kafkajsSecurity } from '../secured/client-security.mjs';
 
 const { ConfigResourceTypes, Kafka, logLevel } = kafkajs;
 const triesMax = 200;
@@ -32,6 +33,7 @@ function said(error) {
 
 function kafkaAdmin(bootstrap) {
   const kafka = new Kafka({
+    ...kafkajsSecurity(),
     clientId: 'writer',
     brokers: bootstrap.split(','),
     logLevel: logLevel.NOTHING,

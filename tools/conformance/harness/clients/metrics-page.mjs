@@ -1,10 +1,11 @@
 // A process's /metrics, read by Prometheus' own parser and linter.
 import { metricsLinter } from '../prerequisites.mjs';
 import { run } from '../process.mjs';
+import { fetchFrom } from '../secured/client-security.mjs';
 
 /** Status and text of one of the monitor's pages of `address`. */
 export async function monitorPage(address, path) {
-  const response = await fetch(`http://${address}${path}`, { signal: AbortSignal.timeout(5_000) });
+  const response = await fetchFrom(address, path, { signal: AbortSignal.timeout(5_000) });
   return { status: response.status, type: response.headers.get('content-type'), text: await response.text() };
 }
 

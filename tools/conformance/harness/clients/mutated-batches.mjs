@@ -1,10 +1,10 @@
 // Produces corrupt record batches with valid CRCs in every codec. Consumers must be able to read past whatever the
 // broker accepts. Encodes the requests itself, because no client would send them.
-import { connect } from 'node:net';
 import { gzipSync, zstdCompressSync } from 'node:zlib';
 import crc32 from '@node-rs/crc32';
 import lz4 from 'lz4-napi';
 import snappy from 'snappy';
+import { connectToBroker } from '../secured/connect-to-broker.mjs';
 
 const codecs = [
   (records) => records,
@@ -88,8 +88,7 @@ function produceFrame(topic, batch) {
 
 /** Sends `batches` mutated batches in sequence. Returns the number accepted and the record count that they declare. */
 export async function produceMutated({ bootstrap, topic, batches, seed }) {
-  const [host, port] = bootstrap.split(',')[0].split(':');
-  const socket = connect(Number(port), host);
+  const socket = await connectToBroker(bootstrap);
   const below = seeded(seed);
   const accepted = { batches: 0, records: 0 };
   let received = Buffer.alloc(0);

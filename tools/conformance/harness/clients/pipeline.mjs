@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { python } from '../prerequisites.mjs';
 import { expect, until } from '../process.mjs';
+import { librdkafkaSecurity } from '../secured/client-security.mjs';
 
 /**
  * Starts a pipeline with its own transactional ID. `records` is the maximum size of a transaction, and `set` adds
@@ -16,7 +17,7 @@ export async function startPipeline({ bootstrap, input, output, group, id, recor
     group,
     id,
     records: `${records}`,
-    set: JSON.stringify(set),
+    set: JSON.stringify({ ...librdkafkaSecurity(), ...set }),
   });
   const args = [join(import.meta.dirname, 'pipeline.py'), ...options.flatMap(([name, value]) => [`--${name}`, value])];
   const child = spawn(python(), args, { stdio: ['ignore', 'pipe', 'pipe'] });

@@ -4,6 +4,7 @@
 // node platformatic-member.mjs <bootstrap> <topic> <group>
 import { setTimeout as delay } from 'node:timers/promises';
 import { Consumer, stringDeserializers } from '@platformatic/kafka';
+import { platformaticSecurity } from '../secured/client-security.mjs';
 
 const [bootstrap, topic, groupId] = process.argv.slice(2);
 const print = (line) => process.stdout.write(`${JSON.stringify(line)}\n`);
@@ -21,6 +22,7 @@ process.once('SIGTERM', () => void leave());
 
 async function consume() {
   consumer = new Consumer({
+    ...platformaticSecurity(),
     groupId,
     clientId: 'platformatic',
     bootstrapBrokers: bootstrap.split(','),

@@ -30,6 +30,13 @@ export function fetchRequest(correlationId, topic, maxWaitMs) {
 /** Metadata v1 about no topic. */
 export const metadataRequest = (correlationId) => framed(Buffer.concat([header(3, 1, correlationId), int32(0)]));
 
+/** SaslHandshake v1. */
+export const saslHandshakeRequest = (mechanism) => framed(Buffer.concat([header(17, 1, 0), text(mechanism)]));
+
+/** SaslAuthenticate v0. */
+export const saslAuthenticateRequest = (message) =>
+  framed(Buffer.concat([header(36, 0, 0), framed(Buffer.from(message))]));
+
 /** Correlation IDs of the complete responses in `bytes`. */
 export function answeredIds(bytes) {
   const ids = [];

@@ -2,6 +2,7 @@
 import { performance } from 'node:perf_hooks';
 import { setTimeout as delay } from 'node:timers/promises';
 import { adminPackage } from './admin-callers.mjs';
+import { fetchFrom } from '../secured/client-security.mjs';
 
 const callTimeoutMs = 12_000;
 /** Pause of a client between two calls; with four of them a minute gives a key about a thousand operations. */
@@ -20,7 +21,7 @@ const refusals = new Set([
 /** Returns the response, or the Kafka error name and the gRPC code name. Undefined if there was no response. */
 async function call(gateway, method, request) {
   try {
-    const response = await fetch(`http://${gateway}/${adminPackage}.${method}`, {
+    const response = await fetchFrom(gateway, `/${adminPackage}.${method}`, {
       method: 'POST',
       headers: { 'content-type': 'application/json' },
       body: JSON.stringify(request),

@@ -4,10 +4,13 @@ One of `--producers`, number `--producer`, has every n-th of the keys from 0 to 
 padded with dots; in the last round every tenth key is deleted. Exits with 1 when a record was not acknowledged.
 """
 import argparse
+import json
+import os
 import sys
 
 from confluent_kafka import Producer
 
+SECURITY = json.loads(os.environ.get("CONFORMANCE_CLIENT_SECURITY", "{}"))
 VALUE_BYTES = 80
 
 
@@ -34,6 +37,7 @@ def main():
     producer = Producer(
         {
             "bootstrap.servers": args.bootstrap,
+            **SECURITY,
             "enable.idempotence": True,
             "acks": "all",
             # See load.py.

@@ -32,11 +32,9 @@ type connection struct {
 // ask sends one request and waits for its response.
 func (c *connection) ask(request kmsg.Request, timeout time.Duration) (kmsg.Response, error) {
 	if c.socket == nil {
-		socket, err := net.DialTimeout("tcp", c.address, timeout)
-		if err != nil {
+		if err := c.dial(timeout); err != nil {
 			return nil, err
 		}
-		c.socket = socket
 	}
 	frame, err := c.exchange(request, timeout)
 	if err != nil {

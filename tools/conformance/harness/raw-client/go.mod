@@ -2,4 +2,7 @@ module milena.invalid/conformance/raw-client
 
 go 1.26.0
 
-require github.com/twmb/franz-go/pkg/kmsg v1.15.3
+require (
+	github.com/twmb/franz-go v1.22.4
+	github.com/twmb/franz-go/pkg/kmsg v1.15.3
+)

@@ -39,6 +39,7 @@ async function kcat(login) {
   );
 }
 
+/** @param {Record<string, any>} login */
 export function kafkajsClient({ address, ca, pem, mechanism, user: username, password, token }, more = {}) {
   return new Kafka({
     ...{

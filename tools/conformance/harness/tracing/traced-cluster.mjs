@@ -1,6 +1,6 @@
 // What the tracing cases share: a cluster that exports to a real Jaeger, and assertions on its traces.
 import { join } from 'node:path';
-import { startCluster } from '../cluster.mjs';
+import { startCluster as startPlaintextCluster } from '../cluster.mjs';
 import { until } from '../process.mjs';
 import { startJaeger } from './jaeger.mjs';
 import { screenshotTrace } from './screenshots.mjs';
@@ -16,8 +16,8 @@ export const SERVICES = {
 /** The environment that makes a node export to `jaeger` without much delay. */
 export const exportTo = (jaeger) => ({ OTEL_EXPORTER_OTLP_ENDPOINT: jaeger.endpoint, OTEL_BSP_SCHEDULE_DELAY: '200' });
 
-/** Runs `work({cluster, jaeger})` on a traced cluster. `options` are those of `startCluster`. */
-export async function withTracedCluster(options, work) {
+/** Runs `work({cluster, jaeger})` on a traced cluster. `options` are passed to `startCluster`. */
+export async function withTracedCluster({ startCluster = startPlaintextCluster, ...options }, work) {
   const jaeger = await startJaeger();
   let cluster;
   try {

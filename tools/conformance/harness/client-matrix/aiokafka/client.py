@@ -7,9 +7,10 @@ import threading
 from aiokafka import AIOKafkaConsumer, AIOKafkaProducer, TopicPartition
 from aiokafka.admin import AIOKafkaAdminClient, NewTopic, RecordsToDelete
 from aiokafka.admin.config_resource import ConfigResource, ConfigResourceType
+from aiokafka.helpers import create_ssl_context
 
 sys.path.append(os.path.join(os.path.dirname(__file__), ".."))
-from serve import Members, Missing, serve
+from serve import SECURITY, Members, Missing, sasl_options, serve
 
 CLASSIC_ONLY = "it speaks the classic group protocol only"
 
@@ -25,6 +26,8 @@ class Client(Members):
     def __init__(self, bootstrap):
         super().__init__()
         self.address = {"bootstrap_servers": bootstrap}
+        if SECURITY:
+            self.address.update(sasl_options(), ssl_context=create_ssl_context(cafile=SECURITY["ssl.ca.location"]))
         self.loop = asyncio.new_event_loop()
         threading.Thread(target=self.loop.run_forever, daemon=True).start()
         self.admin = self.wait(self.started(AIOKafkaAdminClient))

@@ -10,6 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/sasl/scram"
 	matrix "milena.invalid/conformance/client-matrix"
 )
 
@@ -32,6 +33,10 @@ type client struct {
 var background = context.Background()
 
 func (c *client) open(options ...kgo.Opt) (*kgo.Client, error) {
+	if security := matrix.ReadSecurity(); security != nil {
+		credentials := scram.Auth{User: security.Username, Pass: security.Password}
+		options = append(options, kgo.DialTLSConfig(security.TLS), kgo.SASL(credentials.AsSha512Mechanism()))
+	}
 	return kgo.NewClient(append(options, kgo.SeedBrokers(c.seeds...))...)
 }
 

@@ -2,6 +2,8 @@
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.BufferedReader;
+import java.io.FileReader;
+import java.io.IOException;
 import java.io.InputStreamReader;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -10,6 +12,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.concurrent.Future;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -27,14 +30,18 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 public class Client {
-    private final String bootstrap;
+    private final Map<String, Object> connection = new HashMap<>();
     private final Admin admin;
     private final Map<String, KafkaProducer<String, String>> producers = new HashMap<>();
     private final Map<String, Member> members = new HashMap<>();
 
-    Client(String bootstrap) {
-        this.bootstrap = bootstrap;
-        admin = Admin.create(Map.of("bootstrap.servers", bootstrap));
+    Client(String bootstrap) throws IOException {
+        Properties security = new Properties();
+        String securityFile = System.getenv().getOrDefault("MILENA_COMMAND_CONFIG", "");
+        if (!securityFile.isEmpty()) security.load(new FileReader(securityFile));
+        security.forEach((key, value) -> connection.put((String) key, value));
+        connection.put("bootstrap.servers", bootstrap);
+        admin = Admin.create(connection);
     }
 
     public static void main(String[] args) throws Exception {
@@ -92,7 +99,7 @@ public class Client {
     private KafkaProducer<String, String> producer(Map<String, Object> settings) {
         return producers.computeIfAbsent(settings.toString(), key -> {
             Map<String, Object> all = new HashMap<>(settings);
-            all.put("bootstrap.servers", bootstrap);
+            all.putAll(connection);
             KafkaProducer<String, String> made = new KafkaProducer<>(all, new StringSerializer(), new StringSerializer());
             if (settings.containsKey("transactional.id")) made.initTransactions();
             return made;
@@ -101,7 +108,8 @@ public class Client {
 
     private KafkaConsumer<String, String> consumer(Map<String, Object> settings) {
         Map<String, Object> all = new HashMap<>(settings);
-        all.putAll(Map.of("bootstrap.servers", bootstrap, "auto.offset.reset", "earliest", "enable.auto.commit", false));
+        all.putAll(connection);
+        all.putAll(Map.of("auto.offset.reset", "earliest", "enable.auto.commit", false));
         return new KafkaConsumer<>(all, new StringDeserializer(), new StringDeserializer());
     }
 

@@ -7,7 +7,7 @@ from kafka.admin import ConfigResource, ConfigResourceType
 from kafka.structs import OffsetAndMetadata
 
 sys.path.append(os.path.join(os.path.dirname(__file__), ".."))
-from serve import Members, Missing, serve
+from serve import SECURITY, Members, Missing, sasl_options, serve
 
 CLASSIC_ONLY = "it speaks the classic group protocol only"
 
@@ -16,6 +16,8 @@ class Client(Members):
     def __init__(self, bootstrap):
         super().__init__()
         self.address = {"bootstrap_servers": bootstrap.split(",")}
+        if SECURITY:
+            self.address.update(sasl_options(), ssl_cafile=SECURITY["ssl.ca.location"])
         self.admin = KafkaAdminClient(**self.address)
         self.producers = {}
 

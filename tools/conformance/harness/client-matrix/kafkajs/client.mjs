@@ -3,9 +3,11 @@ import { randomUUID } from 'node:crypto';
 import kafkajs from 'kafkajs';
 import { Missing } from '../conversation.mjs';
 import { serve, startReading } from '../serve.mjs';
+import { kafkajsSecurity } from '../../secured/client-security.mjs';
 
 const { CompressionTypes, ConfigResourceTypes, Kafka, logLevel } = kafkajs;
 const kafka = new Kafka({
+  ...kafkajsSecurity(),
   brokers: process.argv[2].split(','),
   logLevel: logLevel.ERROR,
   retry: { initialRetryTime: 100, maxRetryTime: 1_000, retries: 60 },

@@ -13,13 +13,13 @@ from confluent_kafka.admin import (
 )
 
 sys.path.append(os.path.join(os.path.dirname(__file__), ".."))
-from serve import Members, serve
+from serve import SECURITY, Members, serve
 
 
 class Client(Members):
     def __init__(self, bootstrap):
         super().__init__()
-        self.address = {"bootstrap.servers": bootstrap}
+        self.address = {"bootstrap.servers": bootstrap, **SECURITY}
         self.admin = AdminClient(self.address)
         self.producers = {}
 

@@ -12,8 +12,10 @@ import {
   stringSerializers,
 } from '@platformatic/kafka';
 import { serve, startReading } from '../serve.mjs';
+import { platformaticSecurity } from '../../secured/client-security.mjs';
 
 const address = {
+  ...platformaticSecurity(),
   clientId: 'platformatic',
   bootstrapBrokers: process.argv[2].split(','),
   retries: 60,

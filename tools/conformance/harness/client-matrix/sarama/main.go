@@ -41,6 +41,9 @@ func settings() *sarama.Config {
 	config.Producer.Retry.Max = 100
 	config.Consumer.Offsets.Initial = sarama.OffsetOldest
 	config.Consumer.Group.Heartbeat.Interval = 500 * time.Millisecond
+	if security := matrix.ReadSecurity(); security != nil {
+		secure(config, security)
+	}
 	return config
 }
 

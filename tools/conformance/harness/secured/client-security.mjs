@@ -1,0 +1,66 @@
+// The TLS and SASL settings of the running secured cluster, in the form that each client library takes. They are in the
+// environment, so that every process of a case inherits them. Without a secured cluster, all of them are empty.
+import { readFileSync } from 'node:fs';
+
+/**
+ * The librdkafka properties of the clients' user. Programs in Python and Go read the same variable.
+ * @returns {Record<string, string>}
+ */
+export const librdkafkaSecurity = () => JSON.parse(process.env.CONFORMANCE_CLIENT_SECURITY ?? '{}');
+
+/** The CA's file and the user's SCRAM-SHA-512 credentials; undefined without a secured cluster. */
+export function clientCredentials() {
+  const { 'ssl.ca.location': caFile, 'sasl.username': username, 'sasl.password': password } = librdkafkaSecurity();
+  if (caFile === undefined) return undefined;
+  const authorization = `Basic ${Buffer.from(`${username}:${password}`).toString('base64')}`;
+  return { caFile, username, password, authorization };
+}
+
+/** The user's properties file for Java clients, or undefined. Programs in Java read the same variable. */
+export const javaSecurityFile = () => clientCredentials() && process.env.MILENA_COMMAND_CONFIG;
+
+/** Options for Kafka's command-line tools. */
+export function javaToolSecurity() {
+  const file = javaSecurityFile();
+  return file === undefined ? [] : ['--command-config', file];
+}
+
+/**
+ * Options for `new Kafka()` of KafkaJS.
+ * @returns {Partial<import('kafkajs').KafkaConfig>}
+ */
+export function kafkajsSecurity() {
+  const credentials = clientCredentials();
+  if (credentials === undefined) return {};
+  const { caFile, username, password } = credentials;
+  return {
+    ssl: { ca: readFileSync(caFile) },
+    sasl: { mechanism: 'scram-sha-512', username, password },
+    // The default of one second includes the TLS handshake, which can take longer on a busy machine.
+    connectionTimeout: 10_000,
+  };
+}
+
+/**
+ * Options for the clients of `@platformatic/kafka`.
+ * @returns {Pick<import('@platformatic/kafka').BaseOptions, 'tls' | 'sasl'>}
+ */
+export function platformaticSecurity() {
+  const credentials = clientCredentials();
+  if (credentials === undefined) return {};
+  const { caFile, username, password } = credentials;
+  return { tls: { ca: readFileSync(caFile) }, sasl: { mechanism: 'SCRAM-SHA-512', username, password } };
+}
+
+/**
+ * Sends an HTTP request to a gateway or a monitor listener at `host:port`.
+ * @param {string} address
+ * @param {string} path
+ * @param {RequestInit & { headers?: Record<string, string> }} [init]
+ */
+export function fetchFrom(address, path, init = {}) {
+  const credentials = clientCredentials();
+  if (credentials === undefined) return fetch(`http://${address}${path}`, init);
+  const headers = { ...init.headers, authorization: credentials.authorization };
+  return fetch(`https://${address}${path}`, { ...init, headers });
+}
