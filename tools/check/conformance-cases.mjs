@@ -1,11 +1,19 @@
-// Part of `npm run check`: the conformance cases have valid declarations, and the core tier fits its share of the gate.
+// Part of `npm run check`: the conformance cases have valid declarations, each runs secured or has a reason not to, and
+// the core tier fits its share of the gate.
 import { readDurations } from '../conformance/runner/durations.mjs';
 import { findCases } from '../conformance/runner/find-cases.mjs';
+import { findUnexplained, NOT_SECURED } from '../conformance/runner/not-secured.mjs';
 import { plannedSeconds } from '../conformance/runner/select-cases.mjs';
 
 const CORE_SECONDS_MAX = 12 * 60;
 
-const core = (await findCases()).filter(({ tier }) => tier === 'core');
+const cases = await findCases();
+for (const problem of findUnexplained(cases, NOT_SECURED)) {
+  console.error(`tools/conformance/runner/not-secured.mjs: ${problem}`);
+  process.exitCode = 1;
+}
+
+const core = cases.filter(({ tier }) => tier === 'core');
 const seconds = plannedSeconds(core, readDurations());
 if (seconds > CORE_SECONDS_MAX) {
   console.error(`The core conformance tier takes ${seconds} s, but its budget is ${CORE_SECONDS_MAX} s.`);

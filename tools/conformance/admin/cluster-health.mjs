@@ -1,6 +1,6 @@
 import { deepStrictEqual } from 'node:assert';
 import { spawn } from 'node:child_process';
-import { milena, milenaJson, startCluster } from '../harness/cluster.mjs';
+import { milena, milenaJson } from '../harness/cluster.mjs';
 import { expect, run as runCommand, until } from '../harness/process.mjs';
 
 export const title =
@@ -69,7 +69,7 @@ async function checkQuorum(cluster, gateway) {
   deepStrictEqual([code, health.findings[0].resources], [5, ['nodes/102', 'nodes/103']]);
 }
 
-export async function run() {
+export async function run(_note, { startCluster }) {
   const cluster = await startCluster({ controllers: 3, brokers: 2, gateways: 1, readyWithinMs: 180_000 });
   const [id] = cluster.ids('gateway');
   const gateway = ['--admin-server', `127.0.0.1:1,${cluster.listener('gateway', id, 'GRPC')}`];

@@ -3,7 +3,7 @@ import { addBroker, brokerConfigOf } from '../harness/clients/brokers.mjs';
 import { shared, startMember } from '../harness/clients/group-member.mjs';
 import { metadataOf, produceLines, readAll } from '../harness/clients/kcat.mjs';
 import { judge, startLoad } from '../harness/clients/load.mjs';
-import { milena, startCluster } from '../harness/cluster.mjs';
+import { milena } from '../harness/cluster.mjs';
 import { expect, run as runCommand, until } from '../harness/process.mjs';
 import { readProperties, writeProperties } from '../harness/properties.mjs';
 
@@ -163,7 +163,7 @@ async function checkRecords(cluster, rows, members) {
   return `${summary}, ${distinct()} consumed by the group`;
 }
 
-export async function run(note) {
+export async function run(note, { startCluster }) {
   const set = ['broker.rack=a', 'offsets.topic.num.partitions=20', 'offsets.topic.replication.factor=3'];
   const cluster = await startCluster({ gateways: 1, set, readyWithinMs: boundMs });
   const clients = [];

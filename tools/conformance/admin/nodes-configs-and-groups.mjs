@@ -1,7 +1,7 @@
 import { gatewayCaller } from '../harness/admin-api-page/run-section.mjs';
 import { kafkaTool } from '../harness/clients/kafka-tools.mjs';
 import { produceLines } from '../harness/clients/kcat.mjs';
-import { milenaJson, startCluster } from '../harness/cluster.mjs';
+import { milenaJson } from '../harness/cluster.mjs';
 import { expect, until } from '../harness/process.mjs';
 
 export const title = 'the gateway reaches nodes of every role, and manages configs, sizes and the lag of share groups';
@@ -126,7 +126,7 @@ async function diskUsage({ viaGateway }) {
   expect(isPlausible, `the log directory: ${JSON.stringify(directory)}`);
 }
 
-export async function run() {
+export async function run(_note, { startCluster }) {
   let log = '';
   const options = { controllers: 1, brokers: 1, gateways: 2, shims: 1, readyWithinMs: 120_000 };
   const set = [

@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 import { isDeepStrictEqual } from 'node:util';
-import { adminCallers, adminPackage } from '../harness/clients/admin-callers.mjs';
+import { adminCallers, adminPackage, grpcurlSecurity } from '../harness/clients/admin-callers.mjs';
 import { metadataOf, produceLines } from '../harness/clients/kcat.mjs';
-import { milena, milenaJson, startCluster } from '../harness/cluster.mjs';
+import { milena, milenaJson } from '../harness/cluster.mjs';
 import { grpcurl } from '../harness/prerequisites.mjs';
 import { expect, run as runProgram, until } from '../harness/process.mjs';
 
@@ -162,7 +162,7 @@ async function checkDeletion(context) {
 async function tailThroughFailover(context) {
   const { cluster } = context;
   const args = [
-    '-plaintext',
+    ...grpcurlSecurity(),
     '-d',
     JSON.stringify({ parent }),
     context.grpc,
@@ -201,7 +201,7 @@ async function tailThroughFailover(context) {
   }
 }
 
-export async function run(note) {
+export async function run(note, { startCluster }) {
   const set = ['transaction.state.log.num.partitions=1'];
   const cluster = await startCluster({ controllers: 1, brokers: 3, gateways: 1, set, readyWithinMs: 180_000 });
   try {

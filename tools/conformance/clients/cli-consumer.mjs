@@ -2,8 +2,9 @@ import { spawn } from 'node:child_process';
 import kafkajs from 'kafkajs';
 import { metadataOf, produceLines } from '../harness/clients/kcat.mjs';
 import { coordinatorOf } from '../harness/clients/offsets-topic.mjs';
-import { milena, milenaJson, startCluster } from '../harness/cluster.mjs';
+import { milena, milenaJson } from '../harness/cluster.mjs';
 import { expect, run as runCommand, until } from '../harness/process.mjs';
+import { kafkajsSecurity } from '../harness/secured/client-security.mjs';
 
 export const title = '`milena consume` skips aborted transactions, and prints every record across the loss of a broker';
 export const needs = ['kcat'];
@@ -17,7 +18,12 @@ const settleMs = 120_000;
 
 function kafkajsClient({ bootstrap }) {
   const retry = { retries: 30, maxRetryTime: 1_000 };
-  return new kafkajs.Kafka({ brokers: bootstrap.split(','), logLevel: kafkajs.logLevel.NOTHING, retry });
+  return new kafkajs.Kafka({
+    ...kafkajsSecurity(),
+    brokers: bootstrap.split(','),
+    logLevel: kafkajs.logLevel.NOTHING,
+    retry,
+  });
 }
 
 async function createTopic(cluster, topic, replicaLists) {
@@ -119,7 +125,7 @@ async function checkOutage(cluster, consumers) {
   }
 }
 
-export async function run(note) {
+export async function run(note, { startCluster }) {
   const cluster = await startCluster({ controllers: 1, brokers: 3, set: ['transaction.state.log.num.partitions=1'] });
   const consumers = [];
   try {

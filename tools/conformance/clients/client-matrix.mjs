@@ -1,14 +1,16 @@
-import { startCluster } from '../harness/cluster.mjs';
 import { behaviours } from '../harness/client-matrix/behaviours.mjs';
 import { clients } from '../harness/client-matrix/clients.mjs';
 import { startClient } from '../harness/client-matrix/conversation.mjs';
 import { comparePage, startMatrix } from '../harness/client-matrix/matrix.mjs';
 import { readAll } from '../harness/clients/kcat.mjs';
+import { milenaJson } from '../harness/cluster.mjs';
 import { expect } from '../harness/process.mjs';
+import { clientCredentials } from '../harness/secured/client-security.mjs';
 
 export const title =
   'eight clients use topics, codecs, groups, transactions and admin APIs, and survive a broker failure';
 export const needs = ['kcat', 'python', 'kafkaTools', 'goClients'];
+export const clusterKinds = ['secured', 'quorum'];
 export const tier = 'core';
 export const timeoutMs = 360_000;
 export const covers = [
@@ -28,6 +30,26 @@ async function perform(matrix, running, group, context) {
       await matrix.try(client, name, () => behaviour(client, context));
   });
   await Promise.all(all);
+}
+
+/**
+ * Runs the behaviours that need no other client, except the transactions of @platformatic/kafka. That client sends a
+ * version of AddPartitionsToTxn that is meant for brokers, and needs CLUSTER_ACTION for it, in Apache Kafka too.
+ * Returns a function that runs those transactions. Call it last, so that no other behaviour has that permission.
+ */
+async function performAlone(matrix, running, context) {
+  const { transactions, ...withoutTransactions } = behaviours.alone;
+  const platformatic = running.filter(({ name }) => name === 'platformatic');
+  const others = running.filter((client) => !platformatic.includes(client));
+  await Promise.all([
+    perform(matrix, platformatic, withoutTransactions, context),
+    perform(matrix, others, behaviours.alone, context),
+  ]);
+  return async (bootstrap) => {
+    const user = clientCredentials()?.username;
+    if (user !== undefined) await milenaJson('acl', 'allow', user, 'CLUSTER_ACTION', 'cluster', '-b', bootstrap);
+    await perform(matrix, platformatic, { transactions }, context);
+  };
 }
 
 async function kcatReads(bootstrap, written) {
@@ -61,7 +83,7 @@ async function whileOneDies(cluster, matrix, running) {
   }
 }
 
-export async function run(note) {
+export async function run(note, { startCluster }) {
   const cluster = await startCluster({ controllers: 1, set: ['broker.session.timeout.ms=3000', ...settings] });
   const { bootstrap } = cluster;
   const running = clients.map(({ name, command }) => {
@@ -71,10 +93,13 @@ export async function run(note) {
   const matrix = startMatrix();
   const written = new Map();
   try {
-    await perform(matrix, running, behaviours.alone, { written });
+    // Otherwise the work of the clients that start quickly delays the start of the others.
+    await Promise.all(running.map((client) => client.call('topics')));
+    const performRest = await performAlone(matrix, running, { written });
     await perform(matrix, running, behaviours.together, { written });
     await kcatReads(bootstrap, written);
     await whileOneDies(cluster, matrix, running);
+    await performRest(bootstrap);
     expect(matrix.failures.length === 0, matrix.failures.join('\n---\n'));
     comparePage(matrix.outcomes);
     note(`${running.length} clients, as docs/get-started/clients.md has it`);

@@ -2,12 +2,13 @@ import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { kafkaTool } from '../harness/clients/kafka-tools.mjs';
-import { milenaJson, startCluster } from '../harness/cluster.mjs';
+import { milenaJson } from '../harness/cluster.mjs';
 import { kafkaClassPath, python } from '../harness/prerequisites.mjs';
 import { expect, until } from '../harness/process.mjs';
 
 export const title = 'idempotent producers of Java and librdkafka keep writing after a partition has lost their state';
 export const needs = ['python', 'kafkaTools'];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 240_000;
 export const covers = [
@@ -29,7 +30,7 @@ function startProducer(name, command, args) {
   return { name, send, stop: () => child.kill() };
 }
 
-export async function run(note) {
+export async function run(note, { startCluster }) {
   const set = [
     'producer.id.expiration.ms=5000',
     'log.retention.check.interval.ms=500',

@@ -2,7 +2,6 @@ import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { configOf } from '../harness/clients/controllers.mjs';
-import { startCluster } from '../harness/cluster.mjs';
 import {
   eraseControllers,
   startServingCheck,
@@ -46,7 +45,7 @@ async function expectWaiting(cluster, reason) {
   expect(!ids.some(isFormatted), 'the controllers founded a cluster');
 }
 
-export async function run() {
+export async function run(_note, { startCluster }) {
   const cluster = await startCluster({ controllers: 3, brokers: 2, readyWithinMs: 2 * WAIT_MS });
   const brokers = cluster.ids('broker');
   try {

@@ -2,8 +2,9 @@ import { adminCallers } from '../harness/clients/admin-callers.mjs';
 import { configOf, startJoiner } from '../harness/clients/controllers.mjs';
 import { disksAgree } from '../harness/clients/metadata-on-disks.mjs';
 import { startWriters } from '../harness/clients/metadata-writers.mjs';
-import { milenaJson, startCluster } from '../harness/cluster.mjs';
+import { milenaJson } from '../harness/cluster.mjs';
 import { expect, until } from '../harness/process.mjs';
+import { fetchFrom } from '../harness/secured/client-security.mjs';
 
 export const title =
   'no admin write fails or is lost during rolling restarts of controllers and brokers, and controller replacement';
@@ -45,8 +46,10 @@ function untilLevel(cluster, ids) {
 }
 
 async function isReady(cluster, role, id) {
-  const page = `http://${cluster.monitor(role, id)}/readyz`;
-  return (await fetch(page, { signal: AbortSignal.timeout(2_000) }).catch(() => undefined))?.status === 200;
+  const monitor = cluster.monitor(role, id);
+  return (
+    (await fetchFrom(monitor, '/readyz', { signal: AbortSignal.timeout(2_000) }).catch(() => undefined))?.status === 200
+  );
 }
 
 async function restartOne(cluster, role, id) {
@@ -98,7 +101,7 @@ async function replace(cluster, { old, id, voters, note }) {
   return left;
 }
 
-export async function run(note) {
+export async function run(note, { startCluster }) {
   const cluster = await startCluster({ controllers: 3, brokers: 3, gateways: 1 });
   const first = cluster.ids('controller');
   const [gateway] = cluster.ids('gateway');

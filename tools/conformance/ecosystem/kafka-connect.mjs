@@ -1,6 +1,6 @@
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { milenaJson, startCluster } from '../harness/cluster.mjs';
+import { milenaJson } from '../harness/cluster.mjs';
 import { startWorker } from '../harness/clients/connect.mjs';
 import { readAll } from '../harness/clients/kcat.mjs';
 import { expect, until } from '../harness/process.mjs';
@@ -62,7 +62,7 @@ async function copyLines(cluster, workers, { input, output }) {
   return written;
 }
 
-export async function run(note) {
+export async function run(note, { startCluster }) {
   const cluster = await startCluster({ controllers: 1, set: ['broker.session.timeout.ms=3000'] });
   const { bootstrap, data } = cluster;
   const workers = [];

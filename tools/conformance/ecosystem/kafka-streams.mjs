@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { milenaJson, startCluster } from '../harness/cluster.mjs';
+import { milenaJson } from '../harness/cluster.mjs';
 import { kafkaTool } from '../harness/clients/kafka-tools.mjs';
 import { produceLines, readAll } from '../harness/clients/kcat.mjs';
 import { startWordCounter } from '../harness/clients/word-counter.mjs';
@@ -123,7 +123,7 @@ async function tellAndDelete({ bootstrap }) {
   expect(!left.includes('streams-words'), `kafka-streams-groups still lists ${left}`);
 }
 
-export async function run(note) {
+export async function run(note, { startCluster }) {
   const cluster = await startCluster({ controllers: 1, set: settings });
   try {
     for (const protocol of ['classic', 'streams']) note(await countThrough(cluster, protocol));

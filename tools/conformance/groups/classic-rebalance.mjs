@@ -1,5 +1,5 @@
 import { milenaJson } from '../harness/cluster.mjs';
-import { ANY_KIND } from '../harness/cluster-kinds.mjs';
+import { PLAINTEXT_KINDS } from '../harness/cluster-kinds.mjs';
 import { watchCommitted } from '../harness/clients/committed-offsets.mjs';
 import { memberClients, shared, startMember } from '../harness/clients/group-member.mjs';
 import { kafkaTool, table } from '../harness/clients/kafka-tools.mjs';
@@ -20,7 +20,7 @@ export const covers = [
   'libs/server/group-coordinator/',
   'libs/core/coordinator/',
 ];
-export const clusterKinds = ANY_KIND;
+export const clusterKinds = PLAINTEXT_KINDS;
 export const gateClusterKinds = ['quorum', 'milena-zookeeper'];
 export const isQuiet = true;
 

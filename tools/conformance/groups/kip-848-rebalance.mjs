@@ -1,4 +1,4 @@
-import { milenaJson, startCluster } from '../harness/cluster.mjs';
+import { milenaJson } from '../harness/cluster.mjs';
 import { watchCommitted } from '../harness/clients/committed-offsets.mjs';
 import { startMember } from '../harness/clients/group-member.mjs';
 import { kafkaTool, table } from '../harness/clients/kafka-tools.mjs';
@@ -128,7 +128,7 @@ async function drain(cluster, { load, watched, everybody }) {
   return `${rows.length} records acknowledged and delivered`;
 }
 
-export async function run(note) {
+export async function run(note, { startCluster }) {
   const cluster = await startCluster({ controllers: 1, set: ['broker.session.timeout.ms=3000', ...settings] });
   const { bootstrap, data } = cluster;
   const everybody = [];

@@ -1,4 +1,4 @@
-import { milenaJson, startCluster } from '../harness/cluster.mjs';
+import { milenaJson } from '../harness/cluster.mjs';
 import { kafkaTool, table } from '../harness/clients/kafka-tools.mjs';
 import { startLoad } from '../harness/clients/load.mjs';
 import { startShareMember } from '../harness/clients/share-member.mjs';
@@ -82,7 +82,7 @@ async function nothingLeft({ bootstrap }) {
   });
 }
 
-export async function run(note) {
+export async function run(note, { startCluster }) {
   const cluster = await startCluster({ controllers: 1, set: ['broker.session.timeout.ms=3000', ...settings] });
   const { bootstrap, data } = cluster;
   const members = [];

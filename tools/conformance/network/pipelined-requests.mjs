@@ -1,16 +1,16 @@
-import { connect } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { milenaJson } from '../harness/cluster.mjs';
-import { ANY_KIND } from '../harness/cluster-kinds.mjs';
+import { PLAINTEXT_KINDS } from '../harness/cluster-kinds.mjs';
 import { answeredIds, fetchRequest, metadataRequest } from '../harness/clients/raw-requests.mjs';
 import { expect, until } from '../harness/process.mjs';
+import { connectToBroker } from '../harness/secured/connect-to-broker.mjs';
 
 export const title = '500 requests pipelined behind a waiting fetch all get their responses, in order';
 export const needs = [];
 export const tier = 'rotation';
 export const timeoutMs = 120_000;
 export const covers = ['libs/adapter/kafka-listener/'];
-export const clusterKinds = ANY_KIND;
+export const clusterKinds = [...PLAINTEXT_KINDS, 'secured'];
 
 const topic = 'empty';
 const requests = 500;
@@ -22,8 +22,7 @@ export async function run(note, { startCluster }) {
   let socket;
   try {
     await milenaJson('topic', 'create', topic, '--partitions', '1', '--bootstrap-server', cluster.bootstrap);
-    const [host, port] = cluster.bootstrap.split(',')[0].split(':');
-    socket = connect({ host, port: Number(port), noDelay: true });
+    socket = await connectToBroker(cluster.bootstrap);
     const received = [];
     socket.on('data', (chunk) => received.push(chunk));
     socket.write(fetchRequest(0, topic, fetchWaitMs));

@@ -2,7 +2,7 @@ import { performance } from 'node:perf_hooks';
 import { setTimeout as delay } from 'node:timers/promises';
 import kafkajs from 'kafkajs';
 import { milenaJson } from '../harness/cluster.mjs';
-import { ANY_KIND } from '../harness/cluster-kinds.mjs';
+import { PLAINTEXT_KINDS } from '../harness/cluster-kinds.mjs';
 import { produceLines } from '../harness/clients/kcat.mjs';
 import { readersThatDoNotRead, unfinishedRequests } from '../harness/clients/stalled-clients.mjs';
 import { footprint } from '../harness/footprint.mjs';
@@ -14,7 +14,7 @@ export const needs = ['kcat'];
 export const tier = 'rotation';
 export const timeoutMs = 120_000;
 export const covers = ['libs/adapter/kafka-listener/', 'libs/server/replica-manager/src/fetch/'];
-export const clusterKinds = ANY_KIND;
+export const clusterKinds = PLAINTEXT_KINDS;
 
 const topic = 'large';
 const partitions = 6;

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { milenaJson, startCluster } from '../harness/cluster.mjs';
+import { milenaJson } from '../harness/cluster.mjs';
 import { kafkaTool } from '../harness/clients/kafka-tools.mjs';
 import { produceLines } from '../harness/clients/kcat.mjs';
 import { produceMutated } from '../harness/clients/mutated-batches.mjs';
@@ -32,7 +32,7 @@ const readers = {
   },
 };
 
-export async function run(note) {
+export async function run(note, { startCluster }) {
   const cluster = await startCluster({ controllers: 1, brokers: 1 });
   try {
     const { bootstrap } = cluster;

@@ -1,5 +1,5 @@
 import { milenaJson } from '../harness/cluster.mjs';
-import { ANY_KIND } from '../harness/cluster-kinds.mjs';
+import { PLAINTEXT_KINDS } from '../harness/cluster-kinds.mjs';
 import { produceLines, readAll } from '../harness/clients/kcat.mjs';
 import { expect } from '../harness/process.mjs';
 
@@ -13,7 +13,7 @@ export const covers = [
   'libs/server/replica-manager/src/produce/',
   'libs/server/replica-manager/src/fetch/',
 ];
-export const clusterKinds = ANY_KIND;
+export const clusterKinds = PLAINTEXT_KINDS;
 
 const producers = 2;
 const recordsEach = 500_000;

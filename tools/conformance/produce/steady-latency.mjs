@@ -1,5 +1,5 @@
 import { milenaJson } from '../harness/cluster.mjs';
-import { ANY_KIND } from '../harness/cluster-kinds.mjs';
+import { PLAINTEXT_KINDS } from '../harness/cluster-kinds.mjs';
 import { measureLatency } from '../harness/clients/latency.mjs';
 import { expect } from '../harness/process.mjs';
 
@@ -10,7 +10,7 @@ export const tier = 'rotation';
 export const timeoutMs = 180_000;
 export const covers = ['libs/server/replica-manager/src/produce/', 'libs/server/replica-manager/src/replication/'];
 export const isAlone = true;
-export const clusterKinds = ANY_KIND;
+export const clusterKinds = PLAINTEXT_KINDS;
 
 const topic = 'steady';
 const oldestMs = 2_000;

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { milenaJson, startCluster } from '../harness/cluster.mjs';
+import { milenaJson } from '../harness/cluster.mjs';
 import { readAll, readSome } from '../harness/clients/kcat.mjs';
 import { judge, startLoad } from '../harness/clients/load.mjs';
 import { expect, until } from '../harness/process.mjs';
@@ -51,7 +51,7 @@ async function duringOutage(cluster, load, note) {
   return leaving;
 }
 
-export async function run(note) {
+export async function run(note, { startCluster }) {
   const cluster = await startCluster();
   let load;
   try {

@@ -2,8 +2,9 @@ import { readdirSync, readFileSync, statSync, truncateSync, writeFileSync, chmod
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { untilQuorum } from '../harness/clients/controllers.mjs';
-import { milena, milenaJson, startCluster } from '../harness/cluster.mjs';
+import { milena, milenaJson } from '../harness/cluster.mjs';
 import { expect, run as runCommand, until } from '../harness/process.mjs';
+import { fetchFrom } from '../harness/secured/client-security.mjs';
 
 export const title =
   'a controller with a corrupt file repairs it from its peers or exits naming the file, and the quorum stays available';
@@ -77,8 +78,10 @@ const cells = [
 ];
 
 async function isReady(cluster, id) {
-  const page = `http://${cluster.monitor('controller', id)}/readyz`;
-  return (await fetch(page, { signal: AbortSignal.timeout(2_000) }).catch(() => undefined))?.status === 200;
+  const monitor = cluster.monitor('controller', id);
+  return (
+    (await fetchFrom(monitor, '/readyz', { signal: AbortSignal.timeout(2_000) }).catch(() => undefined))?.status === 200
+  );
 }
 
 const untilReady = (cluster, id) => until(`controller ${id} to be ready`, 30_000, () => isReady(cluster, id));
@@ -149,7 +152,7 @@ function imageOf(cluster, { id, offset }) {
   });
 }
 
-export async function run(note) {
+export async function run(note, { startCluster }) {
   const set = ['metadata.log.max.record.bytes.between.snapshots=1000'];
   const cluster = await startCluster({ controllers: 3, brokers: 1, set });
   const ids = cluster.ids('controller');

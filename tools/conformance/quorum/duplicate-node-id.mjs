@@ -1,6 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { describeQuorum, directoryOf, startJoiner, untilQuorum } from '../harness/clients/controllers.mjs';
-import { startCluster } from '../harness/cluster.mjs';
 import { expect, until } from '../harness/process.mjs';
 
 export const title = "an empty controller with a voter's node.id replaces that voter only when it is dead";
@@ -12,7 +11,7 @@ export const covers = ['libs/core/raft/src/voters/'];
 /** The harness's name for the second process with a voter's node.id. */
 const DUPLICATE = 999;
 
-export async function run() {
+export async function run(_note, { startCluster }) {
   const cluster = await startCluster({ controllers: 3, brokers: 1, readyWithinMs: 120_000 });
   const ids = cluster.ids('controller');
   try {

@@ -1,5 +1,5 @@
 import { configOf, describeQuorum, untilQuorum } from '../harness/clients/controllers.mjs';
-import { milena, startCluster } from '../harness/cluster.mjs';
+import { milena } from '../harness/cluster.mjs';
 import {
   eraseControllers,
   startServingCheck,
@@ -32,7 +32,7 @@ async function foundAgain(cluster, clusterId, epochMin) {
   }
 }
 
-export async function run() {
+export async function run(_note, { startCluster }) {
   const cluster = await startCluster({ controllers: 1, brokers: 2, readyWithinMs: 2 * WAIT_MS });
   const brokers = cluster.ids('broker');
   try {

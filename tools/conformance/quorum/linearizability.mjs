@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { configKey, startRegisterClients, topicKey } from '../harness/clients/register-clients.mjs';
-import { milenaJson, startCluster } from '../harness/cluster.mjs';
+import { milenaJson } from '../harness/cluster.mjs';
 import { loadChecker } from '../harness/linearizability.mjs';
 import { expect, until } from '../harness/process.mjs';
 
@@ -71,7 +71,7 @@ export async function historiesUnderFaults(cluster, { readConsistency }) {
   return clients.stop();
 }
 
-export async function run(note) {
+export async function run(note, { startCluster }) {
   const { checkLinearizable, ...models } = await loadChecker();
   const cluster = await startCluster({ controllers: 3, brokers: 1, gateways: 2 });
   try {

@@ -2,7 +2,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { untilQuorum } from '../harness/clients/controllers.mjs';
 import { dumpLog } from '../harness/clients/kafka-tools.mjs';
-import { milena, milenaJson, startCluster } from '../harness/cluster.mjs';
+import { milena, milenaJson } from '../harness/cluster.mjs';
 import { expect, run as runCommand, until } from '../harness/process.mjs';
 
 export const title = 'controllers write metadata snapshots and restart from them, and kafka-dump-log reads them';
@@ -20,7 +20,7 @@ function snapshots(cluster, id) {
   return names.filter((name) => !name.startsWith('0'.repeat(20))).map((name) => join(folder, name));
 }
 
-export async function run(note) {
+export async function run(note, { startCluster }) {
   const cluster = await startCluster({
     controllers: 3,
     brokers: 1,

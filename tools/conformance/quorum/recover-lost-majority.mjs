@@ -1,8 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { configOf, untilQuorum } from '../harness/clients/controllers.mjs';
-import { milena, milenaJson, startCluster } from '../harness/cluster.mjs';
+import { milena, milenaJson } from '../harness/cluster.mjs';
 import { collectLogs, recover } from '../harness/lost-quorum.mjs';
 import { expect, run as runCommand, until } from '../harness/process.mjs';
+import { fetchFrom } from '../harness/secured/client-security.mjs';
 
 export const title =
   'a controller without a majority never reports ready, and quorum recover restores the cluster with its topics';
@@ -16,8 +17,8 @@ const wedgedWithinMs = 15_000;
 const watchedForMs = 8_000;
 
 async function isReady(cluster, id) {
-  const page = `http://${cluster.monitor('controller', id)}/readyz`;
-  const response = await fetch(page, { signal: AbortSignal.timeout(2_000) }).catch(() => undefined);
+  const monitor = cluster.monitor('controller', id);
+  const response = await fetchFrom(monitor, '/readyz', { signal: AbortSignal.timeout(2_000) }).catch(() => undefined);
   return response?.status === 200;
 }
 
@@ -63,12 +64,13 @@ async function restarted(cluster, id) {
   await cluster.exited('controller', id, 20_000);
   cluster.restart('controller', id);
   await until(`controller ${id} to serve`, 30_000, async () => {
-    const page = `http://${cluster.monitor('controller', id)}/healthz`;
-    return (await fetch(page, { signal: AbortSignal.timeout(2_000) }).catch(() => undefined))?.status === 200;
+    const monitor = cluster.monitor('controller', id);
+    const page = await fetchFrom(monitor, '/healthz', { signal: AbortSignal.timeout(2_000) }).catch(() => undefined);
+    return page?.status === 200;
   });
 }
 
-export async function run(note) {
+export async function run(note, { startCluster }) {
   const cluster = await startCluster({ controllers: 3, brokers: 1 });
   let watch;
   try {

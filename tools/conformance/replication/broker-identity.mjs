@@ -1,6 +1,6 @@
 import { mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { milena, milenaJson, startCluster } from '../harness/cluster.mjs';
+import { milena, milenaJson } from '../harness/cluster.mjs';
 import { metadataOf, produceLines, readAll } from '../harness/clients/kcat.mjs';
 import { expect, run as runCommand, until } from '../harness/process.mjs';
 import { readProperties, reservePort, writeProperties } from '../harness/properties.mjs';
@@ -64,7 +64,7 @@ async function wipe(cluster, clusterId, id) {
   await format(clusterId, config);
 }
 
-export async function run(note) {
+export async function run(note, { startCluster }) {
   const cluster = await startCluster({ set: ['broker.session.timeout.ms=3000'] });
   try {
     await milenaJson(

@@ -1,11 +1,11 @@
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
-import { startCluster } from '../harness/cluster.mjs';
 import { kafkaTool, mainClasses } from '../harness/clients/kafka-tools.mjs';
 import { monitorPage, valueOf } from '../harness/clients/metrics-page.mjs';
 import { kafkaClassPath } from '../harness/prerequisites.mjs';
 import { expect, run as runCommand, until } from '../harness/process.mjs';
+import { javaToolSecurity } from '../harness/secured/client-security.mjs';
 
 export const title =
   'Java and librdkafka consumers with client.rack read from the follower in their rack, never beyond the high watermark';
@@ -43,6 +43,7 @@ function startConsumers(address) {
       ...java,
       '--bootstrap-server',
       address,
+      ...javaToolSecurity(),
       ...fromStart,
       '--command-property',
       `client.rack=rack-${ofJava}`,
@@ -61,7 +62,7 @@ async function assignRacks(cluster) {
   for (const id of [ofJava, ofLibrdkafka]) await cluster.isReady('broker', id, boundMs);
 }
 
-export async function run(note) {
+export async function run(note, { startCluster }) {
   const cluster = await startCluster({ controllers: 1, brokers: 4, set: settings });
   const metric = async (id, name, labels = {}) => {
     const { text } = await monitorPage(cluster.monitor('broker', id), '/metrics');

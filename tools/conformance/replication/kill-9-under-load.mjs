@@ -1,4 +1,3 @@
-import { startCluster } from '../harness/cluster.mjs';
 import { killsUnderLoad } from '../harness/kills-under-load.mjs';
 
 export const title =
@@ -16,7 +15,7 @@ export const covers = [
 
 const rounds = 10;
 
-export async function run(note) {
+export async function run(note, { startCluster }) {
   // The rounds kill the same broker several times a minute.
   const cluster = await startCluster({ set: ['broker.session.timeout.ms=3000', 'broker.fast.fencing.backoff.ms=0'] });
   try {

@@ -1,7 +1,7 @@
 import { performance } from 'node:perf_hooks';
 import { setTimeout as delay } from 'node:timers/promises';
 import { milenaJson } from '../harness/cluster.mjs';
-import { ANY_KIND } from '../harness/cluster-kinds.mjs';
+import { PLAINTEXT_KINDS } from '../harness/cluster-kinds.mjs';
 import { metadataOf, readAll } from '../harness/clients/kcat.mjs';
 import { judge, startLoad } from '../harness/clients/load.mjs';
 import { untilFastFencingAllowed } from '../harness/hung-brokers.mjs';
@@ -19,7 +19,7 @@ export const covers = [
   'libs/core/cluster-protocol/',
   'libs/server/replica-manager/src/partition-assignment.ts',
 ];
-export const clusterKinds = ANY_KIND;
+export const clusterKinds = PLAINTEXT_KINDS;
 
 const topic = 'failover';
 const partitions = 3;

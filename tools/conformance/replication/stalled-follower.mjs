@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { metadataOf, readAll } from '../harness/clients/kcat.mjs';
 import { judge, startLoad } from '../harness/clients/load.mjs';
-import { milenaJson, startCluster } from '../harness/cluster.mjs';
+import { milenaJson } from '../harness/cluster.mjs';
 import { fencingMetrics, untilFastFencingAllowed } from '../harness/hung-brokers.mjs';
 import { expect, until } from '../harness/process.mjs';
 
@@ -16,7 +16,7 @@ const topic = 'stall';
 /** Twice `broker.fast.fencing.timeout.ms`. */
 const stallMs = 4_000;
 
-export async function run(note) {
+export async function run(note, { startCluster }) {
   const cluster = await startCluster({ controllers: 1, set: ['broker.session.timeout.ms=20000'] });
   const { bootstrap } = cluster;
   let load;

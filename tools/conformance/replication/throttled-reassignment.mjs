@@ -2,11 +2,12 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { setTimeout as delay } from 'node:timers/promises';
-import { milenaJson, startCluster } from '../harness/cluster.mjs';
+import { milenaJson } from '../harness/cluster.mjs';
 import { kafkaTool } from '../harness/clients/kafka-tools.mjs';
 import { metadataOf, produceLines } from '../harness/clients/kcat.mjs';
 import { monitorPage, valueOf } from '../harness/clients/metrics-page.mjs';
 import { expect, until } from '../harness/process.mjs';
+import { fetchFrom } from '../harness/secured/client-security.mjs';
 
 export const title =
   '30 MB at a throttle of 2 MB/s take 12 to 20 s, set by kafka-reassign-partitions, by milena and by the admin API';
@@ -59,7 +60,7 @@ async function withKafkaTool(cluster, target) {
 async function callGateway(cluster, target) {
   const address = cluster.listener('gateway', cluster.ids('gateway')[0], 'HTTP');
   const placements = partitions.map((index) => ({ index, brokerIds: [target] }));
-  const response = await fetch(`http://${address}/milena.admin.v1.TopicService/ReassignPartitions`, {
+  const response = await fetchFrom(address, '/milena.admin.v1.TopicService/ReassignPartitions', {
     method: 'POST',
     headers: { 'content-type': 'application/json' },
     body: JSON.stringify({ name: `topics/${topic}`, placements, throttleBytesPerSecond: rate }),
@@ -67,7 +68,7 @@ async function callGateway(cluster, target) {
   expect(response.ok, `ReassignPartitions returned ${await response.text()}`);
 }
 
-export async function run(note) {
+export async function run(note, { startCluster }) {
   const cluster = await startCluster({ controllers: 1, brokers: 2, gateways: 1, set: ['min.insync.replicas=1'] });
   const milena = (...args) => milenaJson(...args, '--bootstrap-server', cluster.bootstrap);
   const reassign = (target, ...args) =>

@@ -1,9 +1,10 @@
 import { performance } from 'node:perf_hooks';
 import { setTimeout as pause } from 'node:timers/promises';
-import { milenaJson, startCluster } from '../harness/cluster.mjs';
+import { milenaJson } from '../harness/cluster.mjs';
 import { metadataOf, readAll } from '../harness/clients/kcat.mjs';
 import { judge, startLoad } from '../harness/clients/load.mjs';
 import { spread, until } from '../harness/process.mjs';
+import { fetchFrom } from '../harness/secured/client-security.mjs';
 
 export const title =
   'after kill -9 of every process, all partitions get leaders once the last broker is back, and no record is lost';
@@ -35,7 +36,7 @@ async function untilLed(cluster) {
 }
 
 async function isReady(cluster, id) {
-  const answer = await fetch(`http://${cluster.monitor('broker', id)}/readyz`).catch(() => undefined);
+  const answer = await fetchFrom(cluster.monitor('broker', id), '/readyz').catch(() => undefined);
   return answer?.status === 200;
 }
 
@@ -57,7 +58,7 @@ async function outage(cluster, { awayId, killsControllers, staysAwayMs }) {
   return untilLed(cluster);
 }
 
-export async function run(note, { rounds: asked }) {
+export async function run(note, { startCluster, rounds: asked }) {
   const rounds = asked ?? briefRounds;
   const staysAwayMs = asked === undefined ? awayMs.brief : awayMs.long;
   const cluster = await startCluster({ set: ['broker.session.timeout.ms=3000'] });

@@ -10,7 +10,15 @@ const [file = '', kind = '', rounds] = process.argv.slice(2);
 Object.assign(process.env, watchedEnvironment());
 try {
   const { run } = await import(resolve(file));
-  await run(console.log, { startCluster: clusterKinds[kind], ...(rounds && { rounds: Number(rounds) }) });
+  let clustersStarted = 0;
+  const startCluster = (options) => {
+    clustersStarted += 1;
+    return clusterKinds[kind](options);
+  };
+  await run(console.log, { startCluster, ...(rounds && { rounds: Number(rounds) }) });
+  // A case that imports `startCluster` would pass on a plaintext KRaft cluster, under the name of another kind.
+  if (kind !== 'quorum' && clustersStarted === 0)
+    throw new Error(`the case started no cluster of kind ${kind}: it must call the startCluster that run() receives`);
   const leaks = foundLeaks(process.env);
   if (leaks.length > 0) throw new Error(`a secret leaked ${leaks.length} times, first: ${JSON.stringify(leaks[0])}`);
 } catch (error) {

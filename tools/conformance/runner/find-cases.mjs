@@ -12,7 +12,7 @@ const folder = join(root, 'tools', 'conformance');
 
 /**
  * @typedef {object} Case One case on one kind of cluster.
- * @property {string} name `<area>/<behaviour>`, followed by `@<kind>` unless the cluster runs in KRaft mode.
+ * @property {string} name `<area>/<behaviour>`, followed by `@<kind>` unless the kind is `quorum`.
  * @property {string} file Path of the module, relative to the repository.
  * @property {string} kind A key of `clusterKinds` in harness/cluster-kinds.mjs.
  * @property {string} title
@@ -36,7 +36,7 @@ export async function findCases() {
 /** @returns {Case[]} */
 function casesOf(path, declared) {
   const file = `tools/conformance/${path}`;
-  const { clusterKinds = ['quorum'], gateClusterKinds = clusterKinds.slice(0, 1) } = declared;
+  const { clusterKinds = ['quorum'], gateClusterKinds = defaultGateKinds(clusterKinds, declared.tier) } = declared;
   const problem = findProblem({ ...declared, clusterKinds, gateClusterKinds });
   if (problem !== undefined) throw new Error(`${file}: ${problem}`);
   const { title, tier, timeoutMs, covers, needs, isQuiet, isAlone } = declared;
@@ -51,6 +51,12 @@ function casesOf(path, declared) {
     needs: [...needs, ...needsOfKind[kind]],
     lane: isQuiet ? 'quiet' : isAlone ? 'alone' : 'busy',
   }));
+}
+
+/** The first kind. In the rotation also `secured`, which costs no time there because it alternates with `quorum`. */
+function defaultGateKinds(clusterKinds, tier) {
+  if (!Array.isArray(clusterKinds)) return [];
+  return clusterKinds.filter((kind, index) => index === 0 || (kind === 'secured' && tier === 'rotation'));
 }
 
 function findProblem({ title, tier, timeoutMs, covers, needs, run, clusterKinds, gateClusterKinds }) {

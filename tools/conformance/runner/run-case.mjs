@@ -6,8 +6,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 
-/** Keeps the `milena` commands of a case away from the developer's own cluster and credentials. */
+/** Keeps kcat and the `milena` commands of a case away from the developer's own cluster and credentials. */
 const NO_CLUSTER_SELECTED = {
+  KCAT_CONFIG: undefined,
   MILENA_PROFILE: 'none',
   MILENA_BOOTSTRAP_SERVER: '',
   MILENA_ADMIN_SERVER: '',

@@ -6,10 +6,10 @@ import { runCase } from './run-case.mjs';
 const folder = mkdtempSync(join(tmpdir(), 'milena-runner-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-function runBody(body, timeoutMs = 60_000) {
+function runBody(body, timeoutMs = 60_000, kind = 'quorum') {
   const file = join(folder, 'case.mjs');
   writeFileSync(file, `export async function run(note) { ${body} }`);
-  return runCase({ file, kind: 'quorum', timeoutMs });
+  return runCase({ file, kind, timeoutMs });
 }
 
 /** A killed process stays in /proc as a zombie until its new parent collects it, with an empty command line. */
@@ -26,6 +26,10 @@ it('fails a case that hangs', async () => {
 
 it('fails a case that exits before it has finished', async () => {
   expect((await runBody('await new Promise(() => {});')).error).toContain('unsettled top-level await');
+});
+
+it('fails a case that ignores the kind of cluster that it should run on', async () => {
+  expect((await runBody('', 60_000, 'secured')).error).toContain('the case started no cluster of kind secured');
 });
 
 it('removes the detached processes and the temporary files that a case leaves behind', async () => {

@@ -22,9 +22,25 @@ export function plannedSeconds(cases, durations, installed = []) {
   return installation + Math.max(lane('busy'), lane('quiet')) + lane('alone');
 }
 
+const hashOf = (seed, text) => createHash('sha256').update(`${seed} ${text}`).digest('hex');
+
+/**
+ * Of a case that is listed both for the plaintext and for the secured KRaft cluster, retains the one that `seed` picks.
+ * @param {Case[]} cases
+ * @param {number} seed
+ */
+function alternateSecurity(cases, seed) {
+  const isListed = (file, kind) => cases.some((each) => each.file === file && each.kind === kind);
+  return cases.filter(({ file, kind }) => {
+    if (!isListed(file, 'quorum') || !isListed(file, 'secured')) return true;
+    return kind !== (/[0-7]$/.test(hashOf(seed, file)) ? 'quorum' : 'secured');
+  });
+}
+
 /**
  * Fills a time budget: first with cases whose own file changed, then with those that cover a changed path, then with
- * the others. `seed` shuffles each of these groups, so that successive commits run different cases.
+ * the others. `seed` shuffles each of these groups, so that successive commits run different cases, and
+ * decides for each case whether it runs in plaintext or secured.
  * `omitted` are the cases that cover a changed path and do not fit.
  * @param {Case[]} cases
  * @param {{ changed: string[], seed: number, budgetSeconds: number, durations: Durations, installed: string[] }} options
@@ -33,13 +49,13 @@ export function selectRotation(cases, { changed, seed, budgetSeconds, durations,
   const isAffected = ({ covers }) => covers.some((prefix) => changed.some((path) => path.startsWith(prefix)));
   const rank = (each) => {
     const priority = changed.includes(each.file) ? 0 : isAffected(each) ? 1 : 2;
-    return `${priority}${createHash('sha256').update(`${seed} ${each.name}`).digest('hex')}`;
+    return `${priority}${hashOf(seed, each.name)}`;
   };
   /** @type {Case[]} */
   const selected = [];
   /** @type {Case[]} */
   const omitted = [];
-  for (const each of cases.toSorted((left, right) => (rank(left) < rank(right) ? -1 : 1))) {
+  for (const each of alternateSecurity(cases, seed).toSorted((left, right) => (rank(left) < rank(right) ? -1 : 1))) {
     if (plannedSeconds([...selected, each], durations, installed) <= budgetSeconds) selected.push(each);
     else if (isAffected(each)) omitted.push(each);
   }

@@ -44,6 +44,18 @@ describe('the rotation', () => {
     expect(rotate({ seed, changed: ['libs/c/src/x.ts', 'h.mjs'] }).selected.slice(0, 2)).toEqual(['h', 'c']);
   });
 
+  it('runs a case either in plaintext or secured, and leaves its other kinds alone', () => {
+    const onKind = (name, kind) => caseOf(`${name}@${kind}`, { file: `${name}.mjs`, kind });
+    const listed = [caseOf('a'), onKind('a', 'secured'), onKind('a', 'milena-zookeeper'), onKind('b', 'secured')];
+    const runs = Array.from({ length: 20 }, (_, seed) => {
+      const options = { changed: [], seed, budgetSeconds: Infinity, durations, installed: [] };
+      return namesOf(selectRotation(listed, options).selected).sort().join(' ');
+    });
+    expect(new Set(runs)).toEqual(
+      new Set(['a a@milena-zookeeper b@secured', 'a@milena-zookeeper a@secured b@secured']),
+    );
+  });
+
   it('reports the affected cases that do not fit, and no others', () => {
     const { selected, omitted } = rotate({ changed: [...'abcd'].map((name) => `libs/${name}/x.ts`) });
     expect([omitted.length, [...selected, ...omitted].sort()]).toEqual([1, [...'abcd']]);

@@ -6,7 +6,7 @@ import { commitNumber } from '../../ci/commit.mjs';
 import { batchesIn, flip, HEADER_BYTES, logBytes } from '../harness/bit-rot/segment-bytes.mjs';
 import { metadataOf } from '../harness/clients/kcat.mjs';
 import { monitorPage, valueOf } from '../harness/clients/metrics-page.mjs';
-import { milena, milenaJson, startCluster } from '../harness/cluster.mjs';
+import { milena, milenaJson } from '../harness/cluster.mjs';
 import { python } from '../harness/prerequisites.mjs';
 import { expect, run as runTool, until } from '../harness/process.mjs';
 
@@ -247,7 +247,7 @@ async function checkLastCopy(cluster) {
   await expectIntact(cluster, topic);
 }
 
-export async function run(note) {
+export async function run(note, { startCluster }) {
   const seed = process.env.BIT_ROT_SEED ?? `${commitNumber()}`;
   note(`BIT_ROT_SEED=${seed}`);
   const cluster = await startCluster({

@@ -1,6 +1,6 @@
 import { statSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { milenaJson, startCluster } from '../harness/cluster.mjs';
+import { milenaJson } from '../harness/cluster.mjs';
 import { checkPartitionDirectory } from '../harness/clients/check-partition-directory.mjs';
 import { kafkaTool } from '../harness/clients/kafka-tools.mjs';
 import { readTable } from '../harness/clients/kcat.mjs';
@@ -76,7 +76,7 @@ async function judgeOtherReaders(bootstrap, rows) {
   expect(kafkajs.stdout === rows.map(([offset]) => `${offset}\n`).join(''), 'kafkajs reads other offsets');
 }
 
-export async function run(note, /** @type {{ rounds?: number }} */ { rounds } = {}) {
+export async function run(note, { startCluster, rounds }) {
   // With --rounds 20 a million keys are written twenty times, and read by kcat and dump-log only.
   const isLarge = rounds !== undefined;
   const [keys, times] = isLarge ? [1_000_000, rounds] : [5_000, 40];

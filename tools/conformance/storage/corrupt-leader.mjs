@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { batchesIn, flip } from '../harness/bit-rot/segment-bytes.mjs';
 import { metadataOf, produceLines, readAll } from '../harness/clients/kcat.mjs';
-import { milenaJson, startCluster } from '../harness/cluster.mjs';
+import { milenaJson } from '../harness/cluster.mjs';
 import { expect, run as execute, until } from '../harness/process.mjs';
 
 export const title = 'a corrupt leader hands over its leadership only after a paused follower has its acks=1 records';
@@ -47,7 +47,7 @@ async function loseNothing(cluster) {
   expect(values === 'closed segment,next segment,first,second,last', `the topic has only: ${values}`);
 }
 
-export async function run() {
+export async function run(_note, { startCluster }) {
   const cluster = await startCluster({
     controllers: 1,
     brokers: 2,

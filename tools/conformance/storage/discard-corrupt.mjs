@@ -2,13 +2,14 @@ import { deepStrictEqual } from 'node:assert';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { batchesIn, flip, HEADER_BYTES } from '../harness/bit-rot/segment-bytes.mjs';
-import { milena, milenaJson, startCluster } from '../harness/cluster.mjs';
+import { milena, milenaJson } from '../harness/cluster.mjs';
 import { RecordingKafkaClient } from '../harness/differential/kafka-protocol/recording-kafka-client.mjs';
 import { expect, run as runTool, until } from '../harness/process.mjs';
 
 export const title =
   'after a flipped bit in the only copy of each internal topic and of an ordinary one, milena topic discard-corrupt restores service';
 export const needs = ['kcat', 'rawClient'];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 240_000;
 export const covers = [
@@ -25,7 +26,7 @@ const set = ['offsets.topic', 'transaction.state.log', 'share.coordinator.state.
   (prefix) => `${prefix}.num.partitions=1`,
 );
 
-export async function run(note) {
+export async function run(note, { startCluster }) {
   const cluster = await startCluster({ controllers: 1, brokers: 1, gateways: 1, set });
   try {
     const [id] = cluster.ids('broker');

@@ -7,8 +7,9 @@ import { metadataOf, readAll } from '../harness/clients/kcat.mjs';
 import { judge, startLoad } from '../harness/clients/load.mjs';
 import { disksAgree } from '../harness/clients/metadata-on-disks.mjs';
 import { startWriters } from '../harness/clients/metadata-writers.mjs';
-import { milenaJson, startCluster } from '../harness/cluster.mjs';
+import { milenaJson } from '../harness/cluster.mjs';
 import { expect, until } from '../harness/process.mjs';
+import { fetchFrom } from '../harness/secured/client-security.mjs';
 
 export const title =
   'on a full disk or a failed fsync a process exits naming path and error code, and no acknowledged write is lost';
@@ -101,8 +102,10 @@ const cells = [
 ];
 
 async function isReady(cluster, { role, id }) {
-  const page = `http://${cluster.monitor(role, id)}/readyz`;
-  return (await fetch(page, { signal: AbortSignal.timeout(2_000) }).catch(() => undefined))?.status === 200;
+  const monitor = cluster.monitor(role, id);
+  return (
+    (await fetchFrom(monitor, '/readyz', { signal: AbortSignal.timeout(2_000) }).catch(() => undefined))?.status === 200
+  );
 }
 
 /** Waits until new writes of every kind are acknowledged, and returns the ms that took. */
@@ -240,7 +243,7 @@ async function startEveryLoad(cluster) {
   };
 }
 
-export async function run(note) {
+export async function run(note, { startCluster }) {
   const disk = new FailingDisk();
   const said = [];
   const cluster = await startCluster({

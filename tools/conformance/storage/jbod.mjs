@@ -4,7 +4,7 @@ import { FailingDisk } from '../harness/clients/failing-disk.mjs';
 import { kafkaTool } from '../harness/clients/kafka-tools.mjs';
 import { metadataOf, readAll } from '../harness/clients/kcat.mjs';
 import { judge, startLoad } from '../harness/clients/load.mjs';
-import { milenaJson, startCluster } from '../harness/cluster.mjs';
+import { milenaJson } from '../harness/cluster.mjs';
 import { expect, until } from '../harness/process.mjs';
 
 export const title =
@@ -98,7 +98,7 @@ async function fails(cluster, disk) {
   return inIt.length;
 }
 
-export async function run(note) {
+export async function run(note, { startCluster }) {
   const disk = new FailingDisk();
   const cluster = await startCluster({ controllers: 1, brokers: 3, env: disk.environment });
   let load;

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { milenaJson, startCluster } from '../harness/cluster.mjs';
+import { milenaJson } from '../harness/cluster.mjs';
 import { checkPartitionDirectory } from '../harness/clients/check-partition-directory.mjs';
 import { metadataOf, produceLines } from '../harness/clients/kcat.mjs';
 import { expect } from '../harness/process.mjs';
@@ -13,7 +13,7 @@ export const covers = ['libs/engine/log-store/', 'libs/format/record-batch/'];
 const topic = 'dumped';
 const records = 20_000;
 
-export async function run(note) {
+export async function run(note, { startCluster }) {
   const cluster = await startCluster({
     controllers: 1,
     brokers: 1,

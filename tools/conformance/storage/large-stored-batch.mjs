@@ -1,7 +1,7 @@
 import { readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { kafkaTool } from '../harness/clients/kafka-tools.mjs';
-import { milenaJson, startCluster } from '../harness/cluster.mjs';
+import { milenaJson } from '../harness/cluster.mjs';
 import { run as runTool, until } from '../harness/process.mjs';
 
 export const title = 'the log cleaner compacts a gzip batch of 70 MB after max.message.bytes was lowered';
@@ -12,7 +12,7 @@ export const covers = ['libs/engine/log-store/src/compaction/compaction-run.ts']
 
 const topic = 'large';
 
-export async function run() {
+export async function run(_note, { startCluster }) {
   const cluster = await startCluster({ controllers: 1, brokers: 1, set: ['log.cleaner.backoff.ms=200'] });
   const { bootstrap } = cluster;
   const produce = (value) => {

@@ -2,7 +2,7 @@ import { cpSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { metadataOf, produceLines, readAll } from '../harness/clients/kcat.mjs';
-import { milenaJson, startCluster } from '../harness/cluster.mjs';
+import { milenaJson } from '../harness/cluster.mjs';
 import { expect, until } from '../harness/process.mjs';
 import { readProperties, writeProperties } from '../harness/properties.mjs';
 import { mountXfsVolume } from '../harness/xfs-volume.mjs';
@@ -184,7 +184,7 @@ async function uncleanElection(fixture) {
   await fixture.expectAllRecords(topic);
 }
 
-export async function run(note) {
+export async function run(note, { startCluster }) {
   const volume = await mountXfsVolume();
   let cluster;
   try {

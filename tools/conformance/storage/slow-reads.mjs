@@ -1,9 +1,10 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { produceLines, readAll } from '../harness/clients/kcat.mjs';
-import { milenaJson, startCluster } from '../harness/cluster.mjs';
+import { milenaJson } from '../harness/cluster.mjs';
 import { capture, expect, run as runProgram, until } from '../harness/process.mjs';
 import { bytesReadFromDisk, dropFromPageCache, limitReads } from '../harness/slow-disk.mjs';
+import { fetchFrom } from '../harness/secured/client-security.mjs';
 
 export const title =
   'a consumer, a follower and a timestamp lookup that wait for a slow disk do not block the event loop of the broker';
@@ -41,7 +42,7 @@ function closedSegmentFiles(logDir, topic) {
 }
 
 async function pendingReads(cluster, id) {
-  const response = await fetch(`http://${cluster.monitor('broker', id)}/metrics`, {
+  const response = await fetchFrom(cluster.monitor('broker', id), '/metrics', {
     signal: AbortSignal.timeout(boundMs),
   }).catch((error) =>
     Promise.reject(new Error(`broker ${id} does not respond while its disk stalls`, { cause: error })),
@@ -73,7 +74,7 @@ async function prepare(cluster, { follower, bootstrap }) {
   return middleMs;
 }
 
-export async function run(note) {
+export async function run(note, { startCluster }) {
   const cluster = await startCluster({ controllers: 1, brokers: 2 });
   let disk;
   try {

@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { join } from 'node:path';
 import { FailingDisk } from '../harness/clients/failing-disk.mjs';
 import { metadataOf, readAll } from '../harness/clients/kcat.mjs';
-import { milenaJson, startCluster } from '../harness/cluster.mjs';
+import { milenaJson } from '../harness/cluster.mjs';
 import { expect, median, run as runProgram, until } from '../harness/process.mjs';
 
 export const title =
@@ -94,7 +94,7 @@ async function stallWrites({ cluster, disk, id, slow, note }) {
   return 400;
 }
 
-export async function run(note) {
+export async function run(note, { startCluster }) {
   const disk = new FailingDisk();
   // The broker isolates devices from each other, so the second directory must be on another file system.
   const slow = mkdtempSync('/dev/shm/milena-conformance-');

@@ -2,8 +2,9 @@ import { deepStrictEqual } from 'node:assert';
 import { readdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { produceLines, readAll } from '../harness/clients/kcat.mjs';
-import { milena, milenaJson, startCluster } from '../harness/cluster.mjs';
+import { milena, milenaJson } from '../harness/cluster.mjs';
 import { expect, run as runCommand, until } from '../harness/process.mjs';
+import { fetchFrom } from '../harness/secured/client-security.mjs';
 
 export const title = 'stray directories show in health and metrics, and deleting them never touches a live replica';
 export const needs = ['kcat'];
@@ -40,7 +41,7 @@ async function makeStrays(cluster, logDirectory) {
   await cluster.isReady('broker', 1, WAIT_MS);
 }
 
-export async function run() {
+export async function run(_note, { startCluster }) {
   const cluster = await startCluster({ controllers: 1, brokers: 2, gateways: 1, readyWithinMs: 2 * WAIT_MS });
   const gateway = ['--admin-server', cluster.listener('gateway', cluster.ids('gateway')[0], 'GRPC')];
   try {
@@ -48,7 +49,7 @@ export async function run() {
     await makeStrays(cluster, path);
     const [{ problem }] = await untilFindings(gateway, ['STRAY_DIRECTORIES']);
     expect(/^2 stray partition directories use [\d.]+ kB on broker 1\./.test(problem), problem);
-    const metrics = await (await fetch(`http://${cluster.monitor('broker', 1)}/metrics`)).text();
+    const metrics = await (await fetchFrom(cluster.monitor('broker', 1), '/metrics')).text();
     expect(/^milena_disk_stray_directories\{.*\} 2$/m.test(metrics), 'the metric does not count two directories');
     const [stray] = await milenaJson('broker', 'strays', ...gateway);
     expect(stray.directory.startsWith('gone-0.') && stray.sizeBytes > 99 * RECORDS, JSON.stringify(stray));

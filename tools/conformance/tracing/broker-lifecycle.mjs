@@ -58,8 +58,8 @@ const shutdown = (spans) => ({
   'the fencing': has(spans, controller, /^fence broker 3$/),
 });
 
-export const run = (note) =>
-  withTracedCluster({ controllers: 1 }, async ({ cluster, jaeger }) => {
+export const run = (note, { startCluster }) =>
+  withTracedCluster({ startCluster, controllers: 1 }, async ({ cluster, jaeger }) => {
     async function check(service, operation, tags, expectations) {
       const all = (spans) => ({ ...committedAndApplied(spans), ...expectations(spans) });
       note(`\n${outline(await expectTrace(jaeger, { service, operation, tags }, all))}`);

@@ -15,8 +15,8 @@ const topic = 'orders';
 const parkedMs = 3_000;
 const options = { controllers: 1, brokers: 1, set: ['tracing.consumer.fetch.enable=true'] };
 
-export const run = (note) =>
-  withTracedCluster(options, async ({ cluster, jaeger }) => {
+export const run = (note, { startCluster }) =>
+  withTracedCluster({ startCluster, ...options }, async ({ cluster, jaeger }) => {
     const { bootstrap } = cluster;
     await milenaJson(
       'topic',

@@ -34,8 +34,8 @@ function wonElection(cluster, spans, former) {
   };
 }
 
-export async function run(note) {
-  await withTracedCluster({ brokers: 2 }, async ({ cluster, jaeger }) => {
+export async function run(note, { startCluster }) {
+  await withTracedCluster({ startCluster, brokers: 2 }, async ({ cluster, jaeger }) => {
     const killed = await cluster.activeController();
     await cluster.kill9('controller', killed);
     const failover = await expectTrace(jaeger, search, (spans) => ({

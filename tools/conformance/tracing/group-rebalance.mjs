@@ -52,26 +52,29 @@ function stableWith(jaeger, protocol, count) {
   });
 }
 
-export async function run(note) {
-  await withTracedCluster({ controllers: 1, brokers: 1, set }, async ({ cluster: { bootstrap }, jaeger }) => {
-    await milenaJson('topic', 'create', topic, '--partitions', '4', '--bootstrap-server', bootstrap);
-    const members = [];
-    async function growGroup(protocol) {
-      let spans;
-      for (const count of [1, 2]) {
-        members.push(startMember(protocols[protocol].client, { bootstrap, topic, group: `${protocol}-group` }));
-        spans = await stableWith(jaeger, protocol, count);
+export async function run(note, { startCluster }) {
+  await withTracedCluster(
+    { startCluster, controllers: 1, brokers: 1, set },
+    async ({ cluster: { bootstrap }, jaeger }) => {
+      await milenaJson('topic', 'create', topic, '--partitions', '4', '--bootstrap-server', bootstrap);
+      const members = [];
+      async function growGroup(protocol) {
+        let spans;
+        for (const count of [1, 2]) {
+          members.push(startMember(protocols[protocol].client, { bootstrap, topic, group: `${protocol}-group` }));
+          spans = await stableWith(jaeger, protocol, count);
+        }
+        note(`a second member joins a ${protocol} group:\n${outline(spans)}`);
       }
-      note(`a second member joins a ${protocol} group:\n${outline(spans)}`);
-    }
-    try {
-      await Promise.all(Object.keys(protocols).map(growGroup));
-      const stableMs = Date.now();
-      await delay(2_000);
-      const later = (await jaeger.find(SERVICES.broker, operation)).filter(([first]) => first.startMs > stableMs);
-      expect(later.length === 0, `heartbeats of stable groups made traces:\n${later.map(outline).join('\n')}`);
-    } finally {
-      for (const member of members) member.kill();
-    }
-  });
+      try {
+        await Promise.all(Object.keys(protocols).map(growGroup));
+        const stableMs = Date.now();
+        await delay(2_000);
+        const later = (await jaeger.find(SERVICES.broker, operation)).filter(([first]) => first.startMs > stableMs);
+        expect(later.length === 0, `heartbeats of stable groups made traces:\n${later.map(outline).join('\n')}`);
+      } finally {
+        for (const member of members) member.kill();
+      }
+    },
+  );
 }

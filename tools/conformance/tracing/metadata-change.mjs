@@ -32,8 +32,8 @@ async function checkArrows(jaeger) {
   }
 }
 
-export async function run(note) {
-  await withTracedCluster({ brokers: 2, gateways: 1, shims: 1 }, async ({ cluster, jaeger }) => {
+export async function run(note, { startCluster }) {
+  await withTracedCluster({ startCluster, brokers: 2, gateways: 1, shims: 1 }, async ({ cluster, jaeger }) => {
     const active = await cluster.activeController();
     const standbys = cluster.ids('controller').filter((id) => id !== active);
     const nodes = [

@@ -41,8 +41,8 @@ function expectations(spans, brokers) {
   };
 }
 
-export const run = (note) =>
-  withTracedCluster({ controllers: 1 }, async ({ cluster, jaeger }) => {
+export const run = (note, { startCluster }) =>
+  withTracedCluster({ startCluster, controllers: 1 }, async ({ cluster, jaeger }) => {
     const at = ['--bootstrap-server', cluster.bootstrap];
     await milenaJson('topic', 'create', topic, '--partitions', '1', '--replication-factor', '3', ...at);
     // The first record waits until the followers have connected.

@@ -2,6 +2,7 @@ import kafkajs from 'kafkajs';
 import { milenaJson } from '../harness/cluster.mjs';
 import { descendsFrom } from '../harness/tracing/jaeger.mjs';
 import { expectTrace, outline, SERVICES, withTracedCluster } from '../harness/tracing/traced-cluster.mjs';
+import { kafkajsSecurity } from '../harness/secured/client-security.mjs';
 
 export const title = 'Jaeger shows one trace for a transaction, with its outcome and the markers on each broker';
 export const needs = ['jaeger'];
@@ -53,12 +54,17 @@ function traceOf({ cluster, jaeger }, outcome) {
   });
 }
 
-export async function run(note) {
-  await withTracedCluster({ controllers: 1, set }, async (traced) => {
+export async function run(note, { startCluster }) {
+  await withTracedCluster({ startCluster, controllers: 1, set }, async (traced) => {
     const { bootstrap } = traced.cluster;
     await milenaJson('topic', 'create', topic, '--partitions', '3', '--bootstrap-server', bootstrap);
     const retry = { retries: 30, initialRetryTime: 100, maxRetryTime: 1_000 };
-    const kafka = new kafkajs.Kafka({ brokers: bootstrap.split(','), logLevel: kafkajs.logLevel.NOTHING, retry });
+    const kafka = new kafkajs.Kafka({
+      ...kafkajsSecurity(),
+      brokers: bootstrap.split(','),
+      logLevel: kafkajs.logLevel.NOTHING,
+      retry,
+    });
     const producers = [];
     async function connect(transactionalId, transactionTimeout = 60_000) {
       const createPartitioner = kafkajs.Partitioners.DefaultPartitioner;

@@ -1,0 +1,153 @@
+// Why a case does not run on the cluster kind `secured`. `npm run check` requires every case to run on it or to be here.
+
+/** Cases by reason. A name that ends in `/` stands for a whole area. */
+export const NOT_SECURED = {
+  'configures TLS, SASL or ACLs itself': [
+    'admin/debug-bundle',
+    'console/access-control',
+    'deployment/auto-format',
+    'deployment/kubernetes',
+    'observability/dashboards-and-alerts',
+    'security/authentication',
+    'security/enable-under-load',
+    'security/long-lived-connections',
+  ],
+  'starts no cluster': ['deployment/helm-template', 'security/dependency-audit'],
+  'compares with, or starts from, an Apache Kafka or ZooKeeper that the case configures': [
+    'adoption/',
+    'differential/',
+    'migration/',
+  ],
+  'needs brokers in ZooKeeper mode': ['zookeeper-mode/'],
+  'tests a way to install, start or address a cluster, and brings its own configuration': [
+    'deployment/cli-profiles',
+    'deployment/closed-terminal',
+    'deployment/documented-commands',
+    'deployment/images',
+    'deployment/release-archives',
+    'deployment/rolling-upgrade',
+    'deployment/services-start-alone',
+    'deployment/systemd-units',
+    'package/',
+    'tracing/one-command',
+  ],
+  'runs commands of the manual, which are written for plaintext': [
+    'admin/manual-grpcurl-lines',
+    'quorum/recover-as-documented',
+  ],
+  'needs nodes with several roles, which `milena dev --secure` does not start': [
+    'deployment/restart-check',
+    'quorum/static-to-dynamic-voters',
+    'replication/combined-leader-failover',
+    'replication/combined-nodes-kill-9',
+    'storage/corrupt-files',
+    'storage/file-descriptor-limit',
+    'storage/full-disk',
+  ],
+  'puts proxies between the nodes, whose configuration it writes itself': [
+    'replication/grpc-only-kill-9',
+    'replication/slow-links',
+  ],
+  'uses ZooKeeper clients, which cannot authenticate with SCRAM': [
+    'admin/metadata-and-znodes',
+    'admin/three-callers',
+    'admin/tools-agree',
+    'observability/prometheus-metrics',
+    'observability/traces-in-jaeger',
+    'security/expensive-admin-and-zookeeper-requests',
+    'security/malformed-input',
+    'tracing/idle',
+    'tracing/zookeeper-write',
+    'zookeeper/',
+  ],
+  "uses Kafka's TransactionalMessageCopier, which takes no security settings": ['transactions/exactly-once'],
+  'needs the canary secrets, which servers with TLS do not get': ['security/secret-leak-detection'],
+  'could run on it, but its own clients or helpers do not take the security settings yet': [
+    'console/discard-corrupt',
+    'console/group-types',
+    'console/large-cluster',
+    'console/pages',
+    'console/proxy-and-outage',
+    'ecosystem/flink',
+    'network/stalled-clients',
+    'quorum/add-and-remove-voters',
+    'quorum/many-topics-on-a-busy-machine',
+    'quorum/recover-from-most-complete-log',
+    'quorum/recover-without-newest-log',
+    'replication/firewall-resets',
+    'replication/firewalled-recovery',
+    'security/expensive-replicated-requests',
+    'security/expensive-requests',
+  ],
+  'is prepared, but has not been seen to pass on it: add `secured` to its `clusterKinds` and run it': [
+    'admin/cluster-health',
+    'admin/grow-balance-decommission',
+    'admin/nodes-configs-and-groups',
+    'admin/partition-reassignment',
+    'admin/reassignment-with-broker-down',
+    'admin/records-agree-with-kcat',
+    'clients/cli-consumer',
+    'deployment/lost-controller-disks',
+    'deployment/rolling-restart',
+    'ecosystem/kafka-connect',
+    'ecosystem/kafka-streams',
+    'groups/classic-rebalance',
+    'groups/kip-848-rebalance',
+    'groups/share-group-failover',
+    'produce/corrupt-batches',
+    'produce/million-records-all-codecs',
+    'produce/steady-latency',
+    'quorum/all-controllers-down',
+    'quorum/corrupt-controller-files',
+    'quorum/duplicate-node-id',
+    'quorum/foreign-controllers',
+    'quorum/linearizability',
+    'quorum/metadata-snapshots',
+    'quorum/recover-lost-majority',
+    'replication/broker-identity',
+    'replication/follower-fetching',
+    'replication/hung-broker',
+    'replication/kill-9-under-load',
+    'replication/leader-failover',
+    'replication/stalled-follower',
+    'replication/throttled-reassignment',
+    'replication/whole-cluster-kill-9',
+    'storage/bit-rot',
+    'storage/compaction',
+    'storage/corrupt-leader',
+    'storage/disk-failures',
+    'storage/jbod',
+    'storage/kafka-dump-log',
+    'storage/large-stored-batch',
+    'storage/lost-writes',
+    'storage/slow-reads',
+    'storage/stalled-writes',
+    'storage/stray-directories',
+    'tracing/broker-lifecycle',
+    'tracing/consumer-fetch',
+    'tracing/controller-election',
+    'tracing/group-rebalance',
+    'tracing/metadata-change',
+    'tracing/replicated-produce',
+    'tracing/transaction',
+  ],
+};
+
+/**
+ * Returns a message for each case that neither runs secured nor has a reason, and for each entry that is out of date.
+ * @param {Pick<import('./find-cases.mjs').Case, 'name' | 'kind'>[]} cases
+ * @param {Record<string, string[]>} reasons
+ */
+export function findUnexplained(cases, reasons) {
+  const nameOf = ({ name }) => name.split('@')[0];
+  const secured = new Set(cases.filter(({ kind }) => kind === 'secured').map(nameOf));
+  const others = [...new Set(cases.map(nameOf))].filter((name) => !secured.has(name));
+  const entries = Object.values(reasons).flat();
+  const matches = (entry, name) => (entry.endsWith('/') ? name.startsWith(entry) : name === entry);
+  const missing = others.filter((name) => !entries.some((entry) => matches(entry, name)));
+  const stale = entries.filter((entry) => !others.some((name) => matches(entry, name)));
+  return [
+    ...missing.map((name) => `${name} needs \`secured\` in its \`clusterKinds\`, or a reason here`),
+    ...stale.map((entry) => `${entry} runs secured or does not exist; remove it here`),
+  ];
+}
