@@ -12,8 +12,8 @@ export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 240_000;
 export const covers = [
+  'libs/core/metadata/src/deleted-topics.ts',
   'libs/core/replication/src/producer-state.ts',
-  'libs/server/replica-manager/src/deleted-topic-names.ts',
   'libs/server/replica-manager/src/partition/new-producers.ts',
 ];
 
@@ -58,6 +58,11 @@ export async function run(note, { startCluster }) {
     await create('recreated');
     await write('recreated', 'after the topic was deleted and created again');
 
+    await topicCommand('delete', 'recreated');
+    await cluster.restartAll('SIGTERM');
+    await create('recreated');
+    await write('recreated', 'after the cluster restarted between the deletion and the creation');
+
     await create('expiring');
     for (const { name, send } of producers)
       expect((await send('expiring', 2000)) !== 'ok', `the broker accepted an oversized batch of ${name}`);
@@ -68,7 +73,7 @@ export async function run(note, { startCluster }) {
       return described.trim().split('\n').length === 1;
     });
     await write('expiring', 'after its producer id expired');
-    note('both clients wrote after a re-creation of the topic, a rejected first batch and the expiry of their ids');
+    note('both clients wrote after two re-creations of the topic, a rejected first batch and the expiry of their ids');
   } finally {
     for (const { stop } of producers) stop();
     await cluster.stop();

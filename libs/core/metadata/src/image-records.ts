@@ -59,9 +59,10 @@ export function* imageRecords(image: MetadataImage): Iterable<MetadataRecord> {
   yield* clientRecords(image);
   yield* znodeRecords(image.znodes);
   yield* balancingRecords(image.contents().balancing);
-  if (image.nextProducerId > 0) {
+  if (image.nextProducerId > 0 || !image.deletedTopics.isEmpty) {
     const { nextProducerId } = image;
-    yield { type: 'ProducerIdsRecord', brokerId: 0, brokerEpoch: offset(0), nextProducerId };
+    const deletedTopics = image.deletedTopics.toFields();
+    yield { type: 'ProducerIdsRecord', brokerId: 0, brokerEpoch: offset(0), nextProducerId, deletedTopics };
   }
 }
 

@@ -137,6 +137,7 @@ export class MetadataDelta {
   /** Replays a record of the snapshot that this delta was created for. Its offset in the snapshot is irrelevant. */
   load(record: MetadataRecord): void {
     this.#change(record, this.#provenance.offset);
+    if (record.type === 'ProducerIdsRecord' && record.deletedTopics === undefined) this.#settings.forgetDeletedTopics();
   }
 
   /** Builds the new image. The change lists stay readable, but no more records may be replayed. */
@@ -197,8 +198,7 @@ export class MetadataDelta {
       case 'RemoveUserScramCredentialRecord':
         return this.#clients.removeCredential(record);
       case 'ProducerIdsRecord':
-        this.#settings.nextProducerId = record.nextProducerId;
-        return;
+        return this.#settings.changeProducerIds(record);
       case 'ZookeeperSessionRecord':
         return this.#znodes.attachSession(record, offset);
       case 'EndZookeeperSessionRecord':

@@ -7,6 +7,7 @@ import type { BrokerRegistration } from './broker-registration';
 import { quotaEntityKey, type ClientQuota, type QuotaEntity } from './client-quotas';
 import type { ControllerRegistration } from './controller-registration';
 import { configResourceKey, type ConfigResource } from './config-resource';
+import { noDeletedTopics, type DeletedTopics } from './deleted-topics';
 import { noZkMigration, type ZkMigration } from './migration/zk-migration';
 import type { PartitionState } from './partition-state';
 import type { Acl } from './acls/acl';
@@ -48,6 +49,7 @@ export interface ImageContents {
   readonly scramCredentials: Map<string, ScramCredential>;
   readonly acls: Map<string, Acl>;
   readonly nextProducerId: ProducerId;
+  readonly deletedTopics: DeletedTopics;
   readonly znodes: ZnodesImage;
   readonly balancing: BalancingImage;
   readonly zkMigration: ZkMigration;
@@ -76,6 +78,11 @@ export class MetadataImage {
   /** The first id of the next producer id block. */
   get nextProducerId(): ProducerId {
     return this.#contents.nextProducerId;
+  }
+
+  /** The names under which producers may have written to a topic that has been deleted. */
+  get deletedTopics(): DeletedTopics {
+    return this.#contents.deletedTopics;
   }
 
   /** The state of the migration from ZooKeeper to KRaft (KIP-866). */
@@ -274,6 +281,7 @@ export const emptyImage: MetadataImage = new MetadataImage({
   scramCredentials: Map(),
   acls: Map(),
   nextProducerId: producerId(0),
+  deletedTopics: noDeletedTopics,
   znodes: noZnodes,
   balancing: noBalancing,
   zkMigration: noZkMigration,

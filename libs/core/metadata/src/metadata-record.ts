@@ -2,6 +2,7 @@ import type { Offset, ProducerId, Uuid } from '@milena/model';
 import type { BalancingRecord } from './balancing/balancing-image';
 import type { BrokerListener, SupportedFeature } from './broker-registration';
 import type { QuotaEntity } from './client-quotas';
+import type { DeletedTopicsFields } from './deleted-topics';
 import type { ConfigResourceType } from './config-resource';
 import type { ZkMigrationStateRecord } from './migration/zk-migration';
 import type { LeaderRecoveryState } from './partition-state';
@@ -127,6 +128,8 @@ export interface ProducerIdsRecord {
   readonly brokerId: number;
   readonly brokerEpoch: Offset;
   readonly nextProducerId: ProducerId;
+  /** Only in snapshots. A snapshot without it comes from a cluster that did not record its deleted topics. */
+  readonly deletedTopics?: DeletedTopicsFields;
 }
 
 /** Changes a broker registration; absent fields stay unchanged. */

@@ -31,5 +31,6 @@ export function* recoveredRecords(
     } else if (record.type !== 'ProducerIdsRecord') yield record;
   }
   const nextProducerId = producerId(Math.max(...images.map((image) => image.nextProducerId)) + PRODUCER_ID_STEP);
+  // Without `deletedTopics`: the old producers may have written to topics that the recovery has lost.
   yield { type: 'ProducerIdsRecord', brokerId: 0, brokerEpoch: offset(0), nextProducerId };
 }

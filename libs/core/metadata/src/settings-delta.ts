@@ -1,13 +1,17 @@
 import { Map } from 'immutable';
 import type { ProducerId } from '@milena/model';
 import { configResourceKey, type ConfigResource } from './config-resource';
+import { DeletedTopics } from './deleted-topics';
 import type { ImageContents } from './metadata-image';
-import type { ConfigRecord, FeatureLevelRecord } from './metadata-record';
+import type { ConfigRecord, FeatureLevelRecord, ProducerIdsRecord } from './metadata-record';
 import type { ZkMigration, ZkMigrationStateRecord } from './migration/zk-migration';
 
-type Settings = Pick<ImageContents, 'configs' | 'features' | 'nextProducerId' | 'zkMigration'>;
+type Settings = Pick<ImageContents, 'configs' | 'features' | 'nextProducerId' | 'deletedTopics' | 'zkMigration'>;
 
-/** The part of a metadata delta that holds dynamic configs, feature levels, the next producer id and the migration state. */
+/**
+ * The part of a metadata delta that holds dynamic configs, feature levels, the next producer id, the names of deleted
+ * topics and the migration state.
+ */
 export class SettingsDelta {
   readonly changedConfigs = new globalThis.Map<string, ConfigResource>();
   featuresChanged = false;
@@ -15,12 +19,14 @@ export class SettingsDelta {
   readonly #configs: ImageContents['configs'];
   readonly #features: ImageContents['features'];
   #nextProducerId: ProducerId;
+  #deletedTopics: DeletedTopics;
   #zkMigration: ZkMigration;
 
-  constructor({ configs, features, nextProducerId, zkMigration }: Settings) {
+  constructor({ configs, features, nextProducerId, deletedTopics, zkMigration }: Settings) {
     this.#configs = configs.asMutable();
     this.#features = features.asMutable();
     this.#nextProducerId = nextProducerId;
+    this.#deletedTopics = deletedTopics;
     this.#zkMigration = zkMigration;
   }
 
@@ -29,6 +35,7 @@ export class SettingsDelta {
       configs: this.#configs.asImmutable(),
       features: this.#features.asImmutable(),
       nextProducerId: this.#nextProducerId,
+      deletedTopics: this.#deletedTopics,
       zkMigration: this.#zkMigration,
     };
   }
@@ -43,11 +50,12 @@ export class SettingsDelta {
     this.changedConfigs.set(key, resource);
   }
 
-  /** Removes the configuration of a deleted topic, without reporting it as a config change. */
+  /** Records the name of a deleted topic, and removes its configuration without reporting it as a config change. */
   removeTopic(name: string): void {
     const key = configResourceKey({ type: 'TOPIC', name });
     this.#configs.delete(key);
     this.changedConfigs.delete(key);
+    this.#deletedTopics = this.#deletedTopics.with(name);
   }
 
   changeFeature({ name, featureLevel }: FeatureLevelRecord): void {
@@ -59,9 +67,17 @@ export class SettingsDelta {
   changeZkMigration({ state, migrationId, wasLoaded }: ZkMigrationStateRecord): void {
     this.#zkMigration = { state, migrationId, ...(wasLoaded === true && { wasLoaded }) };
     this.zkMigrationChanged = true;
+    // This record ends the load from ZooKeeper, which has no record of deleted topics.
+    if (state === 'MIGRATION') this.forgetDeletedTopics();
   }
 
-  set nextProducerId(id: ProducerId) {
-    this.#nextProducerId = id;
+  changeProducerIds({ nextProducerId, deletedTopics }: ProducerIdsRecord): void {
+    this.#nextProducerId = nextProducerId;
+    if (deletedTopics !== undefined) this.#deletedTopics = DeletedTopics.fromFields(deletedTopics);
+  }
+
+  /** Records that the producers with the ids allocated so far may have written to deleted topics of any name. */
+  forgetDeletedTopics(): void {
+    this.#deletedTopics = DeletedTopics.unknownBefore(this.#nextProducerId);
   }
 }

@@ -395,8 +395,8 @@ export class BrokerReplicas implements ReplicaManager {
         lagTimeMaxMs,
         isEligible,
         allowsFastFencing: this.options.allowsFastFencing,
-        // A controller in ZooKeeper mode does not send its producer id blocks to the brokers.
-        nextProducerId: () => (this.options.reportsDirectories ? image().nextProducerId : undefined),
+        // A controller in ZooKeeper mode sends neither its producer id blocks nor past deletions to the brokers.
+        producerIds: () => (this.options.reportsDirectories ? image() : undefined),
         clock,
         events: this.#events(),
       },

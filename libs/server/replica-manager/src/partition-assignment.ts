@@ -11,7 +11,6 @@ import {
   type Uuid,
 } from '@milena/model';
 import type { DiskError, Logger } from '@milena/platform';
-import { DeletedTopicNames } from './deleted-topic-names';
 import type { BrokerDirectories } from './log-dirs/broker-directories';
 import type { BrokerDirectory } from './log-dirs/broker-directory';
 import type { AssignmentsManager } from './log-dirs/assignments-manager';
@@ -59,7 +58,7 @@ export interface PartitionAssignmentOptions {
   /** Options that are the same for all partitions of this broker. */
   readonly partitionOptions: Pick<
     PartitionOptions<Partition>,
-    'nodeId' | 'lagTimeMaxMs' | 'isEligible' | 'allowsFastFencing' | 'nextProducerId' | 'clock' | 'events'
+    'nodeId' | 'lagTimeMaxMs' | 'isEligible' | 'allowsFastFencing' | 'producerIds' | 'clock' | 'events'
   >;
   readonly logger: Logger;
   readonly onDirectoryFailed: (directory: BrokerDirectory, error: unknown) => void;
@@ -76,7 +75,6 @@ export class PartitionAssignment {
   readonly #removed: Partition[] = [];
   /** Replicas that were not found at startup and may be in an offline log directory. */
   readonly #missing = new Set<string>();
-  readonly #deletedNames = new DeletedTopicNames();
 
   constructor(private readonly options: PartitionAssignmentOptions) {}
 
@@ -88,7 +86,6 @@ export class PartitionAssignment {
   *apply(delta: MetadataDelta, image: MetadataImage): Steps {
     const { together } = this.options;
     this.#leaderChanges = [];
-    for (const name of delta.deletedTopics.values()) this.#deletedNames.add(name);
     const added = together(() => this.#updateHosted(delta, image));
     // A new topic may have the name of a deleted one, and so its directories.
     yield* this.#deleteRemovedLogs();
@@ -243,7 +240,7 @@ export class PartitionAssignment {
       log: log.value,
       highWatermark,
       missingRecords: logs.missingRecords(topicPartition),
-      isNewPartition: !this.#isFirst && state.leaderEpoch === 0 && !this.#deletedNames.has(topicPartition.topic),
+      isNewPartition: !this.#isFirst && state.leaderEpoch === 0,
       settings,
     });
     hosted.add(partition);

@@ -40,16 +40,28 @@ export const featureLevelMessage: EmbeddableRecordMessage<FeatureLevelRecord, ty
 /** Protobuf codec of ProducerIdsRecord. */
 export const producerIdsMessage: RecordMessage<ProducerIdsRecord> = recordMessage(
   ProducerIdsRecordSchema,
-  ({ brokerId, brokerEpoch, nextProducerId }: ProducerIdsRecord) => ({
+  ({ brokerId, brokerEpoch, nextProducerId, deletedTopics }: ProducerIdsRecord) => ({
     brokerId,
     brokerEpoch: BigInt(brokerEpoch),
     nextProducerId: BigInt(nextProducerId),
+    ...(deletedTopics && {
+      deletedTopics: {
+        firstProducerId: BigInt(deletedTopics.firstProducerId),
+        nameHashes: [...deletedTopics.nameHashes],
+      },
+    }),
   }),
-  ({ brokerId, brokerEpoch, nextProducerId }) => ({
+  ({ brokerId, brokerEpoch, nextProducerId, deletedTopics }) => ({
     type: 'ProducerIdsRecord',
     brokerId,
     brokerEpoch: offsetFromWire(brokerEpoch),
     nextProducerId: producerId(offsetFromWire(nextProducerId)),
+    ...(deletedTopics && {
+      deletedTopics: {
+        firstProducerId: producerId(offsetFromWire(deletedTopics.firstProducerId)),
+        nameHashes: deletedTopics.nameHashes,
+      },
+    }),
   }),
 );
 

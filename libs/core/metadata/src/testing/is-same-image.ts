@@ -15,6 +15,7 @@ export function isSameImage({ settled: left }: MetadataImage, { settled: right }
     left.provenance.offset === right.provenance.offset &&
     left.provenance.epoch === right.provenance.epoch &&
     left.nextProducerId === right.nextProducerId &&
+    left.deletedTopics.equals(right.deletedTopics) &&
     areSameNodes(left.brokers(), right.brokers(), brokerRecord) &&
     areSameNodes(left.controllers(), right.controllers(), controllerRecord) &&
     JSON.stringify(left.features()) === JSON.stringify(right.features()) &&

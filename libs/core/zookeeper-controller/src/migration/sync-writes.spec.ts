@@ -6,7 +6,14 @@ import fc from 'fast-check';
 import { CLUSTER_SUBTREES, PERSISTENT_PATHS, PRODUCER_IDS_PATH } from '../kafka-paths';
 import { loadCluster } from '../load/load-cluster';
 import { recordsOf, type RandomClusterEvent } from '../testing/random-records';
-import { CONTEXT, imageOf, registerBrokers, TestController, writeGroups } from '../testing/test-controller';
+import {
+  CONTEXT,
+  imageOf,
+  registerBrokers,
+  TestController,
+  withoutDeletedTopics,
+  writeGroups,
+} from '../testing/test-controller';
 import { ZnodeStore } from '../testing/znode-store';
 import { recoveryWrites } from '../write/recovery-writes';
 import { deletion, update } from '../write/write-group';
@@ -55,7 +62,7 @@ class Migration {
   /** Synchronizes, and asserts that ZooKeeper then holds exactly the image, with nothing left to write. */
   expectSynced(): void {
     this.sync();
-    expect(isSameImage(this.loaded(), this.quorum.image)).toBe(true);
+    expect(isSameImage(this.loaded(), withoutDeletedTopics(this.quorum.image))).toBe(true);
     expect(this.writes()).toEqual([]);
     const unfinished = [...recoveryWrites(this.quorum.image, this.store.found(), CONTEXT)].flat();
     expect(unfinished.map(({ path }) => path)).toEqual(['/feature']);

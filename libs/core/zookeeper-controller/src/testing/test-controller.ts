@@ -2,6 +2,7 @@ import {
   createDelta,
   createSnapshotDelta,
   emptyImage,
+  imageRecords,
   type MetadataImage,
   type MetadataRecord,
 } from '@milena/metadata';
@@ -73,5 +74,18 @@ export function writeGroups(store: ZnodeStore, groups: Iterable<WriteGroup>, mul
 export function imageOf({ records }: LoadedCluster, place = { offset: FIRST_OFFSET, epoch: 1 }): MetadataImage {
   const delta = createSnapshotDelta(emptyImage, place);
   for (const record of records) delta.load(record);
+  return delta.apply();
+}
+
+/** The image without the names of deleted topics, which ZooKeeper does not store. */
+export function withoutDeletedTopics(image: MetadataImage): MetadataImage {
+  const delta = createSnapshotDelta(emptyImage, image.provenance);
+  for (const record of imageRecords(image)) {
+    if (record.type !== 'ProducerIdsRecord') delta.load(record);
+    else {
+      const { deletedTopics: _, ...stored } = record;
+      delta.load(stored);
+    }
+  }
   return delta.apply();
 }

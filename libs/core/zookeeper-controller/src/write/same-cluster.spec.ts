@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { isSameImage } from '@milena/metadata/testing';
 import { loadCluster } from '../load/load-cluster';
 import { recordsOf } from '../testing/random-records';
-import { imageOf, registerBrokers, TestController } from '../testing/test-controller';
+import { imageOf, registerBrokers, TestController, withoutDeletedTopics } from '../testing/test-controller';
 import { ZnodeStore } from '../testing/znode-store';
 import { recoveryWrites } from './recovery-writes';
 import { openZnodes } from '../znode-acl';
@@ -24,7 +24,7 @@ function newCluster(): ZnodeStore {
 function expectSame({ image }: TestController, store: ZnodeStore): void {
   const loaded = loadCluster(store.found(), noTopicId);
   expect(loaded.leftOut).toEqual([]);
-  expect(isSameImage(imageOf(loaded, image.provenance), image)).toBe(true);
+  expect(isSameImage(imageOf(loaded, image.provenance), withoutDeletedTopics(image))).toBe(true);
   expect([...recoveryWrites(image, store.found(), { controllerId: 1, controllerEpoch: 1, acl: openZnodes })]).toEqual(
     [],
   );
@@ -35,7 +35,7 @@ function expectSame({ image }: TestController, store: ZnodeStore): void {
  * leadership are separate items, because they are separate znodes.
  */
 function itemsOf(image: MetadataImage): ReadonlyMap<string, string> {
-  const items = new Map<string, string>();
+  const items = new Map([['next producer id', String(image.nextProducerId)]]);
   for (const record of imageRecords(image)) {
     if (record.type === 'PartitionRecord') {
       const { topicId, partitionId, leader, isr, leaderEpoch, partitionEpoch, leaderRecoveryState, ...rest } = record;
@@ -48,7 +48,6 @@ function itemsOf(image: MetadataImage): ReadonlyMap<string, string> {
       items.set(`${resourceType} ${resource} ${name}`, String(value));
     } else if (record.type === 'TopicRecord') items.set(record.topicId, record.name);
     else if (record.type === 'FeatureLevelRecord') items.set(record.name, String(record.featureLevel));
-    else if (record.type === 'ProducerIdsRecord') items.set(record.type, String(record.nextProducerId));
     else if (record.type === 'AccessControlEntryRecord')
       items.set(JSON.stringify(Object.entries(record).sort()), 'exists');
     else if (record.type === 'ClientQuotaRecord')

@@ -1,12 +1,13 @@
-import type { PartitionState } from '@milena/metadata';
-import { producerId, type Offset, type ProducerId } from '@milena/model';
+import type { MetadataImage, PartitionState } from '@milena/metadata';
+import type { Offset, ProducerId, TopicPartition } from '@milena/model';
 
 export interface NewProducersOptions {
   readonly nodeId: number;
-  /** Whether this running broker saw the partition's creation, under a topic name that it has not seen deleted. */
+  readonly topicPartition: TopicPartition;
+  /** Whether this running broker saw the partition's creation. */
   readonly isNewPartition: boolean;
-  /** Returns the first producer id that the controller has not allocated yet; undefined if that is unknown. */
-  readonly nextProducerId: () => ProducerId | undefined;
+  /** Returns what the current metadata has about producer ids; undefined in ZooKeeper mode. */
+  readonly producerIds: () => Pick<MetadataImage, 'nextProducerId' | 'deletedTopics'> | undefined;
 }
 
 /**
@@ -20,7 +21,7 @@ export class NewProducers {
   #firstId: ProducerId | undefined;
 
   constructor(private readonly options: NewProducersOptions) {
-    this.#firstId = options.isNewPartition ? producerId(0) : undefined;
+    this.#firstId = options.isNewPartition ? this.#firstUnaffectedId() : undefined;
   }
 
   /** The producers from this id on have written no record that the leader lacks. Undefined if there is no such id. */
@@ -35,11 +36,20 @@ export class NewProducers {
 
   /** Applies the first state that this replica sees of a leader epoch. */
   epochBegan({ leader, isr, elr, leaderRecoveryState }: PartitionState, logEndOffset: Offset): void {
-    const { nodeId, nextProducerId } = this.options;
+    const { nodeId } = this.options;
     // A replica outside the ISR and the ELR may have missed an unclean election.
     const isEligible = isr.includes(nodeId) || elr.includes(nodeId);
-    if (!isEligible || leaderRecoveryState === 'RECOVERING') this.#firstId = undefined;
     // A log with records may have been compacted before it was copied, and then lacks the state of some producers.
-    if (leader === nodeId) this.#firstId = logEndOffset > 0 ? undefined : (this.#firstId ?? nextProducerId());
+    const leadsWithRecords = leader === nodeId && logEndOffset > 0;
+    // After an unclean election, the old leader may still acknowledge the records even of later producers.
+    if (!isEligible || leadsWithRecords || leaderRecoveryState === 'RECOVERING') this.#firstId = undefined;
+    else if (leader === nodeId && this.#firstUnaffectedId() !== undefined)
+      this.#firstId ??= this.options.producerIds()?.nextProducerId;
+  }
+
+  /** The producers from this id on have not written to a deleted topic with this topic's name. */
+  #firstUnaffectedId(): ProducerId | undefined {
+    const { producerIds, topicPartition } = this.options;
+    return producerIds()?.deletedTopics.firstUnaffectedProducerId(topicPartition.topic);
   }
 }

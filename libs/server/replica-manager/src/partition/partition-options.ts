@@ -1,4 +1,4 @@
-import type { Offset, TopicPartition, Uuid } from '@milena/model';
+import type { Offset, Uuid } from '@milena/model';
 import type { MissingRecords, PartitionLog } from '@milena/log-store';
 import type { Clock } from '@milena/platform';
 import type { BrokerDirectory } from '../log-dirs/broker-directory';
@@ -8,7 +8,6 @@ import type { TopicSettings } from './topic-settings';
 
 /** Dependencies and initial state of a `Partition`. */
 export interface PartitionOptions<Partition> extends NewProducersOptions {
-  readonly topicPartition: TopicPartition;
   readonly topicId: Uuid;
   /** The log directory that holds the partition's log. */
   readonly directory: BrokerDirectory;

@@ -49,7 +49,8 @@ function storedValues(image: MetadataImage): StoredValues {
 function storedEntries(record: MetadataRecord): readonly (readonly [key: string, value: string])[] {
   if (record.type === 'TopicRecord') return [[`topic ${record.name}`, record.topicId]];
   if (record.type === 'AccessControlEntryRecord') return [[`ACL ${aclKey(record)}`, 'the ACL']];
-  if (record.type === 'ProducerIdsRecord') return [['the next producer id', `${record.nextProducerId}`]];
+  if (record.type === 'ProducerIdsRecord' && record.nextProducerId > 0)
+    return [['the next producer id', `${record.nextProducerId}`]];
   if (record.type === 'ClientQuotaRecord')
     return [[`${record.key} ${JSON.stringify(record.entity)}`, `${record.value}`]];
   if (record.type === 'ConfigRecord') return [[`${record.name} of "${record.resourceName}"`, `${record.value}`]];

@@ -1,4 +1,5 @@
-import { producerId, ZERO_OFFSET } from '@milena/model';
+import type { MetadataRecord } from '@milena/metadata';
+import { producerId, uuidFromBytes, ZERO_OFFSET } from '@milena/model';
 import { BrokerFixture, testUuid, TOPIC } from '../../testing/broker-fixture';
 
 const OUT_OF_ORDER = 'OUT_OF_ORDER_SEQUENCE_NUMBER';
@@ -21,15 +22,58 @@ async function newTopic(config: Record<string, string> = {}): Promise<BrokerFixt
   return fixture;
 }
 
-async function recreatedTopic(): Promise<BrokerFixture> {
-  const fixture = await newCluster();
+/** The records that create a topic and delete it. */
+function shortLivedTopic(name: string): MetadataRecord[] {
   const topicId = testUuid(51);
-  fixture.log.append([{ type: 'TopicRecord', name: TOPIC.name, topicId }]);
+  return [
+    { type: 'TopicRecord', name, topicId },
+    { type: 'RemoveTopicRecord', topicId },
+  ];
+}
+
+async function appendSlowly(fixture: BrokerFixture, records: readonly MetadataRecord[]): Promise<void> {
+  for (const record of records) {
+    fixture.log.append([record]);
+    await fixture.time.advance(100);
+  }
+}
+
+async function createTopic(fixture: BrokerFixture, replicas: readonly number[]): Promise<void> {
+  fixture.createTopic(replicas);
   await fixture.time.advance(100);
-  fixture.log.append([{ type: 'RemoveTopicRecord', topicId }]);
+}
+
+async function deletedTopic(): Promise<BrokerFixture> {
+  const fixture = await newCluster();
+  await appendSlowly(fixture, shortLivedTopic(TOPIC.name));
+  return fixture;
+}
+
+async function deleteOtherTopics(fixture: BrokerFixture, count: number): Promise<void> {
+  const topics = Array.from({ length: count }, (_, index) => {
+    const name = `other-${index}`;
+    return { name, topicId: uuidFromBytes(Buffer.from(name.padEnd(16))) };
+  });
+  fixture.log.append(topics.map((topic) => ({ type: 'TopicRecord', ...topic })));
   await fixture.time.advance(100);
-  fixture.createTopic([1, 2]);
+  fixture.log.append(topics.map(({ topicId }) => ({ type: 'RemoveTopicRecord', topicId })));
   await fixture.time.advance(100);
+}
+
+async function recreatedTopic(): Promise<BrokerFixture> {
+  const fixture = await deletedTopic();
+  await createTopic(fixture, [1, 2]);
+  return fixture;
+}
+
+async function migratedCluster(): Promise<BrokerFixture> {
+  const fixture = await newCluster();
+  const migrationId = testUuid(52);
+  await appendSlowly(fixture, [
+    { type: 'ZkMigrationStateRecord', state: 'MIGRATION', migrationId },
+    { type: 'ZkMigrationStateRecord', state: 'POST_MIGRATION', migrationId },
+  ]);
+  await createTopic(fixture, [1, 2]);
   return fixture;
 }
 
@@ -107,9 +151,15 @@ describe('the second batch of a producer that reaches a new partition first', ()
     expect(await errorsOf(fixture, [1, 0, 1])).toEqual([OUT_OF_ORDER, 'NONE', 'NONE']);
   });
 
-  test('is rejected in a re-created topic if the producer id is newer than the topic', async () => {
-    const fixture = await recreatedTopic();
-    expect(await errorsOf(fixture, [1, 0, 1], LATER_PRODUCER)).toEqual([OUT_OF_ORDER, 'NONE', 'NONE']);
+  test('is rejected after a topic with another name was deleted', async () => {
+    const fixture = await newCluster();
+    await appendSlowly(fixture, shortLivedTopic('other'));
+    await createTopic(fixture, [1, 2]);
+    expect(await errorsOf(fixture, [1, 0, 1])).toEqual([OUT_OF_ORDER, 'NONE', 'NONE']);
+  });
+
+  test('is rejected after a migration from ZooKeeper if the producer id is newer than the migration', async () => {
+    expect(await errorsOf(await migratedCluster(), [1, 0, 1], LATER_PRODUCER)).toEqual([OUT_OF_ORDER, 'NONE', 'NONE']);
   });
 
   test('is rejected after a restart of all replicas if the producer id is newer than the restart', async () => {
@@ -151,6 +201,14 @@ describe('a producer continues with its next sequence number', () => {
     expect(await errorsOf(fixture, [1, 2])).toEqual(['NONE', 'NONE']);
   });
 
+  test('after an unclean election, with a newer producer id: the old leader may not know of the election', async () => {
+    const fixture = await newTopic();
+    const election = { leader: 2, isr: [2], leaderRecoveryState: 'RECOVERING' } as const;
+    await appendSlowly(fixture, [{ type: 'PartitionChangeRecord', topicId: TOPIC.id, partitionId: 0, ...election }]);
+    await fixture.time.advance(1000);
+    expect(await errorsOf(fixture, [1, 2], LATER_PRODUCER)).toEqual(['NONE', 'NONE']);
+  });
+
   test('after a power failure of the only replica has lost its records', async () => {
     const fixture = await newCluster();
     fixture.createTopic([1]);
@@ -165,6 +223,32 @@ describe('a producer continues with its next sequence number', () => {
 
   test('after the topic was deleted and created again, on a broker that had no replica of it', async () => {
     expect(await errorsOf(await recreatedTopic(), [5, 6])).toEqual(['NONE', 'NONE']);
+  });
+
+  test.each<[string, number, (fixture: BrokerFixture) => Promise<void>]>([
+    ['the leader restarted', 1, (fixture) => restart(fixture, 1)],
+    ['the leader joined the cluster', 3, (fixture) => fixture.start(3)],
+    ['10,000 other topics were deleted', 1, (fixture) => deleteOtherTopics(fixture, 10_000)],
+  ])('in a re-created topic, if %s between the deletion and the creation', async (_, leader, between) => {
+    const fixture = await deletedTopic();
+    await between(fixture);
+    await createTopic(fixture, [leader, 2]);
+    expect(await errorsOf(fixture, [5, 6])).toEqual(['NONE', 'NONE']);
+  });
+
+  test('in a re-created topic, if the leader applied the first creation and the deletion at once', async () => {
+    const fixture = await newCluster();
+    fixture.log.append(shortLivedTopic(TOPIC.name));
+    await createTopic(fixture, [1, 2]);
+    expect(await errorsOf(fixture, [5, 6])).toEqual(['NONE', 'NONE']);
+  });
+
+  test('in a re-created topic, with a newer producer id: a broker that is cut off may serve the old topic', async () => {
+    expect(await errorsOf(await recreatedTopic(), [5, 6], LATER_PRODUCER)).toEqual(['NONE', 'NONE']);
+  });
+
+  test('in a new topic after a migration from ZooKeeper, which does not record deleted topics', async () => {
+    expect(await errorsOf(await migratedCluster(), [5, 6])).toEqual(['NONE', 'NONE']);
   });
 
   test('in a re-created topic, on a later leader that did not see the deletion', async () => {

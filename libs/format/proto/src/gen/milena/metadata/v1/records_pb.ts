@@ -17,7 +17,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file milena/metadata/v1/records.proto.
  */
 export const file_milena_metadata_v1_records: GenFile = /*@__PURE__*/
-  fileDesc("CiBtaWxlbmEvbWV0YWRhdGEvdjEvcmVjb3Jkcy5wcm90bxISbWlsZW5hLm1ldGFkYXRhLnYxIvMCChRSZWdpc3RlckJyb2tlclJlY29yZBIRCglicm9rZXJfaWQYASABKAUSFgoOaW5jYXJuYXRpb25faWQYAiABKAkSGQoMYnJva2VyX2Vwb2NoGAMgASgDSACIAQESNgoKZW5kX3BvaW50cxgEIAMoCzIiLm1pbGVuYS5tZXRhZGF0YS52MS5Ccm9rZXJFbmRwb2ludBIzCghmZWF0dXJlcxgFIAMoCzIhLm1pbGVuYS5tZXRhZGF0YS52MS5Ccm9rZXJGZWF0dXJlEhEKBHJhY2sYBiABKAlIAYgBARIOCgZmZW5jZWQYByABKAgSHgoWaW5fY29udHJvbGxlZF9zaHV0ZG93bhgIIAEoCBIQCghsb2dfZGlycxgJIAMoCRIZChFjb3Jkb25lZF9sb2dfZGlycxgKIAMoCRIeChZpc19taWdyYXRpbmdfemtfYnJva2VyGAsgASgIQg8KDV9icm9rZXJfZXBvY2hCBwoFX3JhY2siVQoOQnJva2VyRW5kcG9pbnQSDAoEbmFtZRgBIAEoCRIMCgRob3N0GAIgASgJEgwKBHBvcnQYAyABKAUSGQoRc2VjdXJpdHlfcHJvdG9jb2wYBCABKAUiWwoNQnJva2VyRmVhdHVyZRIMCgRuYW1lGAEgASgJEh0KFW1pbl9zdXBwb3J0ZWRfdmVyc2lvbhgCIAEoBRIdChVtYXhfc3VwcG9ydGVkX3ZlcnNpb24YAyABKAUiQQoWVW5yZWdpc3RlckJyb2tlclJlY29yZBIRCglicm9rZXJfaWQYASABKAUSFAoMYnJva2VyX2Vwb2NoGAIgASgDIi0KC1RvcGljUmVjb3JkEgwKBG5hbWUYASABKAkSEAoIdG9waWNfaWQYAiABKAkiuQIKD1BhcnRpdGlvblJlY29yZBIUCgxwYXJ0aXRpb25faWQYASABKAUSEAoIdG9waWNfaWQYAiABKAkSEAoIcmVwbGljYXMYAyADKAUSCwoDaXNyGAQgAygFEhkKEXJlbW92aW5nX3JlcGxpY2FzGAUgAygFEhcKD2FkZGluZ19yZXBsaWNhcxgGIAMoBRIOCgZsZWFkZXIYByABKBESHQoVbGVhZGVyX3JlY292ZXJ5X3N0YXRlGAggASgFEhQKDGxlYWRlcl9lcG9jaBgJIAEoBRIXCg9wYXJ0aXRpb25fZXBvY2gYCiABKAUSEwoLZGlyZWN0b3JpZXMYCyADKAkSIAoYZWxpZ2libGVfbGVhZGVyX3JlcGxpY2FzGAwgAygFEhYKDmxhc3Rfa25vd25fZWxyGA0gAygFImgKDENvbmZpZ1JlY29yZBIVCg1yZXNvdXJjZV90eXBlGAEgASgFEhUKDXJlc291cmNlX25hbWUYAiABKAkSDAoEbmFtZRgDIAEoCRISCgV2YWx1ZRgEIAEoCUgAiAEBQggKBl92YWx1ZSIYCglCcm9rZXJJZHMSCwoDaWRzGAEgAygFIhsKDERpcmVjdG9yeUlkcxILCgNpZHMYASADKAkimwQKFVBhcnRpdGlvbkNoYW5nZVJlY29yZBIUCgxwYXJ0aXRpb25faWQYASABKAUSEAoIdG9waWNfaWQYAiABKAkSKgoDaXNyGAMgASgLMh0ubWlsZW5hLm1ldGFkYXRhLnYxLkJyb2tlcklkcxITCgZsZWFkZXIYBCABKBFIAIgBARIvCghyZXBsaWNhcxgFIAEoCzIdLm1pbGVuYS5tZXRhZGF0YS52MS5Ccm9rZXJJZHMSOAoRcmVtb3ZpbmdfcmVwbGljYXMYBiABKAsyHS5taWxlbmEubWV0YWRhdGEudjEuQnJva2VySWRzEjYKD2FkZGluZ19yZXBsaWNhcxgHIAEoCzIdLm1pbGVuYS5tZXRhZGF0YS52MS5Ccm9rZXJJZHMSIgoVbGVhZGVyX3JlY292ZXJ5X3N0YXRlGAggASgFSAGIAQESNQoLZGlyZWN0b3JpZXMYCSABKAsyIC5taWxlbmEubWV0YWRhdGEudjEuRGlyZWN0b3J5SWRzEj8KGGVsaWdpYmxlX2xlYWRlcl9yZXBsaWNhcxgKIAEoCzIdLm1pbGVuYS5tZXRhZGF0YS52MS5Ccm9rZXJJZHMSNQoObGFzdF9rbm93bl9lbHIYCyABKAsyHS5taWxlbmEubWV0YWRhdGEudjEuQnJva2VySWRzQgkKB19sZWFkZXJCGAoWX2xlYWRlcl9yZWNvdmVyeV9zdGF0ZSIuChFGZW5jZUJyb2tlclJlY29yZBIKCgJpZBgBIAEoBRINCgVlcG9jaBgCIAEoAyIwChNVbmZlbmNlQnJva2VyUmVjb3JkEgoKAmlkGAEgASgFEg0KBWVwb2NoGAIgASgDIiUKEVJlbW92ZVRvcGljUmVjb3JkEhAKCHRvcGljX2lkGAEgASgJIoYBChlVc2VyU2NyYW1DcmVkZW50aWFsUmVjb3JkEgwKBG5hbWUYASABKAkSEQoJbWVjaGFuaXNtGAIgASgFEgwKBHNhbHQYAyABKAwSEgoKc3RvcmVkX2tleRgEIAEoDBISCgpzZXJ2ZXJfa2V5GAUgASgMEhIKCml0ZXJhdGlvbnMYBiABKAUiOQoSRmVhdHVyZUxldmVsUmVjb3JkEgwKBG5hbWUYASABKAkSFQoNZmVhdHVyZV9sZXZlbBgCIAEoBSJMCgtRdW90YUVudGl0eRITCgtlbnRpdHlfdHlwZRgBIAEoCRIYCgtlbnRpdHlfbmFtZRgCIAEoCUgAiAEBQg4KDF9lbnRpdHlfbmFtZSJvChFDbGllbnRRdW90YVJlY29yZBIvCgZlbnRpdHkYASADKAsyHy5taWxlbmEubWV0YWRhdGEudjEuUXVvdGFFbnRpdHkSCwoDa2V5GAIgASgJEhIKBXZhbHVlGAMgASgBSACIAQFCCAoGX3ZhbHVlIlYKEVByb2R1Y2VySWRzUmVjb3JkEhEKCWJyb2tlcl9pZBgBIAEoBRIUCgxicm9rZXJfZXBvY2gYAiABKAMSGAoQbmV4dF9wcm9kdWNlcl9pZBgDIAEoAyLqAQoeQnJva2VyUmVnaXN0cmF0aW9uQ2hhbmdlUmVjb3JkEhEKCWJyb2tlcl9pZBgBIAEoBRIUCgxicm9rZXJfZXBvY2gYAiABKAMSDgoGZmVuY2VkGAMgASgREh4KFmluX2NvbnRyb2xsZWRfc2h1dGRvd24YBCABKBESMgoIbG9nX2RpcnMYBSABKAsyIC5taWxlbmEubWV0YWRhdGEudjEuRGlyZWN0b3J5SWRzEjsKEWNvcmRvbmVkX2xvZ19kaXJzGAYgASgLMiAubWlsZW5hLm1ldGFkYXRhLnYxLkRpcmVjdG9yeUlkcyJSCgpOb09wUmVjb3JkEkQKFGZhc3RfZmVuY2luZ19jb25zZW50GAEgASgLMiYubWlsZW5hLm1ldGFkYXRhLnYxLkZhc3RGZW5jaW5nQ29uc2VudCJPChJGYXN0RmVuY2luZ0NvbnNlbnQSEQoJYnJva2VyX2lkGAEgASgFEhQKDGJyb2tlcl9lcG9jaBgCIAEoAxIQCgh2YWxpZF9tcxgDIAEoBSJeChZaa01pZ3JhdGlvblN0YXRlUmVjb3JkEhoKEnprX21pZ3JhdGlvbl9zdGF0ZRgBIAEoBRIUCgxtaWdyYXRpb25faWQYAiABKAkSEgoKd2FzX2xvYWRlZBgDIAEoCCJCCh9SZW1vdmVVc2VyU2NyYW1DcmVkZW50aWFsUmVjb3JkEgwKBG5hbWUYASABKAkSEQoJbWVjaGFuaXNtGAIgASgFIiYKFkJlZ2luVHJhbnNhY3Rpb25SZWNvcmQSDAoEbmFtZRgBIAEoCSIWChRFbmRUcmFuc2FjdGlvblJlY29yZCIoChZBYm9ydFRyYW5zYWN0aW9uUmVjb3JkEg4KBnJlYXNvbhgBIAEoCSLSAQoYUmVnaXN0ZXJDb250cm9sbGVyUmVjb3JkEhUKDWNvbnRyb2xsZXJfaWQYASABKAUSFgoOaW5jYXJuYXRpb25faWQYAiABKAkSNgoKZW5kX3BvaW50cxgDIAMoCzIiLm1pbGVuYS5tZXRhZGF0YS52MS5Ccm9rZXJFbmRwb2ludBIzCghmZWF0dXJlcxgEIAMoCzIhLm1pbGVuYS5tZXRhZGF0YS52MS5Ccm9rZXJGZWF0dXJlEhoKEnprX21pZ3JhdGlvbl9yZWFkeRgFIAEoCCIkCg5DbGVhckVsclJlY29yZBISCgp0b3BpY19uYW1lGAEgASgJIjMKGlVucmVnaXN0ZXJDb250cm9sbGVyUmVjb3JkEhUKDWNvbnRyb2xsZXJfaWQYASABKAUipQEKEkFjY2Vzc0NvbnRyb2xFbnRyeRIVCg1yZXNvdXJjZV90eXBlGAEgASgFEhUKDXJlc291cmNlX25hbWUYAiABKAkSFAoMcGF0dGVybl90eXBlGAMgASgFEhEKCXByaW5jaXBhbBgEIAEoCRIMCgRob3N0GAUgASgJEhEKCW9wZXJhdGlvbhgGIAEoBRIXCg9wZXJtaXNzaW9uX3R5cGUYByABKAViBnByb3RvMw");
+  fileDesc("CiBtaWxlbmEvbWV0YWRhdGEvdjEvcmVjb3Jkcy5wcm90bxISbWlsZW5hLm1ldGFkYXRhLnYxIvMCChRSZWdpc3RlckJyb2tlclJlY29yZBIRCglicm9rZXJfaWQYASABKAUSFgoOaW5jYXJuYXRpb25faWQYAiABKAkSGQoMYnJva2VyX2Vwb2NoGAMgASgDSACIAQESNgoKZW5kX3BvaW50cxgEIAMoCzIiLm1pbGVuYS5tZXRhZGF0YS52MS5Ccm9rZXJFbmRwb2ludBIzCghmZWF0dXJlcxgFIAMoCzIhLm1pbGVuYS5tZXRhZGF0YS52MS5Ccm9rZXJGZWF0dXJlEhEKBHJhY2sYBiABKAlIAYgBARIOCgZmZW5jZWQYByABKAgSHgoWaW5fY29udHJvbGxlZF9zaHV0ZG93bhgIIAEoCBIQCghsb2dfZGlycxgJIAMoCRIZChFjb3Jkb25lZF9sb2dfZGlycxgKIAMoCRIeChZpc19taWdyYXRpbmdfemtfYnJva2VyGAsgASgIQg8KDV9icm9rZXJfZXBvY2hCBwoFX3JhY2siVQoOQnJva2VyRW5kcG9pbnQSDAoEbmFtZRgBIAEoCRIMCgRob3N0GAIgASgJEgwKBHBvcnQYAyABKAUSGQoRc2VjdXJpdHlfcHJvdG9jb2wYBCABKAUiWwoNQnJva2VyRmVhdHVyZRIMCgRuYW1lGAEgASgJEh0KFW1pbl9zdXBwb3J0ZWRfdmVyc2lvbhgCIAEoBRIdChVtYXhfc3VwcG9ydGVkX3ZlcnNpb24YAyABKAUiQQoWVW5yZWdpc3RlckJyb2tlclJlY29yZBIRCglicm9rZXJfaWQYASABKAUSFAoMYnJva2VyX2Vwb2NoGAIgASgDIi0KC1RvcGljUmVjb3JkEgwKBG5hbWUYASABKAkSEAoIdG9waWNfaWQYAiABKAkiuQIKD1BhcnRpdGlvblJlY29yZBIUCgxwYXJ0aXRpb25faWQYASABKAUSEAoIdG9waWNfaWQYAiABKAkSEAoIcmVwbGljYXMYAyADKAUSCwoDaXNyGAQgAygFEhkKEXJlbW92aW5nX3JlcGxpY2FzGAUgAygFEhcKD2FkZGluZ19yZXBsaWNhcxgGIAMoBRIOCgZsZWFkZXIYByABKBESHQoVbGVhZGVyX3JlY292ZXJ5X3N0YXRlGAggASgFEhQKDGxlYWRlcl9lcG9jaBgJIAEoBRIXCg9wYXJ0aXRpb25fZXBvY2gYCiABKAUSEwoLZGlyZWN0b3JpZXMYCyADKAkSIAoYZWxpZ2libGVfbGVhZGVyX3JlcGxpY2FzGAwgAygFEhYKDmxhc3Rfa25vd25fZWxyGA0gAygFImgKDENvbmZpZ1JlY29yZBIVCg1yZXNvdXJjZV90eXBlGAEgASgFEhUKDXJlc291cmNlX25hbWUYAiABKAkSDAoEbmFtZRgDIAEoCRISCgV2YWx1ZRgEIAEoCUgAiAEBQggKBl92YWx1ZSIYCglCcm9rZXJJZHMSCwoDaWRzGAEgAygFIhsKDERpcmVjdG9yeUlkcxILCgNpZHMYASADKAkimwQKFVBhcnRpdGlvbkNoYW5nZVJlY29yZBIUCgxwYXJ0aXRpb25faWQYASABKAUSEAoIdG9waWNfaWQYAiABKAkSKgoDaXNyGAMgASgLMh0ubWlsZW5hLm1ldGFkYXRhLnYxLkJyb2tlcklkcxITCgZsZWFkZXIYBCABKBFIAIgBARIvCghyZXBsaWNhcxgFIAEoCzIdLm1pbGVuYS5tZXRhZGF0YS52MS5Ccm9rZXJJZHMSOAoRcmVtb3ZpbmdfcmVwbGljYXMYBiABKAsyHS5taWxlbmEubWV0YWRhdGEudjEuQnJva2VySWRzEjYKD2FkZGluZ19yZXBsaWNhcxgHIAEoCzIdLm1pbGVuYS5tZXRhZGF0YS52MS5Ccm9rZXJJZHMSIgoVbGVhZGVyX3JlY292ZXJ5X3N0YXRlGAggASgFSAGIAQESNQoLZGlyZWN0b3JpZXMYCSABKAsyIC5taWxlbmEubWV0YWRhdGEudjEuRGlyZWN0b3J5SWRzEj8KGGVsaWdpYmxlX2xlYWRlcl9yZXBsaWNhcxgKIAEoCzIdLm1pbGVuYS5tZXRhZGF0YS52MS5Ccm9rZXJJZHMSNQoObGFzdF9rbm93bl9lbHIYCyABKAsyHS5taWxlbmEubWV0YWRhdGEudjEuQnJva2VySWRzQgkKB19sZWFkZXJCGAoWX2xlYWRlcl9yZWNvdmVyeV9zdGF0ZSIuChFGZW5jZUJyb2tlclJlY29yZBIKCgJpZBgBIAEoBRINCgVlcG9jaBgCIAEoAyIwChNVbmZlbmNlQnJva2VyUmVjb3JkEgoKAmlkGAEgASgFEg0KBWVwb2NoGAIgASgDIiUKEVJlbW92ZVRvcGljUmVjb3JkEhAKCHRvcGljX2lkGAEgASgJIoYBChlVc2VyU2NyYW1DcmVkZW50aWFsUmVjb3JkEgwKBG5hbWUYASABKAkSEQoJbWVjaGFuaXNtGAIgASgFEgwKBHNhbHQYAyABKAwSEgoKc3RvcmVkX2tleRgEIAEoDBISCgpzZXJ2ZXJfa2V5GAUgASgMEhIKCml0ZXJhdGlvbnMYBiABKAUiOQoSRmVhdHVyZUxldmVsUmVjb3JkEgwKBG5hbWUYASABKAkSFQoNZmVhdHVyZV9sZXZlbBgCIAEoBSJMCgtRdW90YUVudGl0eRITCgtlbnRpdHlfdHlwZRgBIAEoCRIYCgtlbnRpdHlfbmFtZRgCIAEoCUgAiAEBQg4KDF9lbnRpdHlfbmFtZSJvChFDbGllbnRRdW90YVJlY29yZBIvCgZlbnRpdHkYASADKAsyHy5taWxlbmEubWV0YWRhdGEudjEuUXVvdGFFbnRpdHkSCwoDa2V5GAIgASgJEhIKBXZhbHVlGAMgASgBSACIAQFCCAoGX3ZhbHVlIpEBChFQcm9kdWNlcklkc1JlY29yZBIRCglicm9rZXJfaWQYASABKAUSFAoMYnJva2VyX2Vwb2NoGAIgASgDEhgKEG5leHRfcHJvZHVjZXJfaWQYAyABKAMSOQoOZGVsZXRlZF90b3BpY3MYBCABKAsyIS5taWxlbmEubWV0YWRhdGEudjEuRGVsZXRlZFRvcGljcyI/Cg1EZWxldGVkVG9waWNzEhkKEWZpcnN0X3Byb2R1Y2VyX2lkGAEgASgDEhMKC25hbWVfaGFzaGVzGAIgAygNIuoBCh5Ccm9rZXJSZWdpc3RyYXRpb25DaGFuZ2VSZWNvcmQSEQoJYnJva2VyX2lkGAEgASgFEhQKDGJyb2tlcl9lcG9jaBgCIAEoAxIOCgZmZW5jZWQYAyABKBESHgoWaW5fY29udHJvbGxlZF9zaHV0ZG93bhgEIAEoERIyCghsb2dfZGlycxgFIAEoCzIgLm1pbGVuYS5tZXRhZGF0YS52MS5EaXJlY3RvcnlJZHMSOwoRY29yZG9uZWRfbG9nX2RpcnMYBiABKAsyIC5taWxlbmEubWV0YWRhdGEudjEuRGlyZWN0b3J5SWRzIlIKCk5vT3BSZWNvcmQSRAoUZmFzdF9mZW5jaW5nX2NvbnNlbnQYASABKAsyJi5taWxlbmEubWV0YWRhdGEudjEuRmFzdEZlbmNpbmdDb25zZW50Ik8KEkZhc3RGZW5jaW5nQ29uc2VudBIRCglicm9rZXJfaWQYASABKAUSFAoMYnJva2VyX2Vwb2NoGAIgASgDEhAKCHZhbGlkX21zGAMgASgFIl4KFlprTWlncmF0aW9uU3RhdGVSZWNvcmQSGgoSemtfbWlncmF0aW9uX3N0YXRlGAEgASgFEhQKDG1pZ3JhdGlvbl9pZBgCIAEoCRISCgp3YXNfbG9hZGVkGAMgASgIIkIKH1JlbW92ZVVzZXJTY3JhbUNyZWRlbnRpYWxSZWNvcmQSDAoEbmFtZRgBIAEoCRIRCgltZWNoYW5pc20YAiABKAUiJgoWQmVnaW5UcmFuc2FjdGlvblJlY29yZBIMCgRuYW1lGAEgASgJIhYKFEVuZFRyYW5zYWN0aW9uUmVjb3JkIigKFkFib3J0VHJhbnNhY3Rpb25SZWNvcmQSDgoGcmVhc29uGAEgASgJItIBChhSZWdpc3RlckNvbnRyb2xsZXJSZWNvcmQSFQoNY29udHJvbGxlcl9pZBgBIAEoBRIWCg5pbmNhcm5hdGlvbl9pZBgCIAEoCRI2CgplbmRfcG9pbnRzGAMgAygLMiIubWlsZW5hLm1ldGFkYXRhLnYxLkJyb2tlckVuZHBvaW50EjMKCGZlYXR1cmVzGAQgAygLMiEubWlsZW5hLm1ldGFkYXRhLnYxLkJyb2tlckZlYXR1cmUSGgoSemtfbWlncmF0aW9uX3JlYWR5GAUgASgIIiQKDkNsZWFyRWxyUmVjb3JkEhIKCnRvcGljX25hbWUYASABKAkiMwoaVW5yZWdpc3RlckNvbnRyb2xsZXJSZWNvcmQSFQoNY29udHJvbGxlcl9pZBgBIAEoBSKlAQoSQWNjZXNzQ29udHJvbEVudHJ5EhUKDXJlc291cmNlX3R5cGUYASABKAUSFQoNcmVzb3VyY2VfbmFtZRgCIAEoCRIUCgxwYXR0ZXJuX3R5cGUYAyABKAUSEQoJcHJpbmNpcGFsGAQgASgJEgwKBGhvc3QYBSABKAkSEQoJb3BlcmF0aW9uGAYgASgFEhcKD3Blcm1pc3Npb25fdHlwZRgHIAEoBWIGcHJvdG8z");
 
 /**
  * Record type 0. Registers a broker. A newly registered broker is fenced.
@@ -776,6 +776,14 @@ export type ProducerIdsRecord = Message<"milena.metadata.v1.ProducerIdsRecord"> 
    * @generated from field: int64 next_producer_id = 3;
    */
   nextProducerId: bigint;
+
+  /**
+   * Set only in snapshots. In a snapshot without this field, any producer id below `next_producer_id` may have written
+   * to a deleted topic of any name.
+   *
+   * @generated from field: milena.metadata.v1.DeletedTopics deleted_topics = 4;
+   */
+  deletedTopics?: DeletedTopics | undefined;
 };
 
 /**
@@ -784,6 +792,34 @@ export type ProducerIdsRecord = Message<"milena.metadata.v1.ProducerIdsRecord"> 
  */
 export const ProducerIdsRecordSchema: GenMessage<ProducerIdsRecord> = /*@__PURE__*/
   messageDesc(file_milena_metadata_v1_records, 17);
+
+/**
+ * A Bloom filter of the names of deleted topics, whose producers may continue their sequence numbers in a new topic.
+ *
+ * @generated from message milena.metadata.v1.DeletedTopics
+ */
+export type DeletedTopics = Message<"milena.metadata.v1.DeletedTopics"> & {
+  /**
+   * The producers with lower ids may have written to deleted topics that `name_hashes` lacks.
+   *
+   * @generated from field: int64 first_producer_id = 1;
+   */
+  firstProducerId: bigint;
+
+  /**
+   * The low 16 bits of the CRC-32C of each name, in ascending order.
+   *
+   * @generated from field: repeated uint32 name_hashes = 2;
+   */
+  nameHashes: number[];
+};
+
+/**
+ * Describes the message milena.metadata.v1.DeletedTopics.
+ * Use `create(DeletedTopicsSchema)` to create a new message.
+ */
+export const DeletedTopicsSchema: GenMessage<DeletedTopics> = /*@__PURE__*/
+  messageDesc(file_milena_metadata_v1_records, 18);
 
 /**
  * Record type 17. Changes the registration of a broker.
@@ -839,7 +875,7 @@ export type BrokerRegistrationChangeRecord = Message<"milena.metadata.v1.BrokerR
  * Use `create(BrokerRegistrationChangeRecordSchema)` to create a new message.
  */
 export const BrokerRegistrationChangeRecordSchema: GenMessage<BrokerRegistrationChangeRecord> = /*@__PURE__*/
-  messageDesc(file_milena_metadata_v1_records, 18);
+  messageDesc(file_milena_metadata_v1_records, 19);
 
 /**
  * Record type 20. Changes nothing. An idle controller writes it so that metadata lag can be measured.
@@ -860,7 +896,7 @@ export type NoOpRecord = Message<"milena.metadata.v1.NoOpRecord"> & {
  * Use `create(NoOpRecordSchema)` to create a new message.
  */
 export const NoOpRecordSchema: GenMessage<NoOpRecord> = /*@__PURE__*/
-  messageDesc(file_milena_metadata_v1_records, 19);
+  messageDesc(file_milena_metadata_v1_records, 20);
 
 /**
  * Whether a broker consents to being fenced before its session expires. It is not part of the metadata image.
@@ -895,7 +931,7 @@ export type FastFencingConsent = Message<"milena.metadata.v1.FastFencingConsent"
  * Use `create(FastFencingConsentSchema)` to create a new message.
  */
 export const FastFencingConsentSchema: GenMessage<FastFencingConsent> = /*@__PURE__*/
-  messageDesc(file_milena_metadata_v1_records, 20);
+  messageDesc(file_milena_metadata_v1_records, 21);
 
 /**
  * Record type 21. Sets the state of the migration from ZooKeeper to KRaft (KIP-866). Needs metadata.version 31.
@@ -930,7 +966,7 @@ export type ZkMigrationStateRecord = Message<"milena.metadata.v1.ZkMigrationStat
  * Use `create(ZkMigrationStateRecordSchema)` to create a new message.
  */
 export const ZkMigrationStateRecordSchema: GenMessage<ZkMigrationStateRecord> = /*@__PURE__*/
-  messageDesc(file_milena_metadata_v1_records, 21);
+  messageDesc(file_milena_metadata_v1_records, 22);
 
 /**
  * Record type 22. Deletes a user's SCRAM credential for one mechanism.
@@ -958,7 +994,7 @@ export type RemoveUserScramCredentialRecord = Message<"milena.metadata.v1.Remove
  * Use `create(RemoveUserScramCredentialRecordSchema)` to create a new message.
  */
 export const RemoveUserScramCredentialRecordSchema: GenMessage<RemoveUserScramCredentialRecord> = /*@__PURE__*/
-  messageDesc(file_milena_metadata_v1_records, 22);
+  messageDesc(file_milena_metadata_v1_records, 23);
 
 /**
  * Record type 23. Begins a metadata transaction (KIP-868): the following records take effect atomically at the
@@ -980,7 +1016,7 @@ export type BeginTransactionRecord = Message<"milena.metadata.v1.BeginTransactio
  * Use `create(BeginTransactionRecordSchema)` to create a new message.
  */
 export const BeginTransactionRecordSchema: GenMessage<BeginTransactionRecord> = /*@__PURE__*/
-  messageDesc(file_milena_metadata_v1_records, 23);
+  messageDesc(file_milena_metadata_v1_records, 24);
 
 /**
  * Record type 24. Commits the open metadata transaction. Always the last record of its batch.
@@ -995,7 +1031,7 @@ export type EndTransactionRecord = Message<"milena.metadata.v1.EndTransactionRec
  * Use `create(EndTransactionRecordSchema)` to create a new message.
  */
 export const EndTransactionRecordSchema: GenMessage<EndTransactionRecord> = /*@__PURE__*/
-  messageDesc(file_milena_metadata_v1_records, 24);
+  messageDesc(file_milena_metadata_v1_records, 25);
 
 /**
  * Record type 25. Aborts the open metadata transaction. Always the last record of its batch.
@@ -1016,7 +1052,7 @@ export type AbortTransactionRecord = Message<"milena.metadata.v1.AbortTransactio
  * Use `create(AbortTransactionRecordSchema)` to create a new message.
  */
 export const AbortTransactionRecordSchema: GenMessage<AbortTransactionRecord> = /*@__PURE__*/
-  messageDesc(file_milena_metadata_v1_records, 25);
+  messageDesc(file_milena_metadata_v1_records, 26);
 
 /**
  * Record type 27. Registers a controller.
@@ -1065,7 +1101,7 @@ export type RegisterControllerRecord = Message<"milena.metadata.v1.RegisterContr
  * Use `create(RegisterControllerRecordSchema)` to create a new message.
  */
 export const RegisterControllerRecordSchema: GenMessage<RegisterControllerRecord> = /*@__PURE__*/
-  messageDesc(file_milena_metadata_v1_records, 26);
+  messageDesc(file_milena_metadata_v1_records, 27);
 
 /**
  * Record type 28. Clears the eligible leader replicas (ELR) and the last known ELR of partitions (KIP-966).
@@ -1086,7 +1122,7 @@ export type ClearElrRecord = Message<"milena.metadata.v1.ClearElrRecord"> & {
  * Use `create(ClearElrRecordSchema)` to create a new message.
  */
 export const ClearElrRecordSchema: GenMessage<ClearElrRecord> = /*@__PURE__*/
-  messageDesc(file_milena_metadata_v1_records, 27);
+  messageDesc(file_milena_metadata_v1_records, 28);
 
 /**
  * Record type 29. Removes the registration of a controller.
@@ -1107,7 +1143,7 @@ export type UnregisterControllerRecord = Message<"milena.metadata.v1.UnregisterC
  * Use `create(UnregisterControllerRecordSchema)` to create a new message.
  */
 export const UnregisterControllerRecordSchema: GenMessage<UnregisterControllerRecord> = /*@__PURE__*/
-  messageDesc(file_milena_metadata_v1_records, 28);
+  messageDesc(file_milena_metadata_v1_records, 29);
 
 /**
  * An ACL binding. Record type 18 creates it, and record type 19 deletes it. The numeric codes are Kafka's.
@@ -1170,5 +1206,5 @@ export type AccessControlEntry = Message<"milena.metadata.v1.AccessControlEntry"
  * Use `create(AccessControlEntrySchema)` to create a new message.
  */
 export const AccessControlEntrySchema: GenMessage<AccessControlEntry> = /*@__PURE__*/
-  messageDesc(file_milena_metadata_v1_records, 29);
+  messageDesc(file_milena_metadata_v1_records, 30);
 
