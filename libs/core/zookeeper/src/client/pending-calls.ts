@@ -3,7 +3,7 @@ import { BoundedQueue } from '@milena/platform';
 import type { ZookeeperError } from '../protocol/zookeeper-error';
 
 /** Maximum number of attempts for a read. It is bounded because the read itself may be what breaks the connection. */
-const TIMES_SENT_MAX = 3;
+const TIMES_SENT_MAX = 10;
 
 /** A pending request with its callbacks. Exactly one of them is called, once. */
 export interface PendingCall {

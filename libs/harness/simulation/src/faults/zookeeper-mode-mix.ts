@@ -15,8 +15,6 @@ export function drawZookeeperModeMix(random: SeededRandom): FaultMix {
   return {
     ...mix,
     meanPauseMs: FAULT_PAUSE_FACTOR * mix.meanPauseMs,
-    // A controller resigns after a lost response, so with a higher loss rate there would never be one.
-    lossRate: Math.min(mix.lossRate, 0.01),
     pauses: mix.meanPauseMs > 0 && random.chance(0.7),
     crashModes: [...new Set(['keep' as const, ...mix.crashModes])],
   };

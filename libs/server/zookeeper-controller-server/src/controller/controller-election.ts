@@ -57,6 +57,8 @@ interface ElectionState {
  */
 export class ControllerElection {
   #reportedLeader: LeaderInfo | undefined;
+  /** The epoch of the last claim, until its leadership begins. A claim without a response may have succeeded. */
+  #claimed: WonEpoch | undefined;
 
   constructor(private readonly options: ControllerElectionOptions) {}
 
@@ -72,8 +74,10 @@ export class ControllerElection {
       if (seen !== undefined && seen.holder === undefined && seen.migration === undefined) {
         leadership = await this.#claim(session, seen.former);
         if (leadership === undefined) await changed;
+      } else if (isOwn && seen.former.version === this.#claimed?.version) {
+        leadership = await this.#begin(session, this.#claimed);
       } else if (isOwn && leadership?.isOver !== false) {
-        // This session still owns /controller after its leadership ended, or after a claim whose response was lost.
+        // This session still owns /controller after its leadership ended or failed to begin.
         await session.changed(CONTROLLER_PATH, RESIGN_DELAY_MS);
         const released = await session.request(callTo.transaction(controllerRelease(seen.former)));
         if (!released.ok)
@@ -92,15 +96,22 @@ export class ControllerElection {
   }
 
   async #claim(session: NodeSession, former: FormerEpoch): Promise<ControllerLeadership | undefined> {
-    const { platform, nodeId, acl, begin } = this.options;
+    const { platform, nodeId, acl } = this.options;
     const claimant = { brokerId: nodeId, timestampMs: platform.clock.wallMs(), acl };
+    const won = { epoch: former.epoch + 1, version: former.version + 1 };
+    this.#claimed = won;
     const claimed = await session.request(callTo.transaction(controllerClaim(former, claimant)));
     if (!claimed.ok) {
       if (isPermanentError(claimed.error))
         platform.logger.warn('failed to become the controller; retrying', { error: claimed.error });
       return undefined;
     }
-    const won = { epoch: former.epoch + 1, version: former.version + 1 };
+    return this.#begin(session, won);
+  }
+
+  async #begin(session: NodeSession, won: WonEpoch): Promise<ControllerLeadership | undefined> {
+    const { platform, nodeId, begin } = this.options;
+    this.#claimed = undefined;
     platform.logger.info('this broker was elected controller; loading cluster metadata', { epoch: won.epoch });
     await this.#follow(session, { id: nodeId, isKraft: false }, won.epoch);
     return begin(session, won);

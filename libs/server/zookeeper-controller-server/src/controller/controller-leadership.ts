@@ -36,7 +36,7 @@ export interface ControllerLeadershipOptions {
 
 /**
  * The leadership of one active controller, for one controller epoch. It writes changes to ZooKeeper in order, one multi
- * at a time, so that no write follows a lost one. Any failed write ends the leadership, and the next controller reloads
+ * at a time, so that no write follows a lost one. A rejected write ends the leadership, and the next controller reloads
  * the cluster.
  */
 export class ControllerLeadership extends FencedWriter {

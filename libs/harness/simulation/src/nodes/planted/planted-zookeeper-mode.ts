@@ -5,14 +5,14 @@ import type { Uuid } from '@milena/model';
 import type { PacketConnector, ServiceHost } from '@milena/platform';
 import { OPERATION_IDS, readRequest, readRequestHeader, type TransactionStep } from '@milena/zookeeper';
 import { bodyOf, requestPacket } from '@milena/zookeeper/testing';
-import type { PushRequest } from '@milena/zookeeper-controller';
+import { TOPICS_PATH, type PushRequest } from '@milena/zookeeper-controller';
 
 /**
  * A bug planted in a port of a broker in ZooKeeper mode. The production code is unchanged; the port alters inputs or
  * outputs so that the broker behaves as if it had the bug.
  */
 export type ZookeeperModeBug =
-  /** The controller's multi requests do not check the version of /controller_epoch. */
+  /** The controller's multi requests check neither the version of /controller_epoch nor that of their counter. */
   | 'the epoch is not checked'
   /** Znodes are written without checking their version. */
   | 'writes have no condition'
@@ -49,7 +49,10 @@ export function plantInPackets(connector: PacketConnector, bug: ZookeeperModeBug
 
 /** How each bug rewrites the operations of a multi request. */
 const SENT: { readonly [Bug in ZookeeperModeBug]?: (step: TransactionStep) => TransactionStep } = {
-  'the epoch is not checked': (step) => (step.operation === 'check' ? { ...step, version: ANY_VERSION } : step),
+  'the epoch is not checked': (step) =>
+    step.operation === 'check' || (step.operation === 'setData' && step.path === TOPICS_PATH)
+      ? { ...step, version: ANY_VERSION }
+      : step,
   'writes have no condition': (step) => (step.operation === 'setData' ? { ...step, version: ANY_VERSION } : step),
 };
 
