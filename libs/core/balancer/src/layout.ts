@@ -1,4 +1,4 @@
-import type { TopicImage } from '@milena/metadata';
+import type { MetadataImage, TopicImage } from '@milena/metadata';
 import type { Load } from './plan';
 import type { StepBudget } from './step-budget';
 
@@ -40,6 +40,7 @@ export interface Partition {
 
 /** The planner's mutable copy of the cluster's replica assignment. */
 export interface Layout {
+  readonly image: MetadataImage;
   readonly brokers: readonly Broker[];
   /** The brokers that may get replicas. */
   readonly open: readonly Broker[];

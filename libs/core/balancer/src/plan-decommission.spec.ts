@@ -37,7 +37,7 @@ describe('planDecommission', () => {
   it('reports a partition without a leader', () => {
     const { moves, obstacles } = plan([a1], { replicas: [9], leader: -1 });
     expect(moves).toEqual([]);
-    expect(obstacles).toEqual(['Cannot finish moving partition orders-0: there is no leader to copy from.']);
+    expect(obstacles).toEqual([expect.stringContaining('orders-0: it is offline and waits for broker(s) 9;')]);
   });
 
   it('redirects a reassignment to the broker, and leaves one that goes away from it', () => {

@@ -49,6 +49,7 @@ export function* readLayout(request: PlanRequest): Steps<Layout> {
   const loadBefore = new Map(brokers.map((broker) => [broker, loadOf(broker)]));
   const open = brokers.filter(({ state }) => state === 'open');
   return {
+    image,
     brokers,
     open,
     racks: [...new Set(open.map(({ rack }) => rack))],

@@ -1,6 +1,7 @@
 export type { LeaderRecoveryState, PartitionState } from './partition-state';
 export {
   awaitedBrokers,
+  offlineObstacle,
   offlinePartitionsByAwaitedBroker,
   UNCLEAN_ELECTION_HINT,
 } from './offline-partitions/awaited-brokers';

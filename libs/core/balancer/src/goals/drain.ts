@@ -1,3 +1,4 @@
+import { offlineObstacle } from '@milena/metadata';
 import { NO_NODE, type Steps } from '@milena/model';
 import { chooseBrokers } from '../choose-broker';
 import { assign, isLeaving, type Broker, type Layout, type Partition } from '../layout';
@@ -29,7 +30,8 @@ export function* drain(layout: Layout, selects: (replica: Broker) => boolean): S
 /** Replaces all replicas of the partition that leave in this plan, or none. Returns the reason if none. */
 function replaceLeaving(layout: Layout, partition: Partition): string | undefined {
   const { topic, replicas, index } = partition;
-  if (topic.image.partition(index)?.leader === NO_NODE) return 'there is no leader to copy from';
+  const state = topic.image.partition(index);
+  if (state?.leader === NO_NODE) return `it ${offlineObstacle(layout.image, state)}`;
   const leaving = leavingNow(partition);
   const staying = replicas.filter((replica) => !leaving.includes(replica));
   const chosen = chooseBrokers(layout, topic, staying, replicas.length - staying.length);

@@ -1,5 +1,5 @@
 import { decommissionObstacle } from '@milena/balancer';
-import type { MetadataImage } from '@milena/metadata';
+import { offlineObstacle, type MetadataImage } from '@milena/metadata';
 import { failure, NO_NODE, type Result } from '@milena/model';
 import { targetReplicas } from '../partitions/reassignment';
 import type { SetBrokerModeRequest } from './balancing-requests';
@@ -22,7 +22,7 @@ export function decommissionError(
     if (!state.replicas.includes(brokerId)) continue;
     return failure(
       'LEADER_NOT_AVAILABLE',
-      `${cannot} Partition ${topic.name}-${partition} is offline, so it cannot be copied. Restart one of brokers ${state.replicas.join()}, elect a leader uncleanly, or delete the topic.`,
+      `${cannot} Partition ${topic.name}-${partition} ${offlineObstacle(image, state)}.`,
     );
   }
   const rackLoss = allowRackLoss ? undefined : rackObstacle(image, brokerId, limits);

@@ -1,4 +1,11 @@
-import type { Balance, BalanceMove, MetadataImage, MetadataRecord, PartitionState } from '@milena/metadata';
+import {
+  offlineObstacle,
+  type Balance,
+  type BalanceMove,
+  type MetadataImage,
+  type MetadataRecord,
+  type PartitionState,
+} from '@milena/metadata';
 import { isSameList, NO_NODE } from '@milena/model';
 import type { ControllerDefaults } from '../controller-defaults';
 import { partitionChange, type PartitionTarget } from '../partitions/partition-change';
@@ -90,7 +97,7 @@ export class MoveBatch {
     const live = this.#live(move);
     if (live === undefined) return undefined;
     const { name, state, rules } = live;
-    if (state.leader === NO_NODE) return `partition ${name} has no leader`;
+    if (state.leader === NO_NODE) return `partition ${name} ${offlineObstacle(this.#image, state)}`;
     const assignment = reassignmentTo(state, move.to);
     const awaited = awaitedReplicas(assignment);
     const down = awaited.find((id) => !rules.isActive(id));

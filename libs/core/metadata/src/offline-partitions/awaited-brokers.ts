@@ -22,6 +22,16 @@ export function awaitedBrokers(image: MetadataImage, state: PartitionState): rea
   });
 }
 
+/** Why an offline partition cannot be copied, and what an operator can do, as a clause about the partition. */
+export function offlineObstacle(image: MetadataImage, state: PartitionState): string {
+  const awaited = awaitedBrokers(image, state);
+  if (awaited.length === 0) return 'is offline until the controller elects a leader';
+  return (
+    `is offline and waits for broker(s) ${awaited.join()}; start them with their log directories, ` +
+    'or give up records with `milena topic elect-leader --unclean` or by deleting the topic'
+  );
+}
+
 /** The number of offline partitions that wait for each broker, in order of broker id. */
 export function offlinePartitionsByAwaitedBroker(image: MetadataImage): ReadonlyMap<number, number> {
   const counts = new Map<number, number>();

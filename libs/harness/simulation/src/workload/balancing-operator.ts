@@ -1,12 +1,7 @@
 import { planBalance } from '@milena/balancer';
 import { cancelBalanceRpc, setBrokerModeRpc, startBalanceRpc } from '@milena/cluster-protocol';
 import { placementLimits, type SetBrokerModeRequest } from '@milena/controller';
-import {
-  isActiveBroker,
-  isBalanceActive,
-  offlinePartitionsByAwaitedBroker,
-  type MetadataImage,
-} from '@milena/metadata';
+import { isActiveBroker, isBalanceActive, type MetadataImage } from '@milena/metadata';
 import { addOffset, randomUuid, runAtOnce } from '@milena/model';
 import type { SeededRandom } from '@milena/platform/testing';
 import { createActiveControllerChannel, type ActiveControllerChannel } from '@milena/raft-driver';
@@ -116,7 +111,7 @@ export class BalancingOperator {
     } else if (first !== undefined && this.#random.chance(0.4)) {
       first.machine.crash('keep');
       world.mark('a dead broker was decommissioned');
-      void this.#restartIfAwaited(first);
+      void this.#followStalls(first.nodeId);
     }
     for (const { nodeId } of leaving) {
       await this.#setMode(nodeId, 'DECOMMISSION');
@@ -136,8 +131,8 @@ export class BalancingOperator {
         change,
       });
       if (outcome.hasResponse && outcome.response.result.ok) return void this.#checkModeLasts(brokerId, change);
-      // A dead broker may have the only complete copy of a partition.
-      if (outcome.hasResponse) this.options.brokers.find(({ nodeId }) => nodeId === brokerId)?.machine.start();
+      if (outcome.hasResponse && !outcome.response.result.ok)
+        this.#startIfNamed(brokerId, outcome.response.result.error.message);
       await this.#pause(POLL_MS);
     }
   }
@@ -154,13 +149,21 @@ export class BalancingOperator {
     }
   }
 
-  /**
-   * Until a dead broker is fenced, the controller accepts its decommission even if it has the only complete copy of a
-   * partition. That decommission must stall, and only a restart of the broker ends the stall without a loss of records.
-   */
-  async #restartIfAwaited({ nodeId, machine }: BrokerNode): Promise<void> {
+  /** Reads the reasons of a stall, as `milena broker decommission --wait` shows them, until the broker has left. */
+  async #followStalls(brokerId: number): Promise<void> {
     await this.#pause(DEAD_BROKER_WAIT_MS);
-    if (offlinePartitionsByAwaitedBroker(this.options.image()).has(nodeId)) machine.start();
+    await this.#until((now) => {
+      for (const { stall } of now.brokerModes()) this.#startIfNamed(brokerId, stall);
+      if (isBalanceActive(now.balance)) this.#startIfNamed(brokerId, now.balance.detail);
+      return now.brokerMode(brokerId)?.mode === 'DECOMMISSIONED';
+    });
+  }
+
+  /** Starts a dead broker only if the controller reports that an offline partition needs its records. */
+  #startIfNamed(brokerId: number, report: string): void {
+    const awaited = /is offline and waits for broker\(s\) ([\d,]+)/.exec(report)?.[1]?.split(',');
+    if (awaited?.includes(`${brokerId}`))
+      this.options.brokers.find(({ nodeId }) => nodeId === brokerId)?.machine.start();
   }
 
   #createTopic(name: string): Promise<void> {
