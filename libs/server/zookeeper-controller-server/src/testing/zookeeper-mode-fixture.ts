@@ -3,7 +3,7 @@ import { materializeBytes } from '@milena/bytes';
 import type { Rpc } from '@milena/cluster-protocol';
 import { resolveServerConfig, type ServerConfig } from '@milena/config-schema';
 import { DEFAULT_LOG_CONFIG, openLogDirectory } from '@milena/log-store';
-import { NO_EPOCH, offset, uuidFromBytes, type Endpoint, type Uuid } from '@milena/model';
+import { NO_EPOCH, offset, uuidFromBytes, type Endpoint, type Offset, type Uuid } from '@milena/model';
 import { noMeter, type CallOrigin, type Disk, type Platform } from '@milena/platform';
 import {
   createMemoryDisk,
@@ -245,18 +245,29 @@ export class ZookeeperModeFixture {
 
   /** Returns the values that a consumer can read from partition 0 of a topic. */
   async read(id: number, topic: string): Promise<readonly string[]> {
+    const values: string[] = [];
+    // A fetch ends with its segment.
+    for (let next = offset(0); ;) {
+      const batches = [...batchesOf(await this.#fetch(id, topic, next))];
+      const last = batches.at(-1);
+      if (last === undefined) return values;
+      values.push(...batches.flatMap(({ bytes }) => decodeRecords(bytes).map(({ value }) => String(value))));
+      next = last.header.nextOffset;
+    }
+  }
+
+  #fetch(id: number, topic: string, fetchOffset: Offset): Promise<Buffer> {
     const { replicaManager } = this.broker(id).server.context;
     const bounds = { maxBytes: 1 << 20, currentLeaderEpoch: NO_EPOCH, lastFetchedEpoch: NO_EPOCH };
-    const entries = [{ topicPartition: { topic, partition: 0 }, fetchOffset: offset(0), ...bounds }];
+    const entries = [{ topicPartition: { topic, partition: 0 }, fetchOffset, ...bounds }];
     const request = { maxWaitMs: 0, minBytes: 1, maxBytes: 1 << 20, isolation: 'uncommitted' as const, entries };
-    const records = await this.time.resolve(
+    return this.time.resolve(
       new Promise<Buffer>((resolve) => {
         replicaManager.fetch({ ...request, onResumed: undefined }, ([outcome]) =>
           resolve(materializeBytes(outcome?.records ?? Buffer.alloc(0))),
         );
       }),
     );
-    return [...batchesOf(records)].flatMap(({ bytes }) => decodeRecords(bytes).map(({ value }) => String(value)));
   }
 }
 
