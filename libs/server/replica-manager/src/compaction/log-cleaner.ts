@@ -206,8 +206,12 @@ export class LogCleaner {
   }
 
   #noteOverdue(partition: Partition, { lastOverdueOffset }: Compaction): void {
+    // Replicas roll and compact at different times, so it is normal for an ISR member to be one compaction behind.
+    const awaitedBefore = this.#awaitedReplicas(partition);
     this.#lastOverdueOffsets.set(partition, lastOverdueOffset);
-    const replicas = this.#awaitedReplicas(partition);
+    const replicas = this.#awaitedReplicas(partition).filter(
+      (id) => awaitedBefore.includes(id) || partition.leaderState?.isr.includes(id) !== true,
+    );
     if (replicas.length === 0) return;
     this.options.logger.warn(
       'retaining expired tombstones and transaction markers until replicas have compacted them',

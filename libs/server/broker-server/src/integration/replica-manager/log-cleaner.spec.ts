@@ -311,6 +311,20 @@ describe('a replica that is away for longer than delete.retention.ms', () => {
     expect(warnings.at(-1)).toMatchObject({ facts: { topic: TOPIC.name, replicas: [3] } });
   });
 
+  it('is no longer named once it is in sync and only one compaction behind', async () => {
+    const fixture = await compactedOn([1, 2, 3], { 'delete.retention.ms': '1' });
+    const warnings = () => fixture.broker(1).logger.lines.filter(({ message }) => message.startsWith('retaining'));
+    await stopBroker3(fixture);
+    await write(fixture, [['gone', null]]);
+    await fill(fixture, ['a'], 21);
+    await fixture.time.advance(BACKOFF_MS + 5_000);
+    await fixture.start(3);
+    await fixture.time.runUntil(() => fixture.partition.isr.includes(3), MINUTE);
+    await fill(fixture, ['a'], 21);
+    await fixture.time.advance(2 * BACKOFF_MS);
+    expect(warnings()).toEqual([]);
+  });
+
   it('is counted in milena_log_cleaner_partitions_awaiting_replica until it has compacted its log', async () => {
     const gauges: (() => unknown)[] = [];
     const gauge: Meter['gauge'] = (name, _help, read) => {
