@@ -28,6 +28,13 @@ export const { reservePort } = await loadSource('libs/adapter/platform-node/src/
 /** Returns `properties` with the overrides in `set`, which is an object or a function of `properties`. */
 export const amended = (properties, set) => ({ ...properties, ...(typeof set === 'function' ? set(properties) : set) });
 
+/** The properties in another node's file, as the base for node `id`. Two nodes cannot share an audit log. */
+export function propertiesModelledOn(path, id) {
+  const properties = readProperties(path);
+  const auditLog = properties['audit.log.file'];
+  return auditLog === undefined ? properties : { ...properties, 'audit.log.file': `${auditLog}-${id}` };
+}
+
 /** The keys that give a broker with these properties one more listener. */
 export function withListener(properties, { name, protocol, address }) {
   const map = 'listener.security.protocol.map';

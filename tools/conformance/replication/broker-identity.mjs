@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { milena, milenaJson } from '../harness/cluster.mjs';
 import { metadataOf, produceLines, readAll } from '../harness/clients/kcat.mjs';
 import { expect, run as runCommand, until } from '../harness/process.mjs';
-import { readProperties, reservePort, writeProperties } from '../harness/properties.mjs';
+import { propertiesModelledOn, readProperties, reservePort, writeProperties } from '../harness/properties.mjs';
 
 export const title = 'a duplicate broker id is rejected; a broker with an empty disk catches up before it leads';
 export const needs = ['kcat'];
@@ -22,7 +22,7 @@ const configOf = (process_) => process_.argv[process_.argv.indexOf('--config') +
  */
 async function impostor(cluster, clusterId, note) {
   const original = cluster.process('broker', 1);
-  const properties = readProperties(configOf(original));
+  const properties = propertiesModelledOn(configOf(original), 'impostor');
   const folder = join(cluster.data, 'impostor');
   mkdirSync(folder);
   const ports = [await reservePort(), await reservePort(), await reservePort()];

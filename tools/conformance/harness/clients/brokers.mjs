@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { milena } from '../cluster.mjs';
 import { run } from '../process.mjs';
-import { readProperties, reservePort, writeProperties } from '../properties.mjs';
+import { propertiesModelledOn, reservePort, writeProperties } from '../properties.mjs';
 import { describeQuorum } from './controllers.mjs';
 
 /** Path of a broker's server.properties. */
@@ -21,7 +21,7 @@ export async function addBroker(cluster, { id, model, set = {} }) {
   for (const name of Object.keys(modelListeners)) listeners[name] = `127.0.0.1:${await reservePort()}`;
   const { monitor, ...others } = listeners;
   writeProperties(config, {
-    ...readProperties(modelConfig),
+    ...propertiesModelledOn(modelConfig, id),
     'node.id': `${id}`,
     listeners: Object.entries(others)
       .map(([name, address]) => `${name}://${address}`)

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { milena, milenaJson, root } from '../cluster.mjs';
 import { kafkaClassPath } from '../prerequisites.mjs';
 import { run, until } from '../process.mjs';
-import { readProperties, reservePort, writeProperties } from '../properties.mjs';
+import { propertiesModelledOn, reservePort, writeProperties } from '../properties.mjs';
 import { javaToolSecurity } from '../secured/client-security.mjs';
 
 const host = '127.0.0.1';
@@ -51,7 +51,7 @@ export async function startJoiner(cluster, { id, model, bootstrap, set = {} }) {
   const [address, monitor] = [`${host}:${await reservePort()}`, `${host}:${await reservePort()}`];
   mkdirSync(folder, { recursive: true });
   writeProperties(config, {
-    ...readProperties(configOf(cluster, model)),
+    ...propertiesModelledOn(configOf(cluster, model), id),
     'node.id': `${id}`,
     listeners: `CONTROLLER://${address}`,
     'advertised.listeners': `CONTROLLER://${address}`,
