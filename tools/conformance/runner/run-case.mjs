@@ -15,6 +15,9 @@ const NO_CLUSTER_SELECTED = {
   MILENA_COMMAND_CONFIG: '',
 };
 
+/** KafkaJS causes this warning, which would otherwise be the first thing in the report of a failure. */
+const WITHOUT_KAFKAJS_WARNING = '--disable-warning=TimeoutNegativeWarning';
+
 /** Temporary directories of the cases in progress. */
 const inProgress = new Set();
 
@@ -33,7 +36,7 @@ export async function runCase({ file, kind, timeoutMs }, rounds) {
   const [stdout, stderr] = [join(folder, 'stdout'), join(folder, 'stderr')];
   const outputs = [openSync(stdout, 'a'), openSync(stderr, 'a')];
   const args = [join(import.meta.dirname, 'case-process.mjs'), file, kind, ...(rounds ? [`${rounds}`] : [])];
-  const child = spawn(process.execPath, args, {
+  const child = spawn(process.execPath, [WITHOUT_KAFKAJS_WARNING, ...args], {
     stdio: ['ignore', ...outputs],
     env: { ...process.env, ...NO_CLUSTER_SELECTED, TMPDIR: folder, CONFORMANCE_CASE: folder },
     timeout: rounds ? undefined : timeoutMs,
