@@ -6,6 +6,7 @@ import { expect, run as runCommand, until } from '../harness/process.mjs';
 export const title =
   "milena cluster health reports rejected writes by the brokers' min.insync.replicas, a lost voter and a lost quorum";
 export const needs = ['kcat'];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 300_000;
 export const covers = [

@@ -6,6 +6,7 @@ import { until } from '../harness/process.mjs';
 export const title =
   'a reassignment completes while a replica that stays is down, and partitions can be added during a reassignment';
 export const needs = ['kcat'];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 240_000;
 export const covers = ['libs/core/controller/src/partitions/', 'libs/core/controller/src/topics/'];

@@ -6,6 +6,7 @@ import { capture, expect, until } from '../harness/process.mjs';
 
 export const title = 'a share group of Java consumers accepts every record once while a partition leader is killed';
 export const needs = ['python', 'kafkaTools'];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 180_000;
 export const covers = [

@@ -4,6 +4,7 @@ import { expect, until } from '../harness/process.mjs';
 
 export const title = "an empty controller with a voter's node.id replaces that voter only when it is dead";
 export const needs = [];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 180_000;
 export const covers = ['libs/core/raft/src/voters/'];

@@ -12,6 +12,7 @@ import { expect, run as runCommand } from '../harness/process.mjs';
 export const title =
   'brokers keep serving and keep their metadata beside controllers that were formatted again, with any cluster id';
 export const needs = ['kcat'];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 240_000;
 export const covers = ['libs/server/raft-driver/', 'libs/server/broker-lifecycle/'];

@@ -10,6 +10,7 @@ import { javaToolSecurity } from '../harness/secured/client-security.mjs';
 export const title =
   'Java and librdkafka consumers with client.rack read from the follower in their rack, never beyond the high watermark';
 export const needs = ['kcat', 'kafkaTools'];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 300_000;
 export const covers = ['libs/server/replica-manager/src/fetch/'];

@@ -8,6 +8,7 @@ import { expect, until } from '../harness/process.mjs';
 export const title =
   'a follower that stalls stays in an ISR that needs it for min.insync.replicas, so a producer writes no duplicates';
 export const needs = ['kcat', 'python'];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 120_000;
 export const covers = ['libs/core/controller/src/cluster/fast-fencing.ts', 'libs/server/broker-lifecycle/src/'];

@@ -10,6 +10,7 @@ import { expect, run as runTool, until } from '../harness/process.mjs';
 export const title =
   'a compacted topic retains the last value of every key while eight producers write and brokers are killed';
 export const needs = ['kcat', 'python', 'kafkaTools'];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 120_000;
 export const covers = [

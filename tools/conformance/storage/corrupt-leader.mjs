@@ -7,6 +7,7 @@ import { expect, run as execute, until } from '../harness/process.mjs';
 
 export const title = 'a corrupt leader hands over its leadership only after a paused follower has its acks=1 records';
 export const needs = ['kcat'];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 150_000;
 export const covers = ['libs/server/log-scrubber/src/resign-leadership.ts'];

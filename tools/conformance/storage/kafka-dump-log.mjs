@@ -6,6 +6,7 @@ import { expect } from '../harness/process.mjs';
 
 export const title = 'kafka-dump-log reads segments and indexes, after SIGTERM and after kill -9 and a restart';
 export const needs = ['kcat', 'kafkaTools'];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 120_000;
 export const covers = ['libs/engine/log-store/', 'libs/format/record-batch/'];

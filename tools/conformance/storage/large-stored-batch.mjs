@@ -6,6 +6,7 @@ import { run as runTool, until } from '../harness/process.mjs';
 
 export const title = 'the log cleaner compacts a gzip batch of 70 MB after max.message.bytes was lowered';
 export const needs = ['kcat', 'kafkaTools'];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 180_000;
 export const covers = ['libs/engine/log-store/src/compaction/compaction-run.ts'];

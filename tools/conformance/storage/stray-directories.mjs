@@ -8,6 +8,7 @@ import { fetchFrom } from '../harness/secured/client-security.mjs';
 
 export const title = 'stray directories show in health and metrics, and deleting them never touches a live replica';
 export const needs = ['kcat'];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 240_000;
 export const covers = ['libs/engine/log-store/src/directory/', 'libs/server/replica-manager/src/log-dirs/'];
