@@ -223,6 +223,10 @@ export class GroupCoordinator {
   commitOffsets(request: CommitOffsetsRequest, now: Moment, respond: Respond<CommitOffsetsResponse>): void {
     const { groupId, generationId } = request;
     this.#step(now, () => {
+      // OffsetCommit accepts the empty group id, because it was the default of old consumers.
+      if (groupId === '' && request.transaction !== undefined) {
+        return this.#outbox.addResponse(respond, uniformCommitResponse(request, 'INVALID_GROUP_ID'));
+      }
       const membership = groupMembership(this.#context.image().group(groupId), this.#context.topics());
       if (membership !== undefined) {
         return writeOffsets(this.#context, request, respond, validateOffsetCommit(membership, request));
@@ -240,6 +244,7 @@ export class GroupCoordinator {
 
   deleteOffsets(request: DeleteOffsetsRequest, now: Moment, respond: Respond<DeleteOffsetsResponse>): void {
     this.#step(now, () => {
+      if (request.groupId === '') return this.#outbox.addResponse(respond, { error: 'INVALID_GROUP_ID', topics: [] });
       const consumers = this.#consumerGroups.find(request.groupId);
       if (consumers !== undefined) {
         const read = subscribedNames(consumers);

@@ -11,6 +11,7 @@ export const alterShareGroupOffsetsApi: ApiHandler<typeof alterShareGroupOffsets
   api: alterShareGroupOffsets,
   async handle({ groupId, topics }, { broker }) {
     if (!areShareGroupsEnabled(broker)) return { ...SHARE_GROUPS_DISABLED, responses: [] };
+    if (groupId === '') return { ...errorWithText('INVALID_GROUP_ID'), responses: [] };
     const image = broker.image();
     const errorOf = (name: string, wanted: { readonly partitionIndex: number; readonly startOffset: number }) => {
       const found = requestedPartition(image, { name }, wanted.partitionIndex);

@@ -10,6 +10,7 @@ export const deleteShareGroupOffsetsApi: ApiHandler<typeof deleteShareGroupOffse
   api: deleteShareGroupOffsets,
   async handle({ groupId, topics }, { broker }) {
     if (!areShareGroupsEnabled(broker)) return { ...SHARE_GROUPS_DISABLED, responses: [] };
+    if (groupId === '') return { ...errorWithText('INVALID_GROUP_ID'), responses: [] };
     const image = broker.image();
     const named = topics.map(({ topicName }) => ({ topicName, topicId: topicIdOf(image, topicName) }));
     const known = named.filter(({ topicId }) => topicId !== ZERO_UUID);
