@@ -199,3 +199,12 @@ describe('group.consumer.migration.policy', () => {
     expect(scenario.lines).toContainEqual(expect.stringContaining('x: joined'));
   });
 });
+
+describe('LeaveGroup for a consumer group', () => {
+  it('returns no member id for a static member that the request names by its instance id only', () => {
+    const scenario = new Scenario({});
+    scenario.consume('a', { ...JOINING, instanceId: 'instance' });
+    scenario.leave({ groupId, members: [{ memberId: '', groupInstanceId: 'instance' }] });
+    expect(scenario.lines.at(-1)).toBe('left: instance NONE');
+  });
+});

@@ -200,7 +200,7 @@ export class Scenario {
 
   leave(request: Parameters<GroupCoordinator['leaveGroup']>[0]): void {
     this.#coordinator.leaveGroup(request, this.#now(), ({ error, members }) => {
-      const outcomes = members.map((member) => `${member.groupInstanceId ?? member.memberId} ${member.error}`);
+      const outcomes = members.map((member) => `${member.memberId || member.groupInstanceId} ${member.error}`);
       this.lines.push(`left: ${error === 'NONE' ? outcomes.join(', ') : error}`);
     });
     this.#settle();

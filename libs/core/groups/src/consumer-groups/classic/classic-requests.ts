@@ -105,7 +105,7 @@ export class ClassicRequests {
       const memberId = found.value;
       const error = gone.has(memberId) ? 'UNKNOWN_MEMBER_ID' : 'NONE';
       gone.add(memberId);
-      return { memberId, ...instance, error };
+      return { memberId: leaving.memberId, ...instance, error };
     });
     if (gone.size > 0) this.groups.remove(edit, [...gone]);
     this.groups.respondWhenCommitted<LeaveGroupResponse>(edit, respond, {
