@@ -85,11 +85,11 @@ describe('OffsetFetch of several groups', () => {
     expect(requested.map(({ groupId }) => groupId)).toEqual(['g', 'h']);
   });
 
-  it('identifies topics by id in version 10', async () => {
+  it('identifies topics by id in version 10, and returns unknown ids last', async () => {
     const { fake } = broker({ error: 'NONE', topics: [...found().topics, ...found('gone').topics] });
     const topics = [
-      { topicId: AUDIT.id, partitionIndexes: [0] },
       { topicId: testUuid(99), partitionIndexes: [3] },
+      { topicId: AUDIT.id, partitionIndexes: [0] },
     ];
     const groups = [
       { groupId: 'g', topics },

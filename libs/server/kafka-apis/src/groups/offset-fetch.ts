@@ -117,7 +117,9 @@ function requestedOffsets(
   fetched: readonly FetchedOffsets[],
 ): readonly TopicResponse[] {
   const byTopic = new Map(fetched.map(({ topic, partitions }) => [topic, partitions]));
-  return named.map(({ topic: { name, topicId, partitionIndexes }, name: known }) => {
+  // Kafka lists the topics with an unknown id last.
+  const ordered = named.toSorted((left, right) => Number(left.name === undefined) - Number(right.name === undefined));
+  return ordered.map(({ topic: { name, topicId, partitionIndexes }, name: known }) => {
     if (known === undefined) {
       const code = errorCode('UNKNOWN_TOPIC_ID');
       return { name, topicId, partitions: partitionIndexes.map((index) => nothingFetched(index, code)) };
