@@ -46,4 +46,16 @@ describe('StreamsGroupDescribe', () => {
       { errorCode: errorCode('INVALID_GROUP_ID'), groupId: '' },
     ]);
   });
+
+  it.each([
+    [false, 0],
+    [true, 1],
+  ])('reports a topology description as not stored if it is requested: %s', async (isRequested, status) => {
+    const fake = new FakeBroker();
+    fake.commit([{ type: 'FeatureLevelRecord', name: 'streams.version', featureLevel: 1 }]);
+    fake.groups = { describeStreamsGroup: () => Promise.resolve(GROUP) };
+    const request = { groupIds: ['g'], includeAuthorizedOperations: false, includeTopologyDescription: isRequested };
+    const { groups } = await fake.call(streamsGroupDescribe, 1, request);
+    expect(groups).toMatchObject([{ topologyDescription: null, topologyDescriptionStatus: status }]);
+  });
 });

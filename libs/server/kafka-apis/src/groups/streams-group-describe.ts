@@ -9,20 +9,25 @@ import { mapInSlices } from '../map-in-slices';
 
 type GroupResponse = ResponseInputOf<typeof streamsGroupDescribe>['groups'][number];
 
+/** The statuses of a topology description. Kafka stores descriptions only with a plugin, and Milena never does. */
+const NOT_REQUESTED = 0;
+const NOT_STORED = 1;
+
 /** StreamsGroupDescribe: the state, topology and members of streams groups. Duplicate group ids are described once. */
 export const streamsGroupDescribeApi: ApiHandler<typeof streamsGroupDescribe> = {
   api: streamsGroupDescribe,
-  async handle({ groupIds, includeAuthorizedOperations }, context) {
+  async handle({ groupIds, includeAuthorizedOperations, includeTopologyDescription }, context) {
     const { broker, access } = context;
     const operations = (groupId: string): number =>
       includeAuthorizedOperations ? access.operationBits('GROUP', groupId) : NO_AUTHORIZED_OPERATIONS;
+    const topologyDescriptionStatus = includeTopologyDescription ? NOT_STORED : NOT_REQUESTED;
     const isOn = isRebalanceProtocolEnabled('streams', broker);
     const groups = await mapInSlices(context, new Set(groupIds), async (groupId): Promise<GroupResponse> => {
       if (!isOn) return failed(groupId, 'UNSUPPORTED_VERSION');
       if (groupId === '') return failed(groupId, 'INVALID_GROUP_ID');
       const described = await broker.groups.describeStreamsGroup(groupId);
       if (described.error !== 'NONE') return failed(groupId, described.error);
-      return { ...groupResponse(described), authorizedOperations: operations(groupId) };
+      return { ...groupResponse(described), authorizedOperations: operations(groupId), topologyDescriptionStatus };
     });
     return { groups };
   },
