@@ -29,7 +29,7 @@ export const describeQuorumApi: NodeApiHandler<typeof describeQuorum> = {
     const nodes = response.value.voters.flatMap(({ replica, endpoint }) =>
       endpoint === undefined ? [] : [{ nodeId: replica.id, listeners: [{ name: listenerName, ...endpoint }] }],
     );
-    return { errorCode: 0, topics: [metadataLog(response.value)], nodes };
+    return { errorCode: 0, errorMessage: '', topics: [metadataLog(response.value)], nodes };
   },
 };
 
@@ -57,6 +57,7 @@ function metadataLog(quorum: Quorum): TopicResponse {
   const partition = {
     partitionIndex,
     errorCode: errorCode(quorum.error),
+    errorMessage: quorum.error === 'NONE' ? '' : null,
     leaderId: quorum.leaderId,
     leaderEpoch: quorum.epoch,
     highWatermark: quorum.highWatermark ?? -1,

@@ -28,7 +28,7 @@ describe('DescribeQuorum', () => {
     const partition = {
       partitionIndex: 0,
       errorCode: 0,
-      errorMessage: null,
+      errorMessage: '',
       leaderId: 101,
       leaderEpoch: 3,
       highWatermark: 9,
@@ -37,7 +37,7 @@ describe('DescribeQuorum', () => {
     };
     expect(response).toEqual({
       errorCode: 0,
-      errorMessage: null,
+      errorMessage: '',
       topics: [{ topicName: LOG.topicName, partitions: [partition] }],
       nodes: [{ nodeId: 101, listeners: [{ name: 'CONTROLLER', host: 'controller', port: 60_000 }] }],
     });
