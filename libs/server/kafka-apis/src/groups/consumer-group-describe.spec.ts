@@ -15,9 +15,24 @@ const GROUP: ConsumerGroupDescription = {
   ],
 };
 
+const GROUP_VERSION_1 = { type: 'FeatureLevelRecord', name: 'group.version', featureLevel: 1 } as const;
+
 describe('ConsumerGroupDescribe', () => {
+  it.each([
+    ['group.version is 0', {}, 0],
+    ['the broker allows only classic groups', { 'group.coordinator.rebalance.protocols': 'classic' }, 1],
+  ])('returns UNSUPPORTED_VERSION while %s', async (_, config, featureLevel) => {
+    const fake = new FakeBroker(config);
+    fake.commit([{ ...GROUP_VERSION_1, featureLevel }]);
+    fake.groups = { describeConsumerGroup: () => Promise.resolve(GROUP) };
+    const request = { groupIds: ['g'], includeAuthorizedOperations: false };
+    const { groups } = await fake.call(consumerGroupDescribe, 1, request);
+    expect(groups).toMatchObject([{ errorCode: errorCode('UNSUPPORTED_VERSION'), groupId: 'g' }]);
+  });
+
   it('lists members with their assignments, and omits deleted topics', async () => {
     const fake = new FakeBroker();
+    fake.commit([GROUP_VERSION_1]);
     const requested: string[] = [];
     fake.groups = {
       describeConsumerGroup: (groupId) => {
@@ -56,6 +71,7 @@ it('omits subscribed topics that the caller may not describe', async () => {
   const fake = new FakeBroker({ 'authorizer.class.name': 'any' });
   const acl = { type: 'AccessControlEntryRecord', patternType: 'LITERAL', principal: 'User:*', host: '*' } as const;
   fake.commit([
+    GROUP_VERSION_1,
     { ...acl, resourceType: 'GROUP', resourceName: 'g', operation: 'DESCRIBE', permissionType: 'ALLOW' },
     { ...acl, resourceType: 'TOPIC', resourceName: EVENTS.name, operation: 'DESCRIBE', permissionType: 'ALLOW' },
   ]);

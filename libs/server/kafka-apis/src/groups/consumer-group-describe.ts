@@ -5,6 +5,7 @@ import type { MetadataImage } from '@milena/metadata';
 import { errorCode, errorInfo } from '@milena/model';
 import type { ApiHandler } from '../api-handler';
 import { mapInSlices } from '../map-in-slices';
+import { isRebalanceProtocolEnabled } from './group-protocol';
 
 type GroupResponse = ResponseInputOf<typeof consumerGroupDescribe>['groups'][number];
 
@@ -22,7 +23,9 @@ export const consumerGroupDescribeApi: ApiHandler<typeof consumerGroupDescribe> 
     const image = broker.image();
     const operations = (groupId: string): number =>
       includeAuthorizedOperations ? access.operationBits('GROUP', groupId) : NO_AUTHORIZED_OPERATIONS;
+    const isEnabled = isRebalanceProtocolEnabled('consumer', broker);
     const groups = await mapInSlices(context, new Set(groupIds), async (groupId): Promise<GroupResponse> => {
+      if (!isEnabled) return failed(groupId, 'UNSUPPORTED_VERSION');
       if (groupId === '') return failed(groupId, 'INVALID_GROUP_ID');
       const described = await broker.groups.describeConsumerGroup(groupId);
       if (described.error !== 'NONE') return failed(groupId, described.error);
