@@ -1,4 +1,5 @@
 import { consumerAssignment, consumerSubscription } from '@milena/kafka-protocol';
+import type { JoinGroupRequest } from './membership-requests';
 import { CONSUMER_GROUPS } from './testing/fixtures';
 import { Scenario } from './testing/scenario';
 import { applicationOf } from './testing/streams-application';
@@ -206,5 +207,24 @@ describe('LeaveGroup for a consumer group', () => {
     scenario.consume('a', { ...JOINING, instanceId: 'instance' });
     scenario.leave({ groupId, members: [{ memberId: '', groupInstanceId: 'instance' }] });
     expect(scenario.lines.at(-1)).toBe('left: instance NONE');
+  });
+});
+
+describe('JoinGroup for a consumer group', () => {
+  function joinResponses(request: Partial<JoinGroupRequest>): readonly string[] {
+    const scenario = new Scenario({});
+    scenario.consume('a', JOINING);
+    return outputOf(scenario, () => scenario.join('x', { groupId, topics, ...request }));
+  }
+
+  it('issues a member id before it parses the subscription', () => {
+    const protocols = [{ name: 'range', metadata: Buffer.of(0) }];
+    expect(joinResponses({ protocols, requiresKnownMemberId: true })).toEqual([
+      expect.stringContaining('MEMBER_ID_REQUIRED'),
+    ]);
+  });
+
+  it('returns no member id with any other error', () => {
+    expect(joinResponses({ memberId: 'claimed', protocolType: 'connect' })).toEqual(['x: INCONSISTENT_GROUP_PROTOCOL']);
   });
 });

@@ -1,5 +1,5 @@
 import type { ConsumerGroup } from '@milena/group-metadata';
-import { failure, success, type Result } from '@milena/model';
+import { failure, success, type ErrorName, type Result } from '@milena/model';
 import { failedJoin, failedSync } from '../../classic-groups/membership';
 import type { GroupContext } from '../../group-context';
 import type {
@@ -18,7 +18,7 @@ import type { Respond } from '../../outbox';
 import type { ConsumerGroups } from '../consumer-groups';
 import type { GroupEdit } from '../group-edit';
 import { classicMember, hasToRejoin, syncConsumerGroup } from './classic-member';
-import { joinConsumerGroup, subscriptionOf } from './join-group';
+import { hasCommonProtocol, joinConsumerGroup } from './join-group';
 
 /**
  * Handles classic protocol requests for consumer groups (KIP-848), which have both kinds of member during an online
@@ -34,20 +34,18 @@ export class ClassicRequests {
     const { outbox, newMemberId } = this.context;
     const { groupId, groupInstanceId, clientId, requiresKnownMemberId, rebalanceTimeoutMs, sessionTimeoutMs } = request;
     const { canUpgrade, canDowngrade } = edit.around.settings;
+    // Unlike a classic group, Kafka's consumer group does not return the member id of a rejected request.
+    const reject = (error: ErrorName): void => outbox.addResponse(respond, failedJoin('', error));
     // group.consumer.migration.policy=disabled allows no group with members of both protocols.
-    if (!canUpgrade && !canDowngrade) {
-      return outbox.addResponse(respond, failedJoin(request.memberId, 'INCONSISTENT_GROUP_PROTOCOL'));
-    }
+    if (!canUpgrade && !canDowngrade) return reject('INCONSISTENT_GROUP_PROTOCOL');
     const memberId = request.memberId === '' ? newMemberId(groupInstanceId ?? clientId) : request.memberId;
-    if (subscriptionOf(edit.group, memberId, request) === undefined) {
-      return outbox.addResponse(respond, failedJoin(request.memberId, 'INCONSISTENT_GROUP_PROTOCOL'));
-    }
+    if (!hasCommonProtocol(edit.group, memberId, request)) return reject('INCONSISTENT_GROUP_PROTOCOL');
     if (request.memberId === '' && groupInstanceId === undefined && requiresKnownMemberId) {
       return outbox.addResponse(respond, failedJoin(memberId, 'MEMBER_ID_REQUIRED'));
     }
     const isReplacing = groupInstanceId !== undefined && edit.group.staticMembers.has(groupInstanceId);
     const joined = joinConsumerGroup(edit, request, memberId);
-    if (!joined.ok) return outbox.addResponse(respond, failedJoin(request.memberId, joined.error.code));
+    if (!joined.ok) return reject(joined.error.code);
     // Static members that are rolled back to the classic protocol never leave, which would downgrade the group.
     if (isReplacing) this.groups.maybeDowngrade(edit);
     const { deadlines } = this.groups;
@@ -56,7 +54,7 @@ export class ClassicRequests {
     this.groups.respondWhenCommitted(edit, respond, {
       operation: 'classic member joins',
       response: joined.value,
-      errorResponse: (error) => failedJoin(request.memberId, error),
+      errorResponse: (error) => failedJoin('', error),
     });
   }
 

@@ -46,22 +46,22 @@ export function joinConsumerGroup(
   });
 }
 
-/**
- * Parses the member's subscription. Returns undefined if it is not a consumer or has no protocol in common with the
- * other classic members.
- */
-export function subscriptionOf(
+/** Whether the member is a consumer, and has a protocol in common with the other classic members. */
+export function hasCommonProtocol(
   { members }: ConsumerGroup,
   memberId: string,
-  request: JoinGroupRequest,
-): Subscription | undefined {
-  const { protocolType, protocols } = request;
-  const [first] = protocols;
-  if (protocolType !== CONSUMER_PROTOCOL_TYPE || first === undefined) return undefined;
+  { protocolType, protocols }: JoinGroupRequest,
+): boolean {
   const others = members.filter(({ classic }, id) => classic !== undefined && id !== memberId);
   const isCommon = (name: string): boolean =>
     others.every(({ classic }) => classic?.protocols.some((protocol) => protocol.name === name) === true);
-  if (!protocols.some(({ name }) => isCommon(name))) return undefined;
+  return protocolType === CONSUMER_PROTOCOL_TYPE && protocols.some(({ name }) => isCommon(name));
+}
+
+/** Parses the member's subscription. Returns undefined if it is malformed, or the member has no common protocol. */
+function subscriptionOf(group: ConsumerGroup, memberId: string, request: JoinGroupRequest): Subscription | undefined {
+  const [first] = request.protocols;
+  if (first === undefined || !hasCommonProtocol(group, memberId, request)) return undefined;
   try {
     return consumerSubscription.decode(first.metadata);
   } catch (error) {
