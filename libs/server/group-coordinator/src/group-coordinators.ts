@@ -73,8 +73,8 @@ export interface GroupCoordinatorsOptions extends CoordinatorTopicOptions {
 /**
  * A broker's group coordinators, as API handlers use them: one per `__consumer_offsets` partition that it leads.
  *
- * Invalid client input never throws. If this broker cannot serve a request, the error is COORDINATOR_NOT_AVAILABLE (the
- * topic does not exist), NOT_COORDINATOR (another broker leads, or leadership was lost before the outcome was known) or
+ * Invalid client input never throws. If this broker cannot serve a request, the error is NOT_COORDINATOR (the topic does
+ * not exist, another broker leads, or leadership was lost before the outcome was known) or
  * COORDINATOR_LOAD_IN_PROGRESS, which Heartbeat reports as NONE and SyncGroup as REBALANCE_IN_PROGRESS. A response that
  * reflects a change is sent only after the change is committed with acks=all.
  */
@@ -331,7 +331,7 @@ export class GroupCoordinators {
   }
 
   #coordinator(groupId: string): ActiveCoordinator | ErrorName {
-    if (!this.#topic.exists) return 'COORDINATOR_NOT_AVAILABLE';
+    if (!this.#topic.exists) return 'NOT_COORDINATOR';
     return this.#partitions.coordinator(this.partitionFor(groupId));
   }
 }

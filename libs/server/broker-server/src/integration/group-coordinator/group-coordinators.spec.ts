@@ -50,7 +50,7 @@ describe('coordinator lookup', () => {
     fixture.controller.isDown = true;
     const located = await fixture.time.resolve(fixture.groups(1).locate('g'), 60_000);
     expect(located).toMatchObject({ ok: false, error: { code: 'COORDINATOR_NOT_AVAILABLE' } });
-    expect(await fixture.commit(1, { ...GROUP, offset: 1 })).toBe('COORDINATOR_NOT_AVAILABLE');
+    expect(await fixture.commit(1, { ...GROUP, offset: 1 })).toBe('NOT_COORDINATOR');
   });
 
   test('works on every broker, but only the partition leader coordinates', async () => {
