@@ -43,7 +43,7 @@ const fingerprint = (folder, isIngredient = () => true) =>
     .map((name) => readFileSync(ours(folder, name), 'utf8'));
 
 const venv = cached('venv', ...pythonClients);
-const jars = (folder) => cached(folder, ...fingerprint(folder));
+const jars = (folder) => cached(folder.replace('/', '-'), ...fingerprint(folder));
 const goProgram = (folder) => join(cached(folder, ...fingerprint(folder)), folder);
 
 const goClients = () => cached('go-clients', ...fingerprint('client-matrix', (name) => /\.(go|mod|sum)$/.test(name)));
@@ -54,6 +54,13 @@ export const python = () => join(venv, 'bin', 'python');
 export const kafkaClassPath = () => join(jars('kafka-tools'), '*');
 /** Class path of Apache Kafka 3.9, the last version with ZooKeeper, and of its ZooKeeper. */
 export const kafka3ClassPath = () => join(jars('kafka-3'), '*');
+const kafkaTestJars = join('kafka-tests', 'jars');
+const kafkaTestSources = join('kafka-tests', 'java');
+/** Directory of the classes in kafka-tests/java, and of the index of Apache Kafka's integration tests. */
+export const kafkaTestClasses = () =>
+  cached('kafka-tests-classes', ...fingerprint(kafkaTestJars), ...fingerprint(kafkaTestSources));
+/** Class path of Apache Kafka's integration tests. `classes` comes first, because it replaces classes in the jars. */
+export const kafkaTestsClassPath = (classes = kafkaTestClasses()) => `${classes}:${join(jars(kafkaTestJars), '*')}`;
 /** Class path of Kafka Streams. */
 export const streamsClassPath = () => join(jars('kafka-streams'), '*');
 /** Class path of Apache Flink with its connector to Kafka. */
@@ -121,6 +128,22 @@ export function copyDependencies(pom, into) {
 
 const copyJars = (folder) => once(jars(folder), (into) => copyDependencies(ours(folder, 'pom.xml'), into));
 
+async function buildKafkaTestClasses(into) {
+  const sources = readdirSync(ours(kafkaTestSources)).map((name) => ours(kafkaTestSources, name));
+  const options = [
+    '-J-XX:TieredStopAtLevel=1',
+    '-J-XX:+UseSerialGC',
+    '-proc:none',
+    '-cp',
+    kafkaTestsClassPath(into),
+    '-d',
+    into,
+  ];
+  await run('javac', [...options, ...sources], { timeoutMs: slowBuildMs });
+  const prepare = ['-XX:TieredStopAtLevel=1', '-cp', kafkaTestsClassPath(into), 'milena.PrepareTests'];
+  await run('java', [...prepare, jars(kafkaTestJars), into], { timeoutMs: slowBuildMs });
+}
+
 async function goIsThere() {
   const { stdout } = await run('go', ['version']).catch(() => {
     throw new Error('Go is not installed (1.23 or later builds it)');
@@ -176,6 +199,7 @@ const providers = {
   kafkaTools: () => copyJars('kafka-tools'),
   kafka3: () => copyJars('kafka-3'),
   kafkaStreams: () => copyJars('kafka-streams'),
+  kafkaTests: () => copyJars(kafkaTestJars).then(() => once(kafkaTestClasses(), buildKafkaTestClasses)),
   flink: () => copyJars('flink'),
   connect: () => copyJars('connect'),
   zookeeperTools: () => copyJars('zookeeper-tools'),

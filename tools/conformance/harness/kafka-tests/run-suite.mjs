@@ -1,0 +1,41 @@
+// What the cases in kafka-tests/ have in common.
+import { mkdtempSync, readFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect } from '../process.mjs';
+import { findTests, runTests, selectTests } from './run-tests.mjs';
+import { SUITES } from './suites.mjs';
+
+/** A test fails its case only if it also fails on two fresh clusters. */
+const ATTEMPTS = 3;
+
+function readNotTriaged() {
+  const lines = readFileSync(join(import.meta.dirname, 'not-triaged.txt'), 'utf8').split('\n');
+  return lines.filter((line) => line !== '' && !line.startsWith('#'));
+}
+
+/**
+ * Runs the classes of a suite, and throws unless every result matches expected-failures.txt.
+ * @param {keyof typeof SUITES} suite
+ * @param {(text: string) => void} note
+ */
+export async function runSuite(suite, note) {
+  const all = findTests();
+  const notTriaged = new Set(selectTests(all, readNotTriaged()));
+  const inSuites = new Set(selectTests(all, Object.values(SUITES).flat()));
+  const unlisted = all.filter((test) => !inSuites.has(test) && !notTriaged.has(test)).map(({ name }) => name);
+  expect(unlisted.length === 0, `neither suites.mjs nor not-triaged.txt lists ${unlisted.join(', ')}`);
+  const tests = selectTests(all, SUITES[suite]).filter((test) => !notTriaged.has(test));
+  /** @type {import('./run-tests.mjs').TestResult[]} */
+  const results = [];
+  const logDirectory = mkdtempSync(join(tmpdir(), 'milena-kafka-tests-'));
+  const report = (result) => {
+    results.push(result);
+    if (result.attempt > 1) note(`${result.test.name} ran ${result.attempt} times`);
+  };
+  await runTests(tests, { jobs: 1, attempts: ATTEMPTS, logDirectory, report });
+  const problems = results.flatMap((result) => result.problems.map((problem) => `${result.test.name}: ${problem}`));
+  expect(problems.length === 0, `${problems.join('\n')}\nRepeat a test with: npm run kafka-tests -- CLASS#METHOD`);
+  const byKind = Map.groupBy(results, ({ test }) => test.expected.at(-1)?.kind.toLowerCase() ?? 'passed');
+  note([...byKind].map(([kind, { length }]) => `${kind}: ${length}`).join(', '));
+}
