@@ -18,7 +18,9 @@ const SOFTWARE_WORD = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$/;
 export const apiVersionsApi: ApiHandler<typeof apiVersions> = {
   api: apiVersions,
   handle(request, context) {
-    const { broker, connection, clientTelemetry } = context;
+    const { broker, connection, clientTelemetry, sasl } = context;
+    const allowed = sasl?.requireNoExchange();
+    if (allowed?.ok === false) return { errorCode: errorCode(allowed.error.code), apiKeys: [] };
     const response = apiVersionsResponse(request, context, broker.image().broker(broker.nodeId)?.features ?? []);
     if (response.errorCode === 0)
       clientTelemetry.recordSoftware(connection, request.clientSoftwareName, request.clientSoftwareVersion);

@@ -53,6 +53,13 @@ describe('a connection to a listener with SASL', () => {
     expect(calls).toEqual([expected]);
   });
 
+  it('fails if ApiVersions comes between SaslHandshake and SaslAuthenticate', async () => {
+    const { broker, logIn } = fixture();
+    await broker.call(saslHandshake, 1, { mechanism: 'NAME' });
+    expect(errorName((await broker.call(apiVersions, 0, {})).errorCode)).toBe('ILLEGAL_SASL_STATE');
+    await expect(logIn('alice')).rejects.toThrow('has failed');
+  });
+
   it('does not expire when connections.max.reauth.ms is negative', async () => {
     const { broker, logIn, send } = fixture({ sessionMs: -1 });
     await logIn('alice');

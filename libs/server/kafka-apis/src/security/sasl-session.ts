@@ -50,9 +50,15 @@ export class SaslSession {
     return this.#authenticated;
   }
 
+  /** Fails the authentication if one is in progress, during which a client may send only SaslAuthenticate. */
+  requireNoExchange(): Result<void> {
+    if (this.#exchange === undefined) return success(undefined);
+    return this.#fail('ILLEGAL_SASL_STATE', 'SASL authentication is already in progress');
+  }
+
   handshake(mechanism: string, version: number): Result<void> {
-    if (this.#exchange !== undefined)
-      return this.#fail('ILLEGAL_SASL_STATE', 'SASL authentication is already in progress');
+    const allowed = this.requireNoExchange();
+    if (!allowed.ok) return allowed;
     if (!this.logins.mechanisms.includes(mechanism))
       return this.#fail('UNSUPPORTED_SASL_MECHANISM', 'the SASL mechanism is not enabled');
     this.#mechanism = mechanism;
