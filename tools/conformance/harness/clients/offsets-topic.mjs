@@ -11,7 +11,7 @@ async function partitionOf({ bootstrap }, group) {
   const [{ partitions }] = (await metadataOf(bootstrap, name)).topics;
   let hash = 0;
   for (const character of group) hash = (Math.imul(31, hash) + character.charCodeAt(0)) | 0;
-  const wanted = (hash & 0x7fffffff) % partitions.length;
+  const wanted = Math.abs(hash) % partitions.length;
   return partitions.find(({ partition }) => partition === wanted);
 }
 
