@@ -4,7 +4,7 @@ export const title =
   "Kafka's own tests of metadata, produce, quota and controller requests pass, except for the listed failures";
 export const needs = ['kafkaTests'];
 export const tier = 'rotation';
-export const timeoutMs = 1_100_000;
+export const timeoutMs = 1_300_000;
 export const covers = ['libs/server/kafka-apis/src/cluster/', 'tools/conformance/harness/kafka-tests/'];
 
 export const run = (note) => runSuite('broker-requests', note);

@@ -2,6 +2,7 @@
 export const SUITES = {
   'admin-tools': [
     'AclCommandTest',
+    'BrokerApiVersionsCommandTest',
     'ClusterToolTest',
     'ConfigCommandIntegrationTest',
     'ConnectInternalTopicsTest',
@@ -25,6 +26,7 @@ export const SUITES = {
     'LogOffsetTest',
     'MetadataRequestTest',
     'ProduceRequestTest',
+    'SaslApiVersionsRequestTest',
   ],
   'group-requests': [
     'ConsumerGroupDescribeRequestTest',
@@ -43,9 +45,22 @@ export const SUITES = {
     'TxnOffsetCommitRequestTest',
     'WriteTxnMarkersRequestTest',
   ],
-  'group-tools': ['DeleteConsumerGroupsTest', 'GroupsCommandTest', 'ResetConsumerGroupOffsetTest'],
-  'share-group-requests': ['ShareFetchAcknowledgeRequestTest', 'ShareGroupHeartbeatRequestTest'],
+  'group-tools': [
+    'ConsumerGroupCommandSaslAuthenticationTest',
+    'DeleteConsumerGroupsTest',
+    'DeleteOffsetsConsumerGroupCommandIntegrationTest',
+    'GroupsCommandTest',
+    'ListConsumerGroupTest',
+    'ListStreamsGroupTest',
+    'ResetConsumerGroupOffsetTest',
+  ],
+  'share-group-requests': [
+    'ShareFetchAcknowledgeRequestTest',
+    'ShareGroupDescribeRequestTest',
+    'ShareGroupHeartbeatRequestTest',
+  ],
   'streams-group-requests': [
+    'StreamsGroupDescribeRequestTest',
     'StreamsGroupHeartbeatRequestTest',
     'StreamsGroupTopologyDescriptionNoPluginRequestTest',
     'StreamsGroupTopologyDescriptionRequestTest',
