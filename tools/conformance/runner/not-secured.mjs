@@ -18,6 +18,7 @@ export const NOT_SECURED = {
     'differential/',
     'migration/',
   ],
+  "runs Apache Kafka's tests, which configure their own clusters": ['kafka-tests/'],
   'needs brokers in ZooKeeper mode': ['zookeeper-mode/'],
   'tests a way to install, start or address a cluster, and brings its own configuration': [
     'deployment/cli-profiles',
