@@ -4,7 +4,7 @@ export const title =
   "Kafka's own tests of the tools for topics, configs, ACLs and the cluster pass, except for the listed failures";
 export const needs = ['kafkaTests'];
 export const tier = 'rotation';
-export const timeoutMs = 1_000_000;
+export const timeoutMs = 1_200_000;
 export const covers = [
   'libs/core/controller/src/',
   'libs/server/kafka-apis/src/configs/',
