@@ -2,7 +2,7 @@ import { runSuite } from '../harness/kafka-tests/run-suite.mjs';
 
 export const title = "Kafka's own tests of share groups pass, except for the listed failures";
 export const needs = ['kafkaTests'];
-export const tier = 'rotation';
+export const tier = 'full';
 export const timeoutMs = 1_200_000;
 export const covers = [
   'libs/core/groups/src/share-groups/',
