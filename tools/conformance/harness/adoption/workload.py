@@ -14,6 +14,8 @@ command, bootstrap, argument = sys.argv[1:4]
 base = {'bootstrap.servers': bootstrap, 'log_level': 2}
 admin = a.AdminClient(base)
 TIMEOUT = 90
+# Its Java hash code is negative, for which a wrong formula chooses another partition of __consumer_offsets than Kafka.
+GROUP = 'consumers'
 
 
 def results(futures):
@@ -62,7 +64,7 @@ def write():
             producer.produce('transactional', f'{argument}-{outcome}-{step}-{index}', partition=index % 3)
         assert producer.flush(TIMEOUT) == 0
         (producer.commit_transaction if outcome == 'committed' else producer.abort_transaction)(TIMEOUT)
-    consumer = Consumer({**base, 'group.id': 'readers', 'auto.offset.reset': 'earliest', 'enable.auto.commit': False})
+    consumer = Consumer({**base, 'group.id': GROUP, 'auto.offset.reset': 'earliest', 'enable.auto.commit': False})
     consumer.subscribe(['plain'])
     assert len(consumer.consume(300, TIMEOUT)) == 300
     consumer.commit(asynchronous=False)
@@ -109,7 +111,7 @@ def read():
     found = {name: records(name, count, {}) for name, count in counts.items()}
     # The cleaner may run at any time, so only the last record of each key can be compared.
     found['compacted'] = sorted({row[3]: row for row in found['compacted']}.values())
-    [group] = results(admin.list_consumer_group_offsets([ConsumerGroupTopicPartitions('readers')], request_timeout=TIMEOUT))
+    [group] = results(admin.list_consumer_group_offsets([ConsumerGroupTopicPartitions(GROUP)], request_timeout=TIMEOUT))
     every_acl = a.AclBindingFilter(a.ResourceType.ANY, None, a.ResourcePatternType.ANY, None, None, a.AclOperation.ANY, a.AclPermissionType.ANY)
     [config] = results(admin.describe_configs([a.ConfigResource('topic', 'plain')]))
     as_alice = a.AdminClient({**base, **alice})
