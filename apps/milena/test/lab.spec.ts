@@ -26,7 +26,8 @@ describe('milena lab', () => {
     const both = { experiment: 'topic-created', partitions: 3, completeMs: expect.any(Number) as number };
     expect(zookeeper).toMatchObject({ ...both, mode: 'zookeeper' });
     // The topic znode, its config and the parent of its partitions, plus a partition and a state znode per partition.
-    expect(zookeeper?.['znodes']).toBe(2_003);
+    // Each of the four multi requests also increments the controller's counter.
+    expect(zookeeper?.['znodes']).toBe(2_003 + 4);
     expect(kraft).toMatchObject({ ...both, mode: 'kraft', znodes: 0 });
     expect(readFileSync(plot, 'utf8')).toMatch(/^<svg [^]*<circle class="kraft"[^]*<\/svg>\n$/);
     expect(readdirSync(dir)).toEqual(['lab.svg']);

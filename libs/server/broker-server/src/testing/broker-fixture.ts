@@ -379,7 +379,15 @@ export class BrokerFixture {
 
   /** Returns the values that a consumer reads from offset 0. */
   async readable(id: number): Promise<readonly string[]> {
-    return valuesOf(materializeBytes((await this.fetched(id, 0)).records));
+    const values: string[] = [];
+    // One fetch returns records of only one segment.
+    for (let from = 0; ;) {
+      const records = materializeBytes((await this.fetched(id, from)).records);
+      const last = [...batchesOf(records)].at(-1);
+      if (last === undefined) return values;
+      values.push(...valuesOf(records));
+      from = last.header.nextOffset;
+    }
   }
 
   latest(id: number) {

@@ -21,8 +21,16 @@ function append(log: PartitionLog, values: string, epoch: number): void {
     log.appendAsLeader(encodeBatch({ ...header, records: [{ value: Buffer.from(value) }] }), epoch);
 }
 
-function contents(log: PartitionLog) {
-  return log.read({ from: log.logStartOffset, upTo: log.logEndOffset, maxBytes: 1 << 20, minOneBatch: true });
+/** One read returns batches of only one segment. */
+function contents(log: PartitionLog): Buffer {
+  const parts: Buffer[] = [];
+  for (let from = log.logStartOffset; from < log.logEndOffset;) {
+    const read = log.read({ from, upTo: log.logEndOffset, maxBytes: 1 << 20, minOneBatch: true });
+    if (!read.ok) throw new Error(read.error.message);
+    parts.push(read.value.records);
+    from = read.value.nextOffset;
+  }
+  return Buffer.concat(parts);
 }
 
 test.each<[string, (log: PartitionLog) => void]>([
