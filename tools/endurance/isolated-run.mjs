@@ -68,6 +68,17 @@ async function checkDeployment({ nodes }, exporters) {
   return problems.map((message) => ({ message }));
 }
 
+/** Stops at the first lost or duplicated record, so that the logs end with the step that has caused it. */
+async function runSchedule(run) {
+  for (const [index, step] of steps.entries()) {
+    await runStep(run, step);
+    const [finding] = checkRecords(history, timeline).findings;
+    if (finding !== undefined)
+      return [{ ...finding, message: `stopped after step ${index + 1} of ${steps.length}: ${finding.message}` }];
+  }
+  return [];
+}
+
 /** Runs the schedule, and returns the findings that need the cluster. A step that fails ends the run. */
 async function exercise() {
   const exporters = await startTraceCollector();
@@ -80,12 +91,7 @@ async function exercise() {
   try {
     await waitForClients(run);
     await cluster.waitUntilHealthy();
-    for (const step of steps) {
-      await runStep(run, step);
-      // The logs then end with the step that has done the harm.
-      if (checkRecords(history, timeline).findings.length > 0) break;
-    }
-    return [...(await audit(run)), ...(await checkDeployment(cluster, exporters))];
+    return [...(await runSchedule(run)), ...(await audit(run)), ...(await checkDeployment(cluster, exporters))];
   } catch (error) {
     run.clients.logStacks();
     await sleepSeconds(1);

@@ -43,7 +43,7 @@ describe('records with acks=all', () => {
     ['all records are in the final log', [ack(0, 0), ack(1, 1), ...audit([0, 1])]],
     ['retention has deleted a record', [ack(0, 0), ack(1, 1), ...audit([1], 1)]],
     ['an acknowledgement has no offset', [ack(0, -1), ...audit([0])]],
-    ['nobody has read a record without an offset yet', [ack(0, -1)]],
+    ['no consumer has read a record without an offset yet', [ack(0, -1)]],
     ['a group reads a record twice', [ack(0, 0), read('g', 0, 0), read('g', 0, 0), ...audit([0])]],
   ])('pass if %s', (_, entries) => expect(logFindings(entries)).toEqual([]));
 

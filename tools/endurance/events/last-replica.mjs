@@ -40,9 +40,11 @@ export async function lastReplica({ cluster, note, ...event }) {
   const order = [...new Set([returnsFirst, 'lossy', 'first', 'intact'])];
   for (const role of order) {
     await bringBack[role]();
-    if (role !== returnsFirst && (role !== 'lossy' || returnsFirst === 'intact')) continue;
-    // A cluster that wrongly elects this broker has time to do so, and to acknowledge records.
-    await cluster.waitUntilReady({ first, lossy, intact }[role]);
-    await sleepSeconds(TRAFFIC_SECONDS);
+    const isLossyBeforeIntact = role === 'lossy' && returnsFirst !== 'intact';
+    if (role === returnsFirst || isLossyBeforeIntact) {
+      // A cluster that wrongly elects this broker has time to do so, and to acknowledge records.
+      await cluster.waitUntilReady({ first, lossy, intact }[role]);
+      await sleepSeconds(TRAFFIC_SECONDS);
+    }
   }
 }
