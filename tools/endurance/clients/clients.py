@@ -47,7 +47,9 @@ def id_header(producer, sequence, value):
 
 
 def position(message):
-    return {"topic": message.topic(), "partition": message.partition(), "offset": message.offset()}
+    # A record has no offset if only the response to a later batch has shown that it was written.
+    offset = -1 if message.offset() is None else message.offset()
+    return {"topic": message.topic(), "partition": message.partition(), "offset": offset}
 
 
 class Client:
