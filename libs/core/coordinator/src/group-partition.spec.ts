@@ -8,6 +8,13 @@ describe('groupPartition', () => {
     ['', 0],
     ['polygenelubricants', 0],
   ])('maps %p to the same partition as Kafka', (groupId, partition) => {
-    expect(groupPartition(groupId, 50)).toBe(partition);
+    expect(groupPartition(groupId, { partitionCount: 50, hasLegacyKeyHash: false })).toBe(partition);
+  });
+
+  it.each([
+    ['test', 48],
+    ['test-consumer-group', 17],
+  ])('maps %p to the partition in which an early build has stored it', (groupId, partition) => {
+    expect(groupPartition(groupId, { partitionCount: 50, hasLegacyKeyHash: true })).toBe(partition);
   });
 });

@@ -45,7 +45,8 @@ export function* imageRecords(image: MetadataImage): Iterable<MetadataRecord> {
   for (const broker of image.brokers()) yield brokerRecord(broker);
   for (const controller of image.controllers()) yield controllerRecord(controller);
   for (const topic of byText(image.topics(), ({ name }) => name)) {
-    yield { type: 'TopicRecord', name: topic.name, topicId: topic.id };
+    const record = { type: 'TopicRecord', name: topic.name, topicId: topic.id } as const;
+    yield topic.hasLegacyKeyHash ? { ...record, hasLegacyKeyHash: true } : record;
     let partitionId = 0;
     for (const state of topic.partitions()) {
       yield { type: 'PartitionRecord', topicId: topic.id, partitionId: partitionId++, ...state };

@@ -46,6 +46,8 @@ export interface TopicRecord {
   readonly type: 'TopicRecord';
   readonly name: string;
   readonly topicId: Uuid;
+  /** Set for an internal topic whose keys an early build has mapped to other partitions than Kafka does (decision 75). */
+  readonly hasLegacyKeyHash?: true;
 }
 
 /** Creates a partition with its complete state. */

@@ -33,6 +33,11 @@ export class TopicImage {
     return this.#entry.count;
   }
 
+  /** Whether this is an internal topic whose keys are mapped to other partitions than in Kafka (decision 75). */
+  get hasLegacyKeyHash(): boolean {
+    return this.#entry.hasLegacyKeyHash;
+  }
+
   /** State of a partition; undefined when the topic has no such partition. */
   partition(index: number): PartitionState | undefined {
     if (!Number.isInteger(index) || index < 0 || index >= this.#entry.count) return undefined;

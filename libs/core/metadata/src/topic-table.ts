@@ -12,10 +12,12 @@ export interface TopicRows {
 export interface TopicEntry extends TopicRows {
   readonly id: Uuid;
   readonly name: string;
+  readonly hasLegacyKeyHash: boolean;
 }
 
 const FIRST = 0;
 const COUNT = 1;
+const LEGACY_KEY_HASH = 2;
 /** The partition count that marks the slot of a deleted topic. The slot is not reused. */
 const DELETED = -1;
 
@@ -33,7 +35,7 @@ interface Columns {
 const EMPTY: Columns = {
   ids: new TextColumn(),
   names: new TextColumn(),
-  rows: new IntTable(2),
+  rows: new IntTable(3),
   byId: new TextIndex(),
   byName: new TextIndex(),
   live: 0,
@@ -102,7 +104,13 @@ function entryAt(
   slot: number | undefined,
 ): TopicEntry | undefined {
   if (slot === undefined) return undefined;
-  return { id: ids.get(slot), name: names.get(slot), first: rows.get(slot, FIRST), count: rows.get(slot, COUNT) };
+  return {
+    id: ids.get(slot),
+    name: names.get(slot),
+    first: rows.get(slot, FIRST),
+    count: rows.get(slot, COUNT),
+    hasLegacyKeyHash: rows.get(slot, LEGACY_KEY_HASH) === 1,
+  };
 }
 
 /** A mutable builder of the next version of a TopicTable. */
@@ -144,8 +152,8 @@ export class TopicTableEdit {
   }
 
   /** Adds a topic whose id and name are new. */
-  add({ id, name, first, count }: TopicEntry): void {
-    const slot = this.#rows.push([first, count]);
+  add({ id, name, first, count, hasLegacyKeyHash }: TopicEntry): void {
+    const slot = this.#rows.push([first, count, Number(hasLegacyKeyHash)]);
     this.#ids.set(slot, id);
     this.#names.set(slot, name);
     this.#byId.add(id, slot, this.#ids);

@@ -29,10 +29,10 @@ export class TopicsDelta {
     return this.#edit.apply();
   }
 
-  createTopic({ topicId, name }: TopicRecord): void {
+  createTopic({ topicId, name, hasLegacyKeyHash }: TopicRecord): void {
     const isNew = !this.#edit.hasTopic(topicId) && this.#edit.topicByName(name) === undefined;
     invariant(isNew, 'a new topic must have an unused id and name', { topicId, name });
-    this.#edit.addTopic(topicId, name);
+    this.#edit.addTopic({ id: topicId, name, hasLegacyKeyHash: hasLegacyKeyHash === true });
     if (this.#tracks) this.changed.set(topicId, new Set());
   }
 

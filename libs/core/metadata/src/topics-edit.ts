@@ -4,7 +4,7 @@ import type { IntTableEdit } from './columns/int-table';
 import { PartitionLists } from './columns/partition-lists';
 import { COLUMN, emptyPartitionTable, partitionInRow, rowOfPartition } from './columns/partition-table';
 import type { PartitionState } from './partition-state';
-import { TopicTable, type TopicEntry, type TopicTableEdit } from './topic-table';
+import { TopicTable, type TopicEntry, type TopicRows, type TopicTableEdit } from './topic-table';
 import { TopicsImage, type TopicsContents } from './topics-image';
 
 /**
@@ -63,9 +63,9 @@ export class TopicsEdit {
     return this.#topics.all();
   }
 
-  addTopic(id: Uuid, name: string): void {
+  addTopic(topic: Omit<TopicEntry, keyof TopicRows>): void {
     this.#flushLastTopic();
-    this.#last = { id, name, first: this.#partitions.size, count: 0 };
+    this.#last = { ...topic, first: this.#partitions.size, count: 0 };
     this.#topics.add(this.#last);
   }
 
@@ -95,7 +95,7 @@ export class TopicsEdit {
     this.#countReplicas(row, 1);
     this.#partitionCount += 1;
     if (this.#last?.id !== topic.id) this.#flushLastTopic();
-    this.#last = { id: topic.id, name: topic.name, first, count: topic.count + 1 };
+    this.#last = { ...topic, first, count: topic.count + 1 };
     this.#lastGrew = true;
   }
 
@@ -169,9 +169,9 @@ function compactedCopy(contents: TopicsContents): TopicsContents {
   const nextTopics = new TopicTable().edit();
   const nextPartitions = emptyPartitionTable().edit();
   const nextLists = new PartitionLists();
-  for (const { id, name, first, count } of topics.all()) {
-    nextTopics.add({ id, name, first: nextPartitions.size, count });
-    for (let row = first; row < first + count; row++) {
+  for (const topic of topics.all()) {
+    nextTopics.add({ ...topic, first: nextPartitions.size });
+    for (let row = topic.first; row < topic.first + topic.count; row++) {
       nextPartitions.push(rowOfPartition(nextLists, partitionInRow(partitions, lists, row)));
     }
   }

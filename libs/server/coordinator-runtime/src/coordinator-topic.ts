@@ -50,8 +50,9 @@ export class CoordinatorTopic {
   partitionFor(key: string): number {
     const { config, image } = this.options;
     const topic = image().topicByName(this.kind.name);
-    const partitions = topic?.partitionCount ?? config.server.number(`${this.kind.keys}.num.partitions`);
-    return groupPartition(key, partitions);
+    if (topic !== undefined) return groupPartition(key, topic);
+    const partitionCount = config.server.number(`${this.kind.keys}.num.partitions`);
+    return groupPartition(key, { partitionCount, hasLegacyKeyHash: false });
   }
 
   /**

@@ -5,6 +5,7 @@ import {
   RemoveTopicRecordSchema,
   TopicRecordSchema,
 } from '@milena/proto';
+import { isInternalTopic } from '../internal-topics';
 import type {
   ClearElrRecord,
   PartitionChangeRecord,
@@ -18,8 +19,15 @@ import { leaderRecoveryStateOnWire } from './wire-values';
 /** Protobuf codec of TopicRecord. */
 export const topicMessage: EmbeddableRecordMessage<TopicRecord, typeof TopicRecordSchema> = recordMessage(
   TopicRecordSchema,
-  ({ name, topicId }: TopicRecord) => ({ name, topicId }),
-  ({ name, topicId }) => ({ type: 'TopicRecord', name, topicId }),
+  ({ name, topicId, hasLegacyKeyHash }: TopicRecord) => ({
+    name,
+    topicId,
+    hasKafkaKeyHash: isInternalTopic(name) && hasLegacyKeyHash !== true,
+  }),
+  ({ name, topicId, hasKafkaKeyHash }) => {
+    const record = { type: 'TopicRecord', name, topicId } as const;
+    return isInternalTopic(name) && !hasKafkaKeyHash ? { ...record, hasLegacyKeyHash: true } : record;
+  },
 );
 
 /** Protobuf codec of RemoveTopicRecord. */

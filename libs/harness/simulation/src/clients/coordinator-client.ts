@@ -47,6 +47,6 @@ export class CoordinatorClient {
   #currentCoordinator(): number | undefined {
     const { image, key, keyType } = this.options;
     const topic = image().topicByName(keyType === 'group' ? OFFSETS_TOPIC : TRANSACTION_TOPIC);
-    return topic?.partition(groupPartition(key, topic.partitionCount))?.leader;
+    return topic?.partition(groupPartition(key, topic))?.leader;
   }
 }

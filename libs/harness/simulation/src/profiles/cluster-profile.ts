@@ -306,8 +306,8 @@ class SimulatedCluster {
       partitions: this.traffic.partitions.length,
       commits: new CommittedOffsets(world),
       isCoordinator: (group, nodeId) => {
-        const partition = groupPartition(group, OFFSETS_PARTITIONS);
-        return this.#image.topicByName(OFFSETS_TOPIC)?.partition(partition)?.leader === nodeId;
+        const topic = this.#image.topicByName(OFFSETS_TOPIC);
+        return topic?.partition(groupPartition(group, topic))?.leader === nodeId;
       },
     });
   }

@@ -57,7 +57,7 @@ export async function callCoordinator<Request, Response>(
 export function coordinatorOf(image: MetadataImage, groupId: string): Result<number> {
   const topic = image.topicByName(OFFSETS_TOPIC);
   if (topic === undefined) return failure('GROUP_ID_NOT_FOUND', `group '${groupId}' does not exist`);
-  const partition = groupPartition(groupId, topic.partitionCount);
+  const partition = groupPartition(groupId, topic);
   const leader = topic.partition(partition)?.leader ?? NO_NODE;
   if (leader !== NO_NODE) return success(leader);
   return failure('COORDINATOR_NOT_AVAILABLE', `partition ${partition} of ${OFFSETS_TOPIC} has no leader`);

@@ -18,7 +18,9 @@ import { broker, GatewayFixture, served, testUuid, topic } from '../testing/gate
 const cluster = [broker(1), broker(2), ...topic('__consumer_offsets', 9, [1, 2]), ...topic('orders', 1, [1, 2])];
 /** Group ids whose coordinators are brokers 1 and 2, respectively. */
 const [atOne, atTwo] = [0, 1].map((wanted) => {
-  const index = Array.from({ length: 100 }, (_, each) => each).find((each) => groupPartition(`g${each}`, 2) === wanted);
+  const index = Array.from({ length: 100 }, (_, each) => each).find(
+    (each) => groupPartition(`g${each}`, { partitionCount: 2, hasLegacyKeyHash: false }) === wanted,
+  );
   return `g${index}`;
 }) as [string, string];
 

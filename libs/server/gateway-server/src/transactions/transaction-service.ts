@@ -81,7 +81,7 @@ async function getTransaction(
   const topic = metadata.value.image.topicByName(TRANSACTION_TOPIC);
   if (topic === undefined)
     return failure('TRANSACTIONAL_ID_NOT_FOUND', `transactional id '${id.value}' does not exist`, details);
-  const partition = groupPartition(id.value, topic.partitionCount);
+  const partition = groupPartition(id.value, topic);
   const coordinatorId = topic.partition(partition)?.leader ?? NO_NODE;
   if (coordinatorId === NO_NODE)
     return failure(
