@@ -1,10 +1,11 @@
-import { ByteReader, ByteWriter, crc32c, MalformedInput } from '@milena/bytes';
+import { ByteReader, crc32c, MalformedInput } from '@milena/bytes';
 import { NO_OFFSET, type Offset, type ProducerId, type TimestampMs } from '@milena/model';
-import type { ProducerEntry } from '@milena/replication';
+import type { ProducerBatch, ProducerEntry } from '@milena/replication';
 
 const VERSION = 1;
 const CRC_POSITION = 2;
 const ENTRIES_POSITION = 6;
+const FIRST_ENTRY_POSITION = 10;
 const ENTRY_BYTES = 46;
 const NOTHING = -1;
 
@@ -17,30 +18,38 @@ const NOTHING = -1;
  * first. Kafka can load the result, because it lets the last entry of a producer replace the others.
  */
 export function encodeProducerSnapshot(entries: Iterable<ProducerEntry>): Buffer {
-  const writer = new ByteWriter(1024);
-  writer.int16(VERSION);
-  writer.uint32(0);
-  writer.int32(0);
-  let count = 0;
-  for (const entry of entries) {
-    const last = entry.batches.at(-1);
-    for (const batch of last === undefined ? [undefined] : entry.batches) {
-      writer.int64(entry.producerId);
-      writer.int16(entry.epoch);
-      writer.int32(batch?.lastSequence ?? NOTHING);
-      writer.int64(batch?.lastOffset ?? NOTHING);
-      writer.int32(batch?.offsetDelta ?? 0);
-      // Kafka skips expired entries, so an earlier entry must not outlive the last one.
-      writer.int64(batch === last ? entry.lastTimestamp : Math.min(batch?.timestamp ?? NOTHING, entry.lastTimestamp));
-      writer.int32(entry.coordinatorEpoch);
-      writer.int64(entry.currentTxnFirstOffset);
-      count += 1;
-    }
+  const producers = [...entries];
+  const count = producers.reduce((sum, { batches }) => sum + Math.max(1, batches.length), 0);
+  const bytes = Buffer.alloc(FIRST_ENTRY_POSITION + count * ENTRY_BYTES);
+  // A roll encodes the snapshot on the event loop, and a DataView is twice as fast as a ByteWriter.
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  let position = FIRST_ENTRY_POSITION;
+  const writeEntry = (producer: ProducerEntry, batch: ProducerBatch | undefined, timestamp: number): void => {
+    setInt64(view, position, producer.producerId);
+    view.setInt16(position + 8, producer.epoch);
+    view.setInt32(position + 10, batch?.lastSequence ?? NOTHING);
+    setInt64(view, position + 14, batch?.lastOffset ?? NOTHING);
+    view.setInt32(position + 22, batch?.offsetDelta ?? 0);
+    setInt64(view, position + 26, timestamp);
+    view.setInt32(position + 34, producer.coordinatorEpoch);
+    setInt64(view, position + 38, producer.currentTxnFirstOffset);
+    position += ENTRY_BYTES;
+  };
+  for (const producer of producers) {
+    const { batches, lastTimestamp } = producer;
+    // Kafka skips expired entries, so an earlier entry must not outlive the last one.
+    for (const batch of batches.slice(0, -1)) writeEntry(producer, batch, Math.min(batch.timestamp, lastTimestamp));
+    writeEntry(producer, batches.at(-1), lastTimestamp);
   }
-  writer.patchInt32(ENTRIES_POSITION, count);
-  const bytes = writer.finish();
-  bytes.writeUInt32BE(crc32c(bytes.subarray(ENTRIES_POSITION)), CRC_POSITION);
+  view.setInt16(0, VERSION);
+  view.setInt32(ENTRIES_POSITION, count);
+  view.setUint32(CRC_POSITION, crc32c(bytes.subarray(ENTRIES_POSITION)));
   return bytes;
+}
+
+function setInt64(view: DataView, position: number, value: number): void {
+  view.setInt32(position, Math.floor(value / 2 ** 32));
+  view.setUint32(position + 4, value >>> 0);
 }
 
 /** Decodes a producer snapshot file. Throws MalformedInput if the version, CRC or length is wrong. */
