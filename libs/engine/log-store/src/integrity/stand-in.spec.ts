@@ -8,7 +8,9 @@ const pause = (): Promise<boolean> => Promise.resolve(true);
 
 /** A producer id and its next batch. */
 type Step = readonly [id: number, kind: 'data' | 'commit' | 'abort'];
-/** Each batch has one offset. The transaction of producer 3 stays open. */
+/** The producer whose transaction stays open. */
+const OPEN_PRODUCER = 4;
+/** Each batch has one offset. */
 const STEPS: readonly Step[] = [
   [1, 'data'],
   [2, 'data'],
@@ -16,10 +18,10 @@ const STEPS: readonly Step[] = [
   [2, 'abort'],
   [1, 'data'],
   [2, 'data'],
-  [3, 'data'],
+  [OPEN_PRODUCER, 'data'],
   [1, 'abort'],
   [2, 'commit'],
-  [3, 'data'],
+  [OPEN_PRODUCER, 'data'],
 ];
 const MARKER_OFFSETS = [2, 3, 7, 8];
 
@@ -94,6 +96,12 @@ describe('after corrupt records are discarded, this replica and a new one', () =
       const log = await discarded(lost, flip(byte, 3), { hasSnapshots: false });
       expect([byte, ...[log, newReplicaOf(log)].map(transactionsOf)]).toEqual([byte, INTACT, INTACT]);
     }
+  });
+
+  it('do not end the open transaction of the producer that a corrupt commit marker names', async () => {
+    // Two flipped bits turn producer 2 into producer 4, and the marker cannot be restored from its CRC.
+    const log = await discarded(8, flip(50, 2 ^ OPEN_PRODUCER), { hasSnapshots: false });
+    expect([log, newReplicaOf(log)].map(transactionsOf)).toEqual([INTACT, INTACT]);
   });
 
   it.each([
