@@ -86,7 +86,7 @@ function idle({ key, origin }: ConfigEntry, why: string): ConfigProblem {
 function unsupported({ key, origin }: ConfigEntry): ConfigProblem {
   const message = key.startsWith('listener.name.')
     ? 'has no effect with a listener prefix'
-    : 'is a config of another Kafka version and has no effect';
+    : 'is an internal config of Kafka or one of another version, and has no effect';
   return { origin, key, message, omitsValue: true };
 }
 

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { serverKey } from '@milena/config-schema';
+import { resolveServerConfig, serverKey } from '@milena/config-schema';
 import { reportText } from '../finding';
 import { convertConfig } from './convert-config';
 import { defaultFindings, kafkaMajorVersion } from './kafka-defaults';
@@ -47,6 +47,14 @@ it.each(['2.8', '3.3', '3.6', '3.9', '4.0', '4.4'])('carries over or reports eve
     return (properties.get(key) ?? own.default ?? '') !== value;
   });
   expect(unnoticed).toEqual([]);
+});
+
+it('knows every key of Kafka 4.4, also the internal ones', () => {
+  const origin = { source: 'file', place: 'kafka' } as const;
+  const defaults = KAFKA_DEFAULTS.filter(({ versions }) => versions.includes('4.4'));
+  const resolved = resolveServerConfig(defaults.map(({ key, value }) => ({ key, text: value, origin })));
+  const problems = resolved.ok ? [] : resolved.problems;
+  expect(problems.filter(({ message }) => message.startsWith('unknown key')).map(({ key }) => key)).toEqual([]);
 });
 
 it('keeps accepting future timestamps and many connections of one address, and reports that', () => {
