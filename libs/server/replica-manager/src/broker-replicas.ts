@@ -225,7 +225,7 @@ export class BrokerReplicas implements ReplicaManager {
       if (isReconfigured) throttles.configure(layeredServerConfig(serverConfigLayers(image, config)));
       throttles.apply(image);
     }
-    if (isReconfigured) this.#cordon(image);
+    if (isReconfigured || delta.featuresChanged) this.#cordon(image);
     if (isReconfigured) this.#decompression.configure(layeredServerConfig(serverConfigLayers(image, config)));
     yield* this.#assignment.apply(delta, image);
     this.#pendingDeletions.changed('metadata');
@@ -236,10 +236,11 @@ export class BrokerReplicas implements ReplicaManager {
   #cordon(image: MetadataImage): void {
     const { config, platform } = this.options;
     const entries = layeredServerConfig(serverConfigLayers(image, config)).list('cordoned.log.dirs');
+    if (entries.length > 0 && image.featureLevel(METADATA_VERSION_FEATURE) < BALANCING_LEVEL) {
+      return platform.logger.warn('cordoned.log.dirs has no effect in ZooKeeper mode and below metadata.version 30');
+    }
     const unknown = this.directories.cordon(entries);
     if (unknown.length > 0) platform.logger.warn('cordoned.log.dirs has entries that are not in log.dirs', { unknown });
-    if (entries.length === 0 || image.featureLevel(METADATA_VERSION_FEATURE) >= BALANCING_LEVEL) return;
-    platform.logger.warn('the controller ignores cordoned.log.dirs in ZooKeeper mode and below metadata.version 30');
   }
 
   append(request: AppendRequest, respond: (outcomes: readonly AppendOutcome[]) => void): void {

@@ -124,8 +124,8 @@ function minIsrError(
 
 /** Validates `cordoned.log.dirs` (KIP-1066). Only the broker knows its log directories, so it checks the paths. */
 function cordonError(image: MetadataImage, entries: ReadonlyMap<string, string>): Result<void> | undefined {
-  const value = entries.get('cordoned.log.dirs')?.trim() ?? '';
-  if (value === '') return undefined;
+  const value = entries.get('cordoned.log.dirs')?.trim();
+  if (value === undefined) return undefined;
   if (image.zkMigration.state === 'MIGRATION')
     return failure('INVALID_CONFIG', 'cordoned.log.dirs cannot be set until the migration from ZooKeeper is finalized');
   if (!hasBalancingRecords(image)) {
