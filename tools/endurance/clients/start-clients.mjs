@@ -10,7 +10,7 @@ import { callGateway, GATEWAY_FLOW } from './call-gateway.mjs';
 import { CLIENTS, COMMITTING_GROUPS, flowsOf, TOPICS } from './workload.mjs';
 
 const JAVA_CLIENTS = [
-  ...['java', '-Xmx768m', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC'],
+  ...['java', '-Xmx768m', '-XX:+UseSerialGC'],
   '-Dorg.slf4j.simpleLogger.defaultLogLevel=warn',
   // The Java client logs a lost connection at this level.
   '-Dorg.slf4j.simpleLogger.log.org.apache.kafka.clients.NetworkClient=info',
