@@ -3,6 +3,8 @@
 const MiB = 1024 * 1024;
 /** The smallest segment size that Kafka allows is 1 MiB. A segment must hold the largest batch. */
 const SMALL_SEGMENTS = { 'segment.bytes': 2 * MiB, 'segment.ms': 30_000, 'file.delete.delay.ms': 5_000 };
+/** For a topic that retains all records. Each segment has open files, whose growth would look like a leak. */
+const FEW_SEGMENTS = { 'segment.bytes': 2 * MiB };
 
 /** The topic with `acks=1`. It has fewer partitions than there are brokers, so that some brokers allow fast fencing. */
 export const ACKS_1_TOPIC = 'app.metrics';
@@ -16,10 +18,10 @@ export const SHARE_GROUP = 'app.share';
 /** @type {Record<string, { partitions: number, config: Record<string, string | number> }>} */
 export const TOPICS = {
   [LARGE_TOPIC]: { partitions: 4, config: { ...SMALL_SEGMENTS, 'retention.bytes': 16 * MiB } },
-  [ORDERS_TOPIC]: { partitions: 2, config: SMALL_SEGMENTS },
-  'app.invoices-java': { partitions: 2, config: SMALL_SEGMENTS },
-  'app.invoices-librdkafka': { partitions: 2, config: SMALL_SEGMENTS },
-  [ACKS_1_TOPIC]: { partitions: 2, config: SMALL_SEGMENTS },
+  [ORDERS_TOPIC]: { partitions: 2, config: FEW_SEGMENTS },
+  'app.invoices-java': { partitions: 2, config: FEW_SEGMENTS },
+  'app.invoices-librdkafka': { partitions: 2, config: FEW_SEGMENTS },
+  [ACKS_1_TOPIC]: { partitions: 2, config: FEW_SEGMENTS },
   [COMPACTED_TOPIC]: {
     partitions: 2,
     config: {
