@@ -108,7 +108,7 @@ function conclude(clusterFindings) {
       .map(({ client, message, at }) => ({ message: `${client}: ${message}`, at })),
     ...clusterFindings,
     ...recordFindings,
-    ...checkCoordination(history),
+    ...checkCoordination(history, timeline),
     ...checkQuietPeriods(history, timeline),
   ];
   const pauses = longestPauses(history);

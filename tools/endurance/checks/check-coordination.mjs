@@ -3,29 +3,39 @@ import { SHARE_GROUP } from '../clients/workload.mjs';
 import { partitionOf } from '../history.mjs';
 import { findingOf } from './finding.mjs';
 
-/** @typedef {import('../history.mjs').History} History */
+/**
+ * @typedef {import('../history.mjs').History} History
+ * @typedef {import('../run-step.mjs').Period} Period
+ */
 
-/** The fetches that returned less than a commit or a fetch that had completed before they were sent. */
-function staleFetches(entries) {
+/**
+ * The fetches that returned less than a commit or a fetch that had completed before they were sent. While a broker is
+ * isolated, a fetch may reach its deposed coordinator, and need only return what had completed before that fault.
+ * @param {Period[]} timeline
+ */
+function staleFetches(entries, timeline) {
   const completed = entries.toSorted((a, b) => a.at - b.at);
+  const isolations = timeline.filter(({ hasIsolatedBroker }) => hasIsolatedBroker);
   const stale = [];
   let highest = -1;
   let next = 0;
   for (const fetch of completed.filter(({ type }) => type === 'offset-fetch')) {
-    for (; next < completed.length && completed[next].at < fetch.sentAt; next += 1)
+    const isolation = isolations.find(({ from, until }) => fetch.sentAt >= from && fetch.sentAt <= until);
+    const visibleUntil = isolation?.from ?? fetch.sentAt;
+    for (; next < completed.length && completed[next].at < visibleUntil; next += 1)
       highest = Math.max(highest, completed[next].offset);
     if (fetch.offset < highest) stale.push({ ...fetch, highest });
   }
   return stale;
 }
 
-/** @param {History} history */
-function checkOffsets(history) {
+/** @param {History} history @param {Period[]} timeline */
+function checkOffsets(history, timeline) {
   const entries = [...history.of('commit'), ...history.of('offset-fetch')];
   const byPartition = Map.groupBy(entries, (entry) => `${entry.group} ${partitionOf(entry)}`);
   return findingOf(
     'fetches of committed offsets returned an older offset',
-    [...byPartition.values()].flatMap(staleFetches),
+    [...byPartition.values()].flatMap((ofPartition) => staleFetches(ofPartition, timeline)),
     (fetch) => `${fetch.offset} after ${fetch.highest} for ${fetch.group} in ${partitionOf(fetch)}`,
   );
 }
@@ -45,9 +55,9 @@ function checkLock(history) {
   return findingOf('writes under the lock repeat an acknowledged version', again, ({ version }) => `${version}`);
 }
 
-/** @param {History} history */
-export const checkCoordination = (history) => [
-  ...checkOffsets(history),
+/** @param {History} history @param {Period[]} timeline */
+export const checkCoordination = (history, timeline) => [
+  ...checkOffsets(history, timeline),
   ...checkShareGroup(history),
   ...checkLock(history),
 ];

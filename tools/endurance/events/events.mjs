@@ -60,3 +60,12 @@ export const EVENTS = {
   decommission: { run: operator.decommission, mayLoseAcks1: always, isMilenaOnly: true },
   'change-topics': { run: operator.changeTopics, mayLoseAcks1: never },
 };
+
+/**
+ * Whether a broker may lose its partitions without learning of it at once. Until it does, its coordinators return the
+ * offsets that they had, in Apache Kafka too.
+ */
+export function isolatesBroker(event) {
+  if (event.kind === 'last-replica') return [event.firstFails, event.intactFails].includes('pause');
+  return ['pause', 'drop', 'reject', 'reset', 'freeze-disk'].includes(event.kind) && ifSessionEnds(event);
+}
