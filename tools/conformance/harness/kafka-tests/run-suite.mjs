@@ -1,5 +1,5 @@
 // What the cases in kafka-tests/ have in common.
-import { mkdtempSync, readFileSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from '../process.mjs';
@@ -9,11 +9,6 @@ import { SUITES } from './suites.mjs';
 /** A test fails its case only if it also fails on two fresh clusters. */
 const ATTEMPTS = 3;
 
-function readNotTriaged() {
-  const lines = readFileSync(join(import.meta.dirname, 'not-triaged.txt'), 'utf8').split('\n');
-  return lines.filter((line) => line !== '' && !line.startsWith('#'));
-}
-
 /**
  * Runs the classes of a suite, and throws unless every result matches expected-failures.txt.
  * @param {keyof typeof SUITES} suite
@@ -21,11 +16,10 @@ function readNotTriaged() {
  */
 export async function runSuite(suite, note) {
   const all = findTests();
-  const notTriaged = new Set(selectTests(all, readNotTriaged()));
   const inSuites = new Set(selectTests(all, Object.values(SUITES).flat()));
-  const unlisted = all.filter((test) => !inSuites.has(test) && !notTriaged.has(test)).map(({ name }) => name);
-  expect(unlisted.length === 0, `neither suites.mjs nor not-triaged.txt lists ${unlisted.join(', ')}`);
-  const tests = selectTests(all, SUITES[suite]).filter((test) => !notTriaged.has(test));
+  const unlisted = all.filter((test) => !inSuites.has(test)).map(({ name }) => name);
+  expect(unlisted.length === 0, `suites.mjs does not list ${unlisted.join(', ')}`);
+  const tests = selectTests(all, SUITES[suite]);
   /** @type {import('./run-tests.mjs').TestResult[]} */
   const results = [];
   const logDirectory = mkdtempSync(join(tmpdir(), 'milena-kafka-tests-'));

@@ -1,4 +1,4 @@
-/** The test classes of each case in kafka-tests/. A case leaves out the methods that not-triaged.txt lists. */
+/** The test classes of each case in kafka-tests/. */
 export const SUITES = {
   'admin-tools': [
     'AclCommandTest',
@@ -20,15 +20,21 @@ export const SUITES = {
     'ApiVersionsRequestTest',
     'BootstrapControllersIntegrationTest',
     'BrokerMetricNamesTest',
+    'BrokerRegistrationRequestTest',
     'ClientQuotasRequestTest',
     'DescribeQuorumRequestTest',
     'DynamicConfigTest',
+    'EndToEndClusterIdTest',
     'LogManagerIntegrationTest',
     'LogOffsetTest',
     'MetadataRequestTest',
+    'MinInSyncReplicasConfigTest',
+    'MonitorablePluginsIntegrationTest',
     'ProduceRequestTest',
+    'RaftClusterSnapshotTest',
     'SaslApiVersionsRequestTest',
   ],
+  'group-failover': ['GroupCoordinatorIntegrationTest'],
   'group-requests': [
     'ConsumerGroupDescribeRequestTest',
     'ConsumerGroupHeartbeatRequestTest',
@@ -47,6 +53,7 @@ export const SUITES = {
     'WriteTxnMarkersRequestTest',
   ],
   'group-tools': [
+    'ConsumerGroupCommandAuthorizationTest',
     'ConsumerGroupCommandSaslAuthenticationTest',
     'DeleteConsumerGroupsTest',
     'DeleteOffsetsConsumerGroupCommandIntegrationTest',
@@ -56,6 +63,13 @@ export const SUITES = {
     'ListStreamsGroupTest',
     'ResetConsumerGroupOffsetTest',
   ],
+  'leader-election': [
+    'EligibleLeaderReplicasIntegrationTest',
+    'LeaderElectionCommandTest',
+    'ReplicaFetchTest',
+    'UncleanLeaderElectionTest',
+  ],
+  reassignment: ['CordonedLogDirsIntegrationTest', 'ReassignPartitionsCommandTest'],
   'share-group-requests': [
     'ShareFetchAcknowledgeRequestTest',
     'ShareGroupDescribeRequestTest',
@@ -66,5 +80,12 @@ export const SUITES = {
     'StreamsGroupHeartbeatRequestTest',
     'StreamsGroupTopologyDescriptionNoPluginRequestTest',
     'StreamsGroupTopologyDescriptionRequestTest',
+  ],
+  'streams-tools': [
+    'DeleteStreamsGroupOffsetTest',
+    'DeleteStreamsGroupTest',
+    'DescribeStreamsGroupTest',
+    'ResetIntegrationTest',
+    'ResetStreamsGroupOffsetTest',
   ],
 };

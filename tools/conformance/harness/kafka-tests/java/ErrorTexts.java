@@ -14,7 +14,7 @@ public final class ErrorTexts {
     private static final Pattern MESSAGE_FIELD =
             Pattern.compile("(?<=[eE]rrorMessage=|statusDetail=)(null|'.*?'(?=, \\w+=|\\)))");
 
-    private static final Pattern SENTENCE = Pattern.compile("\\S+( \\S+){2,}");
+    private static final Pattern SENTENCE = Pattern.compile("\\S+(\\s\\S+){2,}");
 
     /** The differences of the current test. */
     static final List<String> found = new CopyOnWriteArrayList<>();

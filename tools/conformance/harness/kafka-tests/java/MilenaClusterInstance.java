@@ -52,7 +52,7 @@ public final class MilenaClusterInstance implements ClusterInstance {
     }
 
     private final ClusterConfig config;
-    private boolean isCombined;
+    private final boolean isCombined;
     private Cluster cluster;
 
     /** Null once the cluster is not fit for another test. */
@@ -65,13 +65,6 @@ public final class MilenaClusterInstance implements ClusterInstance {
         this.isCombined = isCombined;
     }
 
-    /**
-     * Makes the controllers run in the processes of the brokers, whatever the test declares. Call it before `start`.
-     */
-    public void combineNodes() {
-        isCombined = true;
-    }
-
     @Override
     public void start() {
         if (started()) return;
@@ -79,6 +72,7 @@ public final class MilenaClusterInstance implements ClusterInstance {
             Object declaration = Cluster.declaration(config, isCombined);
             reusable = ClusterReuse.take(declaration);
             cluster = reusable == null ? new Cluster(config, isCombined) : reusable.cluster();
+            ServerFakes.registerUncleanElectionMeter(cluster);
             if (reusable != null) return;
             cluster.start();
             waitForReadyBrokers();
@@ -89,7 +83,7 @@ public final class MilenaClusterInstance implements ClusterInstance {
             } catch (ExecutionException notAuthorized) {
                 reusable = null;
             }
-        } catch (IOException | InterruptedException error) {
+        } catch (IOException | InterruptedException | ReflectiveOperationException error) {
             throw new IllegalStateException(error);
         }
     }

@@ -72,7 +72,7 @@ final class Node {
         }
         // Without options `storage format` writes only this file, and a process for that costs half
         // of a node's start.
-        for (String logDirectory : properties.get("log.dirs").split(",")) {
+        for (String logDirectory : logDirectories()) {
             String meta =
                     "version=1\ncluster.id=%s\nnode.id=%d\ndirectory.id=%s\n"
                             .formatted(clusterId, id, Uuid.randomUuid());
@@ -131,19 +131,35 @@ final class Node {
         }
     }
 
-    /** Uses a plain socket, because Java's HTTP clients start threads, which Kafka's tests report as leaked. */
     private boolean isReady() {
-        try (var socket = new Socket(HOST, monitorPort)) {
-            socket.setSoTimeout((int) TIMEOUT_MS);
-            socket.getOutputStream()
-                    .write(
-                            "GET /readyz HTTP/1.0\r\nHost: localhost\r\n\r\n"
-                                    .getBytes(StandardCharsets.US_ASCII));
-            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII)
-                    .startsWith("HTTP/1.1 200");
-        } catch (IOException notListening) {
+        try {
+            return get("/readyz").startsWith("HTTP/1.1 200");
+        } catch (UncheckedIOException notListening) {
             return false;
         }
+    }
+
+    /** Returns the value of a metric that has one series. */
+    long metric(String name) {
+        String line =
+                get("/metrics").lines().filter(each -> each.startsWith(name)).findAny().orElseThrow();
+        return Long.parseLong(line.substring(line.lastIndexOf(' ') + 1));
+    }
+
+    /** Uses a plain socket, because Java's HTTP clients start threads, which Kafka's tests report as leaked. */
+    private String get(String path) {
+        try (var socket = new Socket(HOST, monitorPort)) {
+            socket.setSoTimeout((int) TIMEOUT_MS);
+            String request = "GET " + path + " HTTP/1.0\r\nHost: localhost\r\n\r\n";
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+        } catch (IOException error) {
+            throw new UncheckedIOException(error);
+        }
+    }
+
+    List<String> logDirectories() {
+        return List.of(properties.get("log.dirs").split(","));
     }
 
     private Process milena(List<String> arguments) {

@@ -1,11 +1,15 @@
 package milena;
 
+import com.yammer.metrics.core.Meter;
+import com.yammer.metrics.core.MetricName;
+import com.yammer.metrics.core.MetricsRegistry;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import kafka.cluster.Partition;
 import kafka.network.SocketServer;
 import kafka.raft.KafkaRaftManager;
 import kafka.server.BrokerServer;
@@ -13,6 +17,7 @@ import kafka.server.ControllerServer;
 import kafka.server.KafkaConfig;
 import kafka.server.ReplicaManager;
 import kafka.server.SharedServer;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.requests.MetadataRequest;
@@ -25,9 +30,12 @@ import org.apache.kafka.metadata.LeaderAndIsr;
 import org.apache.kafka.metadata.LeaderRecoveryState;
 import org.apache.kafka.raft.LogOffsetMetadata;
 import org.apache.kafka.raft.RaftLog;
+import org.apache.kafka.server.metrics.KafkaYammerMetrics;
+import org.apache.kafka.storage.internals.log.UnifiedLog;
 import org.mockito.MockMakers;
 import org.mockito.Mockito;
 import org.mockito.stubbing.Answer;
+import scala.Option;
 
 /**
  * Instances of Kafka's server classes that stand for Milena nodes. They have the methods that tests use to find ports,
@@ -41,12 +49,7 @@ final class ServerFakes {
         methods.put("boundPort", call -> node.clientPort);
         methods.put("socketServer", call -> socketServer(node, node.clientPort));
         methods.put("metadataCache", call -> metadataCache(cluster, node));
-        methods.put(
-                "replicaManager",
-                call ->
-                        fake(
-                                ReplicaManager.class,
-                                Map.of("metadataCache", inner -> metadataCache(cluster, node))));
+        methods.put("replicaManager", call -> replicaManager(cluster, node));
         methods.put(
                 "groupCoordinator",
                 call ->
@@ -57,6 +60,7 @@ final class ServerFakes {
         // controllers.
         methods.put(
                 "sharedServer", call -> fake(SharedServer.class, Map.of("loader", inner -> null)));
+        methods.put("logManager", call -> new LogFakes(instance, cluster, node).logManager());
         methods.put("isShutdown", call -> !node.isRunning());
         methods.put(
                 "brokerState",
@@ -83,6 +87,21 @@ final class ServerFakes {
                                 call -> fake(KafkaRaftManager.class, Map.of("raftLog", raftLog))));
     }
 
+    /** Makes Kafka's meter of unclean elections in this JVM return the count of the controllers. */
+    static void registerUncleanElectionMeter(Cluster cluster) throws ReflectiveOperationException {
+        String metric = "kafka_controller_controllerstats_uncleanleaderelections_total";
+        Answer<?> count =
+                call -> cluster.controllers().stream().mapToLong(node -> node.metric(metric)).sum();
+        var registry = KafkaYammerMetrics.defaultRegistry();
+        var name = new MetricName("kafka.controller", "ControllerStats", "UncleanLeaderElectionsPerSec");
+        // The registry has no public method that adds an existing meter.
+        var field = MetricsRegistry.class.getDeclaredField("metrics");
+        field.setAccessible(true);
+        @SuppressWarnings("unchecked")
+        var metrics = (Map<MetricName, Meter>) field.get(registry);
+        metrics.put(name, fake(Meter.class, Map.of("count", count)));
+    }
+
     /** Kafka's own test clusters enable unreleased API versions. With the default, tests leave those versions out. */
     private static KafkaConfig config(Node node) {
         var properties = new HashMap<>(node.properties);
@@ -96,6 +115,28 @@ final class ServerFakes {
         return fake(
                 SocketServer.class,
                 Map.of("boundPort", call -> port, "config", call -> config(node)));
+    }
+
+    private static ReplicaManager replicaManager(Cluster cluster, Node node) {
+        return fake(
+                ReplicaManager.class,
+                Map.of(
+                        "metadataCache", call -> metadataCache(cluster, node),
+                        "onlinePartition",
+                                call -> partitionIfLeader(cluster, node, call.getArgument(0))));
+    }
+
+    /** Tests use the partition only to find out whether the broker is its leader. */
+    private static Option<Partition> partitionIfLeader(
+            Cluster cluster, Node node, TopicPartition partition) {
+        boolean isLeader =
+                node.isRunning()
+                        && topic(cluster, node, partition.topic())
+                                .flatMap(topic -> leaderAndIsr(topic, partition.partition()))
+                                .filter(state -> state.leader() == node.id)
+                                .isPresent();
+        Answer<?> log = call -> Option.apply(fake(UnifiedLog.class, Map.of()));
+        return Option.apply(isLeader ? fake(Partition.class, Map.of("leaderLogIfLocal", log)) : null);
     }
 
     private static KRaftMetadataCache metadataCache(Cluster cluster, Node node) {
@@ -154,7 +195,7 @@ final class ServerFakes {
         };
     }
 
-    private static <T> T fake(Class<T> type, Map<String, Answer<?>> methods) {
+    static <T> T fake(Class<T> type, Map<String, Answer<?>> methods) {
         Answer<?> dispatch =
                 call -> {
                     String name = call.getMethod().getName();

@@ -21,6 +21,8 @@ import org.junit.platform.launcher.core.LauncherFactory;
  * Stack traces, the output of the tests and the logs of the nodes go to standard error.
  */
 public final class TestWorker implements TestExecutionListener {
+    private static volatile Class<?> testClass;
+
     private final List<String> failures = new ArrayList<>();
     private int invocations;
 
@@ -44,17 +46,20 @@ public final class TestWorker implements TestExecutionListener {
             String[] words = line.split("[# ]");
             if (words[2].equals("fresh")) ClusterReuse.discard();
             log.println("running " + line);
+            testClass = Class.forName(words[0]);
             results.println(
-                    new ObjectMapper()
-                            .writeValueAsString(
-                                    new TestWorker()
-                                            .run(launcher, Class.forName(words[0]), words[1])));
+                    new ObjectMapper().writeValueAsString(new TestWorker().run(launcher, words[1])));
         }
         ClusterReuse.discard();
         System.exit(0);
     }
 
-    private Map<String, Object> run(Launcher launcher, Class<?> testClass, String name) {
+    /** The class of the running test. */
+    public static Class<?> testClass() {
+        return testClass;
+    }
+
+    private Map<String, Object> run(Launcher launcher, String name) {
         var request =
                 LauncherDiscoveryRequestBuilder.request()
                         .configurationParameter(
