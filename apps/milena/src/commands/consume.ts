@@ -1,6 +1,7 @@
 import { CommandFailure } from '@milena/cli-runtime';
 import { bootstrapEndpoints, recordClientSecurity, type CommandConfig } from '@milena/cli-runtime/kafka';
 import type { Endpoint } from '@milena/model';
+import { closeLostConnections } from '../records/close-lost-connections';
 import { consumeGroup } from '../records/consume-group';
 import { partitionsReader } from '../records/consume-partitions';
 import { clientErrorText, recordClientFailure } from '../records/record-client-failure';
@@ -65,12 +66,14 @@ async function consume(
     );
   const { Consumer } = await import('@platformatic/kafka');
   const createConsumer = (knownBrokers: readonly Endpoint[]) =>
-    new Consumer({
-      clientId: NO_GROUP,
-      groupId: group ?? NO_GROUP,
-      bootstrapBrokers: [...bootstrapEndpoints(options.bootstrapServer), ...knownBrokers],
-      ...recordClientSecurity(options),
-    });
+    closeLostConnections(
+      new Consumer({
+        clientId: NO_GROUP,
+        groupId: group ?? NO_GROUP,
+        bootstrapBrokers: [...bootstrapEndpoints(options.bootstrapServer), ...knownBrokers],
+        ...recordClientSecurity(options),
+      }),
+    );
   const onReconnect = (error: unknown) =>
     void process.stderr.write(`milena: ${subjectOf(topics)}: ${clientErrorText(error)}; reconnecting\n`);
   await withReconnects(

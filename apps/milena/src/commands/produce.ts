@@ -1,6 +1,7 @@
 import { CommandFailure, printRows, type Column } from '@milena/cli-runtime';
 import { bootstrapEndpoints, recordClientSecurity, type ClusterOptions } from '@milena/cli-runtime/kafka';
 import type { MessageToProduce, Producer } from '@platformatic/kafka';
+import { closeLostConnections } from '../records/close-lost-connections';
 import { readLines } from '../records/read-lines';
 import { recordClientFailure } from '../records/record-client-failure';
 
@@ -51,16 +52,18 @@ export async function produceLines(
 ): Promise<void> {
   const headers = parsedHeaders(options.header);
   const { Producer: RecordProducer, compatibilityPartitioner } = await import('@platformatic/kafka');
-  const producer = new RecordProducer({
-    clientId: 'milena-cli',
-    bootstrapBrokers: bootstrapEndpoints(options.bootstrapServer),
-    ...recordClientSecurity(options),
-    // Idempotence prevents duplicates on retry, and requires acks=all.
-    idempotent: options.acks === 'all',
-    retries: RETRIES,
-    acks: ACKS[options.acks],
-    compression: options.compression,
-  });
+  const producer = closeLostConnections(
+    new RecordProducer({
+      clientId: 'milena-cli',
+      bootstrapBrokers: bootstrapEndpoints(options.bootstrapServer),
+      ...recordClientSecurity(options),
+      // Idempotence prevents duplicates on retry, and requires acks=all.
+      idempotent: options.acks === 'all',
+      retries: RETRIES,
+      acks: ACKS[options.acks],
+      compression: options.compression,
+    }),
+  );
   const produced = new Map<number, ProducedRow>();
   try {
     const count = await partitionCount(producer, topic, options.partition);
