@@ -10,6 +10,7 @@ import { readProperties, writeProperties } from '../harness/properties.mjs';
 export const title =
   'a cluster under load grows from 3 to 5 brokers, is balanced and loses two brokers, with the controller killed during each';
 export const needs = ['kcat', 'python'];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'full';
 export const timeoutMs = 900_000;
 export const covers = [

@@ -13,7 +13,7 @@ export const needs = ['kcat', 'python', 'kafkaTools'];
 export const tier = 'rotation';
 export const timeoutMs = 300_000;
 export const covers = ['libs/core/controller/src/partitions/', 'libs/server/replica-manager/src/replication/'];
-export const clusterKinds = PLAINTEXT_KINDS;
+export const clusterKinds = [...PLAINTEXT_KINDS, 'secured'];
 
 const topic = 'moving';
 const boundMs = 60_000;

@@ -8,6 +8,7 @@ import { kafkajsSecurity } from '../harness/secured/client-security.mjs';
 
 export const title = '`milena consume` skips aborted transactions, and prints every record across the loss of a broker';
 export const needs = ['kcat'];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 300_000;
 export const covers = ['apps/milena/src/commands/consume.ts', 'apps/milena/src/records/'];

@@ -10,6 +10,7 @@ import { expect, run as runTool } from '../harness/process.mjs';
 
 export const title = 'the web console discards corrupt records that no replica has, after a preview and a confirmation';
 export const needs = ['chromium', 'kcat'];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 180_000;
 export const covers = ['apps/console/src/pages/overview/'];

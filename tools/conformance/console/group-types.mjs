@@ -11,6 +11,7 @@ import { until } from '../harness/process.mjs';
 
 export const title = 'the web console shows the members and lag of consumer, share and streams groups, and resets them';
 export const needs = ['chromium', 'kcat', 'kafkaTools', 'kafkaStreams'];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 400_000;
 export const covers = ['apps/console/src/pages/groups/'];

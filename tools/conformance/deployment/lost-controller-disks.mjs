@@ -14,6 +14,7 @@ import { readProperties, writeProperties } from '../harness/properties.mjs';
 
 export const title = 'empty controllers found no cluster beside brokers that have one, whether those run or not';
 export const needs = ['kcat'];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 300_000;
 export const covers = ['libs/process/service-process/src/auto-format/'];

@@ -9,6 +9,7 @@ import { fetchFrom } from '../harness/secured/client-security.mjs';
 export const title =
   'no admin write fails or is lost during rolling restarts of controllers and brokers, and controller replacement';
 export const needs = ['kcat'];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 300_000;
 export const covers = [

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { milenaJson, startCluster } from '../harness/cluster.mjs';
+import { milenaJson } from '../harness/cluster.mjs';
 import { startFlinkCopier } from '../harness/clients/flink-copier.mjs';
 import { produceLines, readAll } from '../harness/clients/kcat.mjs';
 import { expect, until } from '../harness/process.mjs';
@@ -63,7 +63,7 @@ async function copyThrough({ cluster, strategy }) {
   }
 }
 
-export async function run(note) {
+export async function run(note, { startCluster }) {
   const cluster = await startCluster({ controllers: 1, set: ['broker.session.timeout.ms=3000'] });
   try {
     for (const strategy of ['INCREMENTING', 'POOLING']) note(await copyThrough({ cluster, strategy }));

@@ -8,6 +8,7 @@ import { expect, until } from '../harness/process.mjs';
 export const title =
   'Kafka Connect in distributed mode copies a file through a topic into another while a worker and a broker are killed';
 export const needs = ['kcat', 'connect'];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'full';
 export const timeoutMs = 600_000;
 export const covers = [

@@ -7,6 +7,7 @@ import { expect, until } from '../harness/process.mjs';
 
 export const title = 'Kafka Streams counts and joins exactly once while its instances and a broker are killed';
 export const needs = ['kcat', 'kafkaStreams', 'kafkaTools'];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 420_000;
 export const covers = [

@@ -20,7 +20,7 @@ export const covers = [
   'libs/server/group-coordinator/',
   'libs/core/coordinator/',
 ];
-export const clusterKinds = PLAINTEXT_KINDS;
+export const clusterKinds = [...PLAINTEXT_KINDS, 'secured'];
 export const gateClusterKinds = ['quorum', 'milena-zookeeper'];
 export const isQuiet = true;
 

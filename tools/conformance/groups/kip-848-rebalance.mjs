@@ -9,6 +9,7 @@ import { expect, until } from '../harness/process.mjs';
 export const title =
   'KIP-848 groups of Java and librdkafka, with a classic member, rebalance while members and coordinators are killed';
 export const needs = ['kcat', 'python', 'kafkaTools'];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 300_000;
 export const covers = [

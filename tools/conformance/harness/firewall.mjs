@@ -17,15 +17,12 @@ export async function checkFirewall() {
   await run('unshare', [...NEW_NETWORK, 'iptables', '-A', 'OUTPUT', ...rule]);
 }
 
-/** Runs the function `scenario(note)` that the module at `url` exports, in a new process with its own network. */
-export async function inOwnNetwork(url, note, timeoutMs) {
-  const script = `await (await import(${JSON.stringify(url)})).scenario(console.log); process.exit(0);`;
-  const command = [...NEW_NETWORK, process.execPath, '--input-type=module', '--eval', script];
-  const { stdout } = await run('unshare', command, { timeoutMs, env: { [OUTER_NETWORK]: currentNetwork() } });
-  for (const line of stdout.trim().split('\n')) note(line);
+/** Returns the command and the environment variables with which `command` runs in a new network namespace. */
+export function inOwnNetwork(command) {
+  return { command: ['unshare', ...NEW_NETWORK, ...command], env: { [OUTER_NETWORK]: currentNetwork() } };
 }
 
-/** Restarts the cluster behind a firewall that allows everything. Only for a scenario of `inOwnNetwork`. */
+/** Restarts the cluster behind a firewall that allows everything. Only for a case that needs `firewall`. */
 export async function installFirewall(cluster) {
   if ([undefined, currentNetwork()].includes(process.env[OUTER_NETWORK]))
     throw new Error('a firewall needs a network namespace of its own');

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { configOf } from './clients/controllers.mjs';
 import { produceLines, readAll } from './clients/kcat.mjs';
-import { milena, milenaJson, startCluster } from './cluster.mjs';
+import { milena, milenaJson } from './cluster.mjs';
 import { expect, run, until } from './process.mjs';
 import { readProperties } from './properties.mjs';
 import { fetchFrom } from './secured/client-security.mjs';
@@ -58,7 +58,7 @@ async function changeLeader(cluster, { replicas }) {
  * Starts a cluster and stops one controller, the survivor. Then the first producer ids are issued, `orders` gets new
  * leaders, and `moved` is reassigned from one broker to the other. Then the other two controllers are killed.
  */
-export async function loseQuorum(options = {}) {
+export async function loseQuorum(startCluster, options = {}) {
   const cluster = await startCluster({ controllers: 3, brokers: 2, readyWithinMs: BOUND_MS, ...options });
   try {
     const [survivor, ...lost] = cluster.ids('controller');

@@ -4,9 +4,10 @@ import kafkajs from 'kafkajs';
 import { milenaJson } from '../harness/cluster.mjs';
 import { PLAINTEXT_KINDS } from '../harness/cluster-kinds.mjs';
 import { produceLines } from '../harness/clients/kcat.mjs';
-import { readersThatDoNotRead, unfinishedRequests } from '../harness/clients/stalled-clients.mjs';
+import { openConnections, stopReading, stopWriting } from '../harness/clients/stalled-clients.mjs';
 import { footprint } from '../harness/footprint.mjs';
 import { expect, spread, until } from '../harness/process.mjs';
+import { clientCredentials, kafkajsSecurity } from '../harness/secured/client-security.mjs';
 
 export const title =
   '300 consumers that stop reading and 300 unfinished requests take little memory and do not block a producer';
@@ -14,7 +15,7 @@ export const needs = ['kcat'];
 export const tier = 'rotation';
 export const timeoutMs = 120_000;
 export const covers = ['libs/adapter/kafka-listener/', 'libs/server/replica-manager/src/fetch/'];
-export const clusterKinds = PLAINTEXT_KINDS;
+export const clusterKinds = [...PLAINTEXT_KINDS, 'secured'];
 
 const topic = 'large';
 const partitions = 6;
@@ -28,6 +29,8 @@ const produceWithinMs = 3_000;
 const backWithinMs = 10_000;
 /** Memory growth allowed after the stalled clients have gone, because a process never shrinks back completely. */
 const leftMib = 150;
+/** Node's TLS buffers, on average for both kinds of client. After they are freed, malloc retains much of their memory. */
+const tlsMibPerConnection = 0.5;
 
 /** 64 MB in lines of 64 KB. */
 function fill(stdin) {
@@ -51,9 +54,15 @@ export async function run(note, { startCluster }) {
   const cluster = await startCluster({ controllers: 1, brokers: 1 });
   const { bootstrap } = cluster;
   const retry = { retries: 10 };
-  const kafka = new kafkajs.Kafka({ brokers: bootstrap.split(','), retry, logLevel: kafkajs.logLevel.NOTHING });
+  const kafka = new kafkajs.Kafka({
+    brokers: bootstrap.split(','),
+    retry,
+    logLevel: kafkajs.logLevel.NOTHING,
+    ...kafkajsSecurity(),
+  });
   const producer = kafka.producer();
   const stalled = [];
+  const tlsMib = clientCredentials() === undefined ? 0 : 2 * clients * tlsMibPerConnection;
   try {
     await milenaJson('topic', 'create', topic, '--partitions', `${partitions}`, '--bootstrap-server', bootstrap);
     await produceLines(bootstrap, topic, fill, { batchRecords: 10 });
@@ -63,19 +72,20 @@ export async function run(note, { startCluster }) {
     const idleMib = memory();
     let mostMib = 0;
     const watch = setInterval(() => (mostMib = Math.max(mostMib, memory())), 50);
-    stalled.push(...readersThatDoNotRead({ bootstrap, count: clients, topic, partitions, bytes: answerBytes }));
-    stalled.push(...unfinishedRequests({ bootstrap, count: clients, first: clients, announced, sent: announced / 2 }));
+    stalled.push(...(await openConnections(bootstrap, 2 * clients)));
+    for (const socket of stalled.slice(0, clients)) stopReading(socket, { topic, partitions, bytes: answerBytes });
+    for (const socket of stalled.slice(clients)) stopWriting(socket, { announced, sent: announced / 2 });
     const took = await produceFor(producer, stalledForMs);
     clearInterval(watch);
     const above = Math.round(mostMib - idleMib);
     note(`${Math.round(idleMib)} MiB idle, ${above} MiB more with the stalled clients`);
     note(`a record: ${spread(idleTook)}; beside them: ${spread(took)}`);
     for (const socket of stalled) socket.destroy();
-    await until('the memory to come back', backWithinMs, () => memory() < idleMib + leftMib).finally(() =>
+    await until('the memory to come back', backWithinMs, () => memory() < idleMib + leftMib + tlsMib).finally(() =>
       note(`${Math.round(memory() - idleMib)} MiB above idle after they have gone`),
     );
     expect(Math.max(...took) < produceWithinMs, `a produce request took more than ${produceWithinMs} ms`);
-    expect(above < aboveIdleMib, `${above} MiB above idle, ${aboveIdleMib} are allowed`);
+    expect(above < aboveIdleMib + tlsMib, `${above} MiB above idle, ${aboveIdleMib + tlsMib} are allowed`);
   } catch (error) {
     error.message += `\n${cluster.recentLog()}`;
     throw error;

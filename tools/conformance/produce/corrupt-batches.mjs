@@ -8,6 +8,7 @@ import { expect, run as runCommand } from '../harness/process.mjs';
 export const title =
   'corrupt batches in every codec: kcat, kafkajs and the Java consumer can read past whatever the broker accepts';
 export const needs = ['kcat', 'kafkaTools'];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 120_000;
 export const covers = ['libs/format/record-batch/', 'libs/server/replica-manager/src/produce/'];

@@ -13,7 +13,7 @@ export const covers = [
   'libs/server/replica-manager/src/produce/',
   'libs/server/replica-manager/src/fetch/',
 ];
-export const clusterKinds = PLAINTEXT_KINDS;
+export const clusterKinds = [...PLAINTEXT_KINDS, 'secured'];
 
 const producers = 2;
 const recordsEach = 500_000;

@@ -10,7 +10,7 @@ export const tier = 'rotation';
 export const timeoutMs = 180_000;
 export const covers = ['libs/server/replica-manager/src/produce/', 'libs/server/replica-manager/src/replication/'];
 export const isAlone = true;
-export const clusterKinds = PLAINTEXT_KINDS;
+export const clusterKinds = [...PLAINTEXT_KINDS, 'secured'];
 
 const topic = 'steady';
 const oldestMs = 2_000;

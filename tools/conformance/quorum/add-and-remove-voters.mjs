@@ -7,12 +7,13 @@ import {
   startJoiner,
   untilQuorum,
 } from '../harness/clients/controllers.mjs';
-import { milenaJson, startCluster } from '../harness/cluster.mjs';
+import { milenaJson } from '../harness/cluster.mjs';
 import { expect } from '../harness/process.mjs';
 
 export const title =
   'controllers are restarted, then all replaced with kafka-metadata-quorum, and no admin write fails';
 export const needs = ['kafkaTools'];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 180_000;
 export const covers = ['libs/core/raft/', 'libs/server/raft-driver/'];
@@ -57,7 +58,7 @@ async function replace(cluster, { old, id, voters, way }) {
   return left;
 }
 
-export async function run(note) {
+export async function run(note, { startCluster }) {
   const cluster = await startCluster({ controllers: 3, brokers: 1 });
   const first = cluster.ids('controller');
   const load = startAdminLoad(cluster.bootstrap);

@@ -7,6 +7,7 @@ import { expect, until } from '../harness/process.mjs';
 export const title =
   'two minutes without a controller: clients continue, admin writes fail with a clear error, and the cluster recovers';
 export const needs = ['kcat', 'python'];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 600_000;
 export const covers = ['libs/server/broker-lifecycle/src/', 'libs/server/metadata-follower/'];

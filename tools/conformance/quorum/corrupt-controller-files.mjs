@@ -9,6 +9,7 @@ import { fetchFrom } from '../harness/secured/client-security.mjs';
 export const title =
   'a controller with a corrupt file repairs it from its peers or exits naming the file, and the quorum stays available';
 export const needs = [];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 240_000;
 export const covers = ['libs/server/raft-driver/', 'libs/process/controller-process/'];

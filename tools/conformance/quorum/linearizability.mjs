@@ -7,6 +7,7 @@ import { expect, until } from '../harness/process.mjs';
 export const title =
   'admin reads and writes at two gateways are linearizable while active controllers are killed and paused';
 export const needs = [];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 240_000;
 export const covers = [

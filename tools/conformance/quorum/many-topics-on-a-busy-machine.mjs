@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { loadSource } from '../../generate/load-source.mjs';
-import { milenaJson, startCluster } from '../harness/cluster.mjs';
+import { milenaJson } from '../harness/cluster.mjs';
 import { createStallMeter } from '../harness/event-loop-stalls.mjs';
 import { expect } from '../harness/process.mjs';
 import { kafkaConnection } from '../harness/request-costs/kafka-connection.mjs';
@@ -8,6 +8,7 @@ import { kafkaConnection } from '../harness/request-costs/kafka-connection.mjs';
 export const title =
   'one request creates 4,000 topics and one deletes them while the machine stalls, without an election or a long step';
 export const needs = [];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 240_000;
 export const covers = [
@@ -31,7 +32,7 @@ async function freeze(cluster) {
   signal('SIGCONT');
 }
 
-export async function run(note) {
+export async function run(note, { startCluster }) {
   const protocol = await loadSource('libs/format/kafka-protocol/src/index.ts');
   const meter = createStallMeter();
   const cluster = await startCluster({ controllers: 3, brokers: 1, env: meter.env });

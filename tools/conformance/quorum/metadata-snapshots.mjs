@@ -7,6 +7,7 @@ import { expect, run as runCommand, until } from '../harness/process.mjs';
 
 export const title = 'controllers write metadata snapshots and restart from them, and kafka-dump-log reads them';
 export const needs = ['kafkaTools'];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 120_000;
 export const covers = ['libs/core/metadata/', 'libs/server/raft-driver/'];

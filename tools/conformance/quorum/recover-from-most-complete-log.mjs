@@ -19,6 +19,7 @@ import { run as runCommand } from '../harness/process.mjs';
 export const title =
   "quorum recover takes a broker's metadata log when the surviving controller is behind, and when no controller disk is left";
 export const needs = ['kcat'];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 300_000;
 export const covers = [
@@ -44,8 +45,8 @@ async function recoverAndCheck(scenario, controller, batches) {
   return plan;
 }
 
-export async function run(note) {
-  const scenario = await loseQuorum();
+export async function run(note, { startCluster }) {
+  const scenario = await loseQuorum(startCluster);
   const { cluster, clusterId, survivor, lost } = scenario;
   try {
     const alone = await recover(cluster, survivor, '--yes-i-accept-data-loss', clusterId);

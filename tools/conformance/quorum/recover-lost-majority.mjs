@@ -8,6 +8,7 @@ import { fetchFrom } from '../harness/secured/client-security.mjs';
 export const title =
   'a controller without a majority never reports ready, and quorum recover restores the cluster with its topics';
 export const needs = [];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 240_000;
 export const covers = ['libs/core/raft/', 'libs/server/raft-driver/', 'libs/process/controller-process/'];

@@ -22,6 +22,7 @@ import { expect, run as runCommand, until } from '../harness/process.mjs';
 export const title =
   'nodes with newer metadata than a recovered quorum keep it and are reported, and both ways out of the manual work';
 export const needs = ['kcat'];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 420_000;
 export const covers = [
@@ -107,9 +108,9 @@ async function abandonNewerMetadata(scenario) {
   deepStrictEqual(await batchesIn(cluster, 'moved'), 1);
 }
 
-async function onLostQuorum(options, check) {
+async function onLostQuorum(startCluster, options, check) {
   const log = [];
-  const scenario = await loseQuorum({ ...options, log: (chunk) => log.push(`${chunk}`) });
+  const scenario = await loseQuorum(startCluster, { ...options, log: (chunk) => log.push(`${chunk}`) });
   try {
     await check(scenario, log);
   } catch (error) {
@@ -120,9 +121,9 @@ async function onLostQuorum(options, check) {
   }
 }
 
-export async function run(note) {
-  await onLostQuorum({ gateways: 1 }, recoverAgain);
+export async function run(note, { startCluster }) {
+  await onLostQuorum(startCluster, { gateways: 1 }, recoverAgain);
   note('the brokers kept serving with their logs, and a second recovery lost nothing');
-  await onLostQuorum({}, abandonNewerMetadata);
+  await onLostQuorum(startCluster, {}, abandonNewerMetadata);
   note('without the newer metadata, the reassigned partition stayed unavailable until its directory was restored');
 }

@@ -7,6 +7,7 @@ import { propertiesModelledOn, readProperties, reservePort, writeProperties } fr
 
 export const title = 'a duplicate broker id is rejected; a broker with an empty disk catches up before it leads';
 export const needs = ['kcat'];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 120_000;
 export const covers = ['libs/server/broker-lifecycle/src/', 'libs/core/controller/src/cluster/'];

@@ -1,14 +1,15 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { metadataOf, readAll } from '../harness/clients/kcat.mjs';
 import { startLoad } from '../harness/clients/load.mjs';
-import { milenaJson, startCluster } from '../harness/cluster.mjs';
-import { inOwnNetwork, installFirewall } from '../harness/firewall.mjs';
+import { milenaJson } from '../harness/cluster.mjs';
+import { installFirewall } from '../harness/firewall.mjs';
 import { fencingMetrics, untilFullIsr } from '../harness/hung-brokers.mjs';
 import { expect, until } from '../harness/process.mjs';
 
 export const title =
   'a firewall that resets or refuses connections between live nodes costs no acks=1 record, no fencing and no election';
 export const needs = ['kcat', 'python', 'firewall'];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 240_000;
 export const covers = [
@@ -77,8 +78,7 @@ async function underLoad(cluster, producer, outage) {
   }
 }
 
-/** @public Runs in a network namespace of its own. */
-export async function scenario(note) {
+export async function run(note, { startCluster }) {
   const cluster = await startCluster({ set });
   try {
     const firewall = await installFirewall(cluster);
@@ -99,5 +99,3 @@ export async function scenario(note) {
     await cluster.stop();
   }
 }
-
-export const run = (note) => inOwnNetwork(import.meta.url, note, timeoutMs);

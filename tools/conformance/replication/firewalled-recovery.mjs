@@ -1,12 +1,13 @@
 import { performance } from 'node:perf_hooks';
 import { produceLines, readAll } from '../harness/clients/kcat.mjs';
-import { milenaJson, startCluster } from '../harness/cluster.mjs';
-import { inOwnNetwork, installFirewall } from '../harness/firewall.mjs';
+import { milenaJson } from '../harness/cluster.mjs';
+import { installFirewall } from '../harness/firewall.mjs';
 import { expect } from '../harness/process.mjs';
 
 export const title =
   'after kill -9 of all brokers, a partition gets a leader although no controller can request its logs';
 export const needs = ['kcat', 'firewall'];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 200_000;
 export const covers = ['libs/server/controller-server/src/leader-recovery.ts'];
@@ -15,8 +16,7 @@ export const isQuiet = true;
 const topic = 'firewalled';
 const records = 1_000;
 
-/** @public Runs in a network namespace of its own. */
-export async function scenario(note) {
+export async function run(note, { startCluster }) {
   const cluster = await startCluster({ controllers: 1, brokers: 2, readyWithinMs: 120_000 });
   try {
     const brokers = cluster.ids('broker');
@@ -40,5 +40,3 @@ export async function scenario(note) {
     await cluster.stop();
   }
 }
-
-export const run = (note) => inOwnNetwork(import.meta.url, note, timeoutMs);

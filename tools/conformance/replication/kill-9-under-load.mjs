@@ -3,6 +3,7 @@ import { killsUnderLoad } from '../harness/kills-under-load.mjs';
 export const title =
   'ten rounds of kill -9 of the busiest broker and the active controller: no record is lost, duplicated or reordered';
 export const needs = ['kcat', 'python'];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'core';
 export const isQuiet = true;
 export const timeoutMs = 360_000;

@@ -19,7 +19,7 @@ export const covers = [
   'libs/core/cluster-protocol/',
   'libs/server/replica-manager/src/partition-assignment.ts',
 ];
-export const clusterKinds = PLAINTEXT_KINDS;
+export const clusterKinds = [...PLAINTEXT_KINDS, 'secured'];
 
 const topic = 'failover';
 const partitions = 3;

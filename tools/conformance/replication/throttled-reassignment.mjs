@@ -12,6 +12,7 @@ import { fetchFrom } from '../harness/secured/client-security.mjs';
 export const title =
   '30 MB at a throttle of 2 MB/s take 12 to 20 s, set by kafka-reassign-partitions, by milena and by the admin API';
 export const needs = ['kcat', 'kafkaTools'];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'full';
 export const timeoutMs = 400_000;
 export const covers = ['libs/server/replica-manager/src/throttle/'];

@@ -9,6 +9,7 @@ import { fetchFrom } from '../harness/secured/client-security.mjs';
 export const title =
   'after kill -9 of every process, all partitions get leaders once the last broker is back, and no record is lost';
 export const needs = ['kcat', 'python'];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 240_000;
 export const covers = [

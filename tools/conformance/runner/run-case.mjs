@@ -5,6 +5,7 @@ import { closeSync, mkdtempSync, openSync, readdirSync, readFileSync, rmSync } f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
+import { inOwnNetwork } from '../harness/firewall.mjs';
 
 /** Keeps kcat and the `milena` commands of a case away from the developer's own cluster and credentials. */
 const NO_CLUSTER_SELECTED = {
@@ -24,11 +25,11 @@ const inProgress = new Set();
 /**
  * Runs a case and removes every process and temporary file that it leaves behind.
  * With `rounds` the case runs its long version, to which its timeout does not apply.
- * @param {Pick<import('./find-cases.mjs').Case, 'file' | 'kind' | 'timeoutMs'>} testCase
+ * @param {Pick<import('./find-cases.mjs').Case, 'file' | 'kind' | 'timeoutMs' | 'needs'>} testCase
  * @param {number} [rounds]
  * @returns {Promise<{ seconds: number, notes: string, error: string | undefined }>}
  */
-export async function runCase({ file, kind, timeoutMs }, rounds) {
+export async function runCase({ file, kind, timeoutMs, needs }, rounds) {
   const started = performance.now();
   const folder = mkdtempSync(join(tmpdir(), 'milena-case-'));
   inProgress.add(folder);
@@ -36,9 +37,11 @@ export async function runCase({ file, kind, timeoutMs }, rounds) {
   const [stdout, stderr] = [join(folder, 'stdout'), join(folder, 'stderr')];
   const outputs = [openSync(stdout, 'a'), openSync(stderr, 'a')];
   const args = [join(import.meta.dirname, 'case-process.mjs'), file, kind, ...(rounds ? [`${rounds}`] : [])];
-  const child = spawn(process.execPath, [WITHOUT_KAFKAJS_WARNING, ...args], {
+  const node = [process.execPath, WITHOUT_KAFKAJS_WARNING, ...args];
+  const { command, env } = needs.includes('firewall') ? inOwnNetwork(node) : { command: node, env: {} };
+  const child = spawn(command[0], command.slice(1), {
     stdio: ['ignore', ...outputs],
-    env: { ...process.env, ...NO_CLUSTER_SELECTED, TMPDIR: folder, CONFORMANCE_CASE: folder },
+    env: { ...process.env, ...NO_CLUSTER_SELECTED, ...env, TMPDIR: folder, CONFORMANCE_CASE: folder },
     timeout: rounds ? undefined : timeoutMs,
     killSignal: 'SIGKILL',
   });

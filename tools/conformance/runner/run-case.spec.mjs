@@ -9,7 +9,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 function runBody(body, timeoutMs = 60_000, kind = 'quorum') {
   const file = join(folder, 'case.mjs');
   writeFileSync(file, `export async function run(note) { ${body} }`);
-  return runCase({ file, kind, timeoutMs });
+  return runCase({ file, kind, timeoutMs, needs: [] });
 }
 
 /** A killed process stays in /proc as a zombie until its new parent collects it, with an empty command line. */

@@ -13,6 +13,7 @@ import { expect, run as runTool, until } from '../harness/process.mjs';
 export const title =
   '100 flipped bytes in closed segments are repaired, no consumer or new replica gets one, and the last copy is retained';
 export const needs = ['kcat', 'python'];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 280_000;
 export const covers = [

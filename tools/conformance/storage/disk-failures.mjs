@@ -14,6 +14,9 @@ import { fetchFrom } from '../harness/secured/client-security.mjs';
 export const title =
   'on a full disk or a failed fsync a process exits naming path and error code, and no acknowledged write is lost';
 export const needs = ['kcat', 'python', 'failingDisk'];
+export const clusterKinds = ['quorum', 'secured'];
+/** With TLS, the restarts need both cores to meet the bounds below. */
+export const gateClusterKinds = ['quorum'];
 export const tier = 'rotation';
 export const timeoutMs = 180_000;
 export const covers = [

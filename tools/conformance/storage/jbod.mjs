@@ -10,6 +10,7 @@ import { expect, until } from '../harness/process.mjs';
 export const title =
   'replicas move between log directories under load and through kill -9, and a broker survives a failed directory';
 export const needs = ['kcat', 'python', 'kafkaTools', 'failingDisk'];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 120_000;
 export const covers = ['libs/server/replica-manager/src/log-dirs/', 'libs/engine/log-store/src/directory/'];

@@ -9,6 +9,7 @@ import { mountXfsVolume } from '../harness/xfs-volume.mjs';
 
 export const title = 'a broker whose volume has lost writes is not elected while another replica has the records';
 export const needs = ['kcat', 'xfs'];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 280_000;
 export const covers = ['libs/core/controller/src/partitions/', 'libs/engine/log-store/src/directory/'];

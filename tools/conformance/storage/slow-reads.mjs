@@ -9,6 +9,7 @@ import { fetchFrom } from '../harness/secured/client-security.mjs';
 export const title =
   'a consumer, a follower and a timestamp lookup that wait for a slow disk do not block the event loop of the broker';
 export const needs = ['kcat', 'slowDisk'];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 150_000;
 export const covers = [

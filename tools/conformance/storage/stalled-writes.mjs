@@ -8,6 +8,7 @@ import { expect, median, run as runProgram, until } from '../harness/process.mjs
 export const title =
   'stalled syncs in one log directory do not delay another, and a broker whose writes stall loses its leaderships';
 export const needs = ['kcat', 'failingDisk'];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 120_000;
 export const covers = ['libs/adapter/platform-node/src/', 'apps/broker/src/'];

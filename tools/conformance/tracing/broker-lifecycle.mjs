@@ -3,6 +3,7 @@ import { expectTrace, outline, SERVICES, withTracedCluster } from '../harness/tr
 
 export const title = 'Jaeger shows one trace each for the failure, start, ISR change and shutdown of a broker';
 export const needs = ['kcat', 'jaeger'];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 180_000;
 export const covers = [

@@ -7,6 +7,7 @@ import { expectTrace, outline, SERVICES, withTracedCluster } from '../harness/tr
 export const title =
   'with tracing.consumer.fetch.enable, a Fetch that returns records is a trace without its long poll';
 export const needs = ['kcat', 'jaeger'];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 120_000;
 export const covers = ['libs/server/kafka-apis/src/request-span.ts', 'libs/server/kafka-apis/src/records/fetch.ts'];

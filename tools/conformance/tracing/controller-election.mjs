@@ -3,6 +3,7 @@ import { expectTrace, outline, SERVICES, withTracedCluster } from '../harness/tr
 
 export const title = 'Jaeger shows a controller election as one trace, after kill -9 and on a handover';
 export const needs = ['jaeger'];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 180_000;
 export const covers = ['libs/server/raft-driver/src/tracing/'];

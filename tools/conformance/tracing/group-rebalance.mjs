@@ -6,6 +6,7 @@ import { expectTrace, outline, SERVICES, withTracedCluster } from '../harness/tr
 
 export const title = 'Jaeger shows one trace for a rebalance of a classic group, and one for that of a KIP-848 group';
 export const needs = ['kcat', 'python', 'jaeger'];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 180_000;
 export const covers = ['libs/server/group-coordinator/', 'libs/core/groups/src/rebalance-step.ts'];

@@ -5,6 +5,7 @@ import { expectTrace, outline, SERVICES, withTracedCluster } from '../harness/tr
 
 export const title = 'Jaeger shows the Fetch by which each node got a metadata change, and a restart adds no spans';
 export const needs = ['jaeger'];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 180_000;
 export const covers = ['libs/server/raft-driver/src/tracing/', 'libs/server/raft-driver/src/delivery/apply-span.ts'];

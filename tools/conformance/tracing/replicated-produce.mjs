@@ -6,6 +6,7 @@ import { expectTrace, outline, SERVICES, withTracedCluster } from '../harness/tr
 export const title =
   "the trace of a produce with acks=all shows each follower's Fetch and append, and the high watermark";
 export const needs = ['kcat', 'jaeger'];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 120_000;
 export const covers = ['libs/server/replica-manager/src/tracing/', 'libs/server/kafka-apis/src/request-span.ts'];

@@ -6,6 +6,7 @@ import { kafkajsSecurity } from '../harness/secured/client-security.mjs';
 
 export const title = 'Jaeger shows one trace for a transaction, with its outcome and the markers on each broker';
 export const needs = ['jaeger'];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 180_000;
 export const covers = ['libs/server/transaction-coordinator/'];

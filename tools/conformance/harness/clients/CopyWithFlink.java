@@ -1,9 +1,11 @@
+import java.io.FileReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.stream.Stream;
 import org.apache.flink.api.common.eventtime.WatermarkStrategy;
 import org.apache.flink.api.common.serialization.SimpleStringSchema;
@@ -31,7 +33,11 @@ public class CopyWithFlink {
         StreamExecutionEnvironment flink = StreamExecutionEnvironment.getExecutionEnvironment(settings(Path.of(args[3])));
         flink.setParallelism(2);
         flink.enableCheckpointing(500, CheckpointingMode.EXACTLY_ONCE);
+        Properties security = new Properties();
+        String securityFile = System.getenv().getOrDefault("MILENA_COMMAND_CONFIG", "");
+        if (!securityFile.isEmpty()) security.load(new FileReader(securityFile));
         KafkaSource<String> source = KafkaSource.<String>builder()
+            .setProperties(security)
             .setBootstrapServers(bootstrap)
             .setTopics(args[1])
             .setGroupId(args[1] + "-copier")
@@ -39,6 +45,7 @@ public class CopyWithFlink {
             .setValueOnlyDeserializer(new SimpleStringSchema())
             .build();
         KafkaSink<String> sink = KafkaSink.<String>builder()
+            .setKafkaProducerConfig(security)
             .setBootstrapServers(bootstrap)
             .setRecordSerializer(KafkaRecordSerializationSchema.builder()
                 .setTopic(args[2])

@@ -4,11 +4,19 @@ import { join } from 'node:path';
 import { milena, milenaJson, root } from '../cluster.mjs';
 import { kafkaClassPath } from '../prerequisites.mjs';
 import { run, until } from '../process.mjs';
-import { propertiesModelledOn, reservePort, writeProperties } from '../properties.mjs';
-import { javaToolSecurity } from '../secured/client-security.mjs';
+import { propertiesModelledOn, readProperties, reservePort, writeProperties } from '../properties.mjs';
+import { javaSecurityFile, javaToolSecurity } from '../secured/client-security.mjs';
 
 const host = '127.0.0.1';
 const main = join(root, 'dist', 'apps', 'controller-quorum', 'main.js');
+
+/** Kafka's tool reads the new controller's configuration and its own client settings from the same file. */
+function withClientSecurity(config) {
+  const securityFile = javaSecurityFile();
+  if (securityFile === undefined) return config;
+  writeProperties(`${config}.client`, { ...readProperties(config), ...readProperties(securityFile) });
+  return `${config}.client`;
+}
 
 /** Apache Kafka's kafka-metadata-quorum, unmodified, through a broker. */
 export async function kafkaMetadataQuorum(
@@ -17,7 +25,7 @@ export async function kafkaMetadataQuorum(
 ) {
   const java = ['-Xmx256m', '-XX:TieredStopAtLevel=1', '-cp', kafkaClassPath()];
   const command = ['org.apache.kafka.tools.MetadataQuorumCommand', '--bootstrap-server', bootstrap];
-  const withConfig = config === undefined ? javaToolSecurity() : ['--command-config', config];
+  const withConfig = config === undefined ? javaToolSecurity() : ['--command-config', withClientSecurity(config)];
   const { stdout } = await run('java', [...java, ...command, ...withConfig, ...args], { timeoutMs: 90_000 });
   return stdout;
 }

@@ -1,44 +1,37 @@
 // Clients that stall in the middle of a response or a request and keep the connection open.
-import { connect } from 'node:net';
+import { connectToBroker } from '../secured/connect-to-broker.mjs';
 import { largeFetchRequest } from './raw-requests.mjs';
 
 /** A listener takes 500 connections from one address. */
 const perAddress = 250;
 
-function opened(bootstrap, index) {
-  const [host, port] = bootstrap.split(',')[0].split(':');
-  const localAddress = `127.0.0.${1 + Math.floor(index / perAddress)}`;
-  const socket = connect({ host, port: Number(port), localAddress });
-  socket.on('error', () => {}); // the broker may close the connection
-  return socket;
+/** Opens `count` connections to the broker, one at a time. */
+export async function openConnections(bootstrap, count) {
+  const sockets = [];
+  for (let index = 0; index < count; index += 1) {
+    const socket = await connectToBroker(bootstrap, `127.0.0.${1 + Math.floor(index / perAddress)}`);
+    socket.on('error', () => {}); // the broker may close the connection
+    sockets.push(socket);
+  }
+  return sockets;
 }
 
-/** Opens connections that send two large fetches and never read the responses. */
-export function readersThatDoNotRead({ bootstrap, count, first = 0, topic, partitions, bytes }) {
-  return Array.from({ length: count }, (_, index) => {
-    const socket = opened(bootstrap, first + index).pause();
-    for (const id of [1, 2]) socket.write(largeFetchRequest(id, topic, partitions, bytes));
-    return socket;
-  });
+/** Sends two large fetches, and never reads the responses. */
+export function stopReading(socket, { topic, partitions, bytes }) {
+  socket.pause();
+  for (const id of [1, 2]) socket.write(largeFetchRequest(id, topic, partitions, bytes));
 }
 
-/** Opens connections that announce a request of `announced` bytes, send up to `sent` of them, and stall. */
-export function unfinishedRequests({ bootstrap, count, first = 0, announced, sent }) {
-  const chunk = Buffer.alloc(1024 * 1024);
-  return Array.from({ length: count }, (_, index) => {
-    const socket = opened(bootstrap, first + index);
-    const size = Buffer.alloc(4);
-    size.writeInt32BE(announced);
-    socket.write(size);
-    let left = sent;
-    const go = () => {
-      while (left > 0) {
-        left -= chunk.length;
-        if (!socket.write(chunk)) return;
-      }
-    };
-    socket.on('drain', go);
-    go();
-    return socket;
-  });
+const ZEROS = Buffer.alloc(64 * 1024);
+
+/** Announces a request of `announced` bytes, sends up to `sent` of them, and stalls. */
+export function stopWriting(socket, { announced, sent }) {
+  const size = Buffer.alloc(4);
+  size.writeInt32BE(announced);
+  socket.write(size);
+  // One write at a time, so that encryption does not block the other clients of this process.
+  const writeFrom = (position) => {
+    if (position < sent && socket.writable) socket.write(ZEROS, () => setImmediate(writeFrom, position + ZEROS.length));
+  };
+  writeFrom(0);
 }

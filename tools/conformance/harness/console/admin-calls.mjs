@@ -1,5 +1,6 @@
 // Calls of the admin API as JSON over HTTP, to set up a cluster and to verify what the console did.
 import { expect } from '../process.mjs';
+import { httpSecurity, httpUrl } from '../secured/client-security.mjs';
 
 /**
  * Returns a function that calls a method such as `TopicService/CreateTopic`, and throws if the call fails.
@@ -9,7 +10,7 @@ export function adminCalls(baseUrl) {
   return async (method, request = {}) => {
     const response = await fetch(`${baseUrl}milena.admin.v1.${method}`, {
       method: 'POST',
-      headers: { 'content-type': 'application/json' },
+      headers: { 'content-type': 'application/json', ...httpSecurity() },
       body: JSON.stringify(request),
     });
     const text = await response.text();
@@ -19,4 +20,4 @@ export function adminCalls(baseUrl) {
 }
 
 /** The URL of the console on the first gateway of a cluster. */
-export const consoleUrl = (cluster) => `http://${cluster.listener('gateway', cluster.ids('gateway')[0], 'HTTP')}/`;
+export const consoleUrl = (cluster) => `${httpUrl(cluster.listener('gateway', cluster.ids('gateway')[0], 'HTTP'))}/`;

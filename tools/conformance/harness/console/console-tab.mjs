@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { expect } from '../process.mjs';
+import { httpSecurity } from '../secured/client-security.mjs';
 
 /** How long a locator waits. It is for pages that hang, not for slow machines. */
 const TIMEOUT_MS = 30_000;
@@ -16,7 +17,12 @@ const FAILED_REQUEST = /^Failed to load resource/;
  * @param {import('playwright-core').BrowserContextOptions} [options]
  */
 export async function openConsole(browser, baseUrl, options = {}) {
-  const page = await browser.newPage({ viewport: VIEWPORT, ignoreHTTPSErrors: true, ...options });
+  const page = await browser.newPage({
+    viewport: VIEWPORT,
+    ignoreHTTPSErrors: true,
+    extraHTTPHeaders: httpSecurity(),
+    ...options,
+  });
   page.setDefaultTimeout(TIMEOUT_MS);
   const problems = [];
   let allowsFailedRequests = false;

@@ -1,11 +1,8 @@
-import { once } from 'node:events';
-import { connect } from 'node:net';
+import { connectToBroker } from '../secured/connect-to-broker.mjs';
 
 /** A connection that sends one request at a time, encoded with Milena's own schemas in the newest version of the API. */
 export async function kafkaConnection(address) {
-  const [host, port] = address.split(':');
-  const socket = connect({ host, port: Number(port), noDelay: true });
-  await once(socket, 'connect');
+  const socket = await connectToBroker(address);
   const chunks = socket[Symbol.asyncIterator]();
   /** Resolves to the response frame, or to undefined if the server closes the connection. */
   async function exchange(request) {

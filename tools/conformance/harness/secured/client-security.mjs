@@ -16,6 +16,15 @@ export function clientCredentials() {
   return { caFile, username, password, authorization };
 }
 
+/** The HTTP headers that authenticate the user. @returns {Record<string, string>} */
+export function httpSecurity() {
+  const credentials = clientCredentials();
+  return credentials === undefined ? {} : { authorization: credentials.authorization };
+}
+
+/** The URL of a gateway or a monitor listener at `host:port`, without a path. */
+export const httpUrl = (address) => `${clientCredentials() === undefined ? 'http' : 'https'}://${address}`;
+
 /** The user's properties file for Java clients, or undefined. Programs in Java read the same variable. */
 export const javaSecurityFile = () => clientCredentials() && process.env.MILENA_COMMAND_CONFIG;
 
@@ -59,8 +68,5 @@ export function platformaticSecurity() {
  * @param {RequestInit & { headers?: Record<string, string> }} [init]
  */
 export function fetchFrom(address, path, init = {}) {
-  const credentials = clientCredentials();
-  if (credentials === undefined) return fetch(`http://${address}${path}`, init);
-  const headers = { ...init.headers, authorization: credentials.authorization };
-  return fetch(`https://${address}${path}`, { ...init, headers });
+  return fetch(`${httpUrl(address)}${path}`, { ...init, headers: { ...init.headers, ...httpSecurity() } });
 }

@@ -8,10 +8,14 @@ import { saslAuthenticateRequest, saslHandshakeRequest } from '../clients/raw-re
 import { capture, expect } from '../process.mjs';
 import { clientCredentials } from './client-security.mjs';
 
-/** Connects to the first address of `bootstrap`. On a secured cluster, the socket uses TLS and is authenticated. */
-export async function connectToBroker(bootstrap) {
+/**
+ * Connects to the first address of `bootstrap`. On a secured cluster, the socket uses TLS and is authenticated.
+ * @param {string} bootstrap
+ * @param {string} [localAddress]
+ */
+export async function connectToBroker(bootstrap, localAddress) {
   const [host, port] = bootstrap.split(',')[0].split(':');
-  const socket = connect({ host, port: Number(port), noDelay: true });
+  const socket = connect({ host, port: Number(port), noDelay: true, localAddress });
   await once(socket, 'connect');
   const credentials = clientCredentials();
   if (credentials === undefined) return socket;

@@ -89,7 +89,8 @@ async function createUser(bootstrap, file) {
 /** Writes the user's configuration files, and sets the variables that client-security.mjs and the clients read. */
 function configureClients(file, password) {
   const librdkafka = { ...readProperties(file('admin.kcat.conf')), 'sasl.username': USER, 'sasl.password': password };
-  writeProperties(file(`${USER}.kcat.conf`), librdkafka);
+  // With Nagle's algorithm, a request of more than one TLS record waits 40 ms for a delayed ACK.
+  writeProperties(file(`${USER}.kcat.conf`), { ...librdkafka, 'socket.nagle.disable': 'true' });
   writeProperties(file(`${USER}.properties`), {
     ...readProperties(file('admin.properties')),
     'sasl.jaas.config': `org.apache.kafka.common.security.scram.ScramLoginModule required username="${USER}" password="${password}";`,
