@@ -9,7 +9,7 @@
  * | ack              | a record was acknowledged                       | position, record, bytes, key, isTombstone |
  * | read             | a consumer received a record                    | group, position, record                 |
  * | commit           | an offset commit succeeded                      | group, position                         |
- * | offset-fetch     | the observer fetched a committed offset         | group, position, sentAt                 |
+ * | offset-fetch     | the observer fetched a committed offset         | group, position, brokerId, sentAt       |
  * | accept           | a share group's acknowledgement succeeded       | group, position                         |
  * | lock-write       | the holder of the lock wrote                    | version, sentAt                         |
  * | call             | a call to the gateway succeeded                 | sentAt                                  |

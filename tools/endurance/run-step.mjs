@@ -1,6 +1,6 @@
 // Runs one step of the schedule, and waits until the cluster and the clients have recovered from it.
 import { ACKS_1_TOPIC } from './clients/workload.mjs';
-import { EVENTS, isolatesBroker } from './events/events.mjs';
+import { EVENTS, isolatedBrokers } from './events/events.mjs';
 import { DISTURBANCES } from './history.mjs';
 import { describeEvent } from './schedule.mjs';
 import { sleepSeconds, waitFor } from './wait-for.mjs';
@@ -14,7 +14,7 @@ import { sleepSeconds, waitFor } from './wait-for.mjs';
  * @property {number} [healedAt] When the last fault ended. The recovery lasts from then to `until`.
  * @property {number} until
  * @property {boolean} mayLoseAcks1
- * @property {boolean} [hasIsolatedBroker] See `isolatesBroker` in events/events.mjs.
+ * @property {number[]} [isolatedBrokerIds] See `isolatedBrokers` in events/events.mjs.
  * @property {string[]} notes
  *
  * @typedef {object} Run
@@ -98,7 +98,7 @@ async function runEvents(run, planned) {
   const mayLoseAcks1 =
     (hits('broker') && hits('controller')) || events.some((event) => EVENTS[event.kind].mayLoseAcks1(event));
   await during(run, { type: 'fault', title: events.map(describe).join('; '), mayLoseAcks1 }, async (period) => {
-    period.hasIsolatedBroker = events.some(isolatesBroker);
+    period.isolatedBrokerIds = events.flatMap((event) => isolatedBrokers(cluster, event)).map(({ id }) => id);
     const note = (text) => {
       period.notes.push(text);
       print(`  ${text}`);

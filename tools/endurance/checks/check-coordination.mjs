@@ -9,24 +9,25 @@ import { findingOf } from './finding.mjs';
  */
 
 /**
- * The fetches that returned less than a commit or a fetch that had completed before they were sent. While a broker is
- * isolated, a fetch may reach its deposed coordinator, and need only return what had completed before that fault.
+ * The fetches that returned less than a commit or a fetch that had completed before they were sent. An isolated broker
+ * may be a deposed coordinator, and need only return what had completed before its fault. Every other broker must return all.
  * @param {Period[]} timeline
  */
 function staleFetches(entries, timeline) {
   const completed = entries.toSorted((a, b) => a.at - b.at);
-  const isolations = timeline.filter(({ hasIsolatedBroker }) => hasIsolatedBroker);
-  const stale = [];
-  let highest = -1;
-  let next = 0;
-  for (const fetch of completed.filter(({ type }) => type === 'offset-fetch')) {
-    const isolation = isolations.find(({ from, until }) => fetch.sentAt >= from && fetch.sentAt <= until);
-    const visibleUntil = isolation?.from ?? fetch.sentAt;
-    for (; next < completed.length && completed[next].at < visibleUntil; next += 1)
-      highest = Math.max(highest, completed[next].offset);
-    if (fetch.offset < highest) stale.push({ ...fetch, highest });
-  }
-  return stale;
+  /** The highest offset up to each entry of `completed`. */
+  const highest = [];
+  for (const { offset } of completed) highest.push(Math.max(highest.at(-1) ?? -1, offset));
+  return completed.flatMap((fetch, index) => {
+    if (fetch.type !== 'offset-fetch') return [];
+    const isolation = timeline.find(
+      ({ from, until, isolatedBrokerIds }) =>
+        isolatedBrokerIds?.includes(fetch.brokerId) && fetch.sentAt >= from && fetch.sentAt <= until,
+    );
+    let last = index;
+    while (last >= 0 && completed[last].at >= (isolation?.from ?? fetch.sentAt)) last -= 1;
+    return last >= 0 && fetch.offset < highest[last] ? [{ ...fetch, highest: highest[last] }] : [];
+  });
 }
 
 /** @param {History} history @param {Period[]} timeline */
@@ -36,7 +37,8 @@ function checkOffsets(history, timeline) {
   return findingOf(
     'fetches of committed offsets returned an older offset',
     [...byPartition.values()].flatMap((ofPartition) => staleFetches(ofPartition, timeline)),
-    (fetch) => `${fetch.offset} after ${fetch.highest} for ${fetch.group} in ${partitionOf(fetch)}`,
+    (fetch) =>
+      `broker ${fetch.brokerId} returned ${fetch.offset} after ${fetch.highest} for ${fetch.group} in ${partitionOf(fetch)}`,
   );
 }
 

@@ -110,7 +110,7 @@ it('requires each order to reach every group, also through the pipelines', () =>
 describe('coordination', () => {
   const position = { group: 'g', topic: 't', partition: 0 };
   const commit = (offset, at) => ({ type: 'commit', ...position, offset, at });
-  const fetch = (offset, sentAt, at) => ({ type: 'offset-fetch', ...position, offset, sentAt, at });
+  const fetch = (offset, sentAt, at) => ({ type: 'offset-fetch', ...position, brokerId: 4, offset, sentAt, at });
   const accept = (offset) => ({ type: 'accept', ...position, offset });
   const write = (version) => ({ type: 'lock-write', version });
   const findings = (entries, timeline = []) => checkCoordination(historyOf(entries), timeline);
@@ -119,13 +119,13 @@ describe('coordination', () => {
     expect(findings([commit(5, 20), fetch(3, 10, 30), accept(1), accept(2), write(1), write(3)])).toEqual([]);
   });
 
-  it('lets a fetch miss only the commits since a broker was isolated, and only during that fault', () => {
-    const timeline = [period({ from: 25, until: 50, hasIsolatedBroker: true })];
+  it('lets only an isolated broker miss commits, and only those of its fault', () => {
+    const timeline = [period({ from: 25, until: 50, isolatedBrokerIds: [4] })];
     const commits = [commit(5, 20), commit(7, 30)];
     expect(findings([...commits, fetch(5, 40, 41)], timeline)).toEqual([]);
     expect(findings([...commits, fetch(4, 40, 41)], timeline)).toHaveLength(1);
     expect(findings([...commits, fetch(5, 51, 52)], timeline)).toHaveLength(1);
-    expect(findings([...commits, fetch(5, 40, 41)], [period({ from: 25, until: 50 })])).toHaveLength(1);
+    expect(findings([...commits, fetch(5, 40, 41), { ...fetch(5, 42, 43), brokerId: 5 }], timeline)).toHaveLength(1);
   });
 
   it.each([

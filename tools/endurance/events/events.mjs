@@ -1,7 +1,7 @@
 // What each kind of event of the schedule does, and what Apache Kafka promises during it.
 import { sleepSeconds } from '../wait-for.mjs';
 import { DISK_FAULTS, flipBit } from './disk-events.mjs';
-import { lastReplica } from './last-replica.mjs';
+import { chooseBrokers, lastReplica } from './last-replica.mjs';
 import { cut, delay } from './network-events.mjs';
 import * as operator from './operator-events.mjs';
 import { jumpClock, killAll, PROCESS_FAULTS } from './process-events.mjs';
@@ -62,10 +62,14 @@ export const EVENTS = {
 };
 
 /**
- * Whether a broker may lose its partitions without learning of it at once. Until it does, its coordinators return the
- * offsets that they had, in Apache Kafka too.
+ * The brokers that may lose their partitions in `event` without learning of it at once. Until they do, their
+ * coordinators return the offsets that they had, in Apache Kafka too.
  */
-export function isolatesBroker(event) {
-  if (event.kind === 'last-replica') return [event.firstFails, event.intactFails].includes('pause');
-  return ['pause', 'drop', 'reject', 'reset', 'freeze-disk'].includes(event.kind) && ifSessionEnds(event);
+export function isolatedBrokers(cluster, event) {
+  if (event.kind === 'last-replica') {
+    const { first, intact } = chooseBrokers(cluster, event);
+    return [...(event.firstFails === 'pause' ? [first] : []), ...(event.intactFails === 'pause' ? [intact] : [])];
+  }
+  const isolates = ['pause', 'drop', 'reject', 'reset', 'freeze-disk'].includes(event.kind) && ifSessionEnds(event);
+  return isolates ? [event.node] : [];
 }

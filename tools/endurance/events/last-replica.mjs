@@ -11,11 +11,15 @@ const SESSION_SECONDS = 11;
 /** Time for records to be acknowledged that only two replicas have. */
 const TRAFFIC_SECONDS = 4;
 
-export async function lastReplica({ cluster, note, ...event }) {
-  const { firstFails, intactFails, lossyFails, isLossyLast, isLossyLeader, returnsFirst } = event;
+/** The broker that fails first, the one that loses writes, and the one that keeps all records. */
+export function chooseBrokers(cluster, { isLossyLeader }) {
   const [leader, follower, first] = cluster.partitions[PARTITION].replicas.map((id) => cluster.withId(id));
-  const lossy = isLossyLeader ? leader : follower;
-  const intact = isLossyLeader ? follower : leader;
+  return isLossyLeader ? { first, lossy: leader, intact: follower } : { first, lossy: follower, intact: leader };
+}
+
+export async function lastReplica({ cluster, note, isLossyLeader, ...event }) {
+  const { firstFails, intactFails, lossyFails, isLossyLast, returnsFirst } = event;
+  const { first, lossy, intact } = chooseBrokers(cluster, { isLossyLeader });
   note(`first: ${first.name}, lossy: ${lossy.name}, intact: ${intact.name}`);
   const leavesIsr = (node) =>
     cluster.waitForPartitions(
