@@ -1,4 +1,4 @@
-import { ByteReader, crc32c, MalformedInput } from '@milena/bytes';
+import { ByteReader, ByteWriter, crc32c, MalformedInput } from '@milena/bytes';
 import { NO_OFFSET, type Offset, type ProducerId, type TimestampMs } from '@milena/model';
 import type { ProducerBatch, ProducerEntry } from '@milena/replication';
 
@@ -20,20 +20,20 @@ const NOTHING = -1;
 export function encodeProducerSnapshot(entries: Iterable<ProducerEntry>): Buffer {
   const producers = [...entries];
   const count = producers.reduce((sum, { batches }) => sum + Math.max(1, batches.length), 0);
-  const bytes = Buffer.alloc(FIRST_ENTRY_POSITION + count * ENTRY_BYTES);
-  // A roll encodes the snapshot on the event loop, and a DataView is twice as fast as a ByteWriter.
-  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-  let position = FIRST_ENTRY_POSITION;
+  // A roll encodes the snapshot on the event loop, so the writer must not grow.
+  const writer = new ByteWriter(FIRST_ENTRY_POSITION + count * ENTRY_BYTES);
+  writer.int16(VERSION);
+  writer.int32(0); // the CRC
+  writer.int32(count);
   const writeEntry = (producer: ProducerEntry, batch: ProducerBatch | undefined, timestamp: number): void => {
-    setInt64(view, position, producer.producerId);
-    view.setInt16(position + 8, producer.epoch);
-    view.setInt32(position + 10, batch?.lastSequence ?? NOTHING);
-    setInt64(view, position + 14, batch?.lastOffset ?? NOTHING);
-    view.setInt32(position + 22, batch?.offsetDelta ?? 0);
-    setInt64(view, position + 26, timestamp);
-    view.setInt32(position + 34, producer.coordinatorEpoch);
-    setInt64(view, position + 38, producer.currentTxnFirstOffset);
-    position += ENTRY_BYTES;
+    writer.int64(producer.producerId);
+    writer.int16(producer.epoch);
+    writer.int32(batch?.lastSequence ?? NOTHING);
+    writer.int64(batch?.lastOffset ?? NOTHING);
+    writer.int32(batch?.offsetDelta ?? 0);
+    writer.int64(timestamp);
+    writer.int32(producer.coordinatorEpoch);
+    writer.int64(producer.currentTxnFirstOffset);
   };
   for (const producer of producers) {
     const { batches, lastTimestamp } = producer;
@@ -41,15 +41,9 @@ export function encodeProducerSnapshot(entries: Iterable<ProducerEntry>): Buffer
     for (const batch of batches.slice(0, -1)) writeEntry(producer, batch, Math.min(batch.timestamp, lastTimestamp));
     writeEntry(producer, batches.at(-1), lastTimestamp);
   }
-  view.setInt16(0, VERSION);
-  view.setInt32(ENTRIES_POSITION, count);
-  view.setUint32(CRC_POSITION, crc32c(bytes.subarray(ENTRIES_POSITION)));
+  const bytes = writer.finish();
+  bytes.writeUInt32BE(crc32c(bytes.subarray(ENTRIES_POSITION)), CRC_POSITION);
   return bytes;
-}
-
-function setInt64(view: DataView, position: number, value: number): void {
-  view.setInt32(position, Math.floor(value / 2 ** 32));
-  view.setUint32(position + 4, value >>> 0);
 }
 
 /** Decodes a producer snapshot file. Throws MalformedInput if the version, CRC or length is wrong. */
