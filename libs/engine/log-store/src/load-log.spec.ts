@@ -113,6 +113,47 @@ describe('the recovery point', () => {
   });
 });
 
+describe.each([1, 4_096])(
+  'a flipped base offset in the last batch, with an index entry every %i bytes',
+  (indexIntervalBytes) => {
+    const config = { ...SMALL, indexIntervalBytes };
+
+    async function flipped(batches: number, bit: number): Promise<MemoryDisk> {
+      const disk = createMemoryDisk();
+      const log = open(disk, { config });
+      fill(log, 20);
+      log.roll();
+      fill(log, batches);
+      await log.close();
+      corruptFile(disk, name(40), (bytes) => {
+        const position = bytes.length - BATCH_BYTES + (bit >> 3);
+        bytes.writeUInt8(bytes.readUInt8(position) ^ (1 << (bit % 8)), position);
+        return bytes;
+      });
+      return disk;
+    }
+
+    it.each([1, 5])('of %i is truncated and reported as a loss after a clean shutdown', async (batches) => {
+      const end = 40 + 2 * batches;
+      for (let bit = 0; bit < 64; bit += 1) {
+        const found = reopened(await flipped(batches, bit), { config, cleanShutdown: true, recoveryPoint: at(end) });
+        expect({ bit, ...found }).toMatchObject({ bit, end: end - 2, lostDurableData: true, isQuarantined: true });
+      }
+    });
+
+    it.each([true, false])(
+      'leaves a log that can roll, without a recovery point (clean: %s)',
+      async (cleanShutdown) => {
+        for (let bit = 0; bit < 64; bit += 1) {
+          const log = open(await flipped(5, bit), { config, cleanShutdown });
+          expect(log.logEndOffset).toBeGreaterThanOrEqual(48);
+          fill(log, 30);
+        }
+      },
+    );
+  },
+);
+
 describe('leader epochs are rebuilt from the batches', () => {
   it.each([
     ['after a crash', {}],

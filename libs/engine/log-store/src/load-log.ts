@@ -1,6 +1,7 @@
 import { MalformedInput } from '@milena/bytes';
 import { maxOffset, minOffset, NO_EPOCH, ZERO_OFFSET, type Offset } from '@milena/model';
 import type { Disk } from '@milena/platform';
+import type { BatchHeader } from '@milena/record-batch';
 import { LeaderEpochCache, ProducerState } from '@milena/replication';
 import { finishSwaps } from './compaction/swap-segments';
 import { EpochRebuilder } from './epoch-rebuilder';
@@ -14,7 +15,7 @@ import type { LogRecovery, PartitionLogOptions } from './partition-log-types';
 import { ProducerSnapshots } from './checkpoints/producer-snapshots';
 import { quarantine } from './segments/quarantine';
 import { rebuildProducers } from './rebuild-producers';
-import { isTornAppend, scanValidBatches } from './segments/scan-valid-batches';
+import { isTornAppend, mayFollowInSegment, scanValidBatches } from './segments/scan-valid-batches';
 import { parseSegmentFileName, segmentFileName } from './segments/segment-files';
 import { SegmentList } from './segments/segment-list';
 import { unsupportedMagicAt } from './segments/unsupported-magic';
@@ -68,19 +69,6 @@ function loadEpochs(disk: Disk, dir: string): LeaderEpochCache | undefined {
   if (text === undefined) return undefined;
   try {
     return new LeaderEpochCache(parseLeaderEpochCheckpoint(text));
-  } catch (error) {
-    if (error instanceof MalformedInput) return undefined;
-    throw error;
-  }
-}
-
-/** Returns the end offset of a segment that needs no recovery, or undefined if its tail turns out to be corrupt. */
-function trustedEnd(segment: LogSegment): Offset | undefined {
-  if (segment.size === 0) return segment.baseOffset;
-  let end: Offset | undefined;
-  try {
-    for (const { header } of segment.headersFrom(segment.offsetIndex.lastOffset)) end = header.nextOffset;
-    return end;
   } catch (error) {
     if (error instanceof MalformedInput) return undefined;
     throw error;
@@ -173,12 +161,39 @@ class LogLoader {
       return false;
     }
     this.#segments.push(segment);
-    const end = isSuspect || !segment.hasSaneIndexes() ? undefined : isLast ? trustedEnd(segment) : segment.baseOffset;
+    const end =
+      isSuspect || !segment.hasSaneIndexes() ? undefined : isLast ? this.#trustedEnd(segment) : segment.baseOffset;
     if (end === undefined && !isSuspect && !isLast && this.#retainsCorrupt(segment, next.baseOffset)) return true;
     // If only the indexes need rebuilding, leave the epoch cache alone: it is correct and also covers later segments.
     if (end === undefined) return this.#recover(segment, isSuspect || this.#rebuildsEpochs);
     this.#end = end;
     return !this.#rebuildsEpochs || this.#assignEpochs(segment) || this.#recover(segment, true);
+  }
+
+  /** Returns the end offset of a segment that needs no recovery, or undefined if its tail turns out to be corrupt. */
+  #trustedEnd(segment: LogSegment): Offset | undefined {
+    let end = segment.baseOffset;
+    let isLastInPlace = true;
+    try {
+      for (const { header } of segment.headersFrom(segment.offsetIndex.lastOffset)) {
+        isLastInPlace = mayFollowInSegment(header, end, segment.baseOffset) && !this.#wasMovedUp(header, end);
+        end = header.nextOffset;
+      }
+    } catch (error) {
+      if (error instanceof MalformedInput) return undefined;
+      throw error;
+    }
+    // No CRC covers a base offset, and that of the last batch decides which offset the next record gets.
+    return isLastInPlace || end === this.options.recoveryPoint ? end : undefined;
+  }
+
+  /**
+   * Whether the offset gap between `end` and a batch comes from a corrupt base offset. A clean shutdown checkpoints the
+   * log end offset as the recovery point, and without the gap, such a batch ends exactly there.
+   */
+  #wasMovedUp({ baseOffset, nextOffset }: BatchHeader, end: Offset): boolean {
+    const { cleanShutdown, recoveryPoint } = this.options;
+    return cleanShutdown && baseOffset > end && nextOffset - (baseOffset - end) === recoveryPoint;
   }
 
   /**
@@ -254,6 +269,7 @@ class LogLoader {
     let end = segment.baseOffset;
     for (const { header, position } of scanValidBatches(segment.file, segment.baseOffset)) {
       if (recoveryRules?.accepts(header, { offset: end, epoch: this.#epoch }) === false) break;
+      if (this.#wasMovedUp(header, end)) break;
       segment.indexBatch(header, position, config.indexIntervalBytes);
       if (takesEpochs) this.#epochRebuilder.add(header);
       validBytes = position + header.sizeInBytes;

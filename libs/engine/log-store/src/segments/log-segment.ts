@@ -14,7 +14,7 @@ import { TimeIndex, type TimeIndexEntry } from './time-index';
 import { TransactionIndex, type AbortedTransaction } from './transaction-index';
 
 /** The file positions and relative offsets of a segment are int32. */
-const INT32_MAX = 0x7fffffff;
+export const INT32_MAX = 0x7fffffff;
 
 /** The batch header fields that a segment needs to append and index a batch. */
 export type SegmentBatch = Pick<BatchHeader, 'sizeInBytes' | 'lastOffset' | 'maxTimestamp' | 'recordCount'>;

@@ -10,6 +10,7 @@ import {
 } from '@milena/record-batch';
 import type { ScannedBatch } from './batch-scan';
 import { FileWindow } from './file-window';
+import { INT32_MAX } from './log-segment';
 
 function headerAt(window: FileWindow, position: number): BatchHeader | undefined {
   try {
@@ -41,17 +42,23 @@ function sizesButForOneBit({ sizeInBytes }: BatchHeader): readonly number[] {
   return Array.from({ length: 31 }, (_, bit) => LOG_OVERHEAD_BYTES + (length ^ (1 << bit)));
 }
 
+/** Whether a batch begins at or after `end`, and its offsets fit into the segment that has `segmentBaseOffset`. */
+export function mayFollowInSegment(header: BatchHeader, end: Offset, segmentBaseOffset: Offset): boolean {
+  return header.baseOffset >= end && header.lastOffset - segmentBaseOffset <= INT32_MAX;
+}
+
 /**
  * Iterates over the batches of a log file during recovery, validating header, length, CRC, and that offsets increase
- * from `expected`. Stops at the end of the file or before the first invalid batch.
+ * from the segment's `baseOffset`. Stops at the end of the file or before the first invalid batch.
  */
-export function* scanValidBatches(file: DiskFile, expected: Offset): Generator<ScannedBatch, void, undefined> {
+export function* scanValidBatches(file: DiskFile, baseOffset: Offset): Generator<ScannedBatch, void, undefined> {
   const size = file.size();
   const window = new FileWindow(file, size);
-  let next = expected;
+  let next = baseOffset;
   for (let position = 0; position + BATCH_HEADER_BYTES <= size;) {
     const header = headerAt(window, position);
-    if (header === undefined || header.baseOffset < next || position + header.sizeInBytes > size) return;
+    if (header === undefined || !mayFollowInSegment(header, next, baseOffset) || position + header.sizeInBytes > size)
+      return;
     const bytes = window.bytes(position, header.sizeInBytes);
     if (bytes.length < header.sizeInBytes || !verifyCrc(bytes)) return;
     yield { header, position };
