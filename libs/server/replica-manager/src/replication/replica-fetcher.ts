@@ -1,5 +1,6 @@
+import { MalformedInput } from '@milena/bytes';
 import { replicaFetchRpc } from '@milena/cluster-protocol';
-import { exponentialBackoffMs, invariant, type Endpoint, type Offset, type Uuid } from '@milena/model';
+import { exponentialBackoffMs, type Endpoint, type Offset, type Uuid } from '@milena/model';
 import type {
   Channel,
   ChannelFailure,
@@ -196,9 +197,7 @@ export class ReplicaFetcher {
 
   #handleResponse(response: ReplicaFetchResponse): void {
     const request = this.#sent.shift();
-    invariant(request !== undefined, 'a fetch response must match a request in flight', {
-      leaderId: this.options.leaderId,
-    });
+    if (request === undefined) throw new MalformedInput('the leader sent a fetch response without a request');
     if (this.#sent.length === 0) this.#responseTimer?.cancel();
     const onAppended = this.#spans?.responseReceived(response, this.#stream?.isFramed === true);
     if (!response.keepsPositions) this.partitions.resetSession();
