@@ -27,6 +27,6 @@ export class BadRequestLog {
     const others = this.#suppressed === 0 ? {} : { othersBefore: this.#suppressed };
     this.#lastMs = nowMs;
     this.#suppressed = 0;
-    this.logger.warn('closing a connection after a bad request', { ...connection, error: message, ...others });
+    this.logger.warn('closing a connection after a failed request', { ...connection, error: message, ...others });
   }
 }
