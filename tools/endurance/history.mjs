@@ -44,6 +44,9 @@ export function flowOf(entry) {
   return undefined;
 }
 
+/** A group makes progress without a member that is stuck, so each member has a flow too. */
+const memberFlowOf = ({ type, client }) => (type === 'commit' || type === 'accept' ? `${client} consumes` : undefined);
+
 export class History {
   /** @type {Map<string, Entry[]>} */
   #byType = new Map();
@@ -59,9 +62,9 @@ export class History {
   /** @param {Entry} entry */
   add(entry) {
     this.of(entry.type).push(entry);
-    const flow = flowOf(entry);
-    if (flow !== undefined)
-      this.#caughtUpTo.set(flow, Math.max(this.#caughtUpTo.get(flow) ?? 0, entry.sentAt ?? entry.at));
+    for (const flow of [flowOf(entry), memberFlowOf(entry)])
+      if (flow !== undefined)
+        this.#caughtUpTo.set(flow, Math.max(this.#caughtUpTo.get(flow) ?? 0, entry.sentAt ?? entry.at));
     this.#onEntry(entry);
   }
 

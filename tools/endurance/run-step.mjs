@@ -1,6 +1,6 @@
 // Runs one step of the schedule, and waits until the cluster and the clients have recovered from it.
 import { ACKS_1_TOPIC } from './clients/workload.mjs';
-import { EVENTS, isolatedBrokers } from './events/events.mjs';
+import { EVENTS, isolatedBrokers, partitionsAtRisk } from './events/events.mjs';
 import { DISTURBANCES } from './history.mjs';
 import { describeEvent } from './schedule.mjs';
 import { sleepSeconds, waitFor } from './wait-for.mjs';
@@ -13,7 +13,7 @@ import { sleepSeconds, waitFor } from './wait-for.mjs';
  * @property {number} from
  * @property {number} [healedAt] When the last fault ended. The recovery lasts from then to `until`.
  * @property {number} until
- * @property {boolean} mayLoseAcks1
+ * @property {string[]} mayLoseAcks1In Partitions, as `topic-partition`.
  * @property {number[]} [isolatedBrokerIds] See `isolatedBrokers` in events/events.mjs.
  * @property {string[]} notes
  *
@@ -29,9 +29,9 @@ import { sleepSeconds, waitFor } from './wait-for.mjs';
 const LULL_MS = 10_000;
 
 /** Adds a period to the timeline while `work` runs, so that a step that fails is in the report too. */
-async function during({ timeline, print }, { type, title, mayLoseAcks1 }, work) {
+async function during({ timeline, print }, { type, title, mayLoseAcks1In }, work) {
   /** @type {Period} */
-  const period = { type, title, mayLoseAcks1, from: Date.now(), until: Date.now(), notes: [] };
+  const period = { type, title, mayLoseAcks1In, from: Date.now(), until: Date.now(), notes: [] };
   timeline.push(period);
   print(title);
   try {
@@ -75,8 +75,9 @@ export function waitForClients({ history, clients }) {
 async function electPreferredLeaders(run) {
   const { cluster } = run;
   const isPreferred = ({ leader, replicas }) => leader === replicas[0];
-  if (Object.values(cluster.partitions).every(isPreferred)) return;
-  await during(run, { type: 'election', title: 'elect the preferred leaders', mayLoseAcks1: true }, async () => {
+  const moving = Object.keys(cluster.partitions).filter((name) => !isPreferred(cluster.partitions[name]));
+  if (moving.length === 0) return;
+  await during(run, { type: 'election', title: 'elect the preferred leaders', mayLoseAcks1In: moving }, async () => {
     await cluster.operator.milena(['topic', 'elect-leader']);
     await cluster.waitForPartitions('do not have their preferred leader', isPreferred);
     await waitForClients(run);
@@ -93,11 +94,8 @@ async function runEvents(run, planned) {
   /** @param {import('./schedule.mjs').Event} event */
   const describe = ({ node, target, ...event }) =>
     describeEvent({ ...event, target: target === node?.name ? target : `${node.name} (${target})` });
-  // Harmless outages of a broker and of a controller can add up to one that ends the broker's session.
-  const hits = (role) => events.some(({ kind, node }) => kind !== 'clock-jump' && node?.role === role);
-  const mayLoseAcks1 =
-    (hits('broker') && hits('controller')) || events.some((event) => EVENTS[event.kind].mayLoseAcks1(event));
-  await during(run, { type: 'fault', title: events.map(describe).join('; '), mayLoseAcks1 }, async (period) => {
+  const mayLoseAcks1In = partitionsAtRisk(cluster.partitions, events);
+  await during(run, { type: 'fault', title: events.map(describe).join('; '), mayLoseAcks1In }, async (period) => {
     period.isolatedBrokerIds = events.flatMap((event) => isolatedBrokers(cluster, event)).map(({ id }) => id);
     const note = (text) => {
       period.notes.push(text);
@@ -143,7 +141,7 @@ async function runQuietPeriod(run, seconds) {
     );
     return recent === undefined ? undefined : `the cluster is not quiet: ${recent.client}: ${recent.message}`;
   });
-  await during(run, { type: 'quiet', title: `quiet for ${seconds} s`, mayLoseAcks1: false }, async () => {
+  await during(run, { type: 'quiet', title: `quiet for ${seconds} s`, mayLoseAcks1In: [] }, async () => {
     const before = await readCounters(cluster);
     await sleepSeconds(seconds);
     for (const line of await readCounters(cluster))

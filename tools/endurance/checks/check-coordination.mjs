@@ -8,6 +8,8 @@ import { findingOf } from './finding.mjs';
  * @typedef {import('../run-step.mjs').Period} Period
  */
 
+const groupPartitionOf = (entry) => `${entry.group} ${partitionOf(entry)}`;
+
 /**
  * The fetches that returned less than a commit or a fetch that had completed before they were sent. An isolated broker
  * may be a deposed coordinator, and need only return what had completed before its fault. Every other broker must return all.
@@ -33,13 +35,46 @@ function staleFetches(entries, timeline) {
 /** @param {History} history @param {Period[]} timeline */
 function checkOffsets(history, timeline) {
   const entries = [...history.of('commit'), ...history.of('offset-fetch')];
-  const byPartition = Map.groupBy(entries, (entry) => `${entry.group} ${partitionOf(entry)}`);
+  const byPartition = Map.groupBy(entries, groupPartitionOf);
   return findingOf(
     'fetches of committed offsets returned an older offset',
     [...byPartition.values()].flatMap((ofPartition) => staleFetches(ofPartition, timeline)),
     (fetch) =>
       `broker ${fetch.brokerId} returned ${fetch.offset} after ${fetch.highest} for ${fetch.group} in ${partitionOf(fetch)}`,
   );
+}
+
+/**
+ * What the members of consumer groups see. A member may receive a record again, but none that it has committed, and a
+ * group receives the records of a partition for the first time in the order of their offsets.
+ * @param {History} history
+ */
+function checkPositions(history) {
+  const reads = history.of('read').filter(({ group }) => group !== SHARE_GROUP);
+  const entries = [...reads, ...history.of('commit')].sort((a, b) => a.at - b.at);
+  const rewound = [];
+  const late = [];
+  for (const ofPartition of Map.groupBy(entries, groupPartitionOf).values()) {
+    const committedBy = new Map();
+    const received = new Set();
+    let highest = -1;
+    for (const entry of ofPartition) {
+      const { type, client, offset } = entry;
+      if (type === 'commit') {
+        committedBy.set(client, offset);
+        continue;
+      }
+      if (offset < (committedBy.get(client) ?? 0)) rewound.push(entry);
+      if (offset < highest && !received.has(offset)) late.push(entry);
+      received.add(offset);
+      highest = Math.max(highest, offset);
+    }
+  }
+  const describe = (entry) => `${entry.client} at offset ${entry.offset} of ${partitionOf(entry)}`;
+  return [
+    ...findingOf('records were delivered to a member that had committed them', rewound, describe),
+    ...findingOf('records reached a group after records with higher offsets', late, describe),
+  ];
 }
 
 /** A member may still hold a record whose lock has expired, and process it after another member has accepted it. */
@@ -60,6 +95,7 @@ function checkLock(history) {
 /** @param {History} history @param {Period[]} timeline */
 export const checkCoordination = (history, timeline) => [
   ...checkOffsets(history, timeline),
+  ...checkPositions(history),
   ...checkShareGroup(history),
   ...checkLock(history),
 ];

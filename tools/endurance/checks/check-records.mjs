@@ -44,12 +44,9 @@ function checkPartition(seen, logStart) {
 /** The last record of each key must be there, and a deleted key must not. Compaction may have removed all others. */
 function checkCompacted(acks, audited) {
   const ackOf = new Map(acks.map((ack) => [ack.sequence, ack]));
-  const lastOfKeys = (entries) =>
-    new Map(
-      entries.toSorted((a, b) => a.sequence - b.sequence).map(({ sequence }) => [ackOf.get(sequence)?.key, sequence]),
-    );
-  const stored = lastOfKeys(audited);
-  return [...lastOfKeys(acks)]
+  const lastOfKeys = (entries) => new Map(entries.map(({ sequence }) => [ackOf.get(sequence)?.key, sequence]));
+  const stored = lastOfKeys(audited.toSorted((a, b) => a.offset - b.offset));
+  return [...lastOfKeys(acks.toSorted((a, b) => a.sequence - b.sequence))]
     .map(([, sequence]) => ackOf.get(sequence))
     .filter(({ key, sequence, isTombstone }) => stored.get(key) !== sequence && !(isTombstone && !stored.has(key)));
 }
@@ -90,16 +87,19 @@ export function checkRecords(history, timeline) {
     ({ topic }) => (topic === COMPACTED_TOPIC ? 'compacted' : 'others'),
   );
   // Without an audit, the running clients' view is all there is.
-  const results = [...Map.groupBy(others, partitionOf)].map(([partition, entries]) =>
+  const { ack: acks = [], read: audited = [] } = Object.groupBy(compacted, ({ type }) => type);
+  const results = [...Map.groupBy([...others, ...audited], partitionOf)].map(([partition, entries]) =>
     checkPartition(entries, logStarts.get(partition) ?? Infinity),
   );
   const all = (problem, isAcks1) =>
     results.flatMap((result) => result[problem]).filter(({ topic }) => (topic === ACKS_1_TOPIC) === isAcks1);
   // `distinct` keeps the last entry of a record, which is a read if a consumer has received it.
-  const isExcused = ({ type, at }) =>
-    type === 'ack' &&
-    timeline.some(({ mayLoseAcks1, from, until }) => mayLoseAcks1 && at > from - REPLICATION_LAG_MS && at <= until);
-  const { ack: acks = [], read: audited = [] } = Object.groupBy(compacted, ({ type }) => type);
+  const isExcused = (entry) =>
+    entry.type === 'ack' &&
+    timeline.some(
+      ({ mayLoseAcks1In, from, until }) =>
+        mayLoseAcks1In.includes(partitionOf(entry)) && entry.at > from - REPLICATION_LAG_MS && entry.at <= until,
+    );
   const wrongKeys = logStarts.size === 0 ? [] : checkCompacted(acks, audited);
   const lost = all('lost', false);
   const lostAcks1 = all('lost', true);

@@ -1,5 +1,6 @@
 // Each check passes a correct history, and fails one with the defect that it exists for.
-import { ACKS_1_TOPIC, COMPACTED_TOPIC, LARGE_TOPIC, ORDERS_TOPIC } from '../clients/workload.mjs';
+import { ACKS_1_TOPIC, CLIENTS, COMPACTED_TOPIC, flowsOf, LARGE_TOPIC, ORDERS_TOPIC } from '../clients/workload.mjs';
+import { partitionsAtRisk } from '../events/events.mjs';
 import { History } from '../history.mjs';
 import { checkCoordination } from './check-coordination.mjs';
 import { checkQuietPeriods } from './check-quiet-periods.mjs';
@@ -16,7 +17,7 @@ function historyOf(entries) {
 }
 
 const messagesOf = (findings) => findings.map(({ message }) => message);
-const period = (fields) => ({ type: 'fault', title: '', mayLoseAcks1: false, notes: [], ...fields });
+const period = (fields) => ({ type: 'fault', title: '', mayLoseAcks1In: [], notes: [], ...fields });
 
 /** The entries of one partition. A record is named by its sequence number. */
 function partition(topic) {
@@ -61,16 +62,29 @@ describe('records with acks=1', () => {
   const { ack, read, audit } = partition(ACKS_1_TOPIC);
   const lostOne = [ack(0, 0), ack(1, 0), ...audit([1])];
   const fault = { from: 9_000, until: 20_000 };
+  const mayLoseAcks1In = [`${ACKS_1_TOPIC}-0`];
 
   it('may be lost only in a period in which Apache Kafka may lose them', () => {
-    expect(logFindings(lostOne, [period({ ...fault, mayLoseAcks1: true })])).toEqual([]);
+    expect(logFindings(lostOne, [period({ ...fault, mayLoseAcks1In })])).toEqual([]);
     expect(logFindings(lostOne, [period(fault)])).toEqual([expect.stringMatching(/^1 records with acks=1 are lost/)]);
-    expect(logFindings(lostOne, [period({ from: 15_000, until: 20_000, mayLoseAcks1: true })])).toHaveLength(1);
+    expect(logFindings(lostOne, [period({ from: 15_000, until: 20_000, mayLoseAcks1In })])).toHaveLength(1);
+  });
+
+  it('may be lost only in a partition whose leader the fault hits', () => {
+    const partitions = { 't-0': { leader: 1 }, 't-1': { leader: 2 } };
+    const broker = { role: 'broker', id: 1 };
+    const shortPause = { kind: 'pause', node: broker, seconds: 3 };
+    const controllerKill = { kind: 'kill', node: { role: 'controller', id: 101 } };
+    expect(partitionsAtRisk(partitions, [{ kind: 'kill', node: broker }])).toEqual(['t-0']);
+    expect(partitionsAtRisk(partitions, [shortPause])).toEqual([]);
+    expect(partitionsAtRisk(partitions, [shortPause, controllerKill])).toEqual(['t-0']);
+    expect(partitionsAtRisk(partitions, [{ kind: 'kill-all' }])).toEqual(['t-0', 't-1']);
+    expect(logFindings(lostOne, [period({ ...fault, mayLoseAcks1In: [`${ACKS_1_TOPIC}-1`] })])).toHaveLength(1);
   });
 
   it('must not be lost once a consumer has read them', () => {
     const entries = [ack(0, 0), read('g', 0, 0), ...audit([1])];
-    expect(logFindings(entries, [period({ ...fault, mayLoseAcks1: true })])).toHaveLength(1);
+    expect(logFindings(entries, [period({ ...fault, mayLoseAcks1In })])).toHaveLength(1);
   });
 
   it('may be duplicated', () => {
@@ -93,6 +107,13 @@ describe('a compacted topic', () => {
     ['a missing key', [...acks, ...audit([1])]],
     ['a deleted key that is back', [...deleted, ...audit([1, 2])]],
   ])('fails with %s', (_, entries) => expect(logFindings(entries)).toEqual([expect.stringMatching(/^1 keys/)]));
+
+  it.each([
+    ['an older value after the last one', [1, 0, 2], [/out of order/, /^1 keys/]],
+    ['a record that is stored twice', [1, 1, 2], [/duplicated/]],
+  ])('fails with %s', (_, log, patterns) =>
+    expect(logFindings([...acks, ...audit(log)])).toEqual(patterns.map((pattern) => expect.stringMatching(pattern))),
+  );
 });
 
 it('requires each order to reach every group, also through the pipelines', () => {
@@ -111,12 +132,19 @@ describe('coordination', () => {
   const position = { group: 'g', topic: 't', partition: 0 };
   const commit = (offset, at) => ({ type: 'commit', ...position, offset, at });
   const fetch = (offset, sentAt, at) => ({ type: 'offset-fetch', ...position, brokerId: 4, offset, sentAt, at });
+  const read = (offset, client = 'c') => ({ type: 'read', ...position, client, offset });
   const accept = (offset) => ({ type: 'accept', ...position, offset });
   const write = (version) => ({ type: 'lock-write', version });
   const findings = (entries, timeline = []) => checkCoordination(historyOf(entries), timeline);
 
   it('passes a fetch that overlaps a commit', () => {
     expect(findings([commit(5, 20), fetch(3, 10, 30), accept(1), accept(2), write(1), write(3)])).toEqual([]);
+  });
+
+  it('passes records that are delivered again before their commit, or to a member that has lost the partition', () => {
+    expect(findings([read(0), read(1), read(0), read(1), commit(2, 20_000), { ...read(1, 'd'), at: 20_001 }])).toEqual(
+      [],
+    );
   });
 
   it('lets only an isolated broker miss commits, and only those of its fault', () => {
@@ -131,6 +159,8 @@ describe('coordination', () => {
   it.each([
     ['a fetch that misses a commit', [commit(5, 20), fetch(3, 21, 30)]],
     ['a fetch that goes behind an earlier one', [fetch(5, 10, 20), fetch(3, 21, 30)]],
+    ['a member that reads below its commit', [commit(1, 20), read(0)]],
+    ['records that arrive out of order', [read(1), read(0)]],
     ['a record that is accepted twice', [accept(1), accept(1)]],
     ['a lost write under the lock', [write(1), write(1)]],
   ])('fails %s', (_, entries) => expect(findings(entries)).toHaveLength(1));
@@ -165,4 +195,12 @@ it('measures pauses and progress for each partition', () => {
     'c writes t-1',
     'c writes t-2',
   ]);
+});
+
+it('notices a member that is stuck while the other one has its partitions', () => {
+  const history = historyOf([
+    { type: 'commit', client: 'classic-java', group: 'app.classic', topic: LARGE_TOPIC, partition: 0 },
+  ]);
+  const flows = CLIENTS.filter(({ group }) => group === 'app.classic').flatMap(flowsOf);
+  expect(history.behind(flows, 0).filter((flow) => flow.endsWith('consumes'))).toEqual(['classic-librdkafka consumes']);
 });

@@ -113,5 +113,6 @@ export function flowsOf({ name, kind, group, topics = [], output = '' }) {
     );
   if (kind === 'lock') return [`${name} takes the lock`];
   if (kind === 'producer') return each(name, 'writes', [output]);
-  return [...each(group, 'reads', topics), ...each(group, kind === 'share-consumer' ? 'accepts' : 'commits', topics)];
+  const verb = kind === 'share-consumer' ? 'accepts' : 'commits';
+  return [`${name} consumes`, ...each(group, 'reads', topics), ...each(group, verb, topics)];
 }

@@ -59,10 +59,13 @@ export const DISK_FAULTS = {
   },
 };
 
-/** Chooses first a kind of file and then a file, so that the few files of most kinds are hit too. */
+/**
+ * Chooses first a kind of file and then a file, so that the few files of most kinds are hit too. Neither Milena nor
+ * Apache Kafka detects a corrupt transaction index.
+ */
 function chooseFile(directory, random) {
   const paths = readdirSync(directory, { recursive: true, withFileTypes: true })
-    .filter((entry) => entry.isFile())
+    .filter((entry) => entry.isFile() && !entry.name.endsWith('.txnindex'))
     .map((entry) => join(entry.parentPath, entry.name))
     .sort();
   const kindOf = (path) => `${path.includes('__cluster_metadata')} ${basename(path).replaceAll(/\d+/g, '')}`;

@@ -10,9 +10,9 @@ import { jumpClock, killAll, PROCESS_FAULTS } from './process-events.mjs';
  * @typedef {object} EventKind
  * @property {(event: any) => Promise<unknown>} run Takes the parameters of the event with `cluster`, the target `node`
  *   and `note(text)`. Resolves when the fault has ended.
- * @property {(event: any) => boolean} mayLoseAcks1 Whether Apache Kafka may lose records that were acknowledged with
- *   `acks=1`. It does whenever a partition gets another leader, even in a controlled shutdown, because the old leader
- *   acknowledges records until it learns of the change.
+ * @property {(event: any) => boolean} mayLoseAcks1 Whether Apache Kafka may lose records of a partition that were
+ *   acknowledged with `acks=1`. It does whenever the partition gets another leader, even in a controlled shutdown, because
+ *   the old leader acknowledges records until it learns of the change. `isLeader` says whether `node` leads the partition.
  * @property {boolean} [isMilenaOnly] Apache Kafka lacks the feature, or does not survive the fault.
  */
 
@@ -21,8 +21,8 @@ const HARMLESS_OUTAGE_SECONDS = 5;
 
 const never = () => false;
 const always = () => true;
-const onBroker = ({ node }) => node.role === 'broker';
-const ifSessionEnds = (event) => onBroker(event) && event.seconds > HARMLESS_OUTAGE_SECONDS;
+const onLeader = ({ isLeader }) => isLeader;
+const ifSessionEnds = ({ isLeader, seconds }) => isLeader && seconds > HARMLESS_OUTAGE_SECONDS;
 
 /** Runs a fault of `PROCESS_FAULTS` or `DISK_FAULTS` for the event's time. */
 const lasting =
@@ -36,21 +36,21 @@ const cutBy = (how) => ({ run: (event) => cut({ ...event, how }), mayLoseAcks1: 
 
 /** @type {Record<string, EventKind>} */
 export const EVENTS = {
-  kill: { run: lasting(PROCESS_FAULTS.kill), mayLoseAcks1: onBroker },
+  kill: { run: lasting(PROCESS_FAULTS.kill), mayLoseAcks1: onLeader },
   pause: { run: lasting(PROCESS_FAULTS.pause), mayLoseAcks1: ifSessionEnds },
-  restart: { run: lasting(PROCESS_FAULTS.restart), mayLoseAcks1: onBroker },
+  restart: { run: lasting(PROCESS_FAULTS.restart), mayLoseAcks1: onLeader },
   'kill-all': { run: killAll, mayLoseAcks1: always },
   drop: cutBy('drop'),
   reject: cutBy('reject'),
   reset: cutBy('reset'),
   'brief-cut': { run: cut, mayLoseAcks1: ifSessionEnds },
   delay: { run: delay, mayLoseAcks1: never },
-  'power-failure': { run: lasting(DISK_FAULTS['power-failure']), mayLoseAcks1: onBroker },
-  'drop-volume': { run: lasting(DISK_FAULTS['drop-volume']), mayLoseAcks1: onBroker },
+  'power-failure': { run: lasting(DISK_FAULTS['power-failure']), mayLoseAcks1: onLeader },
+  'drop-volume': { run: lasting(DISK_FAULTS['drop-volume']), mayLoseAcks1: onLeader },
   'freeze-disk': { run: lasting(DISK_FAULTS['freeze-disk']), mayLoseAcks1: ifSessionEnds },
-  'fill-disk': { run: lasting(DISK_FAULTS['fill-disk']), mayLoseAcks1: onBroker },
-  'replace-disk': { run: lasting(DISK_FAULTS['replace-disk']), mayLoseAcks1: onBroker },
-  'flip-bit': { run: flipBit, mayLoseAcks1: onBroker, isMilenaOnly: true },
+  'fill-disk': { run: lasting(DISK_FAULTS['fill-disk']), mayLoseAcks1: onLeader },
+  'replace-disk': { run: lasting(DISK_FAULTS['replace-disk']), mayLoseAcks1: onLeader },
+  'flip-bit': { run: flipBit, mayLoseAcks1: onLeader, isMilenaOnly: true },
   'clock-jump': { run: jumpClock, mayLoseAcks1: never },
   'last-replica': { run: lastReplica, mayLoseAcks1: always },
   'rolling-restart': { run: operator.rollingRestart, mayLoseAcks1: always },
@@ -70,6 +70,18 @@ export function isolatedBrokers(cluster, event) {
     const { first, intact } = chooseBrokers(cluster, event);
     return [...(event.firstFails === 'pause' ? [first] : []), ...(event.intactFails === 'pause' ? [intact] : [])];
   }
-  const isolates = ['pause', 'drop', 'reject', 'reset', 'freeze-disk'].includes(event.kind) && ifSessionEnds(event);
-  return isolates ? [event.node] : [];
+  const isolates = ['pause', 'drop', 'reject', 'reset', 'freeze-disk'].includes(event.kind);
+  return isolates && event.node.role === 'broker' && event.seconds > HARMLESS_OUTAGE_SECONDS ? [event.node] : [];
+}
+
+/** The partitions that may lose records with `acks=1` in a step of `events`, given their leaders before the step. */
+export function partitionsAtRisk(partitions, events) {
+  const outages = events.filter(({ kind, node }) => kind !== 'clock-jump' && node !== undefined);
+  // Harmless outages of a broker and of a controller can add up to one that ends the broker's session.
+  const hitsController = outages.some(({ node }) => node.role === 'controller');
+  return Object.keys(partitions).filter((name) => {
+    const leads = ({ node }) => node?.id === partitions[name].leader;
+    if (hitsController && outages.some(leads)) return true;
+    return events.some((event) => EVENTS[event.kind].mayLoseAcks1({ ...event, isLeader: leads(event) }));
+  });
 }
