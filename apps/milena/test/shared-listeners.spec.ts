@@ -256,6 +256,21 @@ describe('the controller listener serves admin clients (KIP-919)', () => {
     await expect(admin.request(metadata, { topics: [] })).rejects.toThrow('supports no version of Metadata');
   });
 
+  it('cordons all log directories of a broker, but no path, which only the broker can check', async () => {
+    const admin = await client(await activeController({}, 'PLAINTEXT'));
+    const cordon = async (value: string): Promise<string> => {
+      const configs = [{ name: 'cordoned.log.dirs', configOperation: 0, value }];
+      const resources = [{ resourceType: 4, resourceName: '1', configs }];
+      const { responses } = await admin.request(incrementalAlterConfigs, { resources, validateOnly: false });
+      return errorName(responses[0]!.errorCode);
+    };
+    expect([await cordon('/var/lib/milena'), await cordon('*'), await cordon('')]).toEqual([
+      'INVALID_CONFIG',
+      'NONE',
+      'NONE',
+    ]);
+  });
+
   it('applies a connection limit that is set for the controller, and not the default of the brokers', async () => {
     const controller = await activeController({}, 'PLAINTEXT');
     const admin = await client(controller);
