@@ -89,7 +89,7 @@ async function createUser(bootstrap, file) {
 /** Writes the user's configuration files, and sets the variables that client-security.mjs and the clients read. */
 function configureClients(file, password) {
   const librdkafka = { ...readProperties(file('admin.kcat.conf')), 'sasl.username': USER, 'sasl.password': password };
-  // With Nagle's algorithm, a request of more than one TLS record waits 40 ms for a delayed ACK.
+  // With Nagle's algorithm, a request of more than one TLS record waits 40 ms for a delayed ACK, also from Kafka.
   writeProperties(file(`${USER}.kcat.conf`), { ...librdkafka, 'socket.nagle.disable': 'true' });
   writeProperties(file(`${USER}.properties`), {
     ...readProperties(file('admin.properties')),
