@@ -2,7 +2,12 @@ import { replicaFetchRpc } from '@milena/cluster-protocol';
 import type { Connector, StreamHandlers } from '@milena/platform';
 import { BrokerFixture } from '../../testing/broker-fixture';
 
-const REJECTED = { error: 'CLUSTER_AUTHORIZATION_FAILED', keepsPositions: false, partitions: [] } as const;
+const REJECTED = {
+  error: 'CLUSTER_AUTHORIZATION_FAILED',
+  errorMessage: '',
+  keepsPositions: false,
+  partitions: [],
+} as const;
 
 /** Lets `wrap` observe or replace the handlers of each stream that a broker opens. */
 function wrapStreams(connector: Connector, wrap: (handlers: StreamHandlers) => StreamHandlers): Connector {
