@@ -60,6 +60,8 @@ class Client:
         self.password = password()
         self.producer = None
         self.consumer = None
+        # Producers that cannot be closed, because a call is blocked. They keep connecting, and so need the password.
+        self.abandoned = []
 
     def connection(self):
         return {
@@ -114,7 +116,7 @@ class Client:
         if password() == self.password:
             return
         self.password = password()
-        for handle in [self.producer, self.consumer]:
+        for handle in [self.producer, self.consumer, *self.abandoned]:
             if handle is not None:
                 handle.set_sasl_credentials(workload["user"], self.password)
 
@@ -243,6 +245,7 @@ class PipelineClient(Client):
         call = thread.submit(self.producer.send_offsets_to_transaction, offsets, group, self.TIMEOUT_SECONDS)
         thread.shutdown(wait=False)
         if futures.wait([call], self.TIMEOUT_SECONDS).not_done:
+            self.abandoned.append(self.producer)
             raise TimeoutError("send_offsets_to_transaction did not return")
         call.result()
 
