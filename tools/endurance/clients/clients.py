@@ -60,8 +60,8 @@ class Client:
         self.password = password()
         self.producer = None
         self.consumer = None
-        # Producers that cannot be closed, because a call is blocked. They keep connecting, and so need the password.
-        self.abandoned = []
+        # The producer of each call that is blocked. It keeps connecting, and so needs the password.
+        self.abandoned = {}
 
     def connection(self):
         return {
@@ -116,7 +116,7 @@ class Client:
         if password() == self.password:
             return
         self.password = password()
-        for handle in [self.producer, self.consumer, *self.abandoned]:
+        for handle in [self.producer, self.consumer, *self.abandoned.values()]:
             if handle is not None:
                 handle.set_sasl_credentials(workload["user"], self.password)
 
@@ -245,7 +245,8 @@ class PipelineClient(Client):
         call = thread.submit(self.producer.send_offsets_to_transaction, offsets, group, self.TIMEOUT_SECONDS)
         thread.shutdown(wait=False)
         if futures.wait([call], self.TIMEOUT_SECONDS).not_done:
-            self.abandoned.append(self.producer)
+            self.abandoned[call] = self.producer
+            call.add_done_callback(self.abandoned.pop)
             raise TimeoutError("send_offsets_to_transaction did not return")
         call.result()
 
