@@ -154,6 +154,17 @@ describe.each([1, 4_096])(
   },
 );
 
+it('an offset gap between earlier batches stays, also if a corrupt checkpoint has a recovery point in it', async () => {
+  const disk = await written();
+  corruptFile(disk, name(40), (bytes) => {
+    // As on a follower of a compacted topic: the last two batches begin at 66 and 68 instead of 56 and 58.
+    for (const index of [8, 9]) bytes.writeBigInt64BE(BigInt(50 + 2 * index), index * BATCH_BYTES);
+    return bytes;
+  });
+  disk.removeFile(path(40, 'index'));
+  expect(reopened(disk, { cleanShutdown: true, recoveryPoint: at(58) })).toMatchObject({ end: 70, truncatedBytes: 0 });
+});
+
 describe('leader epochs are rebuilt from the batches', () => {
   it.each([
     ['after a crash', {}],

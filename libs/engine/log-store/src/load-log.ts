@@ -1,7 +1,6 @@
 import { MalformedInput } from '@milena/bytes';
 import { maxOffset, minOffset, NO_EPOCH, ZERO_OFFSET, type Offset } from '@milena/model';
 import type { Disk } from '@milena/platform';
-import type { BatchHeader } from '@milena/record-batch';
 import { LeaderEpochCache, ProducerState } from '@milena/replication';
 import { finishSwaps } from './compaction/swap-segments';
 import { EpochRebuilder } from './epoch-rebuilder';
@@ -10,6 +9,7 @@ import { LEADER_EPOCH_FILE } from './log-flusher';
 import { rewriteAfterFailedSync } from './checkpoints/failed-sync';
 import { parseLeaderEpochCheckpoint } from './checkpoints/leader-epoch-checkpoint';
 import { UnsyncedMarker } from './checkpoints/unsynced-marker';
+import type { ScannedBatch } from './segments/batch-scan';
 import { LogSegment } from './segments/log-segment';
 import type { LogRecovery, PartitionLogOptions } from './partition-log-types';
 import { ProducerSnapshots } from './checkpoints/producer-snapshots';
@@ -114,6 +114,8 @@ class LogLoader {
   #wasEmptied = false;
   /** Whether the loader created the first segment of the log. */
   #isNew = false;
+  /** The segment with the highest base offset on disk. */
+  #newest: LogSegment | undefined;
 
   constructor(private readonly options: PartitionLogOptions) {
     const { disk, dir, recoveryRules, recoveryPoint } = options;
@@ -131,6 +133,7 @@ class LogLoader {
     const snapshots = new ProducerSnapshots(disk, dir, logger);
     const firstUnsynced = bases.findLast((base) => base <= this.#recoveryPoint) ?? ZERO_OFFSET;
     const all = bases.map((base) => new LogSegment(disk, dir, base, clock.wallMs()));
+    this.#newest = all.at(-1);
     this.#wasEmptied = all.every((segment) => segment.wasEmptied);
     try {
       for (const [index, segment] of all.entries()) {
@@ -175,8 +178,9 @@ class LogLoader {
     let end = segment.baseOffset;
     let isLastInPlace = true;
     try {
-      for (const { header } of segment.headersFrom(segment.offsetIndex.lastOffset)) {
-        isLastInPlace = mayFollowInSegment(header, end, segment.baseOffset) && !this.#wasMovedUp(header, end);
+      for (const { header, position } of segment.headersFrom(segment.offsetIndex.lastOffset)) {
+        isLastInPlace =
+          mayFollowInSegment(header, end, segment.baseOffset) && !this.#wasMovedUp(segment, { header, position }, end);
         end = header.nextOffset;
       }
     } catch (error) {
@@ -188,12 +192,14 @@ class LogLoader {
   }
 
   /**
-   * Whether the offset gap between `end` and a batch comes from a corrupt base offset. A clean shutdown checkpoints the
-   * log end offset as the recovery point, and without the gap, such a batch ends exactly there.
+   * Whether the offset gap between `end` and the last batch of the log comes from a corrupt base offset. A clean shutdown
+   * checkpoints the log end offset as the recovery point, and without the gap, such a batch ends exactly there.
    */
-  #wasMovedUp({ baseOffset, nextOffset }: BatchHeader, end: Offset): boolean {
+  #wasMovedUp(segment: LogSegment, { header, position }: ScannedBatch, end: Offset): boolean {
     const { cleanShutdown, recoveryPoint } = this.options;
-    return cleanShutdown && baseOffset > end && nextOffset - (baseOffset - end) === recoveryPoint;
+    const isLastBatch = segment === this.#newest && position + header.sizeInBytes === segment.size;
+    const gap = header.baseOffset - end;
+    return cleanShutdown && isLastBatch && gap > 0 && header.nextOffset - gap === recoveryPoint;
   }
 
   /**
@@ -269,7 +275,7 @@ class LogLoader {
     let end = segment.baseOffset;
     for (const { header, position } of scanValidBatches(segment.file, segment.baseOffset)) {
       if (recoveryRules?.accepts(header, { offset: end, epoch: this.#epoch }) === false) break;
-      if (this.#wasMovedUp(header, end)) break;
+      if (this.#wasMovedUp(segment, { header, position }, end)) break;
       segment.indexBatch(header, position, config.indexIntervalBytes);
       if (takesEpochs) this.#epochRebuilder.add(header);
       validBytes = position + header.sizeInBytes;
