@@ -86,8 +86,8 @@ export function checkRecords(history, timeline) {
     seen.sort((a, b) => a.at - b.at),
     ({ topic }) => (topic === COMPACTED_TOPIC ? 'compacted' : 'others'),
   );
-  // Without an audit, the running clients' view is all there is.
   const { ack: acks = [], read: audited = [] } = Object.groupBy(compacted, ({ type }) => type);
+  // Without an audit, the running clients' view is all there is.
   const results = [...Map.groupBy([...others, ...audited], partitionOf)].map(([partition, entries]) =>
     checkPartition(entries, logStarts.get(partition) ?? Infinity),
   );
