@@ -3,7 +3,7 @@ import { topicPartitionName, ZERO_OFFSET, type TopicPartition } from '@milena/mo
 import { encodeBatch } from '@milena/record-batch';
 import type { KafkaClient } from '../../clients/kafka-client';
 import type { World } from '../../world';
-import { fetchPartition } from './fetch-partition';
+import { readToEnd } from './partition-reader';
 
 const PAUSE_MS = 40;
 const PRODUCE_TIMEOUT_MS = 1_000;
@@ -34,19 +34,10 @@ export class PlainProducer {
     this.#isStopped = true;
   }
 
-  /** Checks F1: the partition has every acknowledged record. The records of one run fit into one Fetch response. */
+  /** Checks F1: the partition has every acknowledged record. */
   async conclude(): Promise<void> {
-    const { client, partition } = this;
-    for (;;) {
-      const found = await fetchPartition(client, partition, { fetchOffset: 0, isolation: 'uncommitted' });
-      if (found !== undefined) return this.#check(Buffer.from(found.records ?? []));
-      await client.refresh([partition.topic]);
-      await client.pause(PAUSE_MS);
-    }
-  }
-
-  #check(log: Buffer): void {
-    const lost = [...this.acknowledged].filter((value) => !log.includes(value));
+    const found = new Set((await readToEnd(this.world, this.client, this.partition)).values());
+    const lost = [...this.acknowledged].filter((value) => !found.has(value));
     if (lost.length === 0) return;
     const what = `${topicPartitionName(this.partition)} lacks ${lost.length} of ${this.acknowledged.size} records`;
     this.world.report('F1 an outage shorter than the session loses no acknowledged record', what);
