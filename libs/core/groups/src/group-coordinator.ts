@@ -1,3 +1,4 @@
+import { groupWriteError } from '@milena/coordinator';
 import type { GroupsImage, Partitions } from '@milena/group-metadata';
 import type { ErrorName } from '@milena/model';
 import type { Logger } from '@milena/platform';
@@ -208,7 +209,11 @@ export class GroupCoordinator {
     this.#inGroup(request, now, {
       consumers: (group) => this.#classicRequests.heartbeat(group, request, respond),
       missing: (error) => this.#outbox.addResponse(respond, { error }),
-      found: (group) => this.#outbox.addResponse(respond, { error: heartbeat(this.#context, group, request) }),
+      found: (group) => {
+        const error = heartbeat(this.#context, group, request);
+        if (error !== 'NONE' && error !== 'REBALANCE_IN_PROGRESS') return this.#outbox.addResponse(respond, { error });
+        this.#respondWhenCommitted('classic heartbeat', respond, { error });
+      },
     });
   }
 
@@ -216,7 +221,7 @@ export class GroupCoordinator {
     this.#inGroup(request, now, {
       consumers: (group) => this.#classicRequests.leaveGroup(group, request, respond),
       missing: (error) => this.#outbox.addResponse(respond, leaveMissingGroup(request, error)),
-      found: (group) => this.#outbox.addResponse(respond, leaveGroup(this.#context, group, request)),
+      found: (group) => this.#respondWhenCommitted('classic leave', respond, leaveGroup(this.#context, group, request)),
     });
   }
 
@@ -315,6 +320,26 @@ export class GroupCoordinator {
       if (group === undefined) return then.missing('UNKNOWN_MEMBER_ID');
       then.found(group);
       this.#groups.releaseIfVacant(group);
+    });
+  }
+
+  /**
+   * Responds once all records so far are committed, or else with the error. A deposed coordinator cannot commit them,
+   * so its members look for its successor instead of keeping their partitions.
+   */
+  #respondWhenCommitted<Response extends { readonly error: ErrorName }>(
+    operation: string,
+    respond: Respond<Response>,
+    response: Response,
+  ): void {
+    this.#outbox.write({
+      operation,
+      records: [],
+      settled: (error) =>
+        this.#outbox.addResponse(
+          respond,
+          error === undefined ? response : { ...response, error: groupWriteError(error) },
+        ),
     });
   }
 

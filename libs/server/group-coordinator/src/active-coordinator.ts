@@ -1,4 +1,4 @@
-import type { ProducerIdentity, TransactionEnd } from '@milena/coordinator';
+import { groupWriteError, type ProducerIdentity, type TransactionEnd } from '@milena/coordinator';
 import { ReplicatedCoordinator, type CoordinatorDependencies } from '@milena/coordinator-runtime';
 import {
   decodeCoordinatorRecord,
@@ -7,7 +7,10 @@ import {
   type CoordinatorRecord,
 } from '@milena/group-metadata';
 import {
+  fetchOffsets,
   GroupCoordinator,
+  type FetchOffsetsRequest,
+  type FetchOffsetsResponse,
   type GroupEvent,
   type GroupSettings,
   type Moment,
@@ -96,6 +99,22 @@ export class ActiveCoordinator extends ReplicatedCoordinator<GroupsImage, Coordi
       request(this.groups, this.#now(), resolve);
       this.#timer.schedule();
     });
+  }
+
+  /**
+   * Handles OffsetFetch. With `requireStable`, the response reflects all writes so far and waits until they are
+   * committed, as in Kafka. A deposed coordinator cannot commit them, so it fails instead of returning stale offsets.
+   */
+  async fetchOffsets(request: FetchOffsetsRequest): Promise<FetchOffsetsResponse> {
+    if (request.requireStable !== true) return fetchOffsets(this.committed, request);
+    const fetched = await this.state.submit(
+      (latest) => ({ records: [], respond: () => fetchOffsets(latest, request) }),
+      { operation: 'offset fetch', timeoutMs: this.parts.commitTimeoutMs, startTrace: undefined },
+    );
+    if (fetched.ok) return fetched.value;
+    // Old clients retry OffsetFetch after NOT_COORDINATOR, but not after the usual error for a timeout (KAFKA-17267).
+    const { code } = fetched.error;
+    return { error: code === 'REQUEST_TIMED_OUT' ? 'NOT_COORDINATOR' : groupWriteError(code), topics: [] };
   }
 
   /** Returns the guard that keeps a producer from committing offsets in a transaction that would never be ended. */

@@ -14,7 +14,6 @@ import {
   describeShareGroup,
   failedJoin,
   failedSync,
-  fetchOffsets,
   listGroups,
   missingConsumerGroup,
   missingShareGroup,
@@ -253,7 +252,7 @@ export class GroupCoordinators {
   fetchOffsets(request: FetchOffsetsRequest): Promise<FetchOffsetsResponse> {
     const found = this.#coordinator(request.groupId);
     if (typeof found === 'string') return Promise.resolve({ error: found, topics: [] });
-    return Promise.resolve(fetchOffsets(found.committed, request));
+    return found.fetchOffsets(request);
   }
 
   describeGroup(groupId: string): Promise<GroupDescription> {

@@ -5,7 +5,8 @@ import type { FetchedOffset, FetchOffsetsRequest, FetchOffsetsResponse } from '.
 import { groupMembership } from './group-membership';
 
 /**
- * Handles OffsetFetch. The image must contain only committed records, so that a returned offset is never rolled back.
+ * Handles OffsetFetch. The caller must not send the response before the image's records are committed, so that a
+ * returned offset is never rolled back.
  */
 export function fetchOffsets(image: GroupsImage, request: FetchOffsetsRequest): FetchOffsetsResponse {
   const { groupId, requireStable = false } = request;

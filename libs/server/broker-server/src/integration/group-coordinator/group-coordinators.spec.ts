@@ -85,6 +85,44 @@ describe('a coordinator', () => {
     expect(fixture.time.nowMs() - startedMs).toBeGreaterThanOrEqual(5000);
   });
 
+  // Kafka 4.4 handles these requests as write operations without records (GroupCoordinatorService).
+  describe('that cannot commit a write, as after it was deposed', () => {
+    const stableOffsets = { ...GROUP, requireStable: true };
+
+    async function withPendingWrite() {
+      const fixture = await threeBrokers();
+      const id = fixture.coordinatorId;
+      const { memberId, generationId } = await fixture.joinAlone(id, 'g');
+      const member = { ...GROUP, memberId, generationId };
+      await fixture.commit(id, { ...member, offset: 4 });
+      for (const follower of [1, 2, 3]) if (follower !== id) fixture.network.block(`host${follower}`, `host${id}`);
+      const groups = fixture.groups(id);
+      void groups.commitOffsets(committing({ ...member, offset: 5 }));
+      return { fixture, groups, member };
+    }
+
+    test('fails OffsetFetch with require_stable, Heartbeat and LeaveGroup after offsets.commit.timeout.ms', async () => {
+      const { fixture, groups, member } = await withPendingWrite();
+      const responses = Promise.all([
+        groups.fetchOffsets(stableOffsets),
+        groups.heartbeat(member),
+        groups.leaveGroup({ ...GROUP, members: [{ memberId: member.memberId }] }),
+      ]);
+      const errors = (await fixture.time.resolve(responses, 60_000)).map(({ error }) => error);
+      expect(errors).toEqual(['NOT_COORDINATOR', 'COORDINATOR_NOT_AVAILABLE', 'COORDINATOR_NOT_AVAILABLE']);
+    });
+
+    test('returns the pending offset to OffsetFetch with require_stable if the write is committed in time', async () => {
+      const { fixture, groups } = await withPendingWrite();
+      const response = pending(groups.fetchOffsets(stableOffsets));
+      await fixture.time.advance(1000);
+      expect(response.value).toBeUndefined();
+      fixture.network.healAll();
+      await fixture.time.runUntil(() => response.value !== undefined, 60_000);
+      expect(response.value?.topics[0]?.partitions[0]?.offset).toBe(5);
+    });
+  });
+
   test('responds at once in a single-broker cluster', async () => {
     const fixture = new GroupCoordinatorFixture();
     await fixture.startGroups(1);
