@@ -15,6 +15,7 @@ import { sleepSeconds, waitFor } from './wait-for.mjs';
  * @property {number} until
  * @property {string[]} mayLoseAcks1In Partitions, as `topic-partition`.
  * @property {number[]} [isolatedBrokerIds] See `isolatedBrokers` in events/events.mjs.
+ * @property {boolean} [keepsClients] Whether the only event is a cut between nodes, which leaves the clients connected.
  * @property {string[]} notes
  *
  * @typedef {object} Run
@@ -97,6 +98,7 @@ async function runEvents(run, planned) {
   const mayLoseAcks1In = partitionsAtRisk(cluster.partitions, events);
   await during(run, { type: 'fault', title: events.map(describe).join('; '), mayLoseAcks1In }, async (period) => {
     period.isolatedBrokerIds = events.flatMap((event) => isolatedBrokers(cluster, event)).map(({ id }) => id);
+    period.keepsClients = events.length === 1 && events[0].peers === 'nodes';
     const note = (text) => {
       period.notes.push(text);
       print(`  ${text}`);

@@ -1,5 +1,5 @@
 // No committed offset goes back, no accepted record is delivered again, and no write under the lock is lost.
-import { SHARE_GROUP } from '../clients/workload.mjs';
+import { CLIENTS, SHARE_GROUP } from '../clients/workload.mjs';
 import { partitionOf } from '../history.mjs';
 import { findingOf } from './finding.mjs';
 
@@ -11,8 +11,19 @@ import { findingOf } from './finding.mjs';
 const groupPartitionOf = (entry) => `${entry.group} ${partitionOf(entry)}`;
 
 /**
- * The fetches that returned less than a commit or a fetch that had completed before they were sent. An isolated broker
- * may be a deposed coordinator, and need only return what had completed before its fault. Every other broker must return all.
+ * Whether the broker of `fetch` may be a deposed coordinator without an uncommitted write, which returns stale offsets in
+ * Kafka too. Consumers that stay connected move to its successor only after such a write has timed out. A pipeline's
+ * new producer may go there directly.
+ * @param {Period} period
+ */
+function mayBeStale(fetch, { from, until, isolatedBrokerIds, keepsClients }) {
+  if (keepsClients && CLIENTS.some(({ kind, group }) => kind === 'consumer' && group === fetch.group)) return false;
+  return isolatedBrokerIds?.includes(fetch.brokerId) && fetch.sentAt >= from && fetch.sentAt <= until;
+}
+
+/**
+ * The fetches that returned less than a commit or a fetch that had completed before they were sent. A broker that may be
+ * stale need only return what had completed before its fault.
  * @param {Period[]} timeline
  */
 function staleFetches(entries, timeline) {
@@ -22,10 +33,7 @@ function staleFetches(entries, timeline) {
   for (const { offset } of completed) highest.push(Math.max(highest.at(-1) ?? -1, offset));
   return completed.flatMap((fetch, index) => {
     if (fetch.type !== 'offset-fetch') return [];
-    const isolation = timeline.find(
-      ({ from, until, isolatedBrokerIds }) =>
-        isolatedBrokerIds?.includes(fetch.brokerId) && fetch.sentAt >= from && fetch.sentAt <= until,
-    );
+    const isolation = timeline.find((period) => mayBeStale(fetch, period));
     let last = index;
     while (last >= 0 && completed[last].at >= (isolation?.from ?? fetch.sentAt)) last -= 1;
     return last >= 0 && fetch.offset < highest[last] ? [{ ...fetch, highest: highest[last] }] : [];

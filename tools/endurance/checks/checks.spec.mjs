@@ -147,6 +147,16 @@ describe('coordination', () => {
     );
   });
 
+  it('lets an isolated broker that keeps its clients miss only the commits of a pipeline', () => {
+    const timeline = [period({ from: 25, until: 50, isolatedBrokerIds: [4], keepsClients: true })];
+    const staleIn = (kind) => {
+      const { group } = CLIENTS.find((client) => client.kind === kind);
+      return [commit(7, 30), fetch(5, 40, 41)].map((entry) => ({ ...entry, group }));
+    };
+    expect(findings(staleIn('pipeline'), timeline)).toEqual([]);
+    expect(findings(staleIn('consumer'), timeline)).toHaveLength(1);
+  });
+
   it('lets only an isolated broker miss commits, and only those of its fault', () => {
     const timeline = [period({ from: 25, until: 50, isolatedBrokerIds: [4] })];
     const commits = [commit(5, 20), commit(7, 30)];

@@ -63,7 +63,7 @@ export const EVENTS = {
 
 /**
  * The brokers that may lose their partitions in `event` without learning of it at once. Until they do, their
- * coordinators return the offsets that they had.
+ * coordinators may return the offsets that they had.
  */
 export function isolatedBrokers(cluster, event) {
   if (event.kind === 'last-replica') {
