@@ -2,6 +2,7 @@ import { crc32c } from '@milena/bytes';
 import { DiskError } from '@milena/platform';
 import { createMemoryDisk, createRecordingLogger, type MemoryDisk } from '@milena/platform/testing';
 import { writeFile } from './checkpoints/small-file';
+import type { LogConfig } from './log-config';
 import type { PartitionLogOptions } from './partition-log-types';
 import { segmentFileName } from './segments/segment-files';
 import { at, batch, corruptFile, fill, DIR, idempotent, open, SMALL, valueOf } from './testing/log-fixture';
@@ -151,6 +152,56 @@ describe.each([1, 4_096])(
         }
       },
     );
+  },
+);
+
+describe('a base offset that has moved up in the last batch but one', () => {
+  async function movedUp(config: LogConfig): Promise<MemoryDisk> {
+    const disk = createMemoryDisk();
+    const log = open(disk, { config });
+    fill(log, 10);
+    await log.close();
+    corruptFile(disk, name(0), (bytes) => {
+      bytes.writeBigInt64BE(16n + 1024n, 8 * BATCH_BYTES);
+      return bytes;
+    });
+    return disk;
+  }
+
+  it('is left to the scrubber if the segment needs no recovery, also without a recovery point', async () => {
+    const config = { ...SMALL, indexIntervalBytes: 4096 };
+    expect(reopened(await movedUp(config), { config, cleanShutdown: true })).toMatchObject({
+      end: 20,
+      truncatedBytes: 0,
+    });
+  });
+
+  it.each([true, false])('is where recovery truncates, and the loss is reported (clean: %s)', async (cleanShutdown) => {
+    // The batch has the last index entry, so its segment is recovered after a clean shutdown too.
+    const found = reopened(await movedUp(SMALL), { cleanShutdown, recoveryPoint: at(20) });
+    expect(found).toMatchObject({ end: 16, lostDurableData: true, isQuarantined: true });
+  });
+});
+
+it.each([true, false])(
+  'a segment with an offset overflow is rejected untouched (checkpointed: %s)',
+  async (isCheckpointed) => {
+    const disk = createMemoryDisk();
+    const far = 2 ** 31 + 10;
+    const batchAt = (offset: number) => {
+      const bytes = Buffer.from(batch(2));
+      bytes.writeBigInt64BE(BigInt(offset));
+      return bytes;
+    };
+    disk.makeDirectory(DIR);
+    writeFile(disk, path(0), Buffer.concat([batchAt(0), batchAt(far)]));
+    writeFile(disk, path(far + 2), batchAt(far + 2));
+    writeFile(disk, EPOCHS, Buffer.from('0\n1\n0 0\n'));
+    const options = { cleanShutdown: true, isCheckpointed, recoveryPoint: at(far + 4) };
+    expect(() => open(disk, options)).toThrow(
+      `Cannot load ${path(0)}: the batch at position ${BATCH_BYTES} is more than 2^31`,
+    );
+    expect(disk.list(DIR).filter((each) => /\.(log|quarantined)$/.test(each))).toEqual([name(0), name(far + 2)]);
   },
 );
 

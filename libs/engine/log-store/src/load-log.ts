@@ -15,7 +15,7 @@ import type { LogRecovery, PartitionLogOptions } from './partition-log-types';
 import { ProducerSnapshots } from './checkpoints/producer-snapshots';
 import { quarantine } from './segments/quarantine';
 import { rebuildProducers } from './rebuild-producers';
-import { isTornAppend, mayFollowInSegment, scanValidBatches } from './segments/scan-valid-batches';
+import { isTornAppend, mayFollowInSegment, overflowsSegment, scanValidBatches } from './segments/scan-valid-batches';
 import { parseSegmentFileName, segmentFileName } from './segments/segment-files';
 import { SegmentList } from './segments/segment-list';
 import { unsupportedMagicAt } from './segments/unsupported-magic';
@@ -75,14 +75,32 @@ function loadEpochs(disk: Disk, dir: string): LeaderEpochCache | undefined {
   }
 }
 
-/** Throws when the bytes at `position` are not corrupt but a message in a format that Milena cannot read. */
-function rejectUnsupportedFormat(segment: LogSegment, position: number, isDurable: boolean): void {
-  const magic = unsupportedMagicAt(segment.file, position, isDurable);
+/** Throws when the bytes at `position` are not corrupt, but in a format or at an offset that Milena cannot read. */
+function rejectUnsupported(
+  segment: LogSegment,
+  position: number,
+  { isDurable, next }: { readonly isDurable: boolean; readonly next: LogSegment | undefined },
+): void {
+  const { file, baseOffset } = segment;
+  if (next !== undefined && overflowsSegment(file, position, { baseOffset, endOffset: next.baseOffset })) {
+    throw new Error(
+      `Cannot load ${segment.path('log')}: the batch at position ${position} is more than 2^31 offsets above the ` +
+        'base offset. Open the log with Apache Kafka, which splits such a segment when it recovers or compacts it.',
+    );
+  }
+  const magic = unsupportedMagicAt(file, position, isDurable);
   if (magic === undefined) return;
   throw new Error(
     `Cannot load ${segment.path('log')}: position ${position} holds message format v${magic}, and only v2 is supported. ` +
       'Move the partition directory out of the log directory, and copy its records from Apache Kafka with a client.',
   );
+}
+
+/** The end offset of a segment if it has no offset gaps, computed without the base offsets of its batches. */
+function endWithoutGaps(segment: LogSegment): number {
+  let end: number = segment.baseOffset;
+  for (const { header } of segment.headersFrom(segment.baseOffset)) end += header.nextOffset - header.baseOffset;
+  return end;
 }
 
 /** Makes a segment that ends at offset `end` count as corrupt from its start, until a scan has found the ranges. */
@@ -166,11 +184,11 @@ class LogLoader {
     this.#segments.push(segment);
     const end =
       isSuspect || !segment.hasSaneIndexes() ? undefined : isLast ? this.#trustedEnd(segment) : segment.baseOffset;
-    if (end === undefined && !isSuspect && !isLast && this.#retainsCorrupt(segment, next.baseOffset)) return true;
+    if (end === undefined && !isSuspect && !isLast && this.#retainsCorrupt(segment, next)) return true;
     // If only the indexes need rebuilding, leave the epoch cache alone: it is correct and also covers later segments.
-    if (end === undefined) return this.#recover(segment, isSuspect || this.#rebuildsEpochs);
+    if (end === undefined) return this.#recover(segment, next, isSuspect || this.#rebuildsEpochs);
     this.#end = end;
-    return !this.#rebuildsEpochs || this.#assignEpochs(segment) || this.#recover(segment, true);
+    return !this.#rebuildsEpochs || this.#assignEpochs(segment) || this.#recover(segment, next, true);
   }
 
   /** Returns the end offset of a segment that needs no recovery, or undefined if its tail turns out to be corrupt. */
@@ -183,12 +201,13 @@ class LogLoader {
           mayFollowInSegment(header, end, segment.baseOffset) && !this.#wasMovedUp(segment, { header, position }, end);
         end = header.nextOffset;
       }
+      // No CRC covers a base offset, and that of the last batch decides which offset the next record gets. If the end
+      // offset has other evidence, the batch before the last one is corrupt, and the scrubber repairs it.
+      return isLastInPlace || end === this.options.recoveryPoint || end === endWithoutGaps(segment) ? end : undefined;
     } catch (error) {
       if (error instanceof MalformedInput) return undefined;
       throw error;
     }
-    // No CRC covers a base offset, and that of the last batch decides which offset the next record gets.
-    return isLastInPlace || end === this.options.recoveryPoint ? end : undefined;
   }
 
   /**
@@ -206,8 +225,9 @@ class LogLoader {
    * Whether a closed, fsynced segment has corrupt batches and stays in the log as it is. Truncating there would discard
    * all later records, which may be the last copy, while the scrubber can repair the segment from another replica.
    */
-  #retainsCorrupt(segment: LogSegment, end: Offset): boolean {
+  #retainsCorrupt(segment: LogSegment, next: LogSegment): boolean {
     const { isCheckpointed, logger } = this.options;
+    const end = next.baseOffset;
     if (isCheckpointed !== true || this.#rebuildsEpochs) return false;
     let validBytes = 0;
     for (const { header, position } of scanValidBatches(segment.file, segment.baseOffset)) {
@@ -215,7 +235,7 @@ class LogLoader {
       validBytes = position + header.sizeInBytes;
     }
     if (validBytes === segment.size) return false;
-    rejectUnsupportedFormat(segment, validBytes, true);
+    rejectUnsupported(segment, validBytes, { isDurable: true, next });
     logger.error('closed log segment is corrupt; it stays in the log for repair', {
       file: segment.path('log'),
       position: validBytes,
@@ -265,7 +285,7 @@ class LogLoader {
    * Recovers a segment: validates every batch, rebuilds indexes and epochs, and truncates at the first invalid batch.
    * Returns false if it truncated.
    */
-  #recover(segment: LogSegment, takesEpochs: boolean): boolean {
+  #recover(segment: LogSegment, next: LogSegment | undefined, takesEpochs: boolean): boolean {
     const { config, cleanShutdown, recoveryPoint, recoveryRules, logger, dir } = this.options;
     this.#lastIndexedOffset = segment.offsetIndex.last?.lastOffset ?? -1;
     segment.resetIndexes();
@@ -285,7 +305,7 @@ class LogLoader {
     this.#end = end;
     const invalidBytes = segment.size - validBytes;
     if (invalidBytes === 0) return true;
-    rejectUnsupportedFormat(segment, validBytes, cleanShutdown || end < this.#recoveryPoint);
+    rejectUnsupported(segment, validBytes, { isDurable: cleanShutdown || end < this.#recoveryPoint, next });
     recoveryRules?.beforeCut(end, segment.path('log'));
     logger.warn('truncating log at first invalid batch during log recovery', {
       directory: dir,

@@ -1,11 +1,10 @@
 import { invariant, offset } from '@milena/model';
 import { emptyBatch, replaceRecords, retainRecords, BATCH_HEADER_BYTES } from '@milena/record-batch';
-import type { LogSegment } from '../segments/log-segment';
+import { INT32_MAX, type LogSegment } from '../segments/log-segment';
 import type { BatchFilter, FilteredBatch } from './batch-filter';
 import { CleanedSegment } from './cleaned-segment';
 import type { CompactionRun, StoredBatch } from './compaction-run';
 
-const INT32_MAX = 0x7fffffff;
 const OFFSET_MAX = offset(Number.MAX_SAFE_INTEGER);
 /**
  * Maximum growth of a record when a delete horizon is set: its timestamp delta grows from 1 to 8 bytes, and its length

@@ -1,8 +1,5 @@
 import type { LogConfig } from '../log-config';
-import type { LogSegment } from '../segments/log-segment';
-
-/** File positions and relative offsets are int32. */
-const INT32_MAX = 0x7fffffff;
+import { INT32_MAX, type LogSegment } from '../segments/log-segment';
 
 /** The segment properties that determine which segments compaction merges. */
 export type GroupedSegment = Pick<LogSegment, 'size' | 'baseOffset' | 'indexBytes'>;

@@ -48,6 +48,30 @@ export function mayFollowInSegment(header: BatchHeader, end: Offset, segmentBase
 }
 
 /**
+ * Whether the batch at `position` lies between its segment's base offset and the next segment, but too far above the base
+ * offset for the indexes. Kafka's log cleaner wrote such segments in old versions (KAFKA-5413).
+ */
+export function overflowsSegment(
+  file: DiskFile,
+  position: number,
+  segment: { readonly baseOffset: Offset; readonly endOffset: Offset },
+): boolean {
+  if (position + BATCH_HEADER_BYTES > file.size()) return false;
+  const header = headerAt(new FileWindow(file, file.size()), position);
+  return (
+    header !== undefined && header.lastOffset - segment.baseOffset > INT32_MAX && header.nextOffset <= segment.endOffset
+  );
+}
+
+/**
+ * Whether the next batch continues from `end` as if there were no offset gap between `end` and this batch. No CRC covers
+ * a base offset, so that is the only sign that this one is corrupt, and not the next one.
+ */
+function isGapContradicted(window: FileWindow, { header, position }: ScannedBatch, end: Offset): boolean {
+  return headerAt(window, position + header.sizeInBytes)?.baseOffset === end + header.nextOffset - header.baseOffset;
+}
+
+/**
  * Iterates over the batches of a log file during recovery, validating header, length, CRC, and that offsets increase
  * from the segment's `baseOffset`. Stops at the end of the file or before the first invalid batch.
  */
@@ -61,6 +85,7 @@ export function* scanValidBatches(file: DiskFile, baseOffset: Offset): Generator
       return;
     const bytes = window.bytes(position, header.sizeInBytes);
     if (bytes.length < header.sizeInBytes || !verifyCrc(bytes)) return;
+    if (header.baseOffset > next && isGapContradicted(window, { header, position }, next)) return;
     yield { header, position };
     position += header.sizeInBytes;
     next = header.nextOffset;
