@@ -34,7 +34,7 @@ export function addServer(program: Command, { environment }: ProgramContext): vo
       repeated,
       [],
     )
-    .option('--release-version <version>', 'Use the metadata.version of this Kafka release, such as 4.1')
+    .option('--release-version <version>', 'Use the feature levels of this Kafka release, such as 4.1')
     .option('--ignore-formatted', 'Skip directories that are already formatted')
     .addOption(outputOption())
     .action(async (options) =>

@@ -17,6 +17,20 @@ describe('the features of a new cluster', () => {
   });
 
   it.each([
+    ['4.1', 0, 0],
+    ['4.2-IV0', 1, 0],
+    ['4.2', 1, 1],
+    ['4.4-IV0', 2, 1],
+  ])('of release %s have share.version %i and streams.version %i, as in Kafka', (release, share, streams) => {
+    expect(records([], release)).toEqual(
+      expect.arrayContaining([
+        { type: 'FeatureLevelRecord', name: 'share.version', featureLevel: share },
+        { type: 'FeatureLevelRecord', name: 'streams.version', featureLevel: streams },
+      ]),
+    );
+  });
+
+  it.each([
     [['metadata.version=1'], undefined, /level 1 of metadata\.version is not supported/],
     [['nothing=1'], undefined, /unknown feature; supported features are metadata\.version/],
     [['kraft.version=0'], undefined, /kraft\.version is 0 with controller\.quorum\.voters, and 1 without/],

@@ -1,5 +1,11 @@
 import { CommandFailure, keyValues } from '@milena/cli-runtime';
-import { encodeMetadataRecord, METADATA_VERSION_FEATURE, SUPPORTED_FEATURES } from '@milena/metadata';
+import {
+  encodeMetadataRecord,
+  METADATA_VERSION_FEATURE,
+  SHARE_VERSION_FEATURE,
+  STREAMS_VERSION_FEATURE,
+  SUPPORTED_FEATURES,
+} from '@milena/metadata';
 
 /** The feature of the Raft layer. Its level is stored in a control record, not in a metadata record. */
 const KRAFT_VERSION_FEATURE = 'kraft.version';
@@ -23,6 +29,15 @@ const METADATA_VERSIONS: ReadonlyMap<string, number> = new Map([
 ]);
 
 /**
+ * The `metadata.version` from which Kafka enables level 1, 2 and so on of a feature in a new cluster. The other features
+ * have their highest level in every supported release.
+ */
+const ENABLED_SINCE: ReadonlyMap<string, readonly number[]> = new Map([
+  [SHARE_VERSION_FEATURE, [28, 31]],
+  [STREAMS_VERSION_FEATURE, [29]],
+]);
+
+/**
  * Encodes the bootstrap FeatureLevelRecords of a new cluster, one per feature. Returns none if neither `--feature` nor
  * `--release-version` is given, so all features start at their highest levels. Throws a CommandFailure for an
  * unsupported feature or level. `kraftVersion` is 0 for a static quorum and 1 for a dynamic one; no other is accepted.
@@ -35,7 +50,11 @@ export function bootstrapFeatureRecords(
   if (features.length === 0 && releaseVersion === undefined) return [];
   const levels = new Map(SUPPORTED_FEATURES.map(({ name, maxLevel }) => [name, maxLevel]));
   levels.set(KRAFT_VERSION_FEATURE, kraftVersion);
-  if (releaseVersion !== undefined) levels.set(METADATA_VERSION_FEATURE, levelOfRelease(releaseVersion));
+  if (releaseVersion !== undefined) {
+    const release = levelOfRelease(releaseVersion);
+    levels.set(METADATA_VERSION_FEATURE, release);
+    for (const [name, since] of ENABLED_SINCE) levels.set(name, since.filter((each) => each <= release).length);
+  }
   for (const { name, value } of keyValues(features, '--feature')) {
     if (name === METADATA_VERSION_FEATURE && releaseVersion !== undefined) {
       throw new CommandFailure(2, `--feature ${name}: cannot be combined with --release-version, which also sets it`);
