@@ -1,4 +1,5 @@
 import { exponentialBackoffMs, offset, type Result } from '@milena/model';
+import type { Logger } from '@milena/platform';
 import {
   outOfRangeAction,
   truncationOffset,
@@ -11,6 +12,8 @@ import type { ReplicaThrottle } from '../throttle/replica-throttle';
 import { QUOTA_RECHECK_MS } from '../throttle/replication-quota';
 
 const FIRST_BACKOFF_MS = 10;
+/** A partition is logged once, at this many failures in a row. A single failure is usual during a leader change. */
+const FAILURES_TO_WARN = 5;
 /** Size of a throttled replica's first fetch. It is small, so that many empty partitions do not use up the quota. */
 const FIRST_THROTTLED_BYTES = 16 * 1024;
 
@@ -19,6 +22,7 @@ export interface FetchedPartitionOptions {
   /** Maximum bytes per fetch (`replica.fetch.max.bytes`). */
   readonly maxBytes: number;
   readonly backoffMaxMs: number;
+  readonly logger: Logger;
   /** Creates the follower throttle of a partition. */
   readonly throttleOf: (partition: Partition) => ReplicaThrottle;
 }
@@ -113,6 +117,18 @@ export class FetchedPartition {
     const backoff = { initialMs: FIRST_BACKOFF_MS, maxMs: this.options.backoffMaxMs };
     this.#backoffEndMs = nowMs + exponentialBackoffMs(backoff, this.#failures);
     this.#failures += 1;
+    // The leader logs its own errors, and the log directory its disk errors.
+    const { code, message } = outcome.error;
+    const isLocal = result.error === 'NONE' || result.error === 'OFFSET_OUT_OF_RANGE';
+    if (this.#failures === FAILURES_TO_WARN && isLocal && code !== 'KAFKA_STORAGE_ERROR') {
+      const { leaderId } = partition.leader;
+      this.options.logger.warn('failed to replicate partition, retrying', {
+        ...partition.topicPartition,
+        leaderId,
+        error: code,
+        reason: message,
+      });
+    }
     return 'later';
   }
 

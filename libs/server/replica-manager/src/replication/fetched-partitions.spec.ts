@@ -1,5 +1,6 @@
-import { success } from '@milena/model';
-import { noMeter } from '@milena/platform';
+import { failure, success } from '@milena/model';
+import { noMeter, silentLogger } from '@milena/platform';
+import { createRecordingLogger } from '@milena/platform/testing';
 import type { ReplicaFetchResult } from '@milena/replication';
 import type { Partition } from '../partition/partition';
 import { ReplicaThrottle } from '../throttle/replica-throttle';
@@ -21,7 +22,7 @@ function followerOf(partition: number): Partition {
 /** Sets up three partitions, all listed in request 1. */
 function following() {
   const [fetched, partitions] = [
-    new FetchedPartitions({ maxBytes: 9, backoffMaxMs: 99, throttleOf }),
+    new FetchedPartitions({ maxBytes: 9, backoffMaxMs: 99, logger: silentLogger, throttleOf }),
     [0, 1, 2].map(followerOf),
   ];
   for (const partition of partitions) fetched.add(partition);
@@ -51,6 +52,17 @@ test("a follower's lag is the distance to the leader's high watermark, and survi
   send(2);
   take(2, { error: 'UNKNOWN_LEADER_EPOCH' });
   expect(lags()).toEqual({ 0: 9, 1: 0, 2: 0 });
+});
+
+test('a follower that keeps failing to append logs the reason once', () => {
+  const logger = createRecordingLogger();
+  const fetched = new FetchedPartitions({ maxBytes: 9, backoffMaxMs: 99, logger, throttleOf });
+  fetched.add(Object.assign(followerOf(0), { appendAsFollower: () => failure('OFFSET_OUT_OF_RANGE', 'an overlap') }));
+  for (let request = 1; request <= 20; request += 1) {
+    fetched.nextRequest(request, 100 * request);
+    fetched.handleResponse(request, [replicaResult({ topicId: 't', partition: 0 }, RECORD)], 100 * request);
+  }
+  expect(logger.lines).toMatchObject([{ level: 'warn', facts: { partition: 0, reason: 'an overlap' } }]);
 });
 
 describe("a follower's next request lists", () => {

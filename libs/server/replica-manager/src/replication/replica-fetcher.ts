@@ -80,6 +80,7 @@ export class ReplicaFetcher {
   constructor(private readonly options: ReplicaFetcherOptions) {
     this.partitions = new FetchedPartitions({
       ...options.limits,
+      logger: options.logger,
       throttleOf: (partition) => options.throttles.forReplica(partition, options.nodeId, () => this.#unthrottled()),
     });
     this.#spans = options.tracer.isOn ? new FollowerFetchSpans(options, this.partitions) : undefined;
