@@ -14,6 +14,7 @@ import type { LogState } from './log-state';
 import type { LogAppend } from './partition-log-types';
 import { placeFollowerBatches, placeLeaderBatches, type PlacedBatches } from './place-batches';
 import { addSegment, createPartitionDirectory, rollLog } from './roll-log';
+import { isOneBitAbove } from './segments/moved-base-offset';
 import { truncateFullyAndStartAt, truncateTo } from './truncate-log';
 
 /**
@@ -40,7 +41,7 @@ export function appendAsLeader(
 }
 
 /** Implements `PartitionLog.appendAsFollower`: appends batches with the offsets that the leader assigned. */
-export function appendAsFollower(log: LogState, batches: Buffer): Result<LogAppend> {
+export function appendAsFollower(log: LogState, batches: Buffer, catchUpOffset: number): Result<LogAppend> {
   const placed = placeFollowerBatches(batches);
   if (!placed.ok) return placed;
   const first = placed.value.headers[0];
@@ -56,16 +57,23 @@ export function appendAsFollower(log: LogState, batches: Buffer): Result<LogAppe
     const { logStartOffset } = log;
     truncateFullyAndStartAt(log, first.baseOffset);
     // The start offset returns only after the write, so that a failed write does not leave it above the end offset.
-    const outcome = append(log, placed.value);
+    const outcome = append(log, placed.value, catchUpOffset);
     log.logStartOffset = logStartOffset;
     return outcome.ok ? success(appended(log, outcome.value)) : outcome;
   }
-  return append(log, placed.value);
+  return append(log, placed.value, catchUpOffset);
 }
 
 /** Writes the batches in runs that each fit into one segment. If a write fails, the earlier runs are rolled back. */
-function append(log: LogState, { bytes, headers, appendTimestamp }: PlacedBatches): Result<LogAppend> {
+function append(
+  log: LogState,
+  { bytes, headers, appendTimestamp }: PlacedBatches,
+  catchUpOffset = 0,
+): Result<LogAppend> {
   const before = log.logEndOffset;
+  const first = headers[0];
+  const last = headers.at(-1);
+  invariant(first !== undefined && last !== undefined, 'an append must contain at least one batch');
   try {
     let position = 0;
     for (let index = 0; index < headers.length;) {
@@ -74,13 +82,13 @@ function append(log: LogState, { bytes, headers, appendTimestamp }: PlacedBatche
       position += run.bytes;
       index += run.count;
     }
+    // Recovery would take this batch for a corrupt one if nothing followed it (`hasMovedUp`).
+    if (last.nextOffset >= catchUpOffset && isOneBitAbove(last.baseOffset, headers.at(-2)?.nextOffset ?? before))
+      rollLog(log);
   } catch (error) {
     if (error instanceof DiskError) undo(log, before, error);
     throw error;
   }
-  const first = headers[0];
-  const last = headers.at(-1);
-  invariant(first !== undefined && last !== undefined, 'an append must contain at least one batch');
   const { baseOffset: firstOffset } = first;
   const { lastOffset } = last;
   return success(appended(log, { firstOffset, lastOffset, appendTimestamp, isDuplicate: false }));

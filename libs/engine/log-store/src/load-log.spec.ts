@@ -21,6 +21,12 @@ const snapshotsOf = (disk: MemoryDisk) =>
     .filter((each) => each.endsWith('.snapshot'))
     .map((each) => parseInt(each));
 
+function batchAt(offset: number): Buffer {
+  const bytes = Buffer.from(batch(2));
+  bytes.writeBigInt64BE(BigInt(offset));
+  return bytes;
+}
+
 /** Writes segments at 0, 20 and 40, of ten batches each, in epochs 0, 1 and 2. */
 async function written(disk = createMemoryDisk()): Promise<MemoryDisk> {
   const log = open(disk);
@@ -142,18 +148,54 @@ describe.each([1, 4_096])(
       }
     });
 
-    it.each([true, false])(
-      'leaves a log that can roll, without a recovery point (clean: %s)',
-      async (cleanShutdown) => {
-        for (let bit = 0; bit < 64; bit += 1) {
-          const log = open(await flipped(5, bit), { config, cleanShutdown });
-          expect(log.logEndOffset).toBeGreaterThanOrEqual(48);
-          fill(log, 30);
-        }
-      },
-    );
+    it.each([
+      [1, true],
+      [5, true],
+      [1, false],
+      [5, false],
+    ])('of %i is truncated without a recovery point (clean: %s)', async (batches, cleanShutdown) => {
+      for (let bit = 0; bit < 64; bit += 1) {
+        const found = reopened(await flipped(batches, bit), { config, cleanShutdown });
+        expect({ bit, ...found }).toMatchObject({ bit, end: 38 + 2 * batches, isQuarantined: true });
+      }
+    });
   },
 );
+
+it('crash recovery truncates at a flipped base offset in any batch, also the last one of a closed segment', async () => {
+  for (const offset of [20, 30, 38, 40, 58]) {
+    for (let bit = 0; bit < 64; bit += 1) {
+      const disk = await written();
+      const base = offset - (offset % 20);
+      disk.flipBits(path(base), ((offset - base) / 2) * BATCH_BYTES + (bit >> 3), 1 << (bit % 8));
+      expect({ bit, end: reopened(disk).end }).toEqual({ bit, end: offset });
+    }
+  }
+});
+
+describe('a follower whose last batch follows an offset gap that looks like a flipped bit', () => {
+  async function replicated(catchUpOffset: number) {
+    const disk = createMemoryDisk();
+    const log = open(disk);
+    valueOf(log.appendAsFollower(Buffer.concat([batchAt(0), batchAt(6)]), catchUpOffset));
+    await log.flush();
+    disk.crash('lose-unsynced');
+    return disk;
+  }
+
+  it('retains the batch through repeated crashes once it has caught up', async () => {
+    const disk = await replicated(8);
+    expect(reopened(disk)).toMatchObject({ end: 8, truncatedBytes: 0 });
+    disk.crash('keep');
+    expect(reopened(disk)).toMatchObject({ end: 8, truncatedBytes: 0 });
+  });
+
+  it('does not roll while it is catching up, and retains the batch below the recovery point', async () => {
+    const disk = await replicated(100);
+    expect(disk.exists(path(8))).toBe(false);
+    expect(reopened(disk, { recoveryPoint: at(8) })).toMatchObject({ end: 8, truncatedBytes: 0 });
+  });
+});
 
 describe('a base offset that has moved up in the last batch but one', () => {
   async function movedUp(config: LogConfig): Promise<MemoryDisk> {
@@ -188,11 +230,6 @@ it.each([true, false])(
   async (isCheckpointed) => {
     const disk = createMemoryDisk();
     const far = 2 ** 31 + 10;
-    const batchAt = (offset: number) => {
-      const bytes = Buffer.from(batch(2));
-      bytes.writeBigInt64BE(BigInt(offset));
-      return bytes;
-    };
     disk.makeDirectory(DIR);
     writeFile(disk, path(0), Buffer.concat([batchAt(0), batchAt(far)]));
     writeFile(disk, path(far + 2), batchAt(far + 2));

@@ -9,8 +9,8 @@ import { LEADER_EPOCH_FILE } from './log-flusher';
 import { rewriteAfterFailedSync } from './checkpoints/failed-sync';
 import { parseLeaderEpochCheckpoint } from './checkpoints/leader-epoch-checkpoint';
 import { UnsyncedMarker } from './checkpoints/unsynced-marker';
-import type { ScannedBatch } from './segments/batch-scan';
 import { LogSegment } from './segments/log-segment';
+import { hasMovedUp } from './segments/moved-base-offset';
 import type { LogRecovery, PartitionLogOptions } from './partition-log-types';
 import { ProducerSnapshots } from './checkpoints/producer-snapshots';
 import { quarantine } from './segments/quarantine';
@@ -132,8 +132,6 @@ class LogLoader {
   #wasEmptied = false;
   /** Whether the loader created the first segment of the log. */
   #isNew = false;
-  /** The segment with the highest base offset on disk. */
-  #newest: LogSegment | undefined;
 
   constructor(private readonly options: PartitionLogOptions) {
     const { disk, dir, recoveryRules, recoveryPoint } = options;
@@ -151,7 +149,6 @@ class LogLoader {
     const snapshots = new ProducerSnapshots(disk, dir, logger);
     const firstUnsynced = bases.findLast((base) => base <= this.#recoveryPoint) ?? ZERO_OFFSET;
     const all = bases.map((base) => new LogSegment(disk, dir, base, clock.wallMs()));
-    this.#newest = all.at(-1);
     this.#wasEmptied = all.every((segment) => segment.wasEmptied);
     try {
       for (const [index, segment] of all.entries()) {
@@ -193,32 +190,26 @@ class LogLoader {
 
   /** Returns the end offset of a segment that needs no recovery, or undefined if its tail turns out to be corrupt. */
   #trustedEnd(segment: LogSegment): Offset | undefined {
+    const { recoveryPoint } = this.options;
     let end = segment.baseOffset;
     let isLastInPlace = true;
     try {
-      for (const { header, position } of segment.headersFrom(segment.offsetIndex.lastOffset)) {
+      for (const batch of segment.headersFrom(segment.offsetIndex.lastOffset)) {
+        // The scan begins at the batch of the last index entry, which has confirmed its offset.
+        const isIndexed = batch.position === segment.offsetIndex.last?.position;
         isLastInPlace =
-          mayFollowInSegment(header, end, segment.baseOffset) && !this.#wasMovedUp(segment, { header, position }, end);
-        end = header.nextOffset;
+          isIndexed ||
+          (mayFollowInSegment(batch.header, end, segment.baseOffset) &&
+            !hasMovedUp(segment, batch, { previousEnd: end, nextSegment: undefined, recoveryPoint }));
+        end = batch.header.nextOffset;
       }
       // No CRC covers a base offset, and that of the last batch decides which offset the next record gets. If the end
       // offset has other evidence, the batch before the last one is corrupt, and the scrubber repairs it.
-      return isLastInPlace || end === this.options.recoveryPoint || end === endWithoutGaps(segment) ? end : undefined;
+      return isLastInPlace || end === recoveryPoint || end === endWithoutGaps(segment) ? end : undefined;
     } catch (error) {
       if (error instanceof MalformedInput) return undefined;
       throw error;
     }
-  }
-
-  /**
-   * Whether the offset gap between `end` and the last batch of the log comes from a corrupt base offset. A clean shutdown
-   * checkpoints the log end offset as the recovery point, and without the gap, such a batch ends exactly there.
-   */
-  #wasMovedUp(segment: LogSegment, { header, position }: ScannedBatch, end: Offset): boolean {
-    const { cleanShutdown, recoveryPoint } = this.options;
-    const isLastBatch = segment === this.#newest && position + header.sizeInBytes === segment.size;
-    const gap = header.baseOffset - end;
-    return cleanShutdown && isLastBatch && gap > 0 && header.nextOffset - gap === recoveryPoint;
   }
 
   /**
@@ -295,7 +286,7 @@ class LogLoader {
     let end = segment.baseOffset;
     for (const { header, position } of scanValidBatches(segment.file, segment.baseOffset)) {
       if (recoveryRules?.accepts(header, { offset: end, epoch: this.#epoch }) === false) break;
-      if (this.#wasMovedUp(segment, { header, position }, end)) break;
+      if (hasMovedUp(segment, { header, position }, { previousEnd: end, nextSegment: next, recoveryPoint })) break;
       segment.indexBatch(header, position, config.indexIntervalBytes);
       if (takesEpochs) this.#epochRebuilder.add(header);
       validBytes = position + header.sizeInBytes;

@@ -64,14 +64,6 @@ export function overflowsSegment(
 }
 
 /**
- * Whether the next batch continues from `end` as if there were no offset gap between `end` and this batch. No CRC covers
- * a base offset, so that is the only sign that this one is corrupt, and not the next one.
- */
-function isGapContradicted(window: FileWindow, { header, position }: ScannedBatch, end: Offset): boolean {
-  return headerAt(window, position + header.sizeInBytes)?.baseOffset === end + header.nextOffset - header.baseOffset;
-}
-
-/**
  * Iterates over the batches of a log file during recovery, validating header, length, CRC, and that offsets increase
  * from the segment's `baseOffset`. Stops at the end of the file or before the first invalid batch.
  */
@@ -85,7 +77,6 @@ export function* scanValidBatches(file: DiskFile, baseOffset: Offset): Generator
       return;
     const bytes = window.bytes(position, header.sizeInBytes);
     if (bytes.length < header.sizeInBytes || !verifyCrc(bytes)) return;
-    if (header.baseOffset > next && isGapContradicted(window, { header, position }, next)) return;
     yield { header, position };
     position += header.sizeInBytes;
     next = header.nextOffset;

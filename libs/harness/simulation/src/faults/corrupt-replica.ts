@@ -4,25 +4,33 @@ import { contentOf, intactBatches } from '../read-log';
 const SECTOR_BYTES = 512;
 /** Position and size of the length field in a record batch header. */
 const LENGTH = { at: 8, bytes: 4 } as const;
+/** The low bytes of the base offset, in which a flip leaves a plausible offset. */
+const BASE_OFFSET = { at: 5, bytes: 3 } as const;
 const MAGIC_AT = 16;
 
-/** The kinds of corruption: a bit that the CRC covers, a bit of the batch length, or a zeroed sector. */
-export const CORRUPTION_KINDS = ['bit', 'length', 'sector'] as const;
+/** The kinds of corruption: a bit that the CRC covers, a bit of the batch length or base offset, or a zeroed sector. */
+export const CORRUPTION_KINDS = ['bit', 'length', 'sector', 'base offset'] as const;
 
-/** A kind of replica corruption: `bit`, `length` or `sector`. */
 export type CorruptionKind = (typeof CORRUPTION_KINDS)[number];
 
 /**
  * Corrupts a batch in the active segment of a partition directory, which a broker validates at startup after a crash.
- * `position`, 0 to 1, selects the place. Returns false if there is no batch. Base offsets and leader epochs stay
- * intact, because no checksum in Kafka's format covers them.
+ * `position`, 0 to 1, selects the place. Returns false if there is no batch. No checksum in Kafka's format covers
+ * leader epochs and base offsets: the former stay intact, and the latter in a segment with offset gaps.
  */
 export function corruptReplica(disk: MemoryDisk, dir: string, kind: CorruptionKind, position: number): boolean {
   const name = disk.list(dir).findLast((each) => each.endsWith('.log'));
   if (name === undefined) return false;
   const path = `${dir}/${name}`;
-  const sizes = intactBatches(contentOf(disk, path)).map(({ sizeInBytes }) => sizeInBytes);
-  const [index, within] = [Math.floor(position * sizes.length), (position * sizes.length) % 1];
+  const batches = intactBatches(contentOf(disk, path));
+  const hasGaps = batches.some(
+    ({ baseOffset }, index) => baseOffset !== (batches[index - 1]?.nextOffset ?? parseInt(name)),
+  );
+  if (kind === 'base offset' && hasGaps) return false;
+  const sizes = batches.map(({ sizeInBytes }) => sizeInBytes);
+  // No later batch contradicts the base offset of the last one, which makes it the hardest case.
+  const index = kind === 'base offset' && position > 0.5 ? sizes.length - 1 : Math.floor(position * sizes.length);
+  const within = (position * sizes.length) % 1;
   const size = sizes[index];
   if (size === undefined) return false;
   const start = sizes.slice(0, index).reduce((sum, each) => sum + each, 0);
@@ -31,7 +39,7 @@ export function corruptReplica(disk: MemoryDisk, dir: string, kind: CorruptionKi
     disk.overwrite(path, from, Buffer.alloc(SECTOR_BYTES));
     return true;
   }
-  const field = kind === 'length' ? LENGTH : { at: MAGIC_AT, bytes: size - MAGIC_AT };
+  const field = { length: LENGTH, 'base offset': BASE_OFFSET, bit: { at: MAGIC_AT, bytes: size - MAGIC_AT } }[kind];
   const bit = Math.floor(within * field.bytes * 8);
   disk.flipBits(path, start + field.at + (bit >> 3), 1 << (bit % 8));
   return true;
