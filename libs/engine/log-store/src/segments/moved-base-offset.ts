@@ -34,8 +34,7 @@ export function hasMovedUp(
 ): boolean {
   if (!isOneBitAbove(header.baseOffset, previousEnd)) return false;
   const following = baseOffsetAt(segment, position + header.sizeInBytes) ?? nextSegment?.baseOffset;
-  if (following === undefined) return header.nextOffset > recoveryPoint;
-  return following === previousEnd + header.nextOffset - header.baseOffset;
+  return header.nextOffset > (following ?? recoveryPoint);
 }
 
 function baseOffsetAt({ file }: LogSegment, position: number): Offset | undefined {
