@@ -10,6 +10,7 @@ import { expect, until } from '../harness/process.mjs';
 export const title =
   'the web console shows 10,000 topics with 100,000 partitions, and tails a busy topic in bounded memory';
 export const needs = ['chromium', 'kcat'];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'full';
 export const timeoutMs = 1_200_000;
 export const isAlone = true;

@@ -6,6 +6,7 @@ import { expect, until } from '../harness/process.mjs';
 
 export const title = 'Apache Flink copies a topic exactly once while its job and a broker are killed';
 export const needs = ['kcat', 'flink'];
+export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'full';
 export const timeoutMs = 600_000;
 export const covers = ['libs/core/transactions/src/', 'libs/server/transaction-coordinator/src/'];

@@ -68,10 +68,6 @@ export const NOT_SECURED = {
   "uses Kafka's TransactionalMessageCopier, which takes no security settings": ['transactions/exactly-once'],
   'needs CLUSTER_ACTION, which the user of a secured cluster lacks': ['admin/nodes-configs-and-groups'],
   'needs the canary secrets, which servers with TLS do not get': ['security/secret-leak-detection'],
-  'is prepared, but has not been seen to pass on it: add `secured` to its `clusterKinds` and run it': [
-    'console/large-cluster',
-    'ecosystem/flink',
-  ],
 };
 
 /**
