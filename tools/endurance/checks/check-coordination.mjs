@@ -16,7 +16,8 @@ const groupPartitionOf = (entry) => `${entry.group} ${partitionOf(entry)}`;
  * new producer may go there directly.
  * @param {Period} period
  */
-function mayBeStale(fetch, { from, until, isolatedBrokerIds, keepsClients }) {
+function mayBeStale(fetch, period) {
+  const { from, until, isolatedBrokerIds, keepsClients } = period;
   if (keepsClients && CLIENTS.some(({ kind, group }) => kind === 'consumer' && group === fetch.group)) return false;
   return isolatedBrokerIds?.includes(fetch.brokerId) && fetch.sentAt >= from && fetch.sentAt <= until;
 }

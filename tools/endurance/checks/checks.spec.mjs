@@ -150,7 +150,7 @@ describe('coordination', () => {
   it('lets an isolated broker that keeps its clients miss only the commits of a pipeline', () => {
     const timeline = [period({ from: 25, until: 50, isolatedBrokerIds: [4], keepsClients: true })];
     const staleIn = (kind) => {
-      const { group } = CLIENTS.find((client) => client.kind === kind);
+      const group = CLIENTS.find((client) => client.kind === kind)?.group;
       return [commit(7, 30), fetch(5, 40, 41)].map((entry) => ({ ...entry, group }));
     };
     expect(findings(staleIn('pipeline'), timeline)).toEqual([]);
