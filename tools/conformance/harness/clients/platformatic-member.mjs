@@ -48,7 +48,14 @@ async function consume() {
   });
   // Avoids an unhandled rejection while the consumer joins the group.
   failed.catch(() => undefined);
-  const stream = await consumer.consume({ topics: [topic], mode: 'committed', fallbackMode: 'earliest' });
+  // The stream of a consumer that was closed while it joined fails before a promise could deliver it. Only the callback
+  // comes early enough to add a listener.
+  const stream = await new Promise((resolve, reject) => {
+    consumer?.consume({ topics: [topic], mode: 'committed', fallbackMode: 'earliest' }, (error, created) => {
+      if (error) reject(error);
+      else resolve(created?.on('error', reject));
+    });
+  });
   await Promise.race([failed, printAll(stream)]);
 }
 
