@@ -12,7 +12,7 @@ import type { ReplicaThrottle } from '../throttle/replica-throttle';
 import { QUOTA_RECHECK_MS } from '../throttle/replication-quota';
 
 const FIRST_BACKOFF_MS = 10;
-/** A partition is logged once, at this many failures in a row. A single failure is usual during a leader change. */
+/** A partition is logged once, after this many failures in a row. A single failure is usual during a leader change. */
 const FAILURES_TO_WARN = 5;
 /** Size of a throttled replica's first fetch. It is small, so that many empty partitions do not use up the quota. */
 const FIRST_THROTTLED_BYTES = 16 * 1024;
@@ -36,6 +36,7 @@ export class FetchedPartition {
   /** The fetch position last sent to the leader, and the number of the first request that contained it. */
   #sentPosition = { since: Infinity, fetchOffset: -1, lastFetchedEpoch: -1 };
   #failures = 0;
+  #hasWarned = false;
   #leaderHighWatermark = -1;
   #backoffEndMs = Number.NEGATIVE_INFINITY;
   #readyAtMs = Number.NEGATIVE_INFINITY;
@@ -111,6 +112,7 @@ export class FetchedPartition {
     const outcome = this.#apply(result);
     if (outcome.ok) {
       this.#failures = 0;
+      this.#hasWarned = false;
       this.#leaderHighWatermark = Math.max(this.#leaderHighWatermark, result.highWatermark);
       return 'again';
     }
@@ -120,7 +122,8 @@ export class FetchedPartition {
     // The leader logs its own errors, and the log directory its disk errors.
     const { code, message } = outcome.error;
     const isLocal = result.error === 'NONE' || result.error === 'OFFSET_OUT_OF_RANGE';
-    if (this.#failures === FAILURES_TO_WARN && isLocal && code !== 'KAFKA_STORAGE_ERROR') {
+    if (this.#failures >= FAILURES_TO_WARN && !this.#hasWarned && isLocal && code !== 'KAFKA_STORAGE_ERROR') {
+      this.#hasWarned = true;
       const { leaderId } = partition.leader;
       this.options.logger.warn('failed to replicate partition, retrying', {
         ...partition.topicPartition,

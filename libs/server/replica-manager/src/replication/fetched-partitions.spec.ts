@@ -54,13 +54,14 @@ test("a follower's lag is the distance to the leader's high watermark, and survi
   expect(lags()).toEqual({ 0: 9, 1: 0, 2: 0 });
 });
 
-test('a follower that keeps failing to append logs the reason once', () => {
+test.each([0, 8])('a follower that keeps failing to append logs once, after %i rejected fetches', (rejected) => {
   const logger = createRecordingLogger();
   const fetched = new FetchedPartitions({ maxBytes: 9, backoffMaxMs: 99, logger, throttleOf });
   fetched.add(Object.assign(followerOf(0), { appendAsFollower: () => failure('OFFSET_OUT_OF_RANGE', 'an overlap') }));
   for (let request = 1; request <= 20; request += 1) {
     fetched.nextRequest(request, 100 * request);
-    fetched.handleResponse(request, [replicaResult({ topicId: 't', partition: 0 }, RECORD)], 100 * request);
+    const result = request <= rejected ? ({ error: 'UNKNOWN_LEADER_EPOCH' } as const) : RECORD;
+    fetched.handleResponse(request, [replicaResult({ topicId: 't', partition: 0 }, result)], 100 * request);
   }
   expect(logger.lines).toMatchObject([{ level: 'warn', facts: { partition: 0, reason: 'an overlap' } }]);
 });
