@@ -324,8 +324,8 @@ export class GroupCoordinator {
   }
 
   /**
-   * Responds once all records so far are committed, or else with the error. A deposed coordinator cannot commit them,
-   * so its members look for its successor instead of keeping their partitions.
+   * Responds once all records so far are committed, or else with the error. If a deposed coordinator has an
+   * uncommitted write, its members therefore look for its successor instead of keeping their partitions.
    */
   #respondWhenCommitted<Response extends { readonly error: ErrorName }>(
     operation: string,

@@ -103,7 +103,8 @@ export class ActiveCoordinator extends ReplicatedCoordinator<GroupsImage, Coordi
 
   /**
    * Handles OffsetFetch. With `requireStable`, the response reflects all writes so far and waits until they are
-   * committed, as in Kafka. A deposed coordinator cannot commit them, so it fails instead of returning stale offsets.
+   * committed, as in Kafka. A deposed coordinator with an uncommitted write therefore fails. One without such a write
+   * still returns stale offsets, in Kafka too.
    */
   async fetchOffsets(request: FetchOffsetsRequest): Promise<FetchOffsetsResponse> {
     if (request.requireStable !== true) return fetchOffsets(this.committed, request);
