@@ -36,8 +36,7 @@ const depConstraints = [
   { sourceTag: 'layer:process', onlyDependOnLibsWithTags: everythingBut('cli', 'harness', 'app') },
   { sourceTag: 'layer:cli', onlyDependOnLibsWithTags: everythingBut('harness', 'app') },
   { sourceTag: 'layer:harness', onlyDependOnLibsWithTags: [...upTo('server'), 'layer:harness'] },
-  { sourceTag: 'layer:web', onlyDependOnLibsWithTags: ['lib:proto'] },
-  { sourceTag: 'layer:app', onlyDependOnLibsWithTags: [...everythingBut('harness', 'app'), 'layer:web'] },
+  { sourceTag: 'layer:app', onlyDependOnLibsWithTags: everythingBut('harness', 'app') },
 ];
 
 // What a simulator runs may not see the outside world except through the ports of libs/foundation/platform.
@@ -85,7 +84,17 @@ const noAsync = [
   { selector: 'AwaitExpression', message: 'Core libs are synchronous.' },
   { selector: 'Identifier[name="Promise"]', message: 'Core libs are synchronous.' },
 ];
+// Both idioms only save lines, and hide what is declared from the reader and from the compiler's excess property check.
+const noPacking = [
+  { selector: 'ObjectExpression > SpreadElement > ObjectExpression', message: 'Write the properties in place.' },
+  {
+    selector:
+      'VariableDeclarator[id.type="ArrayPattern"][init.type="ArrayExpression"]:not(:has(> ArrayExpression > SpreadElement))',
+    message: 'Declare each variable on its own.',
+  },
+];
 const houseSyntax = [
+  ...noPacking,
   { selector: 'ExportAllDeclaration', message: 'Name what is exported.' },
   { selector: 'ExportDefaultDeclaration', message: 'Named exports only.' },
   { selector: 'TSEnumDeclaration', message: 'Use a string union.' },
@@ -178,7 +187,7 @@ export default tseslint.config(
   { files: core, rules: { 'no-restricted-syntax': ['error', ...houseSyntax, noMathRandom, ...noAsync] } },
   {
     // The console shows untrusted text, and knows the cluster only through the public admin API.
-    files: ['{apps/console,libs/web/*}/src/**/*.{ts,tsx}'],
+    files: ['apps/console/src/**/*.{ts,tsx}'],
     rules: {
       'no-restricted-syntax': [
         'error',
@@ -192,9 +201,7 @@ export default tseslint.config(
       'no-restricted-imports': [
         'error',
         {
-          patterns: [
-            { regex: '^(node:|@milena/(?!proto/admin/|console-kit))', message: 'Use the public admin API only.' },
-          ],
+          patterns: [{ regex: '^(node:|@milena/(?!proto/admin/))', message: 'Use the public admin API only.' }],
         },
       ],
     },
@@ -247,6 +254,7 @@ export default tseslint.config(
         'error',
         { argsIgnorePattern: '^_', varsIgnorePattern: '^_', ignoreRestSiblings: true },
       ],
+      'no-restricted-syntax': ['error', ...noPacking],
       eqeqeq: 'error',
       'prefer-const': ['error', { destructuring: 'all' }],
     },

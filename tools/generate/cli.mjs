@@ -42,7 +42,7 @@ export async function renderCliPage() {
     .map(({ command, path }) => `| [\`${path.join(' ')}\`](#${path.join('-')}) | ${command.description()} |`);
   const page = `# CLI reference
 
-<!-- Written by \`npm run generate\` from apps/milena/src/definitions. Do not edit. -->
+<!-- Written by \`npm run generate\` from apps/milena/src/commands. Do not edit. -->
 
 This page is the \`--help\` output of every \`milena\` command. In a clone of the repository, use \`npm run --silent milena --\` in place of \`milena\`. [Profiles and environment variables](../operate/cli-profiles.md) explains how a command selects its cluster.
 

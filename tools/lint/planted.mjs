@@ -59,6 +59,17 @@ const planted = [
       }`,
   },
   {
+    rule: 'no-restricted-syntax',
+    path: 'libs/foundation/platform/src/bounded-queue.ts',
+    text: `
+      declare const pair: [number, number];
+      export const [first, second] = [1, 2]; // refused
+      export const packed = { ...{ first, second } }; // refused
+      export const [head, tail] = pair;
+      export const [smallest] = [...pair].sort();
+      export const conditional = { ...(first > 0 ? { first } : {}) };`,
+  },
+  {
     rule: '@nx/enforce-module-boundaries',
     // The import of group-coordinator makes no cycle, so only the tags can reject it.
     path: 'libs/server/share-coordinator/src/broker-shares.ts',

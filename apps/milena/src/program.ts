@@ -1,19 +1,23 @@
-import { addAdminCommands } from '@milena/admin-commands';
 import { addAdopt } from '@milena/adopt-commands';
 import { prepareConnections, type ProgramContext } from '@milena/cli-runtime';
 import { addMigrateCommands } from '@milena/migrate-commands';
 import { MILENA_VERSION } from '@milena/model';
 import { Command, Help } from 'commander';
-import { addBroker, addConfig, addFeatures, addGroup, addTopic } from './definitions/cluster-definitions';
-import { addCompletion } from './definitions/completion-definition';
-import { addDev } from './definitions/dev-definition';
-import { addExamples } from './definitions/examples';
-import { addLab } from './definitions/lab-definition';
-import { addMetadata } from './definitions/metadata-definitions';
-import { addQuorum } from './definitions/quorum-definition';
-import { addRecords } from './definitions/record-definitions';
-import { addSecurity } from './definitions/security-definitions';
-import { addServer } from './definitions/server-definition';
+import { addAdminCommands } from './commands/add-admin-commands';
+import { addBroker } from './commands/broker/broker-definitions';
+import { addConfig } from './commands/config/config-definitions';
+import { addExamples } from './commands/examples';
+import { addFeatures } from './commands/features/features-definitions';
+import { addGroup } from './commands/group/group-definitions';
+import { addMetadata } from './commands/metadata/metadata-definitions';
+import { addQuorum } from './commands/quorum/quorum-definitions';
+import { addRecords } from './commands/records/record-definitions';
+import { addSecurity } from './commands/security/security-definitions';
+import { addServer } from './commands/server/server-definitions';
+import { addTopic } from './commands/topic/topic-definitions';
+import { addCompletion } from './completion/completion-definition';
+import { addDev } from './dev/dev-definition';
+import { addLab } from './lab/lab-definition';
 
 /** Defines the CLI. Each command imports its implementation when it runs, which keeps startup fast. */
 export function createProgram(context: ProgramContext): Command {

@@ -47,14 +47,12 @@ describe('records and groups from the command line', () => {
     expect(await dev.stop()).toBe(0);
   });
 
-  it('changes no config with --dry-run or its former name --validate-only', async () => {
+  it('changes no config with --dry-run', async () => {
     const { dev, ready } = await startDev(dir, '--gateways', '0', '--shims', '0');
     const address = ['-b', ready.bootstrap];
     await run('milena', 'topic', 'create', 'orders', ...address);
-    for (const flag of ['--dry-run', '--validate-only']) {
-      const set = await run('milena', 'config', 'set', 'topic', 'orders', 'retention.ms=12345', flag, ...address);
-      expect(set.stdout).toContain('WOULD BE');
-    }
+    const set = await run('milena', 'config', 'set', 'topic', 'orders', 'retention.ms=12345', '--dry-run', ...address);
+    expect(set.stdout).toContain('WOULD BE');
     const { stdout } = await run('milena', 'config', 'get', 'topic', 'orders', 'retention.ms', ...address);
     expect(stdout).toContain('604800000');
     expect(await dev.stop()).toBe(0);

@@ -11,8 +11,8 @@ export const tier = 'rotation';
 export const timeoutMs = 300_000;
 export const covers = [
   'libs/server/gateway-server/src/health/',
-  'libs/cli/admin-commands/src/cluster/',
-  'libs/cli/admin-commands/src/broker/',
+  'apps/milena/src/commands/cluster/',
+  'apps/milena/src/commands/broker/',
   'libs/cli/cli-runtime/src/gateway/',
 ];
 

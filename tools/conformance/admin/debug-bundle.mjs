@@ -16,7 +16,7 @@ export const needs = ['python'];
 export const tier = 'rotation';
 export const timeoutMs = 300_000;
 export const covers = [
-  'libs/cli/admin-commands/src/debug/',
+  'apps/milena/src/commands/debug/',
   'libs/cli/cli-runtime/src/gateway/',
   'libs/process/service-process/src/node-diagnostics.ts',
   'libs/adapter/telemetry/src/recent-warnings.ts',

@@ -18,7 +18,7 @@ export const covers = [
   'libs/core/controller/src/balancing/',
   'libs/server/controller-server/src/balancing/',
   'libs/server/gateway-server/src/balancing/',
-  'libs/cli/admin-commands/src/balancing/',
+  'apps/milena/src/commands/balancing/',
 ];
 
 const topic = 'orders';

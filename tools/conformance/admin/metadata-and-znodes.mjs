@@ -13,7 +13,7 @@ export const covers = [
   'libs/server/gateway-server/src/metadata/',
   'libs/server/gateway-server/src/znodes/',
   'libs/server/raft-driver/src/peers/serve-history.ts',
-  'libs/cli/admin-commands/src/znode/',
+  'apps/milena/src/commands/znode/',
   'apps/milena/src/commands/metadata/',
 ];
 

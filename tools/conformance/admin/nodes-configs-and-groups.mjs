@@ -13,7 +13,7 @@ export const covers = [
   'libs/server/gateway-server/',
   'libs/server/broker-server/src/admin/',
   'libs/server/kafka-apis/src/configs/broker-loggers.ts',
-  'libs/cli/admin-commands/',
+  'apps/milena/src/commands/',
 ];
 
 const same = (actual, expected, what) =>

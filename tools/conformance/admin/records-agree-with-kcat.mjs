@@ -15,7 +15,7 @@ export const covers = [
   'libs/server/gateway-server/src/records/',
   'libs/server/gateway-server/src/streams/',
   'libs/server/broker-server/src/admin/broker-record-service.ts',
-  'libs/cli/admin-commands/src/records/',
+  'apps/milena/src/commands/topic/',
 ];
 
 const topic = 'orders';

@@ -11,7 +11,7 @@ export const needs = ['kcat'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 300_000;
-export const covers = ['apps/milena/src/commands/consume.ts', 'apps/milena/src/records/'];
+export const covers = ['apps/milena/src/commands/records/consume.ts', 'apps/milena/src/commands/records/'];
 
 /** Every order of three brokers, so that the two partitions of a dead leader move to different brokers. */
 const assignments = ['123', '132', '213', '231', '312', '321'].map((ids) => [...ids].map(Number));

@@ -14,7 +14,7 @@ export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'full';
 export const timeoutMs = 1_200_000;
 export const isAlone = true;
-export const covers = ['libs/web/', 'apps/console/src/'];
+export const covers = ['apps/console/src/'];
 
 const TOPICS = 10_000;
 const PARTITIONS_PER_TOPIC = 10;

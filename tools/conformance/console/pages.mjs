@@ -6,6 +6,6 @@ export const title =
 export const needs = ['chromium', 'kcat'];
 export const tier = 'rotation';
 export const timeoutMs = 900_000;
-export const covers = ['libs/web/', 'apps/console/', 'tools/build/console.mjs', 'tools/conformance/harness/console/'];
+export const covers = ['apps/console/', 'tools/build/console.mjs', 'tools/conformance/harness/console/'];
 
 export const run = (note) => withConsoleCluster({}, (cluster) => runScenarios(cluster, note));

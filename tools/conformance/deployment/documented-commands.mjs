@@ -15,7 +15,7 @@ export const covers = [
   'docs/operate/production-deployment.md',
   'tools/start/',
   'apps/milena/',
-  'libs/process/node-security/',
+  'libs/process/service-process/src/security/',
 ];
 
 /** Shorter than the timeout of the case, so that a script that hangs is reported with its output. */

@@ -10,7 +10,7 @@ export const timeoutMs = 120_000;
 export const covers = [
   'libs/core/zookeeper/',
   'libs/server/zookeeper-server/',
-  'libs/adapter/zookeeper-listener/',
+  'libs/adapter/zookeeper-sockets/',
   'tools/conformance/harness/differential/zookeeper-protocol/',
 ];
 

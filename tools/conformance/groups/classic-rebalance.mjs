@@ -18,7 +18,7 @@ export const covers = [
   'libs/core/groups/src/offsets/',
   'libs/server/coordinator-runtime/',
   'libs/server/group-coordinator/',
-  'libs/core/coordinator/',
+  'libs/foundation/model/src/coordinator/',
 ];
 export const clusterKinds = [...PLAINTEXT_KINDS, 'secured'];
 export const gateClusterKinds = ['quorum', 'milena-zookeeper'];

@@ -17,7 +17,7 @@ export const covers = [
   'libs/core/group-metadata/src/consumer-groups/',
   'libs/server/coordinator-runtime/',
   'libs/server/group-coordinator/',
-  'libs/core/coordinator/',
+  'libs/foundation/model/src/coordinator/',
 ];
 
 const partitions = 6;

@@ -22,7 +22,7 @@ export const tier = 'core';
 export const timeoutMs = 300_000;
 export const covers = [
   'libs/core/security/',
-  'libs/process/node-security/',
+  'libs/process/service-process/src/security/',
   'libs/adapter/authentication/',
   'libs/adapter/audit-log/',
   'libs/adapter/tls/',

@@ -17,7 +17,7 @@ export const tier = 'rotation';
 export const timeoutMs = 180_000;
 export const covers = [
   'libs/core/security/',
-  'libs/process/node-security/',
+  'libs/process/service-process/src/security/',
   'libs/adapter/authentication/',
   'libs/adapter/tls/',
 ];

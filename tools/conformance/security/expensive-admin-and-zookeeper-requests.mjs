@@ -14,7 +14,7 @@ export const covers = [
   'libs/core/zookeeper/',
   'libs/server/zookeeper-server/',
   'libs/server/gateway-server/',
-  'libs/core/admin-requests/',
+  'libs/server/gateway-server/src/requests/',
   'libs/adapter/rpc/',
   'proto/milena/admin/',
 ];

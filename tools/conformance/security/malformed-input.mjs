@@ -19,7 +19,7 @@ export const covers = [
   'libs/adapter/connection-admission/',
   'libs/adapter/kafka-listener/',
   'libs/adapter/rpc/',
-  'libs/adapter/zookeeper-listener/',
+  'libs/adapter/zookeeper-sockets/',
   'libs/format/kafka-protocol/',
 ];
 export const isAlone = true;

@@ -20,7 +20,7 @@ export const covers = [
   'libs/engine/log-store/src/integrity/',
   'libs/server/log-scrubber/',
   'libs/server/gateway-server/src/verification/',
-  'libs/cli/admin-commands/src/verify/',
+  'apps/milena/src/commands/topic/',
 ];
 
 const FLIPS = 100;

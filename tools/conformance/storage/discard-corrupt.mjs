@@ -17,7 +17,7 @@ export const covers = [
   'libs/server/log-scrubber/',
   'libs/server/coordinator-runtime/',
   'libs/server/gateway-server/src/verification/',
-  'libs/cli/admin-commands/src/verify/',
+  'apps/milena/src/commands/topic/',
 ];
 
 const TOPICS = ['__consumer_offsets', '__transaction_state', '__share_group_state', 'orders'];

@@ -13,7 +13,7 @@ export const timeoutMs = 240_000;
 export const covers = [
   'libs/core/transactions/src/',
   'libs/server/transaction-coordinator/src/',
-  'libs/core/coordinator/',
+  'libs/foundation/model/src/coordinator/',
   'libs/server/coordinator-runtime/',
 ];
 

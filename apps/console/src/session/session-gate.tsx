@@ -1,8 +1,9 @@
 import { Code } from '@connectrpc/connect';
 import { useQuery } from '@connectrpc/connect-query';
-import { CallerContext, ErrorNotice, Loading } from '@milena/console-kit';
 import { UserService } from '@milena/proto/admin/user';
 import type { ReactNode } from 'react';
+import { CallerContext } from '../caller/caller';
+import { ErrorNotice, Loading } from '../ui/notices';
 import { SignInForm } from './sign-in-form';
 
 /** Renders its children once the gateway has identified the caller, and the sign-in form while it needs credentials. */

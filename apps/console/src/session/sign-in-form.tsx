@@ -1,7 +1,9 @@
-import { Button, ErrorNotice, Notice, TextField } from '@milena/console-kit';
 import { useMutation } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
 import { Form } from 'react-aria-components';
+import { Button } from '../ui/button';
+import { TextField } from '../ui/fields';
+import { ErrorNotice, Notice } from '../ui/notices';
 import { signIn } from './session-requests';
 
 /** Requests the user's Kafka credentials. After a sign-in the page reloads, so that no response of a former user remains. */

@@ -1,9 +1,10 @@
 import { Code } from '@connectrpc/connect';
 import { useQuery } from '@connectrpc/connect-query';
-import { ErrorNotice, Notice, useLastError } from '@milena/console-kit';
 import { ClusterService } from '@milena/proto/admin/cluster';
 import { ReadConsistency } from '@milena/proto/admin/consistency';
 import type { ReactNode } from 'react';
+import { ErrorNotice, Notice } from '../ui/notices';
+import { useLastError } from '../ui/query-view';
 
 /** Warns while the gateway or the controller quorum is unreachable. */
 export function ConnectionBanner(): ReactNode {

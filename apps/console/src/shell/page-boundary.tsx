@@ -1,5 +1,8 @@
-import { Button, describeError, Notice, Page } from '@milena/console-kit';
 import { Component, type ReactNode } from 'react';
+import { describeError } from '../api/describe-error';
+import { Button } from '../ui/button';
+import { Notice } from '../ui/notices';
+import { Page } from '../ui/page';
 
 /** Shows the error of a page that failed to render or to load. After an upgrade, the gateway no longer has the old chunks. */
 export class PageBoundary extends Component<{ readonly children: ReactNode }, { readonly message?: string }> {

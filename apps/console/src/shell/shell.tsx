@@ -1,6 +1,8 @@
-import { Loading, NotFoundPage, useMay } from '@milena/console-kit';
 import { Suspense, type ReactNode } from 'react';
 import { Redirect, useLocation } from 'wouter';
+import { useMay } from '../caller/caller';
+import { Loading } from '../ui/notices';
+import { NotFoundPage } from '../ui/page';
 import { ConnectionBanner } from './connection-banner';
 import { PageBoundary } from './page-boundary';
 import { SECTIONS } from './sections';

@@ -1,8 +1,10 @@
-import { Badge, Button, ErrorNotice, useCaller } from '@milena/console-kit';
 import { useMutation } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 import { Link } from 'wouter';
+import { useCaller } from '../caller/caller';
 import { signOut } from '../session/session-requests';
+import { Button } from '../ui/button';
+import { Badge, ErrorNotice } from '../ui/notices';
 import type { SECTIONS } from './sections';
 import { ThemeSwitch } from './theme-switch';
 

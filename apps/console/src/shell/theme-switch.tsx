@@ -1,5 +1,5 @@
-import { Select } from '@milena/console-kit';
 import { useState, type ReactNode } from 'react';
+import { Select } from '../ui/fields';
 
 const STORAGE_KEY = 'milena-theme';
 const THEMES = { system: 'System theme', light: 'Light theme', dark: 'Dark theme' };

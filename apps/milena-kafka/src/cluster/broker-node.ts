@@ -1,15 +1,15 @@
 import { createApiHandler, DEFAULT_BROKER_LIMITS, BrokerServer } from '@milena/broker-server';
 import { diskReserveBytes } from '@milena/config-schema';
 import { admissionLimits, ConnectionAdmission } from '@milena/connection-admission';
+import { createActiveControllerChannel } from '@milena/controller-client';
 import { connectionLimits, KafkaListener } from '@milena/kafka-listener';
 import { DEFAULT_LOG_CONFIG, openLogDirectory, type LogDirectory } from '@milena/log-store';
 import { endpointText } from '@milena/model';
 import type { Disk, DiskSpace, Platform } from '@milena/platform';
 import { deriveScramKeys } from '@milena/platform-node/portable';
-import { createActiveControllerChannel } from '@milena/raft-driver';
 import { HOST } from '../control/json-lines';
-import { NodeIncarnation } from './node-incarnation';
 import { CONTROLLER, createNodeBase, type NodeStart, type ClusterEnvironment } from './node-base';
+import { NodeIncarnation } from './node-incarnation';
 import type { RequestFaults } from './request-faults';
 import { clientListenerName, createSaslAuthentication, SASL_LISTENER } from './sasl-listener';
 import { serverConfig } from './server-config';

@@ -1,7 +1,7 @@
 import type { ConnectionFlags } from '@milena/cli-runtime';
 import { resolveConnection, withCluster, type ClusterClient } from '@milena/cli-runtime/kafka';
 import { metadata } from '@milena/kafka-protocol';
-import { allGroups } from '../commands/group-list';
+import { allGroups } from '../commands/group/group-list';
 import type { NameKind, NameSource } from './completions';
 
 /** Lookup timeout; it is short because the user is waiting for tab completion. */

@@ -2,8 +2,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { bootstrapEndpoints } from '@milena/cli-runtime/kafka';
 import { silentLogger } from '@milena/platform';
 import { runService } from '@milena/telemetry';
-import { openGroupStream } from '../records/open-group-stream';
-import { recordClientFailure } from '../records/record-client-failure';
+import { openGroupStream } from '../commands/records/open-group-stream';
+import { recordClientFailure } from '../commands/records/record-client-failure';
 import { DEMO_GROUPS, DEMO_TOPICS, type DemoGroup, type DemoTopic } from './demo-plan';
 import { createDemoTopics } from './demo-topics';
 

@@ -1,6 +1,5 @@
-import { groupWriteError } from '@milena/coordinator';
 import type { GroupsImage, Partitions } from '@milena/group-metadata';
-import type { ErrorName } from '@milena/model';
+import { groupWriteError, type ErrorName } from '@milena/model';
 import type { Logger } from '@milena/platform';
 import { namesProtocol, type ClassicGroup } from './classic-groups/classic-group';
 import { describeGroup, unknownGroup } from './classic-groups/describe-group';
@@ -42,14 +41,14 @@ import { deleteGroup, deleteModernGroup } from './offsets/delete-group';
 import { deleteOffsets, deletionError } from './offsets/delete-offsets';
 import { groupMembership } from './offsets/group-membership';
 import { validateOffsetCommit } from './offsets/validate-offset-commit';
+import { Outbox, type CoordinatorOutputs, type Respond } from './outbox';
 import { ShareGroups } from './share-groups/share-groups';
 import type { ShareHeartbeatRequest } from './share-groups/share-heartbeat';
-import { streamsInputTopics } from './streams-groups/offset-checks';
 import type { StreamsGroupDescription } from './streams-groups/describe-streams-group';
+import { streamsInputTopics } from './streams-groups/offset-checks';
 import { StreamsGroups } from './streams-groups/streams-groups';
 import type { StreamsHeartbeatRequest, StreamsHeartbeatResponse } from './streams-groups/streams-heartbeat';
 import type { TopicsView } from './topics-view';
-import { Outbox, type CoordinatorOutputs, type Respond } from './outbox';
 
 /** Delay between passes of a cleanup that does not fit into one pass. */
 const NEXT_PASS_MS = 1_000;

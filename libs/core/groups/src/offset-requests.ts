@@ -1,5 +1,4 @@
-import type { ProducerIdentity, TopicPartitions } from '@milena/coordinator';
-import type { ErrorName, Int64 } from '@milena/model';
+import type { ErrorName, Int64, ProducerIdentity, TopicPartitions } from '@milena/model';
 
 /** An offset to commit. */
 export interface OffsetToCommit {

@@ -1,5 +1,4 @@
-import { addToSet, type ProducerIdentity, type TopicPartitions } from '@milena/coordinator';
-import type { ErrorName } from '@milena/model';
+import { addToSet, type ErrorName, type ProducerIdentity, type TopicPartitions } from '@milena/model';
 import { changed, unchanged, type Transaction, type TransactionDecision } from './transaction';
 import type { TransactionsImage } from './transactions-image';
 

@@ -1,5 +1,4 @@
-import type { ProducerIdentity } from '@milena/coordinator';
-import { NO_EPOCH, NO_PRODUCER_ID, unreachable, type ErrorName } from '@milena/model';
+import { NO_EPOCH, NO_PRODUCER_ID, unreachable, type ErrorName, type ProducerIdentity } from '@milena/model';
 import {
   changed,
   EPOCH_PER_TRANSACTION,

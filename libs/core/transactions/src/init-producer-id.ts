@@ -1,5 +1,11 @@
-import type { ProducerIdentity } from '@milena/coordinator';
-import { NO_EPOCH, NO_PRODUCER_ID, unreachable, type ErrorName, type ProducerId } from '@milena/model';
+import {
+  NO_EPOCH,
+  NO_PRODUCER_ID,
+  unreachable,
+  type ErrorName,
+  type ProducerId,
+  type ProducerIdentity,
+} from '@milena/model';
 import { fenceTransaction } from './fence-transaction';
 import {
   changed,

@@ -1,7 +1,6 @@
 import { ByteReader, MalformedInput } from '@milena/bytes';
-import type { KeyedBytes } from '@milena/coordinator';
 import { transactionLogKey, transactionLogValue } from '@milena/kafka-protocol';
-import { invariant, NO_EPOCH, type ProducerId } from '@milena/model';
+import { invariant, NO_EPOCH, type KeyedBytes, type ProducerId } from '@milena/model';
 import type { Transaction, TransactionRecord, TransactionStatus } from './transaction';
 
 const KEY_VERSION = 0;

@@ -1,5 +1,4 @@
-import type { TopicPartitions } from '@milena/coordinator';
-import type { ProducerId } from '@milena/model';
+import type { ProducerId, TopicPartitions } from '@milena/model';
 
 /** The state of a transactional id's last transaction, under Kafka's names. */
 export type TransactionStatus =

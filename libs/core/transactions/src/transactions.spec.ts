@@ -1,5 +1,4 @@
-import type { ProducerIdentity } from '@milena/coordinator';
-import { producerId, type ErrorName } from '@milena/model';
+import { producerId, type ErrorName, type ProducerIdentity } from '@milena/model';
 import { addPartitions, verifyPartitions } from './add-partitions';
 import { completeTransaction, endTransaction } from './end-transaction';
 import { abortTimedOut, expireTransactionalIds } from './expiry';

@@ -1,5 +1,4 @@
 import { MalformedInput } from '@milena/bytes';
-import { decodeKafkaRecord, encodeKafkaRecord } from '@milena/kafka-metadata';
 import {
   configResourceTypeOnWire,
   leaderRecoveryStateOnWire,
@@ -9,6 +8,7 @@ import {
 } from '@milena/metadata';
 import { isSameList, NO_NODE } from '@milena/model';
 import type { KafkaImage } from './kafka-image';
+import { decodeKafkaRecord, encodeKafkaRecord } from './records/kafka-record';
 
 /** Kafka's metadata.version levels that add directories (3.7-IV2) and the ELR (4.0-IV1) to PartitionRecord. */
 const DIRECTORIES_LEVEL = 17;

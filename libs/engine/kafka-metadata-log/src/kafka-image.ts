@@ -1,11 +1,11 @@
 import { MalformedInput } from '@milena/bytes';
-import { decodeKafkaRecord, type KafkaRecord } from '@milena/kafka-metadata';
 import type { Disk } from '@milena/platform';
 import { decodeControlRecord, decodeRecords, type BatchView, type VoterEntry } from '@milena/record-batch';
 import { readBatches, type KafkaLog } from './kafka-log';
 import { KafkaNodes } from './kafka-nodes';
 import { KafkaSettings } from './kafka-settings';
 import { KafkaTopics } from './kafka-topics';
+import { decodeKafkaRecord, type KafkaRecord } from './records/kafka-record';
 
 type Marker = 'BeginTransactionRecord' | 'EndTransactionRecord' | 'AbortTransactionRecord';
 type Change = Exclude<KafkaRecord, { readonly type: Marker }>;

@@ -1,12 +1,12 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { encodeKafkaRecord, type KafkaRecord } from '@milena/kafka-metadata';
 import type { MetadataRecord, PartitionRecord } from '@milena/metadata';
 import { offset, producerId, timestampMs, ZERO_OFFSET } from '@milena/model';
 import { createMemoryDisk, createVirtualTime } from '@milena/platform/testing';
 import { batchesOf, encodeBatch } from '@milena/record-batch';
 import { appendKafkaMetadata } from './append-kafka-metadata';
 import { readKafkaMetadata, type KafkaMetadata } from './read-kafka-metadata';
+import { encodeKafkaRecord, type KafkaRecord } from './records/kafka-record';
 
 const FIXTURE = join(__dirname, '../testdata/kafka-4.4');
 const SEGMENT = '00000000000000000000.log';

@@ -1,7 +1,7 @@
 import { MalformedInput } from '@milena/bytes';
-import type { KafkaRecordOf } from '@milena/kafka-metadata';
 import { securityProtocolOnWire, type BrokerListener, type BrokerRegistration } from '@milena/metadata';
 import { offset } from '@milena/model';
+import type { KafkaRecordOf } from './records/kafka-record';
 
 /** The records that register, change or remove a broker or a controller. */
 export type NodeRecord = KafkaRecordOf<

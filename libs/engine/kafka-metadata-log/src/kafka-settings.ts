@@ -1,4 +1,3 @@
-import type { KafkaRecordOf } from '@milena/kafka-metadata';
 import {
   aclKey,
   configResourceKey,
@@ -12,6 +11,7 @@ import {
   type NumberedAcl,
 } from '@milena/metadata';
 import type { Uuid } from '@milena/model';
+import type { KafkaRecordOf } from './records/kafka-record';
 
 /** The records of configs, ACLs, quotas and SCRAM credentials. */
 export type SettingRecord = KafkaRecordOf<

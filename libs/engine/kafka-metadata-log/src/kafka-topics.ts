@@ -1,7 +1,7 @@
 import { MalformedInput } from '@milena/bytes';
-import type { KafkaRecordOf } from '@milena/kafka-metadata';
 import { leaderRecoveryStateOnWire, partitionAfter, type MetadataRecord, type PartitionState } from '@milena/metadata';
 import { ZERO_UUID, type Uuid } from '@milena/model';
+import type { KafkaRecordOf } from './records/kafka-record';
 
 interface Topic {
   readonly name: string;

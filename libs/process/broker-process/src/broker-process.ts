@@ -1,8 +1,7 @@
 import type { NodeConfig } from '@milena/config';
 import { inconclusiveRestartCheck, missingIsr, type RestartCheck } from '@milena/controller';
-import { NodeSecurity } from '@milena/node-security';
 import { OVERALL_HEALTH } from '@milena/rpc';
-import { InSyncLatch, type RoleOptions } from '@milena/service-process';
+import { InSyncLatch, NodeSecurity, type RoleOptions } from '@milena/service-process';
 import { retireAbandonedMetadata } from './abandoned-metadata';
 import { createBrokerServers, listen, type BrokerServers } from './broker-servers';
 import { quorumMetadata, type MetadataSource, type MetadataSourceOptions } from './metadata-source';

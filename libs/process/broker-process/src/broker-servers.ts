@@ -7,16 +7,11 @@ import {
 } from '@milena/broker-server';
 import type { NodeConfig } from '@milena/config';
 import { admissionLimits, ConnectionAdmission, type AdmissionLimits } from '@milena/connection-admission';
+import { createActiveControllerChannel, type ActiveControllerChannel } from '@milena/controller-client';
 import { connectionLimits, KafkaListener, type KafkaListenerOptions } from '@milena/kafka-listener';
 import { invariant } from '@milena/model';
-import type { NodeSecurity } from '@milena/node-security';
 import { deriveScramKeys } from '@milena/platform-node';
-import {
-  createActiveControllerChannel,
-  type ActiveControllerChannel,
-  type MetadataLog,
-  type MetaProperties,
-} from '@milena/raft-driver';
+import type { MetadataLog, MetaProperties } from '@milena/raft-driver';
 import {
   createGrpcServer,
   createHealthService,
@@ -24,10 +19,10 @@ import {
   type GrpcServer,
   type HealthService,
 } from '@milena/rpc';
-import { clientConnectionsMax, type RoleOptions } from '@milena/service-process';
+import { clientConnectionsMax, type NodeSecurity, type RoleOptions } from '@milena/service-process';
+import { readAbandonedReplicas } from './abandoned-metadata';
 import { brokerListeners } from './broker-listeners';
 import { registerIdleGauges } from './idle-gauges';
-import { readAbandonedReplicas } from './abandoned-metadata';
 import type { MetadataSource } from './metadata-source';
 import type { OpenedLogs } from './open-logs';
 import type { RequestGate } from './request-gate';

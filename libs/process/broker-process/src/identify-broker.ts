@@ -3,8 +3,8 @@ import { NO_NODE } from '@milena/model';
 import { noMeter, noTracer, type Logger } from '@milena/platform';
 import { createNodePlatform } from '@milena/platform-node';
 import { readMetaProperties } from '@milena/raft-driver';
-import { createPacketConnector } from '@milena/zookeeper-client';
 import { zookeeperAccess } from '@milena/zookeeper-controller-server';
+import { createPacketConnector } from '@milena/zookeeper-sockets';
 import { ZookeeperBootstrap } from './zookeeper-bootstrap';
 
 /**

@@ -1,9 +1,8 @@
 import type { Registrar } from '@milena/broker-server';
-import type { NodeSecurity } from '@milena/node-security';
 import type { Connector, Platform, ServiceHost } from '@milena/platform';
 import { createNodePlatform } from '@milena/platform-node';
 import { ownMetaProperties, type MetadataLog, type MetaProperties } from '@milena/raft-driver';
-import { createObserverNode, type RoleOptions } from '@milena/service-process';
+import { createObserverNode, type NodeSecurity, type RoleOptions } from '@milena/service-process';
 
 /**
  * The metadata log that a broker follows. `registrar` is set if the broker does not register with the active controller

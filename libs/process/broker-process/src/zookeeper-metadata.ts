@@ -11,9 +11,9 @@ import {
   type ZookeeperAccess,
   type ZookeeperNode,
 } from '@milena/zookeeper-controller-server';
+import { createPacketConnector } from '@milena/zookeeper-sockets';
 import { brokerListeners } from './broker-listeners';
 import type { FollowedMetadata, MetadataSource, MetadataSourceOptions } from './metadata-source';
-import { createPacketConnector } from '@milena/zookeeper-client';
 import { ZookeeperBootstrap } from './zookeeper-bootstrap';
 
 /**

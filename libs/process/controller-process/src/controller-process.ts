@@ -2,7 +2,6 @@ import { metadataLogConfig, type NodeConfig } from '@milena/config';
 import type { RestartCheck } from '@milena/controller';
 import { createControllerServer, znodeWriteLimits, type ControllerServer } from '@milena/controller-server';
 import { invariant, MILENA_VERSION, type Endpoint } from '@milena/model';
-import { NodeSecurity } from '@milena/node-security';
 import { NodeRelay } from '@milena/node-service';
 import { createNodePlatform } from '@milena/platform-node';
 import { createRaftDriver, metadataDir, ownMetaProperties, readBootstrapCheckpoint } from '@milena/raft-driver';
@@ -15,9 +14,9 @@ import {
   type GrpcServer,
   type HealthService,
 } from '@milena/rpc';
-import { InSyncLatch, type RoleOptions, type ServiceNode } from '@milena/service-process';
-import { createPacketConnector } from '@milena/zookeeper-client';
+import { InSyncLatch, NodeSecurity, type RoleOptions, type ServiceNode } from '@milena/service-process';
 import { zookeeperAccess } from '@milena/zookeeper-controller-server';
+import { createPacketConnector } from '@milena/zookeeper-sockets';
 import { createMigrationDriver, type MigrationDriver } from '@milena/zookeeper-migration';
 import { createQuorumChecks, type QuorumChecks } from './quorum-checks';
 import { serveAdminClients, type AdminClients } from './serve-admin-clients';

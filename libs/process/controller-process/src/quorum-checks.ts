@@ -1,6 +1,6 @@
 import type { NodeConfig } from '@milena/config';
 import { controllerRestartCheck, inconclusiveRestartCheck, type RestartCheck } from '@milena/controller';
-import { createQuorumLeaderChannel, observeQuorum } from '@milena/raft-driver';
+import { createQuorumLeaderChannel, observeQuorum } from '@milena/controller-client';
 import type { ServiceNode } from '@milena/service-process';
 
 /** The checks of a controller that need the quorum leader's view of the voters. */

@@ -1,4 +1,3 @@
-import { createControllerApiHandler } from '@milena/kafka-apis/controller-apis';
 import type { NodeConfig } from '@milena/config';
 import {
   admissionLimits,
@@ -6,14 +5,14 @@ import {
   dynamicAdmissionLimits,
   type AdmissionLimits,
 } from '@milena/connection-admission';
+import { createActiveControllerChannel, createQuorumLeaderChannel } from '@milena/controller-client';
 import type { ControllerServer } from '@milena/controller-server';
+import { createControllerApiHandler } from '@milena/kafka-apis/controller-apis';
 import { connectionLimits, KafkaListener } from '@milena/kafka-listener';
 import { invariant, type Uuid } from '@milena/model';
-import type { NodeSecurity } from '@milena/node-security';
 import { deriveScramKeys } from '@milena/platform-node';
-import { createActiveControllerChannel, createQuorumLeaderChannel } from '@milena/raft-driver';
 import type { GrpcServer } from '@milena/rpc';
-import { clientConnectionsMax, type RoleOptions, type ServiceNode } from '@milena/service-process';
+import { clientConnectionsMax, type NodeSecurity, type RoleOptions, type ServiceNode } from '@milena/service-process';
 
 /** The parts of a controller process that its Kafka APIs use. */
 export interface AdminClientsOptions extends Pick<RoleOptions, 'nodeService'> {

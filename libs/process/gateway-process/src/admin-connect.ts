@@ -12,8 +12,7 @@ import {
 import { universalRequestFromNodeRequest, universalResponseToNodeResponse } from '@connectrpc/connect-node';
 import type { UniversalHandler, UniversalServerResponse } from '@connectrpc/connect/protocol';
 import { codeToHttpStatus, errorToJsonBytes } from '@connectrpc/connect/protocol-connect';
-import { REQUEST_BYTES_MAX } from '@milena/admin-requests';
-import type { GatewayServer } from '@milena/gateway-server';
+import { REQUEST_BYTES_MAX, type GatewayServer } from '@milena/gateway-server';
 import { errorInfo, invariant, type Failure } from '@milena/model';
 import { incomingTrace, statusOf, type Logger, type Platform } from '@milena/platform';
 import {

@@ -1,14 +1,12 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { join } from 'node:path';
-import { REQUEST_BYTES_MAX } from '@milena/admin-requests';
 import { AllowedHosts, newScramCredential } from '@milena/authentication';
 import { admissionLimits, ConnectionAdmission } from '@milena/connection-admission';
-import { GatewayServer } from '@milena/gateway-server';
+import { createActiveControllerChannel, type ActiveControllerChannel } from '@milena/controller-client';
+import { GatewayServer, REQUEST_BYTES_MAX } from '@milena/gateway-server';
 import { endpointText, invariant, type Endpoint } from '@milena/model';
-import { NodeSecurity } from '@milena/node-security';
 import type { Timer } from '@milena/platform';
 import { createNodePlatform } from '@milena/platform-node';
-import { createActiveControllerChannel, type ActiveControllerChannel } from '@milena/raft-driver';
 import {
   createGrpcServer,
   createHealthService,
@@ -17,7 +15,13 @@ import {
   type GrpcServer,
   type HealthService,
 } from '@milena/rpc';
-import { createNodeAttachment, createObserverNode, type ServiceNode, type RoleOptions } from '@milena/service-process';
+import {
+  createNodeAttachment,
+  createObserverNode,
+  NodeSecurity,
+  type RoleOptions,
+  type ServiceNode,
+} from '@milena/service-process';
 import { createAdminConnect, type ConnectHandler } from './admin-connect';
 import { serveAdminGrpc } from './admin-grpc';
 import { createAdminHttpServer, type AdminHttpServer } from './admin-http-server';

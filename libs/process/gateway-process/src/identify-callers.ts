@@ -1,9 +1,9 @@
 import type { SaslAuthenticator } from '@milena/authentication';
 import type { AdminCaller, GatewayServer } from '@milena/gateway-server';
 import { failure, invariant, success, type Result } from '@milena/model';
-import type { NodeSecurity } from '@milena/node-security';
 import type { CallContext } from '@milena/platform';
 import { ANONYMOUS, type SaslSuccess } from '@milena/security';
+import type { NodeSecurity } from '@milena/service-process';
 import type { BrowserSession } from './console/browser-sessions';
 
 /** The part of a gateway against which passwords are verified. */

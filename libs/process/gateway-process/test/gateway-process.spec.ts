@@ -9,7 +9,6 @@ import { FileDescriptorProtoSchema, FileDescriptorSetSchema } from '@bufbuild/pr
 import { ConnectionAdmission, DEFAULT_ADMISSION_LIMITS } from '@milena/connection-admission';
 import { emptyImage, type MetadataRecord } from '@milena/metadata';
 import { failure, success, ZERO_UUID, type Endpoint, type Uuid } from '@milena/model';
-import { NodeSecurity } from '@milena/node-security';
 import { silentLogger, type Channel } from '@milena/platform';
 import { reservePort } from '@milena/platform-node';
 import {
@@ -26,10 +25,11 @@ import {
 } from '@milena/proto';
 import { createGrpcConnector, createGrpcServer, createServiceClient, methodPath, type GrpcServer } from '@milena/rpc';
 import { BARE_SERVER } from '@milena/rpc/testing';
+import { NodeSecurity } from '@milena/service-process';
 import { createAdminConnect } from '../src/admin-connect';
 import { createAdminHttpServer } from '../src/admin-http-server';
-import { identifyCallers } from '../src/identify-callers';
 import { GatewayProcess } from '../src/gateway-process';
+import { identifyCallers } from '../src/identify-callers';
 import { http, rawHttp } from './http-client';
 import { configOf, connector, outputs, scriptedNode, until } from './scripted-node';
 

@@ -1,8 +1,8 @@
+import type { LeaderInfo } from '@milena/controller-client';
 import { failure, invariant, ZERO_OFFSET, type Offset, type OffsetAndEpoch, type Result } from '@milena/model';
 import type { CallOrigin } from '@milena/platform';
 import {
   UNKNOWN_IDENTITY,
-  type LeaderInfo,
   type MetadataLogListener,
   type QuorumDescription,
   type RaftDriver,

@@ -5,3 +5,4 @@ export { runConfiguredService, runServiceProcess, type CreateService } from './r
 export { createMonitoredService, type ServiceParts } from './monitored-service';
 export { InSyncLatch } from './in-sync-latch';
 export { createNodeAttachment } from './create-node-attachment';
+export { NodeSecurity } from './security/node-security';

@@ -3,7 +3,6 @@ import { AllowedHosts } from '@milena/authentication';
 import { getDiagnosticsRpc } from '@milena/cluster-protocol';
 import type { NodeConfig } from '@milena/config';
 import { endpointText, MILENA_VERSION, success, type Endpoint } from '@milena/model';
-import { NodeSecurity } from '@milena/node-security';
 import { LocalNode } from '@milena/node-service';
 import type { Logger } from '@milena/platform';
 import { PROCESS_ROLES } from '@milena/security';
@@ -16,6 +15,7 @@ import {
 } from '@milena/telemetry';
 import { createAutoFormatter } from './auto-format/auto-formatter';
 import { nodeDiagnostics } from './node-diagnostics';
+import { NodeSecurity } from './security/node-security';
 
 /** The components from which every service is created. */
 export interface ServiceParts {

@@ -1,6 +1,5 @@
 import { metadataLogConfig, type NodeConfig } from '@milena/config';
 import { MILENA_VERSION, randomUuid } from '@milena/model';
-import { NodeSecurity } from '@milena/node-security';
 import type { Connector, Platform } from '@milena/platform';
 import { createMemoryDisk } from '@milena/platform/memory';
 import {
@@ -13,8 +12,9 @@ import {
   type RaftDriver,
 } from '@milena/raft-driver';
 import { createGrpcConnector } from '@milena/rpc';
-import { requestClusterId, type ClusterIdRequest } from './request-cluster-id';
 import { DeferredMetadataLog } from './deferred-metadata-log';
+import { requestClusterId, type ClusterIdRequest } from './request-cluster-id';
+import { NodeSecurity } from './security/node-security';
 import type { ServiceNode } from './service-node';
 
 /**

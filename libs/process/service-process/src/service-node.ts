@@ -1,8 +1,8 @@
 import type { NodeConfig } from '@milena/config';
-import type { NodeSecurity } from '@milena/node-security';
 import type { LocalNode } from '@milena/node-service';
 import type { Connector, Platform } from '@milena/platform';
 import type { RaftDriver } from '@milena/raft-driver';
+import type { NodeSecurity } from './security/node-security';
 
 /** The parts of a node that all roles in one process share: one clock and disk, one copy of the metadata log. */
 export interface ServiceNode {

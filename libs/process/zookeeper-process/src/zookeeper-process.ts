@@ -1,15 +1,14 @@
 import { createHash } from 'node:crypto';
 import { listShimClientsRpc, listShimWatchesRpc } from '@milena/cluster-protocol';
 import { ConnectionAdmission } from '@milena/connection-admission';
-import { invariant, success, type Endpoint } from '@milena/model';
-import { NodeSecurity } from '@milena/node-security';
-import { createNodePlatform } from '@milena/platform-node';
 import {
   createActiveControllerChannel,
-  snapshotTriggers,
   type ActiveControllerChannel,
   type CallSeries,
-} from '@milena/raft-driver';
+} from '@milena/controller-client';
+import { invariant, success, type Endpoint } from '@milena/model';
+import { createNodePlatform } from '@milena/platform-node';
+import { snapshotTriggers } from '@milena/raft-driver';
 import {
   createGrpcServer,
   createHealthService,
@@ -18,9 +17,15 @@ import {
   type GrpcServer,
   type HealthService,
 } from '@milena/rpc';
-import { createNodeAttachment, createObserverNode, type ServiceNode, type RoleOptions } from '@milena/service-process';
+import {
+  createNodeAttachment,
+  createObserverNode,
+  NodeSecurity,
+  type RoleOptions,
+  type ServiceNode,
+} from '@milena/service-process';
 import { fourLetterWord } from '@milena/zookeeper';
-import { ZookeeperListener, type ClientSocket } from '@milena/zookeeper-listener';
+import { ZookeeperListener, type ClientSocket } from '@milena/zookeeper-sockets';
 import { streamingZnodeWrites, ZookeeperServer } from '@milena/zookeeper-server';
 import { serverRole } from './server-role';
 import { clientLimits, shimSettings } from './shim-settings';

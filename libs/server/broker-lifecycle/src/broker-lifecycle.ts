@@ -1,8 +1,8 @@
 import { brokerHeartbeatRpc } from '@milena/cluster-protocol';
 import type { BrokerHeartbeatResponse } from '@milena/controller';
+import type { ActiveControllerChannel } from '@milena/controller-client';
 import { isSameList, unreachable, type Result, type Uuid } from '@milena/model';
 import type { Logger, Timer, Tracer } from '@milena/platform';
-import type { ActiveControllerChannel } from '@milena/raft-driver';
 import { BrokerStartFailure } from './broker-start-failure';
 import { callController } from './call-controller';
 import { FastFencingConsent, type FastFencingConsentOptions } from './fast-fencing-consent';

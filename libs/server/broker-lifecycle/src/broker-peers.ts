@@ -1,9 +1,9 @@
 import { MalformedInput } from '@milena/bytes';
 import type { Rpc } from '@milena/cluster-protocol';
+import { createChannelCache, type ChannelCache } from '@milena/controller-client';
 import type { MetadataImage } from '@milena/metadata';
 import { failure, success, type Result } from '@milena/model';
 import type { CallOptions, Connector } from '@milena/platform';
-import { createChannelCache, type ChannelCache } from '@milena/raft-driver';
 import type { BrokerConfig } from './broker-config';
 
 const CONNECTIONS_MAX = 256;

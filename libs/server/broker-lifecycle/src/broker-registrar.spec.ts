@@ -1,8 +1,8 @@
 import { registerBrokerRpc } from '@milena/cluster-protocol';
+import type { ActiveControllerChannel } from '@milena/controller-client';
 import { failure, success, ZERO_UUID } from '@milena/model';
 import { silentLogger } from '@milena/platform';
 import { createVirtualTime } from '@milena/platform/testing';
-import type { ActiveControllerChannel } from '@milena/raft-driver';
 import { BrokerRegistrar } from './broker-registrar';
 
 const DUPLICATE_ID_TIMEOUT_MS = 3_000;

@@ -1,8 +1,8 @@
 import { registerBrokerRpc } from '@milena/cluster-protocol';
 import type { RegisterBrokerRequest } from '@milena/controller';
+import type { ActiveControllerChannel } from '@milena/controller-client';
 import { exponentialBackoffMs, success, type ErrorName, type Failure, type Result } from '@milena/model';
 import type { Clock, Logger, Timer, Timers, TraceContext } from '@milena/platform';
-import type { ActiveControllerChannel } from '@milena/raft-driver';
 import { callController } from './call-controller';
 import type { Registrar } from './registrar';
 

@@ -1,8 +1,8 @@
 import { MalformedInput } from '@milena/bytes';
 import type { Rpc } from '@milena/cluster-protocol';
+import type { ActiveControllerChannel } from '@milena/controller-client';
 import { failure, type Result } from '@milena/model';
 import type { TraceContext } from '@milena/platform';
-import type { ActiveControllerChannel } from '@milena/raft-driver';
 
 /** Calls the active controller. No response yields REQUEST_TIMED_OUT, a malformed response UNKNOWN_SERVER_ERROR. */
 export async function callController<Request, Response>(

@@ -1,8 +1,8 @@
 import { MalformedInput } from '@milena/bytes';
 import type { Rpc } from '@milena/cluster-protocol';
+import type { ActiveControllerChannel } from '@milena/controller-client';
 import { failure, success, type Result } from '@milena/model';
 import type { ChannelFailure, Platform, TraceContext } from '@milena/platform';
-import type { ActiveControllerChannel } from '@milena/raft-driver';
 
 /** Maximum time for which a client request may block its connection while waiting for the controller. */
 const CONTROLLER_WAIT_MAX_MS = 60_000;

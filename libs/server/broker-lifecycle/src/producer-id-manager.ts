@@ -1,6 +1,6 @@
 import { allocateProducerIdsRpc } from '@milena/cluster-protocol';
+import type { ActiveControllerChannel } from '@milena/controller-client';
 import { failure, producerId, success, type ProducerId, type Result } from '@milena/model';
-import type { ActiveControllerChannel } from '@milena/raft-driver';
 import { callController } from './call-controller';
 import type { ProducerIds } from './producer-ids';
 

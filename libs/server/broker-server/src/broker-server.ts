@@ -10,6 +10,7 @@ import {
   type Registrar,
 } from '@milena/broker-lifecycle';
 import { layeredServerConfig, type ServerConfig } from '@milena/config-schema';
+import { createQuorumLeaderChannel, type ActiveControllerChannel } from '@milena/controller-client';
 import { GroupCoordinators } from '@milena/group-coordinator';
 import {
   ClientThrottle,
@@ -22,13 +23,7 @@ import { SUPPORTED_FEATURES, type MetadataDelta, type MetadataImage, type Metada
 import { MetadataFollower } from '@milena/metadata-follower';
 import { randomUuid, type Endpoint, type Steps, type Uuid } from '@milena/model';
 import type { Connector, Platform, ServiceHost } from '@milena/platform';
-import {
-  createQuorumLeaderChannel,
-  removeMetadataLog,
-  snapshotTriggers,
-  type ActiveControllerChannel,
-  type MetadataLog,
-} from '@milena/raft-driver';
+import { removeMetadataLog, snapshotTriggers, type MetadataLog } from '@milena/raft-driver';
 import {
   cleanShutdownEpochOf,
   observers,
@@ -41,8 +36,8 @@ import {
 import { createBrokerShares, serveDeadLetters, serveShareStates, type HostedShares } from '@milena/share-coordinator';
 import { addOrVerifyPartitions, serveTransactions, TransactionCoordinators } from '@milena/transaction-coordinator';
 import { serveBrokerAdmin } from './admin/broker-admin-service';
-import { serveTransactionAdmin } from './admin/transaction-admin-service';
 import { serveBrokerRecords } from './admin/broker-record-service';
+import { serveTransactionAdmin } from './admin/transaction-admin-service';
 import { RestartChecker } from './restart-checker';
 
 export interface BrokerServerOptions {

@@ -1,10 +1,11 @@
 import { BrokerPeers, type BrokerConfig } from '@milena/broker-lifecycle';
 import { getReplicationConfigRpc, readIndexRpc } from '@milena/cluster-protocol';
 import { inconclusiveRestartCheck, restartCheck, type RestartCheck } from '@milena/controller';
+import { observeQuorum, type QuorumLeaderChannel } from '@milena/controller-client';
 import { readyBrokers, type MetadataFollower } from '@milena/metadata-follower';
 import { errorInfo, success, type Result } from '@milena/model';
 import type { Connector, Platform } from '@milena/platform';
-import { observeQuorum, type MetadataLog, type QuorumLeaderChannel } from '@milena/raft-driver';
+import type { MetadataLog } from '@milena/raft-driver';
 
 /** Timeout of each step: the responses of the brokers, the read index, and catching up with it. */
 const STEP_TIMEOUT_MS = 2_000;

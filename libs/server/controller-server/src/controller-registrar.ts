@@ -1,11 +1,11 @@
 import { registerControllerRpc } from '@milena/cluster-protocol';
 import { hasControllerRecords, registerController, type RegisterControllerRequest } from '@milena/controller';
+import { createActiveControllerChannel, type ActiveControllerChannel } from '@milena/controller-client';
 import type { MetadataImage } from '@milena/metadata';
 import { randomUuid, type Result } from '@milena/model';
 import type { Timer, UnaryOutcome } from '@milena/platform';
-import { createActiveControllerChannel, type ActiveControllerChannel } from '@milena/raft-driver';
-import { CONTROLLER_LIMITS, type ControllerServerOptions } from './controller-server-options';
 import type { ActingController } from './acting-controller';
+import { CONTROLLER_LIMITS, type ControllerServerOptions } from './controller-server-options';
 
 /**
  * Registers this controller with the active controller, which may be itself, once per process start and as soon as

@@ -8,33 +8,28 @@ import {
   scramSecretRecords,
 } from '@milena/controller';
 import type { ControllerDefaults, Decision } from '@milena/controller';
+import type { LeaderInfo } from '@milena/controller-client';
 import { createDelta, decodeMetadataBatch, type MetadataImage, type MetadataRecord } from '@milena/metadata';
 import { KeyCounts, randomUuid, runFirstStep, ZERO_OFFSET, type Offset, type Result, type Steps } from '@milena/model';
 import type { ChannelFailure, TraceContext } from '@milena/platform';
-import {
-  applySpan,
-  type CommittedBatch,
-  type LeaderInfo,
-  type MetadataLogListener,
-  type MetadataSnapshot,
-} from '@milena/raft-driver';
+import { applySpan, type CommittedBatch, type MetadataLogListener, type MetadataSnapshot } from '@milena/raft-driver';
 import { ReplicatedState } from '@milena/replicated-state';
 import type { ActingController, RequestOptions } from './acting-controller';
 import { RequestFence } from './admin/request-fence';
 import { BalanceDriver } from './balancing/balance-driver';
 import { BrokerFencing } from './broker-fencing';
 import { ConsentHandover } from './consent-handover';
-import { CONTROLLER_LIMITS, type ControllerServerOptions } from './controller-server-options';
 import { ControllerRegistrar } from './controller-registrar';
+import { CONTROLLER_LIMITS, type ControllerServerOptions } from './controller-server-options';
 import { ElectionWait } from './election-wait';
-import { readBootstrapMetadata } from './read-bootstrap-metadata';
-import { imageOfSnapshot, metadataStateMachine } from './metadata-state-machine';
-import { MigrationControlManager } from './migration/migration-control-manager';
-import { NoOpRecordWriter } from './no-op-record-writer';
 import { LeaderBalancer } from './leader-balancer';
 import { LeaderRecovery } from './leader-recovery';
 import { logUncleanElections } from './log-unclean-elections';
+import { imageOfSnapshot, metadataStateMachine } from './metadata-state-machine';
+import { MigrationControlManager } from './migration/migration-control-manager';
+import { NoOpRecordWriter } from './no-op-record-writer';
 import { PartitionSweeper, type SweepOrigin } from './partition-sweeper';
+import { readBootstrapMetadata } from './read-bootstrap-metadata';
 import { traceChanges } from './tracing/change-spans';
 import { eventTrace, type ControllerEvent } from './tracing/event-trace';
 import { ZookeeperControlManager } from './znodes/zookeeper-control-manager';

@@ -1,8 +1,8 @@
+import type { LeaderInfo } from '@milena/controller-client';
 import { runFirstStep, type Offset, type Steps } from '@milena/model';
 import type { ChannelFailure, TraceContext } from '@milena/platform';
 import {
   type CommittedBatch,
-  type LeaderInfo,
   type MetadataLogListener,
   type MetadataSnapshot,
   SnapshotGenerator,

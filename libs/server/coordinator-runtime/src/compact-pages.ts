@@ -1,4 +1,4 @@
-import type { KeyedBytes } from '@milena/coordinator';
+import type { KeyedBytes } from '@milena/model';
 import type { CoordinatorStore, ScanResult } from './coordinator-store';
 import { manifestAfter, pagesWeight, type StoreManifest } from './store-manifest';
 import { encodePage, PAGE_BYTES, pageRecords, recordBytes, type StorePage } from './store-page';

@@ -1,4 +1,4 @@
-import type { LogEntry } from '@milena/coordinator';
+import type { LogEntry } from '@milena/model';
 import type { Platform } from '@milena/platform';
 import type { Partition } from '@milena/replica-manager';
 import type { LogPosition } from './log-position';

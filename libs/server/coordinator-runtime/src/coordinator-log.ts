@@ -1,4 +1,3 @@
-import type { KeyedBytes, LogEntry } from '@milena/coordinator';
 import type { LogAppend } from '@milena/log-store';
 import {
   addOffset,
@@ -6,6 +5,8 @@ import {
   success,
   timestampMs,
   ZERO_OFFSET,
+  type KeyedBytes,
+  type LogEntry,
   type Offset,
   type Result,
   type TimestampMs,

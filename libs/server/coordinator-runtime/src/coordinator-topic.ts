@@ -1,6 +1,5 @@
 import { changeMetadata, type BrokerConfig, type ControllerCaller } from '@milena/broker-lifecycle';
 import { createTopicsRpc } from '@milena/cluster-protocol';
-import { groupPartition } from '@milena/coordinator';
 import {
   isActiveBroker,
   type OFFSETS_TOPIC,
@@ -8,7 +7,7 @@ import {
   type TRANSACTION_TOPIC,
   type MetadataImage,
 } from '@milena/metadata';
-import { failure, NO_NODE, success, type Result } from '@milena/model';
+import { failure, groupPartition, NO_NODE, success, type Result } from '@milena/model';
 
 /** The result of a coordinator lookup. */
 export interface CoordinatorLocation {

@@ -1,5 +1,5 @@
 import { MalformedInput } from '@milena/bytes';
-import type { LogEntry } from '@milena/coordinator';
+import type { LogEntry } from '@milena/model';
 import type { Logger } from '@milena/platform';
 
 /** Decodes records. A malformed record is logged and skipped, so that the coordinator can still load the rest. */

@@ -1,7 +1,6 @@
 import { MalformedInput } from '@milena/bytes';
-import type { LogEntry } from '@milena/coordinator';
 import type { AbortedTransaction, PartitionLog } from '@milena/log-store';
-import { failure, NO_PRODUCER_ID, success, type Offset, type Result } from '@milena/model';
+import { failure, NO_PRODUCER_ID, success, type LogEntry, type Offset, type Result } from '@milena/model';
 import {
   batchesOf,
   CompressedBatch,

@@ -1,11 +1,10 @@
-import type { KeyedBytes, LogEntry } from '@milena/coordinator';
-import { invariant } from '@milena/model';
+import { invariant, type KeyedBytes, type LogEntry } from '@milena/model';
 import { noTracer, type Platform } from '@milena/platform';
 import type { Partition } from '@milena/replica-manager';
 import { ReplicatedState } from '@milena/replicated-state';
+import type { Coordinator } from './coordination';
 import { CoordinatorLog, type CoordinatorLogOptions } from './coordinator-log';
 import type { LogPosition } from './log-position';
-import type { Coordinator } from './coordination';
 
 /** Maximum number of uncommitted writes per partition. */
 const WRITES_MAX = 10_000;

@@ -1,11 +1,10 @@
-import type { LogEntry } from '@milena/coordinator';
 import { DEFAULT_LOG_CONFIG, openPartitionLog, replaceFile, type PartitionLog } from '@milena/log-store';
-import { NO_EPOCH, timestampMs, ZERO_OFFSET } from '@milena/model';
+import { NO_EPOCH, timestampMs, ZERO_OFFSET, type LogEntry } from '@milena/model';
 import { silentLogger } from '@milena/platform';
 import { createMemoryDisk, createVirtualTime, type VirtualTime } from '@milena/platform/testing';
 import { encodeBatch } from '@milena/record-batch';
-import { StandbyImage, type ImageAt } from './standby-image';
 import { LOG_BEGINNING } from './log-position';
+import { StandbyImage, type ImageAt } from './standby-image';
 
 const TOPIC_PARTITION = { topic: '__consumer_offsets', partition: 0 };
 const DIR = '/data/__consumer_offsets-0';

@@ -1,5 +1,4 @@
-import type { LogEntry } from '@milena/coordinator';
-import { ZERO_OFFSET, type Offset } from '@milena/model';
+import { ZERO_OFFSET, type LogEntry, type Offset } from '@milena/model';
 import type { Logger, Timer, Timers } from '@milena/platform';
 import type { Partition } from '@milena/replica-manager';
 import { isPrefixOfLog, positionBefore, watchLog, type LogPosition } from './log-position';

@@ -1,7 +1,6 @@
 import { ByteWriter } from '@milena/bytes';
-import type { KeyedBytes } from '@milena/coordinator';
 import { DEFAULT_LOG_CONFIG, openPartitionLog, type PartitionLog } from '@milena/log-store';
-import { NO_EPOCH, offset, timestampMs, uuidFromBytes, uuidToBytes, ZERO_OFFSET } from '@milena/model';
+import { NO_EPOCH, offset, timestampMs, uuidFromBytes, uuidToBytes, ZERO_OFFSET, type KeyedBytes } from '@milena/model';
 import { silentLogger, type StateChange, type StateEntry } from '@milena/platform';
 import {
   createMemoryDisk,

@@ -1,11 +1,11 @@
-import type { KeyedBytes } from '@milena/coordinator';
+import type { KeyedBytes } from '@milena/model';
 import type { Logger, Timer, Timers } from '@milena/platform';
 import type { Partition } from '@milena/replica-manager';
 import { compactPages, needsCompaction } from './compact-pages';
 import type { CoordinatorStore } from './coordinator-store';
-import type { ImageAt } from './standby-image';
 import { isPrefixOfLog, LOG_BEGINNING, positionBefore, watchLog } from './log-position';
 import { readRecordChunk } from './record-chunk';
+import type { ImageAt } from './standby-image';
 import { emptyManifest, manifestAfter, type StoreManifest } from './store-manifest';
 import { encodePages, pageRecords, pagesChecksum } from './store-page';
 

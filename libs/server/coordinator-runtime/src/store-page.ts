@@ -1,5 +1,5 @@
 import { ByteReader, ByteWriter, crc32c } from '@milena/bytes';
-import type { KeyedBytes } from '@milena/coordinator';
+import type { KeyedBytes } from '@milena/model';
 
 /** A page is closed when it reaches this size, so only its last record can extend beyond it. */
 export const PAGE_BYTES = 64 * 1024;

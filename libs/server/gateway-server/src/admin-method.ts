@@ -1,8 +1,8 @@
 import type { DescMessage, DescMethod, DescService, MessageInitShape, MessageShape } from '@bufbuild/protobuf';
-import { tooManyElements } from '@milena/admin-requests';
 import { invariant, type Result } from '@milena/model';
 import type { TraceContext } from '@milena/platform';
 import type { Access } from '@milena/security';
+import { tooManyElements } from './requests/request-limits';
 
 /** The caller of an admin API method. */
 export interface AdminCaller {

@@ -1,7 +1,7 @@
-import { invalidEnum, invalidField } from '@milena/admin-requests';
 import type { ConfigChange } from '@milena/controller';
 import { success, type Result } from '@milena/model';
 import { ConfigOperation, ConfigOperationSchema, type ConfigAlteration } from '@milena/proto';
+import { invalidEnum, invalidField } from './requests/invalid-field';
 
 /** The fields with which a request changes the configs of a resource. */
 interface ConfigChangeFields {

@@ -1,14 +1,14 @@
 import type { Rpc } from '@milena/cluster-protocol';
 import type { ServerConfig } from '@milena/config-schema';
+import type { LeaderInfo, QuorumLeaderChannel } from '@milena/controller-client';
 import type { ScramCredential } from '@milena/metadata';
 import type { Result } from '@milena/model';
 import type { Platform } from '@milena/platform';
-import type { LeaderInfo, QuorumLeaderChannel } from '@milena/raft-driver';
 import type { AdminCall } from './admin-method';
 import type { AppliedMetadata } from './applied-metadata';
-import type { NodeCalls } from './nodes/node-calls';
 import type { CallHistory } from './metadata/history-calls';
 import type { TopicNames } from './metadata/topic-names';
+import type { NodeCalls } from './nodes/node-calls';
 import type { ReadFields } from './read-metadata';
 import type { MutationQuota } from './topics/mutation-quota';
 

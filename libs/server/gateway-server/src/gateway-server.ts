@@ -1,35 +1,34 @@
 import type { ServerConfig } from '@milena/config-schema';
+import {
+  callController,
+  createQuorumLeaderChannel,
+  type ActiveControllerChannel,
+  type LeaderInfo,
+  type QuorumLeaderChannel,
+} from '@milena/controller-client';
 import type { MetadataImage } from '@milena/metadata';
 import { MetadataFollower } from '@milena/metadata-follower';
 import { failure, offset, success, type Endpoint, type Result, type TimestampMs } from '@milena/model';
 import type { LocalNode } from '@milena/node-service';
 import type { Connector, Platform } from '@milena/platform';
-import {
-  callController,
-  createQuorumLeaderChannel,
-  snapshotTriggers,
-  type ActiveControllerChannel,
-  type LeaderInfo,
-  type QuorumLeaderChannel,
-  type RaftDriver,
-} from '@milena/raft-driver';
+import { snapshotTriggers, type RaftDriver } from '@milena/raft-driver';
 import { Authorizer, type AdmitChange, type Audit } from '@milena/security';
 import type { AdminCaller, UnaryMethod } from './admin-method';
+import type { AppliedMetadata } from './applied-metadata';
 import { balanceService } from './balancing/balance-service';
 import { Planner } from './balancing/planner';
 import { BrokerCalls } from './broker-calls';
 import { brokerService } from './cluster/broker-service';
 import { clusterService } from './cluster/cluster-service';
+import { migrationService } from './cluster/migration-service';
+import { QuorumReadiness } from './cluster/quorum-readiness';
+import { quorumService } from './cluster/quorum-service';
 import { sendChange } from './controller-calls';
-import type { AppliedMetadata } from './applied-metadata';
 import type { GatewayContext } from './gateway-context';
 import { groupService } from './groups/group-service';
 import { createCallHistory } from './metadata/history-calls';
 import { metadataService } from './metadata/metadata-service';
 import { TopicNames } from './metadata/topic-names';
-import { migrationService } from './cluster/migration-service';
-import { QuorumReadiness } from './cluster/quorum-readiness';
-import { quorumService } from './cluster/quorum-service';
 import { NodeCalls } from './nodes/node-calls';
 import { nodeService } from './nodes/node-service';
 import { readMetadata } from './read-metadata';
@@ -42,8 +41,8 @@ import { OpenStreams } from './streams/open-streams';
 import { servedStream, type ServedStream } from './streams/served-stream';
 import { createMutationQuota } from './topics/mutation-quota';
 import { topicService } from './topics/topic-service';
-import { znodeService } from './znodes/znode-service';
 import { transactionService } from './transactions/transaction-service';
+import { znodeService } from './znodes/znode-service';
 
 const SERVICES = [
   // The cluster and its nodes

@@ -1,11 +1,11 @@
-import { invalidEnum } from '@milena/admin-requests';
 import { readIndexRpc } from '@milena/cluster-protocol';
+import type { QuorumLeaderChannel } from '@milena/controller-client';
 import { errorInfo, failure, type Failure, type Result } from '@milena/model';
 import type { Clock } from '@milena/platform';
 import { ReadConsistency, ReadConsistencySchema } from '@milena/proto';
-import type { QuorumLeaderChannel } from '@milena/raft-driver';
 import type { AdminCall } from './admin-method';
 import type { AppliedMetadata } from './applied-metadata';
+import { invalidEnum } from './requests/invalid-field';
 
 /** Total timeout of a linearizable read: getting the read index plus waiting until the gateway's image reaches it. */
 const TIMEOUT_MS = 5_000;

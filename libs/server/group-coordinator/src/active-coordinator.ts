@@ -1,4 +1,3 @@
-import { groupWriteError, type ProducerIdentity, type TransactionEnd } from '@milena/coordinator';
 import { ReplicatedCoordinator, type CoordinatorDependencies } from '@milena/coordinator-runtime';
 import {
   decodeCoordinatorRecord,
@@ -17,7 +16,7 @@ import {
   type RequestedWrite,
   type Respond,
 } from '@milena/groups';
-import type { ErrorName } from '@milena/model';
+import { groupWriteError, type ErrorName, type ProducerIdentity, type TransactionEnd } from '@milena/model';
 import { DeadlineTimer } from '@milena/platform';
 import { TransactionGuard, type Partition } from '@milena/replica-manager';
 import { validateMarker, type TransactionMarker } from '@milena/replication';

@@ -1,4 +1,3 @@
-import type { TransactionEnd, ProducerIdentity } from '@milena/coordinator';
 import {
   CoordinatorPartitions,
   CoordinatorTopic,
@@ -50,12 +49,12 @@ import {
   type SyncGroupResponse,
 } from '@milena/groups';
 import { OFFSETS_TOPIC, type MetadataDelta } from '@milena/metadata';
-import type { ErrorName, Result, TopicPartition, Uuid } from '@milena/model';
+import type { ErrorName, ProducerIdentity, Result, TopicPartition, TransactionEnd, Uuid } from '@milena/model';
 import { verifyWithCoordinator, type PartitionObserver, type BrokerReplicas } from '@milena/replica-manager';
 import type { TransactionMarker } from '@milena/replication';
 import { ActiveCoordinator, type GroupOperation, type CoordinatorParts } from './active-coordinator';
-import { GroupEnvironment } from './group-environment';
 import { registerCoordinatorMetrics } from './coordinator-metrics';
+import { GroupEnvironment } from './group-environment';
 import { groupSettingsOf } from './group-settings-of';
 
 /** A TxnOffsetCommit request. */

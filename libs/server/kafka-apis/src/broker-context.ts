@@ -1,10 +1,10 @@
 import type { BrokerConfig, RecentlyFencedBrokers, ProducerIds } from '@milena/broker-lifecycle';
 import type { RestartCheck } from '@milena/controller';
+import type { ActiveControllerChannel, QuorumLeaderChannel } from '@milena/controller-client';
 import type { GroupCoordinators } from '@milena/group-coordinator';
 import type { MetadataImage } from '@milena/metadata';
 import type { Result, Uuid } from '@milena/model';
 import type { Platform } from '@milena/platform';
-import type { ActiveControllerChannel, QuorumLeaderChannel } from '@milena/raft-driver';
 import type { LogDirectories, ReplicaLogs, ReplicaManager } from '@milena/replica-manager';
 import type { BrokerShares } from '@milena/share-coordinator';
 import type { TransactionCoordinators } from '@milena/transaction-coordinator';

@@ -1,6 +1,6 @@
 import { callController } from '@milena/broker-lifecycle';
 import { alterPartitionRpc } from '@milena/cluster-protocol';
-import type { ActiveControllerChannel } from '@milena/raft-driver';
+import type { ActiveControllerChannel } from '@milena/controller-client';
 import type { Partition } from '@milena/replica-manager';
 
 const CALL_TIMEOUT_MS = 5_000;

@@ -1,3 +1,4 @@
+import type { LeaderInfo } from '@milena/controller-client';
 import {
   createDelta,
   createSnapshotDelta,
@@ -16,7 +17,6 @@ import {
   applySpan,
   type CommittedBatch,
   type CommittedLeaderChange,
-  type LeaderInfo,
   type MetadataLog,
   type MetadataLogListener,
   type MetadataSnapshot,

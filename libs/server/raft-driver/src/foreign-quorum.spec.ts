@@ -1,8 +1,8 @@
 import { brokerHeartbeatRpc } from '@milena/cluster-protocol';
+import { createActiveControllerChannel } from '@milena/controller-client';
 import { replaceFile } from '@milena/log-store';
 import { silentLogger } from '@milena/platform';
 import { createSeededRandom } from '@milena/platform/testing';
-import { createActiveControllerChannel } from './peers/active-controller-channel';
 import { metadataDir } from './storage/format-storage';
 import { DriverCluster, endpointOf, LOG_DIR } from './testing/driver-cluster';
 

@@ -4,12 +4,10 @@ export type { RaftDriverOptions, StaticVoter } from './raft-driver-options';
 export type {
   CommittedBatch,
   CommittedLeaderChange,
-  LeaderInfo,
   MetadataLog,
   MetadataLogListener,
   MetadataSnapshot,
   QuorumDescription,
-  QuorumLink,
   ReplicaIdentity,
 } from './metadata-log';
 export { UNKNOWN_IDENTITY } from './metadata-log';
@@ -23,15 +21,6 @@ export {
 export { COMMITTED_MARK_FILE, decodeCommittedMark } from './log/committed-mark';
 export { UnusableMetadataLog } from './log/unusable-metadata-log';
 export { UnusableSnapshot } from './snapshots/unusable-snapshot';
-export { observeQuorum } from './peers/observe-quorum';
-export { createChannelCache, type ChannelCache } from './peers/channel-cache';
-export {
-  createActiveControllerChannel,
-  type CallSeries,
-  type ControllerCalls,
-  type ActiveControllerChannel,
-} from './peers/active-controller-channel';
-export { createQuorumLeaderChannel, type QuorumLeaderChannel } from './peers/quorum-leader-channel';
 export { notRetained } from './peers/serve-history';
 export {
   batchRecords,
@@ -64,5 +53,3 @@ export {
   type BootstrapCheckpoint,
 } from './storage/bootstrap-checkpoint';
 export { QUORUM_STATE_FILE, readQuorumState, UnusableQuorumState } from './storage/quorum-state-file';
-export { callFailure, decodePeerResponse } from './peers/call-failure';
-export { callController } from './peers/call-controller';

@@ -1,20 +1,7 @@
-import type { Endpoint, Offset, OffsetAndEpoch, Result, TimestampMs, Uuid } from '@milena/model';
+import type { LeaderInfo, QuorumView } from '@milena/controller-client';
+import type { Offset, OffsetAndEpoch, Result, TimestampMs, Uuid } from '@milena/model';
 import type { CallOrigin, ChannelFailure, TraceContext } from '@milena/platform';
 import type { KraftUpgrade } from '@milena/raft';
-
-/** The leader of the metadata log, as far as this node knows. */
-export interface LeaderInfo {
-  /** Undefined while no leader of `epoch` is known. */
-  readonly leaderId: number | undefined;
-  readonly epoch: number;
-  /** The leader's CONTROLLER listener, when known. */
-  readonly endpoint?: Endpoint;
-  /**
-   * Set by `MetadataLog.leader` while this node reaches only controllers that do not have its metadata: says what is
-   * wrong and what to do.
-   */
-  readonly foreignQuorum?: string;
-}
 
 /** What identifies this node's replica of the metadata log. */
 export interface ReplicaIdentity {
@@ -152,28 +139,10 @@ export interface QuorumDescription {
   readonly observers: readonly ReplicaProgress[];
 }
 
-/**
- * The relation of a broker in ZooKeeper mode to the quorum that may take over its cluster (KIP-866). The offsets of such
- * a broker's metadata are not those of the quorum's log.
- */
-export interface QuorumLink {
-  /** Whether the quorum is the controller now. Otherwise a broker is, or no node. */
-  isActive(): boolean;
-  /** Converts an offset of the broker's metadata into the one to report to the active controller. */
-  toController(offset: number): number;
-  /** Converts an offset that a controller returned into one that the broker's metadata will reach. */
-  fromController(offset: number): number;
-}
-
 /** The metadata log as a controller or broker uses it. */
-export interface MetadataLog {
+export interface MetadataLog extends QuorumView {
   readonly nodeId: number;
-  /** Set only on a broker in ZooKeeper mode. */
-  readonly quorumLink?: QuorumLink;
-  leader(): LeaderInfo;
   identity(): ReplicaIdentity;
-  /** Undefined until this node has learned the high watermark since startup. */
-  highWatermark(): Offset | undefined;
   logEndOffset(): Offset;
   /**
    * Appends record values as one atomic batch and returns its offsets. The batch is known to be committed only when it

@@ -1,32 +1,32 @@
+import type { LeaderInfo } from '@milena/controller-client';
 import type { PartitionLog } from '@milena/log-store';
 import { failure, invariant, type Offset, type OffsetAndEpoch, type Result, ZERO_OFFSET } from '@milena/model';
 import type { CallOrigin, DiskLock } from '@milena/platform';
 import { type BootstrapVoters, INITIAL_QUORUM_STATE, type KraftUpgrade } from '@milena/raft';
 import { encodeBatch } from '@milena/record-batch';
-import { DiskReserve, RESERVE_FILE } from './storage/disk-reserve';
-import { bootstrapVoters, quorumStateFormat } from './storage/bootstrap-voters';
-import { CommittedMark, openObserverMark } from './log/committed-mark';
-import { checkQuorumStateIsCurrent, checkQuorumStateExists } from './storage/check-quorum-state';
-import { metadataDir } from './storage/format-storage';
 import { LogRepair, type LostRecords } from './log-repair';
-import { lockLogDir } from './storage/lock-log-dir';
+import { CommittedMark, openObserverMark } from './log/committed-mark';
+import { openMetadataLog, type OpenedMetadataLog } from './log/open-metadata-log';
+import { originHeaders } from './log/origin-headers';
+import { beginPendingRepair } from './log/pending-repair';
 import {
   UNKNOWN_IDENTITY,
-  type LeaderInfo,
   type MetadataLog,
   type MetadataLogListener,
   type QuorumDescription,
   type ReplicaIdentity,
 } from './metadata-log';
-import { openMetadataLog, type OpenedMetadataLog } from './log/open-metadata-log';
-import { beginPendingRepair } from './log/pending-repair';
-import { readQuorumState, writeQuorumState } from './storage/quorum-state-file';
+import { createRaftService, type RaftService } from './peers/raft-service';
+import { serveHistory, type CommittedStorage } from './peers/serve-history';
 import type { RaftDriverOptions } from './raft-driver-options';
 import { createRaftPump, type RaftPump } from './raft-pump';
 import type { RaftPumpOptions } from './raft-pump-options';
-import { createRaftService, type RaftService } from './peers/raft-service';
-import { serveHistory, type CommittedStorage } from './peers/serve-history';
-import { originHeaders } from './log/origin-headers';
+import { bootstrapVoters, quorumStateFormat } from './storage/bootstrap-voters';
+import { checkQuorumStateIsCurrent, checkQuorumStateExists } from './storage/check-quorum-state';
+import { DiskReserve, RESERVE_FILE } from './storage/disk-reserve';
+import { metadataDir } from './storage/format-storage';
+import { lockLogDir } from './storage/lock-log-dir';
+import { readQuorumState, writeQuorumState } from './storage/quorum-state-file';
 
 /** Default of the option `batchBytesMax` (Kafka's internal limit of the metadata log). */
 const APPEND_BYTES_MAX = 8 * 1024 * 1024;

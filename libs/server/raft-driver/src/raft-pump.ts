@@ -1,3 +1,4 @@
+import type { LeaderInfo } from '@milena/controller-client';
 import { failure, minOffset, type Offset, type OffsetAndEpoch, type Result, ZERO_OFFSET } from '@milena/model';
 import type { TraceContext } from '@milena/platform';
 import {
@@ -12,24 +13,24 @@ import {
   type Raft,
   type Appended,
 } from '@milena/raft';
-import { DEFAULT_METADATA_RETENTION } from './log/clean-log';
 import { createCommitDelivery } from './delivery/commit-delivery';
+import { leaderInfo } from './delivery/listener-progress';
 import { createEffectQueue, type EffectQueue } from './effect-queue';
 import { createGroupFlush, type GroupFlush } from './group-flush';
-import { LeaderContact } from './peers/leader-contact';
-import { leaderInfo } from './delivery/listener-progress';
-import type { LeaderInfo, MetadataLogListener, QuorumDescription, ReplicaIdentity } from './metadata-log';
+import { DEFAULT_METADATA_RETENTION } from './log/clean-log';
 import { LogId } from './log/log-id';
 import { createMetadataRaftLog } from './log/metadata-raft-log';
-import { quorumDescription } from './quorum-description';
+import type { MetadataLogListener, QuorumDescription, ReplicaIdentity } from './metadata-log';
+import { LeaderContact } from './peers/leader-contact';
 import { createRaftClient, type RaftClient } from './peers/raft-client';
+import { VoterConnections } from './peers/voter-connections';
+import { quorumDescription } from './quorum-description';
 import { RaftMetrics } from './raft-metrics';
 import { raftOfDriver } from './raft-of-driver';
 import type { RaftPumpOptions } from './raft-pump-options';
 import { SnapshotManager } from './snapshots/snapshot-manager';
 import { createTickTimer } from './tick-timer';
 import { RaftTracing } from './tracing/raft-tracing';
-import { VoterConnections } from './peers/voter-connections';
 
 /**
  * Runs the Raft state machine: feeds it events and carries out its effects in the order that RaftEffects specifies. It

@@ -1,4 +1,4 @@
-import type { TopicPartitions } from '@milena/coordinator';
+import type { TopicPartitions } from '@milena/model';
 import type { SpanAttributes } from '@milena/platform';
 
 /** Maximum number of topics listed in a span's attributes. */

@@ -1,6 +1,5 @@
 import { BrokerPeers, type ProducerIds } from '@milena/broker-lifecycle';
 import { addPartitionsRpc, type AddTransactionPartitions, type TxnMarkerEntry } from '@milena/cluster-protocol';
-import { groupWriteError } from '@milena/coordinator';
 import {
   CoordinatorPartitions,
   CoordinatorTopic,
@@ -9,7 +8,15 @@ import {
   type CoordinatorTopicOptions,
 } from '@milena/coordinator-runtime';
 import { TRANSACTION_TOPIC } from '@milena/metadata';
-import { failure, NO_EPOCH, NO_PRODUCER_ID, success, type ErrorName, type Result } from '@milena/model';
+import {
+  failure,
+  groupWriteError,
+  NO_EPOCH,
+  NO_PRODUCER_ID,
+  success,
+  type ErrorName,
+  type Result,
+} from '@milena/model';
 import type { Connector, Timer, TraceContext } from '@milena/platform';
 import type { PartitionObserver, BrokerReplicas } from '@milena/replica-manager';
 import {
@@ -28,8 +35,8 @@ import {
 import { ActiveTransactions, type Decide, type TransactionParts } from './active-transactions';
 import { spanOfMarkerAppend } from './marker-spans';
 import { MarkerWriter } from './marker-writer';
-import { writeTransactionEnds, type OffsetsMarkerWriter } from './write-transaction-ends';
 import { registerTransactionMetrics } from './transaction-metrics';
+import { writeTransactionEnds, type OffsetsMarkerWriter } from './write-transaction-ends';
 import { WrittenDecisions } from './written-decisions';
 
 /** Timeout for a request to a transaction coordinator on another broker. */

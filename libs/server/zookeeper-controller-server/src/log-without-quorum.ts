@@ -1,7 +1,7 @@
+import type { LeaderInfo } from '@milena/controller-client';
 import { failure, ZERO_OFFSET, type Offset, type Result } from '@milena/model';
 import {
   UNKNOWN_IDENTITY,
-  type LeaderInfo,
   type MetadataLogListener,
   type QuorumDescription,
   type ReplicaIdentity,

@@ -1,7 +1,7 @@
 import { incrementalAlterConfigsRpc } from '@milena/cluster-protocol';
+import { createActiveControllerChannel } from '@milena/controller-client';
 import { silentLogger, type Channel, type Connector } from '@milena/platform';
 import { createSeededRandom } from '@milena/platform/testing';
-import { createActiveControllerChannel } from '@milena/raft-driver';
 import { MigrationFixture } from './testing/migration-fixture';
 
 const RESOURCE = { type: 'TOPIC', name: 'old' } as const;

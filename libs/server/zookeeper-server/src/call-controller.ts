@@ -1,7 +1,7 @@
 import { MalformedInput } from '@milena/bytes';
 import type { Rpc } from '@milena/cluster-protocol';
+import type { ControllerCalls } from '@milena/controller-client';
 import type { ChannelFailure, Platform, TraceContext } from '@milena/platform';
-import type { ControllerCalls } from '@milena/raft-driver';
 
 /**
  * Calls the active controller, following a failover if necessary. Resolves to undefined on failure or timeout; never

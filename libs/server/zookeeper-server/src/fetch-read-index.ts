@@ -1,8 +1,8 @@
 import { MalformedInput } from '@milena/bytes';
 import { readIndexRpc } from '@milena/cluster-protocol';
+import type { ControllerCalls } from '@milena/controller-client';
 import type { Offset } from '@milena/model';
 import type { Platform } from '@milena/platform';
-import type { ControllerCalls } from '@milena/raft-driver';
 
 /**
  * Fetches the committed offset from the active controller, which first confirms that it still leads (read index, Raft

@@ -1,8 +1,9 @@
 import type { WatchPage, WatchQuery } from '@milena/cluster-protocol';
+import type { CallSeries, ControllerCalls } from '@milena/controller-client';
 import { noZnodes, type ZnodeEvent, type ZnodesImage } from '@milena/metadata';
 import { failure, invariant, success, type Result, type Steps } from '@milena/model';
 import { TimeSlicer, type Platform, type Timer, type TraceContext } from '@milena/platform';
-import type { CallSeries, ControllerCalls, MetadataLog, SnapshotTriggers } from '@milena/raft-driver';
+import type { MetadataLog, SnapshotTriggers } from '@milena/raft-driver';
 import {
   notWhitelisted,
   WatchRegistry,
@@ -12,21 +13,21 @@ import {
   type ServerStatus,
   type Session,
 } from '@milena/zookeeper';
+import type { AttachedClient } from './attached-client';
 import { Availability, type FollowedLog } from './availability';
 import { createCallController } from './call-controller';
 import type { ClientChannel, ClientConnection } from './client-channel';
+import { createEventSender } from './event-sender';
+import { createFetchReadIndex } from './fetch-read-index';
 import { FollowedTree } from './followed-tree';
 import { fourLetterResponse } from './four-letter-response';
-import { createFetchReadIndex } from './fetch-read-index';
 import { listWatches } from './list-watches';
 import { RequestStatistics } from './request-statistics';
-import type { AttachedClient } from './attached-client';
 import { needsAuthentication, UNAUTHENTICATED_WORDS, type SaslAuthentication } from './sasl-authentication';
 import { ServedClient } from './served-client';
 import { ServedClients } from './served-clients';
 import type { ServerParts } from './server-parts';
 import { SessionRenewal } from './session-renewal';
-import { createEventSender } from './event-sender';
 import { FiredWatchesSpan } from './tracing/fired-watches-span';
 import { ZnodeWriter } from './writes/znode-writer';
 import type { Sha1, ZookeeperSettings } from './zookeeper-settings';

@@ -1,22 +1,5 @@
 import { useQuery } from '@connectrpc/connect-query';
 import {
-  ActionButton,
-  ActionForm,
-  Button,
-  Card,
-  DataTable,
-  ErrorNotice,
-  Grpcurl,
-  ListTable,
-  Loading,
-  Notice,
-  ResourceLink,
-  useMay,
-  usePagedList,
-  type Column,
-} from '@milena/console-kit';
-import { formatBytes, formatCount, plural, UNKNOWN } from '@milena/console-kit/format';
-import {
   BalanceService,
   type BalancePlan,
   type BrokerLoad,
@@ -24,6 +7,17 @@ import {
   type PlannedMove,
 } from '@milena/proto/admin/balance';
 import type { ReactNode } from 'react';
+import { usePagedList } from '../../api/use-paged-list';
+import { useMay } from '../../caller/caller';
+import { ResourceLink } from '../../cluster/links';
+import { formatBytes, formatCount, plural, UNKNOWN } from '../../format/numbers';
+import { ActionButton, ActionForm } from '../../ui/action';
+import { Button } from '../../ui/button';
+import { DataTable, type Column } from '../../ui/data-table';
+import { Grpcurl } from '../../ui/grpcurl';
+import { ListTable } from '../../ui/list-table';
+import { ErrorNotice, Loading, Notice } from '../../ui/notices';
+import { Card } from '../../ui/page';
 import { useMoveLimits } from './move-limits';
 
 const { planBalance, listPlannedMoves, executeBalance } = BalanceService.method;

@@ -1,20 +1,5 @@
 import { useQuery } from '@connectrpc/connect-query';
 import {
-  ActionButton,
-  ActionForm,
-  Badge,
-  Card,
-  Facts,
-  ListTable,
-  Notice,
-  QueryView,
-  ResourceLink,
-  useMay,
-  usePagedList,
-  type Column,
-} from '@milena/console-kit';
-import { formatByteRate, formatBytes, formatCount, formatTime, UNKNOWN } from '@milena/console-kit/format';
-import {
   Balance_Reason as Reason,
   Balance_State as State,
   BalanceService,
@@ -23,6 +8,18 @@ import {
 import type { Reassignment } from '@milena/proto/admin/placement';
 import { TopicService } from '@milena/proto/admin/topic';
 import type { ReactNode } from 'react';
+import { usePagedList } from '../../api/use-paged-list';
+import { useMay } from '../../caller/caller';
+import { ResourceLink } from '../../cluster/links';
+import { formatByteRate, formatBytes, formatCount, UNKNOWN } from '../../format/numbers';
+import { formatTime } from '../../format/time';
+import { ActionButton, ActionForm } from '../../ui/action';
+import type { Column } from '../../ui/data-table';
+import { Facts } from '../../ui/facts';
+import { ListTable } from '../../ui/list-table';
+import { Badge, Notice } from '../../ui/notices';
+import { Card } from '../../ui/page';
+import { QueryView } from '../../ui/query-view';
 import { BalancePlanCard } from './balance-plan';
 import { Progress } from './bars';
 

@@ -1,5 +1,5 @@
-import { UNKNOWN } from '@milena/console-kit/format';
 import type { ReactNode } from 'react';
+import { UNKNOWN } from '../../format/numbers';
 
 const DISK_WARNING_PERCENT = 80;
 const DISK_DANGER_PERCENT = 90;

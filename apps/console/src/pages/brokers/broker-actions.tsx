@@ -1,7 +1,11 @@
-import { ActionButton, ActionForm, Checkbox, DialogButton, useMay, WhyButton } from '@milena/console-kit';
-import { plural } from '@milena/console-kit/format';
 import { Broker_Mode as Mode, Broker_State as State, BrokerService, type Broker } from '@milena/proto/admin/broker';
 import { useState, type ReactNode } from 'react';
+import { useMay } from '../../caller/caller';
+import { WhyButton } from '../../cluster/why-button';
+import { plural } from '../../format/numbers';
+import { ActionButton, ActionForm } from '../../ui/action';
+import { DialogButton } from '../../ui/dialog';
+import { Checkbox } from '../../ui/fields';
 import { useMoveLimits } from './move-limits';
 import { RestartCheck } from './restart-check';
 

@@ -1,6 +1,6 @@
-import { Badge } from '@milena/console-kit';
 import { Broker_Mode as Mode, Broker_State as State, type Broker } from '@milena/proto/admin/broker';
 import type { ReactNode } from 'react';
+import { Badge } from '../../ui/notices';
 
 const STATES: Partial<Record<State, ReactNode>> = {
   [State.ACTIVE]: <Badge tone="success">Active</Badge>,

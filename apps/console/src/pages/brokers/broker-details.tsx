@@ -1,20 +1,18 @@
 import { useQuery } from '@connectrpc/connect-query';
-import {
-  Badge,
-  Card,
-  Facts,
-  ListTable,
-  LogLevel,
-  Stats,
-  ThroughputCharts,
-  usePagedList,
-  type Column,
-} from '@milena/console-kit';
-import { formatAge, formatBytes, formatCount, formatTime } from '@milena/console-kit/format';
 import { BrokerListener_SecurityProtocol as Protocol, BrokerService, type Broker } from '@milena/proto/admin/broker';
 import type { LogDirectory } from '@milena/proto/admin/log_directory';
 import { NodeService } from '@milena/proto/admin/node';
 import type { ReactNode } from 'react';
+import { usePagedList } from '../../api/use-paged-list';
+import { ThroughputCharts } from '../../charts/throughput-charts';
+import { LogLevel } from '../../cluster/log-level';
+import { formatBytes, formatCount } from '../../format/numbers';
+import { formatAge, formatTime } from '../../format/time';
+import type { Column } from '../../ui/data-table';
+import { Facts, Stats } from '../../ui/facts';
+import { ListTable } from '../../ui/list-table';
+import { Badge } from '../../ui/notices';
+import { Card } from '../../ui/page';
 import { DiskMeter } from './bars';
 import { diskUse, usedFraction } from './disk-use';
 

@@ -1,21 +1,16 @@
 import { useQuery } from '@connectrpc/connect-query';
-import {
-  Badge,
-  DataTable,
-  ErrorNotice,
-  QueryView,
-  ResourceLink,
-  ThroughputCharts,
-  UnreachableNotice,
-  useOrderBy,
-  usePagedList,
-  type Column,
-} from '@milena/console-kit';
-import { formatByteRate, formatBytes, formatCount, UNKNOWN } from '@milena/console-kit/format';
 import { BrokerService, type Broker } from '@milena/proto/admin/broker';
 import { ClusterService } from '@milena/proto/admin/cluster';
 import type { Throughput } from '@milena/proto/admin/throughput';
 import type { ReactNode } from 'react';
+import { usePagedList } from '../../api/use-paged-list';
+import { ThroughputCharts } from '../../charts/throughput-charts';
+import { ResourceLink } from '../../cluster/links';
+import { formatByteRate, formatBytes, formatCount, UNKNOWN } from '../../format/numbers';
+import { DataTable, type Column } from '../../ui/data-table';
+import { Badge, ErrorNotice, UnreachableNotice } from '../../ui/notices';
+import { QueryView } from '../../ui/query-view';
+import { useOrderBy } from '../../ui/use-order-by';
 import { DiskMeter } from './bars';
 import { BrokerBadges } from './broker-badges';
 import { diskUse } from './disk-use';

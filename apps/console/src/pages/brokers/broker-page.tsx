@@ -1,7 +1,9 @@
 import { useQuery } from '@connectrpc/connect-query';
-import { ConfigTable, Page, QueryView, Tabs } from '@milena/console-kit';
 import { Broker_State as State, BrokerService, type Broker } from '@milena/proto/admin/broker';
 import type { ReactNode } from 'react';
+import { ConfigTable } from '../../cluster/config-table';
+import { Page, Tabs } from '../../ui/page';
+import { QueryView } from '../../ui/query-view';
 import { BrokerActions } from './broker-actions';
 import { BrokerBadges } from './broker-badges';
 import { BrokerDetails } from './broker-details';

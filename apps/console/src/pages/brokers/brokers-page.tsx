@@ -1,6 +1,7 @@
-import { ConfigTable, NotFoundPage, Page, Tabs } from '@milena/console-kit';
 import type { ReactNode } from 'react';
 import { Route, Switch } from 'wouter';
+import { ConfigTable } from '../../cluster/config-table';
+import { NotFoundPage, Page, Tabs } from '../../ui/page';
 import { BalanceView } from './balance-view';
 import { BrokerList } from './broker-list';
 import { BrokerPage } from './broker-page';

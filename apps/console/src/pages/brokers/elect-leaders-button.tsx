@@ -1,8 +1,10 @@
-import { ActionButton, ActionForm, Notice, useMay } from '@milena/console-kit';
-import { plural } from '@milena/console-kit/format';
 import { ElectLeadersRequest_ElectionType as ElectionType } from '@milena/proto/admin/placement';
 import { TopicService } from '@milena/proto/admin/topic';
 import type { ReactNode } from 'react';
+import { useMay } from '../../caller/caller';
+import { plural } from '../../format/numbers';
+import { ActionButton, ActionForm } from '../../ui/action';
+import { Notice } from '../../ui/notices';
 
 /** Evens out the leaders after restarts. A balance does not, because it changes only which replica is preferred. */
 export function ElectLeadersButton(): ReactNode {

@@ -1,8 +1,9 @@
-import { Card, Notice } from '@milena/console-kit';
-import { formatCount, plural } from '@milena/console-kit/format';
 import { Broker_Mode as Mode, type Broker } from '@milena/proto/admin/broker';
 import type { ReactNode } from 'react';
 import { Link } from 'wouter';
+import { formatCount, plural } from '../../format/numbers';
+import { Notice } from '../../ui/notices';
+import { Card } from '../../ui/page';
 import { Progress } from './bars';
 import { RestartCheck } from './restart-check';
 

@@ -1,6 +1,6 @@
-import { TextField } from '@milena/console-kit';
-import { parseInt32 } from '@milena/console-kit/format';
 import { useState, type ReactNode } from 'react';
+import { parseInt32 } from '../../format/numbers';
+import { TextField } from '../../ui/fields';
 
 const MIB = 1_048_576n;
 

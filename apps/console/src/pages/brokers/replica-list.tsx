@@ -1,18 +1,15 @@
-import {
-  Badge,
-  Checkbox,
-  filterLiteral,
-  ListTable,
-  SearchField,
-  TopicLink,
-  useOrderBy,
-  usePagedList,
-  useUrlState,
-  type Column,
-} from '@milena/console-kit';
-import { formatBytes } from '@milena/console-kit/format';
 import { BrokerService, type ReplicaLog } from '@milena/proto/admin/broker';
 import type { ReactNode } from 'react';
+import { filterLiteral } from '../../api/filter-literal';
+import { usePagedList } from '../../api/use-paged-list';
+import { TopicLink } from '../../cluster/links';
+import { formatBytes } from '../../format/numbers';
+import type { Column } from '../../ui/data-table';
+import { Checkbox, SearchField } from '../../ui/fields';
+import { ListTable } from '../../ui/list-table';
+import { Badge } from '../../ui/notices';
+import { useOrderBy } from '../../ui/use-order-by';
+import { useUrlState } from '../../ui/use-url-state';
 
 /** To filter or sort, the gateway reads all replicas of the broker. */
 const REFRESH_MS = 15_000;

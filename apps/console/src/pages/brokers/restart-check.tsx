@@ -1,9 +1,13 @@
 import { useQuery } from '@connectrpc/connect-query';
-import { Facts, Grpcurl, Notice, QueryView, ResourceLink } from '@milena/console-kit';
-import { formatCount } from '@milena/console-kit/format';
 import { ClusterService } from '@milena/proto/admin/cluster';
 import type { PartitionsAtRisk, RestartCheck as Check } from '@milena/proto/admin/restart_check';
 import type { ReactNode } from 'react';
+import { ResourceLink } from '../../cluster/links';
+import { formatCount } from '../../format/numbers';
+import { Facts } from '../../ui/facts';
+import { Grpcurl } from '../../ui/grpcurl';
+import { Notice } from '../../ui/notices';
+import { QueryView } from '../../ui/query-view';
 
 const PARTITIONS_SHOWN_MAX = 10;
 const method = ClusterService.method.getRestartCheck;

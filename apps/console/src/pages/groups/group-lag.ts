@@ -1,5 +1,5 @@
-import type { Sample } from '@milena/console-kit';
 import type { GroupOffset } from '@milena/proto/admin/group';
+import type { Sample } from '../../charts/samples';
 
 /** A chart with more lines is not legible. */
 const LINES_MAX = 5;

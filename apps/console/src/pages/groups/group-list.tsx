@@ -1,26 +1,19 @@
-import {
-  Checkbox,
-  CoordinatorLink,
-  DataTable,
-  filterLiteral,
-  GROUP_STATES,
-  GroupLink,
-  GroupStateBadge,
-  ListTable,
-  Notice,
-  OpenById,
-  SearchField,
-  Select,
-  useCaller,
-  useLocalPages,
-  useOrderBy,
-  usePagedList,
-  useUrlState,
-  type Column,
-} from '@milena/console-kit';
-import { formatCount, UNKNOWN } from '@milena/console-kit/format';
 import { GroupService, GroupState, type Group } from '@milena/proto/admin/group';
 import type { ReactNode } from 'react';
+import { filterLiteral } from '../../api/filter-literal';
+import { useLocalPages } from '../../api/use-local-pages';
+import { usePagedList } from '../../api/use-paged-list';
+import { useCaller } from '../../caller/caller';
+import { GROUP_STATES, GroupStateBadge } from '../../cluster/group-state';
+import { CoordinatorLink, GroupLink } from '../../cluster/links';
+import { OpenById } from '../../cluster/open-by-id';
+import { formatCount, UNKNOWN } from '../../format/numbers';
+import { DataTable, type Column } from '../../ui/data-table';
+import { Checkbox, SearchField, Select } from '../../ui/fields';
+import { ListTable } from '../../ui/list-table';
+import { Notice } from '../../ui/notices';
+import { useOrderBy } from '../../ui/use-order-by';
+import { useUrlState } from '../../ui/use-url-state';
 
 const TYPES = { '': 'All types', classic: 'Classic', consumer: 'Consumer', share: 'Share', streams: 'Streams' };
 const STATES = {

@@ -1,7 +1,11 @@
-import { DataTable, Facts, TopicLink, useLocalPages, type Column } from '@milena/console-kit';
-import { formatPartitions, plural, UNKNOWN } from '@milena/console-kit/format';
 import type { Group, GroupMember } from '@milena/proto/admin/group';
 import type { ReactNode } from 'react';
+import { useLocalPages } from '../../api/use-local-pages';
+import { TopicLink } from '../../cluster/links';
+import { plural, UNKNOWN } from '../../format/numbers';
+import { formatPartitions } from '../../format/partitions';
+import { DataTable, type Column } from '../../ui/data-table';
+import { Facts } from '../../ui/facts';
 
 /** A member with a pattern subscription may have thousands of topics. */
 const TOPICS_SHOWN_MAX = 10;

@@ -1,19 +1,16 @@
-import {
-  ActionButton,
-  Checkbox,
-  filterLiteral,
-  ListTable,
-  SearchField,
-  TopicLink,
-  useMay,
-  useOrderBy,
-  usePagedList,
-  useUrlState,
-  type Column,
-} from '@milena/console-kit';
-import { formatCount, plural, UNKNOWN } from '@milena/console-kit/format';
 import { GroupService, type Group, type GroupOffset } from '@milena/proto/admin/group';
 import type { ReactNode } from 'react';
+import { filterLiteral } from '../../api/filter-literal';
+import { usePagedList } from '../../api/use-paged-list';
+import { useMay } from '../../caller/caller';
+import { TopicLink } from '../../cluster/links';
+import { formatCount, plural, UNKNOWN } from '../../format/numbers';
+import { ActionButton } from '../../ui/action';
+import type { Column } from '../../ui/data-table';
+import { Checkbox, SearchField } from '../../ui/fields';
+import { ListTable } from '../../ui/list-table';
+import { useOrderBy } from '../../ui/use-order-by';
+import { useUrlState } from '../../ui/use-url-state';
 import { ResetOffsetsForm, type OffsetFormProps } from './offset-forms';
 
 /** The committed offset and the lag of each partition. */

@@ -1,25 +1,20 @@
 import { useQuery } from '@connectrpc/connect-query';
-import {
-  ActionButton,
-  ActionForm,
-  Card,
-  ConfigTable,
-  CoordinatorLink,
-  Empty,
-  GroupStateBadge,
-  Page,
-  QueryView,
-  Stats,
-  Tabs,
-  TimeChart,
-  useMay,
-  useSamples,
-} from '@milena/console-kit';
-import { formatCount, plural } from '@milena/console-kit/format';
 import { GroupService, type Group } from '@milena/proto/admin/group';
 import type { ReactNode } from 'react';
 import { flushSync } from 'react-dom';
 import { Route, useLocation } from 'wouter';
+import { useMay } from '../../caller/caller';
+import { TimeChart } from '../../charts/time-chart';
+import { useSamples } from '../../charts/use-samples';
+import { ConfigTable } from '../../cluster/config-table';
+import { GroupStateBadge } from '../../cluster/group-state';
+import { CoordinatorLink } from '../../cluster/links';
+import { formatCount, plural } from '../../format/numbers';
+import { ActionButton, ActionForm } from '../../ui/action';
+import { Stats } from '../../ui/facts';
+import { Empty } from '../../ui/notices';
+import { Card, Page, Tabs } from '../../ui/page';
+import { QueryView } from '../../ui/query-view';
 import { lagSample, sumLag } from './group-lag';
 import { GroupMembers } from './group-members';
 import { GroupOffsets } from './group-offsets';

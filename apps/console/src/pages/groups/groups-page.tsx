@@ -1,6 +1,8 @@
-import { NotFoundPage, Page, useMay, useUrlState } from '@milena/console-kit';
 import type { ReactNode } from 'react';
 import { Redirect, Route, Switch } from 'wouter';
+import { useMay } from '../../caller/caller';
+import { NotFoundPage, Page } from '../../ui/page';
+import { useUrlState } from '../../ui/use-url-state';
 import { GroupList, PermittedGroups } from './group-list';
 import { GroupPage } from './group-page';
 

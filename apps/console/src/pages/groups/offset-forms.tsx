@@ -1,10 +1,15 @@
 import { timestampNow } from '@bufbuild/protobuf/wkt';
 import { useTransport } from '@connectrpc/connect-query';
-import { ActionForm, Button, ErrorNotice, Notice, Select, TextField } from '@milena/console-kit';
-import { formatTime, parsePartitions, plural } from '@milena/console-kit/format';
 import { GroupService, type Group, type GroupOffset } from '@milena/proto/admin/group';
 import { useMutation } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
+import { plural } from '../../format/numbers';
+import { parsePartitions } from '../../format/partitions';
+import { formatTime } from '../../format/time';
+import { ActionForm } from '../../ui/action';
+import { Button } from '../../ui/button';
+import { Select, TextField } from '../../ui/fields';
+import { ErrorNotice, Notice } from '../../ui/notices';
 import { previewReset, ResetPreview } from './reset-preview';
 import { resetRequest, type ResetFields } from './reset-request';
 

@@ -1,8 +1,11 @@
 import { createClient, type Transport } from '@connectrpc/connect';
-import { Badge, DataTable, filterLiteral, useLocalPages, type Column } from '@milena/console-kit';
-import { formatCount, plural, UNKNOWN } from '@milena/console-kit/format';
 import { GroupService, type GroupOffset } from '@milena/proto/admin/group';
 import type { ReactNode } from 'react';
+import { filterLiteral } from '../../api/filter-literal';
+import { useLocalPages } from '../../api/use-local-pages';
+import { formatCount, plural, UNKNOWN } from '../../format/numbers';
+import { DataTable, type Column } from '../../ui/data-table';
+import { Badge } from '../../ui/notices';
 import { resetRequest, type ResetFields } from './reset-request';
 
 /** The largest page of ListGroupOffsets. */

@@ -1,6 +1,8 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
-import { parseInt64, parsePartitions, parseTime } from '@milena/console-kit/format';
 import { LogPosition, type ResetGroupOffsetsRequestSchema } from '@milena/proto/admin/group';
+import { parseInt64 } from '../../format/numbers';
+import { parsePartitions } from '../../format/partitions';
+import { parseTime } from '../../format/time';
 
 type ResetRequest = MessageInitShape<typeof ResetGroupOffsetsRequestSchema>;
 

@@ -1,5 +1,5 @@
-import { TextField } from '@milena/console-kit';
 import { useState, type ReactNode } from 'react';
+import { TextField } from '../../ui/fields';
 
 interface AppliedFieldProps {
   readonly label: string;

@@ -1,7 +1,8 @@
 import { Code, type ConnectError } from '@connectrpc/connect';
-import { Notice, QueryView } from '@milena/console-kit';
 import type { UseQueryResult } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
+import { Notice } from '../../ui/notices';
+import { QueryView } from '../../ui/query-view';
 
 interface HistoryViewProps<T> {
   readonly query: UseQueryResult<T, ConnectError>;

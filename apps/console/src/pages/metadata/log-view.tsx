@@ -1,16 +1,13 @@
-import {
-  DataTable,
-  LogPosition,
-  Select,
-  TraceLink,
-  useMetadataRecords,
-  useUrlState,
-  type Column,
-} from '@milena/console-kit';
-import { formatTime } from '@milena/console-kit/format';
 import type { MetadataLogRecord } from '@milena/proto/admin/metadata';
 import type { ReactNode } from 'react';
 import { Link } from 'wouter';
+import { formatTime } from '../../format/time';
+import { LogPosition } from '../../history/log-position';
+import { TraceLink } from '../../history/trace-link';
+import { useMetadataRecords } from '../../history/use-metadata-records';
+import { DataTable, type Column } from '../../ui/data-table';
+import { Select } from '../../ui/fields';
+import { useUrlState } from '../../ui/use-url-state';
 import { AppliedField } from './applied-field';
 import { HistoryView } from './history-view';
 import { parseResource } from './parse-selection';

@@ -1,6 +1,6 @@
-import { NotFoundPage, Page, Tabs } from '@milena/console-kit';
 import type { ReactNode } from 'react';
 import { Route, Switch } from 'wouter';
+import { NotFoundPage, Page, Tabs } from '../../ui/page';
 import { LogView } from './log-view';
 import { RecordView } from './record-view';
 import { StateView } from './state-view';

@@ -1,9 +1,13 @@
 import { useQuery } from '@connectrpc/connect-query';
-import { Card, Empty, Facts, Grpcurl, Page, TraceLink } from '@milena/console-kit';
-import { formatTime } from '@milena/console-kit/format';
 import { MetadataService, type MetadataLogRecord } from '@milena/proto/admin/metadata';
 import type { ReactNode } from 'react';
 import { Link } from 'wouter';
+import { formatTime } from '../../format/time';
+import { TraceLink } from '../../history/trace-link';
+import { Facts } from '../../ui/facts';
+import { Grpcurl } from '../../ui/grpcurl';
+import { Empty } from '../../ui/notices';
+import { Card, Page } from '../../ui/page';
 import { HistoryView } from './history-view';
 
 /** One record of the metadata log, with its fields. */

@@ -1,9 +1,10 @@
 import type { JsonValue } from '@bufbuild/protobuf';
-import { Badge, type Column } from '@milena/console-kit';
-import { UNKNOWN } from '@milena/console-kit/format';
 import type { MetadataLogRecord } from '@milena/proto/admin/metadata';
 import type { ReactNode } from 'react';
 import { Link } from 'wouter';
+import { UNKNOWN } from '../../format/numbers';
+import type { Column } from '../../ui/data-table';
+import { Badge } from '../../ui/notices';
 
 type StateColumn = Column<MetadataLogRecord>;
 

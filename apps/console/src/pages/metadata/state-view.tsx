@@ -1,9 +1,14 @@
 import { timestampDate } from '@bufbuild/protobuf/wkt';
-import { DataTable, Grpcurl, Loading, Notice, Select, usePagedList, useUrlState } from '@milena/console-kit';
-import { formatAge, formatTime } from '@milena/console-kit/format';
 import { MetadataService, type ListMetadataStateResponse } from '@milena/proto/admin/metadata';
 import type { ReactNode } from 'react';
 import { Link } from 'wouter';
+import { usePagedList } from '../../api/use-paged-list';
+import { formatAge, formatTime } from '../../format/time';
+import { DataTable } from '../../ui/data-table';
+import { Select } from '../../ui/fields';
+import { Grpcurl } from '../../ui/grpcurl';
+import { Loading, Notice } from '../../ui/notices';
+import { useUrlState } from '../../ui/use-url-state';
 import { AppliedField } from './applied-field';
 import { HistoryView } from './history-view';
 import { parsePoint, parseResource } from './parse-selection';

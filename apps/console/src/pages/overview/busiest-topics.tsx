@@ -1,8 +1,11 @@
 import { useQuery } from '@connectrpc/connect-query';
-import { Card, ListTable, ResourceLink, type Column } from '@milena/console-kit';
-import { formatByteRate } from '@milena/console-kit/format';
 import { TopicService, type Topic } from '@milena/proto/admin/topic';
 import type { ReactNode } from 'react';
+import { ResourceLink } from '../../cluster/links';
+import { formatByteRate } from '../../format/numbers';
+import type { Column } from '../../ui/data-table';
+import { ListTable } from '../../ui/list-table';
+import { Card } from '../../ui/page';
 
 const REQUEST = {
   filter: 'bytes_in_per_second > 0 OR bytes_out_per_second > 0',

@@ -1,21 +1,16 @@
 import { callUnaryMethod, useTransport } from '@connectrpc/connect-query';
-import {
-  ActionButton,
-  ActionForm,
-  Button,
-  DataTable,
-  ErrorNotice,
-  Notice,
-  Select,
-  useLocalPages,
-  useMay,
-  type Column,
-} from '@milena/console-kit';
-import { formatBytes } from '@milena/console-kit/format';
 import { TopicService } from '@milena/proto/admin/topic';
 import type { DiscardedRange } from '@milena/proto/admin/verification';
 import { useMutation } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
+import { useLocalPages } from '../../api/use-local-pages';
+import { useMay } from '../../caller/caller';
+import { formatBytes } from '../../format/numbers';
+import { ActionButton, ActionForm } from '../../ui/action';
+import { Button } from '../../ui/button';
+import { DataTable, type Column } from '../../ui/data-table';
+import { Select } from '../../ui/fields';
+import { ErrorNotice, Notice } from '../../ui/notices';
 
 const { discardCorruptRecords } = TopicService.method;
 

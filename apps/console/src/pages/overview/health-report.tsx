@@ -1,6 +1,7 @@
-import { Prose, ResourceLink } from '@milena/console-kit';
 import { ClusterHealth_Status as Status, type ClusterHealth, type HealthFinding } from '@milena/proto/admin/cluster';
 import type { ReactNode } from 'react';
+import { ResourceLink } from '../../cluster/links';
+import { Prose } from '../../ui/prose';
 import { DiscardCorruptButton } from './discard-corrupt';
 
 const RESOURCES_SHOWN_MAX = 12;

@@ -1,10 +1,13 @@
 import { useQuery } from '@connectrpc/connect-query';
-import { Page, QueryView, Stats, ThroughputCharts } from '@milena/console-kit';
-import { formatBytes, formatCount, UNKNOWN } from '@milena/console-kit/format';
 import { BrokerService } from '@milena/proto/admin/broker';
 import { ClusterService, type Cluster, type ClusterHealth } from '@milena/proto/admin/cluster';
 import type { ReactNode } from 'react';
 import { Link } from 'wouter';
+import { ThroughputCharts } from '../../charts/throughput-charts';
+import { formatBytes, formatCount, UNKNOWN } from '../../format/numbers';
+import { Stats } from '../../ui/facts';
+import { Page } from '../../ui/page';
+import { QueryView } from '../../ui/query-view';
 import { BusiestTopics } from './busiest-topics';
 import { HealthReport } from './health-report';
 import { Services } from './services';

@@ -1,17 +1,14 @@
 import { timestampMs } from '@bufbuild/protobuf/wkt';
-import {
-  Badge,
-  BrokerLink,
-  Card,
-  DataTable,
-  LogLevel,
-  QueryView,
-  usePagedList,
-  type Column,
-} from '@milena/console-kit';
-import { formatDuration, formatTime } from '@milena/console-kit/format';
 import { NodeService, type Node } from '@milena/proto/admin/node';
 import type { ReactNode } from 'react';
+import { usePagedList } from '../../api/use-paged-list';
+import { BrokerLink } from '../../cluster/links';
+import { LogLevel } from '../../cluster/log-level';
+import { formatDuration, formatTime } from '../../format/time';
+import { DataTable, type Column } from '../../ui/data-table';
+import { Badge } from '../../ui/notices';
+import { Card } from '../../ui/page';
+import { QueryView } from '../../ui/query-view';
 
 const ROLES = new Map([
   ['broker', 'Broker'],

@@ -1,6 +1,6 @@
-import { Badge } from '@milena/console-kit';
-import { formatCount } from '@milena/console-kit/format';
 import type { ReactNode } from 'react';
+import { formatCount } from '../../format/numbers';
+import { Badge } from '../../ui/notices';
 import type { ReplicaStatus } from './replica-status';
 
 const OBSERVERS_MAX = 200;

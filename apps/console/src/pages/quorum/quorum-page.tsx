@@ -1,6 +1,6 @@
-import { NotFoundPage, Page } from '@milena/console-kit';
 import type { ReactNode } from 'react';
 import { Route, Switch } from 'wouter';
+import { NotFoundPage, Page } from '../../ui/page';
 import { QuorumState } from './quorum-state';
 import { QuorumTimeline } from './quorum-timeline';
 import './quorum.css';

@@ -1,10 +1,12 @@
 import { Code } from '@connectrpc/connect';
 import { useQuery } from '@connectrpc/connect-query';
-import { ErrorNotice, Loading, Notice, Stats, useLastError } from '@milena/console-kit';
-import { UNKNOWN } from '@milena/console-kit/format';
 import { NodeService, type Node } from '@milena/proto/admin/node';
 import { QuorumService, type Quorum } from '@milena/proto/admin/quorum';
 import { useEffect, useState, type ReactNode } from 'react';
+import { UNKNOWN } from '../../format/numbers';
+import { Stats } from '../../ui/facts';
+import { ErrorNotice, Loading, Notice } from '../../ui/notices';
+import { useLastError } from '../../ui/query-view';
 import { Observers, VoterRing } from './quorum-diagram';
 import { quorumMargin, replicaStatus, type ReplicaStatus } from './replica-status';
 

@@ -1,16 +1,12 @@
-import {
-  Badge,
-  Card,
-  Empty,
-  LogPosition,
-  QueryView,
-  Select,
-  Timeline,
-  TimelineEntry,
-  useMetadataRecords,
-  useUrlState,
-} from '@milena/console-kit';
 import { useState, type ReactNode } from 'react';
+import { LogPosition } from '../../history/log-position';
+import { Timeline, TimelineEntry } from '../../history/timeline';
+import { useMetadataRecords } from '../../history/use-metadata-records';
+import { Select } from '../../ui/fields';
+import { Badge, Empty } from '../../ui/notices';
+import { Card } from '../../ui/page';
+import { QueryView } from '../../ui/query-view';
+import { useUrlState } from '../../ui/use-url-state';
 import { EVENT_TYPES, quorumEvents, type QuorumEvent } from './quorum-events';
 
 const PAGE_SIZE = 500;

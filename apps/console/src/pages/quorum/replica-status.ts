@@ -1,6 +1,7 @@
 import { timestampMs, type Timestamp } from '@bufbuild/protobuf/wkt';
-import { formatCount, formatDuration } from '@milena/console-kit/format';
 import type { Quorum, QuorumReplica } from '@milena/proto/admin/quorum';
+import { formatCount } from '../../format/numbers';
+import { formatDuration } from '../../format/time';
 
 /** A replica fetches at least twice per second, so one that is silent for this long is down or cut off. */
 const SILENT_MS = 5_000;

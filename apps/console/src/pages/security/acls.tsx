@@ -1,21 +1,15 @@
-import {
-  ActionButton,
-  ActionForm,
-  Badge,
-  filterLiteral,
-  ListTable,
-  Notice,
-  SearchField,
-  Select,
-  TextField,
-  useMay,
-  useOrderBy,
-  usePagedList,
-  useUrlState,
-  type Column,
-} from '@milena/console-kit';
 import { AclService, type Acl } from '@milena/proto/admin/acl';
 import { useState, type ReactNode } from 'react';
+import { filterLiteral } from '../../api/filter-literal';
+import { usePagedList } from '../../api/use-paged-list';
+import { useMay } from '../../caller/caller';
+import { ActionButton, ActionForm } from '../../ui/action';
+import type { Column } from '../../ui/data-table';
+import { SearchField, Select, TextField } from '../../ui/fields';
+import { ListTable } from '../../ui/list-table';
+import { Badge, Notice } from '../../ui/notices';
+import { useOrderBy } from '../../ui/use-order-by';
+import { useUrlState } from '../../ui/use-url-state';
 import { CLUSTER_NAME, describeAcl, OPERATIONS, RESOURCE_TYPES, type AclFields } from './acl-text';
 import { PATTERN_COLUMNS } from './pattern-columns';
 

@@ -1,10 +1,16 @@
 import { useQuery } from '@connectrpc/connect-query';
-import { Button, Card, Empty, Grpcurl, Notice, QueryView, Select, TextField, useCaller } from '@milena/console-kit';
 import { AccessDecision_Cause as Cause, UserService, type AccessDecision } from '@milena/proto/admin/user';
 import { useState, type ReactNode } from 'react';
 import { Form } from 'react-aria-components';
 import { useLocation } from 'wouter';
 import { useSearch } from 'wouter/use-browser-location';
+import { useCaller } from '../../caller/caller';
+import { Button } from '../../ui/button';
+import { Select, TextField } from '../../ui/fields';
+import { Grpcurl } from '../../ui/grpcurl';
+import { Empty, Notice } from '../../ui/notices';
+import { Card } from '../../ui/page';
+import { QueryView } from '../../ui/query-view';
 import { describeAcl, describePattern, OPERATIONS, RESOURCE_TYPES } from './acl-text';
 
 const CAUSES: Partial<Record<Cause, string>> = {

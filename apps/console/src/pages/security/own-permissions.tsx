@@ -1,5 +1,10 @@
-import { Badge, Card, DataTable, Facts, useCaller, useLocalPages } from '@milena/console-kit';
 import type { ReactNode } from 'react';
+import { useLocalPages } from '../../api/use-local-pages';
+import { useCaller } from '../../caller/caller';
+import { DataTable } from '../../ui/data-table';
+import { Facts } from '../../ui/facts';
+import { Badge } from '../../ui/notices';
+import { Card } from '../../ui/page';
 import { PATTERN_COLUMNS } from './pattern-columns';
 
 /** What the gateway allows the caller. It needs no ACL. */

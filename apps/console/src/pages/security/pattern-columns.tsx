@@ -1,5 +1,6 @@
-import { Badge, type Column } from '@milena/console-kit';
 import type { Acl } from '@milena/proto/admin/acl';
+import type { Column } from '../../ui/data-table';
+import { Badge } from '../../ui/notices';
 import { RESOURCE_TYPES } from './acl-text';
 
 /** The columns for the resource pattern of an ACL or a permission. */

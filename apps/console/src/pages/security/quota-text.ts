@@ -1,5 +1,5 @@
-import { formatBytes } from '@milena/console-kit/format';
 import type { QuotaEntity } from '@milena/proto/admin/quota';
+import { formatBytes } from '../../format/numbers';
 
 /** The unit of each quota key. */
 export const QUOTA_UNITS: Readonly<Record<string, string>> = {

@@ -1,18 +1,13 @@
-import {
-  ActionButton,
-  ActionForm,
-  filterLiteral,
-  ListTable,
-  SearchField,
-  Select,
-  TextField,
-  useMay,
-  usePagedList,
-  useUrlState,
-  type Column,
-} from '@milena/console-kit';
 import { QuotaService } from '@milena/proto/admin/quota';
 import { useState, type ReactNode } from 'react';
+import { filterLiteral } from '../../api/filter-literal';
+import { usePagedList } from '../../api/use-paged-list';
+import { useMay } from '../../caller/caller';
+import { ActionButton, ActionForm } from '../../ui/action';
+import type { Column } from '../../ui/data-table';
+import { SearchField, Select, TextField } from '../../ui/fields';
+import { ListTable } from '../../ui/list-table';
+import { useUrlState } from '../../ui/use-url-state';
 import { describeEntity, describeLimit, QUOTA_UNITS, type EntityFields } from './quota-text';
 
 const KINDS = { user: 'A user', client: 'A client id', both: 'A user with a client id', ip: 'An IP address' };

@@ -1,6 +1,9 @@
-import { Empty, NotFoundPage, Notice, Page, Tabs, useCaller, useMay, type Operation } from '@milena/console-kit';
 import type { ReactNode } from 'react';
 import { useLocation } from 'wouter';
+import { useCaller, useMay } from '../../caller/caller';
+import type { Operation } from '../../caller/permissions';
+import { Empty, Notice } from '../../ui/notices';
+import { NotFoundPage, Page, Tabs } from '../../ui/page';
 import { Acls } from './acls';
 import { ExplainAccess } from './explain-access';
 import { OwnPermissions } from './own-permissions';

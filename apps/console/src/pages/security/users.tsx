@@ -1,22 +1,16 @@
 import { useQuery } from '@connectrpc/connect-query';
-import {
-  ActionButton,
-  ActionForm,
-  filterLiteral,
-  ListTable,
-  Notice,
-  SearchField,
-  Select,
-  TextField,
-  useCaller,
-  useMay,
-  usePagedList,
-  useUrlState,
-  type Column,
-} from '@milena/console-kit';
 import { UserService, type User } from '@milena/proto/admin/user';
 import { useState, type ReactNode } from 'react';
 import { Link } from 'wouter';
+import { filterLiteral } from '../../api/filter-literal';
+import { usePagedList } from '../../api/use-paged-list';
+import { useCaller, useMay } from '../../caller/caller';
+import { ActionButton, ActionForm } from '../../ui/action';
+import type { Column } from '../../ui/data-table';
+import { SearchField, Select, TextField } from '../../ui/fields';
+import { ListTable } from '../../ui/list-table';
+import { Notice } from '../../ui/notices';
+import { useUrlState } from '../../ui/use-url-state';
 
 const { listUsers, setUserPassword, deleteUser } = UserService.method;
 const MECHANISMS = {

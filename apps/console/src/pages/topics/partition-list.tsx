@@ -1,18 +1,16 @@
-import {
-  ActionButton,
-  Badge,
-  BrokerLink,
-  ListTable,
-  useMay,
-  useOrderBy,
-  usePagedList,
-  WhyButton,
-  type Column,
-} from '@milena/console-kit';
-import { formatBytes, UNKNOWN } from '@milena/console-kit/format';
 import { TopicService, type Partition, type Topic } from '@milena/proto/admin/topic';
 import type { ReactNode } from 'react';
 import { Link } from 'wouter';
+import { usePagedList } from '../../api/use-paged-list';
+import { useMay } from '../../caller/caller';
+import { BrokerLink } from '../../cluster/links';
+import { WhyButton } from '../../cluster/why-button';
+import { formatBytes, UNKNOWN } from '../../format/numbers';
+import { ActionButton } from '../../ui/action';
+import type { Column } from '../../ui/data-table';
+import { ListTable } from '../../ui/list-table';
+import { Badge } from '../../ui/notices';
+import { useOrderBy } from '../../ui/use-order-by';
 import { AddPartitionsForm, ElectLeadersForm, ReplicationFactorForm } from './topic-forms';
 
 export function PartitionList({ topic }: { readonly topic: Topic }): ReactNode {

@@ -1,17 +1,12 @@
-import {
-  Badge,
-  BrokerLink,
-  DataTable,
-  Notice,
-  QueryView,
-  UnreachableNotice,
-  useMay,
-  usePagedList,
-  type Column,
-} from '@milena/console-kit';
-import { formatBytes, formatCount } from '@milena/console-kit/format';
 import { TopicService, type Partition, type Topic } from '@milena/proto/admin/topic';
 import type { ReactNode } from 'react';
+import { usePagedList } from '../../api/use-paged-list';
+import { useMay } from '../../caller/caller';
+import { BrokerLink } from '../../cluster/links';
+import { formatBytes, formatCount } from '../../format/numbers';
+import { DataTable, type Column } from '../../ui/data-table';
+import { Badge, Notice, UnreachableNotice } from '../../ui/notices';
+import { QueryView } from '../../ui/query-view';
 
 const PAGE_SIZE = 1_000;
 const BADGES_MAX = 60;

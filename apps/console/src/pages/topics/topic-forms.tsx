@@ -1,10 +1,12 @@
-import { ActionForm, Notice, TextField } from '@milena/console-kit';
-import { formatBytes, parseInt32, plural } from '@milena/console-kit/format';
 import { ElectLeadersRequest_ElectionType as ElectionType } from '@milena/proto/admin/placement';
 import { TopicService, type Topic } from '@milena/proto/admin/topic';
 import { useState, type ReactNode } from 'react';
 import { flushSync } from 'react-dom';
 import { Link, useLocation } from 'wouter';
+import { formatBytes, parseInt32, plural } from '../../format/numbers';
+import { ActionForm } from '../../ui/action';
+import { TextField } from '../../ui/fields';
+import { Notice } from '../../ui/notices';
 import { parseAssignments } from './parse-assignments';
 
 export function CreateTopicForm(): ReactNode {

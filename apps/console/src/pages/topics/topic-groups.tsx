@@ -1,8 +1,13 @@
-import { GroupLink, GroupStateBadge, ListTable, useOrderBy, usePagedList, type Column } from '@milena/console-kit';
-import { formatCount } from '@milena/console-kit/format';
 import { GroupService, type Group } from '@milena/proto/admin/group';
 import type { Topic } from '@milena/proto/admin/topic';
 import type { ReactNode } from 'react';
+import { usePagedList } from '../../api/use-paged-list';
+import { GroupStateBadge } from '../../cluster/group-state';
+import { GroupLink } from '../../cluster/links';
+import { formatCount } from '../../format/numbers';
+import type { Column } from '../../ui/data-table';
+import { ListTable } from '../../ui/list-table';
+import { useOrderBy } from '../../ui/use-order-by';
 
 const COLUMNS: readonly Column<Group>[] = [
   { title: 'Group', kind: 'text', sortField: 'group_id', cell: ({ groupId }) => <GroupLink id={groupId} /> },

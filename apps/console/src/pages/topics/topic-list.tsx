@@ -1,22 +1,19 @@
 import { Code } from '@connectrpc/connect';
-import {
-  ActionButton,
-  Badge,
-  Checkbox,
-  filterLiteral,
-  ListTable,
-  Page,
-  SearchField,
-  TopicLink,
-  useMay,
-  useOrderBy,
-  usePagedList,
-  useUrlState,
-  type Column,
-} from '@milena/console-kit';
-import { formatBytes, formatCount, formatMeasure } from '@milena/console-kit/format';
 import { TopicService, type Topic } from '@milena/proto/admin/topic';
 import { useState, type ReactNode } from 'react';
+import { filterLiteral } from '../../api/filter-literal';
+import { usePagedList } from '../../api/use-paged-list';
+import { useMay } from '../../caller/caller';
+import { TopicLink } from '../../cluster/links';
+import { formatBytes, formatCount, formatMeasure } from '../../format/numbers';
+import { ActionButton } from '../../ui/action';
+import type { Column } from '../../ui/data-table';
+import { Checkbox, SearchField } from '../../ui/fields';
+import { ListTable } from '../../ui/list-table';
+import { Badge } from '../../ui/notices';
+import { Page } from '../../ui/page';
+import { useOrderBy } from '../../ui/use-order-by';
+import { useUrlState } from '../../ui/use-url-state';
 import { CreateTopicForm } from './topic-forms';
 
 /** The lag of a page of topics needs the offsets of all groups, so the list is polled less often than other views. */

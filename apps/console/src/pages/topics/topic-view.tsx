@@ -1,18 +1,14 @@
 import { useQuery } from '@connectrpc/connect-query';
-import {
-  ActionButton,
-  ConfigTable,
-  filterLiteral,
-  NotFoundPage,
-  Page,
-  QueryView,
-  Stats,
-  Tabs,
-  useMay,
-} from '@milena/console-kit';
-import { formatBytes, formatCount, formatMeasure } from '@milena/console-kit/format';
 import { TopicService, type Topic } from '@milena/proto/admin/topic';
 import type { ReactNode } from 'react';
+import { filterLiteral } from '../../api/filter-literal';
+import { useMay } from '../../caller/caller';
+import { ConfigTable } from '../../cluster/config-table';
+import { formatBytes, formatCount, formatMeasure } from '../../format/numbers';
+import { ActionButton } from '../../ui/action';
+import { Stats } from '../../ui/facts';
+import { NotFoundPage, Page, Tabs } from '../../ui/page';
+import { QueryView } from '../../ui/query-view';
 import { PartitionList } from './partition-list';
 import { PartitionsByBroker } from './partitions-by-broker';
 import { RecordBrowser } from './records/record-browser';

@@ -1,6 +1,6 @@
-import { NotFoundPage } from '@milena/console-kit';
 import type { ReactNode } from 'react';
 import { Route, Switch } from 'wouter';
+import { NotFoundPage } from '../../ui/page';
 import { TopicList } from './topic-list';
 import { TopicView } from './topic-view';
 import './topics.css';

@@ -1,26 +1,19 @@
 import { useQuery } from '@connectrpc/connect-query';
-import {
-  ActionButton,
-  ActionForm,
-  Button,
-  Checkbox,
-  DataTable,
-  Empty,
-  Grpcurl,
-  Notice,
-  QueryView,
-  TextField,
-  UnreachableNotice,
-  useCaller,
-  useLocalPages,
-  useMay,
-  useUrlState,
-  type Column,
-} from '@milena/console-kit';
-import { formatAge, UNKNOWN } from '@milena/console-kit/format';
 import { TransactionService, type HangingTransaction } from '@milena/proto/admin/transaction';
 import { useState, type ReactNode } from 'react';
 import { Form } from 'react-aria-components';
+import { useLocalPages } from '../../api/use-local-pages';
+import { useCaller, useMay } from '../../caller/caller';
+import { UNKNOWN } from '../../format/numbers';
+import { formatAge } from '../../format/time';
+import { ActionButton, ActionForm } from '../../ui/action';
+import { Button } from '../../ui/button';
+import { DataTable, type Column } from '../../ui/data-table';
+import { Checkbox, TextField } from '../../ui/fields';
+import { Grpcurl } from '../../ui/grpcurl';
+import { Empty, Notice, UnreachableNotice } from '../../ui/notices';
+import { QueryView } from '../../ui/query-view';
+import { useUrlState } from '../../ui/use-url-state';
 import { PARTITION_COLUMNS, topicOf, TransactionLink } from './transaction-cells';
 
 const { findHangingTransactions, abortHangingTransaction } = TransactionService.method;

@@ -1,7 +1,9 @@
-import { Badge, TopicLink, type Column, type Tone } from '@milena/console-kit';
 import { TransactionState } from '@milena/proto/admin/transaction';
 import type { ReactNode } from 'react';
 import { Link } from 'wouter';
+import { TopicLink } from '../../cluster/links';
+import type { Column } from '../../ui/data-table';
+import { Badge, type Tone } from '../../ui/notices';
 
 /** The label and the tone of each state. */
 export const TRANSACTION_STATES: ReadonlyMap<TransactionState, readonly [string, Tone]> = new Map([

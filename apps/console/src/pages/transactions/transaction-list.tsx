@@ -1,16 +1,13 @@
-import {
-  CoordinatorLink,
-  Empty,
-  ListTable,
-  Select,
-  TextField,
-  usePagedList,
-  useUrlState,
-  type Column,
-} from '@milena/console-kit';
-import { formatAge, formatTime } from '@milena/console-kit/format';
 import { TransactionService, TransactionState, type Transaction } from '@milena/proto/admin/transaction';
 import type { ReactNode } from 'react';
+import { usePagedList } from '../../api/use-paged-list';
+import { CoordinatorLink } from '../../cluster/links';
+import { formatAge, formatTime } from '../../format/time';
+import type { Column } from '../../ui/data-table';
+import { Select, TextField } from '../../ui/fields';
+import { ListTable } from '../../ui/list-table';
+import { Empty } from '../../ui/notices';
+import { useUrlState } from '../../ui/use-url-state';
 import { TRANSACTION_STATES, TransactionLink, TransactionStateBadge } from './transaction-cells';
 
 const stateName = (state: TransactionState): string => TransactionState[state].toLowerCase();

@@ -1,18 +1,15 @@
 import { useQuery } from '@connectrpc/connect-query';
-import {
-  Card,
-  CoordinatorLink,
-  DataTable,
-  Empty,
-  Facts,
-  Page,
-  QueryView,
-  useLocalPages,
-  useMay,
-} from '@milena/console-kit';
-import { formatAge, formatDuration, formatTime } from '@milena/console-kit/format';
 import { TransactionService } from '@milena/proto/admin/transaction';
 import type { ReactNode } from 'react';
+import { useLocalPages } from '../../api/use-local-pages';
+import { useMay } from '../../caller/caller';
+import { CoordinatorLink } from '../../cluster/links';
+import { formatAge, formatDuration, formatTime } from '../../format/time';
+import { DataTable } from '../../ui/data-table';
+import { Facts } from '../../ui/facts';
+import { Empty } from '../../ui/notices';
+import { Card, Page } from '../../ui/page';
+import { QueryView } from '../../ui/query-view';
 import { PARTITION_COLUMNS, TransactionStateBadge } from './transaction-cells';
 
 export function TransactionPage({ id }: { readonly id: string }): ReactNode {

@@ -1,6 +1,8 @@
-import { NotFoundPage, OpenById, Page, Tabs, useUrlState } from '@milena/console-kit';
 import type { ReactNode } from 'react';
 import { Redirect, Route, Switch } from 'wouter';
+import { OpenById } from '../../cluster/open-by-id';
+import { NotFoundPage, Page, Tabs } from '../../ui/page';
+import { useUrlState } from '../../ui/use-url-state';
 import { HangingTransactions } from './hanging-transactions';
 import { TransactionList } from './transaction-list';
 import { TransactionPage } from './transaction-page';

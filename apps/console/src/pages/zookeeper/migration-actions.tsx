@@ -1,7 +1,11 @@
 import { useQuery } from '@connectrpc/connect-query';
-import { ActionButton, ActionForm, DialogButton, Grpcurl, QueryView, useMay } from '@milena/console-kit';
 import { Migration_Phase as Phase, MigrationService, type Migration } from '@milena/proto/admin/migration';
 import type { ReactNode } from 'react';
+import { useMay } from '../../caller/caller';
+import { ActionButton, ActionForm } from '../../ui/action';
+import { DialogButton } from '../../ui/dialog';
+import { Grpcurl } from '../../ui/grpcurl';
+import { QueryView } from '../../ui/query-view';
 import { MigrationFindings } from './migration-findings';
 
 const { checkMigration, rollbackMigration, finalizeMigration } = MigrationService.method;

@@ -1,7 +1,8 @@
-import { Badge, DataTable, type Column } from '@milena/console-kit';
-import { formatCount } from '@milena/console-kit/format';
 import type { MigrationProblem } from '@milena/proto/admin/migration';
 import type { ReactNode } from 'react';
+import { formatCount } from '../../format/numbers';
+import { DataTable, type Column } from '../../ui/data-table';
+import { Badge } from '../../ui/notices';
 
 const ROWS_MAX = 100;
 

@@ -1,6 +1,4 @@
 import { useQuery } from '@connectrpc/connect-query';
-import { Card, DataTable, Empty, Facts, Notice, QueryView, type Column } from '@milena/console-kit';
-import { plural } from '@milena/console-kit/format';
 import {
   Migration_Phase as Phase,
   MigrationService,
@@ -8,6 +6,12 @@ import {
   type MigrationHoldup,
 } from '@milena/proto/admin/migration';
 import type { ReactNode } from 'react';
+import { plural } from '../../format/numbers';
+import { DataTable, type Column } from '../../ui/data-table';
+import { Facts } from '../../ui/facts';
+import { Empty, Notice } from '../../ui/notices';
+import { Card } from '../../ui/page';
+import { QueryView } from '../../ui/query-view';
 import { MigrationActions } from './migration-actions';
 import { MigrationFindings } from './migration-findings';
 

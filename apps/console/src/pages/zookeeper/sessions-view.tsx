@@ -1,7 +1,11 @@
-import { Badge, ListTable, usePagedList, useUrlState, type Column } from '@milena/console-kit';
-import { formatCount, UNKNOWN } from '@milena/console-kit/format';
 import { ZnodeService, type ZnodeSession } from '@milena/proto/admin/znode';
 import type { ReactNode } from 'react';
+import { usePagedList } from '../../api/use-paged-list';
+import { formatCount, UNKNOWN } from '../../format/numbers';
+import type { Column } from '../../ui/data-table';
+import { ListTable } from '../../ui/list-table';
+import { Badge } from '../../ui/notices';
+import { useUrlState } from '../../ui/use-url-state';
 import { WatchesCard } from './watches-card';
 import { SessionLink, ZnodeLink } from './znode-links';
 

@@ -1,6 +1,9 @@
-import { Card, ListTable, usePagedList, type Column } from '@milena/console-kit';
 import { ZnodeService, type ZnodeWatch } from '@milena/proto/admin/znode';
 import type { ReactNode } from 'react';
+import { usePagedList } from '../../api/use-paged-list';
+import type { Column } from '../../ui/data-table';
+import { ListTable } from '../../ui/list-table';
+import { Card } from '../../ui/page';
 import { SessionLink, ZnodeLink } from './znode-links';
 
 const COLUMNS: readonly Column<ZnodeWatch>[] = [

@@ -1,18 +1,16 @@
 import { useQuery } from '@connectrpc/connect-query';
-import {
-  BytesView,
-  Card,
-  DataTable,
-  Facts,
-  Grpcurl,
-  QueryView,
-  useCaller,
-  WhyButton,
-  type Column,
-} from '@milena/console-kit';
-import { formatCount, formatTime } from '@milena/console-kit/format';
 import { ZnodeService, type Znode, type ZnodeAclEntry, type ZnodeStat } from '@milena/proto/admin/znode';
 import type { ReactNode } from 'react';
+import { useCaller } from '../../caller/caller';
+import { WhyButton } from '../../cluster/why-button';
+import { formatCount } from '../../format/numbers';
+import { formatTime } from '../../format/time';
+import { BytesView } from '../../ui/bytes-view';
+import { DataTable, type Column } from '../../ui/data-table';
+import { Facts } from '../../ui/facts';
+import { Grpcurl } from '../../ui/grpcurl';
+import { Card } from '../../ui/page';
+import { QueryView } from '../../ui/query-view';
 import { WatchesCard } from './watches-card';
 import { SessionLink } from './znode-links';
 

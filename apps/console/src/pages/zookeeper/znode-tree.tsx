@@ -1,8 +1,11 @@
-import { Badge, describeError, Pager, usePagedList } from '@milena/console-kit';
-import { formatCount } from '@milena/console-kit/format';
 import { ZnodeService, type Znode } from '@milena/proto/admin/znode';
 import { useState, type ReactNode } from 'react';
 import { Button, Tree, TreeItem, TreeItemContent, type Key } from 'react-aria-components';
+import { describeError } from '../../api/describe-error';
+import { usePagedList } from '../../api/use-paged-list';
+import { formatCount } from '../../format/numbers';
+import { Pager } from '../../ui/data-table';
+import { Badge } from '../../ui/notices';
 
 /** How many levels above a linked znode are opened. Each open level is a query. */
 const OPENED_LEVELS_MAX = 16;

@@ -1,8 +1,10 @@
 import { useQuery } from '@connectrpc/connect-query';
-import { NotFoundPage, Notice, Page, Tabs, useUrlState } from '@milena/console-kit';
 import { NodeService } from '@milena/proto/admin/node';
 import type { ReactNode } from 'react';
 import { Route, Switch } from 'wouter';
+import { Notice } from '../../ui/notices';
+import { NotFoundPage, Page, Tabs } from '../../ui/page';
+import { useUrlState } from '../../ui/use-url-state';
 import { MigrationView } from './migration-view';
 import { SessionsView } from './sessions-view';
 import { ZnodeDetails } from './znode-details';

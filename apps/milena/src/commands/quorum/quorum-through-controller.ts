@@ -1,8 +1,8 @@
 import { CommandFailure } from '@milena/cli-runtime';
 import { controllerConnection, type ControllerOptions } from '@milena/cli-runtime/controller';
 import { addVoterRpc, describeQuorumRpc, removeVoterRpc } from '@milena/cluster-protocol';
+import { createQuorumLeaderChannel, type QuorumLeaderChannel } from '@milena/controller-client';
 import { errorInfo, type Result } from '@milena/model';
-import { createQuorumLeaderChannel, type QuorumLeaderChannel } from '@milena/raft-driver';
 import type { RaftResponseBase } from '@milena/raft';
 import { GRACE_MS, type QuorumAdmin } from './quorum-admin';
 

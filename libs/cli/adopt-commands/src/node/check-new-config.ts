@@ -1,7 +1,7 @@
 import { hostname } from 'node:os';
 import { loadConfig } from '@milena/config';
-import { NodeSecurity } from '@milena/node-security';
 import { silentLogger } from '@milena/platform';
+import { NodeSecurity } from '@milena/service-process';
 import { blocker, type Finding } from '../finding';
 
 /** Validates a new configuration file. KAFKA_* variables are ignored, because the file must be complete without them. */

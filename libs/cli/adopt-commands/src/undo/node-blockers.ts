@@ -1,4 +1,4 @@
-import { completeReplicas } from '@milena/adoption-undo';
+import { completeReplicas } from '@milena/kafka-metadata-log';
 import { CLEAN_SHUTDOWN_FILE } from '@milena/log-store';
 import type { MetadataImage } from '@milena/metadata';
 import type { Disk } from '@milena/platform';

@@ -1,6 +1,6 @@
-import { planUndo } from '@milena/adoption-undo';
 import { CommandFailure } from '@milena/cli-runtime';
 import { withZookeeper } from '@milena/cli-runtime/zookeeper';
+import { planUndo } from '@milena/kafka-metadata-log';
 import type { MetadataRecord } from '@milena/metadata';
 import { compareLogEnds } from '@milena/model';
 import type { Disk } from '@milena/platform';

@@ -1,6 +1,6 @@
-import { undoDelta } from '@milena/adoption-undo';
 import { CommandFailure } from '@milena/cli-runtime';
 import { zookeeperFailure } from '@milena/cli-runtime/zookeeper';
+import { undoDelta } from '@milena/kafka-metadata-log';
 import { callTo, readClusterIdBody, readControllerEpochBody } from '@milena/zookeeper';
 import {
   changeWrites,

@@ -1,8 +1,8 @@
 import { noMeter, noTracer, silentLogger, type PacketConnector } from '@milena/platform';
 import { createNodePlatform } from '@milena/platform-node';
 import { callTo, parseConnectString, type ZookeeperError } from '@milena/zookeeper';
-import { createPacketConnector } from '@milena/zookeeper-client';
 import { openZookeeperSession, type ZookeeperSession } from '@milena/zookeeper-driver';
+import { createPacketConnector } from '@milena/zookeeper-sockets';
 import { CommandFailure } from '../command-failure';
 import { printable } from '../output/printer';
 import { zookeeperProperties } from './zookeeper-properties';

@@ -1,8 +1,8 @@
 import { CommandFailure, printable } from '@milena/cli-runtime';
 import { controllerConnection, type ControllerOptions } from '@milena/cli-runtime/controller';
 import { describeQuorumRpc, type Rpc } from '@milena/cluster-protocol';
+import { callController, createActiveControllerChannel, createQuorumLeaderChannel } from '@milena/controller-client';
 import { failure, type Failure, type Result } from '@milena/model';
-import { callController, createActiveControllerChannel, createQuorumLeaderChannel } from '@milena/raft-driver';
 
 /** How long a command looks for the quorum leader. An election takes a few seconds. */
 const FIND_LEADER_MS_MAX = 10_000;

@@ -1,13 +1,12 @@
+import type { ProducerId, TransactionEnd } from '@milena/model';
 import { Map, Set } from 'immutable';
-import type { TransactionEnd } from '@milena/coordinator';
-import type { ProducerId } from '@milena/model';
 import { NEW_GROUP, type ConsumerGroup } from '../consumer-groups/consumer-group';
 import { isConsumerGroupDeleted, replayConsumerGroup } from '../consumer-groups/replay-consumer-group';
 import type { ConsumerGroupRecord } from '../records/consumer-group-record';
 import type { CommittedOffset, CoordinatorRecord, PersistedGroup } from '../records/coordinator-record';
-import { NEW_SHARE_GROUP, type ShareGroup } from '../share-groups/share-group';
-import { isShareGroupDeleted, replayShareGroup } from '../share-groups/replay-share-group';
 import { isStreamsGroupRecord, type StreamsGroupRecord } from '../records/streams-group-record';
+import { isShareGroupDeleted, replayShareGroup } from '../share-groups/replay-share-group';
+import { NEW_SHARE_GROUP, type ShareGroup } from '../share-groups/share-group';
 import { isStreamsGroupDeleted, replayStreamsGroup } from '../streams-groups/replay-streams-group';
 import { NEW_STREAMS_GROUP, type StreamsGroup } from '../streams-groups/streams-group';
 import {

@@ -1,4 +1,3 @@
-import type { KeyedBytes } from '@milena/coordinator';
 import {
   consumerGroupCurrentMemberKey,
   consumerGroupMemberKey,
@@ -11,7 +10,7 @@ import {
   consumerGroupTargetMetadataKey,
   consumerGroupTargetMetadataValue,
 } from '@milena/kafka-protocol';
-import { unreachable } from '@milena/model';
+import { unreachable, type KeyedBytes } from '@milena/model';
 import type { ConsumerGroupRecord } from './consumer-group-record';
 import {
   decodeMember,

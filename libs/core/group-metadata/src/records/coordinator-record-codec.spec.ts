@@ -1,5 +1,5 @@
 import { MalformedInput } from '@milena/bytes';
-import type { KeyedBytes } from '@milena/coordinator';
+import type { KeyedBytes } from '@milena/model';
 import type { CoordinatorRecord } from './coordinator-record';
 import { decodeCoordinatorRecord, encodeCoordinatorRecord } from './coordinator-record-codec';
 

@@ -1,7 +1,6 @@
 import { ByteReader } from '@milena/bytes';
-import type { LogEntry } from '@milena/coordinator';
 import { groupMetadataKey, groupMetadataValue, offsetCommitKey, offsetCommitValue } from '@milena/kafka-protocol';
-import { invariant } from '@milena/model';
+import { invariant, type LogEntry } from '@milena/model';
 import { decodeConsumerGroupRecord, encodeConsumerGroupRecord } from './consumer-group-record-codec';
 import type { CommittedOffset, CoordinatorRecord, PersistedGroup } from './coordinator-record';
 import { decodeShareGroupRecord, encodeShareGroupRecord } from './share-group-record-codec';

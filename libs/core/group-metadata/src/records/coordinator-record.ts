@@ -1,5 +1,4 @@
-import type { ProducerIdentity, TransactionEnd } from '@milena/coordinator';
-import type { Int64 } from '@milena/model';
+import type { Int64, ProducerIdentity, TransactionEnd } from '@milena/model';
 import type { ConsumerGroupRecord } from './consumer-group-record';
 import type { ShareGroupRecord } from './share-group-record';
 import type { StreamsGroupRecord } from './streams-group-record';

@@ -1,4 +1,3 @@
-import type { KeyedBytes } from '@milena/coordinator';
 import {
   shareGroupCurrentMemberKey,
   shareGroupCurrentMemberValue,
@@ -13,7 +12,7 @@ import {
   shareGroupTargetMetadataKey,
   shareGroupTargetMetadataValue,
 } from '@milena/kafka-protocol';
-import { unreachable, type Uuid } from '@milena/model';
+import { unreachable, type KeyedBytes, type Uuid } from '@milena/model';
 import type {
   NamedPartitions,
   ShareMember,

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { MalformedInput } from '@milena/bytes';
-import type { KeyedBytes } from '@milena/coordinator';
+import type { KeyedBytes } from '@milena/model';
 import { GroupsImage } from '../image/groups-image';
 import { NO_TASKS } from '../streams-groups/tasks';
 import type { StreamsGroupRecord } from './streams-group-record';

@@ -1,4 +1,3 @@
-import type { KeyedBytes } from '@milena/coordinator';
 import {
   streamsGroupCurrentMemberKey,
   streamsGroupMemberKey,
@@ -11,7 +10,7 @@ import {
   streamsGroupTopologyKey,
   streamsGroupTopologyValue,
 } from '@milena/kafka-protocol';
-import { unreachable } from '@milena/model';
+import { unreachable, type KeyedBytes } from '@milena/model';
 import type { StreamsEpoch, StreamsMember } from '../streams-groups/streams-group';
 import type { StreamsGroupRecord } from './streams-group-record';
 import { decodeStreamsAssignment, decodeTarget, encodeStreamsAssignment, encodeTarget } from './task-values';

@@ -1,5 +1,5 @@
-import { addToSet } from '@milena/coordinator';
 import { streamsGroupCurrentMemberValue, streamsGroupTargetMemberValue } from '@milena/kafka-protocol';
+import { addToSet } from '@milena/model';
 import type { MemberState } from '../consumer-groups/consumer-group';
 import type { OwnedPartitions, Partitions } from '../consumer-groups/partitions';
 import type { StreamsCurrentAssignment } from '../streams-groups/streams-group';

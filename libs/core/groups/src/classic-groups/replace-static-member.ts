@@ -1,5 +1,4 @@
-import { groupWriteError } from '@milena/coordinator';
-import type { ErrorName } from '@milena/model';
+import { groupWriteError, type ErrorName } from '@milena/model';
 import type { GroupContext } from '../group-context';
 import type { JoinGroupResponse } from '../membership-requests';
 import type { Respond } from '../outbox';

@@ -1,14 +1,15 @@
-import { groupWriteError } from '@milena/coordinator';
 import { NEW_GROUP, INITIAL_ASSIGNMENT, type ConsumerGroup, type CoordinatorRecord } from '@milena/group-metadata';
-import { failure, success, type ErrorName, type Result } from '@milena/model';
+import { failure, groupWriteError, success, type ErrorName, type Result } from '@milena/model';
 import type { ClassicGroup } from '../classic-groups/classic-group';
 import { GROUPS_MAX, type Groups } from '../classic-groups/groups';
 import { rebalance } from '../classic-groups/rebalance';
 import type { GroupContext } from '../group-context';
 import type { Respond } from '../outbox';
+import { validateMember } from './admit-member';
 import { heartbeatProblem, isLeaving } from './check-heartbeat';
 import { downgradeGroup, shouldDowngrade } from './classic/downgrade';
 import { upgradeGroup } from './classic/upgrade';
+import { consumerGroupTombstones } from './consumer-group-tombstones';
 import {
   JOIN_GROUP_MEMBER_EPOCH,
   failedHeartbeat,
@@ -16,14 +17,12 @@ import {
   type ConsumerHeartbeatRequest,
   type ConsumerHeartbeatResponse,
 } from './consumer-heartbeat';
-import { handleHeartbeat } from './handle-heartbeat';
 import { GroupEdit, type ConsumerGroupEnvironment } from './group-edit';
+import { handleHeartbeat } from './handle-heartbeat';
 import { MemberDeadlines } from './member-deadlines';
 import { PatternLookups } from './patterns/pattern-lookups';
-import { consumerGroupTombstones } from './consumer-group-tombstones';
 import { removeMembers, leaveTemporarily } from './remove-members';
 import { TopicsHashes } from './subscriptions';
-import { validateMember } from './admit-member';
 
 /** A response that is held until its records are committed, and the error response to use if the write fails. */
 export interface DeferredResponse<Response> {

@@ -1,6 +1,5 @@
-import { offsetWriteError } from '@milena/coordinator';
 import type { CommittedOffset, CoordinatorRecord } from '@milena/group-metadata';
-import type { ErrorName } from '@milena/model';
+import { offsetWriteError, type ErrorName } from '@milena/model';
 import type { ClassicGroup } from '../classic-groups/classic-group';
 import { memberError } from '../classic-groups/member-checks';
 import { keepAlive } from '../classic-groups/membership';

@@ -1,9 +1,8 @@
-import { groupWriteError } from '@milena/coordinator';
 import { shareGroupTombstones, type CoordinatorRecord, type GroupImage } from '@milena/group-metadata';
-import type { ErrorName } from '@milena/model';
+import { groupWriteError, type ErrorName } from '@milena/model';
 import type { ClassicGroup } from '../classic-groups/classic-group';
-import type { GroupContext } from '../group-context';
 import { consumerGroupTombstones } from '../consumer-groups/consumer-group-tombstones';
+import type { GroupContext } from '../group-context';
 import { streamsGroupTombstones } from '../streams-groups/leave-streams-group';
 import { offsetTombstones } from './delete-offsets';
 

@@ -1,6 +1,5 @@
-import { offsetWriteError } from '@milena/coordinator';
 import type { CoordinatorRecord, GroupImage, GroupsImage } from '@milena/group-metadata';
-import type { ErrorName } from '@milena/model';
+import { offsetWriteError, type ErrorName } from '@milena/model';
 import type { ClassicGroup } from '../classic-groups/classic-group';
 import { CONSUMER_PROTOCOL_TYPE } from '../classic-groups/subscribed-topics';
 import type { GroupContext } from '../group-context';

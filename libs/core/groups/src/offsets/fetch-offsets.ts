@@ -1,6 +1,5 @@
-import type { TopicPartitions } from '@milena/coordinator';
 import type { CommittedOffset, GroupImage, GroupsImage } from '@milena/group-metadata';
-import { NO_EPOCH, type ErrorName } from '@milena/model';
+import { NO_EPOCH, type ErrorName, type TopicPartitions } from '@milena/model';
 import type { FetchedOffset, FetchOffsetsRequest, FetchOffsetsResponse } from '../offset-requests';
 import { groupMembership } from './group-membership';
 

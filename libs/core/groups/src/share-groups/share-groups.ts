@@ -1,6 +1,5 @@
-import { groupWriteError } from '@milena/coordinator';
 import { NEW_SHARE_GROUP, type Partitions, type ShareGroup } from '@milena/group-metadata';
-import { failure, success, type ErrorName, type Result } from '@milena/model';
+import { failure, groupWriteError, success, type ErrorName, type Result } from '@milena/model';
 import { GROUPS_MAX, type Groups } from '../classic-groups/groups';
 import {
   JOIN_GROUP_MEMBER_EPOCH,

@@ -1,4 +1,3 @@
-import type { TopicPartitions } from '@milena/coordinator';
 import {
   INITIAL_STREAMS_ASSIGNMENT,
   NO_TASKS,
@@ -11,12 +10,12 @@ import {
   type Tasks,
   type Topology,
 } from '@milena/group-metadata';
-import type { ErrorName } from '@milena/model';
+import type { ErrorName, TopicPartitions } from '@milena/model';
 import type { TopicsView } from '../topics-view';
 import { configureTopology } from './configured-topology';
 import { inputPartitionsOf } from './endpoints';
-import type { StreamsTransientState } from './streams-transient-state';
 import type { TaskOffsets } from './streams-heartbeat';
+import type { StreamsTransientState } from './streams-transient-state';
 
 /** A streams group member as StreamsGroupDescribe reports it. */
 export interface DescribedStreamsMember extends StreamsMember {

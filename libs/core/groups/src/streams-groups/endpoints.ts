@@ -1,5 +1,5 @@
-import type { TopicPartitions } from '@milena/coordinator';
 import { sourcesOf, tasksOf, type Partitions, type StreamsGroup, type Topology } from '@milena/group-metadata';
+import type { TopicPartitions } from '@milena/model';
 import type { TopicsView } from '../topics-view';
 import type { EndpointPartitions } from './streams-heartbeat';
 

@@ -1,4 +1,3 @@
-import { groupWriteError } from '@milena/coordinator';
 import {
   NEW_STREAMS_GROUP,
   INITIAL_STREAMS_ASSIGNMENT,
@@ -6,9 +5,10 @@ import {
   type GroupsImage,
   type StreamsGroup,
 } from '@milena/group-metadata';
-import { failure, success, type ErrorName, type Result } from '@milena/model';
+import { failure, groupWriteError, success, type ErrorName, type Result } from '@milena/model';
 import type { ClassicGroup } from '../classic-groups/classic-group';
 import { GROUPS_MAX, type Groups } from '../classic-groups/groups';
+import { validateMember } from '../consumer-groups/admit-member';
 import {
   JOIN_GROUP_MEMBER_EPOCH,
   LEAVE_GROUP_MEMBER_EPOCH,
@@ -22,16 +22,15 @@ import { streamsHeartbeatProblem } from './check-streams-heartbeat';
 import { ConfiguredTopologies } from './configured-topology';
 import { describeStreamsGroup, type StreamsGroupDescription } from './describe-streams-group';
 import { handleStreamsHeartbeat } from './handle-streams-heartbeat';
-import { StreamsTransientStates } from './streams-transient-state';
 import { streamsGroupTombstones, removeStreamsMember } from './leave-streams-group';
-import { computeStreamsTargetAssignment } from './streams-target-assignment';
 import { StreamsEdit } from './streams-edit';
 import {
   failedStreamsHeartbeat,
   type StreamsHeartbeatRequest,
   type StreamsHeartbeatResponse,
 } from './streams-heartbeat';
-import { validateMember } from '../consumer-groups/admit-member';
+import { computeStreamsTargetAssignment } from './streams-target-assignment';
+import { StreamsTransientStates } from './streams-transient-state';
 
 /** The streams group that a member joins, and the empty classic group that it replaces, if any. */
 interface Joined {

@@ -1,6 +1,5 @@
-import type { TopicPartitions } from '@milena/coordinator';
 import type { InternalTopic, KeyValue, Tasks, Topology } from '@milena/group-metadata';
-import type { ErrorName, Int64, Endpoint } from '@milena/model';
+import type { Endpoint, ErrorName, Int64, TopicPartitions } from '@milena/model';
 import type { HeartbeatError } from '../consumer-groups/consumer-heartbeat';
 import type { StreamsStatus } from './streams-status';
 

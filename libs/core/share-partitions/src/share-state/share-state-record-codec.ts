@@ -1,9 +1,8 @@
 import { ByteReader } from '@milena/bytes';
-import type { KeyedBytes } from '@milena/coordinator';
 import { shareSnapshotKey, shareSnapshotValue, shareUpdateKey, shareUpdateValue } from '@milena/kafka-protocol';
-import { invariant } from '@milena/model';
-import { stateBatchesFromWire, stateBatchesToWire } from './state-batches-wire';
+import { invariant, type KeyedBytes } from '@milena/model';
 import type { ShareStateRecord } from './share-state-record';
+import { stateBatchesFromWire, stateBatchesToWire } from './state-batches-wire';
 
 const SNAPSHOT = 0;
 const UPDATE = 1;

@@ -1,6 +1,6 @@
-import { groupPartition } from '@milena/coordinator';
 import type { Api, Fields, Message, MessageInput } from '@milena/kafka-protocol';
 import { OFFSETS_TOPIC, TRANSACTION_TOPIC, type MetadataImage } from '@milena/metadata';
+import { groupPartition } from '@milena/model';
 import { CoordinatorLookup, type CoordinatorLookupOptions } from './coordinator-lookup';
 
 /** The group or transactional id of a `CoordinatorClient`, and where the client finds its coordinator. */

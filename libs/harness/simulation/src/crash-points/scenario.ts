@@ -1,4 +1,4 @@
-import type { ActiveControllerChannel } from '@milena/raft-driver';
+import type { ActiveControllerChannel } from '@milena/controller-client';
 import type { Action } from '../choices/script';
 import type { ControllerNode } from '../nodes/controller-node';
 import type { SimulatedQuorum, SimulatedQuorumOptions } from '../nodes/simulated-quorum';

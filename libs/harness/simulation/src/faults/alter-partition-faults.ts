@@ -1,8 +1,8 @@
 import { alterPartitionRpc } from '@milena/cluster-protocol';
+import type { ActiveControllerChannel } from '@milena/controller-client';
 import type { MetadataImage } from '@milena/metadata';
 import type { ChannelFailure, UnaryOutcome } from '@milena/platform';
 import type { SeededRandom } from '@milena/platform/testing';
-import type { ActiveControllerChannel } from '@milena/raft-driver';
 import type { AlterPartitionChecker } from '../checkers/alter-partition-checker';
 import { withMethods } from '../with-methods';
 import type { World } from '../world';

@@ -1,14 +1,14 @@
+import { createActiveControllerChannel, type ActiveControllerChannel } from '@milena/controller-client';
 import { emptyImage, type MetadataImage } from '@milena/metadata';
 import { uuidFromBytes, type Uuid } from '@milena/model';
 import type { Connector } from '@milena/platform';
 import type { SeededRandom } from '@milena/platform/testing';
-import { createActiveControllerChannel, type ActiveControllerChannel } from '@milena/raft-driver';
 import { checkLogMatching } from '../checkers/log-matching';
 import { createQuorumCheckers, type QuorumCheckers } from '../checkers/quorum-checkers';
 import { drawClockError, TRUE_CLOCK, type ClockError } from '../faults/fault-mix';
 import type { Machine } from '../machine';
-import type { BatchMark } from '../read-log';
 import type { Plant } from '../planted-bugs';
+import type { BatchMark } from '../read-log';
 import { voterName } from '../voters-in-log';
 import type { World } from '../world';
 import { ControllerNode, controllerEndpoint } from './controller-node';

@@ -1,9 +1,10 @@
 import { renewZookeeperSessionsRpc, writeZnodesRpc } from '@milena/cluster-protocol';
+import type { ControllerCalls } from '@milena/controller-client';
 import { decodeMetadataRecord, type ZnodeChange, type ZnodesImage } from '@milena/metadata';
 import { invariant, offset } from '@milena/model';
 import type { UnaryOutcome } from '@milena/platform';
 import type { SeededRandom } from '@milena/platform/testing';
-import type { ControllerCalls, MetadataLogListener } from '@milena/raft-driver';
+import type { MetadataLogListener } from '@milena/raft-driver';
 import type { ZookeeperServerOptions } from '@milena/zookeeper-server';
 import { ShimTestCluster } from '@milena/zookeeper-server/testing';
 import type { ChoiceStream } from '../choices/choice-stream';

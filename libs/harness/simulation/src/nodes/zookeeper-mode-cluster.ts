@@ -1,13 +1,13 @@
+import { createActiveControllerChannel, type ActiveControllerChannel } from '@milena/controller-client';
 import type { MetadataImage } from '@milena/metadata';
 import type { Uuid } from '@milena/model';
 import { noMeter } from '@milena/platform';
-import { createActiveControllerChannel, type ActiveControllerChannel } from '@milena/raft-driver';
 import { BROKERS_PATH } from '@milena/zookeeper-controller';
 import { NodeSession, prepareCluster, type ZookeeperNode } from '@milena/zookeeper-controller-server';
 import { disagreement } from '../checkers/zookeeper-mode/agreement';
-import { ReplicaDeletionChecker } from '../checkers/zookeeper-mode/replica-deletion-checker';
-import { OneWriter } from '../checkers/zookeeper-mode/one-writer';
 import { BrokerMetadataChecker } from '../checkers/zookeeper-mode/broker-metadata-checker';
+import { OneWriter } from '../checkers/zookeeper-mode/one-writer';
+import { ReplicaDeletionChecker } from '../checkers/zookeeper-mode/replica-deletion-checker';
 import { storedImage } from '../checkers/zookeeper-mode/stored-image';
 import { WrittenPartitions } from '../checkers/zookeeper-mode/written-partitions';
 import { packetConnectorOf } from '../clients/packet-connector';

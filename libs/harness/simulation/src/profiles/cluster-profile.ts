@@ -1,6 +1,5 @@
-import { groupPartition } from '@milena/coordinator';
 import { OFFSETS_TOPIC, type MetadataImage } from '@milena/metadata';
-import { uuidFromBytes, type TopicPartition } from '@milena/model';
+import { groupPartition, uuidFromBytes, type TopicPartition } from '@milena/model';
 import type { SeededRandom } from '@milena/platform/testing';
 import { playBrokerOutage } from '../broker-outage';
 import { AcknowledgedRecords } from '../checkers/acknowledged-records';
@@ -13,29 +12,29 @@ import {
   checkReplicasMatch,
   logsOf,
 } from '../checkers/partition-replicas';
-import { markUnevenElections } from '../checkers/uneven-elections';
 import { createQuorumCheckers, type QuorumCheckers } from '../checkers/quorum-checkers';
+import { markUnevenElections } from '../checkers/uneven-elections';
 import { KafkaClient } from '../clients/kafka-client';
 import { drawDurabilityGuarantee, type DurabilityGuarantee } from '../durability-guarantee';
-import { ClusterFaults } from '../faults/cluster-faults';
 import type { AlterPartitionFaults } from '../faults/alter-partition-faults';
+import { ClusterFaults } from '../faults/cluster-faults';
 import type { BrokerNode } from '../nodes/broker-node';
 import { createClusterNodes } from '../nodes/cluster-nodes';
 import type { ControllerNode } from '../nodes/controller-node';
 import { drawDiskReads } from '../nodes/disk-reads';
 import { playPowerFailure } from '../power-failure';
 import type { SeedReport } from '../seed-report';
+import { untilDone } from '../until-done';
 import { channelFromOutside } from '../workload/channel-from-outside';
 import { CommittedOffsets } from '../workload/groups/committed-offsets';
 import { ConsumerGroup } from '../workload/groups/consumer-group';
 import { OffsetCommitter } from '../workload/groups/offset-committer';
 import { PartitionMover } from '../workload/partition-mover';
-import { RecreatedTopics } from '../workload/recreated-topics';
 import { RecordTraffic, TRAFFIC_TOPIC, type RecordTrafficOptions } from '../workload/records/record-traffic';
+import { RecreatedTopics } from '../workload/recreated-topics';
 import { ShareGroupWorkload } from '../workload/share-groups/share-group-workload';
 import { createTopics } from '../workload/topics-of-cluster';
 import { TransactionWorkload } from '../workload/transactions/transaction-workload';
-import { untilDone } from '../until-done';
 import { createWorld, type World } from '../world';
 import { playWorld } from '../world-run';
 import type { ProfileOptions } from './profile-options';

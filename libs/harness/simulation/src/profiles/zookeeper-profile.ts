@@ -1,9 +1,10 @@
-import { createActiveControllerChannel, type RaftDriver } from '@milena/raft-driver';
+import { createActiveControllerChannel } from '@milena/controller-client';
+import type { RaftDriver } from '@milena/raft-driver';
 import { streamingZnodeWrites } from '@milena/zookeeper-server';
 import { createZnodeCheckers } from '../checkers/znodes/znode-checkers';
-import type { ProcessIncarnation } from '../machine';
-import { drawFaultMix } from '../faults/fault-mix';
 import { FaultInjector } from '../faults/fault-injector';
+import { drawFaultMix } from '../faults/fault-mix';
+import type { ProcessIncarnation } from '../machine';
 import { attachZookeeperServer, ZOOKEEPER_PORT } from '../nodes/attach-zookeeper-server';
 import { plantInCalls, plantInFollowedLog, type ShimBug } from '../nodes/planted/planted-shim';
 import { SimulatedQuorum } from '../nodes/simulated-quorum';

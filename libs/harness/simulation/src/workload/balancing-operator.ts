@@ -1,10 +1,10 @@
 import { planBalance } from '@milena/balancer';
 import { cancelBalanceRpc, setBrokerModeRpc, startBalanceRpc } from '@milena/cluster-protocol';
 import { placementLimits, type SetBrokerModeRequest } from '@milena/controller';
+import { createActiveControllerChannel, type ActiveControllerChannel } from '@milena/controller-client';
 import { isActiveBroker, isBalanceActive, type MetadataImage } from '@milena/metadata';
 import { addOffset, randomUuid, runAtOnce } from '@milena/model';
 import type { SeededRandom } from '@milena/platform/testing';
-import { createActiveControllerChannel, type ActiveControllerChannel } from '@milena/raft-driver';
 import type { BrokerNode } from '../nodes/broker-node';
 import type { ControllerNode } from '../nodes/controller-node';
 import type { World } from '../world';

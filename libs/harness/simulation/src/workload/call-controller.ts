@@ -1,5 +1,5 @@
 import type { Rpc } from '@milena/cluster-protocol';
-import type { ActiveControllerChannel } from '@milena/raft-driver';
+import type { ActiveControllerChannel } from '@milena/controller-client';
 
 const CALL_TIMEOUT_MS = 2000;
 

@@ -1,6 +1,6 @@
+import { createActiveControllerChannel, type ActiveControllerChannel } from '@milena/controller-client';
 import type { Endpoint } from '@milena/model';
 import type { SeededRandom } from '@milena/platform/testing';
-import { createActiveControllerChannel, type ActiveControllerChannel } from '@milena/raft-driver';
 import type { World } from '../world';
 
 /** Options of `channelFromOutside`. */

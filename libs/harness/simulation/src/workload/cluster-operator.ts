@@ -4,9 +4,9 @@ import {
   incrementalAlterConfigsRpc,
   unregisterBrokerRpc,
 } from '@milena/cluster-protocol';
+import type { ActiveControllerChannel } from '@milena/controller-client';
 import type { MetadataImage } from '@milena/metadata';
 import { unreachable } from '@milena/model';
-import type { ActiveControllerChannel } from '@milena/raft-driver';
 import type { UncleanElectionRequests } from '../checkers/unclean-election-requests';
 import type { ChoiceStream } from '../choices/choice-stream';
 import type { World } from '../world';

@@ -6,10 +6,10 @@ import {
   registerBrokerRpc,
   type Rpc,
 } from '@milena/cluster-protocol';
+import type { ActiveControllerChannel } from '@milena/controller-client';
 import type { MetadataImage, SupportedFeature } from '@milena/metadata';
 import { offset, success, uuidFromBytes, type Result, type Uuid } from '@milena/model';
 import type { MemoryServer, SeededRandom } from '@milena/platform/testing';
-import type { ActiveControllerChannel } from '@milena/raft-driver';
 import type { ChoiceStream } from '../choices/choice-stream';
 import type { World } from '../world';
 import { callController } from './call-controller';

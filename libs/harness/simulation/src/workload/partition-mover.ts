@@ -1,7 +1,7 @@
 import { alterPartitionReassignmentsRpc } from '@milena/cluster-protocol';
+import type { ActiveControllerChannel } from '@milena/controller-client';
 import type { TopicPartition } from '@milena/model';
 import type { SeededRandom } from '@milena/platform/testing';
-import type { ActiveControllerChannel } from '@milena/raft-driver';
 import type { ChoiceStream } from '../choices/choice-stream';
 import type { World } from '../world';
 import { callController } from './call-controller';

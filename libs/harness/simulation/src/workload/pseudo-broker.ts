@@ -1,7 +1,7 @@
 import { brokerHeartbeatRpc, registerBrokerRpc } from '@milena/cluster-protocol';
+import type { ActiveControllerChannel } from '@milena/controller-client';
 import { SUPPORTED_FEATURES } from '@milena/metadata';
 import { uuidFromBytes, type Uuid } from '@milena/model';
-import type { ActiveControllerChannel } from '@milena/raft-driver';
 import type { World } from '../world';
 
 const CALL_TIMEOUT_MS = 2000;

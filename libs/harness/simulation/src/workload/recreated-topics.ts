@@ -4,10 +4,10 @@ import {
   createTopicsRpc,
   deleteTopicsRpc,
 } from '@milena/cluster-protocol';
+import type { ActiveControllerChannel } from '@milena/controller-client';
 import { produce } from '@milena/kafka-protocol';
 import { NO_EPOCH, unreachable, ZERO_OFFSET, type Endpoint, type Uuid } from '@milena/model';
 import type { SeededRandom } from '@milena/platform/testing';
-import type { ActiveControllerChannel } from '@milena/raft-driver';
 import { encodeBatch } from '@milena/record-batch';
 import type { ChoiceStream } from '../choices/choice-stream';
 import { KafkaClient } from '../clients/kafka-client';

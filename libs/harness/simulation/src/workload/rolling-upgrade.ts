@@ -1,4 +1,5 @@
 import { updateFeaturesRpc } from '@milena/cluster-protocol';
+import type { ActiveControllerChannel } from '@milena/controller-client';
 import {
   encodeMetadataRecord,
   METADATA_VERSION_FEATURE,
@@ -8,9 +9,8 @@ import {
   type SupportedFeature,
 } from '@milena/metadata';
 import type { SeededRandom } from '@milena/platform/testing';
-import type { ActiveControllerChannel } from '@milena/raft-driver';
-import type { Machine } from '../machine';
 import type { ChoiceStream } from '../choices/choice-stream';
+import type { Machine } from '../machine';
 import type { World } from '../world';
 import { callController } from './call-controller';
 

@@ -1,6 +1,6 @@
+import type { ActiveControllerChannel } from '@milena/controller-client';
 import { unreachable, type ErrorName } from '@milena/model';
 import type { SeededRandom } from '@milena/platform/testing';
-import type { ActiveControllerChannel } from '@milena/raft-driver';
 import type { VoterEntry } from '@milena/record-batch';
 import type { ChoiceStream } from '../choices/choice-stream';
 import type { Machine } from '../machine';

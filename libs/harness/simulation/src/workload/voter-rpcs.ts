@@ -1,12 +1,12 @@
 import { addVoterRpc, removeVoterRpc, updateFeaturesRpc, type Rpc } from '@milena/cluster-protocol';
-import type { ErrorName } from '@milena/model';
-import type { RaftResponseBase } from '@milena/raft';
 import {
   createQuorumLeaderChannel,
   type ActiveControllerChannel,
-  type FirstVoter,
   type QuorumLeaderChannel,
-} from '@milena/raft-driver';
+} from '@milena/controller-client';
+import type { ErrorName } from '@milena/model';
+import type { RaftResponseBase } from '@milena/raft';
+import type { FirstVoter } from '@milena/raft-driver';
 import type { ControllerNode } from '../nodes/controller-node';
 import type { SimulatedQuorum } from '../nodes/simulated-quorum';
 import type { World } from '../world';

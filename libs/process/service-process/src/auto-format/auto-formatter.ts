@@ -1,9 +1,9 @@
 import type { NodeConfig } from '@milena/config';
+import { createChannelCache, type ChannelCache } from '@milena/controller-client';
 import { endpointText, randomUuid, type Uuid } from '@milena/model';
-import type { NodeSecurity } from '@milena/node-security';
 import { noMeter, noTracer, type Logger, type Platform } from '@milena/platform';
 import { createNodePlatform } from '@milena/platform-node';
-import { createChannelCache, formatStorage, readMetaProperties, type ChannelCache } from '@milena/raft-driver';
+import { formatStorage, readMetaProperties } from '@milena/raft-driver';
 import {
   createGrpcConnector,
   createGrpcServer,
@@ -12,6 +12,7 @@ import {
   type GrpcServer,
 } from '@milena/rpc';
 import type { Service } from '@milena/telemetry';
+import type { NodeSecurity } from '../security/node-security';
 import { claimEmptyStorage } from './claim-empty-storage';
 import { decideFormat, type EmptyNode, type FormatDecision, type Survey } from './decide-format';
 import { FoundingObjections } from './founding-objections';

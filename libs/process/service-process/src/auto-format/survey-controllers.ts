@@ -1,7 +1,7 @@
 import { MalformedInput } from '@milena/bytes';
 import { confirmUnformattedRpc, describeQuorumRpc } from '@milena/cluster-protocol';
+import type { ChannelCache } from '@milena/controller-client';
 import { endpointText, isClusterId, type Endpoint } from '@milena/model';
-import type { ChannelCache } from '@milena/raft-driver';
 import type { ControllerState, Survey } from './decide-format';
 
 export interface SurveyOptions {

@@ -24,10 +24,10 @@ import {
   type RegisterBrokerResponse,
   type RegistrationStep,
 } from '@milena/controller';
+import type { ActiveControllerChannel } from '@milena/controller-client';
 import type { MetadataRecord } from '@milena/metadata';
 import { success, uuidFromBytes, ZERO_OFFSET, type Result, type Uuid } from '@milena/model';
 import type { Timers, UnaryOutcome } from '@milena/platform';
-import type { ActiveControllerChannel } from '@milena/raft-driver';
 import type { ScriptedMetadataLog } from './scripted-metadata-log';
 
 /** A test controller that runs the real controller's decision logic on a scripted log and can be taken down. */

@@ -1,12 +1,11 @@
 import { materializeBytes } from '@milena/bytes';
-import type { ProducerIdentity } from '@milena/coordinator';
 import { TRANSACTION_TOPIC } from '@milena/metadata';
-import { NO_EPOCH, offset, timestampMs } from '@milena/model';
+import { NO_EPOCH, offset, timestampMs, type ProducerIdentity } from '@milena/model';
 import { batchesOf, encodeBatch } from '@milena/record-batch';
 import type { AppendOutcome, FetchOutcome } from '@milena/replica-manager';
 import type { InitProducerResponse } from '@milena/transactions';
-import { committing, GroupCoordinatorFixture } from './group-coordinator-fixture';
 import { TOPIC, valuesOf, type BrokerFixtureOptions } from './broker-fixture';
+import { committing, GroupCoordinatorFixture } from './group-coordinator-fixture';
 
 const PARTITION = { topic: TOPIC.name, partition: 0 };
 /** The transactional id that the fixture uses. */

@@ -1,3 +1,4 @@
+import type { LeaderInfo } from '@milena/controller-client';
 import {
   failure,
   offset,
@@ -12,7 +13,6 @@ import {
 import type { CallOrigin, ChannelFailure, Timers, TraceContext } from '@milena/platform';
 import {
   UNKNOWN_IDENTITY,
-  type LeaderInfo,
   type MetadataLog,
   type MetadataLogListener,
   type ReplicaIdentity,

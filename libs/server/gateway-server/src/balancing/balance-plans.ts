@@ -1,8 +1,8 @@
-import { invalidField } from '@milena/admin-requests';
 import { planBalance, type Move, type Plan, type PlanRequest } from '@milena/balancer';
 import { crc32c } from '@milena/bytes';
 import { failure, success, type Result, type Steps } from '@milena/model';
 import type { AdminCall } from '../admin-method';
+import { invalidField } from '../requests/invalid-field';
 import type { ComputedPlan, Planner } from './planner';
 
 /** Maximum number of cached plans. The largest plan takes about 30 MB. */

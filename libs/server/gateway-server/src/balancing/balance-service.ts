@@ -1,9 +1,10 @@
-import { isNumberKey, partitionName, requestedPage } from '@milena/admin-requests';
 import { cancelBalanceRpc } from '@milena/cluster-protocol';
 import { success } from '@milena/model';
 import { BalanceService } from '@milena/proto';
 import { adminMethods, type AdminMethod } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
+import { isNumberKey, requestedPage } from '../requests/paging';
+import { partitionName } from '../requests/resource-name';
 import { balanceField } from './balance-message';
 import { BalancePlans } from './balance-plans';
 import { balancingOutcome } from './balancing-outcome';

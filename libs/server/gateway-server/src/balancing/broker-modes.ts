@@ -1,5 +1,4 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
-import { parseBrokerName } from '@milena/admin-requests';
 import { setBrokerModeRpc } from '@milena/cluster-protocol';
 import type { SetBrokerModeRequest } from '@milena/controller';
 import { isActiveBroker, isBalanceActive, isCordoned, type MetadataImage } from '@milena/metadata';
@@ -7,6 +6,7 @@ import type { Result } from '@milena/model';
 import { AdminBrokerMode, type AdminBrokerSchema } from '@milena/proto';
 import type { AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
+import { parseBrokerName } from '../requests/resource-name';
 import { balancingOutcome } from './balancing-outcome';
 import { moveLimits, type MoveLimitFields } from './move-limits';
 

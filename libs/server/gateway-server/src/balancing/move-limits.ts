@@ -1,6 +1,6 @@
-import { invalidField } from '@milena/admin-requests';
 import type { MoveLimits } from '@milena/metadata';
 import { success, type Result } from '@milena/model';
+import { invalidField } from '../requests/invalid-field';
 
 /** The fields by which a request limits replica moves. */
 export interface MoveLimitFields {

@@ -1,9 +1,9 @@
-import { parseTopicName, topicConfigName } from '@milena/admin-requests';
 import { planReplicationFactor, type Plan, type PlanRequest } from '@milena/balancer';
 import { success, type Result, type Steps } from '@milena/model';
 import { ReadConsistency, type TopicService } from '@milena/proto';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
+import { parseTopicName, topicConfigName } from '../requests/resource-name';
 import { getTopicConfig } from '../topics/topic-configs';
 import { findTopic, ofTopic } from '../topics/topic-message';
 import { moveLimits } from './move-limits';

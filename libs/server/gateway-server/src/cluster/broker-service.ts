@@ -1,12 +1,4 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
-import {
-  brokerName,
-  enumField,
-  listQuery,
-  parseBrokerName,
-  type ListFields,
-  type QueryFields,
-} from '@milena/admin-requests';
 import { unregisterBrokerRpc } from '@milena/cluster-protocol';
 import type { BrokerRegistration, MetadataImage } from '@milena/metadata';
 import { success, type Result } from '@milena/model';
@@ -23,7 +15,9 @@ import { brokerModeFields, setBrokerMode } from '../balancing/broker-modes';
 import { unknownBroker } from '../broker-calls';
 import { listBrokerConfigs, updateBrokerConfigs } from '../configs/broker-configs';
 import type { GatewayContext } from '../gateway-context';
+import { enumField, listQuery, type ListFields, type QueryFields } from '../lists/list-query';
 import type { ReadFields } from '../read-metadata';
+import { brokerName, parseBrokerName } from '../requests/resource-name';
 import { listLogDirectories } from './log-directories';
 import { listReplicaLogs } from './replica-logs';
 import { deleteStrayDirectories, listStrayDirectories } from './stray-directories';

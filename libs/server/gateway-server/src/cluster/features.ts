@@ -1,13 +1,4 @@
 import type { MessageShape } from '@bufbuild/protobuf';
-import {
-  featureName,
-  invalidEnum,
-  invalidField,
-  pageOf,
-  parseFeatureName,
-  requestedPage,
-  type PageFields,
-} from '@milena/admin-requests';
 import { updateFeaturesRpc } from '@milena/cluster-protocol';
 import type { FeatureUpgradeType } from '@milena/controller';
 import { SUPPORTED_FEATURES, type MetadataImage, type SupportedFeature } from '@milena/metadata';
@@ -15,8 +6,11 @@ import { failure, success, type Result } from '@milena/model';
 import { FeatureDirection, FeatureDirectionSchema, type ClusterService } from '@milena/proto';
 import type { AdminResponse, AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
-import type { ReadFields } from '../read-metadata';
 import { metadataOffsetField } from '../metadata-offset-field';
+import type { ReadFields } from '../read-metadata';
+import { invalidEnum, invalidField } from '../requests/invalid-field';
+import { pageOf, requestedPage, type PageFields } from '../requests/paging';
+import { featureName, parseFeatureName } from '../requests/resource-name';
 
 interface FeatureMessage {
   readonly name: string;

@@ -1,15 +1,10 @@
-import {
-  brokerName,
-  invalidField,
-  listQuery,
-  parseBrokerName,
-  type ListFields,
-  type QueryFields,
-} from '@milena/admin-requests';
 import type { Rpc } from '@milena/cluster-protocol';
 import { success, type Result } from '@milena/model';
 import type { AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
+import { listQuery, type ListFields, type QueryFields } from '../lists/list-query';
+import { invalidField } from '../requests/invalid-field';
+import { brokerName, parseBrokerName } from '../requests/resource-name';
 
 /** An item with the id of the broker that reported it. */
 export type OfBroker<Item> = Item & { readonly brokerId: number };

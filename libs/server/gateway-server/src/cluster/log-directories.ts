@@ -1,9 +1,9 @@
-import type { ListFields } from '@milena/admin-requests';
 import { listLogDirectoriesRpc, type BrokerLogDirectory } from '@milena/cluster-protocol';
 import { success } from '@milena/model';
 import type { BrokerService } from '@milena/proto';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
+import type { ListFields } from '../lists/list-query';
 import { listFromBrokers, type OfBroker } from './list-from-brokers';
 
 const FIELDS: ListFields<OfBroker<BrokerLogDirectory>> = {

@@ -1,11 +1,11 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
-import { invalidField } from '@milena/admin-requests';
 import { addVoterRpc, describeQuorumRpc, removeVoterRpc } from '@milena/cluster-protocol';
 import { errorInfo, failure, isUuid, success, type Result } from '@milena/model';
 import { QuorumService, type QuorumReplicaSchema } from '@milena/proto';
 import type { DescribeQuorumResponse, ReplicaProgress, VoterChangeResponse } from '@milena/raft';
 import { adminMethods, type AdminCall, type AdminMethod } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
+import { invalidField } from '../requests/invalid-field';
 import { timestampMessage } from '../timestamp';
 
 const DESCRIBE_TIMEOUT_MS = 5_000;

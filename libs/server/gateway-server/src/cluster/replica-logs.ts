@@ -1,10 +1,10 @@
-import { brokerName, parseBrokerName } from '@milena/admin-requests';
 import { listReplicaLogsRpc, type ReplicaLogState } from '@milena/cluster-protocol';
 import { success } from '@milena/model';
 import type { BrokerService } from '@milena/proto';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { partitionQuery } from '../lists/partition-query';
+import { brokerName, parseBrokerName } from '../requests/resource-name';
 
 /** Maximum number of logs that a broker returns in one response. */
 const LOGS_PER_REQUEST = 1_001;

@@ -1,12 +1,13 @@
-import { invalidField, partitionName } from '@milena/admin-requests';
 import { getReplicationConfigRpc } from '@milena/cluster-protocol';
 import { inconclusiveRestartCheck, restartCheck, type PartitionsAtRisk, type RestartCheck } from '@milena/controller';
+import { observeQuorum } from '@milena/controller-client';
 import { readyBrokers } from '@milena/metadata-follower';
 import { success, type Result } from '@milena/model';
 import { ReadConsistency, type ClusterService } from '@milena/proto';
-import { observeQuorum } from '@milena/raft-driver';
 import type { AdminCall, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
+import { invalidField } from '../requests/invalid-field';
+import { partitionName } from '../requests/resource-name';
 
 /** The handler of GetRestartCheck. Without a quorum it responds that the node must not stop, instead of failing. */
 export async function getRestartCheck(

@@ -1,4 +1,3 @@
-import { invalidField, parseBrokerName, type ListFields } from '@milena/admin-requests';
 import {
   deleteStrayDirectoriesRpc,
   listStrayDirectoriesRpc,
@@ -8,6 +7,9 @@ import { success } from '@milena/model';
 import type { BrokerService } from '@milena/proto';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
+import type { ListFields } from '../lists/list-query';
+import { invalidField } from '../requests/invalid-field';
+import { parseBrokerName } from '../requests/resource-name';
 import { listFromBrokers, type OfBroker } from './list-from-brokers';
 
 /** Maximum number of directories in one deletion, so that it ends within its timeout. */

@@ -1,4 +1,3 @@
-import { brokerName, parseBrokerName } from '@milena/admin-requests';
 import {
   getThroughputRpc,
   THROUGHPUT_SAMPLE_SECONDS,
@@ -11,6 +10,7 @@ import type { ClusterService } from '@milena/proto';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import { unknownBroker } from '../broker-calls';
 import type { GatewayContext } from '../gateway-context';
+import { brokerName, parseBrokerName } from '../requests/resource-name';
 
 /** Returns the throughput of all brokers or of one. It needs no quorum. */
 export async function getThroughput(

@@ -1,4 +1,3 @@
-import { invalidField, parseBrokerName } from '@milena/admin-requests';
 import { listConfigsRpc, listLogDirectoriesRpc } from '@milena/cluster-protocol';
 import { cordonedLogDirsProblem, describeClusterConfigEntries, withSourceIds } from '@milena/config-schema';
 import { failure, success, type Result } from '@milena/model';
@@ -7,6 +6,8 @@ import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import { unknownBroker } from '../broker-calls';
 import { configChanges } from '../config-changes';
 import type { GatewayContext } from '../gateway-context';
+import { invalidField } from '../requests/invalid-field';
+import { parseBrokerName } from '../requests/resource-name';
 import { listConfigs } from './config-list';
 import { updateConfigs } from './update-configs';
 

@@ -1,11 +1,11 @@
-import { enumField, listQuery, type ListFields, type QueryFields } from '@milena/admin-requests';
 import type { BrokerConfigEntry } from '@milena/cluster-protocol';
 import { CONFIG_SOURCES } from '@milena/config-schema';
-import { success, ZERO_OFFSET, type Offset, type Result } from '@milena/model';
 import type { MetadataImage } from '@milena/metadata';
+import { success, ZERO_OFFSET, type Offset, type Result } from '@milena/model';
 import { AdminConfigSource, ConfigSourceSchema, ReadConsistency } from '@milena/proto';
 import type { AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
+import { enumField, listQuery, type ListFields, type QueryFields } from '../lists/list-query';
 import type { ReadFields } from '../read-metadata';
 
 const SOURCES: ReadonlyMap<number, AdminConfigSource> = new Map([

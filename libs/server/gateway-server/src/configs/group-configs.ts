@@ -1,4 +1,3 @@
-import { parseGroupName } from '@milena/admin-requests';
 import { listConfigsRpc } from '@milena/cluster-protocol';
 import { isActiveBroker } from '@milena/metadata';
 import { failure } from '@milena/model';
@@ -6,6 +5,7 @@ import type { GroupService } from '@milena/proto';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { coordinatorOf } from '../groups/call-coordinator';
+import { parseGroupName } from '../requests/resource-name';
 import { listConfigs } from './config-list';
 import { updateConfigs } from './update-configs';
 

@@ -1,9 +1,9 @@
-import { brokerName } from '@milena/admin-requests';
 import { batchGetGroupOffsetsRpc, type BrokerGroupOffset, type BrokerListedGroup } from '@milena/cluster-protocol';
 import type { MetadataImage } from '@milena/metadata';
 import { failure, success, type Result } from '@milena/model';
 import type { AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
+import { brokerName } from '../requests/resource-name';
 import { lagOf, logEnds } from './offset-lag';
 
 const GROUPS_PER_REQUEST = 1_000;

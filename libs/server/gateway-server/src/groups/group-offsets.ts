@@ -1,13 +1,14 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
-import { groupName, parseGroupName, type QueryFields } from '@milena/admin-requests';
 import { listGroupOffsetsRpc, type BrokerGroupOffset } from '@milena/cluster-protocol';
 import { failure, success, type Result, type TopicPartition } from '@milena/model';
 import type { GroupOffsetSchema, GroupService } from '@milena/proto';
 import type { AdminResponse, AdminCall } from '../admin-method';
-import { callCoordinator } from './call-coordinator';
 import type { GatewayContext } from '../gateway-context';
+import type { QueryFields } from '../lists/list-query';
 import { partitionQuery } from '../lists/partition-query';
 import { partitionKey } from '../partition-key';
+import { groupName, parseGroupName } from '../requests/resource-name';
+import { callCoordinator } from './call-coordinator';
 import { lagOf, logEnds, type LogEnds } from './offset-lag';
 
 /** Maximum number of offsets that a broker returns in one response. */

@@ -8,9 +8,8 @@ import {
   listGroupOffsetsRpc,
   listGroupsRpc,
 } from '@milena/cluster-protocol';
-import { groupPartition } from '@milena/coordinator';
 import { consumerAssignment, consumerSubscription } from '@milena/kafka-protocol';
-import { failure, NO_EPOCH, offset, success } from '@milena/model';
+import { failure, groupPartition, NO_EPOCH, offset, success } from '@milena/model';
 import { LogPosition } from '@milena/proto';
 import { broker, GatewayFixture, served, testUuid, topic } from '../testing/gateway-fixture';
 

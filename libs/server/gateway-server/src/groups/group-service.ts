@@ -1,12 +1,12 @@
-import { brokerName, groupName, parseGroupName } from '@milena/admin-requests';
 import { deleteGroupRpc, describeGroupRpc, type BrokerDescribeGroupResponse } from '@milena/cluster-protocol';
 import { success } from '@milena/model';
 import { GroupService } from '@milena/proto';
 import { adminMethods, type AdminCall, type AdminMethod } from '../admin-method';
-import { callCoordinator } from './call-coordinator';
-import { checkEmpty } from './check-empty';
 import { listGroupConfigs, updateGroupConfigs } from '../configs/group-configs';
 import type { GatewayContext } from '../gateway-context';
+import { brokerName, groupName, parseGroupName } from '../requests/resource-name';
+import { callCoordinator } from './call-coordinator';
+import { checkEmpty } from './check-empty';
 import { groupMemberMessage } from './group-member-message';
 import { listGroupOffsets } from './group-offsets';
 import { groupStateMessage } from './group-state';

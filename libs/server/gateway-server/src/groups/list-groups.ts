@@ -1,19 +1,12 @@
-import {
-  brokerName,
-  enumField,
-  groupName,
-  invalidEnum,
-  listQuery,
-  parseTopicName,
-  partitionName,
-  type ListFields,
-} from '@milena/admin-requests';
 import { listGroupsRpc, type BrokerListGroupsRequest } from '@milena/cluster-protocol';
 import { OFFSETS_TOPIC, type MetadataImage } from '@milena/metadata';
 import { NO_NODE, success, type Result } from '@milena/model';
 import { GroupStateSchema, type GroupService } from '@milena/proto';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
+import { enumField, listQuery, type ListFields } from '../lists/list-query';
+import { invalidEnum } from '../requests/invalid-field';
+import { brokerName, groupName, parseTopicName, partitionName } from '../requests/resource-name';
 import { withLag, type GroupListing, type ListedGroup } from './group-lag';
 import { groupStateMessage, groupStateName } from './group-state';
 

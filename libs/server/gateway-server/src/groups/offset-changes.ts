@@ -1,4 +1,3 @@
-import { invalidField, parseGroupName, parseTopicName, topicName } from '@milena/admin-requests';
 import {
   commitGroupOffsetsRpc,
   deleteGroupOffsetsRpc,
@@ -9,6 +8,8 @@ import { ReadConsistency, type GroupService } from '@milena/proto';
 import type { AdminResponse, AdminCall, AdminRequest } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { partitionKey } from '../partition-key';
+import { invalidField } from '../requests/invalid-field';
+import { parseGroupName, parseTopicName, topicName } from '../requests/resource-name';
 import { findTopic } from '../topics/topic-message';
 import { callCoordinator } from './call-coordinator';
 import { checkEmpty } from './check-empty';

@@ -1,10 +1,10 @@
-import { brokerName } from '@milena/admin-requests';
 import type { BrokerGroupOffset } from '@milena/cluster-protocol';
 import type { MetadataImage } from '@milena/metadata';
 import { consumerLag, NO_NODE, type ReadableOffsets } from '@milena/model';
 import type { AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { partitionKey } from '../partition-key';
+import { brokerName } from '../requests/resource-name';
 import { leaderLogs } from '../topics/topic-partitions';
 
 /** Maximum number of partitions that a broker describes in one response. */

@@ -1,11 +1,12 @@
 import { timestampMs } from '@bufbuild/protobuf/wkt';
-import { invalidField, partitionName } from '@milena/admin-requests';
 import { findOffsetsRpc, type PartitionOffset } from '@milena/cluster-protocol';
 import { failure, NO_NODE, offset, success, type Result, type TopicPartition } from '@milena/model';
 import { LogPosition, type GroupService } from '@milena/proto';
 import type { AdminCall, AdminRequest } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { partitionKey } from '../partition-key';
+import { invalidField } from '../requests/invalid-field';
+import { partitionName } from '../requests/resource-name';
 import { leaderLogs, type PartitionWithLeader } from '../topics/topic-partitions';
 
 /** A partition to reset. `committedOffset` is required for a shift. */

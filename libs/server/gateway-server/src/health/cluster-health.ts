@@ -1,7 +1,7 @@
 import { create } from '@bufbuild/protobuf';
-import { brokerName } from '@milena/admin-requests';
 import { isActiveBroker, type MetadataImage } from '@milena/metadata';
 import { ClusterHealth_Status, ClusterHealthSchema, type ClusterHealth } from '@milena/proto';
+import { brokerName } from '../requests/resource-name';
 import { brokerFindings } from './broker-findings';
 import { corruptionFindings } from './corruption-findings';
 import { FINDING_CODES, type BrokerReports, type Finding } from './finding';

@@ -1,5 +1,5 @@
-import { topicName } from '@milena/admin-requests';
 import { OFFSETS_TOPIC, SHARE_STATE_TOPIC, TRANSACTION_TOPIC, type MetadataImage } from '@milena/metadata';
+import { topicName } from '../requests/resource-name';
 import type { BrokerReports, Finding } from './finding';
 
 const REPLICATION_FACTOR_KEYS = [

@@ -1,4 +1,3 @@
-import { partitionName, topicName } from '@milena/admin-requests';
 import {
   isActiveBroker,
   offlinePartitionsByAwaitedBroker,
@@ -7,6 +6,7 @@ import {
   type PartitionState,
 } from '@milena/metadata';
 import { NO_NODE } from '@milena/model';
+import { partitionName, topicName } from '../requests/resource-name';
 import { agreeing, named, type BrokerReports, type Finding } from './finding';
 
 /** Maximum number of partitions that a health report names. */

@@ -1,5 +1,5 @@
-import { nodeName } from '@milena/admin-requests';
 import type { DescribeQuorumResponse } from '@milena/raft';
+import { nodeName } from '../requests/resource-name';
 import { agreeing, named, type Finding } from './finding';
 
 /** A voter fetches at least twice per second. One that has not caught up for this long is down or stuck. */

@@ -1,5 +1,5 @@
-import { listQuery, type ListFields, type ListQuery, type QueryFields } from '@milena/admin-requests';
 import { success, type Result, type TopicPartition } from '@milena/model';
+import { listQuery, type ListFields, type ListQuery, type QueryFields } from './list-query';
 
 const PARTITION_MAX = 2 ** 31 - 1;
 

@@ -1,7 +1,7 @@
 import type { Rpc } from '@milena/cluster-protocol';
+import { callController, type ActiveControllerChannel } from '@milena/controller-client';
 import type { Result } from '@milena/model';
 import type { Clock } from '@milena/platform';
-import { callController, type ActiveControllerChannel } from '@milena/raft-driver';
 import type { AdminCall } from '../admin-method';
 
 /** Timeout of one call, including its wait for earlier calls. */

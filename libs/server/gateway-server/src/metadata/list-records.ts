@@ -1,9 +1,9 @@
-import { requestedPage } from '@milena/admin-requests';
 import { historyRecord, type ControllerHistory } from '@milena/metadata-history';
 import { success, type Result } from '@milena/model';
 import type { MetadataService } from '@milena/proto';
 import { notRetained } from '@milena/raft-driver';
 import type { AdminRequest, AdminResponse } from '../admin-method';
+import { requestedPage } from '../requests/paging';
 import { offsetOf } from './log-position';
 import type { RecordView } from './record-view';
 

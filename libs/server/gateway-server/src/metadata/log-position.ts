@@ -1,7 +1,8 @@
 import type { Timestamp } from '@bufbuild/protobuf/wkt';
-import { invalidField, requestedTime } from '@milena/admin-requests';
 import type { ControllerHistory } from '@milena/metadata-history';
 import { success, type Result } from '@milena/model';
+import { invalidField } from '../requests/invalid-field';
+import { requestedTime } from '../requests/timestamp-field';
 
 /** A oneof of a request that holds an offset or a time. */
 interface Position {

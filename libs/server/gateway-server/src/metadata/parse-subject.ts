@@ -1,7 +1,7 @@
-import { invalidField } from '@milena/admin-requests';
 import type { HistorySubject } from '@milena/metadata-history';
 import { success, type Result } from '@milena/model';
 import { isZnodePath } from '@milena/zookeeper';
+import { invalidField } from '../requests/invalid-field';
 
 const TOPIC = /^topics\/([^/]+)(?:\/partitions\/(\d{1,9}))?$/;
 const BROKER = /^brokers\/(\d{1,10})$/;

@@ -1,4 +1,3 @@
-import { requestedPage } from '@milena/admin-requests';
 import { imageRecords } from '@milena/metadata';
 import { Replay, type ControllerHistory, type MetadataMoment } from '@milena/metadata-history';
 import { success, type Result } from '@milena/model';
@@ -7,6 +6,7 @@ import type { MetadataService } from '@milena/proto';
 import { notRetained } from '@milena/raft-driver';
 import type { AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
+import { requestedPage } from '../requests/paging';
 import { timestampMessage } from '../timestamp';
 import { isPairKey } from './list-records';
 import { offsetOf } from './log-position';

@@ -1,5 +1,4 @@
 import { create, type JsonObject } from '@bufbuild/protobuf';
-import { invalidField } from '@milena/admin-requests';
 import { METADATA_RECORD_IDS } from '@milena/metadata';
 import {
   isAbout,
@@ -15,6 +14,7 @@ import { MetadataLogRecordSchema, type MetadataLogRecord } from '@milena/proto';
 import { isPathVisible } from '@milena/zookeeper';
 import type { AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
+import { invalidField } from '../requests/invalid-field';
 import { timestampMessage } from '../timestamp';
 import { znodeViewer } from '../znodes/znode-viewer';
 import { parseSubject } from './parse-subject';

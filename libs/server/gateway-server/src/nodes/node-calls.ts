@@ -1,4 +1,3 @@
-import { nodeName } from '@milena/admin-requests';
 import {
   callBrokerNodeRpc,
   getNodeRpc,
@@ -9,13 +8,14 @@ import {
   type NodeRoles,
   type Rpc,
 } from '@milena/cluster-protocol';
+import { callFailure, decodePeerResponse, createChannelCache, type ChannelCache } from '@milena/controller-client';
 import type { MetadataImage } from '@milena/metadata';
 import { failure, type Failure, type Result } from '@milena/model';
 import type { LocalNode } from '@milena/node-service';
 import type { Connector } from '@milena/platform';
-import { callFailure, decodePeerResponse, createChannelCache, type ChannelCache } from '@milena/raft-driver';
 import type { AdminCall } from '../admin-method';
 import type { BrokerCalls } from '../broker-calls';
+import { nodeName } from '../requests/resource-name';
 
 const TIMEOUT_MS = 3_000;
 

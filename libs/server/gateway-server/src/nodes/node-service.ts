@@ -1,4 +1,3 @@
-import { invalidField, listQuery, nodeName, parseNodeName, type ListFields } from '@milena/admin-requests';
 import {
   getDiagnosticsRpc,
   getNodeRpc,
@@ -6,11 +5,14 @@ import {
   type NodeDiagnostics,
   type NodeInfo,
 } from '@milena/cluster-protocol';
-import { failure, parseLogLevel, success } from '@milena/model';
 import type { MetadataImage } from '@milena/metadata';
+import { failure, parseLogLevel, success } from '@milena/model';
 import { NodeService } from '@milena/proto';
 import { adminMethods, type AdminMethod } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
+import { listQuery, type ListFields } from '../lists/list-query';
+import { invalidField } from '../requests/invalid-field';
+import { nodeName, parseNodeName } from '../requests/resource-name';
 import { timestampMessage } from '../timestamp';
 
 /** A broker renders its metrics between other work, which takes seconds if it is busy and has many partitions. */

@@ -1,4 +1,3 @@
-import { partitionName } from '@milena/admin-requests';
 import { MalformedInput } from '@milena/bytes';
 import type { StoredBatches } from '@milena/cluster-protocol';
 import { failure, success, type Result, type TopicPartition } from '@milena/model';
@@ -11,6 +10,7 @@ import {
   verifyCrc,
   type BatchView,
 } from '@milena/record-batch';
+import { partitionName } from '../requests/resource-name';
 import type { RecordPage } from './record-page';
 
 /** How long a scan may block the event loop, plus the time for one record. */

@@ -1,9 +1,10 @@
-import { invalidField, requestedTime } from '@milena/admin-requests';
 import { advanceLogStartsRpc, type LogRange } from '@milena/cluster-protocol';
 import { offset, success, type Offset, type Result } from '@milena/model';
 import type { RecordService } from '@milena/proto';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
+import { invalidField } from '../requests/invalid-field';
+import { requestedTime } from '../requests/timestamp-field';
 import { logRanges, TopicLeaders } from './topic-leaders';
 
 /** Timeout of the call to a leader, which writes to its disk for each partition. */

@@ -1,9 +1,10 @@
 import { durationMs } from '@bufbuild/protobuf/wkt';
-import { invalidField, requestedPage } from '@milena/admin-requests';
 import { failure, success, type Result } from '@milena/model';
 import type { RecordService } from '@milena/proto';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
+import { invalidField } from '../requests/invalid-field';
+import { requestedPage } from '../requests/paging';
 import type { BatchScanner } from './batch-scanner';
 import { readOptions } from './read-options';
 import { recordFilter, type RecordTest } from './record-filter';

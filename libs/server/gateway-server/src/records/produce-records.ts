@@ -1,10 +1,11 @@
-import { invalidField, requestedTime } from '@milena/admin-requests';
 import { appendBatchesRpc } from '@milena/cluster-protocol';
 import { NO_EPOCH, NO_NODE, success, timestampMs, ZERO_OFFSET, type Result } from '@milena/model';
 import type { RecordService } from '@milena/proto';
 import { encodeBatch, partitionOfKey, type NewRecord } from '@milena/record-batch';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
+import { invalidField } from '../requests/invalid-field';
+import { requestedTime } from '../requests/timestamp-field';
 import { logRanges, TopicLeaders } from './topic-leaders';
 
 /** How long a leader waits for its in-sync replicas. */

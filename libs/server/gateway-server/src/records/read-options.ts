@@ -1,8 +1,9 @@
-import { invalidEnum, invalidField, requestedTime } from '@milena/admin-requests';
 import { readBatchesRpc, type LogRange } from '@milena/cluster-protocol';
 import { offset, success, type Offset, type Result } from '@milena/model';
 import { IsolationLevel, IsolationLevelSchema, type RecordService } from '@milena/proto';
 import type { AdminRequest } from '../admin-method';
+import { invalidEnum, invalidField } from '../requests/invalid-field';
+import { requestedTime } from '../requests/timestamp-field';
 import { type LeaderRequestOf } from './topic-leaders';
 
 /** Size of one read from a broker. What does not fit in a page is read again for the next page, so it is small. */

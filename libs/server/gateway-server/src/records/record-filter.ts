@@ -1,9 +1,9 @@
-import { invalidField } from '@milena/admin-requests';
 import { success, type Result } from '@milena/model';
 import { compilePattern, patternProblem } from '@milena/patterns';
 import type { RecordService } from '@milena/proto';
 import type { LazyRecord } from '@milena/record-batch';
 import type { AdminRequest } from '../admin-method';
+import { invalidField } from '../requests/invalid-field';
 
 const CHARACTERS_MAX = 1_000;
 const HEADERS_MAX = 1_000;

@@ -1,7 +1,7 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
-import { isTimestamp } from '@milena/admin-requests';
 import type { AdminRecordSchema } from '@milena/proto';
 import type { LazyRecord } from '@milena/record-batch';
+import { isTimestamp } from '../requests/timestamp-field';
 import { timestampMessage } from '../timestamp';
 import type { RecordTest } from './record-filter';
 

@@ -1,7 +1,7 @@
-import { partitionName } from '@milena/admin-requests';
 import type { LogRange } from '@milena/cluster-protocol';
 import { failure, success, type Result } from '@milena/model';
 import type { Clock } from '@milena/platform';
+import { partitionName } from '../requests/resource-name';
 import type { BatchScanner } from './batch-scanner';
 import { nextBatches, startOffset, type ReadOptions } from './read-options';
 import type { RecordPage } from './record-page';

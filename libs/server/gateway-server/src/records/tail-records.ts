@@ -1,8 +1,8 @@
-import { invalidField } from '@milena/admin-requests';
 import { success, type Failure, type Result } from '@milena/model';
 import type { RecordService } from '@milena/proto';
 import type { AdminRequest, AdminStream, AdminStreamCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
+import { invalidField } from '../requests/invalid-field';
 import type { BatchScanner } from './batch-scanner';
 import { nextBatches, readOptions, startOffset, type ReadOptions, type StartPosition } from './read-options';
 import { recordFilter } from './record-filter';

@@ -1,10 +1,11 @@
-import { invalidField, parseTopicName, partitionName, topicName } from '@milena/admin-requests';
 import { getLogRangesRpc, type PartitionResults, type Rpc, type TopicAccess } from '@milena/cluster-protocol';
 import type { TopicImage } from '@milena/metadata';
 import { errorInfo, failure, NO_NODE, success, type Failure, type Result } from '@milena/model';
 import { ReadConsistency } from '@milena/proto';
 import type { AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
+import { invalidField } from '../requests/invalid-field';
+import { parseTopicName, partitionName, topicName } from '../requests/resource-name';
 
 /** How long a unary call waits for a leader change or for the caller's quota. */
 const RETRY_TIMEOUT_MS = 5_000;

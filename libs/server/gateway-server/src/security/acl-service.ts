@@ -1,10 +1,11 @@
-import { invalidField, listQuery, type ListFields } from '@milena/admin-requests';
 import { alterAclsRpc } from '@milena/cluster-protocol';
 import { aclKey, numberedAcl, parseAcl, type Acl } from '@milena/metadata';
 import { failure, success, type Result } from '@milena/model';
 import { AclService } from '@milena/proto';
 import { adminMethods, type AdminCall, type AdminMethod } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
+import { listQuery, type ListFields } from '../lists/list-query';
+import { invalidField } from '../requests/invalid-field';
 
 const DISABLED = failure('SECURITY_DISABLED', 'no authorizer is configured');
 

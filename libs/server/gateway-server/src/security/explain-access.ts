@@ -1,4 +1,3 @@
-import { brokerName, invalidField, parseBrokerName } from '@milena/admin-requests';
 import { getAuthorizerConfigRpc } from '@milena/cluster-protocol';
 import { CLUSTER_RESOURCE, isActiveBroker, parseAcl } from '@milena/metadata';
 import { addressBytes, failure, success } from '@milena/model';
@@ -6,6 +5,8 @@ import { AccessCause, type UserService } from '@milena/proto';
 import { decideAccess } from '@milena/security';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
+import { invalidField } from '../requests/invalid-field';
+import { brokerName, parseBrokerName } from '../requests/resource-name';
 
 /** Number of brokers that are tried if the request names none. Each may take the whole timeout of a call. */
 const BROKERS_TRIED = 3;

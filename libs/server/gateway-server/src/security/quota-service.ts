@@ -1,11 +1,12 @@
-import { invalidField, listQuery, type ListFields } from '@milena/admin-requests';
 import { alterClientQuotasRpc } from '@milena/cluster-protocol';
 import { quotaEntityKey, type ClientQuota, type QuotaEntity, type QuotaEntityType } from '@milena/metadata';
 import { failure, success, type Result } from '@milena/model';
 import { QuotaService, ReadConsistency, type AdminQuotaEntity } from '@milena/proto';
 import { adminMethods, type AdminCall, type AdminMethod } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
+import { listQuery, type ListFields } from '../lists/list-query';
 import { metadataOffsetField } from '../metadata-offset-field';
+import { invalidField } from '../requests/invalid-field';
 
 const FIELDS: ListFields<ClientQuota> = {
   user: { type: 'string', of: ({ entity }) => entity.user ?? '' },

@@ -1,11 +1,13 @@
-import { invalidField, listQuery, parseUserName, userName, type ListFields } from '@milena/admin-requests';
 import { alterUserScramCredentialsRpc } from '@milena/cluster-protocol';
 import type { MetadataImage, ScramCredential, ScramMechanism } from '@milena/metadata';
 import { failure, success, type Result } from '@milena/model';
 import { ReadConsistency, UserService } from '@milena/proto';
 import { adminMethods, type AdminCall, type AdminMethod, type AdminRequest } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
+import { listQuery, type ListFields } from '../lists/list-query';
 import type { ReadFields } from '../read-metadata';
+import { invalidField } from '../requests/invalid-field';
+import { parseUserName, userName } from '../requests/resource-name';
 import { explainAccess } from './explain-access';
 import { getCaller } from './get-caller';
 

@@ -1,7 +1,8 @@
 import { readIndexRpc } from '@milena/cluster-protocol';
+import type { LeaderInfo } from '@milena/controller-client';
 import { encodeMetadataRecord, type MetadataRecord } from '@milena/metadata';
 import { failure, NO_NODE, offset, success, timestampMs, type Offset, type Result } from '@milena/model';
-import type { LeaderInfo, MetadataLogListener } from '@milena/raft-driver';
+import type { MetadataLogListener } from '@milena/raft-driver';
 import type { GatewayServerOptions } from '../gateway-server';
 
 /** A metadata log whose committed records, leader and quorum health a spec controls. */

@@ -1,5 +1,4 @@
 import { create } from '@bufbuild/protobuf';
-import { listQuery, topicName, type ListFields } from '@milena/admin-requests';
 import type { Throughput } from '@milena/cluster-protocol';
 import { isInternalTopic, type MetadataImage } from '@milena/metadata';
 import { failure, success, type Failure } from '@milena/model';
@@ -8,6 +7,8 @@ import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import { queryThroughput, sumThroughput } from '../cluster/throughput';
 import type { GatewayContext } from '../gateway-context';
 import { highestLags } from '../groups/list-groups';
+import { listQuery, type ListFields } from '../lists/list-query';
+import { topicName } from '../requests/resource-name';
 import { topicMessage } from './topic-message';
 import { NAMED_TOPICS_MAX, withSizes, type SizedTopic } from './topic-sizes';
 

@@ -1,4 +1,3 @@
-import { invalidField, parseTopicName, topicName } from '@milena/admin-requests';
 import {
   createPartitionsRpc,
   createTopicsRpc,
@@ -12,8 +11,10 @@ import { ReadConsistency, type TopicService } from '@milena/proto';
 import type { AdminResponse, AdminCall, AdminRequest } from '../admin-method';
 import { configChanges } from '../config-changes';
 import type { GatewayContext, MetadataChange } from '../gateway-context';
-import { aboutTopic, findTopic, ofTopic, topicMessage, type TopicMessage } from './topic-message';
 import { metadataOffsetField } from '../metadata-offset-field';
+import { invalidField } from '../requests/invalid-field';
+import { parseTopicName, topicName } from '../requests/resource-name';
+import { aboutTopic, findTopic, ofTopic, topicMessage, type TopicMessage } from './topic-message';
 
 type Request<Name extends keyof typeof TopicService.method> = AdminRequest<typeof TopicService, Name>;
 

@@ -1,13 +1,4 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
-import {
-  enumField,
-  listQuery,
-  parseTopicConfigName,
-  topicConfigName,
-  topicName,
-  type ListFields,
-  type QueryFields,
-} from '@milena/admin-requests';
 import { listTopicConfigsRpc, type BrokerTopicConfig } from '@milena/cluster-protocol';
 import { TOPIC_KEYS, topicKeyValidValues, type KeyTable } from '@milena/config-schema';
 import { isActiveBroker, type MetadataImage, type TopicImage } from '@milena/metadata';
@@ -21,7 +12,9 @@ import {
 } from '@milena/proto';
 import type { AdminResponse, AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
+import { enumField, listQuery, type ListFields, type QueryFields } from '../lists/list-query';
 import type { ReadFields } from '../read-metadata';
+import { parseTopicConfigName, topicConfigName, topicName } from '../requests/resource-name';
 import { aboutTopic, findTopic } from './topic-message';
 
 type ConfigMessage = MessageInitShape<typeof AdminTopicConfigSchema>;

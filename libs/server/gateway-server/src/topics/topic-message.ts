@@ -1,9 +1,9 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
-import { parseTopicName, topicName } from '@milena/admin-requests';
 import { isInternalTopic, type MetadataImage, type TopicImage } from '@milena/metadata';
 import { failure, success, type Failure, type Result } from '@milena/model';
 import type { TopicSchema } from '@milena/proto';
 import type { Access } from '@milena/security';
+import { parseTopicName, topicName } from '../requests/resource-name';
 
 /** The fields of the admin API's Topic message. */
 export type TopicMessage = MessageInitShape<typeof TopicSchema>;

@@ -1,5 +1,4 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
-import { invalidEnum, invalidField, parseTopicName, partitionName } from '@milena/admin-requests';
 import { alterPartitionReassignmentsRpc, electLeadersRpc, incrementalAlterConfigsRpc } from '@milena/cluster-protocol';
 import { REASSIGNMENT_THROTTLE_KEY } from '@milena/config-schema';
 import {
@@ -19,9 +18,11 @@ import {
 } from '@milena/proto';
 import type { AdminResponse, AdminCall, AdminRequest } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
+import { metadataOffsetField } from '../metadata-offset-field';
+import { invalidEnum, invalidField } from '../requests/invalid-field';
+import { parseTopicName, partitionName } from '../requests/resource-name';
 import { reassignmentMessage, type ReassignmentMessage } from './list-reassignments';
 import { findTopic, ofTopic } from './topic-message';
-import { metadataOffsetField } from '../metadata-offset-field';
 
 type Request<Name extends keyof typeof TopicService.method> = AdminRequest<typeof TopicService, Name>;
 

@@ -1,8 +1,8 @@
-import { partitionName } from '@milena/admin-requests';
 import type { Rpc } from '@milena/cluster-protocol';
 import { failure, NO_NODE, type Result, type TopicPartition } from '@milena/model';
 import type { AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
+import { partitionName } from '../requests/resource-name';
 
 /** Sends a request to the leader of the partition that the request names. */
 export async function callLeader<Request extends TopicPartition, Response>(

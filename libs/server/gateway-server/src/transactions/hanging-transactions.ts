@@ -1,7 +1,6 @@
 // Finds and aborts hanging transactions (KIP-664). A partition is added to a transaction at the coordinator before the
 // first record is appended, and removed after the marker. A transaction is therefore hanging if its coordinator does
 // not have the partition at a moment when the transaction is open in it.
-import { brokerName, parsePartitionName, parseTopicName, partitionName } from '@milena/admin-requests';
 import {
   abortTransactionRpc,
   listOpenTransactionsRpc,
@@ -14,6 +13,7 @@ import { failure, NO_NODE, success, type Result } from '@milena/model';
 import { ReadConsistency, type AdminTransactionService } from '@milena/proto';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
+import { brokerName, parsePartitionName, parseTopicName, partitionName } from '../requests/resource-name';
 import { findTopic } from '../topics/topic-message';
 import { callLeader } from './call-leader';
 import { naturalField } from './natural-field';

@@ -1,5 +1,5 @@
-import { invalidField } from '@milena/admin-requests';
 import { success, type Result } from '@milena/model';
+import { invalidField } from '../requests/invalid-field';
 
 /** Converts the int64 request field `field`, which must not be negative, to a number. */
 export function naturalField(field: string, value: bigint): Result<number> {

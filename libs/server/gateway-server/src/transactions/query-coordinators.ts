@@ -1,9 +1,9 @@
-import { brokerName, partitionName } from '@milena/admin-requests';
 import { listTransactionsRpc, type ListTransactionsRequest } from '@milena/cluster-protocol';
 import { TRANSACTION_TOPIC, type MetadataImage } from '@milena/metadata';
 import { NO_NODE } from '@milena/model';
 import type { AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
+import { brokerName, partitionName } from '../requests/resource-name';
 
 /**
  * Sends a list request to all transaction coordinators in parallel, and returns their transactional ids sorted by id.

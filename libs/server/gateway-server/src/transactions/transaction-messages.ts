@@ -1,7 +1,8 @@
-import { brokerName, isTimestamp, partitionName, transactionName } from '@milena/admin-requests';
 import type { CoordinatedTransaction, PartitionProducer } from '@milena/cluster-protocol';
 import { AdminTransactionState as State } from '@milena/proto';
 import type { Access } from '@milena/security';
+import { brokerName, partitionName, transactionName } from '../requests/resource-name';
+import { isTimestamp } from '../requests/timestamp-field';
 import { timestampMessage } from '../timestamp';
 
 /** Kafka's name of each transaction state. */

@@ -1,11 +1,12 @@
-import { invalidEnum, pageOf, parsePartitionName, parseTransactionName, requestedPage } from '@milena/admin-requests';
 import { describeTransactionRpc, listProducersRpc } from '@milena/cluster-protocol';
-import { groupPartition } from '@milena/coordinator';
 import { TRANSACTION_TOPIC } from '@milena/metadata';
-import { failure, NO_NODE, success } from '@milena/model';
+import { failure, groupPartition, NO_NODE, success } from '@milena/model';
 import { AdminTransactionService, AdminTransactionStateSchema } from '@milena/proto';
 import { adminMethods, type AdminCall, type AdminMethod, type AdminRequest, type AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
+import { invalidEnum } from '../requests/invalid-field';
+import { pageOf, requestedPage } from '../requests/paging';
+import { parsePartitionName, parseTransactionName } from '../requests/resource-name';
 import { callLeader } from './call-leader';
 import { abortHangingTransaction, findHangingTransactions } from './hanging-transactions';
 import { naturalField } from './natural-field';

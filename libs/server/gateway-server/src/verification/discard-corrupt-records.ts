@@ -1,10 +1,10 @@
-import { invalidField } from '@milena/admin-requests';
 import { discardCorruptRecordsRpc } from '@milena/cluster-protocol';
 import { failure, success } from '@milena/model';
 import type { TopicService } from '@milena/proto';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { TopicLeaders } from '../records/topic-leaders';
+import { invalidField } from '../requests/invalid-field';
 
 /** A broker rewrites every corrupt segment of its replica before it responds. */
 const BROKER_TIMEOUT_MS = 600_000;

@@ -1,10 +1,12 @@
-import { invalidField, nodeName, pageOf, requestedPage } from '@milena/admin-requests';
 import { listShimClientsRpc, listShimWatchesRpc, watchKey, type Rpc } from '@milena/cluster-protocol';
 import { success } from '@milena/model';
 import type { ZnodeService } from '@milena/proto';
 import { clientSessionId, isPathVisible, isZnodePath, sessionIdText } from '@milena/zookeeper';
 import type { AdminCall, AdminRequest, AdminResponse } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
+import { invalidField } from '../requests/invalid-field';
+import { pageOf, requestedPage } from '../requests/paging';
+import { nodeName } from '../requests/resource-name';
 import { znodeViewer } from './znode-viewer';
 
 const EPHEMERALS_MAX = 100;

@@ -1,4 +1,3 @@
-import { invalidField, pageOf, requestedPage } from '@milena/admin-requests';
 import type { AclEntry, ZnodesImage } from '@milena/metadata';
 import { failure, success, type Result } from '@milena/model';
 import { ZnodeService } from '@milena/proto';
@@ -6,6 +5,8 @@ import { ClientZnode, isZnodePath, maskedAclEntry, mayRead, sessionIdText, znode
 import { adminMethods, type AdminCall, type AdminMethod } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import type { ReadFields } from '../read-metadata';
+import { invalidField } from '../requests/invalid-field';
+import { pageOf, requestedPage } from '../requests/paging';
 import { timestampMessage } from '../timestamp';
 import { listSessions, listWatches } from './shim-lists';
 import { znodeViewer } from './znode-viewer';

@@ -1,3 +1,4 @@
+import type { LeaderInfo } from '@milena/controller-client';
 import {
   addOffset,
   invariant,
@@ -9,11 +10,11 @@ import {
 } from '@milena/model';
 import type { Leadership, RaftLog } from '@milena/raft';
 import type { BatchView } from '@milena/record-batch';
-import type { CommittedBatches } from './committed-batches';
-import { committedLeaderChange } from '../log/committed-batch';
 import { isElectionInProgress } from '../election-in-progress';
+import { committedLeaderChange } from '../log/committed-batch';
+import { type MetadataLogListener } from '../metadata-log';
 import type { SnapshotStore } from '../snapshots/snapshot-store';
-import { type LeaderInfo, type MetadataLogListener } from '../metadata-log';
+import type { CommittedBatches } from './committed-batches';
 
 /**
  * Steps of a snapshot or a large batch that a listener runs before yielding to the event loop: a few milliseconds of work. The first

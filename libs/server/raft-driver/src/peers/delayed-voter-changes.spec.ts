@@ -1,9 +1,9 @@
 import { addVoterRpc, removeVoterRpc } from '@milena/cluster-protocol';
+import { createQuorumLeaderChannel } from '@milena/controller-client';
 import type { Channel, Connector } from '@milena/platform';
 import { createSeededRandom } from '@milena/platform/testing';
 import { readMetaProperties } from '../storage/meta-properties';
 import { DriverCluster, endpointOf } from '../testing/driver-cluster';
-import { createQuorumLeaderChannel } from './quorum-leader-channel';
 
 /** Three voters, and an operator whose next voter change can be held back after its connection was reset. */
 async function setUp() {

@@ -1,3 +1,4 @@
+import { decodeOrUndefined } from '@milena/controller-client';
 import { type Endpoint, endpointText, NO_NODE, type Uuid } from '@milena/model';
 import type {
   Channel,
@@ -11,7 +12,7 @@ import type {
 import type { DescribeReplicaRequest, OutgoingRequest, RaftRequest, RaftResponse, ReplicaKey } from '@milena/raft';
 import { createFetchStream, type FetchStream } from './fetch-stream';
 import type { RaftClientHandlers } from './raft-client-handlers';
-import { decodeOrUndefined, unaryCall } from './unary-call';
+import { unaryCall } from './unary-call';
 
 /** Timeout of the DescribeReplica request that `greet` sends, in milliseconds. */
 const GREETING_TIMEOUT_MS = 2000;

@@ -1,4 +1,3 @@
-import { MalformedInput } from '@milena/bytes';
 import {
   addVoterRpc,
   beginQuorumEpochRpc,
@@ -61,17 +60,4 @@ function callOf<Request>(
   request: Request,
 ): UnaryCall {
   return { method: rpc.method, encoded: rpc.encodeRequest(request), decode: (bytes) => rpc.decodeResponse(bytes) };
-}
-
-/** Decodes a response; undefined if it is malformed. */
-export function decodeOrUndefined<Response>(
-  decode: (bytes: Uint8Array) => Response,
-  bytes: Uint8Array,
-): Response | undefined {
-  try {
-    return decode(bytes);
-  } catch (error) {
-    if (error instanceof MalformedInput) return undefined;
-    throw error;
-  }
 }

@@ -1,3 +1,4 @@
+import type { LeaderInfo } from '@milena/controller-client';
 import type { LogConfig } from '@milena/log-store';
 import {
   addOffset,
@@ -27,11 +28,11 @@ import {
   memoryCompressor,
 } from '@milena/platform/testing';
 import type { MetadataRetention } from '../log/clean-log';
-import { type FirstVoter, formatStorage, metadataDir } from '../storage/format-storage';
-import { readMetaProperties } from '../storage/meta-properties';
-import type { CommittedBatch, LeaderInfo, MetadataLogListener, MetadataSnapshot } from '../metadata-log';
+import type { CommittedBatch, MetadataLogListener, MetadataSnapshot } from '../metadata-log';
 import { createRaftDriver, type RaftDriver } from '../raft-driver';
 import type { StaticVoter, VoterAccess } from '../raft-driver-options';
+import { type FirstVoter, formatStorage, metadataDir } from '../storage/format-storage';
+import { readMetaProperties } from '../storage/meta-properties';
 
 export const LOG_DIR = '/data';
 /** The cluster id of every DriverCluster. */

@@ -1,9 +1,9 @@
 import { callController } from '@milena/broker-lifecycle';
 import { assignDirectoriesRpc } from '@milena/cluster-protocol';
 import type { AssignDirectoriesRequest } from '@milena/controller';
+import type { ActiveControllerChannel } from '@milena/controller-client';
 import { failure, type Result } from '@milena/model';
 import { BatchingSender, type Logger, type Timers } from '@milena/platform';
-import type { ActiveControllerChannel } from '@milena/raft-driver';
 import type { Partition } from '../partition/partition';
 
 const CALL_TIMEOUT_MS = 5_000;

@@ -1,9 +1,9 @@
 import { callController } from '@milena/broker-lifecycle';
 import { alterPartitionRpc } from '@milena/cluster-protocol';
 import type { AlterPartitionOutcome, AlterPartitionRequest, AlterPartitionResponse } from '@milena/controller';
+import type { ActiveControllerChannel } from '@milena/controller-client';
 import type { ErrorName, Result, Uuid } from '@milena/model';
 import { BatchingSender, type Logger, type Timers, type Tracer } from '@milena/platform';
-import type { ActiveControllerChannel } from '@milena/raft-driver';
 import type { IsrProposal } from '@milena/replication';
 import type { Partition } from '../partition/partition';
 import { startIsrChangeTrace } from './isr-change-trace';

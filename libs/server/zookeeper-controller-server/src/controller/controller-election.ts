@@ -1,7 +1,7 @@
 import { MalformedInput } from '@milena/bytes';
+import type { LeaderInfo } from '@milena/controller-client';
 import type { Endpoint } from '@milena/model';
 import type { Clock, Logger } from '@milena/platform';
-import type { LeaderInfo } from '@milena/raft-driver';
 import {
   callTo,
   readBrokerBody,
@@ -21,8 +21,8 @@ import {
   type FormerEpoch,
   type ZnodeAcl,
 } from '@milena/zookeeper-controller';
-import { isPermanentError } from '../session/permanent-errors';
 import type { NodeSession } from '../session/node-session';
+import { isPermanentError } from '../session/permanent-errors';
 import type { ControllerLeadership, WonEpoch } from './controller-leadership';
 
 /** Maximum interval between reads of /controller, even if its watch does not fire. */

@@ -1,8 +1,8 @@
 import { callController } from '@milena/broker-lifecycle';
 import { announceZkBrokerRpc } from '@milena/cluster-protocol';
+import { createActiveControllerChannel, type ActiveControllerChannel } from '@milena/controller-client';
 import type { Endpoint, Uuid } from '@milena/model';
 import type { Connector, Platform, Timer } from '@milena/platform';
-import { createActiveControllerChannel, type ActiveControllerChannel } from '@milena/raft-driver';
 
 const INTERVAL_MS = 1_000;
 const CALL_TIMEOUT_MS = 2_000;

@@ -1,4 +1,4 @@
-import type { QuorumLink } from '@milena/raft-driver';
+import type { QuorumLink } from '@milena/controller-client';
 import { isSynthetic, pushedOffset, quorumOffset } from '../metadata-offsets';
 
 /** Tracks whether a KRaft quorum holds /controller, and converts between its offsets and the pushed ones. */

@@ -2,6 +2,7 @@ import { DEFAULT_BROKER_LIMITS, BrokerServer, type AppendOutcome } from '@milena
 import { materializeBytes } from '@milena/bytes';
 import type { Rpc } from '@milena/cluster-protocol';
 import { resolveServerConfig, type ServerConfig } from '@milena/config-schema';
+import { createActiveControllerChannel } from '@milena/controller-client';
 import { DEFAULT_LOG_CONFIG, openLogDirectory } from '@milena/log-store';
 import { NO_EPOCH, offset, uuidFromBytes, type Endpoint, type Offset, type Uuid } from '@milena/model';
 import { noMeter, type CallOrigin, type Disk, type Platform } from '@milena/platform';
@@ -23,7 +24,6 @@ import {
   type RecordingTracer,
   type VirtualTime,
 } from '@milena/platform/testing';
-import { createActiveControllerChannel } from '@milena/raft-driver';
 import { batchesOf, decodeRecords, encodeBatch } from '@milena/record-batch';
 import { ShimConnector } from '@milena/zookeeper-driver/testing';
 import { ShimFixture } from '@milena/zookeeper-server/testing';

@@ -1,16 +1,11 @@
-import {
-  ActionButton,
-  Checkbox,
-  describeError,
-  Empty,
-  Notice,
-  SearchField,
-  Select,
-  useMay,
-  useUrlState,
-} from '@milena/console-kit';
 import type { Topic } from '@milena/proto/admin/topic';
 import { useState, type ReactNode } from 'react';
+import { describeError } from '../../../api/describe-error';
+import { useMay } from '../../../caller/caller';
+import { ActionButton } from '../../../ui/action';
+import { Checkbox, SearchField, Select } from '../../../ui/fields';
+import { Empty, Notice } from '../../../ui/notices';
+import { useUrlState } from '../../../ui/use-url-state';
 import { DeleteRecordsForm, ProduceForm } from './record-forms';
 import { recordQuery, type RecordFields, type RecordQuery } from './record-query';
 import { ScannedRecords } from './scanned-records';

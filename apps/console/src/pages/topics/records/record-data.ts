@@ -1,5 +1,5 @@
-import { escapeHidden, formatHex } from '@milena/console-kit/format';
 import type { Record as KafkaRecord } from '@milena/proto/admin/record';
+import { escapeHidden, formatHex } from '../../../format/bytes';
 
 const PREVIEW_CHARACTERS = 200;
 const PREVIEW_BYTES = 48;

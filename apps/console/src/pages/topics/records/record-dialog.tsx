@@ -1,18 +1,15 @@
 import { useQuery } from '@connectrpc/connect-query';
-import {
-  BytesView,
-  DataTable,
-  DialogButton,
-  Empty,
-  Facts,
-  ModalDialog,
-  Notice,
-  QueryView,
-  useUrlState,
-} from '@milena/console-kit';
-import { formatBytes, formatCount, formatTime } from '@milena/console-kit/format';
 import { IsolationLevel, RecordService, type Record as KafkaRecord } from '@milena/proto/admin/record';
 import { useMemo, useState, type ReactNode } from 'react';
+import { formatBytes, formatCount } from '../../../format/numbers';
+import { formatTime } from '../../../format/time';
+import { BytesView } from '../../../ui/bytes-view';
+import { DataTable } from '../../../ui/data-table';
+import { DialogButton, ModalDialog } from '../../../ui/dialog';
+import { Facts } from '../../../ui/facts';
+import { Empty, Notice } from '../../../ui/notices';
+import { QueryView } from '../../../ui/query-view';
+import { useUrlState } from '../../../ui/use-url-state';
 import { positionOf, preview, type RecordData } from './record-data';
 
 const HEADERS_SHOWN_MAX = 100;

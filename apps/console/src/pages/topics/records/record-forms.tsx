@@ -1,9 +1,13 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
-import { ActionForm, Notice, Select, TextField } from '@milena/console-kit';
-import { parseInt32, parseInt64, parsePartitions, parseTime, plural } from '@milena/console-kit/format';
 import { RecordService, type DeleteRecordsRequest, type RecordSchema } from '@milena/proto/admin/record';
 import type { Topic } from '@milena/proto/admin/topic';
 import { useState, type ReactNode } from 'react';
+import { parseInt32, parseInt64, plural } from '../../../format/numbers';
+import { parsePartitions } from '../../../format/partitions';
+import { parseTime } from '../../../format/time';
+import { ActionForm } from '../../../ui/action';
+import { Select, TextField } from '../../../ui/fields';
+import { Notice } from '../../../ui/notices';
 import { parseAssignments } from '../parse-assignments';
 import { parseBase64 } from './parse-base64';
 

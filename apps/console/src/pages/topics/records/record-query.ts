@@ -1,7 +1,9 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
-import { parseInt64, parsePartitions, parseTime } from '@milena/console-kit/format';
 import { IsolationLevel, type RecordFilterSchema, type RecordPositionSchema } from '@milena/proto/admin/record';
 import type { Topic } from '@milena/proto/admin/topic';
+import { parseInt64 } from '../../../format/numbers';
+import { parsePartitions } from '../../../format/partitions';
+import { parseTime } from '../../../format/time';
 import { RECORDS_MAX } from './record-limits';
 
 /** What the user has entered, as it is in the URL. */

@@ -1,7 +1,13 @@
-import { Button, DataTable, download, Notice, useLocalPages, useUrlState, type Column } from '@milena/console-kit';
-import { formatTime, plural } from '@milena/console-kit/format';
 import type { Record as KafkaRecord } from '@milena/proto/admin/record';
 import type { ReactNode } from 'react';
+import { useLocalPages } from '../../../api/use-local-pages';
+import { plural } from '../../../format/numbers';
+import { formatTime } from '../../../format/time';
+import { Button } from '../../../ui/button';
+import { DataTable, type Column } from '../../../ui/data-table';
+import { download } from '../../../ui/download';
+import { Notice } from '../../../ui/notices';
+import { useUrlState } from '../../../ui/use-url-state';
 import { positionOf } from './record-data';
 import { DataPreview, RecordDialog } from './record-dialog';
 import { toCsv, toJsonLines } from './record-export';

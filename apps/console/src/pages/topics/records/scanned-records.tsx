@@ -1,9 +1,11 @@
 import { timestampMs } from '@bufbuild/protobuf/wkt';
 import { Code, ConnectError } from '@connectrpc/connect';
-import { Button, Empty, ErrorNotice, Grpcurl, Loading } from '@milena/console-kit';
-import { formatBytes, plural } from '@milena/console-kit/format';
 import { RecordService, type Record as KafkaRecord } from '@milena/proto/admin/record';
 import { useMemo, type ReactNode } from 'react';
+import { formatBytes, plural } from '../../../format/numbers';
+import { Button } from '../../../ui/button';
+import { Grpcurl } from '../../../ui/grpcurl';
+import { Empty, ErrorNotice, Loading } from '../../../ui/notices';
 import type { RecordQuery } from './record-query';
 import { RecordTable, UntestedNotice } from './record-table';
 import { useRecordScan, type RecordScan } from './use-record-scan';

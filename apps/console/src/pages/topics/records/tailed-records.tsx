@@ -1,7 +1,10 @@
-import { Badge, Button, Empty, ErrorNotice, Grpcurl, Loading, Notice, useStream } from '@milena/console-kit';
-import { formatCount, plural } from '@milena/console-kit/format';
 import { RecordService } from '@milena/proto/admin/record';
 import { useEffect, useState, type ReactNode } from 'react';
+import { useStream } from '../../../api/use-stream';
+import { formatCount, plural } from '../../../format/numbers';
+import { Button } from '../../../ui/button';
+import { Grpcurl } from '../../../ui/grpcurl';
+import { Badge, Empty, ErrorNotice, Loading, Notice } from '../../../ui/notices';
 import type { RecordQuery } from './record-query';
 import { RecordTable, UntestedNotice } from './record-table';
 import { TailBuffer, WINDOW_MS, type TailView } from './tail-buffer';

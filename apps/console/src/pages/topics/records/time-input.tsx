@@ -1,6 +1,6 @@
 import { timestampFromMs } from '@bufbuild/protobuf/wkt';
-import { formatTime } from '@milena/console-kit/format';
 import type { ReactNode } from 'react';
+import { formatTime } from '../../../format/time';
 
 interface TimeInputProps {
   readonly label: string;

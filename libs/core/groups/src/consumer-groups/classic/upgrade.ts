@@ -1,8 +1,7 @@
 import { MalformedInput } from '@milena/bytes';
-import { addToSet } from '@milena/coordinator';
 import { PartitionsBuilder, type ConsumerMember, type OwnedPartitions, type Partitions } from '@milena/group-metadata';
 import { consumerAssignment, consumerSubscription } from '@milena/kafka-protocol';
-import { failure, success, type Result } from '@milena/model';
+import { addToSet, failure, success, type Result } from '@milena/model';
 import type { ClassicGroup } from '../../classic-groups/classic-group';
 import type { GroupMember } from '../../classic-groups/group-member';
 import { CONSUMER_PROTOCOL_TYPE } from '../../classic-groups/subscribed-topics';

@@ -1,6 +1,6 @@
+import type { ActiveControllerChannel } from '@milena/controller-client';
 import type { MetadataImage } from '@milena/metadata';
 import type { Uuid } from '@milena/model';
-import type { ActiveControllerChannel } from '@milena/raft-driver';
 import { createMigrationDriver } from '@milena/zookeeper-migration';
 import { AcknowledgedRecords } from '../../checkers/acknowledged-records';
 import { MigrationWatch } from '../../checkers/migration/migration-watch';

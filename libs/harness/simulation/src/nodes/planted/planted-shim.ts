@@ -1,7 +1,8 @@
 import { readIndexRpc, renewZookeeperSessionsRpc, writeZnodesRpc, type Rpc } from '@milena/cluster-protocol';
+import type { ActiveControllerChannel, CallSeries, ControllerCalls } from '@milena/controller-client';
 import { decodeMetadataRecord, encodeMetadataRecord } from '@milena/metadata';
 import { ZERO_OFFSET } from '@milena/model';
-import type { ActiveControllerChannel, CallSeries, ControllerCalls, RaftDriver } from '@milena/raft-driver';
+import type { RaftDriver } from '@milena/raft-driver';
 import { OPERATION_IDS } from '@milena/zookeeper';
 import type { ClientChannel, ZookeeperServer } from '@milena/zookeeper-server';
 import { withMethods } from '../../with-methods';

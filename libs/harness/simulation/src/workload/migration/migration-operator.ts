@@ -5,9 +5,9 @@ import {
   rollbackMigrationRpc,
   type Rpc,
 } from '@milena/cluster-protocol';
+import type { ActiveControllerChannel } from '@milena/controller-client';
 import { invariant, type Result } from '@milena/model';
 import type { SeededRandom } from '@milena/platform/testing';
-import type { ActiveControllerChannel } from '@milena/raft-driver';
 import { callTo } from '@milena/zookeeper';
 import { forcedRelease, type MigrationStatus } from '@milena/zookeeper-controller';
 import { readMigrationZnodes } from '@milena/zookeeper-controller-server';

@@ -1,0 +1,67 @@
+import {
+  addConnectionOptions,
+  DEFAULT_CONTROLLER,
+  nodeId,
+  nonNegativeInteger,
+  outputOption,
+  type ProgramContext,
+} from '@milena/cli-runtime';
+import { Option, type Command } from 'commander';
+import type { DescribeOptions } from './quorum-describe';
+import type { RecoverOptions } from './quorum-recover';
+import type { AddControllerOptions, RemoveControllerOptions } from './quorum-voters';
+
+const TIMEOUT_MS = 30_000;
+
+/** `milena quorum`. */
+export function addQuorum(program: Command, { environment }: ProgramContext): void {
+  const quorum = program.command('quorum').description('Manage the KRaft metadata quorum');
+  const voters = () => import('./quorum-voters.js');
+  quorumCommand(quorum, 'describe', 'Show the leader, epoch, high watermark, voters and observers')
+    .option('--status', 'Show only the quorum summary')
+    .option('--replication', 'Show only the replication progress of each node')
+    .action(async (options: DescribeOptions) => (await import('./quorum-describe.js')).describeQuorum(options));
+  quorumCommand(quorum, 'add-controller', "Add a running controller to the voters; run this on that controller's host")
+    .option('--config <file>', 'server.properties of the new controller (default: only KAFKA_* variables)')
+    .addOption(timeoutOption())
+    .action(async (options: AddControllerOptions) => (await voters()).addController(options, environment));
+  quorumCommand(quorum, 'remove-controller', 'Remove a controller from the voters, whether or not it is running')
+    .requiredOption('--controller-id <id>', 'Node id of the controller', nodeId)
+    .requiredOption('--controller-directory-id <id>', 'Directory id of the controller, as shown by quorum describe')
+    .addOption(timeoutOption())
+    .action(async (options: RemoveControllerOptions) => (await voters()).removeController(options));
+  quorum
+    .command('recover')
+    .description('Make this stopped controller the only voter, with the most complete metadata log of any node')
+    .option('--config <file>', 'server.properties of this controller (default: only KAFKA_* variables)')
+    .option(
+      '--from <directory...>',
+      "Copies of the other nodes' meta.properties and __cluster_metadata-0, a directory each",
+    )
+    .option('--lost-brokers <ids>', 'Brokers whose metadata logs are lost, comma-separated', (ids) =>
+      ids.split(',').map(nodeId),
+    )
+    .option('--use-node <id>', 'Recover from the log of this node, and give up the changes that it lacks', nodeId)
+    .option(
+      '--yes-i-accept-data-loss <cluster-id>',
+      'Perform the recovery, which may lose metadata; without this option, only print the plan',
+    )
+    .addOption(outputOption())
+    .action(async (options: RecoverOptions) =>
+      (await import('./quorum-recover.js')).recoverQuorumCommand(options, environment),
+    );
+}
+
+/** Adds a subcommand with the options for connecting to controllers or brokers and for the output format. */
+function quorumCommand(parent: Command, name: string, description: string): Command {
+  const controllers = new Option(
+    '--bootstrap-controller <host:port>',
+    `Controllers to connect to instead of brokers, comma-separated (default if no cluster is named: ${DEFAULT_CONTROLLER})`,
+  ).conflicts('bootstrapServer');
+  const command = parent.command(name).description(description).addOption(controllers);
+  return addConnectionOptions(command).addOption(outputOption());
+}
+
+function timeoutOption(): Option {
+  return new Option('--timeout <ms>', 'Timeout of the voter change').argParser(nonNegativeInteger).default(TIMEOUT_MS);
+}

@@ -1,0 +1,55 @@
+import {
+  addConnectionOptions,
+  nonNegativeInteger,
+  outputOption,
+  repeated,
+  repeatedIntegers,
+} from '@milena/cli-runtime';
+import { Option, type Command } from 'commander';
+import type { ConsumeOptions } from './consume';
+import type { ProduceOptions } from './produce';
+
+/** `milena produce` and `milena consume`. */
+export function addRecords(program: Command): void {
+  addConnectionOptions(program.command('produce'))
+    .description('Produce one record per line of standard input')
+    .argument('<topic>', 'Topic name')
+    .option('-k, --key-separator <text>', 'Split each line into key and value at the first occurrence of this text')
+    .option('-H, --header <name:value>', 'Add a header to every record; repeatable', repeated, [])
+    .option(
+      '-p, --partition <n>',
+      'Target partition (default: by key hash, or round-robin per batch without a key)',
+      nonNegativeInteger,
+    )
+    .addOption(new Option('--acks <n>', 'Required acknowledgments').choices(['0', '1', 'all']).default('all'))
+    .addOption(
+      new Option('-z, --compression <codec>', 'Compression codec')
+        .choices(['none', 'gzip', 'snappy', 'lz4', 'zstd'])
+        .default('none'),
+    )
+    .addOption(outputOption())
+    .action(async (topic: string, options: ProduceOptions) =>
+      (await import('./produce.js')).produceLines(topic, options, process.stdin),
+    );
+  addConnectionOptions(program.command('consume'))
+    .description('Consume records and print them to standard output')
+    .argument('<topic...>', 'Topic names')
+    .option(
+      '-o, --offset <position>',
+      'Start position: start, end, N (offset N), -N (the last N records), +N (skip N records) or an ISO 8601 time',
+      'start',
+    )
+    .option('-p, --partition <n>', 'Partition to read (default: all partitions); repeatable', repeatedIntegers, [])
+    .option('-g, --group <group>', 'Join this consumer group and commit the offsets of printed records')
+    .option('-n, --count <n>', 'Exit after this many records', nonNegativeInteger)
+    .option(
+      '-f, --format <format>',
+      'json, ndjson, or a template with %t topic, %p partition, %o offset, %k key, %v value, %T timestamp, %h headers',
+      '%v\\n',
+    )
+    .option('-e, --exit', 'Exit at the current end of the partitions', false)
+    .option('--timeout <ms>', 'Fail with exit code 124 after this time', nonNegativeInteger)
+    .action(async (topics: string[], options: ConsumeOptions) =>
+      (await import('./consume.js')).consumeRecords(topics, options),
+    );
+}

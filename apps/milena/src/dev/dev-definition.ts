@@ -1,0 +1,40 @@
+import { resolve } from 'node:path';
+import { count, countOrNone, repeated, type ProgramContext } from '@milena/cli-runtime';
+import { Option, type Command } from 'commander';
+import { DEV_DATA } from './dev-directories';
+import type { DevOptions } from './dev-options';
+
+/** `milena dev`. */
+export function addDev(program: Command, { environment }: ProgramContext): void {
+  program
+    .command('dev')
+    .description('Run a local development cluster')
+    .option(
+      '--controllers <n>',
+      'Number of controllers; if any count is above 1, each service runs in its own process',
+      count,
+      1,
+    )
+    .option('--brokers <n>', 'Number of brokers', count, 1)
+    .option('--gateways <n>', 'Number of admin gateways', countOrNone, 1)
+    .option('--shims <n>', 'Number of ZooKeeper shims', countOrNone, 1)
+    .option('--data <directory>', 'Data directory; with --secure, the default ends in -secure', DEV_DATA)
+    .option('--any-port', 'Listen on free ports instead of the default ports', false)
+    .option('--demo', 'Create example topics with traffic and two consumer groups, one of which lags', false)
+    .addOption(
+      new Option('--secure', 'Enable TLS, authentication, ACLs and the audit log on all listeners').conflicts('demo'),
+    )
+    .option('--set <key=value>', 'Set a config key on every node; repeatable', repeated, [])
+    .option('--json', 'Print one JSON line to stdout when ready instead of the banner, and info logs to stderr', false)
+    .action(async (options: DevOptions, command: Command) => {
+      const { runDev } = await import('./dev-command.js');
+      const isApart = options.secure === true && command.getOptionValueSource('data') === 'default';
+      runDev({ ...options, data: resolve(isApart ? `${options.data}-secure` : options.data) }, environment);
+    });
+  program
+    .command('demo-traffic', { hidden: true })
+    .requiredOption('--bootstrap-server <host:port>', 'Brokers of the development cluster')
+    .action(async ({ bootstrapServer }: { bootstrapServer: string }) =>
+      (await import('../demo/demo-traffic.js')).runDemoTraffic(bootstrapServer),
+    );
+}

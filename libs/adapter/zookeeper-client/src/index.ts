@@ -1,1 +1,0 @@
-export { createPacketConnector } from './packet-connector';

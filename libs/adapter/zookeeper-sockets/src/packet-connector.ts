@@ -1,0 +1,83 @@
+import { connect, type Socket } from 'node:net';
+import { connect as connectSecurely } from 'node:tls';
+import type { Endpoint } from '@milena/model';
+import type { PacketConnection, PacketConnector, PacketHandlers } from '@milena/platform';
+import { BadPacketLength, PacketAssembler } from './packet-assembler';
+import { SocketOutput } from './socket-output';
+
+/** Default packet size limit: enough for a getChildren response with a few million names. */
+const PACKET_BYTES_MAX = 64 * 1024 * 1024;
+
+interface OpeningSocket {
+  readonly socket: Socket;
+  /** Socket event that signals that the connection is ready to send. */
+  readonly opened: 'connect' | 'secureConnect';
+}
+
+/** TLS settings of a ZooKeeper client. Certificates and keys are in PEM format. */
+export interface ConnectorTls {
+  /** CA certificates that verify the server's certificate. Default: the CAs built into Node.js. */
+  readonly trusted?: Buffer;
+  /** The client's private key and certificate chain, for mTLS. */
+  readonly own?: Buffer;
+  /** Password of the private key. */
+  readonly password?: string;
+  /** Whether to verify the server's hostname against its certificate. */
+  readonly checksHost: boolean;
+}
+
+export interface PacketConnectorOptions {
+  /** Largest packet accepted from a server (the client's `jute.maxbuffer`). Default: 64 MiB. */
+  readonly packetBytesMax?: number;
+  /** Enables TLS, to connect to ZooKeeper's `secureClientPort`. */
+  readonly tls?: ConnectorTls;
+}
+
+/** Creates a connector that opens TCP or TLS connections to ZooKeeper servers. */
+export function createPacketConnector({
+  packetBytesMax = PACKET_BYTES_MAX,
+  tls,
+}: PacketConnectorOptions = {}): PacketConnector {
+  return { connect: (server, handlers) => carryPackets(openSocket(server, tls), handlers, packetBytesMax) };
+}
+
+function openSocket({ host, port }: Endpoint, tls: ConnectorTls | undefined): OpeningSocket {
+  const to = { host, port, noDelay: true, keepAlive: true };
+  if (tls === undefined) return { socket: connect(to), opened: 'connect' };
+  const { trusted: ca, own, password: passphrase, checksHost } = tls;
+  const socket = connectSecurely({
+    ...to,
+    ...(ca === undefined ? {} : { ca }),
+    ...(own === undefined ? {} : { key: own, cert: own }),
+    ...(passphrase === undefined ? {} : { passphrase }),
+    ...(checksHost ? {} : { checkServerIdentity: () => undefined }),
+  });
+  return { socket, opened: 'secureConnect' };
+}
+
+function carryPackets(
+  { socket, opened }: OpeningSocket,
+  handlers: PacketHandlers,
+  packetBytesMax: number,
+): PacketConnection {
+  const output = new SocketOutput(socket, () => undefined);
+  const assembler = new PacketAssembler(packetBytesMax);
+  let reason = 'closed';
+  const onPacket = (packet: Buffer): boolean => {
+    handlers.onPacket(packet);
+    return !socket.destroyed;
+  };
+  socket.on(opened, () => handlers.onOpen());
+  socket.on('data', (chunk) => {
+    try {
+      if (!socket.destroyed) assembler.push(chunk, onPacket);
+    } catch (error) {
+      if (!(error instanceof BadPacketLength)) throw error;
+      socket.destroy(error);
+    }
+  });
+  // If the hostname resolves to several addresses, the error has a code but no message.
+  socket.on('error', ({ message, code = '' }: NodeJS.ErrnoException) => (reason = message || code));
+  socket.on('close', () => handlers.onClosed(reason));
+  return { send: (packet) => output.send(packet), close: () => void socket.destroy() };
+}

@@ -1,1 +1,0 @@
-export { addAdminCommands } from './add-admin-commands';

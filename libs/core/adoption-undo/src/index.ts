@@ -1,3 +1,0 @@
-export { planUndo } from './plan-undo';
-export { completeReplicas } from './returned-partition';
-export { undoDelta } from './undo-delta';

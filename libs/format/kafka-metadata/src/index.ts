@@ -1,1 +1,0 @@
-export { decodeKafkaRecord, encodeKafkaRecord, type KafkaRecord, type KafkaRecordOf } from './kafka-record';

@@ -1,1 +1,0 @@
-export { NodeSecurity } from './node-security';
