@@ -86,7 +86,10 @@ const noAsync = [
 ];
 // Both idioms only save lines, and hide what is declared from the reader and from the compiler's excess property check.
 const noPacking = [
-  { selector: 'ObjectExpression > SpreadElement > ObjectExpression', message: 'Write the properties in place.' },
+  {
+    selector: 'SpreadElement > ObjectExpression, SpreadElement > TSAsExpression > ObjectExpression',
+    message: 'Write the properties in place.',
+  },
   {
     selector:
       'VariableDeclarator[id.type="ArrayPattern"][init.type="ArrayExpression"]:not(:has(> ArrayExpression > SpreadElement))',

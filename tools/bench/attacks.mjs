@@ -26,7 +26,9 @@ const steadily = ['linger.ms=0', 'socket.nagle.disable=true', `rate=${rate}`];
 
 /** Creates a user who may write to the topic `own`, and returns the credentials. */
 async function hostileUser(node, folder, { requestPercentage }) {
-  const [address, user, topic] = [node.at.CLIENTS, 'mallory', 'own'];
+  const address = node.at.CLIENTS;
+  const user = 'mallory';
+  const topic = 'own';
   const password = await node.admin(`user set ${user}`);
   await node.admin(`acl allow ${user} WRITE topic ${topic}`);
   if (requestPercentage !== undefined) {

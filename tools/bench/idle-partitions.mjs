@@ -6,8 +6,10 @@ import { startMilena } from './compare/peers.mjs';
 
 export const title = 'three brokers with 10,000 replicas each that nobody writes to, and a producer beside them';
 
-const [topics, partitions] = [10, 1000];
-const [settleSeconds, idleSeconds] = [15, 15];
+const topics = 10;
+const partitions = 1000;
+const settleSeconds = 15;
+const idleSeconds = 15;
 
 export async function run(print) {
   const missing = await unmet(['recordClient']);

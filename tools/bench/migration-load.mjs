@@ -41,7 +41,8 @@ function controllerProperties({ port, folder, zookeeper }) {
 
 /** Migrates the cluster with a new controller, and kills it as soon as the load is committed. Returns milliseconds. */
 async function timeLoad(controller, cluster) {
-  const [folder, port] = [mkdtempSync(join(tmpdir(), 'migration-load-')), await reservePort()];
+  const folder = mkdtempSync(join(tmpdir(), 'migration-load-'));
+  const port = await reservePort();
   const config = join(folder, 'controller.properties');
   writeProperties(config, controllerProperties({ port, folder, zookeeper: cluster.address }));
   await runCommand(controller.program, controller.formatArgs(config, cluster.id), { timeoutMs: withinMs });
@@ -75,7 +76,8 @@ async function timeLoad(controller, cluster) {
 export async function run(print) {
   const problem = await unmet(['kafka3', 'zookeeperTools']);
   if (problem !== undefined) return print(`skipped: ${problem}`);
-  const [zookeeper, listener] = [await startApacheZookeeper({ javaOptions: [] }), await startStubListener()];
+  const zookeeper = await startApacheZookeeper({ javaOptions: [] });
+  const listener = await startStubListener();
   const cluster = await openClusterZnodes(zookeeper.address);
   try {
     await cluster.create({ topics: partitions / width, width, brokerPort: listener.port });

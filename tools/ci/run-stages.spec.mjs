@@ -9,7 +9,8 @@ let files = 0;
 
 /** A step that writes `text` as its report and exits with `code`. */
 function reporting(text, code) {
-  const [script, report] = [join(folder, `${(files += 1)}.sh`), join(folder, `${files}.report`)];
+  const script = join(folder, `${(files += 1)}.sh`);
+  const report = join(folder, `${files}.report`);
   writeFileSync(script, `cat > ${report} <<'END'\n${text}\nEND\nexit ${code}`);
   return { command: `sh ${script}`, report };
 }

@@ -63,7 +63,8 @@ function readOptions() {
     if (values.tier !== undefined && !TIERS.includes(values.tier))
       throw new Error(`--tier must be one of ${TIERS.join(', ')}, but is ${values.tier}`);
     if (values.record && values.rounds !== undefined) throw new Error('--record cannot be combined with --rounds');
-    const [seconds, rounds] = [integer('seconds', values.seconds, 0), integer('rounds', values.rounds, 1)];
+    const seconds = integer('seconds', values.seconds, 0);
+    const rounds = integer('rounds', values.rounds, 1);
     return { ...values, shard: { index, count }, seconds, rounds };
   } catch (error) {
     exitWithUsageError(error instanceof Error ? error.message : error);
@@ -89,7 +90,8 @@ function select(all) {
   if (seconds === undefined) return { selected: cases, omitted: [] };
   // The gate runs the core tier first, which installs its prerequisites.
   const installed = all.filter((each) => each.tier === 'core').flatMap(({ needs }) => needs);
-  const [changed, seed] = [changedPaths(), commitNumber()];
+  const changed = changedPaths();
+  const seed = commitNumber();
   return selectRotation(cases, { changed, seed, budgetSeconds: seconds, durations, installed });
 }
 

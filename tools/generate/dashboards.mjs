@@ -4,7 +4,10 @@ import { DASHBOARDS } from './dashboard-panels.mjs';
 
 const directory = join(import.meta.dirname, '..', '..', 'docker', 'monitoring', 'grafana', 'dashboards');
 const datasource = { type: 'prometheus', uid: '${datasource}' };
-const [GRID_WIDTH, GRAPHS_PER_ROW, STAT_HEIGHT, GRAPH_HEIGHT] = [24, 3, 4, 8];
+const GRID_WIDTH = 24;
+const GRAPHS_PER_ROW = 3;
+const STAT_HEIGHT = 4;
+const GRAPH_HEIGHT = 8;
 
 const targetsOf = (queries) =>
   Object.entries(queries).map(([legendFormat, expr], at) => ({

@@ -11,7 +11,8 @@ const packagePage = join(root, 'apps', 'milena-kafka', 'published', 'README.md')
 
 const apis = 'libs/server/kafka-apis/src';
 const reference = 'libs/format/kafka-protocol/testdata/apache-kafka-4.4-apis.txt';
-const [begin, end] = ['<!-- APIs:', '<!-- end of APIs -->'];
+const begin = '<!-- APIs:';
+const end = '<!-- end of APIs -->';
 
 /**
  * Returns the path and the up-to-date text of both pages.

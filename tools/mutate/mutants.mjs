@@ -95,7 +95,8 @@ export function withMutants({ path, text }, mutants) {
   function rewrite(node) {
     if (isLeftAlone(node)) return node.getText();
     const switches = changesOf(node).map(([change, code]) => `isMutant(${add(node, change)}) ? (${code}) : `);
-    let [written, position] = ['', node.getStart()];
+    let written = '';
+    let position = node.getStart();
     ts.forEachChild(node, (child) => {
       written += text.slice(position, child.getStart()) + rewrite(child);
       position = child.end;

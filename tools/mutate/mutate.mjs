@@ -109,7 +109,8 @@ function reportSimulation(judged) {
   for (const { path, line, name, isReached } of survived) {
     console.log(`${isReached ? 'SURVIVED' : 'NOT REACHED'} ${path}:${line}\n${name}`);
   }
-  const [killed, unreached] = [judged.length - survived.length, survived.filter(({ isReached }) => !isReached).length];
+  const killed = judged.length - survived.length;
+  const unreached = survived.filter(({ isReached }) => !isReached).length;
   console.log(
     `${judged.length} mutants: ${killed} killed by the simulation, ${survived.length - unreached} survived, ` +
       `${unreached} not reached; score ${((100 * killed) / judged.length).toFixed(1)} %`,

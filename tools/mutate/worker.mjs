@@ -61,7 +61,8 @@ async function passes(
 async function survey() {
   const found = [];
   for (const [index, { kind, name }] of judges.entries()) {
-    const [reached, began] = [new Set(), performance.now()];
+    const reached = new Set();
+    const began = performance.now();
     if (!(await passes(index, { reached }))) return { problem: `${name} fails without a mutant: ${trial.error}` };
     found.push({ index, kind, ms: performance.now() - began, steps: trial.steps, reached: [...reached] });
   }

@@ -111,7 +111,8 @@ function readRegressions(profiles) {
 }
 
 function seedsToRun(profiles) {
-  const [from, count] = [whole('from'), whole('seeds', 100)];
+  const from = whole('from');
+  const count = whole('seeds', 100);
   return profiles.flatMap((profile) => Array.from({ length: count }, (_, index) => ({ profile, seed: from + index })));
 }
 

@@ -41,7 +41,9 @@ async function main(): Promise<void> {
   const dataDir = flags['data-dir'] ?? seed.dataDir;
   const developmentDefaults = flags['kafka-defaults'] !== true && seed.developmentDefaults !== false;
   const kafka = await startKafka({
-    ...{ ...seed, developmentDefaults, ...(dataDir !== undefined && { dataDir }) },
+    ...seed,
+    developmentDefaults,
+    ...(dataDir !== undefined && { dataDir }),
     port: Number(flags.port ?? seed.port ?? 9092),
     brokers: Number(flags.brokers ?? seed.brokers ?? 1),
     log: (flags.log as KafkaOptions['log']) ?? seed.log ?? 'warn',

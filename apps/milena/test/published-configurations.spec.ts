@@ -85,8 +85,11 @@ describe('a configuration in the shape of a published Kafka example', () => {
     const shared = { ...dualStackHosts(dir, HOSTS), KAFKA_MONITOR_LISTENERS: '' };
     if (name.endsWith('.vars')) {
       return Running.start(['sh', join(dir, 'entrypoint.sh')], {
-        ...{ ...shared, PATH: `${dirname(process.execPath)}:${process.env['PATH']}` },
-        ...{ MILENA_APP: 'milena', KAFKA_LOG_DIRS: data, KAFKA_ALLOW_UNAUTHENTICATED_NETWORK_ACCESS: 'true' },
+        ...shared,
+        PATH: `${dirname(process.execPath)}:${process.env['PATH']}`,
+        MILENA_APP: 'milena',
+        KAFKA_LOG_DIRS: data,
+        KAFKA_ALLOW_UNAUTHENTICATED_NETWORK_ACCESS: 'true',
         ...Object.fromEntries([...text.matchAll(/^(\w+)=(.*)$/gm)].map(([, key = '', value = '']) => [key, value])),
       });
     }

@@ -242,7 +242,10 @@ describe('the controller listener serves admin clients (KIP-919)', () => {
     const controller = await activeController({}, 'PLAINTEXT');
     const admin = await client(controller);
     expect(await admin.request(describeCluster, controllers)).toMatchObject({
-      ...{ errorCode: 0, endpointType: 2, clusterId: CLUSTER_ID, controllerId: CONTROLLER_ID },
+      errorCode: 0,
+      endpointType: 2,
+      clusterId: CLUSTER_ID,
+      controllerId: CONTROLLER_ID,
       brokers: [{ brokerId: CONTROLLER_ID, ...controller }],
     });
     const mismatched = await admin.request(describeCluster, { ...controllers, endpointType: 1 });
@@ -300,15 +303,21 @@ describe('the controller listener serves admin clients (KIP-919)', () => {
     const controller = await activeController(keys, 'SSL');
     for (const withoutCertificate of [{}, tlsAs()])
       await expect(client(controller, withoutCertificate)).rejects.toThrow();
-    const [admin, operator] = [await client(controller, tlsAs('admin')), await client(controller, tlsAs('operator'))];
+    const admin = await client(controller, tlsAs('admin'));
+    const operator = await client(controller, tlsAs('operator'));
     const outcomes = async (): Promise<string[]> => [
       errorName((await operator.request(describeQuorum, metadataLog)).errorCode),
       errorName((await operator.request(describeCluster, controllers)).errorCode),
     ];
     expect(await outcomes()).toEqual(['CLUSTER_AUTHORIZATION_FAILED', 'CLUSTER_AUTHORIZATION_FAILED']);
     const acl = numberedAcl({
-      ...({ resourceType: 'CLUSTER', resourceName: 'kafka-cluster', patternType: 'LITERAL' } as const),
-      ...({ principal: 'User:operator', host: '*', operation: 'DESCRIBE', permissionType: 'ALLOW' } as const),
+      resourceType: 'CLUSTER',
+      resourceName: 'kafka-cluster',
+      patternType: 'LITERAL',
+      principal: 'User:operator',
+      host: '*',
+      operation: 'DESCRIBE',
+      permissionType: 'ALLOW',
     });
     const denied = await operator.request(createAcls, { creations: [acl] });
     expect(errorName(denied.results[0]!.errorCode)).toBe('CLUSTER_AUTHORIZATION_FAILED');

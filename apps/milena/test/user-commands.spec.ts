@@ -8,7 +8,8 @@ import { InProcessCluster } from './in-process-cluster';
 
 jest.setTimeout(60_000);
 
-const [SHA_256, SHA_512] = [1, 2];
+const SHA_256 = 1;
+const SHA_512 = 2;
 const cluster = new InProcessCluster({});
 let broker: Endpoint;
 let client: KafkaClient;

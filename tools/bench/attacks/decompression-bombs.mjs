@@ -7,7 +7,9 @@ import kafkajs from 'kafkajs';
 import { kafkajsClient } from '../../conformance/harness/secured/kafka-clients.mjs';
 
 const { CompressionCodecs, CompressionTypes, Partitioners } = kafkajs;
-const [login, apartMs, reconnect] = [JSON.parse(process.argv[2]), Number(process.argv[3]), process.argv[4]];
+const login = JSON.parse(process.argv[2]);
+const apartMs = Number(process.argv[3]);
+const reconnect = process.argv[4];
 const bomb = Buffer.concat(Array(512).fill(gzipSync(Buffer.alloc(1 << 20))));
 CompressionCodecs[CompressionTypes.GZIP] = () => ({ compress: async () => bomb });
 const batch = { topic: login.topic, compression: CompressionTypes.GZIP, messages: [{ value: '' }] };

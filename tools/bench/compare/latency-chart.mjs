@@ -31,7 +31,8 @@ function ticksAround(values) {
 }
 
 function drawPanel({ lingerMs, points }, ticks) {
-  const [left, right] = [size.left, size.panel - size.right];
+  const left = size.left;
+  const right = size.panel - size.right;
   const x = logScale([points[0].rate, points.at(-1).rate], [left + size.inset, right - size.inset]);
   const y = logScale([ticks[0], ticks.at(-1)], [size.bottom, size.top]);
   const centered = (atX, atY, text, attributes = '') =>

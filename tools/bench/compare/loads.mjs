@@ -81,7 +81,8 @@ export const timingStart = (start, figures) => async (nodes, set) => {
 /** Records of 1 KiB written and read again, then requests with one small record each. */
 export const single = (peer) =>
   withTopic(peer, {}, async (topic) => {
-    const [count, few] = [500_000, 30_000];
+    const count = 500_000;
+    const few = 30_000;
     const written = await produce(peer, topic, { count, set: ['linger.ms=5'] });
     const read = await consume(peer, topic, count);
     const small = await produce(peer, topic, { size: 100, count: few, set: oneByOne });

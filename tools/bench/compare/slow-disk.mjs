@@ -40,7 +40,8 @@ const producePaced = (peer, { rate, seconds }) =>
   });
 
 async function round(peer) {
-  const [[pid], [logDir]] = [peer.pids, peer.logDirs];
+  const [pid] = peer.pids;
+  const [logDir] = peer.logDirs;
   const files = readdirSync(logDir, { recursive: true, encoding: 'utf8' }).filter((name) => /^old-\d+\//.test(name));
   await dropFromPageCache(files.map((name) => join(logDir, name)));
   const disk = limitReads([pid], diskBytesPerSecond);

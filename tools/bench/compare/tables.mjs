@@ -1,7 +1,8 @@
 // Markdown tables of benchmark figures.
 import { median } from '../../conformance/harness/process.mjs';
 
-export const [kafka, milena] = ['Apache Kafka', 'Milena'];
+export const kafka = 'Apache Kafka';
+export const milena = 'Milena';
 /** Medians that differ by less than this count as equal. */
 export const equalWithinPercent = 10;
 

@@ -17,7 +17,10 @@ const metadataVersion = 21;
 const int16 = (value) => Buffer.of(value >> 8, value & 0xff);
 const int32 = (value) => Buffer.concat([int16(value >> 16), int16(value)]);
 const compactText = (text) => Buffer.concat([Buffer.of(text.length + 1), Buffer.from(text)]);
-const [noTags, nullText, oneItem, isMigrating] = [Buffer.of(0), Buffer.of(0), Buffer.of(2), Buffer.of(1)];
+const noTags = Buffer.of(0);
+const nullText = Buffer.of(0);
+const oneItem = Buffer.of(2);
+const isMigrating = Buffer.of(1);
 
 /** BrokerRegistration version 2, which Milena's protocol library does not have. */
 function registration(clusterId, { brokerId, port }) {

@@ -65,7 +65,8 @@ async function create(channel, { name = newName(), width = 1, replicationFactor 
 
 /** Creates one topic, retrying every millisecond until it exists. */
 async function createAtLast(options) {
-  const [name, started] = [newName(), performance.now()];
+  const name = newName();
+  const started = performance.now();
   for (let refusals = 0; refusals < 5_000; refusals += 1) {
     const error = await create(anyController, { ...options, name, timeoutMs: 60_000 });
     if (error === 'NONE' || error === 'TOPIC_ALREADY_EXISTS') return { ms: performance.now() - started, refusals };

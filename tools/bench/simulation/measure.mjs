@@ -7,7 +7,8 @@ const { runSeed } = createRequire(import.meta.url)(bundle);
 const ROUNDS = 4;
 
 async function round() {
-  const [startedMs, before] = [performance.now(), process.cpuUsage()];
+  const startedMs = performance.now();
+  const before = process.cpuUsage();
   let simulatedMs = 0;
   let events = 0;
   for (let seed = 1; seed <= Number(seeds); seed += 1) {

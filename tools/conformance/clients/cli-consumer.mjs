@@ -93,7 +93,8 @@ async function produceAndRead({ bootstrap }, topic, values, consumers) {
  * the end of the empty topic, and must not skip to the new end when it reconnects.
  */
 async function checkFailover(cluster, consumers, note) {
-  const [topic, group] = ['orders', 'billing'];
+  const topic = 'orders';
+  const group = 'billing';
   await createTopic(cluster, topic, assignments);
   const victim = await coordinatorOf(cluster, group);
   const address = (await metadataOf(cluster.bootstrap, topic)).brokers.find(({ id }) => id === victim).name;

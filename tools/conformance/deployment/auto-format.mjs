@@ -17,7 +17,8 @@ export const covers = ['libs/process/service-process/', 'libs/core/raft/src/vote
 const CONTROLLERS = [101, 102, 103];
 const BROKERS = [1, 2, 3];
 /** The harness's names for the gateway and the shim, which have no node.id. */
-const [GATEWAY, SHIM] = [201, 301];
+const GATEWAY = 201;
+const SHIM = 301;
 const RECORDS = 3_000;
 const WAIT_MS = 120_000;
 const APPS = {
@@ -55,7 +56,9 @@ async function configure(secured) {
   const common = commonKeys(secured, controllers);
   const processes = [];
   async function add(role, id, keys, listeners = {}) {
-    const [config, monitor, roles] = [secured.file(`${id}.properties`), await address(), role.split(',')];
+    const config = secured.file(`${id}.properties`);
+    const monitor = await address();
+    const roles = role.split(',');
     const certificate = await secured.certificate(`node-${id}-key`, ...roles.flatMap((each) => ['--role', each]));
     const own = {
       'process.roles': role,

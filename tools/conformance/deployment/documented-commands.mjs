@@ -63,7 +63,8 @@ async function withDevCluster(command, env, use) {
   });
   const closed = once(child, 'close');
   const isRunning = () => child.exitCode === null && child.signalCode === null;
-  let [stdout, stderr] = ['', ''];
+  let stdout = '';
+  let stderr = '';
   child.stdout.on('data', (chunk) => (stdout += chunk));
   child.stderr.on('data', (chunk) => (stderr += chunk));
   try {

@@ -63,7 +63,8 @@ function createContainer({ root, config }, { folder, env }) {
 /** The variables of one node for each image. The CLI image runs a second broker, formatted by CLUSTER_ID. */
 async function planNodes() {
   const address = async () => `127.0.0.1:${await reservePort()}`;
-  const [controller, bootstrap] = [await address(), await address()];
+  const controller = await address();
+  const bootstrap = await address();
   const node = async (role, id, keys) => ({
     KAFKA_PROCESS_ROLES: role,
     KAFKA_NODE_ID: id,

@@ -63,7 +63,8 @@ async function importImages(kubernetes, images) {
 
 /** The clients of the gateway and the shim, and the configuration of librdkafka, all as `admin`. */
 function adminClients(kubernetes, { directory, password }) {
-  const [ca, certificate] = [join(directory, 'ca.crt'), join(directory, 'admin.pem')];
+  const ca = join(directory, 'ca.crt');
+  const certificate = join(directory, 'admin.pem');
   const curl = ['-sS', '--fail-with-body', '--cacert', ca];
   async function call(method, request, { release = 'milena', user = ['-u', `admin:${password}`] } = {}) {
     const url = `https://${release}-gateway.${domain}:8080/milena.admin.v1.${method}`;
@@ -172,7 +173,8 @@ async function disruptUnderLoad(context, note) {
   const load = await startLoad({ bootstrap, topic, partitions, rate: 50, set: admin.librdkafka, folder, launcher });
   try {
     for (const [name, disrupt] of Object.entries(disruptions(context))) {
-      const [started, before] = [performance.now(), load.rows().length];
+      const started = performance.now();
+      const before = load.rows().length;
       await disrupt();
       await checkServices(admin);
       const records = load.rows().length - before;

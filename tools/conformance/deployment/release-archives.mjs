@@ -121,7 +121,8 @@ async function openZookeeperSession(address) {
 
 export async function run(note) {
   const folder = mkdtempSync(join(tmpdir(), 'milena-archives-'));
-  const [built, data] = [join(folder, 'built'), join(folder, 'data')];
+  const built = join(folder, 'built');
+  const data = join(folder, 'data');
   const receiver = await (await loadSource('apps/milena/test/otlp-receiver.ts')).OtlpReceiver.start();
   let cluster;
   try {

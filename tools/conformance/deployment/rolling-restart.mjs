@@ -108,7 +108,8 @@ export async function run(note, { startCluster }) {
   const [gateway] = cluster.ids('gateway');
   const load = startWriters({ bootstrap: cluster.bootstrap, gateway: cluster.monitor('gateway', gateway) });
   const timed = async (what, work) => {
-    const [started, before] = [performance.now(), load.acknowledged()];
+    const started = performance.now();
+    const before = load.acknowledged();
     const result = await work();
     const writes = load.acknowledged().map((count, index) => count - before[index]);
     expect(Math.min(...writes) > 0, `no write was acknowledged while ${what}: ${writes}`);

@@ -46,12 +46,10 @@ async function services(folder) {
       },
     };
   }
-  const [internal, gatewayGrpc, gatewayHttp, shimGrpc] = [
-    await address(),
-    await address(),
-    await address(),
-    await address(),
-  ];
+  const internal = await address();
+  const gatewayGrpc = await address();
+  const gatewayHttp = await address();
+  const shimGrpc = await address();
   const brokerListeners = `PLAINTEXT://${await address()},INTERNAL://${internal}`;
   return [
     service('controller-quorum', 101, 'controller', {
@@ -119,7 +117,8 @@ async function aloneAndStopped({ app, grpc, monitor, properties }, folder, note)
     while (Date.now() < until_) {
       const status = await health(grpc);
       expect(status === 'NOT_SERVING', `${app} says ${status} without a quorum`);
-      const [ready, alive] = [await page(monitor, '/readyz'), await page(monitor, '/healthz')];
+      const ready = await page(monitor, '/readyz');
+      const alive = await page(monitor, '/healthz');
       expect(ready === 503 && alive === 200, `${app}: /readyz ${ready}, /healthz ${alive} without a quorum`);
       await delay(250);
     }

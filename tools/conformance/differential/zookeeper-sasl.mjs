@@ -73,7 +73,8 @@ async function compare(folder, isRequired) {
     const milena = await startMilena(isRequired);
     started.push(milena);
     const address = milena.listener('zookeeper', 1, 'ZOOKEEPER');
-    const [theirs, ours] = [await runSaslExchanges(reference.address), await runSaslExchanges(address)];
+    const theirs = await runSaslExchanges(reference.address);
+    const ours = await runSaslExchanges(address);
     const differing = Object.keys(theirs).filter((name) => !isDeepStrictEqual(theirs[name], ours[name]));
     const both = (name) => `${name}:\n  theirs ${JSON.stringify(theirs[name])}\n  ours   ${JSON.stringify(ours[name])}`;
     expect(differing.length === 0, differing.map(both).join('\n'));

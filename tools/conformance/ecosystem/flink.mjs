@@ -20,7 +20,8 @@ const copiedWithinMs = 90_000;
  */
 async function copyThrough({ cluster, strategy }) {
   const { bootstrap, data } = cluster;
-  const [input, output] = [`${strategy}-input`, `${strategy}-output`];
+  const input = `${strategy}-input`;
+  const output = `${strategy}-output`;
   for (const topic of [input, output]) {
     const shape = ['--partitions', '2', '--replication-factor', '3'];
     await milenaJson('topic', 'create', topic, ...shape, '--bootstrap-server', bootstrap);

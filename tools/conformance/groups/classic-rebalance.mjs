@@ -31,7 +31,8 @@ const settleMs = 120_000;
 /** One client's group with its topic, load, members and watcher. */
 async function startGroup(cluster, client) {
   const { bootstrap, data } = cluster;
-  const [topic, group] = [`topic-${client}`, `group-${client}`];
+  const topic = `topic-${client}`;
+  const group = `group-${client}`;
   const counts = ['--partitions', `${partitions}`, '--replication-factor', '3'];
   await milenaJson('topic', 'create', topic, ...counts, '--bootstrap-server', bootstrap);
   const load = await startLoad({ bootstrap, topic, partitions, producer: client, rate: 60, folder: data });

@@ -22,7 +22,8 @@ export const covers = [
 
 const partitions = 6;
 const settleMs = 120_000;
-const [topic, group] = ['shared', 'consumers'];
+const topic = 'shared';
+const group = 'consumers';
 const times = ['session.timeout.ms=10000', 'heartbeat.interval.ms=1000'];
 const settings = times.flatMap((each) => [`group.consumer.${each}`, `group.consumer.min.${each}`]);
 

@@ -20,7 +20,8 @@ export const covers = [
 
 const partitions = 2;
 const settleMs = 90_000;
-const [topic, group] = ['shared', 'sharers'];
+const topic = 'shared';
+const group = 'sharers';
 const times = ['record.lock.duration.ms=5000', 'heartbeat.interval.ms=1000'];
 const settings = times.flatMap((each) => [`group.share.${each}`, `group.share.min.${each}`]);
 

@@ -31,7 +31,8 @@ export async function buildImages(folder, { services = ARCHIVES.map(({ service }
     await buildah('commit', '--quiet', '--rm', base, 'localhost/base');
     const images = [];
     for (const service of services) {
-      const [image, file] = [`localhost/milena-${service}:${tag}`, join(folder, `milena-${service}.tar`)];
+      const image = `localhost/milena-${service}:${tag}`;
+      const file = join(folder, `milena-${service}.tar`);
       const values = [`APP=${service}`, `VERSION=${version}`, 'BASE=localhost/base', 'BUILDER=localhost/base'];
       rmSync(file, { force: true });
       await buildah(

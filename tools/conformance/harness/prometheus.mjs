@@ -25,7 +25,8 @@ export async function startPrometheus(jobs) {
     rule_files: shipped.rule_files.map((name) => monitoringFile('prometheus', name)),
     scrape_configs: jobs,
   };
-  const [configFile, address] = [join(directory, 'prometheus.yaml'), `127.0.0.1:${await reservePort()}`];
+  const configFile = join(directory, 'prometheus.yaml');
+  const address = `127.0.0.1:${await reservePort()}`;
   writeFileSync(configFile, stringify(config));
   const flags = [
     `--config.file=${configFile}`,

@@ -26,7 +26,8 @@ export async function run(note) {
     'listener.security.protocol.map': PROTOCOLS,
   });
   try {
-    const [brokerKeys, controllerKeys] = [await keysOf('broker'), await keysOf('controller')];
+    const brokerKeys = await keysOf('broker');
+    const controllerKeys = await keysOf('controller');
     const commandConfig = folder.file('operator.properties');
     await migrateUnderLoad(note, scenario, { startZookeeper: startShims, brokerKeys, controllerKeys, commandConfig });
   } finally {

@@ -30,7 +30,8 @@ const freeAddress = async () => `127.0.0.1:${await reservePort()}`;
 const text = async (...args) => (await runProcess(process.execPath, [milena, ...args])).stdout;
 
 async function startGateway({ data, errors }, controllers) {
-  const [config, listeners] = [join(data, 'gateway.properties'), { HTTP: await freeAddress() }];
+  const config = join(data, 'gateway.properties');
+  const listeners = { HTTP: await freeAddress() };
   writeProperties(config, {
     'process.roles': 'gateway',
     'controller.listener.names': 'CONTROLLER',

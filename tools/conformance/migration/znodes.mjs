@@ -34,7 +34,8 @@ const findings = ({ json }) => json.findings.map(({ kind, path }) => `${kind} ${
 const znodeCount = async (address) => Number(/Node count: (\d+)/.exec(await fourLetters(address, 'srvr'))?.[1]);
 
 async function startSource(folder, znodes) {
-  const [dataDir, writer] = [join(folder, 'data'), '../harness/clients/WriteZookeeperSnapshot.java'];
+  const dataDir = join(folder, 'data');
+  const writer = '../harness/clients/WriteZookeeperSnapshot.java';
   const java = ['-XX:TieredStopAtLevel=1', '-cp', zookeeperClassPath(), join(import.meta.dirname, writer)];
   await runCommand('java', [...java, dataDir, `${znodes}`], { timeoutMs: 120_000 });
   const digest = `super:${createHash('sha1').update('super:secret').digest('base64')}`;

@@ -23,7 +23,9 @@ export const covers = [
   'libs/server/kafka-apis/src/request-metrics.ts',
 ];
 
-const [topic, group, records] = ['orders', 'billing', 100];
+const topic = 'orders';
+const group = 'billing';
+const records = 100;
 const read = (path) => readFileSync(path, 'utf8');
 const alerts = () => parse(read(monitoringFile('prometheus', 'alerts.yaml'))).groups.flatMap(({ rules }) => rules);
 
@@ -40,7 +42,8 @@ async function rulesAreTested() {
         input.some(({ series }) => series.includes('job="milena-good"')),
     );
     expect(isTested, `${alert} has no test in which it fires for milena-bad and stays quiet for milena-good`);
-    const [page, link] = [join(root, 'runbook.md'), annotations.runbook_url];
+    const page = join(root, 'runbook.md');
+    const link = annotations.runbook_url;
     const files = { exists: existsSync, read: (path) => (path === page ? `[](${link})` : read(path)) };
     const isLinked = link?.startsWith('docs/operate/troubleshooting.md#') && brokenLinks(page, files).length === 0;
     expect(isLinked, `the runbook of ${alert} is not a section of the troubleshooting page: ${link}`);
@@ -147,7 +150,8 @@ export async function run(note) {
     ]);
     cleanups.push(prometheus.stop);
     await traffic(cluster, cleanups);
-    const [queries, metrics] = [dashboardQueries(), alertMetrics()];
+    const queries = dashboardQueries();
+    const metrics = alertMetrics();
     await allReturnData(prometheus, [...queries, ...metrics, ...expectedValues()]);
     await rulesAreHealthy(prometheus);
     note(`${queries.length} dashboard queries, ${alerts().length} alerts on ${metrics.length} metrics`);

@@ -19,7 +19,10 @@ export const covers = [
   'libs/server/replica-manager/src/traffic/',
 ];
 
-const [topic, group, partitions, records] = ['measured', 'measurers', 12, 100];
+const topic = 'measured';
+const group = 'measurers';
+const partitions = 12;
+const records = 100;
 /** The process roles that each heading of docs/reference/metrics.md applies to. */
 const rolesOf = {
   Broker: ['broker'],

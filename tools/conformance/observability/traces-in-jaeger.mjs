@@ -13,12 +13,10 @@ export const covers = ['libs/adapter/telemetry/', 'libs/adapter/rpc/'];
 
 const topic = 'traced';
 const exportedWithinMs = 20_000;
-const [gatewayService, controllerService, brokerService, shimService] = [
-  'milena-admin-gateway',
-  'milena-controller-quorum',
-  'milena-broker',
-  'milena-zookeeper-shim',
-];
+const gatewayService = 'milena-admin-gateway';
+const controllerService = 'milena-controller-quorum';
+const brokerService = 'milena-broker';
+const shimService = 'milena-zookeeper-shim';
 
 const described = (spans) =>
   spans.map(({ service, instance, operation }) => `${service} ${instance}: ${operation}`).join('\n');

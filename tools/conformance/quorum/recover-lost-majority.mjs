@@ -26,7 +26,8 @@ async function isReady(cluster, id) {
 /** Polls a controller's `/readyz` and records every time at which it was ready. */
 function watchReadiness(cluster, id) {
   const yes = [];
-  let [asked, isWatching] = [0, true];
+  let asked = 0;
+  let isWatching = true;
   const watching = (async () => {
     for (; isWatching; await delay(50)) {
       if (await isReady(cluster, id)) yes.push(new Date().toISOString());

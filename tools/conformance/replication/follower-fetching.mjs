@@ -18,7 +18,10 @@ export const covers = ['libs/server/replica-manager/src/fetch/'];
 const topic = 'nearby';
 const boundMs = 90_000;
 /** The Java consumer is in the rack of broker 2, librdkafka in that of broker 3. Broker 4 holds back the high watermark. */
-const [leader, ofJava, ofLibrdkafka, paused] = [1, 2, 3, 4];
+const leader = 1;
+const ofJava = 2;
+const ofLibrdkafka = 3;
+const paused = 4;
 const settings = [
   'replica.selector.class=org.apache.kafka.common.replica.RackAwareReplicaSelector',
   // The paused broker must stay in the ISR.

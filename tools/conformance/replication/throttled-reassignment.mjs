@@ -19,7 +19,9 @@ export const covers = ['libs/server/replica-manager/src/throttle/'];
 
 const topic = 'throttled';
 const partitions = [0, 1, 2];
-const [records, recordBytes, rate] = [30_000, 1_000, 2_000_000];
+const records = 30_000;
+const recordBytes = 1_000;
+const rate = 2_000_000;
 
 /** Starts a move of all partitions to `target`, and returns the seconds from its first byte to its last. */
 async function timedMove(cluster, target, start) {

@@ -34,7 +34,8 @@ export async function runCase({ file, kind, timeoutMs, needs }, rounds) {
   const folder = mkdtempSync(join(tmpdir(), 'milena-case-'));
   inProgress.add(folder);
   // Files instead of pipes: a process that exits at once loses what a full pipe has not taken.
-  const [stdout, stderr] = [join(folder, 'stdout'), join(folder, 'stderr')];
+  const stdout = join(folder, 'stdout');
+  const stderr = join(folder, 'stderr');
   const outputs = [openSync(stdout, 'a'), openSync(stderr, 'a')];
   const args = [join(import.meta.dirname, 'case-process.mjs'), file, kind, ...(rounds ? [`${rounds}`] : [])];
   const node = [process.execPath, WITHOUT_KAFKAJS_WARNING, ...args];

@@ -2,8 +2,16 @@ import { plannedSeconds, selectRotation, selectShard } from './select-cases.mjs'
 
 /** @returns {import('./find-cases.mjs').Case} */
 const caseOf = (name, declared = {}) => ({
-  ...{ name, file: `${name}.mjs`, kind: 'quorum', title: name, tier: 'rotation', timeoutMs: 300_000 },
-  ...{ covers: [`${name}.mjs`, `libs/${name}/`], needs: [], lane: 'busy', ...declared },
+  name,
+  file: `${name}.mjs`,
+  kind: 'quorum',
+  title: name,
+  tier: 'rotation',
+  timeoutMs: 300_000,
+  covers: [`${name}.mjs`, `libs/${name}/`],
+  needs: [],
+  lane: 'busy',
+  ...declared,
 });
 const names = [...'abcdefghij'];
 const cases = names.map((name) => caseOf(name));

@@ -22,7 +22,8 @@ export const covers = [
   'libs/adapter/tls/',
 ];
 
-const [topic, partitions] = ['steady', 6];
+const topic = 'steady';
+const partitions = 6;
 const command = async (words, options) =>
   (await runCommand(process.execPath, [milena, ...words.split(' ')], options)).stdout.trim();
 const withoutPlaintext = (listeners) => listeners.replace(/PLAINTEXT:[^,]*,/, '');

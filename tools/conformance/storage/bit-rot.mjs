@@ -117,7 +117,8 @@ function flipAtRandom(cluster, random) {
   const tryFlip = (topic, id, index) => {
     const batches = logs.get(`${topic} ${id}`) ?? [];
     const batch = batches[index ?? random(batches.length)];
-    const [at, mask] = [random(flips.length % 2 === 0 ? HEADER_BYTES : batch.bytes.length), 1 + random(255)];
+    const at = random(flips.length % 2 === 0 ? HEADER_BYTES : batch.bytes.length);
+    const mask = 1 + random(255);
     const earlier = flips.filter((each) => each.topic === topic && each.baseOffset === batch.baseOffset);
     if (earlier.length === 2 || earlier.some((each) => each.id === id)) return;
     if (movesWithinGap(batches, batches.indexOf(batch), at, mask)) return;
@@ -216,7 +217,8 @@ async function checkLastCopy(cluster) {
   const holders = (await partitionOf(cluster, topic)).replicas.map(({ id }) => id);
   const newcomer = BROKERS.find((id) => !holders.includes(id));
   const bytesOn = (id) => unlessReplaced(() => logBytes(directoryOf(cluster, id, topic))) ?? Buffer.alloc(0);
-  const [records, intact] = [await consume(cluster, topic), bytesOn(holders[0])];
+  const records = await consume(cluster, topic);
+  const intact = bytesOn(holders[0]);
   const batches = holders.map((id) => closedBatches(cluster, id, topic)[25]);
   for (const batch of batches) flip(batch, 100, 1);
   const corrupt = bytesOn(holders[0]);

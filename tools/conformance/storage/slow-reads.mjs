@@ -110,7 +110,8 @@ export async function run(note, { startCluster }) {
     expect(search.stdout.trim().endsWith(`offset ${records / 2}`), `the timestamp lookup returned ${search.stdout}`);
     await cluster.inEveryIsr('replicated', follower, boundMs);
     const after = bytesReadFromDisk(pid);
-    const [total, mainThread] = [after.total - before.total, after.mainThread - before.mainThread];
+    const total = after.total - before.total;
+    const mainThread = after.mainThread - before.mainThread;
     note(`the broker read ${total} bytes from disk, ${mainThread} of them in its main thread`);
     expect(total > records * 1_000, 'the records were not read from disk');
     expect(mainThread <= mainThreadBytesMax, `the main thread read ${mainThread} bytes from disk`);

@@ -22,7 +22,8 @@ function same(what, found, expected) {
 }
 
 async function checkRequests({ open, callTo, CREATOR_ACL }, address) {
-  const [ann, eve] = [open(address, { digest: 'ann:secret' }), open(address)];
+  const ann = open(address, { digest: 'ann:secret' });
+  const eve = open(address);
   const { value: made } = await ann.ask(
     callTo.create('/n-', Buffer.from('x'), { acl: CREATOR_ACL, isSequential: true }),
   );

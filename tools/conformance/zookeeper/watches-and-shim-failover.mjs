@@ -121,7 +121,8 @@ async function zkCliSomewhere(cluster) {
   const cli = await startZkCli(addresses.join(','));
   // `stat` also lists its own connection, which is gone in the second call
   const at = await until('a shim to list a client that stays', 5_000, async () => {
-    const [first, second] = [await Promise.all(addresses.map(clientsOf)), await Promise.all(addresses.map(clientsOf))];
+    const first = await Promise.all(addresses.map(clientsOf));
+    const second = await Promise.all(addresses.map(clientsOf));
     const stays = (each) => second[each].some((client) => first[each].includes(client) && !before.has(client));
     return [0, 1].find(stays);
   });
@@ -223,7 +224,8 @@ async function tree(session, path = '/', into = new Map()) {
 /** Both shims show the same tree: same data, zxids, versions, times. */
 async function shimsAgree(kazoos, note) {
   const differences = await until('both shims to show the same tree', 10_000, async () => {
-    const [one, other] = [await tree(kazoos[0]), await tree(kazoos[1])];
+    const one = await tree(kazoos[0]);
+    const other = await tree(kazoos[1]);
     const paths = new Set([...one.keys(), ...other.keys()]);
     const unequal = [...paths].filter((path) => one.get(path) !== other.get(path));
     return unequal.length === 0 ? { size: paths.size } : undefined;

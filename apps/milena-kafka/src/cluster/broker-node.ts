@@ -95,7 +95,11 @@ export class BrokerNode {
     const name = clientListenerName(server);
     const limits = admissionLimits(server, CONNECTIONS_MAX);
     const listener = new KafkaListener({
-      ...{ name, host: HOST, port: this.#port, logger, meter },
+      name,
+      host: HOST,
+      port: this.#port,
+      logger,
+      meter,
       limits: connectionLimits(server),
       admission: new ConnectionAdmission({ listener: name, limits, logger, meter, ipThrottleMs: () => 0 }),
       handle: async (frame, connection, turn) => {
@@ -133,9 +137,18 @@ export class BrokerNode {
     ] as const;
     const rack = server.string('broker.rack');
     return new BrokerServer({
-      ...{ ...base, platform, controllerChannel: channel(), lifecycleChannel: channel(), controllers: [CONTROLLER] },
+      ...base,
+      platform,
+      controllerChannel: channel(),
+      lifecycleChannel: channel(),
+      controllers: [CONTROLLER],
       config: {
-        ...{ nodeId, clusterId, server, listeners, interBrokerListenerName: 'INTERNAL', limits: DEFAULT_BROKER_LIMITS },
+        nodeId,
+        clusterId,
+        server,
+        listeners,
+        interBrokerListenerName: 'INTERNAL',
+        limits: DEFAULT_BROKER_LIMITS,
         ...(rack !== undefined && { rack }),
       },
       logDirectories: [{ ...base.directory, logs: logs.value }],

@@ -48,7 +48,11 @@ export interface NodeStart {
 export async function createNodeBase(around: ClusterEnvironment, { nodeId, server, incarnation, disk }: NodeStart) {
   const { options, clusterId, network, trueTime, activity, root } = around;
   const platform: Platform = {
-    ...{ clock: trueTime, timers: incarnation.timers(trueTime), disk, tracer: noTracer, meter: noMeter },
+    clock: trueTime,
+    timers: incarnation.timers(trueTime),
+    disk,
+    tracer: noTracer,
+    meter: noMeter,
     random: createNodeRandom(),
     stateStores: createMemoryStateStores(),
     compressor: createNodeCompressor(PORTABLE_CODECS),
@@ -57,19 +61,30 @@ export async function createNodeBase(around: ClusterEnvironment, { nodeId, serve
   const isVoter = nodeId === CONTROLLER_ID;
   const dir = `${root}/node-${nodeId}`;
   const [formatted] = await formatStorage({
-    ...{ platform, clusterId, nodeId, logDirs: [dir], metadataLogDir: dir, ignoreFormatted: true },
+    platform,
+    clusterId,
+    nodeId,
+    logDirs: [dir],
+    metadataLogDir: dir,
+    ignoreFormatted: true,
     voters: isVoter ? { kind: 'standalone', endpoint: { name: 'CONTROLLER', ...CONTROLLER } } : { kind: 'none' },
   });
   const storage = ownMetaProperties(disk, dir, { nodeId, configFile: undefined });
   const place = network.join(`node-${nodeId}`);
-  const [connector, serviceHost] = [place.connector, place.server(CONTROLLER.port)];
+  const connector = place.connector;
+  const serviceHost = place.server(CONTROLLER.port);
   const onFatal = (cause: unknown): void => {
     if (incarnation.isOver) return;
     platform.logger.error('node failed with a fatal error; stopping the cluster', { cause });
     activity.end(new Error(`node ${nodeId} failed with a fatal error: ${String(cause)}`));
   };
   const metadataLog = createRaftDriver({
-    ...{ ...storage, platform, connector, onFatal, logDir: dir, locksLogDir: false },
+    ...storage,
+    platform,
+    connector,
+    onFatal,
+    logDir: dir,
+    locksLogDir: false,
     ...(isVoter ? { role: 'voter', serviceHost, endpoint: CONTROLLER } : { role: 'observer', serviceHost: undefined }),
     staticVoters: [],
     bootstrapServers: [CONTROLLER],

@@ -51,7 +51,8 @@ export async function offsetsOf(
   const found = partitions.map(async (at) => {
     const { partition } = at;
     const committed = commits.find((each) => each.topic === topic && each.partition === partition)?.offset;
-    const [start, end] = [await offsetAt(cluster, at, 'start'), await offsetAt(cluster, at, 'end')];
+    const start = await offsetAt(cluster, at, 'start');
+    const end = await offsetAt(cluster, at, 'end');
     return {
       partition,
       leader: cluster.leaderOf(at).context.nodeId,

@@ -69,7 +69,8 @@ function offeredMethods(command: Command, path: readonly string[] = []): readonl
 }
 
 describe('the admin API and the CLI', () => {
-  const [methods, offered] = [adminMethods(), offeredMethods(createProgram({ environment: {} }))];
+  const methods = adminMethods();
+  const offered = offeredMethods(createProgram({ environment: {} }));
 
   it('has a command for every method', () => {
     expect(methods.filter((method) => !offered.includes(method))).toEqual([]);

@@ -28,7 +28,8 @@ text { font: 12px system-ui, sans-serif; fill: #57606a }
 /** Renders the results as an SVG chart: seconds until all partitions have leaders, by number of partitions. */
 export function labPlot(rows: readonly Measurement[]): string {
   const panels = plotPanels(rows);
-  const [width, height] = [Math.max(1, panels.length) * PANEL.width, PANEL.height];
+  const width = Math.max(1, panels.length) * PANEL.width;
+  const height = PANEL.height;
   const body = [
     legend(rows),
     ...panels.map((panel, index) => `<g transform="translate(${index * PANEL.width})">${panelSvg(panel)}</g>`),
@@ -58,7 +59,8 @@ function legend(rows: readonly Measurement[]): string {
 function panelSvg({ experiment, lines }: PlotPanel): string {
   const points = lines.flatMap((line) => line.points);
   const sizes = [...new Set(points.map(({ partitions }) => partitions))].sort((left, right) => left - right);
-  const [smallest = 1, largest = 1] = [sizes[0], sizes.at(-1)];
+  const smallest = sizes[0] ?? 1;
+  const largest = sizes.at(-1) ?? 1;
   const x = scaleLog([smallest, largest], [PANEL.left + 10, PANEL.width - PANEL.right - 10]);
   const y = scaleLinear(
     [0, Math.max(...points.map(({ seconds }) => seconds))],

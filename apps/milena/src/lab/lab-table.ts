@@ -22,7 +22,8 @@ function seconds(ms: number): string {
  */
 export function sideBySide(measured: readonly Measurement[]): readonly Measurement[] {
   const order = (key: 'experiment' | 'mode') => [...new Set(measured.map((each) => each[key]))] as readonly string[];
-  const [experiments, modes] = [order('experiment'), order('mode')];
+  const experiments = order('experiment');
+  const modes = order('mode');
   return [...measured].sort(
     (left, right) =>
       experiments.indexOf(left.experiment) - experiments.indexOf(right.experiment) ||

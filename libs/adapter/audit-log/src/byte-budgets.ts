@@ -26,7 +26,8 @@ export class ByteBudgets {
 
   /** Takes bytes from the key's budget. */
   charge(key: string, bytes: number): void {
-    const [bucket, nowMs] = [this.#bucketOf(key), this.nowMs()];
+    const bucket = this.#bucketOf(key);
+    const nowMs = this.nowMs();
     const fullAtMs = Math.max(nowMs, this.#fullAtMs.get(bucket) ?? 0) + (bytes * HOUR_MS) / this.bytesPerHour;
     this.#fullAtMs.delete(bucket);
     this.#fullAtMs.set(bucket, fullAtMs);

@@ -4,7 +4,8 @@ import { WRONG_PASSWORD } from '@milena/security';
 import { PasswordVerifier } from './password-verifier';
 
 function credentialOf(mechanism: ScramMechanism, password: string): ScramCredential {
-  const [salt, iterations] = [Buffer.from('salt'), 1];
+  const salt = Buffer.from('salt');
+  const iterations = 1;
   const keys = deriveScramKeys(mechanism, scramHashes(mechanism).salted(password, salt, iterations));
   return { user: 'alice', mechanism, salt, iterations, ...keys };
 }

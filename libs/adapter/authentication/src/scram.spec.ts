@@ -3,7 +3,8 @@ import { AUTHORIZATION_ID_MISMATCH, scramClient, scramServer, WRONG_PASSWORD } f
 
 const mechanism = 'SCRAM-SHA-256';
 const hashes = scramHashes(mechanism);
-const [salt, iterations] = [Buffer.from('salt'), 4_096];
+const salt = Buffer.from('salt');
+const iterations = 4_096;
 const keys = deriveScramKeys(mechanism, hashes.salted('pencil', salt, iterations));
 const server = (nonce = 'server') =>
   scramServer(hashes, nonce, (user) => ({ user, mechanism, salt, iterations, ...keys }));
@@ -11,7 +12,8 @@ const server = (nonce = 'server') =>
 /** Runs a SCRAM exchange up to the client's final message. */
 function begin(password: string, user = 'a,b=c') {
   const client = scramClient(hashes, { user, nonce: 'client' }, (...shape) => hashes.salted(password, ...shape));
-  const [step, first] = [server(), client.next().value as string];
+  const step = server();
+  const first = client.next().value as string;
   const final = client.next((step(first) as { reply: string }).reply).value as string;
   return { client, step, first, final };
 }
@@ -32,7 +34,8 @@ describe('SCRAM', () => {
   });
 
   it('rejects a replayed exchange (CVE-2024-56128)', () => {
-    const [{ first, final }, other] = [begin('pencil'), server('another')];
+    const { first, final } = begin('pencil');
+    const other = server('another');
     other(first);
     expect(other(final)).toHaveProperty('rejection');
   });

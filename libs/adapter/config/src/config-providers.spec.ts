@@ -20,7 +20,8 @@ const PROVIDERS = {
 const PASSWORD = 'ssl.key.password';
 
 const root = mkdtempSync(join(tmpdir(), 'milena-providers-'));
-const [allowed, other] = [join(root, 'secrets'), join(root, 'secrets-other')];
+const allowed = join(root, 'secrets');
+const other = join(root, 'secrets-other');
 beforeAll(() => {
   for (const directory of [allowed, other]) {
     mkdirSync(directory);

@@ -41,7 +41,8 @@ describe('loadConfig', () => {
   }
 
   describe('with zookeeper.metadata.migration.enable', () => {
-    const [FLAG, ZOOKEEPER] = ['zookeeper.metadata.migration.enable=true\n', 'zookeeper.connect=localhost:2181\n'];
+    const FLAG = 'zookeeper.metadata.migration.enable=true\n';
+    const ZOOKEEPER = 'zookeeper.connect=localhost:2181\n';
 
     it('gives a controller its ZooKeeper client configs, without putting it into ZooKeeper mode', () => {
       const controller = CONTROLLER.replaceAll('101', '3000') + 'zookeeper.session.timeout.ms=6000\n';
@@ -84,7 +85,8 @@ describe('loadConfig', () => {
 
   it.each(['gateway', 'zookeeper', 'gateway, zookeeper'])('generates the id of a %s without node.id', (roles) => {
     const content = GATEWAY.replace('node.id=201', '').replace('gateway', roles);
-    const [first, second] = [configOf(content), configOf(content)];
+    const first = configOf(content);
+    const second = configOf(content);
     expect(first.isDiskless).toBe(true);
     expect(first.nodeId).toBeGreaterThanOrEqual(1_000_000_000);
     expect(second.nodeId).not.toBe(first.nodeId);

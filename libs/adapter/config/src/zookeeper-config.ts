@@ -26,7 +26,8 @@ export function zookeeperConfig(server: ServerConfig, problems: ConfigProblem[])
   const connect = server.string('zookeeper.connect');
   if (connect === undefined) return undefined;
   const timeoutMs = server.number('zookeeper.session.timeout.ms');
-  const [tls, digest] = [zookeeperTls(server, problems), server.text('zookeeper.digest.credentials')];
+  const tls = zookeeperTls(server, problems);
+  const digest = server.text('zookeeper.digest.credentials');
   const setsAcl = server.boolean('zookeeper.set.acl');
   const hasCertificate = tls !== undefined && server.isGiven('zookeeper.ssl.keystore.location');
   if (setsAcl && digest === undefined && !hasCertificate) {

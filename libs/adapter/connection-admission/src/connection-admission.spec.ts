@@ -67,7 +67,9 @@ describe.each([
 ])('%s', (key, reason) => {
   it('evicts the oldest unauthenticated connection, and rejects a connection only if there is none', () => {
     const { open, authenticated, rejected } = fixture({ [key]: '3' });
-    const [client, oldest, newer] = [authenticated(), open(), open()];
+    const client = authenticated();
+    const oldest = open();
+    const newer = open();
     const second = authenticated();
     expect(closed(client, oldest, newer, second)).toEqual([false, true, false, false]);
     expect(oldest.admitted?.authenticate('client')).toBe(false);
@@ -79,7 +81,8 @@ describe.each([
 
   it('admits services to a shared port that clients have filled and that is flooded', () => {
     const { admission, open, authenticated } = fixture({ [key]: '1' }, { isShared: true });
-    const [client, service] = [authenticated(), authenticated(undefined, 'service')];
+    const client = authenticated();
+    const service = authenticated(undefined, 'service');
     for (let count = 0; count < 1_000; count += 1) open();
     expect(admission.openCount).toBe(102);
     const later = [authenticated(undefined, 'service'), authenticated()];

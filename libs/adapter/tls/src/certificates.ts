@@ -22,7 +22,9 @@ export interface CertificateRequest {
 
 const DAY_MS = 86_400_000;
 /** Tags of the subject alternative name types (RFC 5280, section 4.2.1.6). */
-const [DNS, URI, IP] = [2, 6, 7];
+const DNS = 2;
+const URI = 6;
+const IP = 7;
 
 async function make(
   { name, days }: CertificateRequest,

@@ -95,7 +95,8 @@ describe('an accepted connection', () => {
       backlogBytesMax: 200,
       highWaterMarkBytes: 100,
     });
-    const [lie, packet] = [Buffer.alloc(4, 0xff), Buffer.from('\0\0\0\x02s1')];
+    const lie = Buffer.alloc(4, 0xff);
+    const packet = Buffer.from('\0\0\0\x02s1');
     fixture.step('send');
     await turn();
     // The socket is paused while the first packet is pending, so it buffers these chunks.

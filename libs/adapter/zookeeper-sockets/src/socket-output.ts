@@ -25,7 +25,8 @@ export class SocketOutput {
 
   /** Writes all queued packets to the socket immediately. */
   flush(): void {
-    const [pieces, bytes] = [this.#pieces, this.#bytes];
+    const pieces = this.#pieces;
+    const bytes = this.#bytes;
     this.#pieces = [];
     this.#bytes = 0;
     if (bytes === 0 || !this.socket.writable) return;

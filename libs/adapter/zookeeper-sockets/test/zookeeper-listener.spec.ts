@@ -102,7 +102,9 @@ describe('a zookeeper listener', () => {
 
   it('responds to a four-letter word and closes, even if more bytes follow', async () => {
     const dial = await open();
-    const [plain, echo, slow] = [dial(), dial(), dial()];
+    const plain = dial();
+    const echo = dial();
+    const slow = dial();
     plain.write('ruok');
     echo.write('stat\n');
     slow.write('ru');
@@ -148,7 +150,8 @@ describe('a zookeeper listener', () => {
 
   it('stops reading from a client that reads no responses, and eventually disconnects it', async () => {
     const dial = await open({ backlogBytesMax: 1024 * 1024, stallTimeoutMs: 300 });
-    const [greedy, modest] = [dial(), dial()];
+    const greedy = dial();
+    const modest = dial();
     greedy.pause();
     greedy.write(framed(...Array.from({ length: 200 }, () => 'flood')));
     await until(() => handler.sockets.length >= 1);
@@ -170,7 +173,8 @@ describe('a zookeeper listener', () => {
 
   it('limits connections per IP, and releases the slot of a closed connection', async () => {
     const dial = await open({}, { perIpMax: 2 });
-    const [first, second] = [dial(), dial()];
+    const first = dial();
+    const second = dial();
     for (const client of [first, second]) client.write(framed('a'));
     await until(() => handler.sockets.length === 2);
     const third = dial();
@@ -190,7 +194,8 @@ describe('a zookeeper listener', () => {
       await until(() => client.received.length > 0);
       return client;
     };
-    const [first, second] = [await served(), await served()];
+    const first = await served();
+    const second = await served();
     handler.sockets[0]!.authenticate();
     await served();
     await until(() => second.isEnded);
@@ -199,7 +204,8 @@ describe('a zookeeper listener', () => {
 
   it('closes connections that send nothing or never complete a packet', async () => {
     const dial = await open({ firstBytesTimeoutMs: 100, packetTimeoutMs: 100 });
-    const [mute, slow] = [dial(), dial()];
+    const mute = dial();
+    const slow = dial();
     slow.write(Buffer.concat([framed('whole'), Buffer.from('0000ffff00', 'hex')]));
     await until(() => mute.isEnded && slow.isEnded);
     expect(slow.received).toEqual(framed('whole'));

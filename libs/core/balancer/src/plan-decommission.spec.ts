@@ -6,11 +6,9 @@ const leaving: TestBroker = { id: 9, rack: 'c', state: 'decommissioning' };
 const request = (brokers: TestBroker[], ...orders: TestPartition[]) =>
   requestOf({ brokers: [...brokers, leaving], topics: { orders } });
 const plan = (...cluster: Parameters<typeof request>) => runAtOnce(planDecommission(request(...cluster)));
-const [a1, b2, a3] = [
-  { id: 1, rack: 'a' },
-  { id: 2, rack: 'b' },
-  { id: 3, rack: 'a' },
-];
+const a1 = { id: 1, rack: 'a' };
+const b2 = { id: 2, rack: 'b' };
+const a3 = { id: 3, rack: 'a' };
 
 describe('planDecommission', () => {
   it('moves only the replicas of the decommissioning broker, to the emptiest brokers', () => {

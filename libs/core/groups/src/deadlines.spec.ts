@@ -20,7 +20,8 @@ describe('deadlines', () => {
 
   it('can be moved and cleared', () => {
     const { deadlines, due, named } = setUp();
-    const [moved, cleared] = [named('moved'), named('cleared')];
+    const moved = named('moved');
+    const cleared = named('cleared');
     deadlines.set(moved, 100);
     deadlines.set(cleared, 100);
     deadlines.set(moved, 300);

@@ -43,7 +43,8 @@ export function listGroups(
       listed.set(groupId, { groupId, protocolType: '', state: 'Empty', type: 'classic', memberCount: 0 });
     }
   }
-  const [hasState, hasType] = [filterOf(states), filterOf(types)];
+  const hasState = filterOf(states);
+  const hasType = filterOf(types);
   return [...listed.values()]
     .filter(({ state, type }) => hasState(state) && hasType(type))
     .sort((left, right) => (left.groupId < right.groupId ? -1 : 1));

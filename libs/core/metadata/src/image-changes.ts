@@ -113,7 +113,8 @@ export function isSameConfig(left: ResourceConfig, right: ResourceConfig): boole
 
 /** Whether two images have equal client quotas, SCRAM credentials and ACLs. */
 export function haveSameClients(left: MetadataImage, right: MetadataImage): boolean {
-  const [one, other] = [left.contents(), right.contents()];
+  const one = left.contents();
+  const other = right.contents();
   if ((['clientQuotas', 'scramCredentials', 'acls'] as const).every((part) => one[part] === other[part])) return true;
   const encoded = (image: MetadataImage): Buffer => Buffer.concat([...clientRecords(image)].map(encodeMetadataRecord));
   return encoded(left).equals(encoded(right));

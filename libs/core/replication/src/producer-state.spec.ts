@@ -163,7 +163,8 @@ describe('producer state with transactions', () => {
   });
 
   it('finds the oldest open transaction in a snapshot, regardless of which producer wrote last', () => {
-    const [state, restored] = [new ProducerState(), new ProducerState()];
+    const state = new ProducerState();
+    const restored = new ProducerState();
     for (const [base, id] of [1, 2, 1].entries()) state.update(transactional({ sequence: base, id, base: 10 + base }));
     restored.restore(state.entries());
     expect(restored.transactions.firstUndecided).toBe(10);

@@ -23,13 +23,20 @@ function product<Made>(fields: { readonly [Field in keyof Made]: readonly Made[F
 }
 
 const ACLS = product<Acl>({
-  ...{ resourceType: ['TOPIC', 'GROUP'], resourceName: NAMES, patternType: ['LITERAL', 'PREFIXED'] },
-  ...{ principal: ['User:alice', 'User:bob', 'User:*'], host: ['*', '10.0.0.1'] },
-  ...{ operation: [...OPERATIONS, 'ALL'], permissionType: ['ALLOW', 'DENY'] },
+  resourceType: ['TOPIC', 'GROUP'],
+  resourceName: NAMES,
+  patternType: ['LITERAL', 'PREFIXED'],
+  principal: ['User:alice', 'User:bob', 'User:*'],
+  host: ['*', '10.0.0.1'],
+  operation: [...OPERATIONS, 'ALL'],
+  permissionType: ['ALLOW', 'DENY'],
 });
 const QUESTIONS = product<Action & Caller>({
-  ...{ resourceType: ['TOPIC', 'GROUP'], resourceName: NAMES, operation: OPERATIONS },
-  ...{ principal: ['User:alice', 'User:bob', 'User:root'], host: ['10.0.0.1', '10.0.0.2'] },
+  resourceType: ['TOPIC', 'GROUP'],
+  resourceName: NAMES,
+  operation: OPERATIONS,
+  principal: ['User:alice', 'User:bob', 'User:root'],
+  host: ['10.0.0.1', '10.0.0.2'],
 });
 const oneOf = <Item>(items: readonly Item[]) => fc.nat(items.length - 1).map((at) => items[at]!);
 const someAcls = fc.array(oneOf(ACLS), { maxLength: 40, size: 'max' });

@@ -19,12 +19,10 @@ function rows(service: string, methods: string, roles: readonly ServiceRole[]) {
   return methods.split(' ').map((method) => [`/milena.${service}/${method}`, roles] as const);
 }
 
-const [RAFT, CONTROLLER, MIGRATION, BROKER] = [
-  'raft.v1.RaftService',
-  'controller.v1.ControllerService',
-  'controller.v1.ZkMigrationService',
-  'broker.v1.BrokerAdminService',
-];
+const RAFT = 'raft.v1.RaftService';
+const CONTROLLER = 'controller.v1.ControllerService';
+const MIGRATION = 'controller.v1.ZkMigrationService';
+const BROKER = 'broker.v1.BrokerAdminService';
 
 /** The roles that may call each internal RPC, by method path. */
 export const SERVICE_CALLERS: ReadonlyMap<string, readonly ServiceRole[]> = new Map([

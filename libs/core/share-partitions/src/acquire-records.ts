@@ -44,7 +44,9 @@ export function acquireRecords(
 ): readonly AcquiredRange[] {
   const { memberId, untilMs, recordsMax, isStrict, batchSize } = acquiring;
   const acquired: AcquiredRange[] = [];
-  let [position, count, ofRange] = [Math.max(acquiring.from, runs.startOffset), 0, 0];
+  let position = Math.max(acquiring.from, runs.startOffset);
+  let count = 0;
+  let ofRange = 0;
   let countMax = isStrict ? recordsMax : Infinity;
   let isThrottled = false;
   for (const { firstOffset, lastOffset, isSkipped } of acquiring.batches) {

@@ -18,7 +18,9 @@ function run(seed: number) {
   let shared = new SharePartition(retained);
   let held = new Map<number, { memberId: string; untilMs: number }>();
   const wrong: string[] = [];
-  const [accepted, rejected, given] = [new Set<number>(), new Set<number>(), new Map<number, number>()];
+  const accepted = new Set<number>();
+  const rejected = new Set<number>();
+  const given = new Map<number, number>();
 
   function acquire(memberId: string): void {
     if (!shared.canAcquire(LIMITS)) return;

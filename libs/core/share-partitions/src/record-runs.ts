@@ -52,11 +52,13 @@ export class RecordRuns {
   change(first: number, last: number, change: (run: RecordRun) => RecordRun): void {
     const from = this.#indexOf(first);
     const changed = this.within(first, last).map(change);
-    const [head, tail] = [changed[0], changed.at(-1)];
+    const head = changed[0];
+    const tail = changed.at(-1);
     if (head === undefined || tail === undefined) return;
     let to = from;
     while ((this.#runs[to]?.first ?? Infinity) <= last) to += 1;
-    const [before, after] = [this.#runs[from], this.#runs[to - 1]];
+    const before = this.#runs[from];
+    const after = this.#runs[to - 1];
     if (before !== undefined && before.first < head.first) changed.unshift({ ...before, last: head.first - 1 });
     if (after !== undefined && after.last > tail.last) changed.push({ ...after, first: tail.last + 1 });
     const isAfterAnother = from > 0;
@@ -87,7 +89,8 @@ export class RecordRuns {
 
   /** Returns the index of the run that contains the offset or, if none does, of the next run. */
   #indexOf(offset: number): number {
-    let [low, high] = [0, this.#runs.length];
+    let low = 0;
+    let high = this.#runs.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
       if ((this.#runs[middle]?.last ?? 0) < offset) low = middle + 1;

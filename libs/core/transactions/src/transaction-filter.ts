@@ -10,7 +10,8 @@ export interface TransactionFilterOptions {
 
 /** Returns the predicate of the filters at the wall-clock time `nowMs`. */
 export function transactionFilter({ statuses, producerIds, durationMs }: TransactionFilterOptions, nowMs: number) {
-  const [wantedStatuses, wantedIds] = [new Set(statuses), new Set(producerIds)];
+  const wantedStatuses = new Set(statuses);
+  const wantedIds = new Set(producerIds);
   return ({ producerId, status, startedMs }: Transaction): boolean => {
     if (wantedStatuses.size > 0 && !wantedStatuses.has(status)) return false;
     if (wantedIds.size > 0 && !wantedIds.has(producerId)) return false;

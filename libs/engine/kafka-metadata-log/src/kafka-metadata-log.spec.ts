@@ -100,7 +100,8 @@ describe('readKafkaMetadata', () => {
 
   it('counts the epochs that Kafka wrote into its snapshot', () => {
     const log = logBefore(SNAPSHOT_END);
-    const [replayed, loaded] = [cluster([log], null).read(), cluster([log]).read()];
+    const replayed = cluster([log], null).read();
+    const loaded = cluster([log]).read();
     expect(new Set(partitionsOf(replayed))).toEqual(new Set(partitionsOf(loaded)));
     expect(
       partitionsOf(replayed).some(({ leaderEpoch, partitionEpoch }) => leaderEpoch > 0 && partitionEpoch > leaderEpoch),
@@ -192,10 +193,8 @@ describe('appendKafkaMetadata', () => {
   });
 
   it('writes nothing unless a majority can take the records', async () => {
-    const [stale, ahead] = [
-      logWith(feature('stale')),
-      Buffer.concat([LOG, batch([Buffer.of(1, 20, 0, 0)], EPOCH + 1)]),
-    ];
+    const stale = logWith(feature('stale'));
+    const ahead = Buffer.concat([LOG, batch([Buffer.of(1, 20, 0, 0)], EPOCH + 1)]);
     const { disk, append } = cluster([ahead, stale, stale]);
     expect(await append([changed])).toMatchObject({ error: { message: expect.stringContaining('/1, /2 diverge') } });
     expect(disk.list('/0')).toHaveLength(2);

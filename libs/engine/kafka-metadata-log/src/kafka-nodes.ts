@@ -62,14 +62,12 @@ export class KafkaNodes {
 function registration(record: KafkaRecordOf<'RegisterBrokerRecord'>): BrokerRegistration {
   const { incarnationId, features, fenced, inControlledShutdown, rack, cordonedLogDirs } = record;
   return {
-    ...{
-      id: record.brokerId,
-      epoch: offset(record.brokerEpoch),
-      incarnationId,
-      features,
-      fenced,
-      inControlledShutdown,
-    },
+    id: record.brokerId,
+    epoch: offset(record.brokerEpoch),
+    incarnationId,
+    features,
+    fenced,
+    inControlledShutdown,
     directoryIds: record.logDirs,
     listeners: listeners(record),
     ...(rack !== null && { rack }),

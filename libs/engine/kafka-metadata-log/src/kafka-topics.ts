@@ -45,7 +45,14 @@ export class KafkaTopics {
     const { replicas, isr, addingReplicas, removingReplicas, leader, leaderEpoch, partitionEpoch, directories } =
       record;
     this.#set(record, {
-      ...{ replicas, isr, addingReplicas, removingReplicas, leader, leaderEpoch, partitionEpoch, directories },
+      replicas,
+      isr,
+      addingReplicas,
+      removingReplicas,
+      leader,
+      leaderEpoch,
+      partitionEpoch,
+      directories,
       leaderRecoveryState: leaderRecoveryStateOnWire.fromWire(record.leaderRecoveryState),
       elr: record.elr ?? [],
       lastKnownElr: record.lastKnownElr ?? [],
@@ -57,7 +64,9 @@ export class KafkaTopics {
     const before = this.partition(topicId, partitionId);
     if (before === undefined) throw new MalformedInput(`topic ${topicId} has no partition ${partitionId}`);
     const after = partitionAfter(before, {
-      ...{ type: 'PartitionChangeRecord', topicId, partitionId },
+      type: 'PartitionChangeRecord',
+      topicId,
+      partitionId,
       ...(leader !== NO_LEADER_CHANGE && { leader }),
       ...(leaderRecoveryState !== NO_RECOVERY_STATE_CHANGE && {
         leaderRecoveryState: leaderRecoveryStateOnWire.fromWire(leaderRecoveryState),

@@ -40,7 +40,11 @@ export function readKafkaMetadata(disk: Disk, directories: readonly string[]): R
       records.push({ type: 'ProducerIdsRecord', brokerId: 0, brokerEpoch: ZERO_OFFSET, nextProducerId });
     }
     return success({
-      ...{ directory: log.directory, end: log.end, records, features: image.features, voters: image.voters },
+      directory: log.directory,
+      end: log.end,
+      records,
+      features: image.features,
+      voters: image.voters,
       brokers: [...image.nodes.brokers.values()].sort((left, right) => left.id - right.id),
       controllers: [...image.nodes.controllers.values()].sort((left, right) => left.id - right.id),
       notCarriedOver: [...image.tokens].map(([id, owner]) => `Delegation token ${id} of ${owner} is not carried over.`),

@@ -118,7 +118,8 @@ describe('rolling', () => {
     };
     const log = open(createMemoryDisk(), { config });
     const ages: number[] = [];
-    let [begun, segments] = [0, 1];
+    let begun = 0;
+    let segments = 1;
     for (let ms = 0; ms < 10_000; ms += 10) {
       valueOf(log.appendAsLeader(batch(1, { timestamp: timestampMs(NOW + ms) }), 0));
       if (log.segmentCount === segments) continue;

@@ -243,7 +243,8 @@ describe('flushing', () => {
     fill(log, 1);
     const first = log.flush();
     fill(log, 1);
-    const [second, third] = [log.flush(), log.flush()];
+    const second = log.flush();
+    const third = log.flush();
     expect(second).toBe(third);
     expect([await first, await second]).toEqual([2, 4]);
   });

@@ -45,7 +45,8 @@ describe('records that are read lazily', () => {
   it('remain readable while the log grows and rolls', () => {
     const log = filled();
     const read = { from: log.logStartOffset, upTo: log.logEndOffset, ...complete };
-    const [located, expected] = [valueOf(log.locate(read, 0)).records, valueOf(log.read(read)).records];
+    const located = valueOf(log.locate(read, 0)).records;
+    const expected = valueOf(log.read(read)).records;
     fill(log, 100);
     expect(materializeBytes(located).equals(expected)).toBe(true);
   });

@@ -65,7 +65,8 @@ describe('recovery quarantines what it removes', () => {
   });
 
   it('for an empty batch with a corrupt length', async () => {
-    const [disk, empty] = [await written(), batch(1, { baseOffset: at(60), partitionLeaderEpoch: 2 }).subarray(0, 61)];
+    const disk = await written();
+    const empty = batch(1, { baseOffset: at(60), partitionLeaderEpoch: 2 }).subarray(0, 61);
     empty.writeInt32BE(49 + 256, 8);
     empty.writeUInt32BE(crc32c(empty.subarray(21)), 17);
     corruptFile(disk, name(40), (bytes) => Buffer.concat([bytes, empty]));
@@ -106,7 +107,8 @@ describe('the recovery point', () => {
   );
 
   it("at a segment's base offset skips the previous segment, retains the snapshot there and deletes later ones", async () => {
-    const [disk, logger] = [await written(), createRecordingLogger()];
+    const disk = await written();
+    const logger = createRecordingLogger();
     expect(reopened(disk, { recoveryPoint: at(40), logger }).scannedSegments).toBe(1);
     expect([snapshotsOf(disk), logger.lines]).toEqual([[20, 40], []]);
   });
@@ -429,8 +431,10 @@ describe('truncation', () => {
   });
 
   it("fails if the last batch has a corrupt offset, and with the disk's error on an I/O error", async () => {
-    const [rotten, failing] = [await written(), await written()];
-    const [first, second] = [open(rotten), open(failing)];
+    const rotten = await written();
+    const failing = await written();
+    const first = open(rotten);
+    const second = open(failing);
     rotten.flipBits(path(40), 9 * BATCH_BYTES + 6, 1);
     failing.fail({ operation: 'truncate', code: 'EROFS' });
     expect(() => first.truncateTo(at(58))).toThrow('EBADMSG');

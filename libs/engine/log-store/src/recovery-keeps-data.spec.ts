@@ -217,7 +217,8 @@ describe('a power failure that loses the tail of a closed segment', () => {
     });
 
     it('stays unmarked on a full disk, but another error of the marker fails the truncation', async () => {
-      const [full, broken] = [await checkpointed(), await checkpointed()];
+      const full = await checkpointed();
+      const broken = await checkpointed();
       full.disk.fail({ operation: 'open', code: 'ENOSPC', pathIncludes: '.unsynced' });
       broken.disk.fail({ operation: 'open', code: 'EIO', pathIncludes: '.unsynced' });
       expect(full.log.truncateTo(at(22))).toBe(true);
@@ -259,7 +260,8 @@ it('the cleaner checkpoint never covers unsynced segments', async () => {
 
 describe('quarantine', () => {
   it('keeps and reports every byte that recovery removes, and later starts leave it alone', async () => {
-    const [disk, logger] = [await threeSegments(), createRecordingLogger()];
+    const disk = await threeSegments();
+    const logger = createRecordingLogger();
     disk.flipBits(`${DIR}/${logName(20)}`, 3 * BATCH_BYTES + 65, 1);
     const removed = [fileBytes(disk, logName(20)).subarray(3 * BATCH_BYTES), fileBytes(disk, logName(40))];
     await open(disk, { logger }).close();

@@ -26,7 +26,8 @@ export function* lazyRecords(header: BatchHeader, bytes: Buffer): Generator<Lazy
     const offsetDelta = reader.varint();
     if (offsetDelta < 0 || offsetDelta > header.lastOffsetDelta)
       throw new MalformedInput(`record offset delta ${offsetDelta} is outside the batch`);
-    const [key, value] = [readBlob(reader), readBlob(reader)];
+    const key = readBlob(reader);
+    const value = readBlob(reader);
     const headersStart = reader.position;
     yield {
       offset: addOffset(header.baseOffset, offsetDelta),

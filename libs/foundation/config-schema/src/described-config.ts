@@ -46,7 +46,10 @@ export interface DescribedConfig {
 /** Converts a described config to the form in which nodes exchange it, with Kafka's source ids. */
 export function withSourceIds({ name, value, source, readOnly, sensitive, doc = '', synonyms }: DescribedConfig) {
   return {
-    ...{ name, value, readOnly, sensitive },
+    name,
+    value,
+    readOnly,
+    sensitive,
     source: CONFIG_SOURCES[source],
     documentation: doc,
     synonyms: synonyms.map((synonym) => ({ ...synonym, source: CONFIG_SOURCES[synonym.source] })),

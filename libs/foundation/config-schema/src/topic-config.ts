@@ -117,7 +117,8 @@ function unknownTopicKey(key: string): string {
 /** Length of the common prefix plus that of the common suffix. */
 function sharedEndsLength(left: string, right: string): number {
   const lengthMax = Math.min(left.length, right.length);
-  let [prefix, suffix] = [0, 0];
+  let prefix = 0;
+  let suffix = 0;
   while (prefix < lengthMax && left[prefix] === right[prefix]) prefix += 1;
   while (suffix < lengthMax && left.at(-1 - suffix) === right.at(-1 - suffix)) suffix += 1;
   return prefix + suffix;

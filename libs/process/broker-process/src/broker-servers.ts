@@ -156,7 +156,9 @@ function clientListener(
   const requestBytesMax = saslBytesMax < 0 ? config.server.number('socket.request.max.bytes') : saslBytesMax;
   const beforeLogin = { requestBytesMax };
   return new KafkaListener({
-    ...{ ...listener, logger, meter },
+    ...listener,
+    logger,
+    meter,
     handshake: name === config.listeners.peer?.name ? undefined : security.handshake(name),
     handle: async (frame, connection, turn) => {
       await gate.passed();

@@ -43,7 +43,12 @@ export function serveAdminClients(options: AdminClientsOptions): AdminClients {
   const quorum = createQuorumLeaderChannel(quorumAccess);
   const handleRequest = createControllerApiHandler(
     {
-      ...{ nodeId, clusterId, config, platform, controllerChannel, quorum },
+      nodeId,
+      clusterId,
+      config,
+      platform,
+      controllerChannel,
+      quorum,
       image: () => controller.committedImage(),
       leaderId: () => metadataLog.leader().leaderId,
       // Admin clients send changes to the active controller, whose image contains a change before it responds.
@@ -59,7 +64,10 @@ export function serveAdminClients(options: AdminClientsOptions): AdminClients {
   );
   const limits = controllerLimits(config, controller);
   const listener = new KafkaListener({
-    ...{ name, ...bind, logger: platform.logger, meter: platform.meter },
+    name,
+    ...bind,
+    logger: platform.logger,
+    meter: platform.meter,
     // A controller that has not caught up with the metadata log lacks ACLs, and must not authorize anything.
     handle: (frame, connection, turn) =>
       controller.isReady()

@@ -24,7 +24,8 @@ describe('signing in', () => {
     const { status, headers } = await postSession(basic('alice'));
     const cookie = new RegExp(`^milena-session-${gateway.ports.http}=[\\w-]{43}; HttpOnly; SameSite=Strict; Secure$`);
     expect([status, headers['set-cookie']]).toEqual([204, [expect.stringMatching(cookie)]]);
-    const [session, other] = [await gateway.signIn(basic('alice')), await gateway.signIn(basic('alice'))];
+    const session = await gateway.signIn(basic('alice'));
+    const other = await gateway.signIn(basic('alice'));
     expect(await gateway.whoAmI({ ...session, cookie: `a=b; ${session.cookie}; c` })).toBe('User:alice');
     const signedOut = await gateway.send('DELETE', '/session', session);
     expect([signedOut.status, signedOut.headers['set-cookie']]).toEqual([

@@ -18,7 +18,9 @@ function load(tickTimeMs: number, ...more: readonly string[]) {
 
 describe('the settings of a shim', () => {
   it('derive session timeouts from the tick time, and reject a tick time that would overflow them', () => {
-    const [usual, longest, tooLong] = [load(2_000), load(100_000_000), load(100_000_001)];
+    const usual = load(2_000);
+    const longest = load(100_000_000);
+    const tooLong = load(100_000_001);
     if (!usual.ok || !longest.ok) throw new Error('both can be had');
     expect(shimSettings(usual.config).sessionTimeouts).toEqual({ minMs: 4_000, maxMs: 40_000 });
     expect(shimSettings(longest.config).sessionTimeouts.maxMs).toBeLessThan(2 ** 31);

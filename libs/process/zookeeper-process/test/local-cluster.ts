@@ -46,7 +46,8 @@ export class LocalCluster {
     nodeId: number,
     more: Readonly<Record<string, string>> = {},
   ): Promise<{ readonly shim: ZookeeperProcess; readonly address: string }> {
-    const [address, grpc] = [`${HOST}:${await reservePort()}`, `${HOST}:${await reservePort()}`];
+    const address = `${HOST}:${await reservePort()}`;
+    const grpc = `${HOST}:${await reservePort()}`;
     const config = this.#config(nodeId, {
       'process.roles': 'zookeeper',
       'controller.quorum.bootstrap.servers': this.#controller,

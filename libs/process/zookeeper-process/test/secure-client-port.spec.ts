@@ -16,7 +16,9 @@ describe('a shim with ZOOKEEPER and ZOOKEEPER_SECURE', () => {
   afterAll(() => cluster.stop());
 
   it('serves both ports, each with its own security protocol', async () => {
-    const [port, securePort, grpc] = [await reservePort(), await reservePort(), await reservePort()];
+    const port = await reservePort();
+    const securePort = await reservePort();
+    const grpc = await reservePort();
     await cluster.startController();
     await cluster.startShim(301, {
       'zookeeper.listeners': `ZOOKEEPER://${HOST}:${port},ZOOKEEPER_SECURE://${HOST}:${securePort},GRPC://${HOST}:${grpc}`,

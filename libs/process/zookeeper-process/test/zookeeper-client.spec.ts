@@ -39,7 +39,8 @@ describe("Milena's ZooKeeper client against Milena's shims", () => {
   }
 
   it('resumes its session on another shim and misses no events', async () => {
-    const [first, second] = [await cluster.startShim(301), await cluster.startShim(302)];
+    const first = await cluster.startShim(301);
+    const second = await cluster.startShim(302);
     const reported: string[] = [];
     const root = open(second.address);
     expect(await root.request(callTo.create('/kafka'))).toMatchObject({ ok: true });

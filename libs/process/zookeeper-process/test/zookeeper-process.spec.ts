@@ -110,7 +110,8 @@ describe('a shim process', () => {
   async function startShim(
     nodeId: number,
   ): Promise<{ readonly shim: ZookeeperProcess; readonly port: number; grpc: number }> {
-    const [port, grpc] = [await reservePort(), await reservePort()];
+    const port = await reservePort();
+    const grpc = await reservePort();
     const file = join(dir, `shim-${nodeId}.properties`);
     const texts = {
       'process.roles': 'zookeeper',
@@ -153,7 +154,8 @@ describe('a shim process', () => {
 
   it('reports brokers joining and leaving, also to a client that moved from another shim', async () => {
     const { append } = await startQuorum();
-    const [first, second] = [await startShim(301), await startShim(302)];
+    const first = await startShim(301);
+    const second = await startShim(302);
     await until(() => first.shim.isReady() && second.shim.isReady());
     expect(await checkGrpcHealth(first.grpc)).toBe('SERVING');
     await append([registration(1)]);
@@ -190,7 +192,8 @@ describe('a shim process', () => {
     await driver.stop();
     const { port, shim } = await startShim(301);
     await until(async () => (await (await dial(port)).word('isro')) === 'ro');
-    const [strict, client] = [await dial(port), await dial(port)];
+    const strict = await dial(port);
+    const client = await dial(port);
     strict.connect({});
     expect([await strict.packet(), shim.isReady()]).toEqual([undefined, false]);
     client.connect({ readOnly: true });

@@ -7,8 +7,14 @@ import { BrokerRegistrar } from './broker-registrar';
 
 const DUPLICATE_ID_TIMEOUT_MS = 3_000;
 const REQUEST = {
-  ...{ principal: '', clusterId: ZERO_UUID, brokerId: 1, incarnationId: ZERO_UUID, previousBrokerEpoch: -1 },
-  ...{ listeners: [], features: [], logDirectories: [] },
+  principal: '',
+  clusterId: ZERO_UUID,
+  brokerId: 1,
+  incarnationId: ZERO_UUID,
+  previousBrokerEpoch: -1,
+  listeners: [],
+  features: [],
+  logDirectories: [],
 };
 
 it.each([
@@ -32,7 +38,10 @@ it.each([
     return { ok: true, value: registerBrokerRpc.encodeResponse(response) };
   };
   const registrar = new BrokerRegistrar({
-    ...{ clock: time.clock, timers: time.timers, logger: silentLogger, request: REQUEST },
+    clock: time.clock,
+    timers: time.timers,
+    logger: silentLogger,
+    request: REQUEST,
     channel: { unary } as ActiveControllerChannel,
     duplicateIdTimeoutMs: DUPLICATE_ID_TIMEOUT_MS,
     controllerEpoch: () => (time.nowMs() < electionMs ? 1 : 2),

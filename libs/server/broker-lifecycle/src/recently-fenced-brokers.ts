@@ -18,7 +18,8 @@ export class RecentlyFencedBrokers {
   /** Updates the tracked brokers from `delta`, the metadata change that produced `image`. */
   apply(delta: MetadataDelta, image: MetadataImage): void {
     for (const id of delta.changedBrokers) {
-      const [before, after] = [delta.base.broker(id), image.broker(id)];
+      const before = delta.base.broker(id);
+      const after = image.broker(id);
       if (after === undefined || !after.fenced || after.inControlledShutdown) this.#fencedAtMs.delete(id);
       else if (before?.fenced === false && !before.inControlledShutdown)
         this.#fencedAtMs.set(id, this.clock.monotonicMs());

@@ -65,8 +65,12 @@ const CHANGES: Readonly<Record<string, RepeatedChange>> = {
     deletions: [],
     upsertions: [
       {
-        ...{ user: 'alice', mechanism: 'SCRAM-SHA-256', iterations: 4096 },
-        ...{ salt: Buffer.from('a'), storedKey: Buffer.from('b'), serverKey: Buffer.from('c') },
+        user: 'alice',
+        mechanism: 'SCRAM-SHA-256',
+        iterations: 4096,
+        salt: Buffer.from('a'),
+        storedKey: Buffer.from('b'),
+        serverKey: Buffer.from('c'),
       },
     ],
   }),

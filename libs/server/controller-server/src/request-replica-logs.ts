@@ -35,7 +35,8 @@ export async function requestReplicaLogs(
   };
   await Promise.all([...brokerIds].map(request));
   return (image, { topic, partition }) => {
-    const [before, now] = [then.topicByName(topic), image.topicByName(topic)];
+    const before = then.topicByName(topic);
+    const now = image.topicByName(topic);
     const isSameEpoch = before?.partition(partition)?.leaderEpoch === now?.partition(partition)?.leaderEpoch;
     if (before?.id !== now?.id || !isSameEpoch) return [];
     return (reported.get(topicPartitionName({ topic, partition })) ?? []).filter(

@@ -18,8 +18,10 @@ describe('the secret behind the SCRAM salts of unknown users', () => {
     const cluster = new TestCluster();
     const create = (nodeId: number, user: string) =>
       cluster.call(nodeId, alterUserScramCredentialsRpc, {
-        ...{ principal: 'User:admin', timeoutMs: 1000 },
-        ...{ deletions: [], upsertions: [credential(user)] },
+        principal: 'User:admin',
+        timeoutMs: 1000,
+        deletions: [],
+        upsertions: [credential(user)],
       });
     await elect(cluster, 101);
     expect(secretOn(cluster, 101)).toBeUndefined();

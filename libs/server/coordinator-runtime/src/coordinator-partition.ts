@@ -116,7 +116,8 @@ export class CoordinatorPartition<Image extends { readonly size: number }, Activ
   }
 
   #unload(): void {
-    const [active, leaderEpoch] = [this.#active, this.#leaderEpoch];
+    const active = this.#active;
+    const leaderEpoch = this.#leaderEpoch;
     this.#leaderEpoch = undefined;
     this.#loading = undefined;
     this.#active = undefined;

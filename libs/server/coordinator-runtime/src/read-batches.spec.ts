@@ -7,9 +7,14 @@ import { readRecordChunk } from './record-chunk';
 
 test('aborted records stay hidden if compaction drops their index entry during the read', async () => {
   const log = openPartitionLog({
-    ...{ disk: createMemoryDisk(), clock: createVirtualTime().clock, logger: silentLogger },
-    ...{ dir: '/data/__consumer_offsets-0', topicPartition: { topic: '__consumer_offsets', partition: 0 } },
-    ...{ config: DEFAULT_LOG_CONFIG, recoveryPoint: ZERO_OFFSET, cleanShutdown: false },
+    disk: createMemoryDisk(),
+    clock: createVirtualTime().clock,
+    logger: silentLogger,
+    dir: '/data/__consumer_offsets-0',
+    topicPartition: { topic: '__consumer_offsets', partition: 0 },
+    config: DEFAULT_LOG_CONFIG,
+    recoveryPoint: ZERO_OFFSET,
+    cleanShutdown: false,
     recoveryRules: undefined,
     onRecoveryPointLowered() {},
   });
@@ -28,8 +33,14 @@ test('aborted records stay hidden if compaction drops their index entry during t
   log.abortedTransactionsAsync = async (...range) => {
     await log.compact({
       minCleanOffset: upTo,
-      ...{ upTo, now: timestamp, deleteRetentionMs: 1000, offsetMapBytesMax: 4096, offsetMapLoadFactor: 0.9 },
-      ...{ hashSeed: 1, compressor: memoryCompressor, pause: () => Promise.resolve(true) },
+      upTo,
+      now: timestamp,
+      deleteRetentionMs: 1000,
+      offsetMapBytesMax: 4096,
+      offsetMapLoadFactor: 0.9,
+      hashSeed: 1,
+      compressor: memoryCompressor,
+      pause: () => Promise.resolve(true),
     });
     return lookUp(...range);
   };

@@ -110,7 +110,8 @@ export class StoreApplier<Image> {
   /** Stores the next chunk of the log. Returns the new manifest; undefined on failure. */
   async #append(before: StoreManifest): Promise<StoreManifest | undefined> {
     const { partition, store, logger } = this.options;
-    const [from, upTo] = [before.nextOffset, partition.readableEnd('committed')];
+    const from = before.nextOffset;
+    const upTo = partition.readableEnd('committed');
     if (from >= upTo) return undefined;
     const hasChanged = watchLog(partition);
     const chunk = await readRecordChunk(partition.log, { from, upTo, isStable: true });
@@ -181,7 +182,8 @@ export class StoreApplier<Image> {
     const { store, emptyImage, replay } = this.options;
     const manifest = await this.#usableManifest();
     if (manifest === undefined || manifest === 'none') return undefined;
-    let [image, checksum] = [emptyImage, 0];
+    let image = emptyImage;
+    let checksum = 0;
     const result = await store.scan(this.#index, { from: 0, isCancelled: this.#isCancelled, pause }, (page) => {
       image = replay(image, pageRecords(page));
       checksum ^= pagesChecksum([page]);

@@ -36,7 +36,8 @@ export function encodePage(number: number, records: readonly KeyedBytes[]): Stor
 /** Encodes records as pages with consecutive numbers. */
 export function encodePages(firstNumber: number, records: readonly KeyedBytes[]): readonly StorePage[] {
   const pages: StorePage[] = [];
-  let [start, size] = [0, 0];
+  let start = 0;
+  let size = 0;
   records.forEach((record, index) => {
     size += recordBytes(record);
     if (size < PAGE_BYTES && index < records.length - 1) return;

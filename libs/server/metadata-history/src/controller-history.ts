@@ -62,7 +62,8 @@ export class ControllerHistory {
 
   /** Visits a range from its end to its start. Returns the end of the part that was not visited. */
   async backwards({ start, end, readsMax }: ScanRange, visit: Visit): Promise<Result<number>> {
-    let [rest, span] = [end, FIRST_SPAN];
+    let rest = end;
+    let span = FIRST_SPAN;
     for (let reads = 0; rest > start && reads < readsMax; reads++) {
       const from = Math.max(start, rest - span);
       const records = await this.#read(from, rest);

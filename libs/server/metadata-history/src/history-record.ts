@@ -28,7 +28,7 @@ export function* metadataHistory(disk: Disk, path: string, from = 0): Generator<
 /** Decodes a stored record for display. */
 export function historyRecord(stored: StoredRecord): HistoryRecord {
   const { offset: at, batchOffset, epoch, timestamp, traceparent, snapshot } = stored;
-  const { record, said: decoded } = content(stored);
+  const { record, decoded } = content(stored);
   const { type, ...fields } = decoded;
   return {
     offset: at,
@@ -43,14 +43,14 @@ export function historyRecord(stored: StoredRecord): HistoryRecord {
   };
 }
 
-function content({ content: stored }: StoredRecord): { record?: MetadataRecord; said: { readonly type: string } } {
-  if (!Buffer.isBuffer(stored)) return { said: stored };
+function content({ content: stored }: StoredRecord): { record?: MetadataRecord; decoded: { readonly type: string } } {
+  if (!Buffer.isBuffer(stored)) return { decoded: stored };
   try {
     const record = decodeMetadataRecord(stored);
-    return { record, said: record };
+    return { record, decoded: record };
   } catch (error) {
     if (!(error instanceof UnsupportedMetadataRecord)) throw error;
-    const { typeId, version } = error;
-    return { said: { type: 'unsupported', ...{ typeId, version } } };
+    const decoded = { type: 'unsupported', typeId: error.typeId, version: error.version };
+    return { decoded };
   }
 }

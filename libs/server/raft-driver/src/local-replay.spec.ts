@@ -64,7 +64,8 @@ describe('a listener with onLocalReplayDone', () => {
   it('is not called on an observer that lost its log, which then fetches the log again', async () => {
     const cluster = await committedOnAll();
     cluster.kill(OBSERVER);
-    const [disk, dir] = [cluster.disk(OBSERVER), '/data/__cluster_metadata-0'];
+    const disk = cluster.disk(OBSERVER);
+    const dir = '/data/__cluster_metadata-0';
     for (const name of disk.list(dir)) if (/^\d+\./.test(name)) disk.removeFile(`${dir}/${name}`);
     const { driver, fatal } = await cluster.run(OBSERVER, 'observer', [1, 2, 3]);
     const replaying = new ReplayingListener();

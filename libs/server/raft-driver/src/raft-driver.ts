@@ -306,7 +306,9 @@ class Driver implements RaftDriver {
   }
 
   #committedStorage(): CommittedStorage | undefined {
-    const [log, snapshots, highWatermark] = [this.#log, this.#snapshots, this.highWatermark()];
+    const log = this.#log;
+    const snapshots = this.#snapshots;
+    const highWatermark = this.highWatermark();
     if (this.#phase !== 'running' || this.#repair !== undefined || highWatermark === undefined) return undefined;
     return log && snapshots && { nodeId: this.nodeId, log, snapshots, highWatermark };
   }

@@ -134,7 +134,8 @@ export class LedSharePartition {
     const from = shared.nextOffset;
     const acquired = shared.acquire({ ...wanted, untilMs, from, batches: read.batches }, limits);
     this.#timer.schedule();
-    const [first, last] = [acquired[0], acquired.at(-1)];
+    const first = acquired[0];
+    const last = acquired.at(-1);
     if (first !== undefined && last !== undefined)
       return { records: recordsBetween(read, first.firstOffset, last.lastOffset), acquired };
     // Only markers or aborted records were passed. No acknowledgement will persist that, and the lag would include them.

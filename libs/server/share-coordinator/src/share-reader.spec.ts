@@ -10,9 +10,14 @@ function createFixture() {
   const time = createVirtualTime();
   const disk = createMemoryDisk({ timers: time.timers, readLatencyMs: { min: 10, max: 10 } });
   const log = openPartitionLog({
-    ...{ disk, clock: time.clock, logger: silentLogger },
-    ...{ dir: '/data/jobs-0', topicPartition: { topic: 'jobs', partition: 0 } },
-    ...{ config: { ...DEFAULT_LOG_CONFIG, tailMs: 0 }, recoveryPoint: ZERO_OFFSET, cleanShutdown: false },
+    disk,
+    clock: time.clock,
+    logger: silentLogger,
+    dir: '/data/jobs-0',
+    topicPartition: { topic: 'jobs', partition: 0 },
+    config: { ...DEFAULT_LOG_CONFIG, tailMs: 0 },
+    recoveryPoint: ZERO_OFFSET,
+    cleanShutdown: false,
     recoveryRules: undefined,
     onRecoveryPointLowered() {},
   });

@@ -126,7 +126,9 @@ function batchesFrom(read: ShareRead, from: number, bytesMax: number): ShareRead
 
 /** Returns the bytes of the batches that overlap an offset range. */
 export function recordsBetween({ records, batches }: ShareRead, first: number, last: number): Buffer {
-  let [start, end, position] = [0, 0, 0];
+  let start = 0;
+  let end = 0;
+  let position = 0;
   for (const { firstOffset, lastOffset, bytes } of batches) {
     if (lastOffset < first) start = position + bytes;
     position += bytes;

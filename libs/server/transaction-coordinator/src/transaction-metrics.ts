@@ -29,6 +29,7 @@ export function registerTransactionMetrics(
   });
   const completed = (outcome: string) =>
     meter.counter('milena_transactions_completed_total', 'Transactions whose markers were written.', { outcome });
-  const [commits, aborts] = [completed('commit'), completed('abort')];
+  const commits = completed('commit');
+  const aborts = completed('abort');
   return ({ status }) => (status === 'PrepareCommit' ? commits : aborts).add(1);
 }

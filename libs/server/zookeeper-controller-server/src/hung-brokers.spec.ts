@@ -17,7 +17,10 @@ async function setUp() {
   await fixture.time.advance(2_000);
   const { network } = fixture;
   return {
-    ...{ fixture, controller, leader, follower },
+    fixture,
+    controller,
+    leader,
+    follower,
     partition: () => fixture.broker(controller).server.context.image().topicByName(TOPIC)!.partition(0)!,
     fencings: () =>
       ALL.flatMap((id) => fixture.broker(id).logger.lines).filter((line) => line.message === 'fencing a broker'),

@@ -94,7 +94,8 @@ describe('brokers in ZooKeeper mode', () => {
     expect(await cluster.create('events')).toBe(true);
     await cluster.agreed();
     expect(await cluster.produce('events', 'a')).toBe('NONE');
-    const [{ id }, requested] = [fixture.controller()!, { principal: 'User:alice', timeoutMs: 5_000 }];
+    const { id } = fixture.controller()!;
+    const requested = { principal: 'User:alice', timeoutMs: 5_000 };
     const more = { ...requested, topics: [{ name: 'events', count: 5, assignments: undefined }], validateOnly: false };
     await fixture.call(id, createPartitionsRpc, more);
     await fixture.until('five partitions', () => ALL.every((each) => cluster.leaders(each, 'events').length === 5));

@@ -96,7 +96,8 @@ describe('a session', () => {
   );
 
   it('ends exactly once if no server is reachable for too long', async () => {
-    const [before, witness] = [fixture.connector.tried.length, fixture.session([there])];
+    const before = fixture.connector.tried.length;
+    const witness = fixture.session([there]);
     await fixture.send(witness, callTo.exists('/mine', { watch: true }));
     for (const port of [here, there]) fixture.connector.trouble(port, 'refuses');
     await fixture.time.advance(3 * TIMEOUT_MS);

@@ -208,7 +208,8 @@ export class ActiveMigration {
   /** Claims the cluster and acts under that claim. Resolves to the pause before the next round. */
   async #claim(session: NodeSession, { multi, claim }: Extract<ClaimDecision, { kind: 'CLAIM' }>): Promise<number> {
     const { logger, tracer, clock } = this.options.platform;
-    const [{ state }, beganMs] = [this.#migration, clock.monotonicMs()];
+    const { state } = this.#migration;
+    const beganMs = clock.monotonicMs();
     const attributes = { 'milena.node.id': this.options.nodeId, 'milena.controller.epoch': claim.epoch };
     const span = tracer.startSpan('claim the controller role in ZooKeeper', { attributes });
     const isFinalizing = (): boolean =>

@@ -60,7 +60,10 @@ export class ControllerMigration {
     this.#phases = new PhaseLog(platform);
     if (zookeeper === undefined) return;
     this.#active = new ActiveMigration({
-      ...{ ...this.options, zookeeper, kraftEpoch, readiness: this.#readiness },
+      ...this.options,
+      zookeeper,
+      kraftEpoch,
+      readiness: this.#readiness,
       mayLoad: () => this.status().phase === 'LOADING',
       onFacts: () => this.#notePhase(undefined),
     });

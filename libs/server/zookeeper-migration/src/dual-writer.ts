@@ -93,7 +93,8 @@ export class DualWriter extends FencedWriter {
     if (this.isOver) return;
     const { controller, platform } = this.driver;
     const { claim, progress } = this.claimed;
-    const [image, beganMs] = [controller.committedImage(), platform.clock.monotonicMs()];
+    const image = controller.committedImage();
+    const beganMs = platform.clock.monotonicMs();
     this.#backlog = [];
     const groups = [...syncWrites(image, cluster, claim.context), progressWrite(claim, image.provenance)];
     if (!(await this.write(groups, trace === undefined ? [] : [trace]))) return;

@@ -30,7 +30,8 @@ describe('a shim without a quorum', () => {
 
   it('keeps serving for a while, then disconnects all clients and accepts only read-only ones', async () => {
     const fixture = await ShimFixture.started();
-    const [strict, lenient] = [fixture.client(), fixture.client()];
+    const strict = fixture.client();
+    const lenient = fixture.client();
     await strict.connect({ timeoutMs: 10_000 });
     await lenient.connect({ timeoutMs: 10_000, readOnly: true });
     fixture.isHealthy = false;

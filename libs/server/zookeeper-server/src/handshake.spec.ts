@@ -31,7 +31,8 @@ describe('the handshake', () => {
 
   it('resumes a session on the same shim, and soon closes the old connection', async () => {
     const fixture = await ShimFixture.started();
-    const [former, elsewhere] = [fixture.client(), await fixture.beside()];
+    const former = fixture.client();
+    const elsewhere = await fixture.beside();
     const { sessionId, password } = (await former.connect())!;
     const next = fixture.client();
     expect(await next.connect({ sessionId, password })).toMatchObject({ sessionId });

@@ -2,7 +2,11 @@ import { bodyOf, readChildren, readData } from '@milena/zookeeper/testing';
 import type { ShimTestClient } from './testing/shim-test-client';
 import { ShimFixture } from './testing/shim-fixture';
 
-const [NO_NODE, NO_AUTH, NO_CHILDREN_FOR_EPHEMERALS, NODE_EXISTS, NOT_EMPTY] = [-101, -102, -108, -110, -111];
+const NO_NODE = -101;
+const NO_AUTH = -102;
+const NO_CHILDREN_FOR_EPHEMERALS = -108;
+const NODE_EXISTS = -110;
+const NOT_EMPTY = -111;
 const EPHEMERAL = 1;
 const READ = 1;
 
@@ -51,7 +55,8 @@ describe("the parents of Kafka's znodes", () => {
 
   it('do not appear to be created by their first child', async () => {
     const fixture = await ShimFixture.started();
-    const [watcher, writer] = [await fixture.connected(), await fixture.connected()];
+    const watcher = await fixture.connected();
+    const writer = await fixture.connected();
     const { stat } = readData(watcher.request('getData', bodyOf.watchable('/config', true)).body);
     watcher.watch('getChildren', '/config');
     watcher.watch('getChildren', '/');
@@ -106,7 +111,8 @@ describe('zookeeper.kafka.chroot', () => {
 
   it("never hides a client's znode, whatever other shims are configured with", async () => {
     const mounted = await ShimFixture.started();
-    const [reader, owner] = [await mounted.connected(), await (await shimOf(mounted, 'none')).connected()];
+    const reader = await mounted.connected();
+    const owner = await (await shimOf(mounted, 'none')).connected();
     await create(owner, '/feature');
     expect(reader.isClosed).toBe(true);
     for (const shim of [mounted, await shimOf(mounted, '/')]) {

@@ -6,7 +6,8 @@ import { WatchRegistry } from '@milena/zookeeper';
 import { listWatches } from './list-watches';
 
 const watches = new WatchRegistry<{ session: { id: bigint } }>({ watcherBytesMax: 1e9, totalBytesMax: 1e9 });
-const [one, two] = [{ session: { id: 1n } }, { session: { id: 2n } }];
+const one = { session: { id: 1n } };
+const two = { session: { id: 2n } };
 const many = Array.from({ length: 3_000 }, (_, index) => `/consumers/${(index * 7) % 3_000}`);
 for (const path of many) watches.tryAdd(one, 'data', path);
 watches.tryAdd(two, 'child', '/consumers-old');
@@ -15,7 +16,7 @@ watches.tryAdd(two, 'data', '/brokers/topics/orders');
 async function paths(query: Partial<WatchQuery>): Promise<string[]> {
   const time = createVirtualTime();
   const found: string[] = [];
-  for (let [after, hasMore] = ['', true]; hasMore;) {
+  for (let after = '', hasMore = true; hasMore;) {
     const all = { path: '/', sessionId: '', countMax: 700, isSuperUser: false, seesKafkaPaths: false, after, ...query };
     const page = await time.resolve(listWatches({ watches, znodes: noZnodes }, all, new TimeSlicer(time)), 1_000);
     found.push(...page.watches.map(({ path }) => path));

@@ -1,7 +1,9 @@
 import { bodyOf } from '@milena/zookeeper/testing';
 import { ShimFixture } from './testing/shim-fixture';
 
-const [NO_AUTH, AUTH_FAILED, LOGIN_REQUIRED] = [-102, -115, -124];
+const NO_AUTH = -102;
+const AUTH_FAILED = -115;
+const LOGIN_REQUIRED = -124;
 
 /** A SASL step that accepts any non-empty user name. */
 const step = (user: string) => Promise.resolve(user === '' ? { rejection: 'nobody' } : { reply: '', proven: { user } });
@@ -28,7 +30,8 @@ describe('when SASL is required', () => {
 
   it('a client must authenticate within ten seconds, even if it keeps sending', async () => {
     const fixture = await shim(true);
-    const [ann, anonymous] = [await fixture.connected(), await fixture.connected()];
+    const ann = await fixture.connected();
+    const anonymous = await fixture.connected();
     await ann.write('sasl', bodyOf.token('ann'));
     const closed = [];
     for (let second = 1; second <= 11; second += 1) {
@@ -50,7 +53,8 @@ describe('when SASL is required', () => {
 describe('when SASL is optional', () => {
   it('a user can protect its znodes from unauthenticated clients', async () => {
     const fixture = await shim(false);
-    const [ann, anonymous] = [await fixture.connected(), await fixture.connected()];
+    const ann = await fixture.connected();
+    const anonymous = await fixture.connected();
     await ann.write('sasl', bodyOf.token('ann'));
     await ann.write('create', bodyOf.create('/a'));
     await ann.write('setAcl', bodyOf.acl('/a', 31, 'sasl', 'ann'));

@@ -203,7 +203,8 @@ export class ServedClient implements AttachedClient, ClientConnection {
       attach: (session) => {
         this.#requests = new RequestQueue(this, session, this.parts);
         this.parts.clients.attach(this, session.id);
-        const [zxid, sentMs] = [this.parts.tree().lastZxid, this.parts.platform.clock.monotonicMs()];
+        const zxid = this.parts.tree().lastZxid;
+        const sentMs = this.parts.platform.clock.monotonicMs();
         this.statistics.record({ operation: 'createSession', xid: 0, zxid, receivedMs: session.requestedMs, sentMs });
       },
     });

@@ -16,10 +16,8 @@ async function pinging(fixture: ShimFixture, clients: readonly ShimTestClient[],
 describe('a session', () => {
   it('lives while its client pings, then expires after the timeout with its ephemeral znodes', async () => {
     const fixture = await ShimFixture.started();
-    const [lively, silent] = [
-      await fixture.connected({ timeoutMs: 3_000 }),
-      await fixture.connected({ timeoutMs: 3_000 }),
-    ];
+    const lively = await fixture.connected({ timeoutMs: 3_000 });
+    const silent = await fixture.connected({ timeoutMs: 3_000 });
     await lively.write('create', bodyOf.create('/lively', EPHEMERAL));
     await silent.write('create', bodyOf.create('/silent', EPHEMERAL));
     lively.watch('exists', '/silent');

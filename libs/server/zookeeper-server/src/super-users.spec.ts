@@ -1,7 +1,9 @@
 import { bodyOf } from '@milena/zookeeper/testing';
 import { ShimFixture } from './testing/shim-fixture';
 
-const [NO_AUTH, INVALID_ACL, AUTH_FAILED] = [-102, -114, -115];
+const NO_AUTH = -102;
+const INVALID_ACL = -114;
+const AUTH_FAILED = -115;
 const ALL = 31;
 const reopenRoot = bodyOf.acl('/', ALL, 'world', 'anyone');
 
@@ -23,7 +25,8 @@ async function lockedShim() {
 describe('super.users', () => {
   it.each([{ certificate: 'admin' }, { sasl: 'admin' }])('lets %j read and repair a locked root', async (identity) => {
     const connect = await lockedShim();
-    const [admin, ann] = [await connect(identity), await connect({ certificate: 'ann', sasl: 'ann' })];
+    const admin = await connect(identity);
+    const ann = await connect({ certificate: 'ann', sasl: 'ann' });
     expect([admin.watch('getChildren', '/'), ann.watch('getChildren', '/')]).toEqual([0, NO_AUTH]);
     expect((await admin.write('setAcl', reopenRoot)).error).toBe(0);
     expect((await ann.write('create', bodyOf.create('/a'))).error).toBe(0);

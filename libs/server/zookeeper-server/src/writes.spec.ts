@@ -51,7 +51,8 @@ describe('a write', () => {
 
   it('between a read and the watch that it sets is reported, whichever client made it', async () => {
     const fixture = await ShimFixture.started();
-    const [reader, writer] = [await fixture.connected(), await (await fixture.beside()).connected()];
+    const reader = await fixture.connected();
+    const writer = await (await fixture.beside()).connected();
     await writer.write('create', bodyOf.create('/a'));
     fixture.hold();
     await writer.write('delete', bodyOf.version('/a', -1));
@@ -106,7 +107,8 @@ describe('a write', () => {
 
   it('does not fail with the write of a client whose session ended', async () => {
     const fixture = await ShimFixture.started();
-    const [client, gone] = [await fixture.connected(), await fixture.connected()];
+    const client = await fixture.connected();
+    const gone = await fixture.connected();
     // The id of the newer session.
     const sessionId = Math.max(...[...fixture.cluster.znodes.sessions()].map(({ id }) => id));
     fixture.cluster.append([{ type: 'EndZookeeperSessionRecord', sessionId }]);
@@ -129,7 +131,8 @@ describe('a write', () => {
 
   it('that is in flight when the session is closed leaves nothing behind', async () => {
     const fixture = await ShimFixture.started();
-    const [client, witness] = [await fixture.connected(), await fixture.connected()];
+    const client = await fixture.connected();
+    const witness = await fixture.connected();
     fixture.cluster.responseDelayMs = 20;
     client.send('create', bodyOf.create('/first', EPHEMERAL));
     client.send('create', bodyOf.create('/second', EPHEMERAL));
@@ -149,7 +152,8 @@ describe('a write', () => {
 
   it('whose client disconnects in the meantime does not affect other clients', async () => {
     const fixture = await ShimFixture.started();
-    const [client, witness] = [await fixture.connected(), await fixture.connected()];
+    const client = await fixture.connected();
+    const witness = await fixture.connected();
     fixture.cluster.responseDelayMs = 20;
     client.send('create', bodyOf.create('/a'));
     client.hangUp();
@@ -173,7 +177,8 @@ describe('an access control list', () => {
 
   it('admits clients that know the password, for reads, watches and writes', async () => {
     const fixture = await ShimFixture.started();
-    const [owner, anonymous] = [await fixture.connected(), await fixture.connected()];
+    const owner = await fixture.connected();
+    const anonymous = await fixture.connected();
     owner.request('auth', ann, -4);
     await owner.write('create', bodyOf.create('/hers'));
     expect(anonymous.watch('getData', '/hers')).toBe(0);
@@ -191,7 +196,8 @@ describe('an access control list', () => {
 
   it('is returned without the password hash to a client without the admin permission', async () => {
     const fixture = await ShimFixture.started();
-    const [owner, reader] = [await fixture.connected(), await fixture.connected()];
+    const owner = await fixture.connected();
+    const reader = await fixture.connected();
     owner.request('auth', ann, -4);
     reader.request('auth', bodyOf.auth('digest', 'ann:secret'), -4);
     await owner.write('create', bodyOf.create('/hers'));

@@ -140,7 +140,8 @@ export class ZookeeperServer {
   runFourLetterWord(word: string, logins?: SaslAuthentication): string {
     const { settings } = this.options;
     if (logins?.isRequired === true && !UNAUTHENTICATED_WORDS.includes(word)) return notWhitelisted(word);
-    const [status, tree] = [this.#status(), this.#followed?.tree];
+    const status = this.#status();
+    const tree = this.#followed?.tree;
     const isServing = status !== undefined && tree !== undefined;
     return fourLetterResponse(word, {
       settings,

@@ -38,8 +38,11 @@ export class KafkaCluster {
   static async open(folder, mode) {
     const nodes = [];
     for (const id of [1, 2, 3]) {
-      const [port, saslPort, controllerPort] = [await reservePort(), await reservePort(), await reservePort()];
-      const [config, data] = [join(folder, `server-${id}.properties`), join(folder, `data-${id}`)];
+      const port = await reservePort();
+      const saslPort = await reservePort();
+      const controllerPort = await reservePort();
+      const config = join(folder, `server-${id}.properties`);
+      const data = join(folder, `data-${id}`);
       nodes.push({ id, port, saslPort, controllerPort, config, data });
     }
     return new KafkaCluster({ folder, mode, nodes, zookeeperPort: await reservePort() });

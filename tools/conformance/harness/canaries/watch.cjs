@@ -47,7 +47,8 @@ function watchEverything() {
       const { stream, headers } = /** @type {{ stream: import('node:http2').Http2Stream, headers: object }} */ (
         message
       );
-      const [wayOf, asText] = [() => 'HTTP/2', (fields) => [JSON.stringify(fields)]];
+      const wayOf = () => 'HTTP/2';
+      const asText = (fields) => [JSON.stringify(fields)];
       if (side === 'client') search('HTTP/2', JSON.stringify(headers));
       watchStream(stream, wayOf);
       for (const name of ['respond', 'sendTrailers']) if (name in stream) watch(stream, name, wayOf, asText);

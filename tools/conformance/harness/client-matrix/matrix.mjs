@@ -57,7 +57,8 @@ function tableOf(outcomes) {
 /** Checks that the page matches the outcomes. With REWRITE=1, updates the page instead. */
 export function comparePage(outcomes) {
   const text = readFileSync(page, 'utf8');
-  const [start, end] = [text.indexOf(marks[0]) + marks[0].length, text.indexOf(marks[1])];
+  const start = text.indexOf(marks[0]) + marks[0].length;
+  const end = text.indexOf(marks[1]);
   expect(start >= marks[0].length && end >= start, `${page} has no place for the matrix`);
   const table = tableOf(outcomes);
   if (process.env.REWRITE === '1') return writeFileSync(page, `${text.slice(0, start)}${table}${text.slice(end)}`);

@@ -56,7 +56,8 @@ export function untilQuorum(what, cluster, ids, accepts, timeoutMs = 60_000) {
 export async function startJoiner(cluster, { id, model, bootstrap, set = {} }) {
   const folder = join(cluster.data, `controller-${id}`);
   const config = join(folder, 'server.properties');
-  const [address, monitor] = [`${host}:${await reservePort()}`, `${host}:${await reservePort()}`];
+  const address = `${host}:${await reservePort()}`;
+  const monitor = `${host}:${await reservePort()}`;
   mkdirSync(folder, { recursive: true });
   writeProperties(config, {
     ...propertiesModelledOn(configOf(cluster, model), id),

@@ -90,7 +90,8 @@ export function startMember(client, { bootstrap, topic, group, set = {} }) {
     stop,
     kill,
   };
-  let [said, isWanted] = ['', true];
+  let said = '';
+  let isWanted = true;
   let child;
 
   function start() {

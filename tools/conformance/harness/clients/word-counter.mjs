@@ -13,7 +13,8 @@ export function startWordCounter({ bootstrap, protocol, application, folder }) {
   const java = ['-Xmx256m', '-XX:TieredStopAtLevel=1', '-cp', streamsClassPath(), program];
   const child = spawn('java', [...java, bootstrap, protocol, application, folder], { stdio: 'pipe' });
   const hasEnded = () => child.exitCode !== null || child.signalCode !== null;
-  let [state, said] = ['', ''];
+  let state = '';
+  let said = '';
   child.stdin.on('error', () => {}); // the process exited; its stderr has the reason
   createInterface({ input: child.stdout }).on('line', (line) => (state = line));
   child.stderr.on('data', (chunk) => (said = `${said}${chunk}`.slice(-shownChars)));

@@ -28,7 +28,8 @@ export const startCuratorRecipes = (hosts) =>
  */
 function start(command, args) {
   const child = spawn(command, args, { stdio: ['pipe', 'pipe', 'pipe'] });
-  let [said, complaint] = ['', ''];
+  let said = '';
+  let complaint = '';
   child.stdin.on('error', () => {}); // the process exited; its stderr has the reason
   child.stdout.on('data', (chunk) => (said += chunk));
   child.stderr.on('data', (chunk) => (complaint = `${complaint}${chunk}`.slice(-shownChars)));

@@ -40,7 +40,9 @@ const multi = (count, step) => encode('multi', { steps: times(count, step) });
 /** A multi or multiRead that repeats one operation until the packet is full. */
 function repeated(operation, step) {
   const one = encode(operation, { steps: [step] });
-  const [header, body, end] = [one.subarray(0, 8), one.subarray(8, -9), one.subarray(-9)];
+  const header = one.subarray(0, 8);
+  const body = one.subarray(8, -9);
+  const end = one.subarray(-9);
   return Buffer.concat([header, Buffer.alloc(fullBytes - (fullBytes % body.length), body), end]);
 }
 
@@ -191,7 +193,8 @@ export async function zookeeperRequests(address) {
       api: 'closeSession',
       request: '200,000 watches',
       async prepare() {
-        const [session, others] = [await newSession(), await watchCount()];
+        const session = await newSession();
+        const others = await watchCount();
         for (const prefix of 'vw')
           await send(session, encode('setWatches', { ...noWatches, exist: manyPaths(prefix) }));
         return { session, others };

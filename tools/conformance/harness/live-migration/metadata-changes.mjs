@@ -5,7 +5,11 @@ import { expect, until } from '../process.mjs';
 import { callBroker, callWithoutError, metadataRequest, protocol } from './kafka-calls.mjs';
 
 const TOPIC = 'recreated';
-const [ANY, TOPIC_RESOURCE, LITERAL, READ, ALLOW] = [1, 2, 3, 3, 3];
+const ANY = 1;
+const TOPIC_RESOURCE = 2;
+const LITERAL = 3;
+const READ = 3;
+const ALLOW = 3;
 const ACL = { resourceType: TOPIC_RESOURCE, resourceName: TOPIC, patternType: LITERAL, host: '*', operation: READ };
 const timeoutMs = 60_000;
 

@@ -92,7 +92,8 @@ export class Operator {
     this.#examples['"$CLUSTER_ID"'] = (await this.run(/^migrate check --zookeeper/)).json.clusterId;
     const processes = [];
     for (const [index, id] of CONTROLLER_IDS.entries()) {
-      const [cwd, address] = [join(this.quorum.data, `${id}`), controllerAddresses[index]];
+      const cwd = join(this.quorum.data, `${id}`);
+      const address = controllerAddresses[index];
       const argv = [process.execPath, milena, ...this.#command(/^server/)];
       const monitor = `127.0.0.1:${await reservePort()}`;
       const node = { role: 'controller', id, listeners: { CONTROLLER: address, monitor }, argv, cwd };

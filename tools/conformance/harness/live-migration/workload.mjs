@@ -38,7 +38,8 @@ async function createTopicsAndUser({ bootstrap }) {
 
 /** Measures the longest time in which the members received no record of some partition. */
 function watchPauses(members) {
-  const [counted, lastAt] = [members.map(() => 0), new Map()];
+  const counted = members.map(() => 0);
+  const lastAt = new Map();
   let longestMs = 0;
   const timer = setInterval(() => {
     const now = performance.now();
@@ -57,7 +58,8 @@ function watchPauses(members) {
 function expectExactlyOnce(where, values, rows) {
   const distinct = new Set(values);
   const lost = rows.filter(({ value }) => !distinct.has(value)).length;
-  const [duplicated, unexpected] = [values.length - distinct.size, distinct.size - (rows.length - lost)];
+  const duplicated = values.length - distinct.size;
+  const unexpected = distinct.size - (rows.length - lost);
   expect(lost + duplicated + unexpected === 0, `${where}: ${JSON.stringify({ lost, duplicated, unexpected })}`);
 }
 
@@ -91,7 +93,8 @@ export async function startWorkload(cluster) {
   }
 
   await expectProgress();
-  const [deniedUser, pauses] = [startDeniedUser(addresses, 'input'), watchPauses(members)];
+  const deniedUser = startDeniedUser(addresses, 'input');
+  const pauses = watchPauses(members);
 
   async function finish() {
     await expectProgress();

@@ -29,7 +29,11 @@ export function sceneOf(kafka, client, topic) {
     });
   const caughtUp = (members = 1) => kafka.waitForGroup(topic, { lag: 0, members, ...patiently });
   return {
-    ...{ kafka, faults: kafka.faults, topic, call, caughtUp },
+    kafka,
+    faults: kafka.faults,
+    topic,
+    call,
+    caughtUp,
     write: (values, options) => call('write', { values, ...options }),
     seed: (values, more) =>
       kafka.produce(

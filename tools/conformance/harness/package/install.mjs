@@ -15,7 +15,8 @@ export const npm = (cwd, ...args) => run('npm', [...args, '--prefix', cwd, ...fl
 export async function withPackage(use) {
   const folder = mkdtempSync(join(tmpdir(), 'milena-package-'));
   try {
-    const [made, project] = [join(folder, 'made'), join(folder, 'project')];
+    const made = join(folder, 'made');
+    const project = join(folder, 'project');
     await run(process.execPath, [join(root, 'tools', 'package', 'package.mjs'), made]);
     const [{ filename, unpackedSize }] = JSON.parse((await npm(folder, 'pack', made, '--json')).stdout);
     const tarball = join(folder, filename);

@@ -10,7 +10,8 @@ const BATCH_BYTES = 1_000_000;
 
 /** Writes a non-negative zigzag varint and returns the position after it. */
 function writeVarint(bytes, start, number) {
-  let [at, rest] = [start, number * 2];
+  let at = start;
+  let rest = number * 2;
   for (; rest > 0x7f; rest >>>= 7) bytes[at++] = (rest & 0x7f) | 0x80;
   bytes[at] = rest;
   return at + 1;
@@ -19,7 +20,8 @@ function writeVarint(bytes, start, number) {
 /** A batch of as many records without key and value as fit into `bytesMax`. */
 function tinyRecords(bytesMax, header = {}) {
   const bytes = Buffer.alloc(bytesMax);
-  let [at, count] = [0, 0];
+  let at = 0;
+  let count = 0;
   for (; at + 10 < bytesMax; count += 1) {
     const end = writeVarint(bytes, at + 3, count) + 3;
     bytes.fill(1, end - 3, end - 1);

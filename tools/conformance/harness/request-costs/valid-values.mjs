@@ -40,8 +40,15 @@ const byApi = {
 
   StreamsGroupHeartbeat: {
     processId: 'process',
-    ...{ activeTasks: [], standbyTasks: [], warmupTasks: [], taskOffsets: null, taskEndOffsets: null },
-    ...{ sourceTopicRegex: [], stateChangelogTopics: [], repartitionSinkTopics: [], repartitionSourceTopics: [] },
+    activeTasks: [],
+    standbyTasks: [],
+    warmupTasks: [],
+    taskOffsets: null,
+    taskEndOffsets: null,
+    sourceTopicRegex: [],
+    stateChangelogTopics: [],
+    repartitionSinkTopics: [],
+    repartitionSourceTopics: [],
     copartitionGroups: [],
   },
   ShareFetch: {

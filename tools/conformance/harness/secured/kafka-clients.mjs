@@ -17,16 +17,16 @@ async function kcat(login) {
   const { address, topic, ca, pem, user, password, tokenUrl } = login;
   const keys = {
     ...protocol(login),
-    ...{ 'ssl.ca.location': ca, 'ssl.endpoint.identification.algorithm': 'https' },
+    'ssl.ca.location': ca,
+    'ssl.endpoint.identification.algorithm': 'https',
     ...(pem && { 'ssl.certificate.location': pem, 'ssl.key.location': pem }),
     ...(password && { 'sasl.username': user, 'sasl.password': password }),
     ...(tokenUrl && {
-      ...{ 'sasl.oauthbearer.method': 'oidc', 'sasl.oauthbearer.token.endpoint.url': tokenUrl },
-      ...{
-        'sasl.oauthbearer.client.id': user,
-        'sasl.oauthbearer.client.secret': 'any',
-        'sasl.oauthbearer.scope': 'any',
-      },
+      'sasl.oauthbearer.method': 'oidc',
+      'sasl.oauthbearer.token.endpoint.url': tokenUrl,
+      'sasl.oauthbearer.client.id': user,
+      'sasl.oauthbearer.client.secret': 'any',
+      'sasl.oauthbearer.scope': 'any',
     }),
   };
   const args = ['-b', address, '-t', topic, ...Object.entries(keys).flatMap((each) => ['-X', each.join('=')])];
@@ -42,13 +42,11 @@ async function kcat(login) {
 /** @param {Record<string, any>} login */
 export function kafkajsClient({ address, ca, pem, mechanism, user: username, password, token }, more = {}) {
   return new Kafka({
-    ...{
-      brokers: [address],
-      logLevel: logLevel.NOTHING,
-      connectionTimeout: 10_000,
-      retry: { retries: 2, initialRetryTime: 50 },
-      ...more,
-    },
+    brokers: [address],
+    logLevel: logLevel.NOTHING,
+    connectionTimeout: 10_000,
+    retry: { retries: 2, initialRetryTime: 50 },
+    ...more,
     ssl: { ca: readFileSync(ca), ...(pem && { key: readFileSync(pem), cert: readFileSync(pem) }) },
     sasl: mechanism && { mechanism, username, password, oauthBearerProvider: async () => ({ value: token }) },
   });
@@ -86,7 +84,8 @@ export async function javaTool(login, tool, words) {
   const file = join(dirname(ca), 'java.properties');
   writeProperties(file, {
     ...protocol(login),
-    ...{ 'ssl.truststore.type': 'PEM', 'ssl.truststore.location': ca },
+    'ssl.truststore.type': 'PEM',
+    'ssl.truststore.location': ca,
     ...(pem && { 'ssl.keystore.type': 'PEM', 'ssl.keystore.location': pem }),
     ...(password && {
       'sasl.jaas.config': `${security}.${module} required username="${user}" password="${password}";`,

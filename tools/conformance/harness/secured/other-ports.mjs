@@ -83,7 +83,8 @@ export async function gateway(scene) {
 
 export async function betweenServices(scene) {
   const { ways, folder, node } = scene;
-  const [controller, broker] = [caller(scene, 'CONTROLLER'), caller(scene, 'INTERNAL')];
+  const controller = caller(scene, 'CONTROLLER');
+  const broker = caller(scene, 'INTERNAL');
   for (const pem of [ways.mTLS.pem, await folder.certificate('shim', '--role', 'zookeeper')]) {
     /** @type {[typeof controller, string][]} */
     const calls = [
@@ -129,12 +130,11 @@ export async function zookeeper({ ways, node, folder, canary, seen }) {
   const digest = `alice:${canary()}`;
   seen.znodes = (await run(python(), ['-c', kazoo, node.at.ZOOKEEPER, ca, pem, digest])).stdout;
   const keys = {
-    ...{ 'client.secure': true, clientCnxnSocket: 'org.apache.zookeeper.ClientCnxnSocketNetty' },
-    ...{
-      'ssl.keyStore.location': await folder.certificate('bob'),
-      'ssl.trustStore.location': ca,
-      'ssl.trustStore.type': 'PEM',
-    },
+    'client.secure': true,
+    clientCnxnSocket: 'org.apache.zookeeper.ClientCnxnSocketNetty',
+    'ssl.keyStore.location': await folder.certificate('bob'),
+    'ssl.trustStore.location': ca,
+    'ssl.trustStore.type': 'PEM',
   };
   const options = Object.entries(keys).map((each) => `-Dzookeeper.${each.join('=')}`);
   const input = `addauth digest alice:${canary()}\nget /mine\naddauth digest ${digest}\nget /mine\nquit\n`;

@@ -9,7 +9,9 @@ import { https } from './other-ports.mjs';
 
 /** Server config with secrets: PKCS#12 stores for the MTLS listener, an inline encrypted key for HTTP, and users. */
 export async function secretKeys({ folder, canary }) {
-  const [own, trust, passphrase] = [canary(), canary(), canary()];
+  const own = canary();
+  const trust = canary();
+  const passphrase = canary();
   const [pem, keystore, truststore] = ['node-1.pem', 'own.p12', 'trust.p12'].map(folder.file);
   await run('openssl', ['pkcs12', '-export', '-in', pem, '-out', keystore, '-passout', `pass:${own}`]);
   await run('keytool', [
@@ -65,7 +67,10 @@ export async function nowhereTold(scene) {
     canary(secret);
   await until('traces of the gateway', 20_000, () => seen.traces.includes('CreateAcl'));
   const places = {
-    ...{ ...seen, log: node.log, audit: audit(), metrics: await https(scene, `${node.at.MONITOR}/metrics`) },
+    ...seen,
+    log: node.log,
+    audit: audit(),
+    metrics: await https(scene, `${node.at.MONITOR}/metrics`),
     dump: await command('metadata', 'dump', folder.file('data'), '-o', 'json'),
     image: await command('metadata', 'at', new Date().toISOString(), folder.file('data'), '-o', 'json'),
   };

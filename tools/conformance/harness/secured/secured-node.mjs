@@ -29,7 +29,8 @@ function configuration({ keys }, at) {
 export async function startSecuredNode(folder, { set = {}, env = {} } = {}) {
   const at = {};
   for (const name of names) at[name] = `127.0.0.1:${await reservePort()}`;
-  const [config, data] = [folder.file('server.properties'), folder.file('data')];
+  const config = folder.file('server.properties');
+  const data = folder.file('data');
   writeProperties(config, { ...configuration(folder, at), ...set });
   // Format again, because the initial voter now has a different port.
   rmSync(data, { recursive: true, force: true });

@@ -34,7 +34,8 @@ export function quorumEvents(records: readonly MetadataLogRecord[]): readonly Qu
   const events: QuorumEvent[] = [];
   const batchOf = ({ time, traceId }: MetadataLogRecord): string => `${time?.seconds} ${time?.nanos} ${traceId}`;
   for (const record of records) {
-    const [kind, last] = [kindOf(record), events.at(-1)];
+    const kind = kindOf(record);
+    const last = events.at(-1);
     if (kind === 'ISR change' && last?.kind === kind && batchOf(last.record) === batchOf(record))
       last.records.push(record);
     else if (kind !== undefined) events.push({ kind, record, records: [record] });

@@ -1,8 +1,13 @@
 import { describeAcl } from './acl-text';
 
 const acl = {
-  ...{ resourceType: 'TOPIC', resourceName: 'orders', patternType: 'LITERAL' },
-  ...{ principal: 'User:alice', host: '*', operation: 'READ', permissionType: 'ALLOW' },
+  resourceType: 'TOPIC',
+  resourceName: 'orders',
+  patternType: 'LITERAL',
+  principal: 'User:alice',
+  host: '*',
+  operation: 'READ',
+  permissionType: 'ALLOW',
 };
 
 it.each([

@@ -97,8 +97,13 @@ function DeleteAclButton({ acl }: { readonly acl: Acl }): ReactNode {
 
 function CreateAclForm(): ReactNode {
   const [fields, setFields] = useState<AclFields>({
-    ...{ principal: 'User:', host: '', permissionType: 'ALLOW', operation: 'READ' },
-    ...{ resourceType: 'TOPIC', patternType: 'LITERAL', resourceName: '' },
+    principal: 'User:',
+    host: '',
+    permissionType: 'ALLOW',
+    operation: 'READ',
+    resourceType: 'TOPIC',
+    patternType: 'LITERAL',
+    resourceName: '',
   });
   const field = (name: keyof AclFields) => ({
     value: fields[name],

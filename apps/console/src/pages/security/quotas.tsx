@@ -96,12 +96,12 @@ function NewLimitForm(): ReactNode {
   const [kind, setKind] = useState<keyof typeof KINDS>('user');
   const [names, setNames] = useState({ user: '', clientId: '', ip: '' });
   const [chosenKey, setKey] = useState('producer_byte_rate');
-  const [hasUser, hasClient, hasIp] = [
-    kind === 'user' || kind === 'both',
-    kind === 'client' || kind === 'both',
-    kind === 'ip',
-  ];
-  const [user, clientId, ip] = [names.user.trim(), names.clientId.trim(), names.ip.trim()];
+  const hasUser = kind === 'user' || kind === 'both';
+  const hasClient = kind === 'client' || kind === 'both';
+  const hasIp = kind === 'ip';
+  const user = names.user.trim();
+  const clientId = names.clientId.trim();
+  const ip = names.ip.trim();
   const entity = {
     ...(hasUser && { user, defaultUser: user === '' }),
     ...(hasClient && { clientId, defaultClientId: clientId === '' }),

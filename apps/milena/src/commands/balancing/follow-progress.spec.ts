@@ -5,7 +5,8 @@ const outage = new ConnectError('no active controller', Code.Unavailable);
 
 /** Follows a script of shares and errors, whose last entry repeats. Each poll takes 2 s. */
 function follow(script: readonly (number | Error)[], isTTY = false) {
-  let [output, polls] = ['', 0];
+  let output = '';
+  let polls = 0;
   const stream = { isTTY, columns: 80, write: (text: string) => (output += text) };
   const poll = () => {
     const share = script[Math.min(polls++, script.length - 1)]!;

@@ -36,7 +36,8 @@ export function listPart(
   }) => Promise<{ items: readonly unknown[]; nextPageToken: string }>,
 ): BundlePart {
   async function collect(): Promise<Collected> {
-    let [text, pageToken] = ['', ''];
+    let text = '';
+    let pageToken = '';
     for (let pages = 0; pages < PAGES_MAX && text.length < LIST_CHARACTERS_MAX; pages++) {
       const { items, nextPageToken } = await list({ pageSize: 1_000, pageToken });
       text += items.map((item) => `${JSON.stringify(item)}\n`).join('');

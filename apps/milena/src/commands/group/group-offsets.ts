@@ -66,9 +66,11 @@ async function offsetsAt(cluster: ClusterClient, of: OffsetsOf, target: ReturnTy
   const at = async (timestamp: number) => (await partitionEnds(cluster, [topic], timestamp)).get(topic);
   // Read the end offsets first: a record written in between is then either found by the second lookup or after the end
   // offset.
-  const [ends, firsts] = [await at(LOG_ENDS.end), await at('timestamp' in target ? target.timestamp : LOG_ENDS.start)];
+  const ends = await at(LOG_ENDS.end);
+  const firsts = await at('timestamp' in target ? target.timestamp : LOG_ENDS.start);
   return partitions.map((partition) => {
-    const [end, first] = [ends?.get(partition), firsts?.get(partition)];
+    const end = ends?.get(partition);
+    const first = firsts?.get(partition);
     if (end === undefined || first === undefined) throw kafkaFailure(`${topic}-${partition}`, 'LEADER_NOT_AVAILABLE');
     const wanted = 'offset' in target ? Math.min(target.offset, end) : first;
     return { topic, partition, offset: first < 0 ? end : Math.max(first, wanted) };

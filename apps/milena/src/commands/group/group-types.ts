@@ -47,7 +47,9 @@ export async function describeGroupOfType(cluster: ClusterClient, groupId: strin
     const { memberId, clientId, clientHost: host, assignment } = member;
     const topics = assignment !== null && 'topicPartitions' in assignment ? assignment.topicPartitions : [];
     return {
-      ...{ memberId, clientId, host },
+      memberId,
+      clientId,
+      host,
       instanceId: 'instanceId' in member ? member.instanceId : null,
       assignment: topics.map(({ topicName: topic, partitions }) => ({ topic, partitions })),
     };

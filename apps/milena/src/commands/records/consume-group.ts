@@ -65,7 +65,8 @@ export async function consumeGroup(options: ConsumeGroupOptions, sink: RecordSin
   try {
     if (signal.aborted || sink.isFull) end();
     for await (const { topic, partition, offset, timestamp, key, value, headerEntries, leaderEpoch } of stream) {
-      const [at, time] = [Number(offset), Number(timestamp)];
+      const at = Number(offset);
+      const time = Number(timestamp);
       // The client library returns undefined for a null key or value.
       const nothing = { key: (key as Buffer | undefined) ?? null, value: (value as Buffer | undefined) ?? null };
       isPrinting = true;

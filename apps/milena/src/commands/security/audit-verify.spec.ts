@@ -11,7 +11,8 @@ it('audit verify fails when records are missing, unless an earlier verification 
   const written: string[] = [];
   const output = { write: (text: string) => written.push(text) };
   try {
-    const [older, newer] = [join(dir, 'audit.1'), join(dir, 'audit')];
+    const older = join(dir, 'audit.1');
+    const newer = join(dir, 'audit');
     const first = JSON.stringify({ time: '', event: 'change', previous: '0'.repeat(64) });
     const second = JSON.stringify({ time: '', event: 'suppressed', count: 7, previous: hashOf(first) });
     writeFileSync(older, `${first}\n`);

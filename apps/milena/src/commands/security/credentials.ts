@@ -55,7 +55,8 @@ export function addScramRecord(text: string): Buffer {
     iterations: count = '4096',
     ...unknown
   } = Object.fromEntries(pairs) as Record<string, string>;
-  const [mechanism, iterations] = [SCRAM_MECHANISMS.find((each) => each === named), Number(/^\d+$/.exec(count))];
+  const mechanism = SCRAM_MECHANISMS.find((each) => each === named);
+  const iterations = Number(/^\d+$/.exec(count));
   const isValid = Object.keys(unknown).length === 0 && iterations >= ITERATIONS.min && iterations <= ITERATIONS.max;
   if (!mechanism || !name || !isValid || !(password || (salt && saltedpassword)))
     throw new CommandFailure(2, `--add-scram must be ${ADD_SCRAM}`);

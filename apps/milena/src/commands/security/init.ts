@@ -59,11 +59,16 @@ export async function initCommand(
       .map(([name, port]) => `${name}://${endpointText({ host: at, port })}`)
       .join();
   const ports = { CLIENTS: 9092, CONTROLLER: 9093, INTERNAL: 9094 };
-  const [data, endpoint] = [dir.path('data'), { name: 'CONTROLLER', host, port: ports.CONTROLLER }];
+  const data = dir.path('data');
+  const endpoint = { name: 'CONTROLLER', host, port: ports.CONTROLLER };
   dir.write('server.properties', {
-    ...{ 'process.roles': ROLES.join(), 'node.id': '1', 'log.dirs': data },
-    ...{ listeners: listeners(ports), 'advertised.listeners': listeners(ports, host) },
-    ...{ 'controller.listener.names': 'CONTROLLER', 'controller.quorum.bootstrap.servers': endpointText(endpoint) },
+    'process.roles': ROLES.join(),
+    'node.id': '1',
+    'log.dirs': data,
+    listeners: listeners(ports),
+    'advertised.listeners': listeners(ports, host),
+    'controller.listener.names': 'CONTROLLER',
+    'controller.quorum.bootstrap.servers': endpointText(endpoint),
     'admin.listeners': listeners({ GRPC: GATEWAY_PORT, HTTP: 8080 }),
     'zookeeper.listeners': listeners({ ZOOKEEPER: 2181, GRPC: 9095 }),
     ...dir.serverKeys({ name: 'node-1', clients: 'CLIENTS' }),
@@ -72,14 +77,12 @@ export async function initCommand(
   });
   const clusterId = randomUuid(randomBytes);
   await formatStorage({
-    ...{
-      platform: storagePlatform(),
-      logDirs: [data],
-      metadataLogDir: data,
-      clusterId,
-      nodeId: 1,
-      ignoreFormatted: false,
-    },
+    platform: storagePlatform(),
+    logDirs: [data],
+    metadataLogDir: data,
+    clusterId,
+    nodeId: 1,
+    ignoreFormatted: false,
     voters: { kind: 'standalone', endpoint },
     bootstrapRecords: dir.adminRecords(),
   });

@@ -14,6 +14,7 @@ export interface ServerOptions {
 export function runServer(options: ServerOptions, environment: NodeJS.ProcessEnv): void {
   const { config, warnings } = loadNodeConfig(options.config, environment, options.set);
   const { pretty } = options;
-  const [create, identify] = [createNodeService, identifyBroker];
+  const create = createNodeService;
+  const identify = identifyBroker;
   runConfiguredService({ service: 'milena', config, warnings, pretty, environment, create, identify });
 }

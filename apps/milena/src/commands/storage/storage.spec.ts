@@ -10,7 +10,9 @@ import { formatStorageCommand, type FormatOptions } from './storage';
 import { storageInfo } from './storage-info';
 
 const CLUSTER = '5L6g3nShT-eMCtK--X86sw';
-const [ID_1, ID_2, ID_3] = ['JEXY6aqzQY-32P5TStzaFg', '7Ys0aGVZS1qHLGvFLt-9kQ', 'Q0jpBAQmQVOJdcqrlz5upw'] as const;
+const ID_1 = 'JEXY6aqzQY-32P5TStzaFg';
+const ID_2 = '7Ys0aGVZS1qHLGvFLt-9kQ';
+const ID_3 = 'Q0jpBAQmQVOJdcqrlz5upw';
 const CONTROLLER = [
   'node.id=1',
   'process.roles=controller',
@@ -117,7 +119,8 @@ describe('storage format', () => {
 
   it('rejects a duplicate voter or directory id, and a list without this node, and writes nothing', async () => {
     const config = configured(...CONTROLLER, ASKING);
-    const [own, other] = [`1@one.example:19093:${ID_1}`, `2@two.example:19093:${ID_2}`];
+    const own = `1@one.example:19093:${ID_1}`;
+    const other = `2@two.example:19093:${ID_2}`;
     expect(await format(config, { initialControllers: `${own},${other},2@three.example:19093:${ID_3}` })).toEqual({
       code: 2,
       stdout: '',
@@ -199,7 +202,8 @@ describe('storage format', () => {
   it('rejects a formatted directory, or leaves it and its voters unchanged with --ignore-formatted', async () => {
     const config = configured(...CONTROLLER, ASKING);
     await format(config, { standalone: true });
-    const [before, bytes] = [await info(config), readFileSync(checkpoint())];
+    const before = await info(config);
+    const bytes = readFileSync(checkpoint());
     const message = `log directory ${data()} is already formatted for node.id 1`;
     expect(await format(config, { standalone: true })).toEqual({ code: 1, stdout: '', message });
     const initialControllers = `1@one.example:19093:${ID_1},2@two.example:19093:${ID_2}`;

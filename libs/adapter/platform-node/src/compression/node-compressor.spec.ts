@@ -54,7 +54,8 @@ describe('createNodeCompressor', () => {
     });
 
     it('reports the time of each task only to the view that submitted it', async () => {
-      const [own, others]: [number[], number[]] = [[], []];
+      const own: number[] = [];
+      const others: number[] = [];
       const timed = compressor.timed((ms) => own.push(ms));
       const frame = await compressor.timed((ms) => others.push(ms)).compress(codec, content);
       expect(await timed.decompress(codec, frame, 16 * MIB)).toBe('too large');

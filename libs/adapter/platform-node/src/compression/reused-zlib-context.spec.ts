@@ -13,7 +13,8 @@ describe.each([
   });
 
   it("agrees with Node's public API on each frame, whatever frame came before", () => {
-    const [frame, short] = [compress(TEXT), compress(TEXT.subarray(0, 100))];
+    const frame = compress(TEXT);
+    const short = compress(TEXT.subarray(0, 100));
     const half = frame.length >> 1;
     const inputs = [
       frame,

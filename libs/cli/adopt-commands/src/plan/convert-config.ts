@@ -79,7 +79,8 @@ function isRetained(key: string, text: string): boolean {
 
 /** Kafka listens on all interfaces by default, and Milena on localhost. */
 function setKafkaDefaultListeners(kafka: ReadonlyMap<string, string>, properties: Map<string, string>): void {
-  const [host, port] = [kafka.get('host.name') ?? '', kafka.get('port') ?? '9092'];
+  const host = kafka.get('host.name') ?? '';
+  const port = kafka.get('port') ?? '9092';
   properties.set('listeners', `PLAINTEXT://${host}:${port}`);
   if (properties.has('advertised.listeners')) return;
   const advertised = `${kafka.get('advertised.host.name') ?? host}:${kafka.get('advertised.port') ?? port}`;

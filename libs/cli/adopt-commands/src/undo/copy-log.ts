@@ -9,7 +9,8 @@ const CHUNK_BYTES = 1024 * 1024;
 export async function copyLog(disk: Disk, { from, to }: { readonly from: string; readonly to: string }): Promise<void> {
   disk.makeDirectory(to);
   for (const name of disk.list(from).filter((each) => /\.(log|checkpoint)$/.test(each))) {
-    const [source, target] = [`${from}/${name}`, `${to}/${name}`];
+    const source = `${from}/${name}`;
+    const target = `${to}/${name}`;
     if (disk.exists(target) && sizeOf(disk, target) === sizeOf(disk, source)) continue;
     await copyFile(disk, { from: source, to: `${target}.tmp` });
     disk.rename(`${target}.tmp`, target);

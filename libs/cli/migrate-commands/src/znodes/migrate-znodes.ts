@@ -38,7 +38,8 @@ const COLUMNS: readonly Column<Finding>[] = [
 
 /** `milena migrate znodes`: copies a ZooKeeper tree into a shim and verifies the copy, or only plans or verifies. */
 export async function migrateZnodes(options: MigrateZnodesOptions): Promise<void> {
-  const [from, to] = [splitChroot('--from', options.from), splitChroot('--to', options.to)];
+  const from = splitChroot('--from', options.from);
+  const to = splitChroot('--to', options.to);
   const invalid = options.exclude.find((path) => !isZnodePath(path));
   if (invalid !== undefined)
     throw new CommandFailure(2, `--exclude ${printable(invalid)}: must be a full znode path, such as /app/locks`);
@@ -53,7 +54,8 @@ export async function migrateZnodes(options: MigrateZnodesOptions): Promise<void
       if (isNested && inShim?.ok === true && root?.ok === true && isSameStat(root.value, inShim.value))
         throw new CommandFailure(2, '--to is inside the tree of --from');
       await checkShim(shim, to.path);
-      const [excluded, overwrites] = [new Set(options.exclude), options.overwrite === true];
+      const excluded = new Set(options.exclude);
+      const overwrites = options.overwrite === true;
       return runPasses({ source, shim, root: { from: from.path, to: to.path }, excluded, mode, overwrites });
     }),
   );

@@ -28,7 +28,10 @@ export const listLogDirectoriesRpc = defineRpc(
     }),
     fromWire: ({ directories }): readonly BrokerLogDirectory[] =>
       directories.map(({ path, offline, cordoned, totalBytes, freeBytes, sizeBytes, replicaCount }) => ({
-        ...{ path, offline, cordoned, replicaCount },
+        path,
+        offline,
+        cordoned,
+        replicaCount,
         space:
           totalBytes === undefined ? undefined : { totalBytes: Number(totalBytes), freeBytes: Number(freeBytes ?? 0) },
         sizeBytes: Number(sizeBytes),

@@ -22,8 +22,13 @@ export const alterAclsRpc = defineRpc(
     fromWire: (message): AlterAclsRequest => ({
       principal: message.principal,
       deletions: message.deletions.map(({ resourceType, patternType, operation, permissionType, ...named }) => ({
-        ...{ resourceType, patternType, operation, permissionType },
-        ...{ resourceName: named.resourceName ?? null, principal: named.principal ?? null, host: named.host ?? null },
+        resourceType,
+        patternType,
+        operation,
+        permissionType,
+        resourceName: named.resourceName ?? null,
+        principal: named.principal ?? null,
+        host: named.host ?? null,
       })),
       creations: message.creations.map(readAcl),
       timeoutMs: naturalFromWire(message.timeoutMs, 'timeout'),

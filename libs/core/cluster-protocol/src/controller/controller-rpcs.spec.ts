@@ -107,8 +107,12 @@ const CASES = [
     deletions: [{ user: 'bob', mechanism: 'SCRAM-SHA-512' }],
     upsertions: [
       {
-        ...{ user: 'alice', mechanism: 'SCRAM-SHA-256', iterations: 4096 },
-        ...{ salt: Buffer.from('a'), storedKey: Buffer.from('b'), serverKey: Buffer.from('c') },
+        user: 'alice',
+        mechanism: 'SCRAM-SHA-256',
+        iterations: 4096,
+        salt: Buffer.from('a'),
+        storedKey: Buffer.from('b'),
+        serverKey: Buffer.from('c'),
       },
     ],
     timeoutMs: 5,

@@ -83,7 +83,12 @@ function statusFromWire(message: WireMigrationStatus | undefined): MigrationStat
   const { zkBrokers, kraftBrokers, isComplete, nextStep } = message;
   const id = message.migrationId === '' ? {} : { migrationId: uuidFromWire(message.migrationId) };
   return {
-    ...{ phase, ...id, zkBrokers, kraftBrokers, isComplete, nextStep },
+    phase,
+    ...id,
+    zkBrokers,
+    kraftBrokers,
+    isComplete,
+    nextStep,
     waitingFor: message.waitingFor.map(({ nodeId, reason }) => ({ nodeId, reason })),
     findings: message.findings.map(findingFromWire),
     writeBehindLag: offsetFromWire(message.writeBehindLag),

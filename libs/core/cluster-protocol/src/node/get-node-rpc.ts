@@ -23,7 +23,11 @@ export const getNodeRpc = defineRpc(
     schema: NodeGetNodeResponseSchema,
     toWire: (node: NodeInfo) => ({ ...node, roles: [...node.roles], startTimeMs: BigInt(node.startTimeMs) }),
     fromWire: ({ nodeId, roles, version, startTimeMs, hostname, logLevel }): NodeInfo => ({
-      ...{ nodeId, roles, version, hostname, logLevel },
+      nodeId,
+      roles,
+      version,
+      hostname,
+      logLevel,
       startTimeMs: offsetFromWire(startTimeMs),
     }),
   },

@@ -60,7 +60,11 @@ export const listShimWatchesRpc = defineRpc(
     schema: ListShimWatchesRequestSchema,
     toWire: (query: WatchQuery) => query,
     fromWire: ({ path, sessionId, after, countMax, isSuperUser, seesKafkaPaths }): WatchQuery => ({
-      ...{ path, sessionId, after, isSuperUser, seesKafkaPaths },
+      path,
+      sessionId,
+      after,
+      isSuperUser,
+      seesKafkaPaths,
       countMax: naturalFromWire(countMax, 'count'),
     }),
   },

@@ -74,7 +74,8 @@ describe('the RPCs from a ZooKeeper-mode controller to brokers', () => {
   it('round-trip every record and every response', () => {
     const rpcs = { LeaderAndIsr: leaderAndIsrRpc, UpdateMetadata: updateMetadataRpc, StopReplica: stopReplicaRpc };
     for (const type of ['LeaderAndIsr', 'UpdateMetadata', 'StopReplica'] as const) {
-      const [rpc, request] = [rpcs[type], { type, ...facts, records } satisfies PushRequest];
+      const rpc = rpcs[type];
+      const request = { type, ...facts, records } satisfies PushRequest;
       expect(rpc.method).toBe(`/milena.replica.v1.ReplicaControlService/${type}`);
       expect(rpc.decodeRequest(rpc.encodeRequest(request))).toMatchObject(request);
       for (const response of [success(null), failure('STALE_CONTROLLER_EPOCH', 'there is a newer one')])

@@ -7,7 +7,10 @@ import { writeShareStateRpc } from './write-share-state-rpc';
 
 const key = { groupId: 'g', topicId: 'AAAAAAAAAAAAAAAAAAAAAQ', partition: 3 };
 const state = {
-  ...{ stateEpoch: 2, leaderEpoch: 7, startOffset: 2 ** 40, deliveryCompleteCount: 1 },
+  stateEpoch: 2,
+  leaderEpoch: 7,
+  startOffset: 2 ** 40,
+  deliveryCompleteCount: 1,
   batches: [{ firstOffset: 2 ** 40, lastOffset: 2 ** 40 + 1, deliveryState: 4, deliveryCount: 5 }],
 };
 

@@ -107,6 +107,7 @@ function transactionToWire(transaction: CoordinatedTransaction) {
 function transactionFromWire(message: WireCoordinatedTransaction | undefined): CoordinatedTransaction {
   if (message === undefined) throw new MalformedInput('the transaction is missing');
   const { transactionalId, status, producerEpoch, timeoutMs, partitions } = message;
-  const [producerId, startedMs] = [Number(message.producerId), Number(message.startedMs)];
+  const producerId = Number(message.producerId);
+  const startedMs = Number(message.startedMs);
   return { transactionalId, status, producerId, producerEpoch, timeoutMs, startedMs, partitions };
 }

@@ -89,7 +89,8 @@ describe('updateFeatures', () => {
 
   it('rejects a level while a voter has not registered its supported features', () => {
     const scenario = atLowestLevels();
-    const [name, voterIds] = [ELR_FEATURE, [102]];
+    const name = ELR_FEATURE;
+    const voterIds = [102];
     expect(update(scenario, 28, { voterIds })).toMatchObject({ ok: true });
     expect(update(scenario, 1, { name, voterIds })).toMatchObject({
       error: { message: expect.stringContaining('controller 102 has not registered its supported features') },

@@ -106,7 +106,8 @@ function minIsrError(
   name: string,
   entries: ReadonlyMap<string, string>,
 ): Result<void> | undefined {
-  const [before, after] = [image.configValue({ type: 'BROKER', name }, MIN_ISR_KEY), entries.get(MIN_ISR_KEY)];
+  const before = image.configValue({ type: 'BROKER', name }, MIN_ISR_KEY);
+  const after = entries.get(MIN_ISR_KEY);
   if (after === before) return undefined;
   if (name === '') {
     if (after !== undefined) return undefined;

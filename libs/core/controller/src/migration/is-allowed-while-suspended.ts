@@ -5,7 +5,8 @@ import type { MetadataImage, MetadataRecord } from '@milena/metadata';
  * from ZooKeeper, and end the migration.
  */
 export function isAllowedWhileSuspended(image: MetadataImage, records: readonly MetadataRecord[]): boolean {
-  const [isLoading, begins] = [image.openTransaction !== undefined, records[0]?.type === 'BeginTransactionRecord'];
+  const isLoading = image.openTransaction !== undefined;
+  const begins = records[0]?.type === 'BeginTransactionRecord';
   if (begins) return !isLoading && image.zkMigration.state === 'PRE_MIGRATION';
   // A controller registers only once, so its registration must not be aborted together with the load.
   if (isLoading) return !records.some(isControllerRecord);

@@ -108,7 +108,8 @@ describe('a replica that crashed while it was eligible', () => {
   const underMinIsr = { minInsyncReplicas: 3 };
 
   it('is listed in the last known ELR, after the last leader', () => {
-    const [state, lossyReplicas] = [{ isr: [1], elr: [2] }, [2, 3]];
+    const state = { isr: [1], elr: [2] };
+    const lossyReplicas = [2, 3];
     expect(changed(state, underMinIsr, { lossyReplicas })).toMatchObject({ elr: [], lastKnownElr: [2] });
     expect(
       settled({ isr: [3], leader: 3, lastKnownElr: [2] }, { ...underMinIsr, isActive: only() }).lastKnownElr,

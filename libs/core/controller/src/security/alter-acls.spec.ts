@@ -3,8 +3,13 @@ import { Scenario } from '../testing/scenario';
 import { alterAcls, type AlterAclsRequest } from './alter-acls';
 
 const reads = (resourceName: string): Acl => ({
-  ...{ resourceType: 'TOPIC', resourceName, patternType: 'LITERAL' },
-  ...{ principal: 'User:alice', host: '*', operation: 'READ', permissionType: 'ALLOW' },
+  resourceType: 'TOPIC',
+  resourceName,
+  patternType: 'LITERAL',
+  principal: 'User:alice',
+  host: '*',
+  operation: 'READ',
+  permissionType: 'ALLOW',
 });
 
 function alter(scenario: Scenario, change: Partial<AlterAclsRequest>) {

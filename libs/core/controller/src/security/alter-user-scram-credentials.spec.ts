@@ -4,8 +4,12 @@ import { alterUserScramCredentials, type AlterUserScramCredentialsRequest } from
 
 const secret = Buffer.from('secret');
 const credential = (user: string, iterations = 4096): ScramCredential => ({
-  ...{ user, mechanism: 'SCRAM-SHA-256', iterations },
-  ...{ salt: secret, storedKey: secret, serverKey: secret },
+  user,
+  mechanism: 'SCRAM-SHA-256',
+  iterations,
+  salt: secret,
+  storedKey: secret,
+  serverKey: secret,
 });
 const removal = (user: string, mechanism: ScramMechanism = 'SCRAM-SHA-256') => ({ user, mechanism });
 

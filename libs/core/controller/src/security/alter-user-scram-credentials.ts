@@ -44,7 +44,8 @@ export function alterUserScramCredentials(
   for (const { user, mechanism } of deletions) {
     decideOn(user, () => existing(image, { user, mechanism }), {
       type: 'RemoveUserScramCredentialRecord',
-      ...{ user, mechanism },
+      user,
+      mechanism,
     });
   }
   for (const credential of upsertions) {

@@ -26,7 +26,8 @@ const balance: Command = (scenario, id, words) => {
   const moves = words.flatMap((word) => {
     const [, name = '', index, to] = /^(.*)-(\d+):(.*)$/.exec(word) ?? [];
     if (to === undefined) return [];
-    const [topicId, partition] = [image.topicByName(name)?.id ?? ZERO_UUID, Number(index)];
+    const topicId = image.topicByName(name)?.id ?? ZERO_UUID;
+    const partition = Number(index);
     const state = image.partition(topicId, partition);
     return [{ topicId, partition, from: state ? targetReplicas(state) : [], to: to.split(',').map(Number), bytes: 0 }];
   });

@@ -71,7 +71,8 @@ export class TopicsHashes {
  */
 export function hashOfTopics(topics: readonly KnownTopic[]): number {
   if (topics.length === 0) return 0;
-  let [low, high] = [0x811c9dc5, 0x9e3779b9];
+  let low = 0x811c9dc5;
+  let high = 0x9e3779b9;
   for (const { id, partitionCount } of topics) {
     for (const unit of `${id}${partitionCount};`) {
       const code = unit.charCodeAt(0);

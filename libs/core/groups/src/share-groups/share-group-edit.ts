@@ -66,7 +66,8 @@ export class ShareGroupEdit {
     const initializing = new Map(this.group.state.initializing);
     const initialized = new Map(this.#existing(this.group.state.initialized));
     for (const [topicId, done] of partitions) {
-      const [waiting, before] = [initializing.get(topicId), initialized.get(topicId)];
+      const waiting = initializing.get(topicId);
+      const before = initialized.get(topicId);
       const name = waiting?.name ?? before?.name ?? this.around.topics.byId(topicId)?.name;
       if (name === undefined) continue;
       initialized.set(topicId, { name, partitions: new Set([...(before?.partitions ?? []), ...done]) });

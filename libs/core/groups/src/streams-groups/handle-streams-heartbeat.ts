@@ -75,7 +75,8 @@ function* statusesOf(
   { configured, notes }: { readonly configured: ConfiguredTopology; readonly notes: StreamsTransientState },
 ): Iterable<StreamsStatus> {
   const member = group.members.get(memberId);
-  const [own = -1, ofGroup = -1] = [member?.topologyEpoch, group.topology?.epoch];
+  const own = member?.topologyEpoch ?? -1;
+  const ofGroup = group.topology?.epoch ?? -1;
   if (own < ofGroup) {
     const detail = `The member's topology epoch ${own} is behind the group's topology epoch ${ofGroup}.`;
     yield { code: 'STALE_TOPOLOGY', detail };

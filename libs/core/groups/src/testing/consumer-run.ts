@@ -43,7 +43,12 @@ export class ConsumerRun {
     this.#clients = ['a', 'b', 'c', 'd'].map((memberId, index) => ({
       memberId,
       ...(index === 3 ? { instanceId: 'static' } : {}),
-      ...{ epoch: 0, reads: new Set(), hasChanges: true, topicNames: TOPICS, isWaiting: false, respondedMs: 0 },
+      epoch: 0,
+      reads: new Set(),
+      hasChanges: true,
+      topicNames: TOPICS,
+      isWaiting: false,
+      respondedMs: 0,
     }));
     this.#tried = new FaultInjectingCoordinator(random, () => this.#topics);
   }

@@ -104,10 +104,17 @@ export class RandomRun {
     const { name, memberId, groupInstanceId } = client;
     const instance = groupInstanceId === undefined ? {} : { groupInstanceId };
     const request = {
-      ...{ groupId: GROUP, memberId, ...instance, clientId: name, clientHost: '/', protocolType: 'consumer' },
+      groupId: GROUP,
+      memberId,
+      ...instance,
+      clientId: name,
+      clientHost: '/',
+      protocolType: 'consumer',
       protocols: [{ name: 'range', metadata: Buffer.of(0, 0, 0, 0, 0, 0) }],
-      ...{ sessionTimeoutMs: SESSION_MS, rebalanceTimeoutMs: 5000 },
-      ...{ requiresKnownMemberId: this.random.below(2) === 0, supportsSkippingAssignment: true },
+      sessionTimeoutMs: SESSION_MS,
+      rebalanceTimeoutMs: 5000,
+      requiresKnownMemberId: this.random.below(2) === 0,
+      supportsSkippingAssignment: true,
     };
     this.#onRequest(client);
     this.#coordinator.joinGroup(request, this.#now(), (response) => {
@@ -255,8 +262,13 @@ export class RandomRun {
   #begin(): GroupCoordinator {
     const coordinator: GroupCoordinator = new GroupCoordinator({
       settings: {
-        ...{ initialRebalanceDelayMs: 1000, sessionTimeoutMinMs: 1, sessionTimeoutMaxMs: 60_000, membersMax: 10 },
-        ...{ offsetMetadataMax: 10, offsetsRetentionMs: 1e9, retentionCheckMs: 1e9 },
+        initialRebalanceDelayMs: 1000,
+        sessionTimeoutMinMs: 1,
+        sessionTimeoutMaxMs: 60_000,
+        membersMax: 10,
+        offsetMetadataMax: 10,
+        offsetsRetentionMs: 1e9,
+        retentionCheckMs: 1e9,
         consumerGroups: CONSUMER_GROUPS,
         streamsGroups: STREAMS_GROUPS,
       },

@@ -49,7 +49,11 @@ export class StreamsRun {
       memberId,
       processId: memberId.slice(0, 1),
       ...(index === 3 ? { instanceId: 'static' } : {}),
-      ...{ epoch: 0, has: NO_TASKS, hasChanges: true, isWaiting: false, respondedMs: 0 },
+      epoch: 0,
+      has: NO_TASKS,
+      hasChanges: true,
+      isWaiting: false,
+      respondedMs: 0,
     }));
     const times = () => ({ ...STREAMS_TIMES, standbyReplicas: this.#copies, initialRebalanceDelayMs: 500 });
     this.#tried = new FaultInjectingCoordinator(random, () => this.#topics, times);
@@ -108,8 +112,14 @@ export class StreamsRun {
 
   #request({ memberId, epoch, instanceId }: Thread, text: Partial<StreamsHeartbeatRequest>): StreamsHeartbeatRequest {
     return {
-      ...{ groupId: GROUP, memberId, memberEpoch: epoch, endpointEpoch: 0, clientId: memberId, clientHost: '/' },
-      ...{ shutsDown: false, knowsClientTagStatus: true },
+      groupId: GROUP,
+      memberId,
+      memberEpoch: epoch,
+      endpointEpoch: 0,
+      clientId: memberId,
+      clientHost: '/',
+      shutsDown: false,
+      knowsClientTagStatus: true,
       ...(instanceId === undefined ? {} : { instanceId }),
       ...text,
     };

@@ -42,8 +42,13 @@ export class StreamsThreads {
     const topology = this.#applications.get(text.groupId);
     const joining = { memberEpoch: 0, rebalanceTimeoutMs: 5_000, processId: joins ?? '', owned: NO_TASKS };
     const request: StreamsHeartbeatRequest = {
-      ...{ memberId: name, memberEpoch: thread.epoch, endpointEpoch: thread.endpointEpoch },
-      ...{ clientId: name, clientHost: `/${name}`, shutsDown: false, knowsClientTagStatus: true },
+      memberId: name,
+      memberEpoch: thread.epoch,
+      endpointEpoch: thread.endpointEpoch,
+      clientId: name,
+      clientHost: `/${name}`,
+      shutsDown: false,
+      knowsClientTagStatus: true,
       ...(joins === undefined ? {} : { ...joining, ...(topology === undefined ? {} : { topology }) }),
       ...(saysTasks ? { owned: thread.assigned } : {}),
       ...text,

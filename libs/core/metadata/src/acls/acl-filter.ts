@@ -13,8 +13,13 @@ const ENUM_FIELDS = Object.keys(ACL_CODES) as readonly (keyof typeof ACL_CODES)[
 
 /** Matches every ACL. */
 export const ALL_ACLS: AclFilter = {
-  ...{ resourceType: ANY, patternType: ANY, operation: ANY, permissionType: ANY },
-  ...{ resourceName: null, principal: null, host: null },
+  resourceType: ANY,
+  patternType: ANY,
+  operation: ANY,
+  permissionType: ANY,
+  resourceName: null,
+  principal: null,
+  host: null,
 };
 
 /** Whether all numeric codes in the filter are in the valid range. */

@@ -2,8 +2,13 @@ import type { Acl } from './acl';
 import { numberedAcl, parseAcl, readAcl } from './acl-forms';
 
 const aclFor = (host: string): Acl => ({
-  ...{ resourceType: 'TOPIC', resourceName: 'orders', patternType: 'LITERAL' },
-  ...{ principal: 'User:alice', host, operation: 'READ', permissionType: 'DENY' },
+  resourceType: 'TOPIC',
+  resourceName: 'orders',
+  patternType: 'LITERAL',
+  principal: 'User:alice',
+  host,
+  operation: 'READ',
+  permissionType: 'DENY',
 });
 
 describe('the host of an ACL', () => {

@@ -16,7 +16,9 @@ const IPV4_MAPPED_PREFIX = '0,0,0,0,0,0,0,0,0,0,255,255';
 /** Converts an ACL's enum names to Kafka's numeric codes. */
 export function numberedAcl({ resourceName, principal, host, ...words }: Acl): NumberedAcl {
   return {
-    ...{ resourceName, principal, host },
+    resourceName,
+    principal,
+    host,
     resourceType: ACL_CODES.resourceType[words.resourceType],
     patternType: ACL_CODES.patternType[words.patternType],
     operation: ACL_CODES.operation[words.operation],

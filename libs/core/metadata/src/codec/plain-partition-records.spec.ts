@@ -128,10 +128,8 @@ describe('the fast path for partition records', () => {
     const anything = fc.uint8Array({ maxLength: 40 }).map((bytes) => Buffer.from(bytes));
     fc.assert(
       fc.property(anything, (bytes) => {
-        const [complete, change] = [
-          read(() => decodePlainPartition(bytes)),
-          read(() => decodePlainPartitionChange(bytes)),
-        ];
+        const complete = read(() => decodePlainPartition(bytes));
+        const change = read(() => decodePlainPartitionChange(bytes));
         if (complete !== undefined) expect(complete).toStrictEqual(read(() => partitionMessage.decode(bytes)));
         if (change !== undefined) expect(change).toStrictEqual(read(() => partitionChangeMessage.decode(bytes)));
       }),

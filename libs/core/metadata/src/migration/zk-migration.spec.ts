@@ -25,8 +25,13 @@ describe('the migration state', () => {
       { type: 'ZkMigrationStateRecord', state: 'ROLLED_BACK', migrationId, wasLoaded: true },
       { type: 'RegisterControllerRecord', controllerId: 101, ...node, zkMigrationReady: true },
       {
-        ...{ type: 'RegisterBrokerRecord', brokerId: 1, ...node, logDirectories: [] },
-        ...{ fenced: true, inControlledShutdown: false, isMigratingZkBroker: true },
+        type: 'RegisterBrokerRecord',
+        brokerId: 1,
+        ...node,
+        logDirectories: [],
+        fenced: true,
+        inControlledShutdown: false,
+        isMigratingZkBroker: true,
       },
       { type: 'UnfenceBrokerRecord', brokerId: 1, brokerEpoch: offset(2) },
     );

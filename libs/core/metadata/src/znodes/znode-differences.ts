@@ -11,7 +11,8 @@ export function znodeDifferences(before: ZnodesImage, after: ZnodesImage): reado
   const created: string[] = [];
   const changed: string[] = [];
   for (const path of before.paths()) {
-    const [one, other] = [before.znode(path), after.znode(path)];
+    const one = before.znode(path);
+    const other = after.znode(path);
     if (one === other) continue;
     if (one?.czxid !== other?.czxid) deleted.push(path);
     else if (one?.mzxid !== other?.mzxid) changed.push(path);

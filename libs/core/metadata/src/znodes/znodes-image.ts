@@ -102,7 +102,14 @@ const BUILT_IN: Omit<ZnodeRecord, 'path'> = {
   data: Buffer.alloc(0),
   acl: ANYONE,
   lifetime: {},
-  ...{ czxid: 0, mzxid: 0, pzxid: 0, ctimeMs: 0, mtimeMs: 0, version: 0, aversion: 0, childrenCreated: 0 },
+  czxid: 0,
+  mzxid: 0,
+  pzxid: 0,
+  ctimeMs: 0,
+  mtimeMs: 0,
+  version: 0,
+  aversion: 0,
+  childrenCreated: 0,
 };
 
 /** The initial tree: the root, `/consumers` (offsets of Kafka's old consumers) and `/zookeeper/quota`. */

@@ -18,7 +18,8 @@ function kill(_cluster: TestCluster, leader: TestNode): void {
 
 /** Measures the worst failover among 200 clusters, in epochs and in milliseconds. */
 function worst(voters: number, end: typeof kill): { readonly epochs: number; readonly tookMs: number } {
-  const [epochs, times] = [[0], [0]];
+  const epochs = [0];
+  const times = [0];
   for (let seed = 1; seed <= 200; seed += 1) {
     const cluster = new TestCluster({ voters, seed, weather: { latencyMs: { min: 1, max: 4 }, loss: 0 } });
     for (const node of cluster.nodes.values()) node.start();

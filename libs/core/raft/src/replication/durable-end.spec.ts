@@ -4,7 +4,8 @@ import { DurableEnd } from './durable-end';
 describe('flushed offset', () => {
   test('a flush only moves it forwards', () => {
     const durable = new DurableEnd(ZERO_OFFSET);
-    const [first, second] = [durable.flush(offset(3), 1), durable.flush(offset(5), 1)];
+    const first = durable.flush(offset(3), 1);
+    const second = durable.flush(offset(5), 1);
     durable.flushed(second);
     durable.flushed(first);
     expect(durable.offset).toBe(5);

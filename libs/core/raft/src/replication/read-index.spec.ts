@@ -77,7 +77,8 @@ describe('leadership confirmation for a ReadIndex request', () => {
 describe('pending ReadIndex requests are bounded', () => {
   test("in time, by their own timeout and by the leader's limit", () => {
     const cluster = loneLeader();
-    const [short, long] = [read(cluster, 100), read(cluster, 1e9)];
+    const short = read(cluster, 100);
+    const long = read(cluster, 1e9);
     cluster.run(150);
     expect([short, long]).toMatchObject([[{ error: 'REQUEST_TIMED_OUT' }], []]);
     cluster.run(2000);

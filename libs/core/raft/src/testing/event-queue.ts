@@ -14,7 +14,8 @@ export class EventQueue {
     const event = { atMs: this.nowMs + Math.max(0, delayMs), sequence: this.sequence++, run };
     const before = (other: Event) =>
       other.atMs < event.atMs || (other.atMs === event.atMs && other.sequence < event.sequence);
-    let [low, high] = [0, this.events.length];
+    let low = 0;
+    let high = this.events.length;
     while (low < high) {
       const middle = (low + high) >> 1;
       if (before(this.events[middle] as Event)) low = middle + 1;

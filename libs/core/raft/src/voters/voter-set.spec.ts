@@ -40,7 +40,9 @@ describe('voter set', () => {
 
 describe('voter set history', () => {
   test('a set is in effect from its append until its record is truncated', () => {
-    const [bootstrap, three, five] = [testVoters(1), testVoters(3), testVoters(5)];
+    const bootstrap = testVoters(1);
+    const three = testVoters(3);
+    const five = testVoters(5);
     const history = new VoterSetHistory(bootstrap);
     expect(history.isWritten).toBe(false);
     history.append(offset(2), three);
@@ -55,7 +57,9 @@ describe('voter set history', () => {
   });
 
   test('a snapshot resets the history', () => {
-    const [bootstrap, three, five] = [testVoters(1), testVoters(3), testVoters(5)];
+    const bootstrap = testVoters(1);
+    const three = testVoters(3);
+    const five = testVoters(5);
     const history = new VoterSetHistory(bootstrap);
     history.append(offset(2), five);
     history.restoreFromSnapshot({ offset: offset(40), epoch: 2 }, three);
@@ -68,7 +72,9 @@ describe('voter set history', () => {
   });
 
   test('returns the set written before an offset, as far back as a snapshot may need', () => {
-    const [three, four, five] = [testVoters(3), testVoters(4), testVoters(5)];
+    const three = testVoters(3);
+    const four = testVoters(4);
+    const five = testVoters(5);
     const history = new VoterSetHistory(testVoters(1));
     history.append(offset(2), three);
     history.append(offset(7), four);

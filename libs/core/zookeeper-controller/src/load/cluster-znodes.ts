@@ -28,7 +28,8 @@ export class ClusterZnodes {
   constructor(znodes: Iterable<FoundZnode>) {
     for (const znode of znodes) {
       const slash = znode.path.lastIndexOf('/');
-      const [parent, name] = [znode.path.slice(0, slash), znode.path.slice(slash + 1)];
+      const parent = znode.path.slice(0, slash);
+      const name = znode.path.slice(slash + 1);
       const siblings = this.#children.get(parent);
       if (siblings === undefined) this.#children.set(parent, [name]);
       else siblings.push(name);

@@ -35,8 +35,11 @@ const config = (entries: object) => ({ version: 1, config: entries });
 describe('checkMigration', () => {
   it('finds nothing in a healthy cluster, also if several topics have no id', () => {
     expect(check({ '/brokers/topics/a': topic(1, 2), '/brokers/topics/b': topic(3) })).toMatchObject({
-      ...{ clusterId: 'cluster', brokerIds: [1, 2, 3, 4] },
-      ...{ topicCount: 2, partitionCount: 4, findings: [] },
+      clusterId: 'cluster',
+      brokerIds: [1, 2, 3, 4],
+      topicCount: 2,
+      partitionCount: 4,
+      findings: [],
     });
   });
 

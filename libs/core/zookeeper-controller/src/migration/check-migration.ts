@@ -101,7 +101,8 @@ function passwordErrors(record: MetadataRecord): readonly string[] {
 
 function warnings(znodes: MigrationZnodes, cluster: ClusterZnodes): readonly MigrationFinding[] {
   const childCount = (path: string): number => znodes.get(path)?.stat.numChildren ?? 0;
-  const [tokens, groups] = [childCount(UNLOADED_PATHS.tokens), childCount(UNLOADED_PATHS.consumers)];
+  const tokens = childCount(UNLOADED_PATHS.tokens);
+  const groups = childCount(UNLOADED_PATHS.consumers);
   const deleted = cluster
     .children(DELETIONS_PATH)
     .map((name) => `topic ${name} is marked for deletion and is not copied`);

@@ -11,8 +11,12 @@ import { migrationIn } from './migration-znodes';
 import { finalizationMulti, forcedRelease, releaseMulti } from './release';
 
 const FIRST: KraftClaimant = {
-  ...{ state: 'PRE_MIGRATION', migrationId: 'first' },
-  ...{ controllerId: 100, kraftEpoch: 5, timestampMs: 7, acl: openZnodes },
+  state: 'PRE_MIGRATION',
+  migrationId: 'first',
+  controllerId: 100,
+  kraftEpoch: 5,
+  timestampMs: 7,
+  acl: openZnodes,
 };
 const KAFKA_MIGRATION = Buffer.from(
   '{"version":0,"kraft_controller_id":3000,"kraft_controller_epoch":9,"kraft_metadata_offset":80,"kraft_metadata_epoch":9}',

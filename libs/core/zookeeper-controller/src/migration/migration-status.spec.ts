@@ -11,16 +11,26 @@ const store = new ZnodeStore();
 registerBrokers(store);
 const liveBrokers = loadCluster(store.found(), () => migrationId).records as readonly RegisterBrokerRecord[];
 const check: MigrationCheck = {
-  ...{ clusterId: 'cluster', brokerIds: [1, 2, 3, 4], liveBrokers },
-  ...{ topicCount: 0, partitionCount: 0, findings: [] },
+  clusterId: 'cluster',
+  brokerIds: [1, 2, 3, 4],
+  liveBrokers,
+  topicCount: 0,
+  partitionCount: 0,
+  findings: [],
 };
 
 /** The status of a quorum for which everything is ready, except for `facts`. */
 function statusOf(state: ZkMigrationState, facts: Partial<MigrationFacts> = {}, records: MetadataRecord[] = []) {
   return migrationStatus({
     image: imageOf({ records: [{ type: 'ZkMigrationStateRecord', state, migrationId }, ...records], leftOut: [] }),
-    ...{ voterIds: [100, 101], readyControllerIds: [100, 101], hasClaim: false, isZookeeperDone: false },
-    ...{ writeBehindLag: 0, check, announcedBrokerIds: [1, 2, 3, 4], unreachableBrokerIds: [] },
+    voterIds: [100, 101],
+    readyControllerIds: [100, 101],
+    hasClaim: false,
+    isZookeeperDone: false,
+    writeBehindLag: 0,
+    check,
+    announcedBrokerIds: [1, 2, 3, 4],
+    unreachableBrokerIds: [],
     ...facts,
   });
 }
@@ -47,7 +57,10 @@ describe('migrationStatus', () => {
   it('is HYBRID until the last broker has left ZooKeeper mode', () => {
     const mixed = liveBrokers.map((broker) => ({ ...broker, isMigratingZkBroker: broker.brokerId === 3 }));
     expect(statusOf('MIGRATION', {}, mixed)).toMatchObject({
-      ...{ phase: 'HYBRID', migrationId, zkBrokers: [3], kraftBrokers: [1, 2, 4] },
+      phase: 'HYBRID',
+      migrationId,
+      zkBrokers: [3],
+      kraftBrokers: [1, 2, 4],
       waitingFor: [{ nodeId: 3 }],
     });
     expect(statusOf('MIGRATION', {}, [...liveBrokers])).toMatchObject({ phase: 'DUAL_WRITE', isComplete: false });

@@ -136,7 +136,8 @@ function beforeLoad(facts: MigrationFacts, findings: readonly MigrationFinding[]
 
 function awaitedBrokers({ brokerIds, liveBrokers }: MigrationCheck, facts: MigrationFacts): Progress['waitingFor'] {
   const live = new Set(liveBrokers.map(({ brokerId }) => brokerId));
-  const [announced, unreachable] = [new Set(facts.announcedBrokerIds), new Set(facts.unreachableBrokerIds)];
+  const announced = new Set(facts.announcedBrokerIds);
+  const unreachable = new Set(facts.unreachableBrokerIds);
   return brokerIds.flatMap((nodeId) => {
     if (!live.has(nodeId)) return [{ nodeId, reason: 'has replicas and is offline' }];
     if (!announced.has(nodeId)) return [{ nodeId, reason: `runs without ${FLAG}, or cannot reach the quorum` }];

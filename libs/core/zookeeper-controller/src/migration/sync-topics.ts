@@ -66,7 +66,8 @@ export function* topicSync(topic: TopicImage, cluster: ClusterZnodes, context: W
     else if (!holdsState(znode, state))
       yield* stateWrites([deletion(znode.path), stateCreation(written, context)], written, 0, context);
   }
-  const [stored, data] = [find(topicPath(name)), topicData(topic)];
+  const stored = find(topicPath(name));
+  const data = topicData(topic);
   if (stored === undefined) yield [creation(topicPath(name), data, context)];
   else if (unlessMalformed(() => topicBody(readTopicBody(stored.data)).equals(data)) !== true)
     yield [update(stored.path, data)];

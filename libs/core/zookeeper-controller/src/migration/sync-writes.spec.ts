@@ -196,8 +196,13 @@ describe('syncWrites', () => {
   it('writes new and deleted ACLs of an image for which no delta was written (KAFKA-15009)', () => {
     const migration = new Migration();
     const old: Acl = {
-      ...{ resourceType: 'TOPIC', resourceName: 'old', patternType: 'LITERAL' },
-      ...{ principal: 'User:a', host: '*', operation: 'READ', permissionType: 'DENY' },
+      resourceType: 'TOPIC',
+      resourceName: 'old',
+      patternType: 'LITERAL',
+      principal: 'User:a',
+      host: '*',
+      operation: 'READ',
+      permissionType: 'DENY',
     };
     migration.quorum.write([{ type: 'AccessControlEntryRecord', ...old }]);
     migration.sync();

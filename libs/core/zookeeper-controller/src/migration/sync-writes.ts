@@ -46,7 +46,8 @@ export function* syncWrites(image: MetadataImage, found: ClusterZnodes, context:
 function* producerIdSync(image: MetadataImage, found: ClusterZnodes, context: WriteContext): Iterable<WriteGroup> {
   const znode = found.find(PRODUCER_IDS_PATH);
   const stored = znode && unlessMalformed(() => readProducerIdBlockBody(znode.data)?.next ?? producerId(0));
-  const [first, next] = [stored ?? producerId(0), image.nextProducerId];
+  const first = stored ?? producerId(0);
+  const next = image.nextProducerId;
   if (stored !== undefined && stored >= next) return;
   const data = next === 0 ? Buffer.alloc(0) : producerIdBlockBody({ brokerId: context.controllerId, first, next });
   yield [znode === undefined ? creation(PRODUCER_IDS_PATH, data, context) : update(PRODUCER_IDS_PATH, data)];

@@ -68,7 +68,8 @@ function isKnown(image: MetadataImage, record: PushedRecord): boolean {
 function* partitionChanges(before: PartitionState, after: PartitionRecord): Iterable<PartitionChangeRecord> {
   const { leader, leaderEpoch, partitionEpoch, elr = [], lastKnownElr = [], ...state } = after;
   const { topicId, partitionId } = after;
-  const [changes, elections] = [partitionEpoch - before.partitionEpoch, leaderEpoch - before.leaderEpoch];
+  const changes = partitionEpoch - before.partitionEpoch;
+  const elections = leaderEpoch - before.leaderEpoch;
   for (let change = 0; change < changes; change++) {
     yield {
       ...(change === 0 ? { ...state, elr, lastKnownElr } : { topicId, partitionId }),

@@ -54,7 +54,8 @@ function* topicChanges({ delta, image }: ImageChange, brokerId: number): Iterabl
     yield { type: isHosted ? 'StopReplica' : 'UpdateMetadata', record: { type: 'RemoveTopicRecord', topicId } };
   }
   for (const [topicId, partitions] of delta.changedTopics) {
-    const [before, after] = [delta.base.topicById(topicId), image.topicById(topicId)];
+    const before = delta.base.topicById(topicId);
+    const after = image.topicById(topicId);
     if (after === undefined) continue;
     if (before === undefined) {
       yield { type: 'UpdateMetadata', record: { type: 'TopicRecord', topicId, name: after.name } };
@@ -79,7 +80,8 @@ function partitionPush(
 
 function* clusterChanges({ delta, image }: ImageChange): Iterable<PushedRecord> {
   for (const brokerId of delta.changedBrokers) {
-    const [before, after] = [delta.base.broker(brokerId), image.broker(brokerId)];
+    const before = delta.base.broker(brokerId);
+    const after = image.broker(brokerId);
     if (after !== undefined) yield brokerRecord(after);
     else if (before !== undefined) yield { type: 'UnregisterBrokerRecord', brokerId, brokerEpoch: before.epoch };
   }
@@ -95,7 +97,8 @@ function* clusterChanges({ delta, image }: ImageChange): Iterable<PushedRecord> 
 function* configChanges({ delta, image }: ImageChange): Iterable<ConfigRecord> {
   for (const resource of delta.changedConfigs) {
     const record = { type: 'ConfigRecord', resourceType: resource.type, resourceName: resource.name } as const;
-    const [before, after] = [configBefore(delta.base, image, resource), image.config(resource)];
+    const before = configBefore(delta.base, image, resource);
+    const after = image.config(resource);
     for (const name of before.keys()) if (!after.has(name)) yield { ...record, name };
     for (const [name, value] of after) if (before.get(name) !== value) yield { ...record, name, value };
   }

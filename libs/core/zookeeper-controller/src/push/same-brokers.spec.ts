@@ -121,7 +121,8 @@ describe('a broker in a cluster with one topic', () => {
   function newCluster() {
     const store = new ZnodeStore();
     registerBrokers(store);
-    const [controller, broker] = [new TestController(store), new TestBroker(1)];
+    const controller = new TestController(store);
+    const broker = new TestBroker(1);
     const event = (kind: number, how = 0) => recordsOf(controller.image, { kind, topic: 0, partition: 0, how }, how);
     const commit = (records: readonly MetadataRecord[]) => broker.push(controller.write(records), 0);
     commit(event(1));
@@ -137,7 +138,8 @@ describe('a broker in a cluster with one topic', () => {
   it('learns of a new leader together with the registration of that broker (KAFKA-14656)', () => {
     const { controller, topicId } = newCluster();
     const route = { controllerId: 1, controllerEpoch: 1, brokerId: 1, brokerEpoch: offset(11), hasClientRecords: true };
-    const [pushes, inbox] = [new BrokerPushes(route, { recordsMax: 1 }), new PushInbox(1)];
+    const pushes = new BrokerPushes(route, { recordsMax: 1 });
+    const inbox = new PushInbox(1);
     const applied = (change: ImageChange) =>
       [...pushes.requests(change)].map((request) => inbox.take(request)).map((taken) => taken.ok && taken.value);
     applied(controller.write([]));

@@ -65,7 +65,9 @@ function aclRecords(image: MetadataImage, { topic, partition, how }: RandomClust
     resourceType: how % 2 === 0 ? ('TOPIC' as const) : ('TRANSACTIONAL_ID' as const),
     resourceName: NAMES[topic] ?? '*',
     patternType: partition < 4 ? ('LITERAL' as const) : ('PREFIXED' as const),
-    ...{ principal: 'User:a', host: '*', operation },
+    principal: 'User:a',
+    host: '*',
+    operation,
     permissionType: how < 50 ? ('ALLOW' as const) : ('DENY' as const),
   }));
   return [

@@ -23,7 +23,8 @@ export function* changeWrites({ delta, image }: ImageChange, context: WriteConte
     if (topic !== undefined) yield* topicDeletion(topic, context);
   }
   for (const [id, partitions] of delta.changedTopics) {
-    const [before, after] = [delta.base.topicById(id), image.topicById(id)];
+    const before = delta.base.topicById(id);
+    const after = image.topicById(id);
     if (after === undefined) continue;
     if (before !== undefined) yield* topicChange({ before, after, partitions }, context);
     else yield* topicCreation(after, image.config({ type: 'TOPIC', name: after.name }), context);
@@ -31,7 +32,8 @@ export function* changeWrites({ delta, image }: ImageChange, context: WriteConte
   yield* configChanges({ delta, image }, context);
   yield* clientWrites({ base: delta.base, image, records: delta.clientRecords }, context);
   if (delta.featuresChanged) yield [update(FEATURE_PATH, featureBody(image.features()))];
-  const [first, next] = [delta.base.nextProducerId, image.nextProducerId];
+  const first = delta.base.nextProducerId;
+  const next = image.nextProducerId;
   if (next === first) return;
   yield [update(PRODUCER_IDS_PATH, producerIdBlockBody({ brokerId: context.controllerId, first, next }))];
 }
@@ -48,7 +50,8 @@ function* topicChange(
   const added: WriteGroup[] = [];
   let isReassigned = false;
   for (const partition of [...partitions].sort((left, right) => left - right)) {
-    const [known, state] = [before.partition(partition), after.partition(partition)];
+    const known = before.partition(partition);
+    const state = after.partition(partition);
     if (state === undefined) continue;
     const written = { topic: after.name, partition, state };
     if (known === undefined) {
@@ -71,7 +74,8 @@ function assignmentText({ replicas, addingReplicas, removingReplicas }: Partitio
  */
 function* configChanges({ delta, image }: ImageChange, context: WriteContext): Iterable<WriteGroup> {
   for (const resource of delta.changedConfigs) {
-    const [path, config] = [configPath(resource), image.config(resource)];
+    const path = configPath(resource);
+    const config = image.config(resource);
     const notified = resourceNotifications(path, context);
     if (resource.type === 'TOPIC') {
       const id = image.topicByName(resource.name)?.id;

@@ -8,8 +8,13 @@ const SCRAM = 'salt=AQ==,stored_key=Ag==,server_key=Aw==,iterations=4096';
 const keys = { salt: Buffer.of(1), storedKey: Buffer.of(2), serverKey: Buffer.of(3), iterations: 4096 };
 const credential = { type: 'UserScramCredentialRecord', user: 'alice', mechanism: 'SCRAM-SHA-256', ...keys } as const;
 const acl: Acl = {
-  ...{ resourceType: 'TRANSACTIONAL_ID', resourceName: 'a b', patternType: 'LITERAL' },
-  ...{ principal: 'User:alice', host: '*', operation: 'DESCRIBE_CONFIGS', permissionType: 'DENY' },
+  resourceType: 'TRANSACTIONAL_ID',
+  resourceName: 'a b',
+  patternType: 'LITERAL',
+  principal: 'User:alice',
+  host: '*',
+  operation: 'DESCRIBE_CONFIGS',
+  permissionType: 'DENY',
 };
 const entry = { principal: 'User:alice', permissionType: 'Deny', operation: 'DescribeConfigs', host: '*' };
 

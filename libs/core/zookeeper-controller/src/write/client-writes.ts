@@ -26,7 +26,8 @@ function* entityWrites({ base, image, records }: ClientChange, context: WriteCon
     records.map((record) => ('user' in record ? record.user : 'entity' in record ? topName(record.entity) : undefined)),
   );
   const dataOf = (each: MetadataImage) => entityZnodeData(each, (name) => names.has(name));
-  const [before, after] = [dataOf(base), dataOf(image)];
+  const before = dataOf(base);
+  const after = dataOf(image);
   const notified = (step: TransactionStep): WriteGroup =>
     entityAt(step.path) === undefined ? [step] : [step, configNotification(step.path, context)];
   for (const [path, data] of after) {
@@ -41,7 +42,8 @@ function* entityWrites({ base, image, records }: ClientChange, context: WriteCon
 function* aclWrites({ base, image, records }: ClientChange, context: WriteContext): Iterable<WriteGroup> {
   const names = new Set<unknown>(records.flatMap((record) => ('resourceName' in record ? [record.resourceName] : [])));
   const dataOf = (each: MetadataImage) => aclZnodeData(each, (name) => names.has(name));
-  const [before, after] = [dataOf(base), dataOf(image)];
+  const before = dataOf(base);
+  const after = dataOf(image);
   for (const [path, { resource, data }] of after) {
     const old = before.get(path)?.data;
     if (old?.equals(data) === true) continue;

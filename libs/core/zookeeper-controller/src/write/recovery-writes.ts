@@ -48,7 +48,8 @@ function* topicCompletion(topic: TopicImage, found: ClusterZnodes, context: Writ
     yield [update(znode.path, topicData(topic))];
   if (!found.has(partitionsPath(name))) yield [creation(partitionsPath(name), undefined, context)];
   for (const [partition, state] of [...topic.partitions()].entries()) {
-    const [parent, path] = [partitionPath(name, partition), statePath(name, partition)];
+    const parent = partitionPath(name, partition);
+    const path = statePath(name, partition);
     if (found.has(path)) continue;
     const made = creation(path, partitionStateBody(state, context.controllerEpoch), context);
     yield found.has(parent) ? [made] : [creation(parent, undefined, context), made];

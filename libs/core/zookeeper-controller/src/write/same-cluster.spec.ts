@@ -60,7 +60,9 @@ function itemsOf(image: MetadataImage): ReadonlyMap<string, string> {
 
 /** Asserts that each item has either its old or its new value. */
 function expectBetween(before: MetadataImage, after: MetadataImage, found: MetadataImage): void {
-  const [old, planned, actual] = [itemsOf(before), itemsOf(after), itemsOf(found)];
+  const old = itemsOf(before);
+  const planned = itemsOf(after);
+  const actual = itemsOf(found);
   for (const item of new Set([...old.keys(), ...planned.keys(), ...actual.keys()])) {
     expect([old.get(item), planned.get(item)]).toContain(actual.get(item));
   }

@@ -35,7 +35,8 @@ describe('the data of Kafka’s znodes', () => {
 
   it('has the bytes that Kafka 3.x writes', () => {
     const listener = { name: 'PLAIN', host: 'a', port: 9092, securityProtocol: 'PLAINTEXT' as const };
-    const [rack, features] = ['r1', [{ name: 'f', minLevel: 1, maxLevel: 2 }]];
+    const rack = 'r1';
+    const features = [{ name: 'f', minLevel: 1, maxLevel: 2 }];
     const assignment = [{ replicas: [1, 2], addingReplicas: [], removingReplicas: [2] }];
     const state = { leader: 1, leaderEpoch: 4, isr: [1, 2], leaderRecoveryState: 'RECOVERED' as const };
     const block = { brokerId: 1, first: producerId(1000), next: producerId(2000) };
@@ -65,7 +66,8 @@ describe('the data of Kafka’s znodes', () => {
 
   it('is parsed in older broker registration versions', () => {
     const plain = { name: 'PLAINTEXT', host: 'h', port: 9092, securityProtocol: 'PLAINTEXT' };
-    const [old, endpoints] = [{ host: 'h', port: 9092, jmx_port: -1, timestamp: '1' }, ['PLAINTEXT://h:9092']];
+    const old = { host: 'h', port: 9092, jmx_port: -1, timestamp: '1' };
+    const endpoints = ['PLAINTEXT://h:9092'];
     expect(readBrokerBody(data({ ...old, version: 1 }))).toEqual({ listeners: [plain], features: [] });
     expect(readBrokerBody(data({ ...old, version: 2, endpoints }))).toEqual({ listeners: [plain], features: [] });
     const third = { ...old, version: 3, endpoints: ['SSL://h:9093'], rack: 'r' };

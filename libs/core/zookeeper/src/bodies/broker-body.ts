@@ -63,7 +63,8 @@ export function readBrokerBody(data: Buffer | undefined): BrokerBody {
 }
 
 function onlyListener(fields: JsonObject): BrokerListener {
-  const [host, port] = [required(fields, 'host', text), required(fields, 'port', natural)];
+  const host = required(fields, 'host', text);
+  const port = required(fields, 'port', natural);
   return { name: 'PLAINTEXT', host, port, securityProtocol: 'PLAINTEXT' };
 }
 

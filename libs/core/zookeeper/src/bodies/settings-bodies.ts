@@ -34,7 +34,8 @@ export function featureBody(features: FeatureLevels): Buffer {
 /** Parses /feature, version 1 or 2. Status 0 (disabled) means that no feature is finalized. Throws MalformedInput. */
 export function readFeatureBody(data: Buffer | undefined): FeatureLevels {
   const fields = readJsonBody(data);
-  const [version, status] = [required(fields, 'version', integer), required(fields, 'status', integer)];
+  const version = required(fields, 'version', integer);
+  const status = required(fields, 'status', integer);
   if (version < 1 || version > 2) throw new MalformedInput(`unsupported version ${version}`);
   if (status === 0) return [];
   if (status !== 1) throw new MalformedInput(`unknown status ${status}`);
@@ -67,6 +68,7 @@ export function readProducerIdBlockBody(data: Buffer | undefined): ProducerIdBlo
     if (!Number.isSafeInteger(number + 1) || number < 0) throw new MalformedInput(`${name} is not a valid producer id`);
     return number;
   };
-  const [first, last] = [id('block_start'), id('block_end')];
+  const first = id('block_start');
+  const last = id('block_end');
   return { brokerId: optional(fields, 'broker', integer) ?? 0, first: producerId(first), next: producerId(last + 1) };
 }

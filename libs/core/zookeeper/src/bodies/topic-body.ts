@@ -41,12 +41,15 @@ export function readTopicBody(data: Buffer | undefined): TopicBody {
   if (topicId !== undefined && !isUuid(topicId)) throw new MalformedInput('topic_id is not a UUID');
   const lists = (name: string) =>
     optional(fields, name, mapOf(listOf(natural))) ?? new Map<string, readonly number[]>();
-  const [partitions, adding, removing] = [lists('partitions'), lists('adding_replicas'), lists('removing_replicas')];
+  const partitions = lists('partitions');
+  const adding = lists('adding_replicas');
+  const removing = lists('removing_replicas');
   const assignment = Array.from({ length: partitions.size }, (_, index): PartitionAssignment => {
     const replicas = partitions.get(String(index));
     if (replicas === undefined) throw new MalformedInput(`partition ${index} is missing`);
     if (replicas.length === 0) throw new MalformedInput(`partition ${index} has no replicas`);
-    const [addingReplicas, removingReplicas] = [adding.get(String(index)) ?? [], removing.get(String(index)) ?? []];
+    const addingReplicas = adding.get(String(index)) ?? [];
+    const removingReplicas = removing.get(String(index)) ?? [];
     return { replicas, addingReplicas, removingReplicas };
   });
   return { topicId, assignment };

@@ -7,8 +7,17 @@ import { ClientSession } from './client-session';
 import type { ZookeeperCall } from './zookeeper-call';
 
 const stat = {
-  ...{ czxid: 1, mzxid: 1, pzxid: 1, ctimeMs: 0, mtimeMs: 0, version: 0, cversion: 0, aversion: 0 },
-  ...{ ephemeralOwner: 0n, dataLength: 1, numChildren: 0 },
+  czxid: 1,
+  mzxid: 1,
+  pzxid: 1,
+  ctimeMs: 0,
+  mtimeMs: 0,
+  version: 0,
+  cversion: 0,
+  aversion: 0,
+  ephemeralOwner: 0n,
+  dataLength: 1,
+  numChildren: 0,
 };
 const calls: readonly ZookeeperCall<unknown>[] = [
   callTo.getData('/a', { watch: true }),
@@ -41,8 +50,13 @@ describe('corrupt responses', () => {
       fc.property(fc.array(corruption, { minLength: 1, maxLength: 5 }), (corruptions) => {
         const responses = calls.map(() => 0);
         const session = new ClientSession({
-          ...{ chroot: '', credentials: [], timeoutMs: 6_000, connectionTimeoutMs: 6_000 },
-          ...{ inFlightMax: 10, requestsMax: 10, requestBytesMax: 1_000 },
+          chroot: '',
+          credentials: [],
+          timeoutMs: 6_000,
+          connectionTimeoutMs: 6_000,
+          inFlightMax: 10,
+          requestsMax: 10,
+          requestBytesMax: 1_000,
           onWatchEvent: () => undefined,
           onEnded: () => undefined,
         });

@@ -140,7 +140,8 @@ export class ProjectedTopics {
     };
     const created = BEFORE_THE_LOG;
     const history = () => {
-      const [cversion, pzxid] = [this.#cversion, this.#pzxid];
+      const cversion = this.#cversion;
+      const pzxid = this.#pzxid;
       return { created, modified: created, version: 0, cversion, aversion: 0, pzxid, ephemeralOwner: 0n };
     };
     const count = (): number => this.#histories.size;

@@ -72,7 +72,11 @@ export class ClientScenario implements TranscriptScenario {
     return new ClientSession({
       chroot: setting('chroot='),
       credentials: credentials.length === 0 ? [] : [{ scheme: 'digest', credentials }],
-      ...{ timeoutMs: 6_000, connectionTimeoutMs: 9_000, inFlightMax: 3, requestsMax: 6, requestBytesMax: 100 },
+      timeoutMs: 6_000,
+      connectionTimeoutMs: 9_000,
+      inFlightMax: 3,
+      requestsMax: 6,
+      requestBytesMax: 100,
       onWatchEvent: ({ type, path }) => this.#output.push(`watch: ${type} ${path}`),
       onEnded: (why) => this.#output.push(`the session is over: ${why}`),
     });

@@ -12,8 +12,17 @@ const SESSION_ID = 0xabn;
 
 /** An arbitrary Stat. */
 const stat: ZnodeStat = {
-  ...{ czxid: 1, mzxid: 1, pzxid: 1, ctimeMs: 0, mtimeMs: 0, version: 3, cversion: 0, aversion: 0 },
-  ...{ ephemeralOwner: 0n, dataLength: 1, numChildren: 2 },
+  czxid: 1,
+  mzxid: 1,
+  pzxid: 1,
+  ctimeMs: 0,
+  mtimeMs: 0,
+  version: 3,
+  cversion: 0,
+  aversion: 0,
+  ephemeralOwner: 0n,
+  dataLength: 1,
+  numChildren: 2,
 };
 
 /** A fake ZooKeeper server for one client. It parses requests and responds as the test instructs. */

@@ -208,7 +208,8 @@ export class TreeScenario implements TranscriptScenario {
 
   #partitionChange(name: string, [partition = '', ...settings]: Words): MetadataRecord {
     const value = (key: string) => settings.find((word) => word.startsWith(`${key}=`))?.slice(key.length + 1);
-    const [leader, isr] = [value('leader'), value('isr')];
+    const leader = value('leader');
+    const isr = value('isr');
     return {
       type: 'PartitionChangeRecord',
       topicId: this.#id(name),

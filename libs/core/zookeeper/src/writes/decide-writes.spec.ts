@@ -69,7 +69,9 @@ const MIB = 1024 * 1024;
 describe('clients whose writes are batched', () => {
   it('fail independently, and see the writes of earlier clients', () => {
     const fixture = new WritesFixture();
-    const [ann, bob, gone] = [fixture.attach(), fixture.attach(), fixture.attach()];
+    const ann = fixture.attach();
+    const bob = fixture.attach();
+    const gone = fixture.attach();
     fixture.write(gone, close);
     expect(
       fixture.writeTogether([ann, create('/a'), create('/no/parent')], [gone, create('/late')], [bob, create('/a/b')]),
@@ -79,7 +81,9 @@ describe('clients whose writes are batched', () => {
 
   it('can take a lock only after the session that held it has closed', () => {
     const fixture = new WritesFixture();
-    const [ann, bob, eve] = [fixture.attach(), fixture.attach(), fixture.attach()];
+    const ann = fixture.attach();
+    const bob = fixture.attach();
+    const eve = fixture.attach();
     fixture.write(ann, create('/lock', 1));
     expect(fixture.writeTogether([eve, create('/lock', 1)], [ann, close], [bob, create('/lock', 1)])).toEqual([
       [-110],
@@ -91,7 +95,9 @@ describe('clients whose writes are batched', () => {
 
   it('are deferred to the next decision, not rejected, if others filled the batch', () => {
     const fixture = new WritesFixture();
-    const [ann, bob, eve] = [fixture.attach(), fixture.attach(), fixture.attach()];
+    const ann = fixture.attach();
+    const bob = fixture.attach();
+    const eve = fixture.attach();
     const large = (path: string): Buffer => create(path, 0, Buffer.alloc(2 * MIB));
     expect(fixture.writeTogether([ann, large('/1')], [bob, large('/2')], [eve, create('/3')])).toEqual([[0]]);
     expect(fixture.writeTogether([bob, large('/2')], [eve, create('/3')])).toEqual([[0], [0]]);

@@ -27,7 +27,8 @@ const BY_ID = new Map(Object.entries(SCHEMAS).map(([type, { id, codec }]) => [id
 export function decodeKafkaRecord(value: Buffer | null): KafkaRecord {
   if (value === null || value.length < FRAME_BYTES || value[0] !== FRAME_VERSION)
     throw new MalformedInput('a record is not an Apache Kafka metadata record');
-  const [id, version] = [value.readUInt8(1), value.readUInt8(2)];
+  const id = value.readUInt8(1);
+  const version = value.readUInt8(2);
   const schema = BY_ID.get(id);
   if (schema === undefined) throw new MalformedInput(`unknown metadata record type ${id}`);
   if (version > schema.codec.versionMax) throw new MalformedInput(`unsupported version ${version} of ${schema.type}`);

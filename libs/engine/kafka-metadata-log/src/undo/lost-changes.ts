@@ -5,7 +5,8 @@ import { imageRecords, SCRAM_SECRET_KEY, type MetadataImage, type MetadataRecord
  * credentials, znodes, and configs other than those of topics. The sentences contain no config values and no secrets.
  */
 export function lostChanges(milena: MetadataImage, kafka: MetadataImage): readonly string[] {
-  const [now, before] = [settingsOf(milena), settingsOf(kafka)];
+  const now = settingsOf(milena);
+  const before = settingsOf(kafka);
   const changes: string[] = [];
   for (const [name, value] of now) {
     if (!before.has(name)) changes.push(`${name} exists only in Milena`);

@@ -9,7 +9,8 @@ import { offset, producerId, ZERO_OFFSET, ZERO_UUID } from '@milena/model';
 import { planUndo } from './plan-undo';
 import { undoDelta } from './undo-delta';
 
-const [FIRST, SECOND] = ['AAAAAAAAAAAAAAAAAAAAEA', 'AAAAAAAAAAAAAAAAAAAAEQ'];
+const FIRST = 'AAAAAAAAAAAAAAAAAAAAEA';
+const SECOND = 'AAAAAAAAAAAAAAAAAAAAEQ';
 
 function applied(base: MetadataImage, records: readonly MetadataRecord[]): MetadataImage {
   const delta = createDelta(base);
@@ -56,7 +57,8 @@ const acl = (principal: string): MetadataRecord => ({
 
 /** Plans an undo, and checks that a repetition has nothing left to write. */
 function undo(inKafka: readonly MetadataRecord[], inMilena: readonly MetadataRecord[]) {
-  const [kafka, milena] = [applied(emptyImage, inKafka), applied(emptyImage, inMilena)];
+  const kafka = applied(emptyImage, inKafka);
+  const milena = applied(emptyImage, inMilena);
   const sources = { kafka, milena, adopted: kafka, brokerIds: [1, 2, 3] };
   const plan = planUndo(sources);
   const after = undoDelta(kafka, plan.records).apply();

@@ -13,7 +13,8 @@ export function* retentionBlockers(
   brokerIds: readonly number[],
 ): Iterable<string> {
   for (const name of ['', ...brokerIds.map(String)]) {
-    const [now, before] = [milena.config({ type: 'BROKER', name }), kafka.config({ type: 'BROKER', name })];
+    const now = milena.config({ type: 'BROKER', name });
+    const before = kafka.config({ type: 'BROKER', name });
     for (const key of new Set([...now.keys(), ...before.keys()])) {
       if (!RETENTION_KEY.test(key) || now.get(key) === before.get(key)) continue;
       const hint = `start Milena, set the retention on the topics, and ${before.has(key) ? `set ${key} to ${before.get(key)}` : `delete ${key}`}`;

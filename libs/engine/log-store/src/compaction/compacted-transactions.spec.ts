@@ -119,7 +119,8 @@ it.each([1, 2, 3, 4, 5, 6, 7, 8])(
     for (let step = 0; step < 300; step += 1) {
       const id = 1 + random.below(3);
       if (!undecided.has(id) || random.chance(0.6)) {
-        const [key, value] = [`k${random.below(6)}`, random.chance(0.1) ? null : `${step}${VALUE}`];
+        const key = `k${random.below(6)}`;
+        const value = random.chance(0.1) ? null : `${step}${VALUE}`;
         const first = write(log, id, key, value);
         const of = undecided.get(id) ?? { first };
         undecided.set(id, of);

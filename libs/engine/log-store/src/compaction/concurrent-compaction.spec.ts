@@ -201,7 +201,8 @@ describe('a log during compaction', () => {
     await log.flush();
     const path = `${DIR}/00000000000000000000.log`;
     disk.flipBits(path, position, 1);
-    const [files, bytes] = [disk.list(DIR), disk.readDurable(path)];
+    const files = disk.list(DIR);
+    const bytes = disk.readDurable(path);
     const reported: number[] = [];
     log.onCorruption = ({ offset }) => reported.push(offset);
     await expect(compact(log)).rejects.toThrow('CORRUPT_MESSAGE');

@@ -174,7 +174,8 @@ describe('loading a log directory', () => {
   );
 
   it('ignores a file named like a partition, and reports and deletes an interrupted future log', async () => {
-    const [disk, time] = [await leaveDir('stopped'), createVirtualTime()];
+    const disk = await leaveDir('stopped');
+    const time = createVirtualTime();
     const future = `/data/moved-3.${'0'.repeat(32)}-future`;
     disk.open('/data/notes-1', { create: true }).close();
     disk.makeDirectory(future);
@@ -222,7 +223,8 @@ describe.each([ORDERS, { topic: 'o'.repeat(249), partition: 0 }])(
      * Deletes a partition with log start offset 30 while checkpoint writes fail, then re-creates it with 20 records.
      */
     async function recreatePartition() {
-      const [disk, time] = [createMemoryDisk(), createVirtualTime()];
+      const disk = createMemoryDisk();
+      const time = createVirtualTime();
       const directory = await openDirectory(disk, createRecordingLogger(), time);
       const first = valueOf(directory.getOrCreate(name, TOPIC_ID));
       valueOf(first.appendAsLeader(batch(40), 0));

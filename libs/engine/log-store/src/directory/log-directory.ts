@@ -206,7 +206,14 @@ export class LogDirectory {
     const { disk, clock, logger, reads } = this.options;
     const open = disk.exists(dir) ? openPartitionLog : newPartitionLog;
     return open({
-      ...{ disk, clock, logger, reads, dir, recoveryPoint: ZERO_OFFSET, cleanShutdown: false, isCheckpointed: true },
+      disk,
+      clock,
+      logger,
+      reads,
+      dir,
+      recoveryPoint: ZERO_OFFSET,
+      cleanShutdown: false,
+      isCheckpointed: true,
       recoveryRules: undefined,
       onRecoveryPointLowered: () => this.checkpointSoon(),
       ...known,

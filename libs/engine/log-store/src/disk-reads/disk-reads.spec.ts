@@ -131,7 +131,8 @@ describe('an asynchronous read', () => {
     disk.open = (path, options) => {
       const file = openFile(path, options);
       const read: typeof file.read = async (target, position) => {
-        const [count, work] = [await file.read(target, position), duringRead];
+        const count = await file.read(target, position);
+        const work = duringRead;
         duringRead = undefined;
         await work?.();
         return count;

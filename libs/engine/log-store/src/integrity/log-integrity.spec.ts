@@ -55,7 +55,8 @@ describe('LogIntegrity', () => {
   });
 
   it.each([0, 5, 11])('lets reads continue at every offset after the corrupt batch %i', async (index) => {
-    const [victim, intact] = [replica(12 * BATCH_BYTES), replica(12 * BATCH_BYTES)];
+    const victim = replica(12 * BATCH_BYTES);
+    const intact = replica(12 * BATCH_BYTES);
     flip(victim, index * BATCH_BYTES + 70);
     await scan(victim);
     const readFrom = (from: number) => ({ from: at(from), upTo: at(60), maxBytes: 1, minOneBatch: true });
@@ -99,7 +100,8 @@ describe('LogIntegrity', () => {
   });
 
   it('restores the bytes from a replica with other segment boundaries, and quarantines the corrupt ones', async () => {
-    const [victim, healthy] = [replica(), replica(300)];
+    const victim = replica();
+    const healthy = replica(300);
     const original = fileBytes(victim.disk, logName(0));
     victim.disk.overwrite(`${DIR}/${logName(0)}`, BATCH_BYTES, Buffer.alloc(6 * BATCH_BYTES, 7));
     await repair(victim, [healthy]);
@@ -110,7 +112,8 @@ describe('LogIntegrity', () => {
   });
 
   it('repairs what has a copy, from replicas that are corrupt elsewhere, and leaves the rest in place', async () => {
-    const [first, second] = [replica(), replica()];
+    const first = replica();
+    const second = replica();
     for (const each of [first, second]) flip(each, 4 * BATCH_BYTES + 9);
     const expected = fileBytes(first.disk, logName(0));
     flip(first, 7 * BATCH_BYTES + 70);
@@ -124,7 +127,8 @@ describe('LogIntegrity', () => {
   });
 
   it('repairs the start of a range, which frees the last copy of a batch between two corrupt ones', async () => {
-    const [first, second] = [replica(), replica()];
+    const first = replica();
+    const second = replica();
     const original = fileBytes(first.disk, logName(0));
     flip(first, 3 * BATCH_BYTES + 70);
     flip(first, 5 * BATCH_BYTES + 4);
@@ -168,7 +172,8 @@ describe('LogIntegrity', () => {
   });
 
   it('does not truncate at a corrupt closed segment when it starts', async () => {
-    const [{ disk, log }, healthy] = [replica(), replica()];
+    const { disk, log } = replica();
+    const healthy = replica();
     await log.close();
     flip({ disk }, fileBytes(disk, logName(0)).length - BATCH_BYTES + 16);
     const victim = { disk, log: open(disk, { cleanShutdown: true, isCheckpointed: true, recoveryPoint: at(60) }) };
@@ -248,14 +253,16 @@ describe('the repair of a compacted log', () => {
   const keysOf = async ({ log }: Replica) => (await recordsOf(log)).map(({ key }) => key?.toString());
 
   it('returns no checksum that differs between a compacted replica and one that is not compacted yet', async () => {
-    const [dirty, compacted] = [await table(), await table()];
+    const dirty = await table();
+    const compacted = await table();
     await compact(compacted.log);
     const checksums = async ({ log }: Replica) => {
       const { integrity, logEndOffset } = log;
       const parts = integrity.segmentOffsets().map((base) => integrity.checkPart(base, logEndOffset, pause));
       return (await Promise.all(parts)).flatMap((part) => valueOf(part).batches);
     };
-    const [before, after] = [await checksums(dirty), await checksums(compacted)];
+    const before = await checksums(dirty);
+    const after = await checksums(compacted);
     expect(after.some(({ crc }) => crc === undefined)).toBe(true);
     expect(before).toMatchObject(
       before.map(({ baseOffset }) => after.find((each) => each.baseOffset === baseOffset) ?? {}),
@@ -276,7 +283,8 @@ describe('the repair of a compacted log', () => {
   it('restores two replicas between which every batch has one intact copy, whichever side of a gap is corrupt', async () => {
     const original = fileBytes((await withGaps()).disk, logName(0));
     for (let mask = 0; mask < 2 ** 5; mask += 1) {
-      const [first, second] = [await withGaps(), await withGaps()];
+      const first = await withGaps();
+      const second = await withGaps();
       for (let index = 0; index < 5; index += 1)
         flip(mask & (1 << index) ? first : second, (index * original.length) / 5 + 65);
       for (let round = 0; round < 5; round += 1) {
@@ -288,7 +296,8 @@ describe('the repair of a compacted log', () => {
   });
 
   it('does not bring back a key whose tombstone the source has removed', async () => {
-    const [victim, source] = [await table(), await table()];
+    const victim = await table();
+    const source = await table();
     await expireTombstones(source);
     flip(victim, 70, 1, logName(2));
     await repair(victim, [source], true, 2);
@@ -296,7 +305,8 @@ describe('the repair of a compacted log', () => {
   });
 
   it('does not bring back a key from a source that has not compacted yet', async () => {
-    const [victim, source] = [await table(), await table()];
+    const victim = await table();
+    const source = await table();
     await expireTombstones(victim);
     flip(victim, 30);
     await repair(victim, [source], true);

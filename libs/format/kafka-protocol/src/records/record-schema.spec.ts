@@ -15,13 +15,11 @@ describe('records of __consumer_offsets', () => {
   });
 
   const offset = { offset: 42, leaderEpoch: 3, metadata: 'm', commitTimestamp: 1000, expireTimestamp: 2000 };
-  const [at, epoch, text, time, expiry] = [
-    '000000000000002a',
-    '00000003',
-    '00016d',
-    '00000000000003e8',
-    '00000000000007d0',
-  ];
+  const at = '000000000000002a';
+  const epoch = '00000003';
+  const text = '00016d';
+  const time = '00000000000003e8';
+  const expiry = '00000000000007d0';
   it.each([
     [0, layout('0000', at, text, time), { leaderEpoch: -1, expireTimestamp: -1 }],
     [1, layout('0001', at, text, time, expiry), { leaderEpoch: -1 }],

@@ -12,7 +12,8 @@ export function crossKeyProblems(config: ServerConfig): readonly ConfigProblem[]
     const message = 'must be 1 or more, or -1 for no limit: 0 would delete all records';
     problems.push({ origin: config.origin(retentionKey), key: retentionKey, message });
   }
-  const [lagKey, waitKey] = ['replica.lag.time.max.ms', 'replica.fetch.wait.max.ms'] as const;
+  const lagKey = 'replica.lag.time.max.ms';
+  const waitKey = 'replica.fetch.wait.max.ms';
   if (config.number(waitKey) > config.number(lagKey)) {
     const message = `must be at least ${waitKey} (${config.text(waitKey)}), or followers leave the ISR while they wait`;
     problems.push({ origin: config.origin(config.isGiven(lagKey) ? lagKey : waitKey), key: lagKey, message });

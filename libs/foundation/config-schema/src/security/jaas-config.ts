@@ -51,7 +51,8 @@ export function parseJaasConfig(text: string): Result<JaasLoginModule> {
   const options = new Map<string, string>();
   let index = 2;
   for (; tokens[index]?.symbol !== ';'; index += 3) {
-    const [option, value] = [tokens[index]?.text, tokens[index + 2]?.text];
+    const option = tokens[index]?.text;
+    const value = tokens[index + 2]?.text;
     if (option === undefined) return expected('an option name or a semicolon', index);
     if (tokens[index + 1]?.symbol !== '=') return expected('an equals sign', index + 1);
     if (value === undefined) return expected('a word or a quoted value', index + 2);

@@ -31,7 +31,8 @@ export class MemoryStateTable {
 
   range(gte: Buffer, lt: Buffer, limit: number): readonly StateEntry[] {
     this.#keys ??= [...this.#values.keys()].sort((left, right) => (left < right ? -1 : 1));
-    const [from, to] = [gte.toString('latin1'), lt.toString('latin1')];
+    const from = gte.toString('latin1');
+    const to = lt.toString('latin1');
     const found = this.#keys.filter((key) => key >= from && key < to).slice(0, limit);
     return found.map((key) => {
       const value = this.#values.get(key);

@@ -29,7 +29,8 @@ export async function fuzz(
   sound: Buffer | string,
   isTaken: (bytes: Buffer, random: SeededRandom) => boolean | Promise<boolean>,
 ): Promise<void> {
-  const [random, text] = [createSeededRandom(1), Buffer.from(sound).toString('latin1')];
+  const random = createSeededRandom(1);
+  const text = Buffer.from(sound).toString('latin1');
   let taken = 0;
   for (let run = 0; run < FUZZ_RUNS; run += 1) {
     const bytes = mutated(text, random);

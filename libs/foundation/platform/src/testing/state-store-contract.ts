@@ -138,11 +138,9 @@ function describeLifecycle(current: Current): void {
   it('completes in-flight calls before it closes, and rejects later ones', async () => {
     const { store, stateStores, dir, settle } = current();
     const write = store.write([put('a', 'in flight')]);
-    const [read, range, flush] = [
-      store.get(bytes('a')),
-      store.range({ gte: bytes('a'), lt: bytes('b') }),
-      store.flush(),
-    ];
+    const read = store.get(bytes('a'));
+    const range = store.range({ gte: bytes('a'), lt: bytes('b') });
+    const flush = store.flush();
     const closed = store.close();
     await settle(Promise.all([write, read, range, flush, closed, store.close()]));
     const late: readonly Promise<unknown>[] = [store.get(bytes('a')), store.write([put('a', 'late')]), store.flush()];

@@ -135,7 +135,8 @@ describe('createProcessTime', () => {
   it('steps only the wall clock of one process', async () => {
     const time = createVirtualTime();
     const process = createProcessTime({ clock: time.clock, timers: time.timers });
-    const [wallMs, monotonicMs] = [process.clock.wallMs(), process.clock.monotonicMs()];
+    const wallMs = process.clock.wallMs();
+    const monotonicMs = process.clock.monotonicMs();
     let fired = false;
     process.timers.after(10, () => void (fired = true));
     process.jump(-3_600_000);

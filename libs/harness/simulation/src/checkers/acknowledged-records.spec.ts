@@ -54,8 +54,17 @@ function imageOf({
   const records: MetadataRecord[] = [
     { type: 'TopicRecord', name: 't', topicId: ID },
     {
-      ...{ type: 'PartitionRecord', topicId: ID, partitionId: 0, replicas, directories: replicas.map(() => ID) },
-      ...{ isr, elr, leader: isr[0] ?? -1, leaderEpoch: 1, partitionEpoch, ...shared },
+      type: 'PartitionRecord',
+      topicId: ID,
+      partitionId: 0,
+      replicas,
+      directories: replicas.map(() => ID),
+      isr,
+      elr,
+      leader: isr[0] ?? -1,
+      leaderEpoch: 1,
+      partitionEpoch,
+      ...shared,
     },
     config('min.insync.replicas', `${minIsr}`),
     ...(flushes ? [config('flush.messages', '1')] : []),
@@ -73,13 +82,18 @@ function imageOf({
 function brokerWith(nodeId: number, held: Held, image?: MetadataImage): WatchedBroker {
   const { end, highWatermark = 0, epoch = 1, synced = end, isDown = false, brokerEpoch = epochOf(nodeId) } = held;
   const log = {
-    ...{ topicPartition: AT, topicId: ID, logEndOffset: offset(end), recoveryPoint: offset(held.believed ?? synced) },
+    topicPartition: AT,
+    topicId: ID,
+    logEndOffset: offset(end),
+    recoveryPoint: offset(held.believed ?? synced),
     epochAt: () => epoch,
   };
   const batchesTo = (last: number): readonly BatchMark[] =>
     Array.from({ length: last }, (_, at) => ({ baseOffset: at, lastOffset: at, epoch, crc: 0 }));
   return {
-    ...{ nodeId, host: `broker-${nodeId}`, brokerEpoch: () => brokerEpoch },
+    nodeId,
+    host: `broker-${nodeId}`,
+    brokerEpoch: () => brokerEpoch,
     image: () => image,
     machine: { hasFailedSync: held.believed !== undefined },
     replicas: () => (isDown ? [] : [log]),

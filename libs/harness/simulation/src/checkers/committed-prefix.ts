@@ -56,7 +56,8 @@ export class CommittedPrefix {
           return;
         }
         if (before.lastOffset !== lastOffset || before.epoch !== epoch || before.digest !== seen.digest) {
-          const [was, is] = [JSON.stringify(before), JSON.stringify(seen)];
+          const was = JSON.stringify(before);
+          const is = JSON.stringify(seen);
           this.world.violated('R4 committed prefix', `${node} received ${is} at ${baseOffset}, another node ${was}`);
         }
       },

@@ -84,7 +84,8 @@ it('accepts a leader that joins the ISR only from a leader in maintenance mode t
   const mode = { brokerId: 1, mode: 'MAINTENANCE', stall: '', directoryIds: [], initialReplicas: 0 } as const;
   const limits = { concurrentMovesMax: 0, throttleBytesPerSecond: 0 };
   const settings: MetadataRecord[] = [{ type: 'BrokerModeRecord', ...mode, ...limits }];
-  const [was, now] = [{ isr: [1] }, { leader: 3, isr: [1, 3] }];
+  const was = { isr: [1] };
+  const now = { leader: 3, isr: [1, 3] };
   expect(verdict(was, now, { settings })).toBeUndefined();
   expect(verdict(was, now)).toBe('P11 clean election');
   expect(verdict(was, UNCLEAN, { settings })).toBe('P11 clean election');

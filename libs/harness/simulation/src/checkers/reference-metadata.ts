@@ -84,7 +84,8 @@ export class ReferenceMetadata {
   checkImage(node: string, image: MetadataImage): void {
     const expected = this.#images.get(image.provenance.offset);
     if (expected === undefined || isSameImage(expected, image)) return;
-    const [truth, seen] = [imageDigest(expected), imageDigest(image)];
+    const truth = imageDigest(expected);
+    const seen = imageDigest(image);
     this.world.report('R5 state machine safety', `${node} has image digest ${seen}, but the log gives ${truth}`);
   }
 }

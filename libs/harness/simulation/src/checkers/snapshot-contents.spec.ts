@@ -32,7 +32,8 @@ function found(path: string, content: Buffer): string | undefined {
   const incarnation = committedPrefix.follow('node');
   for (const [at, name] of ['a', 'b'].entries()) {
     const records = [Buffer.from(encodeMetadataRecord(level(name)))];
-    const [baseOffset, lastOffset] = [offset(at), offset(at)];
+    const baseOffset = offset(at);
+    const lastOffset = offset(at);
     incarnation.deliver({ baseOffset, lastOffset, epoch: 3, timestamp: timestampMs(7), records });
   }
   snapshotContents.check('node', path, content);

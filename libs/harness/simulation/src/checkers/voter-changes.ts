@@ -73,7 +73,8 @@ export class VoterChanges {
   }
 
   #mark({ sets, isLeading, voterId, directoryId }: ReplicaOfVoters, before: readonly LoggedVoters[]): void {
-    const [last, lastBefore] = [sets.at(-1), before.at(-1)];
+    const last = sets.at(-1);
+    const lastBefore = before.at(-1);
     if (last === undefined || lastBefore === undefined) return;
     if (last.offset < lastBefore.offset) this.world.mark('a change of the voters was undone');
     if (last.offset <= lastBefore.offset) return;

@@ -70,7 +70,8 @@ export class ZookeeperSession {
 
   /** Closes the session; the client then starts a new one. */
   async end(): Promise<void> {
-    const [connection, known] = [this.#connection, this.#known];
+    const connection = this.#connection;
+    const known = this.#known;
     if (connection?.isOver !== false || known === undefined) return;
     this.options.sessionExpiry.leaves(known.id);
     // Without a reply, the next handshake shows whether the session has ended.

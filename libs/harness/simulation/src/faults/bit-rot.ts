@@ -88,7 +88,8 @@ export class BitRot {
 
   #perform({ host, partition: index, baseOffset, bit }: Flip): void {
     const { world, brokers, partitions } = this.options;
-    const [victim, partition] = [brokers.find((each) => each.host === host), partitions[index]];
+    const victim = brokers.find((each) => each.host === host);
+    const partition = partitions[index];
     const batch = victim && partition && this.#batchesOf(victim, partition).get(baseOffset);
     if (victim === undefined || partition === undefined || batch === undefined || bit >= batch.bytes.length * 8) return;
     const isIntactOn = (broker: BrokerNode): boolean => {

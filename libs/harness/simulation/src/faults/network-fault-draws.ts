@@ -26,7 +26,8 @@ export class NetworkFaultDraws {
 
   #cut(): readonly FaultAction[] {
     const { random } = this.options;
-    const [from, to] = [this.#host(), this.#host()];
+    const from = this.#host();
+    const to = this.#host();
     if (from === to) return [];
     return [{ do: 'cut', from, to, bothWays: random.chance(0.7), forMs: random.below(4000) }];
   }
@@ -51,7 +52,8 @@ export class NetworkFaultDraws {
 
   #flap(): readonly FaultAction[] {
     const { random } = this.options;
-    const [left, right] = [this.#host(), this.#host()];
+    const left = this.#host();
+    const right = this.#host();
     if (left === right) return [];
     return [{ do: 'flap', left, right, times: 2 + random.below(9), eachMs: 10 + random.below(500) }];
   }

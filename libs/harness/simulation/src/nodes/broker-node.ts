@@ -273,8 +273,16 @@ export class BrokerNode implements WatchedBroker {
     this.#onFatal = onFatal;
     const { nodeId, clusterId, listeners, server } = config;
     const { metadataLog, registrar, start } = follow({
-      ...{ incarnation, nodeId, clusterId, listeners, server, peers, controllers, onFatal },
-      ...{ directoryId: this.#directoryIds[0] ?? '', dir: DATA_DIRECTORY },
+      incarnation,
+      nodeId,
+      clusterId,
+      listeners,
+      server,
+      peers,
+      controllers,
+      onFatal,
+      directoryId: this.#directoryIds[0] ?? '',
+      dir: DATA_DIRECTORY,
     });
     const broker = new BrokerServer({
       platform,

@@ -113,7 +113,13 @@ export class ZookeeperModeCluster {
         return this.options.program?.(nodeId) ?? {};
       };
       const broker = new BrokerNode({
-        ...{ world, clusterId, nodeId, syncLatencyMs, follow, program, onRename },
+        world,
+        clusterId,
+        nodeId,
+        syncLatencyMs,
+        follow,
+        program,
+        onRename,
         ...(beforeChange && { beforeChange }),
         controllers: [],
       });
@@ -128,7 +134,8 @@ export class ZookeeperModeCluster {
   checkAfterEvent(): void {
     if (this.#controllers.length > 1) this.options.world.mark('two brokers took themselves for the controller');
     for (const broker of this.#brokers) {
-      const [node, image] = [this.#nodes.get(broker.nodeId), broker.image()];
+      const node = this.#nodes.get(broker.nodeId);
+      const image = broker.image();
       if (node !== undefined && image !== undefined) this.#brokerMetadata.check(broker.nodeId, node, image);
     }
   }

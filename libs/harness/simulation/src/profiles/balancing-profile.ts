@@ -77,7 +77,11 @@ class GrowingCluster {
     this.#checkers = checkers;
     const hasRacks = world.choices.setting('racks', random.chance(0.5), [false]);
     this.nodes = createClusterNodes({
-      ...{ world, random, checkers, plant, clusterId: uuidFromBytes(random.bytes(16)) },
+      world,
+      random,
+      checkers,
+      plant,
+      clusterId: uuidFromBytes(random.bytes(16)),
       racks: RACKS.map((rack) => (hasRacks ? rack : undefined)),
       beforeBrokerChange: (broker) => this.records.checkNow(broker),
     });
@@ -90,7 +94,10 @@ class GrowingCluster {
     const onReported: RecordTrafficOptions['onReported'] = (...what) => this.records.checkSeenByClient(...what);
     this.traffic = new RecordTraffic({ world, random, bootstrap, countMax: 3, onReported });
     this.#committer = new OffsetCommitter({
-      ...{ world, bootstrap, group: 'group', client: new KafkaClient(world, bootstrap, 'group') },
+      world,
+      bootstrap,
+      group: 'group',
+      client: new KafkaClient(world, bootstrap, 'group'),
       partition: { topic: TRAFFIC_TOPIC, partition: 0 },
       commits: new CommittedOffsets(world),
     });

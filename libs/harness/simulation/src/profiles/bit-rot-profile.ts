@@ -51,7 +51,11 @@ export async function runBitRotSeed(seed: number, options: ProfileOptions = {}):
   });
   const reads = drawDiskReads(world);
   const nodes: ClusterNodes = createClusterNodes({
-    ...{ world, random, clusterId, checkers, plant: options.plant ?? {} },
+    world,
+    random,
+    clusterId,
+    checkers,
+    plant: options.plant ?? {},
     ...reads,
     brokerKeys: { ...reads.brokerKeys, ...SCRUBBER_KEYS },
     beforeBrokerChange: () => undefined,
@@ -94,7 +98,10 @@ async function play({ world, nodes, traffic, rot }: Parts, run: Run): Promise<vo
   const reader = new OldRecordReader(world, nodes, partitions);
   const faults = new FaultInjector(
     {
-      ...{ world, machines, hosts: [...machines.map(({ host }) => host), 'outside'], leader: () => undefined },
+      world,
+      machines,
+      hosts: [...machines.map(({ host }) => host), 'outside'],
+      leader: () => undefined,
       bears: ({ host }, mode) => !brokers.some((each) => each.host === host) || guarantee.brokersBear.includes(mode),
     },
     drawFaultMix(random, { crashesAndNetworkOnly: true }),

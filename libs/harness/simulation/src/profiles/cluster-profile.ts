@@ -232,7 +232,11 @@ class SimulatedCluster {
   async #playFaults(run: Run): Promise<void> {
     const { world, controllers, brokers } = this;
     const faults = new ClusterFaults({
-      ...{ world, controllers, brokers, random: this.#random, promise: this.#guarantee },
+      world,
+      controllers,
+      brokers,
+      random: this.#random,
+      promise: this.#guarantee,
       strayProposals: this.#alterPartitionFaults,
       image: () => this.#image,
       leader: () => this.#leader(),
@@ -323,7 +327,9 @@ class SimulatedCluster {
     const random = world.random.fork('moves');
     if (!world.choices.setting('moved replicas', random.chance(0.35), [false])) return undefined;
     return new PartitionMover({
-      ...{ world, partitions: this.traffic.partitions, brokerIds: this.brokers.map(({ nodeId }) => nodeId) },
+      world,
+      partitions: this.traffic.partitions,
+      brokerIds: this.brokers.map(({ nodeId }) => nodeId),
       controllers: channelFromOutside({ world, random, controllers: this.controllers.map(({ endpoint }) => endpoint) }),
     });
   }
@@ -335,7 +341,10 @@ class SimulatedCluster {
     if (!world.choices.setting('reborn topics', random.chance(0.35), [false])) return undefined;
     const name = 'reborn';
     return new RecreatedTopics({
-      ...{ world, name, meanPauseMs: 100, configs: this.#guarantee.topicConfig },
+      world,
+      name,
+      meanPauseMs: 100,
+      configs: this.#guarantee.topicConfig,
       controllers: channelFromOutside({ world, random, controllers: this.controllers.map(({ endpoint }) => endpoint) }),
       bootstrap: this.brokers.map(({ endpoint }) => endpoint),
       idNow: () => this.#image.topicByName(name)?.id,

@@ -151,7 +151,9 @@ class MigrationRun {
     const { machines, brokers } = cluster;
     const faults = new FaultInjector(
       {
-        ...{ world, machines, hosts: [...machines.map(({ host }) => host), 'outside'] },
+        world,
+        machines,
+        hosts: [...machines.map(({ host }) => host), 'outside'],
         leader: () => cluster.zookeeper.controller ?? cluster.quorum?.leader,
         bears: ({ host }, mode) =>
           brokers.every((each) => each.host !== host) || this.#guarantee.brokersBear.includes(mode),
@@ -170,7 +172,11 @@ class MigrationRun {
     return {
       traffic: new RecordTraffic({ world, random: this.#random, bootstrap, countMax: 2 }),
       topics: new RecreatedTopics({
-        ...{ world, name, bootstrap, meanPauseMs: 150, configs: this.#guarantee.topicConfig },
+        world,
+        name,
+        bootstrap,
+        meanPauseMs: 150,
+        configs: this.#guarantee.topicConfig,
         controllers: this.#cluster.channel(name),
         idNow: () => this.#image().topicByName(name)?.id,
       }),

@@ -97,7 +97,9 @@ export class TopicRegisterClients {
       const action = await stream.next(
         () => random.below(200),
         () => {
-          const [input, topic, anybody] = [pick(INPUTS), pick(NAMES), pick(this.controllers).host];
+          const input = pick(INPUTS);
+          const topic = pick(NAMES);
+          const anybody = pick(this.controllers).host;
           return { do: input, topic, at: input === 'describe' ? (reader.trusted ?? anybody) : anybody };
         },
       );

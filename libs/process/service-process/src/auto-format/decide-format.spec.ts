@@ -13,7 +13,10 @@ const controller = (id: number): EmptyNode => ({
   candidate: { address: `c${id}:9093`, incarnationId: incarnation(id) },
 });
 const empty = (nodeId: number, more = {}): ControllerState => ({
-  ...{ kind: 'unformatted', nodeId, incarnationId: incarnation(nodeId), bootstrapServers: SERVERS },
+  kind: 'unformatted',
+  nodeId,
+  incarnationId: incarnation(nodeId),
+  bootstrapServers: SERVERS,
   objection: undefined,
   ...more,
 });

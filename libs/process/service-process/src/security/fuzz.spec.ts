@@ -10,9 +10,10 @@ import { fuzz } from '@milena/platform/testing';
 import { digestServer, parseBearer, parsePlain, scramServer, WRONG_PASSWORD, type SaslStep } from '@milena/security';
 import { NodeSecurity } from './node-security';
 
-const [mechanism, key] = ['SCRAM-SHA-256', Buffer.alloc(32)] as const;
+const mechanism = 'SCRAM-SHA-256';
+const key = Buffer.alloc(32);
 const hashes = scramHashes(mechanism);
-const credential = { mechanism, iterations: 4_096, salt: key, storedKey: key, serverKey: key };
+const credential = { mechanism, iterations: 4_096, salt: key, storedKey: key, serverKey: key } as const;
 const scram = () => scramServer(hashes, 's', (user) => ({ user, ...credential }));
 const digest = () =>
   digestServer({ ...hashes, md5: (bytes) => hash('md5', bytes, 'buffer'), nonce: 's', passwordOf: () => 'secret' });

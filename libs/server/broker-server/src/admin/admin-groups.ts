@@ -66,7 +66,9 @@ async function describeConsumers(broker: Broker, groupId: string): Promise<Resul
     protocolType: 'consumer',
     protocolName: assignor,
     members: members.map(({ memberId, instanceId, clientId, clientHost, topicNames, assigned }) => ({
-      ...{ memberId, clientId, clientHost },
+      memberId,
+      clientId,
+      clientHost,
       ...(instanceId === undefined ? {} : { groupInstanceId: instanceId }),
       metadata: consumerSubscription.encode(0, { topics: topicNames }),
       assignment: encodeAssignment(assigned, image),
@@ -87,7 +89,9 @@ async function describeStreams(
     protocolType: 'streams',
     protocolName: 'sticky',
     members: members.map(({ memberId, instanceId, clientId, clientHost, reads }) => ({
-      ...{ memberId, clientId, clientHost },
+      memberId,
+      clientId,
+      clientHost,
       ...(instanceId === undefined ? {} : { groupInstanceId: instanceId }),
       metadata: consumerSubscription.encode(0, { topics: reads.map(({ topic }) => topic) }),
       assignment: consumerAssignment.encode(0, { assignedPartitions: reads }),

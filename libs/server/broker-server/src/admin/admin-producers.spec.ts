@@ -4,8 +4,12 @@ import { describeProducer, type ProducerEntry } from '@milena/replication';
 import { abortTransaction } from './admin-producers';
 
 const entry: ProducerEntry = {
-  ...{ producerId: producerId(7), epoch: 2, batches: [], lastTimestamp: timestampMs(1) },
-  ...{ coordinatorEpoch: -1, currentTxnFirstOffset: offset(50) },
+  producerId: producerId(7),
+  epoch: 2,
+  batches: [],
+  lastTimestamp: timestampMs(1),
+  coordinatorEpoch: -1,
+  currentTxnFirstOffset: offset(50),
 };
 const seen = { topic: 'orders', partition: 0, ...describeProducer(entry) };
 

@@ -40,7 +40,9 @@ export function shareGroupResponse(
     protocolType: 'share',
     protocolName: 'simple',
     members: members.map(({ memberId, clientId, clientHost, topicNames, assigned }) => ({
-      ...{ memberId, clientId, clientHost },
+      memberId,
+      clientId,
+      clientHost,
       metadata: consumerSubscription.encode(0, { topics: topicNames }),
       assignment: encodeAssignment(assigned, image),
     })),

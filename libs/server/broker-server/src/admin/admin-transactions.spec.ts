@@ -5,14 +5,17 @@ import { listTransactions } from './admin-transactions';
 
 const none = producerId(0);
 const transaction: Transaction = {
-  ...{
-    producerId: producerId(7),
-    producerEpoch: 0,
-    lastProducerEpoch: -1,
-    previousProducerId: none,
-    nextProducerId: none,
-  },
-  ...{ timeoutMs: 1, status: 'Ongoing', partitions: [], updatedMs: 0, startedMs: 0, version: 2 },
+  producerId: producerId(7),
+  producerEpoch: 0,
+  lastProducerEpoch: -1,
+  previousProducerId: none,
+  nextProducerId: none,
+  timeoutMs: 1,
+  status: 'Ongoing',
+  partitions: [],
+  updatedMs: 0,
+  startedMs: 0,
+  version: 2,
 };
 
 function listed(fields: object) {

@@ -288,7 +288,9 @@ describe('BrokerAdminService: groups', () => {
         }),
     });
     expect(await call(describeGroupRpc, { groupId: 'g' })).toMatchObject({
-      ...{ state: 'Reconciling', protocolType: 'consumer', protocolName: 'uniform' },
+      state: 'Reconciling',
+      protocolType: 'consumer',
+      protocolName: 'uniform',
       members: [{ memberId: 'm', clientId: 'c', clientHost: '/h' }],
     });
   });
@@ -304,11 +306,14 @@ describe('BrokerAdminService: groups', () => {
       describeStreamsGroup: (groupId) =>
         Promise.resolve({
           ...missingStreamsGroup(groupId, 'NONE'),
-          ...{ state: 'NotReady', members: [{ memberId: 'm', ...about, ...tasks, reads }] },
+          state: 'NotReady',
+          members: [{ memberId: 'm', ...about, ...tasks, reads }],
         }),
     });
     expect(await call(describeGroupRpc, { groupId: 'g' })).toMatchObject({
-      ...{ state: 'NotReady', protocolType: 'streams', protocolName: 'sticky' },
+      state: 'NotReady',
+      protocolType: 'streams',
+      protocolName: 'sticky',
       members: [{ memberId: 'm', assignment: consumerAssignment.encode(0, { assignedPartitions: reads }) }],
     });
   });

@@ -14,7 +14,8 @@ export async function findOffsets(
     return new Promise<readonly OffsetQueryResult[]>((resolve) => replicas.listOffsets(queries, resolve));
   };
   // Get the end offsets first: a record appended between the two lookups is then either found or past that end.
-  const [ends, found] = [await send('latest'), await send(timestamp)];
+  const ends = await send('latest');
+  const found = await send(timestamp);
   const failed = [...ends, ...found].find(({ error }) => error !== 'NONE');
   if (failed !== undefined && failed.error !== 'NONE')
     return failure(failed.error, `${topicPartitionName(failed.topicPartition)}: ${errorInfo(failed.error).text}`);

@@ -16,13 +16,26 @@ function zookeeperRecords(partitions: number): readonly MetadataRecord[] {
   const state = { replicas: [1], isr: [1], addingReplicas: [], removingReplicas: [], leader: 1, leaderEpoch: 4 };
   return [
     {
-      ...{ type: 'RegisterBrokerRecord', brokerId: 1, brokerEpoch: ZK_EPOCH, incarnationId: id(9), listeners: [] },
-      ...{ features: [], fenced: false, inControlledShutdown: false, logDirectories: [], isMigratingZkBroker: true },
+      type: 'RegisterBrokerRecord',
+      brokerId: 1,
+      brokerEpoch: ZK_EPOCH,
+      incarnationId: id(9),
+      listeners: [],
+      features: [],
+      fenced: false,
+      inControlledShutdown: false,
+      logDirectories: [],
+      isMigratingZkBroker: true,
     },
     { type: 'TopicRecord', name: 'orders', topicId: id(8) },
     ...Array.from({ length: partitions }, (_, partitionId): MetadataRecord => ({
-      ...{ type: 'PartitionRecord', topicId: id(8), partitionId, ...state },
-      ...{ partitionEpoch: 5, leaderRecoveryState: 'RECOVERED', directories: [ZERO_UUID] },
+      type: 'PartitionRecord',
+      topicId: id(8),
+      partitionId,
+      ...state,
+      partitionEpoch: 5,
+      leaderRecoveryState: 'RECOVERED',
+      directories: [ZERO_UUID],
     })),
   ];
 }
@@ -159,7 +172,8 @@ describe('the load', () => {
 describe('the dual write', () => {
   it('reports consecutive committed changes to the observer, which can reject one', async () => {
     const cluster = new MigratingCluster();
-    const [events, changes]: [string[], ObservedChange[]] = [[], []];
+    const events: string[] = [];
+    const changes: ObservedChange[] = [];
     cluster.controller(101).observe({
       waitUntilWritten: () => Promise.resolve(true),
       onActive: (epoch) => events.push(`active ${epoch}`),
@@ -218,7 +232,8 @@ describe('the dual write', () => {
 
 describe('a rollback', () => {
   it('records whether the metadata was loaded, and ends all control of the cluster', async () => {
-    const [early, late] = [await bootstrapped(), await hybrid()];
+    const early = await bootstrapped();
+    const late = await hybrid();
     for (const cluster of [early, late, late]) expect(await cluster.step(rollBackMigration)).toBe('ok');
     expect([early, late].map(({ active }) => active.committedImage().zkMigration.wasLoaded)).toEqual([undefined, true]);
     await late.elect(102);

@@ -20,7 +20,8 @@ describe('the limits of znode writes', () => {
     const cluster = await ledBy101(LARGEST);
     const client = await TestClient.of(cluster);
     await client.write(101, create('/large'));
-    const [packets, call] = [[setData('/large', Buffer.alloc(50 * MIB - 100))], { callId: 'OzNYGJBrTPWiBNZpsvGO3w' }];
+    const packets = [setData('/large', Buffer.alloc(50 * MIB - 100))];
+    const call = { callId: 'OzNYGJBrTPWiBNZpsvGO3w' };
     await cluster.time.resolve(client.send(101, packets, call));
     cluster.quorum.elect(102);
     expect(await cluster.time.resolve(client.send(102, packets, call))).toHaveProperty('response');

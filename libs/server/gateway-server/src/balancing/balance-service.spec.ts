@@ -81,7 +81,8 @@ describe('BalanceService', () => {
 
   it('executes the plan of another gateway only if it computes the same moves', async () => {
     const { name } = await (await cluster(6)).plan();
-    const [same, changed] = [await cluster(6), await cluster(6, broker(4))];
+    const same = await cluster(6);
+    const changed = await cluster(6, broker(4));
     expect((await same.fixture.call('BalanceService/ExecuteBalance', { plan: name })).failure).toBeUndefined();
     expect((await changed.fixture.call('BalanceService/ExecuteBalance', { plan: name })).failure?.message).toContain(
       'is stale',

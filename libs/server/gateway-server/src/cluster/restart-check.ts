@@ -21,7 +21,10 @@ export async function getRestartCheck(
   const { safe, reasons, warnings, offline, underMinIsr, neverSafe, quorum } = checked.value;
   return success({
     restartCheck: {
-      ...{ nodeId, safe, reasons: [...reasons], warnings: [...warnings] },
+      nodeId,
+      safe,
+      reasons: [...reasons],
+      warnings: [...warnings],
       ...(offline && { offline: listMessage(offline) }),
       ...(underMinIsr && { underMinIsr: listMessage(underMinIsr) }),
       ...(neverSafe && { neverSafe: listMessage(neverSafe) }),

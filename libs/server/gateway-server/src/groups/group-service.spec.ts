@@ -225,7 +225,9 @@ describe('the offsets of a group', () => {
   async function start(committed: readonly (readonly [string, number, bigint])[] = []) {
     const fixture = await GatewayFixture.with([...cluster, ...topic('audit', 3, [2])]);
     const offsets = committed.map(([name, partition, at]) => ({
-      ...{ topicPartition: { topic: name, partition }, leaderEpoch: NO_EPOCH, metadata: '' },
+      topicPartition: { topic: name, partition },
+      leaderEpoch: NO_EPOCH,
+      metadata: '',
       offset: at > Number.MAX_SAFE_INTEGER ? at : offset(Number(at)),
     }));
     const changes: unknown[] = [];
@@ -446,7 +448,10 @@ describe('topics that the caller may not describe', () => {
   it('are omitted from the page tokens of ListGroupOffsets', async () => {
     const fixture = await start();
     const offsets = ['accounts', 'audit', 'orders', 'salaries', 'visits', 'wages'].map((name) => ({
-      ...{ topicPartition: { topic: name, partition: 0 }, offset: offset(1), leaderEpoch: NO_EPOCH, metadata: '' },
+      topicPartition: { topic: name, partition: 0 },
+      offset: offset(1),
+      leaderEpoch: NO_EPOCH,
+      metadata: '',
     }));
     const handler = served(listGroupOffsetsRpc, ({ after, limit }) => {
       const rest = offsets.filter(({ topicPartition }) => topicPartition.topic > (after?.topic ?? ''));

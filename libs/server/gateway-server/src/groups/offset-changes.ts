@@ -34,7 +34,8 @@ async function selectOffsets(
   request: Pick<AdminRequest<Service, 'deleteGroupOffsets'>, 'name' | 'topic' | 'partitionIndexes'>,
   call: AdminCall,
 ): Promise<Result<OffsetSelection>> {
-  const [groupId, topic] = [parseGroupName(request.name, 'name'), parseTopicName(request.topic, 'topic')];
+  const groupId = parseGroupName(request.name, 'name');
+  const topic = parseTopicName(request.topic, 'topic');
   if (!groupId.ok) return groupId;
   if (!topic.ok) return topic;
   const denial = call.access.denial('READ', 'TOPIC', topic.value);

@@ -225,8 +225,14 @@ it('shows a caller only the records that its ACLs allow', async () => {
     resourceType: Acl['resourceType'],
     resourceName = 'kafka-cluster',
   ): MetadataRecord => ({
-    ...{ type: 'AccessControlEntryRecord', operation, resourceType, resourceName, patternType: 'LITERAL' },
-    ...{ principal: 'User:ANONYMOUS', host: '*', permissionType: 'ALLOW' },
+    type: 'AccessControlEntryRecord',
+    operation,
+    resourceType,
+    resourceName,
+    patternType: 'LITERAL',
+    principal: 'User:ANONYMOUS',
+    host: '*',
+    permissionType: 'ALLOW',
   });
   const { commit, offsets } = await cluster(HISTORY, AUTHORIZER);
   const old = { end: { case: 'endOffset', value: 11n } };

@@ -40,7 +40,8 @@ export class PastStates {
     const { offset, epoch } = image.provenance;
     const place = { offset, batchOffset: offset, epoch, timestamp: timestamp ?? 0, snapshot: `${offset + 1}-${epoch}` };
     const slicer = new TimeSlicer(this.platform);
-    let [index, nextPageToken] = [0, ''];
+    let index = 0;
+    let nextPageToken = '';
     for (const record of imageRecords(image)) {
       const { type, ...fields } = record;
       const each = { ...place, type, fields, record };

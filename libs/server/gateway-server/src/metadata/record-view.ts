@@ -81,7 +81,8 @@ export class RecordView {
       return false;
     const paths = znodePaths(record);
     if (paths.length === 0) return true;
-    const [metadata, viewer] = [context.metadata(), znodeViewer(context, call)];
+    const metadata = context.metadata();
+    const viewer = znodeViewer(context, call);
     return metadata.ok && paths.every((path) => isPathVisible(metadata.value.image.znodes, path, viewer));
   }
 

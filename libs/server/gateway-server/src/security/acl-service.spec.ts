@@ -3,8 +3,13 @@ import { GatewayFixture } from '../testing/gateway-fixture';
 
 const acl = (principal: string, resourceName: string): MetadataRecord => ({
   type: 'AccessControlEntryRecord',
-  ...{ resourceType: 'TOPIC', resourceName, patternType: 'LITERAL', principal },
-  ...{ host: '*', operation: 'READ', permissionType: 'ALLOW' },
+  resourceType: 'TOPIC',
+  resourceName,
+  patternType: 'LITERAL',
+  principal,
+  host: '*',
+  operation: 'READ',
+  permissionType: 'ALLOW',
 });
 
 it('filters, sorts and pages ACLs', async () => {

@@ -9,12 +9,23 @@ import { broker, GatewayFixture, served } from '../testing/gateway-fixture';
 const old = Buffer.from('old');
 const credential = (user: string, mechanism: ScramMechanism): MetadataRecord => ({
   type: 'UserScramCredentialRecord',
-  ...{ user, mechanism, salt: old, storedKey: old, serverKey: old, iterations: 4096 },
+  user,
+  mechanism,
+  salt: old,
+  storedKey: old,
+  serverKey: old,
+  iterations: 4096,
 });
 const acl = (fields: Partial<Acl>): MetadataRecord => ({
   type: 'AccessControlEntryRecord',
-  ...{ resourceType: 'TOPIC', resourceName: 'orders', patternType: 'LITERAL', principal: 'User:ANONYMOUS' },
-  ...{ host: '*', operation: 'READ', permissionType: 'ALLOW', ...fields },
+  resourceType: 'TOPIC',
+  resourceName: 'orders',
+  patternType: 'LITERAL',
+  principal: 'User:ANONYMOUS',
+  host: '*',
+  operation: 'READ',
+  permissionType: 'ALLOW',
+  ...fields,
 });
 
 async function withAlice() {

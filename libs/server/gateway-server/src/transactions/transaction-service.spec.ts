@@ -12,11 +12,22 @@ import { success } from '@milena/model';
 import { broker, GatewayFixture, served, topic } from '../testing/gateway-fixture';
 
 const open: PartitionProducer = {
-  ...{ topic: 'orders', partition: 0, producerId: 7, producerEpoch: 2, lastSequence: 4 },
-  ...{ lastTimestamp: 2 ** 63, coordinatorEpoch: 1, currentTxnStartOffset: 50 },
+  topic: 'orders',
+  partition: 0,
+  producerId: 7,
+  producerEpoch: 2,
+  lastSequence: 4,
+  lastTimestamp: 2 ** 63,
+  coordinatorEpoch: 1,
+  currentTxnStartOffset: 50,
 };
 const ongoing = (partition: number): CoordinatedTransaction => ({
-  ...{ transactionalId: 'checkout', status: 'Ongoing', producerId: 7, producerEpoch: 2, timeoutMs: 1, startedMs: 1 },
+  transactionalId: 'checkout',
+  status: 'Ongoing',
+  producerId: 7,
+  producerEpoch: 2,
+  timeoutMs: 1,
+  startedMs: 1,
   partitions: [{ topic: 'orders', partitions: [partition] }],
 });
 const abort = { name: 'topics/orders/partitions/0', transactionStartOffset: 50n };

@@ -25,7 +25,8 @@ function read(log: Log, requested: number): Result<ReplicaChecksums> {
   const upTo = Math.min(end, segment + step);
   const batches: BatchChecksum[] = [];
   for (let at = from - (from % 10); at < upTo; at += 10) {
-    const [change, batch] = [changes[at], { baseOffset: offset(at), nextOffset: offset(at + 10), leaderEpoch: 1 }];
+    const change = changes[at];
+    const batch = { baseOffset: offset(at), nextOffset: offset(at + 10), leaderEpoch: 1 };
     if (change !== null) batches.push(change === 'rewritten' ? batch : { ...batch, crc: at, ...change });
   }
   return success({

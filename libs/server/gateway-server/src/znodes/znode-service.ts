@@ -92,8 +92,12 @@ function statMessage(znode: ClientZnode) {
   const { czxid, mzxid, pzxid, ctimeMs, mtimeMs, ephemeralOwner, numChildren, ...counts } = znodeStat(znode);
   return {
     ...counts,
-    ...{ czxid: BigInt(czxid), mzxid: BigInt(mzxid), pzxid: BigInt(pzxid), childCount: numChildren },
-    ...{ createTime: timestampMessage(ctimeMs), updateTime: timestampMessage(mtimeMs) },
+    czxid: BigInt(czxid),
+    mzxid: BigInt(mzxid),
+    pzxid: BigInt(pzxid),
+    childCount: numChildren,
+    createTime: timestampMessage(ctimeMs),
+    updateTime: timestampMessage(mtimeMs),
     ephemeralOwner: ephemeralOwner === 0n ? '' : sessionIdText(ephemeralOwner),
   };
 }

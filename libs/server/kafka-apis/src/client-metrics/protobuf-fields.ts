@@ -10,7 +10,10 @@ export interface ProtobufField {
 }
 
 /** Protobuf wire types. */
-const [VARINT, FIXED_64, DELIMITED, FIXED_32] = [0, 1, 2, 5];
+const VARINT = 0;
+const FIXED_64 = 1;
+const DELIMITED = 2;
+const FIXED_32 = 5;
 const VARINT_BYTES_MAX = 10;
 
 /**

@@ -105,7 +105,11 @@ describe('the controller mutation quota', () => {
     return broker;
   };
   const topic = (name: string, numPartitions: number) => ({
-    ...{ name, numPartitions, replicationFactor: 1, assignments: [], configs: [] },
+    name,
+    numPartitions,
+    replicationFactor: 1,
+    assignments: [],
+    configs: [],
   });
   const create = (broker: FakeBroker, version: number, ...topics: ReturnType<typeof topic>[]) =>
     broker.call(createTopics, version, { topics, timeoutMs: 1000, validateOnly: false });
@@ -175,7 +179,9 @@ it.each([fetch, shareFetch])('the throttle time caused by $name also applies to 
 
 describe('worker thread time spent on batches', () => {
   const records = encodeBatch({
-    ...{ baseOffset: ZERO_OFFSET, partitionLeaderEpoch: NO_EPOCH, timestamp: timestampMs(1) },
+    baseOffset: ZERO_OFFSET,
+    partitionLeaderEpoch: NO_EPOCH,
+    timestamp: timestampMs(1),
     records: [{ value: Buffer.from('v') }],
   });
   const topicData = [{ name: EVENTS.name, partitionData: [{ index: 0, records }] }];

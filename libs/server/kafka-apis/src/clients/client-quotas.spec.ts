@@ -5,7 +5,9 @@ import { errorCode, failure, NO_OFFSET, success } from '@milena/model';
 import { FakeBroker } from '../testing/fake-broker';
 
 const component = (entityType: string, matchType: number, match: string | null = null) => ({
-  ...{ entityType, matchType, match },
+  entityType,
+  matchType,
+  match,
 });
 
 describe('DescribeClientQuotas', () => {

@@ -6,7 +6,9 @@ type Request = RequestOf<typeof describeClientQuotas>;
 type Component = Request['components'][number];
 
 /** Kafka's ids of the match types in DescribeClientQuotas. */
-const [EXACT, DEFAULT, ANY] = [0, 1, 2];
+const EXACT = 0;
+const DEFAULT = 1;
+const ANY = 2;
 
 /** Returns whether a quota entity matches a DescribeClientQuotas request. */
 export type QuotaFilter = (entity: QuotaEntity) => boolean;

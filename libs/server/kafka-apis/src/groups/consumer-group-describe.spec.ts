@@ -4,11 +4,22 @@ import { errorCode } from '@milena/model';
 import { EVENTS, FakeBroker, testUuid } from '../testing/fake-broker';
 
 const GROUP: ConsumerGroupDescription = {
-  ...{ error: 'NONE', groupId: 'g', state: 'Stable', epoch: 3, assignmentEpoch: 3, assignor: 'uniform' },
+  error: 'NONE',
+  groupId: 'g',
+  state: 'Stable',
+  epoch: 3,
+  assignmentEpoch: 3,
+  assignor: 'uniform',
   members: [
     {
-      ...{ memberId: 'm', instanceId: 'i', clientId: 'c', clientHost: '/h', rebalanceTimeoutMs: 9, epoch: 3 },
-      ...{ topicNames: [EVENTS.name], topicPattern: '' },
+      memberId: 'm',
+      instanceId: 'i',
+      clientId: 'c',
+      clientHost: '/h',
+      rebalanceTimeoutMs: 9,
+      epoch: 3,
+      topicNames: [EVENTS.name],
+      topicPattern: '',
       assigned: new Map([[EVENTS.id, new Set([1, 0])]]),
       target: new Map([[testUuid(99), new Set([0])]]),
     },
@@ -45,17 +56,19 @@ describe('ConsumerGroupDescribe', () => {
     expect(requested).toEqual(['g', 'gone']);
     expect(groups).toMatchObject([
       {
-        ...{
-          errorCode: 0,
-          groupId: 'g',
-          groupState: 'Stable',
-          groupEpoch: 3,
-          assignmentEpoch: 3,
-          assignorName: 'uniform',
-        },
+        errorCode: 0,
+        groupId: 'g',
+        groupState: 'Stable',
+        groupEpoch: 3,
+        assignmentEpoch: 3,
+        assignorName: 'uniform',
         members: [
           {
-            ...{ memberId: 'm', instanceId: 'i', rackId: null, memberEpoch: 3, memberType: 1 },
+            memberId: 'm',
+            instanceId: 'i',
+            rackId: null,
+            memberEpoch: 3,
+            memberType: 1,
             assignment: { topicPartitions: [{ topicId: EVENTS.id, topicName: EVENTS.name, partitions: [0, 1] }] },
             targetAssignment: { topicPartitions: [] },
           },

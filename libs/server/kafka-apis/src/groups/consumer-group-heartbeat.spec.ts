@@ -40,7 +40,11 @@ describe('ConsumerGroupHeartbeat', () => {
     const client = { clientId: expect.any(String), clientHost: expect.stringMatching(/^\//) };
     expect(requested).toEqual([
       {
-        ...{ groupId: 'g', memberId: 'm', memberEpoch: 0, rebalanceTimeoutMs: 9, topicNames: ['t'] },
+        groupId: 'g',
+        memberId: 'm',
+        memberEpoch: 0,
+        rebalanceTimeoutMs: 9,
+        topicNames: ['t'],
         owned: new Map([[EVENTS.id, new Set([3])]]),
         ...client,
       },

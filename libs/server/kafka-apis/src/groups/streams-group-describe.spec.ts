@@ -9,12 +9,22 @@ const NO_TASKS = {
   warmup: new Map<string, never>(),
 };
 const GROUP: StreamsGroupDescription = {
-  ...{ error: 'NONE', groupId: 'g', state: 'Stable', epoch: 3, assignmentEpoch: 3 },
+  error: 'NONE',
+  groupId: 'g',
+  state: 'Stable',
+  epoch: 3,
+  assignmentEpoch: 3,
   topology: { epoch: 1, subtopologies: [] },
   members: [
     {
-      ...{ memberId: 'm', clientId: 'c', clientHost: '/h', rebalanceTimeoutMs: 9, epoch: 3, topologyEpoch: 1 },
-      ...{ processId: 'p', clientTags: [{ key: 'zone', value: 'a' }] },
+      memberId: 'm',
+      clientId: 'c',
+      clientHost: '/h',
+      rebalanceTimeoutMs: 9,
+      epoch: 3,
+      topologyEpoch: 1,
+      processId: 'p',
+      clientTags: [{ key: 'zone', value: 'a' }],
       assigned: { ...NO_TASKS, standby: new Map([['0', new Set([1, 0])]]) },
       target: NO_TASKS,
       reads: [],
@@ -33,11 +43,18 @@ describe('StreamsGroupDescribe', () => {
     const { groups } = await fake.call(streamsGroupDescribe, 1, request);
     expect(groups).toMatchObject([
       {
-        ...{ errorCode: 0, groupId: 'g', groupState: 'Stable', groupEpoch: 3, assignorName: 'sticky' },
+        errorCode: 0,
+        groupId: 'g',
+        groupState: 'Stable',
+        groupEpoch: 3,
+        assignorName: 'sticky',
         topology: { epoch: 1, subtopologies: [] },
         members: [
           {
-            ...{ memberId: 'm', memberEpoch: 3, processId: 'p', clientTags: [{ key: 'zone', value: 'a' }] },
+            memberId: 'm',
+            memberEpoch: 3,
+            processId: 'p',
+            clientTags: [{ key: 'zone', value: 'a' }],
             assignment: { activeTasks: [], standbyTasks: [{ subtopologyId: '0', partitions: [0, 1] }] },
             taskOffsets: [{ subtopologyId: '0', partition: 1, offset: 7 }],
           },

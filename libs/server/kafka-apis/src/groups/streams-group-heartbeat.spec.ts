@@ -10,12 +10,22 @@ const NO_TASKS = {
   warmup: new Map<string, never>(),
 };
 const ANSWER: StreamsHeartbeatResponse = {
-  ...{ error: 'NONE', memberId: 'm', memberEpoch: 2, heartbeatIntervalMs: 5_000, endpointEpoch: 1 },
-  ...{ statuses: [], missingTopics: [] },
+  error: 'NONE',
+  memberId: 'm',
+  memberEpoch: 2,
+  heartbeatIntervalMs: 5_000,
+  endpointEpoch: 1,
+  statuses: [],
+  missingTopics: [],
 };
 const SUBTOPOLOGY = {
-  ...{ subtopologyId: '0', sourceTopics: ['t'], sourceTopicRegex: [], stateChangelogTopics: [] },
-  ...{ repartitionSinkTopics: [], repartitionSourceTopics: [], copartitionGroups: [] },
+  subtopologyId: '0',
+  sourceTopics: ['t'],
+  sourceTopicRegex: [],
+  stateChangelogTopics: [],
+  repartitionSinkTopics: [],
+  repartitionSourceTopics: [],
+  copartitionGroups: [],
 };
 const BEAT = { groupId: 'g', memberId: 'm', memberEpoch: 2, endpointInformationEpoch: 0 };
 const JOIN = { ...BEAT, memberEpoch: 0, rebalanceTimeoutMs: 9, topology: { epoch: 0, subtopologies: [SUBTOPOLOGY] } };
@@ -44,14 +54,22 @@ describe('StreamsGroupHeartbeat', () => {
     const offsets = { taskOffsets: [{ subtopologyId: '0', partition: 3, offset: 7 }] };
     const response = await fake.call(streamsGroupHeartbeat, 1, { ...BEAT, ...tasks, ...offsets });
     expect(response).toMatchObject({
-      ...{ errorCode: 0, memberId: 'm', memberEpoch: 2, heartbeatIntervalMs: 5_000, endpointInformationEpoch: 1 },
+      errorCode: 0,
+      memberId: 'm',
+      memberEpoch: 2,
+      heartbeatIntervalMs: 5_000,
+      endpointInformationEpoch: 1,
       activeTasks: [{ subtopologyId: '0', partitions: [0, 1] }],
       standbyTasks: [],
       partitionsByUserEndpoint: [{ userEndpoint: endpoint, activePartitions: [{ topic: 't', partitions: [0] }] }],
     });
     expect(requested).toMatchObject([
       {
-        ...{ groupId: 'g', memberId: 'm', memberEpoch: 2, endpointEpoch: 0, knowsClientTagStatus: true },
+        groupId: 'g',
+        memberId: 'm',
+        memberEpoch: 2,
+        endpointEpoch: 0,
+        knowsClientTagStatus: true,
         owned: { ...NO_TASKS, active: new Map([['0', new Set([3])]]) },
         taskOffsets: new Map([['0', new Map([[3, 7]])]]),
       },

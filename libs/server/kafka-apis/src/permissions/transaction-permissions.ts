@@ -23,10 +23,8 @@ const addsAll: Guard<typeof api.addPartitionsToTxn> = async (request, context, n
   const errors = request.v3AndBelowTopics.map((each) => topic('WRITE')(each, context));
   if (errors.every((error) => error === undefined)) return next(request);
   const results = await mapInSlices(context, request.v3AndBelowTopics.entries(), ([index, each]) => {
-    const [part, error] = [
-      { ...request, v3AndBelowTopics: [each] },
-      errors[index] ?? 'OPERATION_NOT_ATTEMPTED',
-    ] as const;
+    const part = { ...request, v3AndBelowTopics: [each] };
+    const error = errors[index] ?? 'OPERATION_NOT_ATTEMPTED';
     return api.errorResponseOf(api.addPartitionsToTxn, context.apiVersion, part, error).resultsByTopicV3AndBelow ?? [];
   });
   return { throttleTimeMs: 0, resultsByTopicV3AndBelow: results.flat() };

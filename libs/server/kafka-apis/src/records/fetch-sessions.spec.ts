@@ -24,7 +24,8 @@ function broker(slots: number) {
 describe('fetch sessions', () => {
   it('are limited to the number of slots; one unused for two minutes is evicted', async () => {
     const { time, send } = broker(2);
-    const [used, unused] = [send(), send()];
+    const used = send();
+    const unused = send();
     await time.advance(119_000);
     expect([send(), send({ id: used, epoch: 1 })]).toEqual([0, used]);
     await time.advance(1_000);

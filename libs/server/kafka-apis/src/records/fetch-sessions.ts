@@ -7,7 +7,8 @@ import { FetchSession } from './fetch-session';
 type FetchRequest = RequestOf<typeof fetch>;
 
 /** Session epochs of full fetch requests: 0 creates a session, -1 uses none. */
-const [INITIAL_EPOCH, FINAL_EPOCH] = [0, -1];
+const INITIAL_EPOCH = 0;
+const FINAL_EPOCH = -1;
 const INT32_MAX = 0x7fffffff;
 /** A session that has been unused this long may be evicted, as in Kafka. */
 const UNUSED_MS = 120_000;

@@ -130,7 +130,8 @@ describe('Fetch', () => {
     'rotates through the partitions of a session, and returns only changes, version %i',
     async (version) => {
       const broker = new FakeBroker();
-      let [sessionId, sessionEpoch] = [0, 0];
+      let sessionId = 0;
+      let sessionEpoch = 0;
       const next = async (named: readonly (typeof first)[], withRecords?: number, more: Partial<FetchInput> = {}) => {
         broker.onFetch = ({ entries }) =>
           entries.map((entry) => fetched(entry, Buffer.alloc(entry.topicPartition.partition === withRecords ? 1 : 0)));

@@ -55,7 +55,8 @@ export const describeAclsApi: NodeApiHandler<typeof describeAcls> = {
     const resources = new Map<string, NumberedAcl & { acls: NumberedAcl[] }>();
     for (const acl of filter.ok ? context.broker.image().acls.values() : []) {
       if (!matchesAcl(request, acl)) continue;
-      const [key, numbered] = [`${acl.resourceType} ${acl.patternType} ${acl.resourceName}`, numberedAcl(acl)];
+      const key = `${acl.resourceType} ${acl.patternType} ${acl.resourceName}`;
+      const numbered = numberedAcl(acl);
       if (resources.get(key)?.acls.push(numbered) === undefined) resources.set(key, { ...numbered, acls: [numbered] });
     }
     return { throttleTimeMs: 0, ...errorFields(filter), resources: [...resources.values()] };

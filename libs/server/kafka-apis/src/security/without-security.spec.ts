@@ -38,7 +38,10 @@ it('rejects delegation token requests', async () => {
   const rejected = { errorCode: errorCode('DELEGATION_TOKEN_AUTH_DISABLED') };
   const hmac = Buffer.from('x');
   const created = await broker.call(createDelegationToken, 3, {
-    ...{ ownerPrincipalType: null, ownerPrincipalName: null, renewers: [], maxLifetimeMs: 1 },
+    ownerPrincipalType: null,
+    ownerPrincipalName: null,
+    renewers: [],
+    maxLifetimeMs: 1,
   });
   expect(created).toMatchObject({
     ...rejected,

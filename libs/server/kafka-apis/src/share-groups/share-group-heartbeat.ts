@@ -12,7 +12,9 @@ export const shareGroupHeartbeatApi: ApiHandler<typeof shareGroupHeartbeat> = {
     if (!areShareGroupsEnabled(broker)) return SHARE_GROUPS_DISABLED;
     const { groupId, memberId, memberEpoch, rackId, subscribedTopicNames: topicNames } = request;
     const response = await broker.shares.groups.heartbeat({
-      ...{ groupId, memberId, memberEpoch },
+      groupId,
+      memberId,
+      memberEpoch,
       ...(rackId === null ? {} : { rackId }),
       ...(topicNames === null ? {} : { topicNames }),
       clientId: clientId ?? '',

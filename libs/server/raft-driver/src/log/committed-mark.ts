@@ -41,7 +41,8 @@ export class CommittedMark {
     this.#timers = options.timers;
     this.#onFatal = options.onFatal;
     this.#syncLog = options.syncLog;
-    const [first, second] = [readSlot(file, 0), readSlot(file, 1)];
+    const first = readSlot(file, 0);
+    const second = readSlot(file, 1);
     this.#written = maxOffset(first ?? ZERO_OFFSET, second ?? ZERO_OFFSET);
     this.#noted = this.#written;
     this.#slot = this.#written === first ? 1 : 0;

@@ -169,7 +169,8 @@ function lostRecords(
   mark: CommittedMark | undefined,
   isInRepair: boolean,
 ): OpenedMetadataLog['lost'] {
-  const [logEnd, committed] = [log.logEndOffset, mark?.offset ?? ZERO_OFFSET];
+  const logEnd = log.logEndOffset;
+  const committed = mark?.offset ?? ZERO_OFFSET;
   if (mark?.isCorrupt === true) return { logEnd, committed, reason: CORRUPT_MARK };
   if (logEnd < committed) return { logEnd, committed, reason: missingRecords(logEnd, committed) };
   return isInRepair ? { logEnd, committed, reason: INTERRUPTED } : undefined;

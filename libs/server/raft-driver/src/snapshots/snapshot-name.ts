@@ -26,7 +26,8 @@ export function partialSnapshotFileName(id: OffsetAndEpoch, origin: 'made' | 're
 export function parseSnapshotFileName(name: string): SnapshotFileName | undefined {
   const match = NAME.exec(name);
   if (match === null) return undefined;
-  const [endOffset, epoch] = [Number(match[1]), Number(match[2])];
+  const endOffset = Number(match[1]);
+  const epoch = Number(match[2]);
   if (!Number.isSafeInteger(endOffset) || epoch > 0x7fffffff) return undefined;
   const kind = match[3] === undefined ? 'complete' : match[3] === '.part' ? 'partial' : 'deleted';
   return { id: { offset: offset(endOffset), epoch }, kind };

@@ -138,7 +138,9 @@ describe('snapshots that a node writes', () => {
   it('pause during an election', async () => {
     const cluster = await started();
     await cluster.commit('a');
-    const [first, second, third] = [1, 2, 3];
+    const first = 1;
+    const second = 2;
+    const third = 3;
     await cluster.everywhere('a');
     const { driver } = cluster.node(first);
     const id = { offset: driver.highWatermark()!, epoch: driver.leader().epoch };

@@ -22,7 +22,8 @@ export function checkQuorumStateIsCurrent(
   { mark, log }: { readonly mark: CommittedMark; readonly log: PartitionLog },
 ): void {
   if (mark.offset === 0) return;
-  const [epoch, known] = [log.epochAt(addOffset(mark.offset, -1)), restored?.leaderEpoch ?? 0];
+  const epoch = log.epochAt(addOffset(mark.offset, -1));
+  const known = restored?.leaderEpoch ?? 0;
   if (epoch <= known) return;
   throw new UnusableQuorumState(
     `${dir}/${QUORUM_STATE_FILE} cannot be used: it ends at epoch ${known}, but this node has committed records of epoch ${epoch}`,

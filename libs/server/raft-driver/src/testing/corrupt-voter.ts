@@ -26,7 +26,8 @@ export class CorruptVoter {
   static async stop(voters: readonly number[]): Promise<CorruptVoter> {
     const cluster = await DriverCluster.start({ voters, segmentBytes: 256, retention: { bytes: 1, ms: undefined } });
     await cluster.activeWithin(5000);
-    const [first, second] = [COMMITTED.slice(0, 6), COMMITTED.slice(6, 7)];
+    const first = COMMITTED.slice(0, 6);
+    const second = COMMITTED.slice(6, 7);
     for (const values of [first, second]) {
       for (const value of values) await cluster.commit(value);
       for (const nodeId of voters) await cluster.snapshot(nodeId);

@@ -55,7 +55,8 @@ export class RecordingListener implements MetadataLogListener {
   /** Replaces all recorded batches with the snapshot's content. */
   onSnapshot({ id, batches }: MetadataSnapshot): void {
     this.batches.length = 0;
-    const [baseOffset, lastOffset] = [offset(0), addOffset(id.offset, -1)];
+    const baseOffset = offset(0);
+    const lastOffset = addOffset(id.offset, -1);
     for (const { records } of batches()) {
       this.batches.push({ baseOffset, lastOffset, epoch: id.epoch, timestamp: timestampMs(0), records });
     }

@@ -6,7 +6,8 @@ import { AssignmentsManager } from './assignments-manager';
 
 describe('AssignmentsManager', () => {
   it('waits without a warning until the broker has registered', async () => {
-    const [time, logger] = [createVirtualTime(), createRecordingLogger()];
+    const time = createVirtualTime();
+    const logger = createRecordingLogger();
     const sentEpochs: number[] = [];
     let brokerEpoch = -1;
     const manager = new AssignmentsManager({

@@ -7,9 +7,14 @@ import { completeCopy, copySlice } from './copy-log';
 
 function openLog(disk: MemoryDisk): PartitionLog {
   return openPartitionLog({
-    ...{ disk, clock: createVirtualTime().clock, logger: silentLogger },
-    ...{ dir: '/data/orders-0', topicPartition: { topic: 'orders', partition: 0 } },
-    ...{ config: { ...DEFAULT_LOG_CONFIG, tailMs: 0 }, recoveryPoint: ZERO_OFFSET, cleanShutdown: false },
+    disk,
+    clock: createVirtualTime().clock,
+    logger: silentLogger,
+    dir: '/data/orders-0',
+    topicPartition: { topic: 'orders', partition: 0 },
+    config: { ...DEFAULT_LOG_CONFIG, tailMs: 0 },
+    recoveryPoint: ZERO_OFFSET,
+    cleanShutdown: false,
     recoveryRules: undefined,
     onRecoveryPointLowered() {},
   });
@@ -39,7 +44,8 @@ test.each<[string, (log: PartitionLog) => void]>([
   ['trimmed beyond the copy', (log) => log.deleteRecordsBefore(offset(2))],
 ])('a copy equals a log that is %s during a read', async (_, change) => {
   const disk = createMemoryDisk();
-  const [from, to] = [openLog(disk), openLog(createMemoryDisk())];
+  const from = openLog(disk);
+  const to = openLog(createMemoryDisk());
   append(from, 'abc', 0);
   await copySlice(from, to, 1);
   expect(to.logEndOffset).toBe(1);

@@ -55,7 +55,8 @@ describe('pending acknowledgements', () => {
 
   test('a request over several partitions waits for the last of them', () => {
     const { responses, park } = setUp();
-    const [one, two] = [new AckQueue(), new AckQueue()];
+    const one = new AckQueue();
+    const two = new AckQueue();
     park('a', [
       [one, 10],
       [two, 5],
@@ -68,7 +69,8 @@ describe('pending acknowledgements', () => {
 
   test('a deadline times out only the entries that still wait, and no request completes twice', async () => {
     const { time, acks, responses, park } = setUp();
-    const [one, two] = [new AckQueue(), new AckQueue()];
+    const one = new AckQueue();
+    const two = new AckQueue();
     park('a', [
       [one, 10],
       [two, 5],

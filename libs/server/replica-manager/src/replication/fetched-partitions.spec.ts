@@ -21,10 +21,8 @@ function followerOf(partition: number): Partition {
 
 /** Sets up three partitions, all listed in request 1. */
 function following() {
-  const [fetched, partitions] = [
-    new FetchedPartitions({ maxBytes: 9, backoffMaxMs: 99, logger: silentLogger, throttleOf }),
-    [0, 1, 2].map(followerOf),
-  ];
+  const fetched = new FetchedPartitions({ maxBytes: 9, backoffMaxMs: 99, logger: silentLogger, throttleOf });
+  const partitions = [0, 1, 2].map(followerOf);
   for (const partition of partitions) fetched.add(partition);
   const send = (request: number, nowMs = 0): string => {
     const requested = fetched.nextRequest(request, nowMs)!;

@@ -107,7 +107,8 @@ export class DeadLetters {
   async #send(place: DeadLetterTarget, letters: readonly NewRecord[]): Promise<ErrorName | undefined> {
     const error = await this.#append(place, letters);
     if (error !== 'MESSAGE_TOO_LARGE') return error === 'NONE' ? undefined : error;
-    const [first, half] = [letters[0], letters.length >> 1];
+    const first = letters[0];
+    const half = letters.length >> 1;
     if (half > 0) return (await this.#send(place, letters.slice(0, half))) ?? this.#send(place, letters.slice(half));
     const isEmpty = first === undefined || (first.value === null && (first.key ?? null) === null);
     return isEmpty ? error : this.#send(place, [{ ...first, key: null, value: null }]);

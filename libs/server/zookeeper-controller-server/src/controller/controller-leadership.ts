@@ -66,7 +66,8 @@ export class ControllerLeadership extends FencedWriter {
       return failure('THROTTLING_QUOTA_EXCEEDED', 'too many metadata changes are waiting to be written to ZooKeeper');
     }
     const { platform, won, context } = this.options;
-    const [baseOffset, records] = [this.logEndOffset, values.map((value) => Buffer.from(value))];
+    const baseOffset = this.logEndOffset;
+    const records = values.map((value) => Buffer.from(value));
     const delta = createDelta(this.#latest);
     for (const [index, record] of records.entries()) {
       delta.replay(decodeMetadataRecord(record), addOffset(baseOffset, index), won.epoch);

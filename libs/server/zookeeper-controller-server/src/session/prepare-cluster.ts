@@ -48,7 +48,8 @@ export async function prepareCluster(
     const found = await session.request(callTo.getData(`${chroot}${CLUSTER_ID_PATH}`));
     if (found.ok && rejections.every((each) => each === undefined)) return readClusterIdBody(found.value.data);
     const index = rejections.findIndex((each) => each !== undefined);
-    const [error, path] = [rejections[index], znodes[index]?.[0]];
+    const error = rejections[index];
+    const path = znodes[index]?.[0];
     if (error !== undefined && isPermanentError(error))
       throw new Error(`failed to create ${path} in zookeeper: ${error}`);
     logger.warn('failed to create the base znodes of the cluster; retrying', { path, zookeeper: error });

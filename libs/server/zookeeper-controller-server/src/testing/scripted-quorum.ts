@@ -67,7 +67,10 @@ export class ScriptedQuorum {
     this.#pushes = new AllPushes({
       platform: { timers: time.timers, logger: silentLogger, tracer: noTracer },
       connector: this.#process.connector,
-      ...{ controllerId: ID, controllerEpoch, isKraftController: true, listenerName: 'INTERNAL' },
+      controllerId: ID,
+      controllerEpoch,
+      isKraftController: true,
+      listenerName: 'INTERNAL',
       onRejected: ({ message }) => this.fixture.fatal.push(new Error(message)),
     });
   }

@@ -124,7 +124,8 @@ export class ZookeeperModeFixture {
     this.#disks.set(host, disk);
     const process = this.network.join(host);
     const pausable = createPausableTimers(this.time.timers);
-    const [time, logger] = [createProcessTime({ ...this.time, timers: pausable.timers }), createRecordingLogger()];
+    const time = createProcessTime({ ...this.time, timers: pausable.timers });
+    const logger = createRecordingLogger();
     const random = createSeededRandom(1000 * this.#incarnations + id);
     const outputs = { logger, tracer: this.tracer.of(`broker ${id}`), meter: noMeter };
     const stateStores = createMemoryStateStores();
@@ -132,7 +133,9 @@ export class ZookeeperModeFixture {
     const opening = openLogDirectory({ ...platform, path: '/data', config: DEFAULT_LOG_CONFIG, verify: undefined });
     const opened = await this.time.resolve(opening);
     if (!opened.ok) throw new Error(opened.error.message);
-    const [serviceHost, zookeeper, server] = [process.server(PEER_PORT), new ShimConnector([this.shim]), configOf(id)];
+    const serviceHost = process.server(PEER_PORT);
+    const zookeeper = new ShimConnector([this.shim]);
+    const server = configOf(id);
     const listeners = [
       { name: 'PLAINTEXT', host, port: 9092, securityProtocol: 'PLAINTEXT' as const },
       { name: 'INTERNAL', host, port: PEER_PORT, securityProtocol: 'PLAINTEXT' as const },
@@ -158,7 +161,11 @@ export class ZookeeperModeFixture {
     const broker = new BrokerServer({
       ...common,
       config: {
-        ...{ nodeId: id, clusterId, listeners, interBrokerListenerName: 'INTERNAL', server },
+        nodeId: id,
+        clusterId,
+        listeners,
+        interBrokerListenerName: 'INTERNAL',
+        server,
         limits: DEFAULT_BROKER_LIMITS,
       },
       metadataLog,

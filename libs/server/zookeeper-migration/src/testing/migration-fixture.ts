@@ -188,7 +188,10 @@ export class MigrationFixture {
     const serviceHost = process.server(PORT);
     const gauges = new Map<string, ReadMetric>();
     const platform = {
-      ...{ clock: time.clock, timers: time.timers, logger: this.logger, tracer: tracer.of(`controller ${nodeId}`) },
+      clock: time.clock,
+      timers: time.timers,
+      logger: this.logger,
+      tracer: tracer.of(`controller ${nodeId}`),
       random: createSeededRandom(1000 * this.#attempts + nodeId),
       meter: { ...noMeter, gauge: (name: string, _: string, read: ReadMetric) => void gauges.set(name, read) },
     };
@@ -198,7 +201,11 @@ export class MigrationFixture {
       'broker.session.timeout.ms': '9000',
     });
     const common = {
-      ...{ platform, nodeId, serviceHost, connector: process.connector, metadataLog },
+      platform,
+      nodeId,
+      serviceHost,
+      connector: process.connector,
+      metadataLog,
       onFatal: (error: Error) => void fatal.push(error),
     };
     const controller = createControllerServer({ ...common, config: { clusterId, server } });

@@ -101,8 +101,12 @@ export class ShimTestCluster {
     this.append([
       { type: 'TopicRecord', name, topicId },
       ...Array.from({ length: partitionCount }, (_, partitionId) => ({
-        ...{ type: 'PartitionRecord' as const, leaderRecoveryState: 'RECOVERED' as const, directories: [ZERO_UUID] },
-        ...{ ...partition, ...epochs, partitionId },
+        type: 'PartitionRecord' as const,
+        leaderRecoveryState: 'RECOVERED' as const,
+        directories: [ZERO_UUID],
+        ...partition,
+        ...epochs,
+        partitionId,
       })),
     ]);
   }
@@ -132,7 +136,10 @@ export class ShimTestCluster {
     switch (method) {
       case readIndexRpc.method:
         return readIndexRpc.encodeResponse({
-          ...{ type: 'readIndex', error: 'NONE', epoch: 1, leaderId: 101, clusterId: CLUSTER_ID },
+          type: 'readIndex',
+          error: 'NONE',
+          epoch: 1,
+          leaderId: 101,
           readIndex: offset(this.zxid),
         });
       case attachZookeeperSessionRpc.method: {

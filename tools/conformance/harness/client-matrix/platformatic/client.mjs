@@ -39,7 +39,8 @@ async function read({ topic, committed = false, timestamp }) {
   const { READ_COMMITTED, READ_UNCOMMITTED } = FetchIsolationLevels;
   const reader = consumer({ groupId: randomUUID(), isolationLevel: committed ? READ_COMMITTED : READ_UNCOMMITTED });
   const offsetsAt = async (time) => (await reader.listOffsets({ topics: [topic], timestamp: BigInt(time) })).get(topic);
-  const [starts, ends] = [await offsetsAt(timestamp ?? -2), await offsetsAt(-1)];
+  const starts = await offsetsAt(timestamp ?? -2);
+  const ends = await offsetsAt(-1);
   if (starts === undefined || ends === undefined) throw new Error(`no offsets for topic ${topic}`);
   const reading = startReading(new Map(ends.map((end, partition) => [partition, Number(end)])));
   const offsets = starts.map((offset, partition) => ({ topic, partition, offset }));

@@ -4,8 +4,17 @@ import { bytes, flag, int, list, long, record, text } from './fields.mjs';
 const texts = list(text);
 const acl = list(record({ permissions: int, scheme: text, id: text }));
 const stat = record({
-  ...{ czxid: long, mzxid: long, ctime: long, mtime: long, version: int, cversion: int, aversion: int },
-  ...{ ephemeralOwner: long, dataLength: int, numChildren: int, pzxid: long },
+  czxid: long,
+  mzxid: long,
+  ctime: long,
+  mtime: long,
+  version: int,
+  cversion: int,
+  aversion: int,
+  ephemeralOwner: long,
+  dataLength: int,
+  numChildren: int,
+  pzxid: long,
 });
 const creation = { path: text, data: bytes, acl, flags: int };
 const created = { path: text, stat };

@@ -3,7 +3,8 @@
 import { createHash, createHmac, pbkdf2Sync } from 'node:crypto';
 import { until } from '../../process.mjs';
 
-const [salt, iterations] = [Buffer.from('salt'), 4_096];
+const salt = Buffer.from('salt');
+const iterations = 4_096;
 const salted = pbkdf2Sync('password', salt, iterations, 32, 'sha256');
 const hmac = (key, text) => createHmac('sha256', key).update(text).digest();
 const types = { topic: 2, group: 3, cluster: 4, transaction: 5 };
@@ -18,13 +19,13 @@ export function aclOf(user, sentence) {
   const [verb, operation, type, name = type === 'cluster' ? 'kafka-cluster' : '*', Host = '*'] = sentence.split(' ');
   const prefix = /^(.+)\*$/.exec(name)?.[1];
   return {
-    ...{ ResourceType: types[type], ResourceName: prefix ?? name, ResourcePatternType: prefix ? 4 : 3 },
-    ...{
-      Principal: `User:${user}`,
-      Host,
-      Operation: operations.indexOf(operation) + 2,
-      PermissionType: verb === 'deny' ? 2 : 3,
-    },
+    ResourceType: types[type],
+    ResourceName: prefix ?? name,
+    ResourcePatternType: prefix ? 4 : 3,
+    Principal: `User:${user}`,
+    Host,
+    Operation: operations.indexOf(operation) + 2,
+    PermissionType: verb === 'deny' ? 2 : 3,
   };
 }
 
@@ -34,7 +35,8 @@ async function logIn(client, user) {
   if ((await client.ask('SASLHandshake', 1, { Mechanism: 'SCRAM-SHA-256' })).ErrorCode !== 0) return false;
   const first = `n=${user},r=nonce`;
   const challenge = atob((await say(`n,,${first}`)).SASLAuthBytes ?? '');
-  const [final, key] = [`c=biws,${challenge.split(',')[0]}`, hmac(salted, 'Client Key')];
+  const final = `c=biws,${challenge.split(',')[0]}`;
+  const key = hmac(salted, 'Client Key');
   const signature = hmac(createHash('sha256').update(key).digest(), `${first},${challenge},${final}`);
   return (
     (await say(`${final},p=${Buffer.from(key.map((byte, at) => byte ^ signature[at])).toString('base64')}`))

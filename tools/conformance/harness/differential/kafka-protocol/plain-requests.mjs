@@ -70,7 +70,9 @@ function requestsAbout({ topic, topicId, member, none, producer }) {
     UnregisterBroker: { BrokerID: 77 },
     DescribeTopicPartitions: { Topics: [{ Topic: topic }], ResponsePartitionLimit: 10 },
     AddPartitionsToTxn: {
-      ...{ TransactionalID: none, ...producer, Topics: [{ Topic: topic, Partitions: [0] }] },
+      TransactionalID: none,
+      ...producer,
+      Topics: [{ Topic: topic, Partitions: [0] }],
       Transactions: [{ TransactionalID: none, ...producer, Topics: [{ Topic: topic, Partitions: [0] }] }],
     },
     AddOffsetsToTxn: { TransactionalID: none, ...producer, Group: group },

@@ -79,7 +79,8 @@ test('closed connections: requests in flight fail, and later requests reconnect'
 
 test('the only broker is killed: nothing is written until it is back, and nothing is lost', async (t) => {
   const kafka = await start();
-  const [hasty, patient] = [await producerOf(t, kafka, impatient), await producerOf(t, kafka)];
+  const hasty = await producerOf(t, kafka, impatient);
+  const patient = await producerOf(t, kafka);
   await patient.write('a');
   const outage = await kafka.faults.killBroker();
   await assert.rejects(hasty.write('lost'), /connection/i);

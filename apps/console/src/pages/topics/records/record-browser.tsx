@@ -76,7 +76,8 @@ function useRecordFields(): { fields: RecordFields; position: ReactNode; search:
     if (next === 'time' && time === '') setTime(new Date(Date.now() - HOUR_MS).toISOString().replace(/\.\d+/, ''));
     setFrom(next);
   };
-  const [isRegex, isUncommitted] = [regex !== '', uncommitted !== ''];
+  const isRegex = regex !== '';
+  const isUncommitted = uncommitted !== '';
   return {
     fields: { from, offset, time, partition, search, scope, isRegex, isUncommitted },
     position: (

@@ -35,7 +35,10 @@ function persistedGroup({ group, around }: GroupEdit): Omit<PersistedGroup, 'gen
       {
         memberId,
         ...(instanceId === undefined ? {} : { groupInstanceId: instanceId }),
-        ...{ clientId, clientHost, rebalanceTimeoutMs, subscription },
+        clientId,
+        clientHost,
+        rebalanceTimeoutMs,
+        subscription,
         sessionTimeoutMs: classic.sessionTimeoutMs,
         assignment: assignmentBytes(group.positions.get(memberId), subscription, around.topics),
       },

@@ -91,7 +91,9 @@ function memberOf(request: JoinGroupRequest, { topics, rackId }: Subscription): 
   return {
     ...(groupInstanceId === undefined ? {} : { instanceId: groupInstanceId }),
     ...(rackId === null ? {} : { rackId }),
-    ...{ clientId, clientHost, rebalanceTimeoutMs },
+    clientId,
+    clientHost,
+    rebalanceTimeoutMs,
     topicNames: topics,
     topicPattern: '',
     classic: { sessionTimeoutMs, protocols },

@@ -12,8 +12,17 @@ function imageAt(at: number, state?: Partial<PartitionRecord>): MetadataImage {
   if (state === undefined) return delta.apply();
   delta.load({ type: 'TopicRecord', name: 'events', topicId });
   delta.load({
-    ...{ type: 'PartitionRecord', topicId, partitionId: 0, replicas: [1, 2], directories: [ZERO_UUID, ZERO_UUID] },
-    ...{ addingReplicas: [], removingReplicas: [], isr: [1, 2], leader: 1, leaderEpoch: 0, partitionEpoch: 0 },
+    type: 'PartitionRecord',
+    topicId,
+    partitionId: 0,
+    replicas: [1, 2],
+    directories: [ZERO_UUID, ZERO_UUID],
+    addingReplicas: [],
+    removingReplicas: [],
+    isr: [1, 2],
+    leader: 1,
+    leaderEpoch: 0,
+    partitionEpoch: 0,
     leaderRecoveryState: 'RECOVERED',
     ...state,
   });

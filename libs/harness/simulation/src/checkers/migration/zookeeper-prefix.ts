@@ -38,7 +38,8 @@ export class ZookeeperPrefix {
 
 /** Whether two images agree in everything that ZooKeeper stores. */
 export function isStoredAlike(left: MetadataImage, right: MetadataImage): boolean {
-  const [values, others] = [storedValues(left), storedValues(right)];
+  const values = storedValues(left);
+  const others = storedValues(right);
   return values.size === others.size && [...values].every(([key, value]) => others.get(key) === value);
 }
 

@@ -81,7 +81,8 @@ export class ClientView {
 
   #isApplied(write: ZnodeWrite, { zxid, body }: ZookeeperReply): boolean {
     const path = write.kind === 'create' ? readPath(body) : write.path;
-    const [before, after] = [this.history.at(path, zxid - 1), this.history.at(path, zxid)];
+    const before = this.history.at(path, zxid - 1);
+    const after = this.history.at(path, zxid);
     if (write.kind === 'delete') return before !== undefined && after === undefined;
     if (after?.mzxid !== zxid || after.data !== write.data) return false;
     if (write.kind === 'set') return write.version === -1 || write.version === before?.version;

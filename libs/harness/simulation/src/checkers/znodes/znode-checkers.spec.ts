@@ -11,8 +11,17 @@ type Change = ZnodeTransactionRecord['changes'][number];
 
 const SESSION = 0;
 const NO_STAT: ZnodeStat = {
-  ...{ czxid: 0, mzxid: 0, pzxid: 0, ctimeMs: 0, mtimeMs: 0, version: 0, cversion: 0, aversion: 0 },
-  ...{ ephemeralOwner: 0n, dataLength: 0, numChildren: 0 },
+  czxid: 0,
+  mzxid: 0,
+  pzxid: 0,
+  ctimeMs: 0,
+  mtimeMs: 0,
+  version: 0,
+  cversion: 0,
+  aversion: 0,
+  ephemeralOwner: 0n,
+  dataLength: 0,
+  numChildren: 0,
 };
 
 /** A fixture: a log whose first record opens a client's session, and the checkers of that client. */

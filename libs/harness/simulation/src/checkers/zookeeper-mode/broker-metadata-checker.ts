@@ -28,7 +28,8 @@ export class BrokerMetadataChecker {
     if (previous?.image === image) return;
     this.#lastSeen.set(broker, { incarnation, image });
     const before = previous !== undefined && previous.incarnation === incarnation ? previous.image : undefined;
-    const [was, is] = [before?.provenance, image.provenance];
+    const was = before?.provenance;
+    const is = image.provenance;
     if (was !== undefined && (is.epoch < was.epoch || is.offset < was.offset)) {
       this.#report(
         broker,

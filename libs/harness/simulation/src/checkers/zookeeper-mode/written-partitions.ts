@@ -51,7 +51,8 @@ export class WrittenPartitions {
   /** Applies one ZooKeeper transaction. Paths are relative to the chroot. */
   changed(changes: readonly ZnodeChange[]): void {
     for (const change of changes) {
-      const [topic, state] = [topicAt(change.path), partitionAt(change.path)];
+      const topic = topicAt(change.path);
+      const state = partitionAt(change.path);
       if (topic !== undefined) this.#topicChanged(topic, change);
       if (state !== undefined) this.#stateChanged(`${this.topicId(state.topic)}-${state.partition}`, change);
     }
@@ -74,7 +75,8 @@ export class WrittenPartitions {
     if (!('data' in change)) return;
     const written = this.#states.get(partition) ?? [];
     this.#states.set(partition, written);
-    const [before, after] = [written.at(-1), readPartitionStateBody(change.data)];
+    const before = written.at(-1);
+    const after = readPartitionStateBody(change.data);
     written.push(after);
     if (before === undefined) return;
     const { leader, leaderEpoch } = before;
@@ -82,7 +84,8 @@ export class WrittenPartitions {
     // A controller that found the leader dead may write the partition state without a leader before it elects one.
     const isSameLeader = after.leader === leader || after.leader === NO_NODE;
     if (!isOlder && (isSameLeader || after.leaderEpoch > leaderEpoch)) return;
-    const [was, is] = [`${leader} in epoch ${leaderEpoch}`, `${after.leader} in epoch ${after.leaderEpoch}`];
+    const was = `${leader} in epoch ${leaderEpoch}`;
+    const is = `${after.leader} in epoch ${after.leaderEpoch}`;
     this.world.report('K2 leader epochs grow', `${partition} was led by ${was}, then by ${is}`);
   }
 }

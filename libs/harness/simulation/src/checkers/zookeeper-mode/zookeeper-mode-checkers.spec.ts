@@ -15,7 +15,8 @@ import { OneWriter } from './one-writer';
 import { BrokerMetadataChecker } from './broker-metadata-checker';
 import { WrittenPartitions } from './written-partitions';
 
-const [ID, OTHER_ID] = [uuidFromBytes(Buffer.alloc(16, 1)), uuidFromBytes(Buffer.alloc(16, 2))];
+const ID = uuidFromBytes(Buffer.alloc(16, 1));
+const OTHER_ID = uuidFromBytes(Buffer.alloc(16, 2));
 const STATE_PATH = '/brokers/topics/events/partitions/0/state';
 
 function write(path: string, data: Buffer): ZnodeChange {
@@ -78,8 +79,17 @@ describe('K2, leader epochs grow', () => {
 
 describe('K3, brokers know what was written', () => {
   const partition: PartitionRecord = {
-    ...{ type: 'PartitionRecord', topicId: ID, partitionId: 0, leader: 2, leaderEpoch: 1, partitionEpoch: 1 },
-    ...{ replicas: [1, 2], isr: [1, 2], addingReplicas: [], removingReplicas: [], leaderRecoveryState: 'RECOVERED' },
+    type: 'PartitionRecord',
+    topicId: ID,
+    partitionId: 0,
+    leader: 2,
+    leaderEpoch: 1,
+    partitionEpoch: 1,
+    replicas: [1, 2],
+    isr: [1, 2],
+    addingReplicas: [],
+    removingReplicas: [],
+    leaderRecoveryState: 'RECOVERED',
     directories: [ZERO_UUID, ZERO_UUID],
   };
 

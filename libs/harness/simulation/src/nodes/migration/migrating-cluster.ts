@@ -92,8 +92,15 @@ export class MigratingCluster {
     // Random streams are named after hosts, and the new controllers must not repeat those of the old ones.
     const random = world.random.fork(`attempt ${(this.#attempts += 1)}`);
     const quorum = new SimulatedQuorum({
-      ...{ world: withMethods(world, { random }), random, voters, habits, clusterId: this.#clusterId },
-      ...{ observers: 0, clockErrors: false, slowDisks: false, plant: {} },
+      world: withMethods(world, { random }),
+      random,
+      voters,
+      habits,
+      clusterId: this.#clusterId,
+      observers: 0,
+      clockErrors: false,
+      slowDisks: false,
+      plant: {},
       program: (host) => this.#controllerProgram(host),
     });
     if (this.quorum !== undefined) quorum.checkers.whoVotes.succeeds(this.quorum.checkers.whoVotes);

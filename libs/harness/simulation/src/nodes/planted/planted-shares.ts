@@ -6,7 +6,9 @@ type Shares = BrokerContext['shares'];
 type Members = Shares['members'];
 type Request = Parameters<Members['acknowledge']>[0];
 
-const [ACCEPT, RELEASE, REJECT] = [1, 2, 3];
+const ACCEPT = 1;
+const RELEASE = 2;
+const REJECT = 3;
 
 /** The share groups of a broker, with a planted bug in ShareAcknowledge. */
 export function plantInShares(shares: Shares, bug: PortBug | undefined): Shares {

@@ -97,8 +97,12 @@ export class ClassicMember {
   async #join(incarnation: Incarnation): Promise<void> {
     const { group: groupId, groupInstanceId } = this.options;
     const response = await this.#coordinator.call(joinGroup, 9, {
-      ...{ groupId, groupInstanceId, memberId: incarnation.memberId, protocolType: PROTOCOL.protocolType },
-      ...{ sessionTimeoutMs: GROUP_SESSION_MS, rebalanceTimeoutMs: REBALANCE_TIMEOUT_MS },
+      groupId,
+      groupInstanceId,
+      memberId: incarnation.memberId,
+      protocolType: PROTOCOL.protocolType,
+      sessionTimeoutMs: GROUP_SESSION_MS,
+      rebalanceTimeoutMs: REBALANCE_TIMEOUT_MS,
       protocols: [{ name: PROTOCOL.protocolName, metadata: NO_BYTES }],
     });
     if (response === undefined || incarnation !== this.#incarnation) return;
@@ -160,7 +164,8 @@ export class ClassicMember {
     const onSuccess = generations.commits(membership);
     const { generationId, ...header } = this.#header(membership);
     const response = await this.#coordinator.call(offsetCommit, 8, {
-      ...{ ...header, generationIdOrMemberEpoch: generationId },
+      ...header,
+      generationIdOrMemberEpoch: generationId,
       topics: [{ name: topic, partitions: [{ partitionIndex: partition, committedOffset, committedMetadata: '' }] }],
     });
     const error = errorName(response?.body.topics[0]?.partitions[0]?.errorCode ?? -1);

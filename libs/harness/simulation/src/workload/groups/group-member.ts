@@ -117,7 +117,9 @@ export class GroupMember {
     const requestedMs = world.time.nowMs();
     incarnation.hasChanges = false;
     const response = await client.call(coordinator.endpoint, consumerGroupHeartbeat, 1, {
-      ...{ groupId, memberId, memberEpoch },
+      groupId,
+      memberId,
+      memberEpoch,
       ...(hasChanges ? everything : {}),
     });
     if (incarnation !== this.#incarnation) return;
@@ -179,7 +181,9 @@ export class GroupMember {
       .map((partitionIndex) => ({ partitionIndex, committedOffset: 0, committedMetadata: '' }));
     if (others.length === 0 || [...owned].some((partition) => !assigned.includes(partition))) return;
     const response = await client.call(endpoint, offsetCommit, 9, {
-      ...{ groupId: group, memberId, generationIdOrMemberEpoch: epoch },
+      groupId: group,
+      memberId,
+      generationIdOrMemberEpoch: epoch,
       topics: [{ name: topic, partitions: others }],
     });
     for (const { partitionIndex, errorCode } of response?.topics[0]?.partitions ?? []) {
@@ -217,7 +221,9 @@ export class GroupMember {
     const offset = nextOffset(partition);
     const committed = { partitionIndex: partition, committedOffset: offset, committedMetadata: '' };
     const response = await client.call(coordinator.endpoint, offsetCommit, 9, {
-      ...{ groupId: group, memberId, generationIdOrMemberEpoch: epoch },
+      groupId: group,
+      memberId,
+      generationIdOrMemberEpoch: epoch,
       topics: [{ name: topic, partitions: [committed] }],
     });
     const error = response?.topics[0]?.partitions[0]?.errorCode;

@@ -2,8 +2,13 @@ import { createWorld } from '../../world';
 import { DeliveryHistory, type Acknowledgement, type Delivery } from './delivery-history';
 
 const FIRST: Delivery = {
-  ...{ partition: 0, offset: 7, deliveryCount: 1, memberId: 'a' },
-  ...{ sentMs: -20, receivedMs: -10, leaderEpoch: 4 },
+  partition: 0,
+  offset: 7,
+  deliveryCount: 1,
+  memberId: 'a',
+  sentMs: -20,
+  receivedMs: -10,
+  leaderEpoch: 4,
 };
 /** Requested after the acknowledgement of `FIRST`, which is confirmed at time 0. */
 const SECOND: Delivery = { ...FIRST, deliveryCount: 2, memberId: 'b', sentMs: 10, receivedMs: 20 };

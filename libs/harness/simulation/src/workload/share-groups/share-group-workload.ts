@@ -75,8 +75,14 @@ export class ShareGroupWorkload {
     this.#admin = this.#createClient('share admin');
     this.#producer = this.#createProducer('queuer');
     const group = {
-      ...{ world, brokers, groupId: GROUP, topic: TOPIC, limits: { ...this.#limits, recordLocksMax: RECORD_LOCKS } },
-      ...{ produced: this.#produced, history: this.#history, releaseRate: draw('release rate', [0, 0.05, 0.3]) },
+      world,
+      brokers,
+      groupId: GROUP,
+      topic: TOPIC,
+      limits: { ...this.#limits, recordLocksMax: RECORD_LOCKS },
+      produced: this.#produced,
+      history: this.#history,
+      releaseRate: draw('release rate', [0, 0.05, 0.3]),
       newestLeaderEpoch: (partition: number) =>
         image().topicByName(TOPIC)?.partition(partition)?.leaderEpoch ?? NO_EPOCH,
     };
@@ -198,8 +204,13 @@ export class ShareGroupWorkload {
 
   #createProducer(name: string): IdempotentProducer {
     return new IdempotentProducer({
-      ...{ world: this.options.world, client: this.#createClient(name), name, partitions: this.#queue },
-      ...{ history: this.#produced, pauseMsMax: PRODUCE_PAUSE_MS_MAX, batchRecordsMax: BATCH_RECORDS_MAX },
+      world: this.options.world,
+      client: this.#createClient(name),
+      name,
+      partitions: this.#queue,
+      history: this.#produced,
+      pauseMsMax: PRODUCE_PAUSE_MS_MAX,
+      batchRecordsMax: BATCH_RECORDS_MAX,
     });
   }
 

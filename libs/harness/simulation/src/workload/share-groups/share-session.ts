@@ -62,7 +62,11 @@ export class ShareSession {
     history.acknowledging(acknowledgements);
     const response = await client.call(broker.endpoint, shareFetch, 2, {
       ...this.#request(partitions, acknowledgements),
-      ...{ ...size, batchSize: size.maxRecords, maxWaitMs: FETCH_WAIT_MS, minBytes: 1, maxBytes: FETCH_BYTES },
+      ...size,
+      batchSize: size.maxRecords,
+      maxWaitMs: FETCH_WAIT_MS,
+      minBytes: 1,
+      maxBytes: FETCH_BYTES,
       forgottenTopicsData: forgotten.length === 0 ? [] : [{ topicId, partitions: forgotten }],
     });
     if (response === undefined) for (const partition of partitions) history.fetchLost(partition);

@@ -128,7 +128,10 @@ export class TransactionRequests {
     const { name, version, partitions } = this.options;
     const [{ topic, partition: partitionIndex }] = partitions;
     const response = await this.#group.call(txnOffsetCommit, API_VERSIONS[version].txnOffsetCommit, {
-      ...{ transactionalId: name, groupId: name, memberId: '', ...identity },
+      transactionalId: name,
+      groupId: name,
+      memberId: '',
+      ...identity,
       topics: [{ name: topic, partitions: [{ partitionIndex, committedOffset, committedMetadata: '' }] }],
     });
     const errorCode = response?.body.topics[0]?.partitions[0]?.errorCode ?? -1;

@@ -14,7 +14,10 @@ async function setUp({ admits = true, ids = [1], config = {} } = {}) {
   const roots = () => tracer.spans.filter(({ name }) => name === 'group rebalance');
   const subscription = { topicNames: [TOPIC.name], rebalanceTimeoutMs: 3_600_000, owned: new Map() };
   return {
-    ...{ tracer, brokers, groups, roots },
+    tracer,
+    brokers,
+    groups,
+    roots,
     lastOutline: () => tracer.outline(roots().at(-1)!),
     outcomes: () => roots().map(({ attributes, error }) => error ?? attributes['milena.rebalance.outcome']),
     heartbeat: (memberId: string, memberEpoch: number) =>

@@ -142,7 +142,8 @@ describe('produced records', () => {
       },
     );
     const batch = make({ records: [{ value: LONG }] });
-    const [gzip, zstd] = [await compressed(batch), await compressed(batch, 'zstd')];
+    const gzip = await compressed(batch);
+    const zstd = await compressed(batch, 'zstd');
     const entries = Array.from({ length: 50 }, () => ({ topicPartition: PARTITION, batches: Buffer.from(gzip) }));
     fixture
       .broker(1)

@@ -43,7 +43,8 @@ describe('retention', () => {
     await fixture.time.advance(CHECK_MS);
     const start = earliest(fixture, 1) ?? -1;
     expect(start).toBe(10);
-    const [before, at] = [fixture.fetch(1, start - 1), fixture.fetch(1, start)];
+    const before = fixture.fetch(1, start - 1);
+    const at = fixture.fetch(1, start);
     await fixture.time.advance(1);
     expect(before.outcome).toMatchObject({ error: 'OFFSET_OUT_OF_RANGE' });
     expect(at.outcome).toMatchObject({ error: 'NONE', logStartOffset: start });

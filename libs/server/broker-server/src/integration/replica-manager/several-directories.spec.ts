@@ -18,8 +18,16 @@ function createTopic(into: BrokerFixture, name: string, topicId: Uuid, replicas:
     { type: 'TopicRecord', name, topicId },
     {
       type: 'PartitionRecord',
-      ...{ topicId, partitionId: 0, replicas, isr: replicas, addingReplicas: [], removingReplicas: [] },
-      ...{ leader: replicas[0] ?? -1, leaderEpoch: 0, partitionEpoch: 0, leaderRecoveryState: 'RECOVERED' },
+      topicId,
+      partitionId: 0,
+      replicas,
+      isr: replicas,
+      addingReplicas: [],
+      removingReplicas: [],
+      leader: replicas[0] ?? -1,
+      leaderEpoch: 0,
+      partitionEpoch: 0,
+      leaderRecoveryState: 'RECOVERED',
       directories: into.partitionDirectories(replicas),
     },
   ]);

@@ -149,7 +149,8 @@ class DeadLetterFixture extends ShareFixture {
     );
     return [...batchesOf(records)].flatMap(({ bytes }) =>
       decodeRecords(bytes).map(({ key, value, headers }) => ({
-        ...{ key, value: value?.toString() },
+        key,
+        value: value?.toString(),
         headers: headers.map((header) => `${header.key.replace('__dlq.errors.', '')}=${header.value?.toString()}`),
       })),
     );

@@ -1,7 +1,8 @@
 // The responses to a client that has not authenticated.
 const handshake = (Mechanism) => ['SASLHandshake', 1, { Mechanism }];
 const say = (text) => ['SASLAuthenticate', 2, { SASLAuthBytes: btoa(text) }];
-const [scram, metadata] = [handshake('SCRAM-SHA-256'), ['Metadata', 12, { Topics: [] }]];
+const scram = handshake('SCRAM-SHA-256');
+const metadata = ['Metadata', 12, { Topics: [] }];
 
 const conversations = {
   'versions, then metadata': [['ApiVersions', 0], metadata],

@@ -2,7 +2,8 @@ import { until } from '../../../process.mjs';
 
 /** Groups, their offsets, transactions. */
 export async function ask(tools) {
-  const [topic, group] = ['tool-grouped', 'tool-group'];
+  const topic = 'tool-grouped';
+  const group = 'tool-group';
   await tools.ask('topic', `kafka-topics --create --topic ${topic} --partitions 1`);
   await tools.ask('written', `kafka-console-producer --topic ${topic}`, { input: '1\n2\n3\n4\n' });
   await tools.ask('read', `kafka-console-consumer --topic ${topic} --from-beginning --max-messages 4 --group ${group}`);

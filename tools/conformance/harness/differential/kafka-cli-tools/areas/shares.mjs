@@ -1,6 +1,8 @@
 /** Share groups and their dead-letter queues. */
 export async function ask(tools) {
-  const [topic, group, letters] = ['tool-shared', 'tool-sharers', 'dlq.tool-sharers'];
+  const topic = 'tool-shared';
+  const group = 'tool-sharers';
+  const letters = 'dlq.tool-sharers';
   await tools.ask('topic', `kafka-topics --create --topic ${topic} --partitions 1`);
   const takesLetters = 'errors.deadletterqueue.group.enable=true';
   await tools.ask(

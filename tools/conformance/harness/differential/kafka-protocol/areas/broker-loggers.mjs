@@ -1,5 +1,8 @@
 const loggers = 8;
-const [set, unset, append, subtract] = [0, 1, 2, 3];
+const set = 0;
+const unset = 1;
+const append = 2;
+const subtract = 3;
 const root = (Value, Op = set) => ({ Name: 'root', Op, Value });
 
 const changes = {

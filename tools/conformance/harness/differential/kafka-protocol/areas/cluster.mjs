@@ -1,7 +1,8 @@
 import { recordBatch } from '../record-batch.mjs';
 import { newTopic, store } from '../topics.mjs';
 
-const [brokers, controllers] = [1, 2];
+const brokers = 1;
+const controllers = 2;
 
 export async function ask(broker) {
   const describe = (question, version, body) => broker.compare(question, 'DescribeCluster', version, body);

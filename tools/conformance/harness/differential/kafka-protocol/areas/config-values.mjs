@@ -1,6 +1,9 @@
 import { newTopic } from '../topics.mjs';
 
-const [topics, brokers, clientMetrics, groups] = [2, 4, 16, 32];
+const topics = 2;
+const brokers = 4;
+const clientMetrics = 16;
+const groups = 32;
 
 /** Boundary values by resource type and config key. None of them is persisted. */
 const values = {

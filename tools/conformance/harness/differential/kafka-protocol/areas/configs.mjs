@@ -1,7 +1,11 @@
 import { newTopic } from '../topics.mjs';
 
-const [topics, brokers] = [2, 4];
-const [set, unset, append, subtract] = [0, 1, 2, 3];
+const topics = 2;
+const brokers = 4;
+const set = 0;
+const unset = 1;
+const append = 2;
+const subtract = 3;
 const brokerKeys = [
   ...['log.retention.ms', 'log.retention.hours', 'num.io.threads', 'log.segment.bytes', 'message.max.bytes'],
   ...['broker.rack', 'compression.type', 'log.cleaner.threads'],

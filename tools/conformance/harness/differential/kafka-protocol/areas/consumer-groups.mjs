@@ -60,7 +60,10 @@ async function described(broker, group) {
 async function offsets(broker, { group, topic }) {
   const commit = (question, more, version = 9) =>
     broker.compare(question, 'OffsetCommit', version, {
-      ...{ Group: group, Generation: 2, MemberID: 'a', ...more },
+      Group: group,
+      Generation: 2,
+      MemberID: 'a',
+      ...more,
       Topics: [{ Topic: topic, Partitions: [{ Partition: 0, Offset: 5, LeaderEpoch: -1 }] }],
     });
   await commit('committed');
@@ -78,7 +81,8 @@ async function offsets(broker, { group, topic }) {
   await fetch('fetched by an unknown member', { MemberID: 'x' });
   await fetch('fetched by nobody', { MemberID: null, MemberEpoch: -1 });
   await broker.compare('an offset deleted', 'OffsetDelete', 0, {
-    ...{ Group: group, Topics: [{ Topic: topic, Partitions: [{ Partition: 0 }] }] },
+    Group: group,
+    Topics: [{ Topic: topic, Partitions: [{ Partition: 0 }] }],
   });
 }
 

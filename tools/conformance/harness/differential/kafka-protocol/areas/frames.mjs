@@ -13,7 +13,10 @@ function frame(key, version, rest, length) {
   return Buffer.concat([size, content]);
 }
 
-const [heartbeat, apiVersions, describeCluster, metadata] = [12, 18, 60, 3];
+const heartbeat = 12;
+const apiVersions = 18;
+const describeCluster = 60;
+const metadata = 3;
 const noClient = 'ffff';
 /** Heartbeat of member 'x' in generation 1 of group '', which every broker rejects in every version. */
 const plain = '0000 00000001 0001 78';

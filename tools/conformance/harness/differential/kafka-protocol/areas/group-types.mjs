@@ -3,7 +3,8 @@ import { joining, newGroup, noPartitions } from '../groups.mjs';
 import { newTopic } from '../topics.mjs';
 
 /** Member IDs. Kafka requires UUIDs in share groups. */
-const [owner, intruder] = ['AAAAAAAAAAAAAAAAAAAAAQ', 'AAAAAAAAAAAAAAAAAAAAAg'];
+const owner = 'AAAAAAAAAAAAAAAAAAAAAQ';
+const intruder = 'AAAAAAAAAAAAAAAAAAAAAg';
 /** An assignment of no partitions, with one byte of user data and with none. */
 const withUserData = Buffer.from('\0\0\0\0\0\0\0\0\0\x01u', 'latin1').toString('base64');
 const withEmptyUserData = Buffer.alloc(10).toString('base64');

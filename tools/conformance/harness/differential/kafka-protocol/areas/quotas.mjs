@@ -1,7 +1,10 @@
-const [exact, byDefault, any] = [0, 1, 2];
+const exact = 0;
+const byDefault = 1;
+const any = 2;
 
 export async function ask(broker) {
-  const [alice, app] = [broker.named('alice'), broker.named('app')];
+  const alice = broker.named('alice');
+  const app = broker.named('app');
   const entity = (components) => Object.entries(components).map(([Type, Name]) => ({ Type, Name }));
   const limit = (Key, Value) => ({ Key, Value });
   const alter = (question, components, Ops, more = {}) =>

@@ -1,9 +1,11 @@
-const [sha256, sha512] = [1, 2];
+const sha256 = 1;
+const sha512 = 2;
 const bytes = (text) => Buffer.from(text).toString('base64');
 
 /** Security APIs without an authorizer, SASL or tokens. SCRAM credentials can still be managed. */
 export async function ask(broker) {
-  const [alice, bob] = [broker.named('alice'), broker.named('bob')];
+  const alice = broker.named('alice');
+  const bob = broker.named('bob');
   const alter = (question, body) => broker.compare(question, 'AlterUserSCRAMCredentials', 0, body);
   const describe = (question, names) =>
     broker.compare(question, 'DescribeUserSCRAMCredentials', 0, { Users: names.map((Name) => ({ Name })) });

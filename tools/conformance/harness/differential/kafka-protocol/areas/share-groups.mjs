@@ -4,7 +4,8 @@ import { recordBatch } from '../record-batch.mjs';
 import { newTopic, store } from '../topics.mjs';
 
 /** Member IDs. Kafka requires UUIDs. */
-const [first, second] = ['AAAAAAAAAAAAAAAAAAAAAQ', 'AAAAAAAAAAAAAAAAAAAAAg'];
+const first = 'AAAAAAAAAAAAAAAAAAAAAQ';
+const second = 'AAAAAAAAAAAAAAAAAAAAAg';
 const shared = 2;
 /** Formats a UUID as Kafka does; raw-client uses its bytes. */
 const textOf = (id) => Buffer.from(id).toString('base64url');
@@ -57,7 +58,10 @@ async function members({ broker, group, topic }) {
   await beat('an unknown group', { MemberEpoch: 3 });
   await beat('an unknown group left', { MemberEpoch: -1 });
   await broker.ask('ShareGroupHeartbeat', 1, {
-    ...{ GroupID: group, MemberID: first, MemberEpoch: 0, SubscribedTopicNames: [topic] },
+    GroupID: group,
+    MemberID: first,
+    MemberEpoch: 0,
+    SubscribedTopicNames: [topic],
   });
   await until('partitions to be shared', 20_000, async () => {
     const { Groups } = await broker.ask('ShareGroupDescribe', 1, { GroupIDs: [group] });
@@ -95,7 +99,11 @@ async function records({ broker, group, topicId }) {
   const said = (from, to, ...AcknowledgeTypes) => [{ FirstOffset: from, LastOffset: to, AcknowledgeTypes }];
   const acknowledge = (question, epoch, batches, more) =>
     broker.compare(question, 'ShareAcknowledge', 2, {
-      ...{ GroupID: group, MemberID: first, ShareSessionEpoch: epoch, Topics: partition(batches), ...more },
+      GroupID: group,
+      MemberID: first,
+      ShareSessionEpoch: epoch,
+      Topics: partition(batches),
+      ...more,
     });
   await fetch('fetched without a session', { ShareSessionEpoch: 3, Topics: partition([]) });
   await acknowledge('acknowledged without a session', 3, said(0, 0, 1));
@@ -131,7 +139,9 @@ async function records({ broker, group, topicId }) {
   await acknowledge('rejected', 12, said(1, 1, 3));
   await fetch('fetched with a word', { ShareSessionEpoch: 13, Topics: partition(said(4, 5, 1)) });
   await broker.compare('an unknown topic', 'ShareFetch', 2, {
-    ...{ ...asked, MemberID: second, ShareSessionEpoch: 0 },
+    ...asked,
+    MemberID: second,
+    ShareSessionEpoch: 0,
     Topics: [{ TopicID: Array(16).fill(7), Partitions: [{ Partition: 0 }] }],
   });
   await acknowledge('closed', -1, []);
@@ -147,7 +157,9 @@ async function offsets({ broker, group, topic }) {
   await describe('offsets of an unknown group', broker.named('none'), null);
   const alter = (question, partition, StartOffset, more) =>
     broker.compare(question, 'AlterShareGroupOffsets', 0, {
-      ...{ GroupID: group, Topics: [{ Topic: topic, Partitions: [{ Partition: partition, StartOffset }] }], ...more },
+      GroupID: group,
+      Topics: [{ Topic: topic, Partitions: [{ Partition: partition, StartOffset }] }],
+      ...more,
     });
   const forget = (question, Topic, more) =>
     broker.compare(question, 'DeleteShareGroupOffsets', 0, { GroupID: group, Topics: [{ Topic }], ...more });
@@ -184,9 +196,16 @@ async function states({ broker, topicId }) {
   const write = (question, batches, more) =>
     broker.compare(question, 'WriteShareGroupState', 1, {
       ...ofPartition({
-        ...{ StateEpoch: 3, LeaderEpoch: 0, StartOffset: 5, DeliveryCompleteCount: 0, ...more },
+        StateEpoch: 3,
+        LeaderEpoch: 0,
+        StartOffset: 5,
+        DeliveryCompleteCount: 0,
+        ...more,
         StateBatches: batches.map(([FirstOffset, LastOffset, DeliveryState, DeliveryCount]) => ({
-          ...{ FirstOffset, LastOffset, DeliveryState, DeliveryCount },
+          FirstOffset,
+          LastOffset,
+          DeliveryState,
+          DeliveryCount,
         })),
       }),
     });

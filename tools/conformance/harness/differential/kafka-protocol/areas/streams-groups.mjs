@@ -7,13 +7,23 @@ const nothing = { ActiveTasks: [], StandbyTasks: [], WarmupTasks: [] };
 const internal = (Topic, more) => ({ Topic, NumPartitions: 0, ReplicationFactor: 0, Configs: [], ...more });
 
 const subtopology = (SubtopologyID, more) => ({
-  ...{ SubtopologyID, SourceTopics: [], SourceTopicRegex: [], StateChangelogTopics: [] },
-  ...{ RepartitionSinkTopics: [], RepartitionSourceTopics: [], CopartitionGroups: [], ...more },
+  SubtopologyID,
+  SourceTopics: [],
+  SourceTopicRegex: [],
+  StateChangelogTopics: [],
+  RepartitionSinkTopics: [],
+  RepartitionSourceTopics: [],
+  CopartitionGroups: [],
+  ...more,
 });
 
 const joins = (subtopologies, more) => ({
-  ...{ MemberEpoch: 0, RebalanceTimeoutMillis: 10_000, ProcessID: 'p', ...nothing },
-  ...{ Topology: { Epoch: 0, Subtopologies: subtopologies }, ...more },
+  MemberEpoch: 0,
+  RebalanceTimeoutMillis: 10_000,
+  ProcessID: 'p',
+  ...nothing,
+  Topology: { Epoch: 0, Subtopologies: subtopologies },
+  ...more,
 });
 
 export async function ask(broker) {
@@ -43,15 +53,21 @@ export async function ask(broker) {
   await beat('an epoch too high', { MemberEpoch: 5 });
   await beat('an unknown member', { MemberID: 'x', MemberEpoch: 2 });
   await beat('a task that there is not', {
-    ...{ MemberEpoch: 2, ...nothing, ActiveTasks: [{ SubtopologyID: '0', Partitions: [7] }] },
+    MemberEpoch: 2,
+    ...nothing,
+    ActiveTasks: [{ SubtopologyID: '0', Partitions: [7] }],
   });
   await beat('another topology', joins([subtopology('1', { SourceTopics: [topic] })], { MemberID: 'b' }));
   await described(broker, group);
   await offsets(broker, { group, topic });
   await broker.compare('streams joined by a classic member', 'JoinGroup', 5, joining(group));
   await broker.compare('streams joined by a consumer', 'ConsumerGroupHeartbeat', 1, {
-    ...{ Group: group, MemberID: 'c', MemberEpoch: 0, RebalanceTimeoutMillis: 10_000 },
-    ...{ SubscribedTopicNames: [topic], Topics: [] },
+    Group: group,
+    MemberID: 'c',
+    MemberEpoch: 0,
+    RebalanceTimeoutMillis: 10_000,
+    SubscribedTopicNames: [topic],
+    Topics: [],
   });
   await broker.compare('streams deleted with members', 'DeleteGroups', 2, { Groups: [group] });
   await beat('left', { MemberEpoch: -1 });
@@ -94,7 +110,10 @@ async function described(broker, group) {
 async function offsets(broker, { group, topic }) {
   const commit = (question, more, version = 9) =>
     broker.compare(question, 'OffsetCommit', version, {
-      ...{ Group: group, Generation: 2, MemberID: 'a', ...more },
+      Group: group,
+      Generation: 2,
+      MemberID: 'a',
+      ...more,
       Topics: [{ Topic: topic, Partitions: [{ Partition: 0, Offset: 5, LeaderEpoch: -1 }] }],
     });
   await commit('streams committed');
@@ -110,7 +129,8 @@ async function offsets(broker, { group, topic }) {
   await fetch('streams fetched in an old epoch', { MemberEpoch: 1 });
   await fetch('streams fetched by an unknown member', { MemberID: 'x' });
   await broker.compare('a streams offset deleted', 'OffsetDelete', 0, {
-    ...{ Group: group, Topics: [{ Topic: topic, Partitions: [{ Partition: 0 }] }] },
+    Group: group,
+    Topics: [{ Topic: topic, Partitions: [{ Partition: 0 }] }],
   });
 }
 
@@ -140,7 +160,9 @@ async function topologies(broker, topic) {
   for (const [what, subtopologies] of Object.entries(applications)) {
     const group = await newGroup(broker, `streams-${what.replaceAll(' ', '-')}`);
     await broker.compare(`streams: ${what}`, 'StreamsGroupHeartbeat', 1, {
-      ...{ Group: group, MemberID: 'a', ...joins(subtopologies) },
+      Group: group,
+      MemberID: 'a',
+      ...joins(subtopologies),
     });
   }
 }
