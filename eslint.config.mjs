@@ -102,6 +102,11 @@ const houseSyntax = [
   { selector: 'ExportDefaultDeclaration', message: 'Named exports only.' },
   { selector: 'TSEnumDeclaration', message: 'Use a string union.' },
   {
+    selector:
+      'NewExpression[callee.name="Promise"] > ArrowFunctionExpression > CallExpression[callee.property.name="after"][arguments.1.type="Identifier"]',
+    message: 'Use `sleep` of @milena/platform.',
+  },
+  {
     selector: 'CallExpression[callee.object.name="jest"][callee.property.name=/^(mock|doMock|spyOn)$/]',
     message: 'Use a fake of the port.',
   },

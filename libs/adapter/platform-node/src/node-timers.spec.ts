@@ -1,3 +1,4 @@
+import { sleep } from '@milena/platform';
 import { describeTimersContract } from '@milena/platform/testing';
 import { nodeClock } from './node-clock';
 import { nodeTimers } from './node-timers';
@@ -19,7 +20,7 @@ describe('Node timers', () => {
     let fired = 0;
     const far = nodeTimers.after(2 ** 40, () => void (fired += 1));
     const never = nodeTimers.after(Infinity, () => void (fired += 1));
-    await new Promise<void>((resolve) => void nodeTimers.after(20, resolve));
+    await sleep(nodeTimers, 20);
     expect(fired).toBe(0);
     far.cancel();
     never.cancel();

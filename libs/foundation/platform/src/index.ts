@@ -1,7 +1,7 @@
 export { callIdInSeries, isCallId, parseCallId, type CallSequence } from './call-id';
 export type { Clock } from './clock';
 export { DeadlineTimer } from './deadline-timer';
-export type { Timer, Timers } from './timers';
+export { sleep, type Timer, type Timers } from './timers';
 export type { Random } from './random';
 export type { CompressionCodec, Compressor, DecompressionFailure, InlineDecompression } from './compressor';
 export {

@@ -8,3 +8,10 @@ export interface Timers {
   /** Runs `run` once, no earlier than `delayMs` from now on the monotonic clock, and never synchronously. */
   after(delayMs: number, run: () => void): Timer;
 }
+
+/** Resolves after `delayMs`. The timer cannot be cancelled, so it keeps a stopping process alive until it fires. */
+export function sleep(timers: Timers, delayMs: number): Promise<void> {
+  return new Promise((resolve) => {
+    timers.after(delayMs, resolve);
+  });
+}

@@ -1,7 +1,7 @@
 import { registerBrokerRpc } from '@milena/cluster-protocol';
 import type { ActiveControllerChannel } from '@milena/controller-client';
 import { failure, success, ZERO_UUID } from '@milena/model';
-import { silentLogger } from '@milena/platform';
+import { silentLogger, sleep } from '@milena/platform';
 import { createVirtualTime } from '@milena/platform/testing';
 import { BrokerRegistrar } from './broker-registrar';
 
@@ -34,7 +34,7 @@ it.each([
   const unary: ActiveControllerChannel['unary'] = async () => {
     const nowMs = time.nowMs();
     const response = nowMs < heldMs ? failure('DUPLICATE_BROKER_REGISTRATION', '') : success({ brokerEpoch: 9 });
-    await new Promise<void>((resolve) => time.timers.after(nowMs === 0 ? 1 : responseMs, resolve));
+    await sleep(time.timers, nowMs === 0 ? 1 : responseMs);
     return { ok: true, value: registerBrokerRpc.encodeResponse(response) };
   };
   const registrar = new BrokerRegistrar({

@@ -2,6 +2,7 @@ import { registerBrokerRpc } from '@milena/cluster-protocol';
 import { endpointText, exponentialBackoffMs, failure, randomUuid, type Endpoint } from '@milena/model';
 import {
   callIdInSeries,
+  sleep,
   statusOf,
   type CallOptions,
   type ChannelFailure,
@@ -201,7 +202,7 @@ class AttemptFailures {
 
 function pause({ timers, random }: Pick<Platform, 'timers' | 'random'>, attempt: number): Promise<void> {
   const limit = exponentialBackoffMs(BACKOFF, attempt);
-  return new Promise((resolve) => timers.after(limit / 2 + random.below(Math.ceil(limit / 2)), resolve));
+  return sleep(timers, limit / 2 + random.below(Math.ceil(limit / 2)));
 }
 
 function failed(error: ChannelFailure): UnaryOutcome {

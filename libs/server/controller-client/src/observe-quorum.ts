@@ -1,6 +1,6 @@
 import { describeQuorumRpc } from '@milena/cluster-protocol';
 import { errorInfo, failure, success, type Result } from '@milena/model';
-import type { Platform } from '@milena/platform';
+import { sleep, type Platform } from '@milena/platform';
 import type { DescribeQuorumResponse, ReplicaProgress } from '@milena/raft';
 import type { QuorumLeaderChannel } from './quorum-leader-channel';
 
@@ -41,7 +41,7 @@ export async function observeQuorum(options: ObserveQuorumOptions): Promise<Resu
   const deadlineMs = platform.clock.monotonicMs() + (ids(voters).includes(nodeId) ? fetchTimeoutMs : 0);
   let latest = voters;
   while (!latest.every(isCaughtUp) && platform.clock.monotonicMs() < deadlineMs) {
-    await new Promise<void>((resolve) => platform.timers.after(POLL_MS, resolve));
+    await sleep(platform.timers, POLL_MS);
     const next = await describe(quorum);
     if (!next.ok) return next;
     if (next.value.epoch !== epoch) return failure('LEADER_NOT_AVAILABLE', 'the quorum has just elected a new leader');

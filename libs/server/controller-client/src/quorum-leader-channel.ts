@@ -9,7 +9,15 @@ import {
   type Failure,
   type Result,
 } from '@milena/model';
-import type { CallOrigin, ChannelFailure, Connector, Platform, TraceContext, UnaryOutcome } from '@milena/platform';
+import {
+  sleep,
+  type CallOrigin,
+  type ChannelFailure,
+  type Connector,
+  type Platform,
+  type TraceContext,
+  type UnaryOutcome,
+} from '@milena/platform';
 import type { DescribeQuorumResponse, RaftResponseBase } from '@milena/raft';
 import { createChannelCache } from './channel-cache';
 import type { QuorumView } from './quorum-view';
@@ -136,7 +144,7 @@ export function createQuorumLeaderChannel(options: QuorumLeaderChannelOptions): 
         const pauseMs = PAUSE_MS.min + random.below(PAUSE_MS.max - PAUSE_MS.min);
         const isLast = call.kind === 'question' || closed || clock.monotonicMs() + pauseMs >= deadlineMs;
         if (isLast) return inDoubt ?? response;
-        await new Promise<void>((resolve) => timers.after(pauseMs, resolve));
+        await sleep(timers, pauseMs);
       }
     },
     close() {

@@ -8,7 +8,7 @@ import {
 } from '@milena/controller';
 import type { MetadataRecord } from '@milena/metadata';
 import { failure, KeyCounts, success, type Result } from '@milena/model';
-import type { TraceContext } from '@milena/platform';
+import { sleep, type TraceContext } from '@milena/platform';
 import { CONTROLLER_LIMITS } from './controller-server-options';
 import type { ActingController } from './acting-controller';
 import { eventTrace, type EventTrace } from './tracing/event-trace';
@@ -138,6 +138,6 @@ export class PartitionSweeper {
   }
 
   #pause(ms: number): Promise<void> {
-    return new Promise((resolve) => this.controller.options.platform.timers.after(ms, resolve));
+    return sleep(this.controller.options.platform.timers, ms);
   }
 }

@@ -1,6 +1,6 @@
 import { DEFAULT_LOG_CONFIG, openPartitionLog, replaceFile, type PartitionLog } from '@milena/log-store';
 import { NO_EPOCH, timestampMs, ZERO_OFFSET, type LogEntry } from '@milena/model';
-import { silentLogger } from '@milena/platform';
+import { silentLogger, sleep } from '@milena/platform';
 import { createMemoryDisk, createVirtualTime, type VirtualTime } from '@milena/platform/testing';
 import { encodeBatch } from '@milena/record-batch';
 import { LOG_BEGINNING } from './log-position';
@@ -100,7 +100,7 @@ test('a replica that becomes leader while loading does not load again', async ()
   let loads = 0;
   const retained = followed(time, log, async () => {
     loads += 1;
-    await new Promise<void>((resolve) => time.timers.after(500, resolve));
+    await sleep(time.timers, 500);
     return EMPTY;
   });
   append(log, 'ab', 0);

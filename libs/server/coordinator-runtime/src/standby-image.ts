@@ -1,5 +1,5 @@
 import { ZERO_OFFSET, type LogEntry, type Offset } from '@milena/model';
-import type { Logger, Timer, Timers } from '@milena/platform';
+import { sleep, type Logger, type Timer, type Timers } from '@milena/platform';
 import type { Partition } from '@milena/replica-manager';
 import { isPrefixOfLog, positionBefore, watchLog, type LogPosition } from './log-position';
 import { readRecordChunk } from './record-chunk';
@@ -104,7 +104,7 @@ export class StandbyImage<Image> {
   /** Slows a follower's load from the store, as its reads of the log are. The pauses end when it is elected. */
   async #pauseLoad(): Promise<void> {
     const pauseMs = this.#currentRead?.pauseMs ?? 0;
-    if (pauseMs > 0) await new Promise<void>((resolve) => this.options.timers.after(pauseMs, resolve));
+    if (pauseMs > 0) await sleep(this.options.timers, pauseMs);
   }
 
   async #read(turn: Turn, upTo: () => Offset): Promise<ReadImage<Image> | undefined> {
@@ -136,14 +136,14 @@ export class StandbyImage<Image> {
         // A follower tries again when the high watermark advances. A leader waits, for example for a repair.
         if (turn.isReplaying) return undefined;
         failedAt = at.nextOffset;
-        await new Promise<void>((resolve) => timers.after(RETRY_MS, resolve));
+        await sleep(timers, RETRY_MS);
         continue;
       }
       const { entries, nextOffset } = chunk.value;
       at = { image: replay(at.image, entries), ...positionBefore(partition.log, nextOffset) };
       if (nextOffset <= partition.highWatermark) this.#current = at;
       // Yield, so that a long log does not block other work.
-      if (nextOffset < upTo()) await new Promise<void>((resolve) => timers.after(turn.pauseMs, resolve));
+      if (nextOffset < upTo()) await sleep(timers, turn.pauseMs);
     }
     return undefined;
   }

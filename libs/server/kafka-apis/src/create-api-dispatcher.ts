@@ -7,6 +7,7 @@ import {
   type Frame,
   type RequestHeader,
 } from '@milena/kafka-protocol';
+import { sleep } from '@milena/platform';
 import { Authorizer } from '@milena/security';
 import type { RequestHandler } from './request-handler';
 import type { ApiHandler, NodeRequestContext } from './api-handler';
@@ -96,8 +97,7 @@ async function invokeHandler<Parts>(
   const beganMs = clock.monotonicMs();
   const request = api.decodeRequest(reader, apiVersion);
   const decodeMs = clock.monotonicMs() - beganMs;
-  if (reader.buffer.length > LARGE_REQUEST.bytes && decodeMs > LARGE_REQUEST.decodeMs)
-    await new Promise<void>((resolve) => timers.after(0, resolve));
+  if (reader.buffer.length > LARGE_REQUEST.bytes && decodeMs > LARGE_REQUEST.decodeMs) await sleep(timers, 0);
   const decodedMs = clock.monotonicMs();
   const span = requestSpan(broker, api, { header, request, connection });
   const context = {

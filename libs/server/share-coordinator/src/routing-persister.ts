@@ -10,7 +10,7 @@ import {
 } from '@milena/cluster-protocol';
 import type { CoordinatorLocation } from '@milena/coordinator-runtime';
 import type { ErrorName, Result } from '@milena/model';
-import type { Clock, Timers } from '@milena/platform';
+import { sleep, type Clock, type Timers } from '@milena/platform';
 import { shareKey } from '@milena/share-partitions';
 import type { Persister } from './persister';
 
@@ -81,7 +81,7 @@ export class RoutingPersister implements Persister {
       const responded = await this.#sendOnce(key, rpc, request, { here: how.here, timeoutMs: Math.max(1, leftMs) });
       const error = responded.ok ? how.errorOf(responded.value) : responded.error.code;
       if (!isRetriable(error) || clock.monotonicMs() + RETRY_MS > untilMs) return responded;
-      await new Promise<void>((resolve) => timers.after(RETRY_MS, resolve));
+      await sleep(timers, RETRY_MS);
     }
   }
 

@@ -1,5 +1,6 @@
 import { recordsOnly, ReplicatedCoordinator, type CoordinatorDependencies } from '@milena/coordinator-runtime';
 import { failure, type ProducerId, type Result } from '@milena/model';
+import { sleep } from '@milena/platform';
 import type { Partition } from '@milena/replica-manager';
 import {
   abortTimedOut,
@@ -196,7 +197,7 @@ export class ActiveTransactions extends ReplicatedCoordinator<TransactionsImage,
         completeTransaction(image, { transactionalId, decided: transaction }, wallMs),
       );
       isKnown = completed.ok;
-      if (!isKnown) await new Promise<void>((resolve) => this.parts.platform.timers.after(WRITE_RETRY_MS, resolve));
+      if (!isKnown) await sleep(this.parts.platform.timers, WRITE_RETRY_MS);
     }
   }
 }

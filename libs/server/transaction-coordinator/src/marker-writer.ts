@@ -2,7 +2,7 @@ import type { BrokerPeers } from '@milena/broker-lifecycle';
 import { writeMarkersRpc, type TxnMarkerEntry } from '@milena/cluster-protocol';
 import type { MetadataImage } from '@milena/metadata';
 import { NO_NODE, type ErrorName, type TopicPartition } from '@milena/model';
-import type { Logger, Timers, TraceContext } from '@milena/platform';
+import { sleep, type Logger, type Timers, type TraceContext } from '@milena/platform';
 import type { DecidedTransaction } from './active-transactions';
 import { spanOfMarkerRequest } from './marker-spans';
 import type { TransactionTrace } from './transaction-trace';
@@ -104,7 +104,7 @@ export class MarkerWriter {
         leader: state.leader,
         error,
       });
-      await new Promise<void>((resolve) => this.options.timers.after(RETRY_MS, resolve));
+      await sleep(this.options.timers, RETRY_MS);
     }
     return false;
   }

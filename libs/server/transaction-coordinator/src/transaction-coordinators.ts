@@ -17,7 +17,7 @@ import {
   type ErrorName,
   type Result,
 } from '@milena/model';
-import type { Connector, Timer, TraceContext } from '@milena/platform';
+import { sleep, type Connector, type Timer, type TraceContext } from '@milena/platform';
 import type { PartitionObserver, BrokerReplicas } from '@milena/replica-manager';
 import {
   addPartitions,
@@ -246,7 +246,7 @@ export class TransactionCoordinators {
       const error = await this.#sendToCoordinator(request);
       const mayRetry = !request.verifyOnly && clock.monotonicMs() + backoffMs <= untilMs;
       if (error !== 'CONCURRENT_TRANSACTIONS' || !mayRetry) return error;
-      await new Promise<void>((resolve) => timers.after(backoffMs, resolve));
+      await sleep(timers, backoffMs);
     }
   }
 

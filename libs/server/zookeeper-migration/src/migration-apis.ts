@@ -12,7 +12,7 @@ import { decide, finalizeMigration, rollBackMigration, type Decision } from '@mi
 import { rpcHandler } from '@milena/controller-server';
 import type { MetadataImage } from '@milena/metadata';
 import { failure, success, type Result } from '@milena/model';
-import type { CallOrigin } from '@milena/platform';
+import { sleep, type CallOrigin } from '@milena/platform';
 import type { MigrationFinding, MigrationStatus } from '@milena/zookeeper-controller';
 import type { ControllerMigration } from './controller-migration';
 
@@ -141,6 +141,6 @@ async function statusOnceComplete(
     if (status.isComplete && status.phase === phase) return success(success(status));
     if (!controller.isActive()) return NOT_ACTIVE;
     if (platform.clock.monotonicMs() >= deadlineMs) return failure('REQUEST_TIMED_OUT', whyNot());
-    await new Promise<void>((resolve) => platform.timers.after(POLL_MS, resolve));
+    await sleep(platform.timers, POLL_MS);
   }
 }

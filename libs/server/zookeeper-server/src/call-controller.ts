@@ -1,7 +1,7 @@
 import { MalformedInput } from '@milena/bytes';
 import type { Rpc } from '@milena/cluster-protocol';
 import type { ControllerCalls } from '@milena/controller-client';
-import type { ChannelFailure, Platform, TraceContext } from '@milena/platform';
+import { sleep, type ChannelFailure, type Platform, type TraceContext } from '@milena/platform';
 
 /**
  * Calls the active controller, following a failover if necessary. Resolves to undefined on failure or timeout; never
@@ -32,7 +32,7 @@ export function createCallController(
         logger.debug('failed to call the active controller', { method: rpc.method, reason: outcome.error.message });
         return undefined;
       }
-      await new Promise<void>((resolve) => timers.after(BUSY_PAUSE_MS, resolve));
+      await sleep(timers, BUSY_PAUSE_MS);
     }
     return undefined;
   };

@@ -2,7 +2,7 @@ import { MalformedInput } from '@milena/bytes';
 import { readIndexRpc } from '@milena/cluster-protocol';
 import type { ControllerCalls } from '@milena/controller-client';
 import type { Offset } from '@milena/model';
-import type { Platform } from '@milena/platform';
+import { sleep, type Platform } from '@milena/platform';
 
 /**
  * Fetches the committed offset from the active controller, which first confirms that it still leads (read index, Raft
@@ -29,7 +29,7 @@ export function createFetchReadIndex(
       const position = outcome.ok ? positionIn(outcome.value) : undefined;
       const isClosed = !outcome.ok && outcome.error.reason === 'cancelled';
       if (position !== undefined || isClosed) return position;
-      await new Promise<void>((resolve) => timers.after(RETRY_BACKOFF_MS, resolve));
+      await sleep(timers, RETRY_BACKOFF_MS);
     }
     return undefined;
   };

@@ -1,3 +1,4 @@
+import { sleep } from '@milena/platform';
 import { catchUpWatches, type RequestOf } from '@milena/zookeeper';
 import type { AttachedClient } from './attached-client';
 import { createEventSender } from './event-sender';
@@ -28,7 +29,7 @@ export function setWatches(request: SetWatches, context: WatchContext): boolean 
 async function restoreInSlices(request: SetWatches, context: WatchContext): Promise<boolean> {
   for (const kind of KINDS) {
     for (let first = 0; first < request[kind].length; first += SLICE_WATCHES_MAX) {
-      await new Promise<void>((resolve) => context.parts.platform.timers.after(0, resolve));
+      await sleep(context.parts.platform.timers, 0);
       while (context.parts.sendingEvents() !== undefined) await context.parts.sendingEvents();
       const slice = { ...request, ...NO_WATCHES, [kind]: request[kind].slice(first, first + SLICE_WATCHES_MAX) };
       // Nothing would remove a watch that is added after the connection has closed.

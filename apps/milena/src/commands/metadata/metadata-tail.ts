@@ -1,7 +1,7 @@
 import type { OutputFormat } from '@milena/cli-runtime';
 import { historyRecord, metadataHistory, type HistoryRecord } from '@milena/metadata-history';
 import { storedBatches, storedFiles, type StoredFile } from '@milena/raft-driver';
-import type { Disk, Platform } from '@milena/platform';
+import { sleep, type Disk, type Platform } from '@milena/platform';
 import { logFailure, printRecord } from './metadata-records';
 import { storagePlatform } from '../storage/storage-platform';
 
@@ -55,6 +55,6 @@ async function followLog(
         }
       }
     }
-    await new Promise<void>((resolve) => timers.after(POLL_INTERVAL_MS, resolve));
+    await sleep(timers, POLL_INTERVAL_MS);
   }
 }

@@ -1,3 +1,4 @@
+import { sleep } from '../timers';
 import { createProcessTime } from './process-time';
 import { describeTimersContract } from './timers-contract';
 import { createVirtualTime } from './virtual-time';
@@ -54,11 +55,10 @@ describe('virtual time', () => {
 
   it('runs timers set by continuations within the same advance', async () => {
     const time = createVirtualTime();
-    const sleep = (ms: number): Promise<void> => new Promise((resolve) => void time.timers.after(ms, resolve));
     const woke: number[] = [];
     const loop = async (): Promise<void> => {
       for (let turn = 0; turn < 3; turn++) {
-        await sleep(10);
+        await sleep(time.timers, 10);
         woke.push(time.nowMs());
       }
     };

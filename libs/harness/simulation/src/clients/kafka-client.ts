@@ -15,6 +15,7 @@ import {
   type TopicPartition,
   type Uuid,
 } from '@milena/model';
+import { sleep } from '@milena/platform';
 import type { World } from '../world';
 import { KafkaConnection } from './kafka-connection';
 
@@ -125,6 +126,6 @@ export class KafkaClient {
   }
 
   pause(ms: number): Promise<void> {
-    return new Promise((resolve) => this.world.time.timers.after(ms, resolve));
+    return sleep(this.world.time.timers, ms);
   }
 }

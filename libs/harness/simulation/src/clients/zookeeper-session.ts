@@ -1,4 +1,5 @@
 import type { Endpoint } from '@milena/model';
+import { sleep } from '@milena/platform';
 import { loggedSessionId, type Operation } from '@milena/zookeeper';
 import { bodyOf, type ParsedConnectResponse, type WriteBody } from '@milena/zookeeper/testing';
 import type { ClientView } from '../checkers/znodes/client-view';
@@ -36,7 +37,7 @@ export class ZookeeperSession {
       const connection = await this.#connect();
       this.#connection = connection;
       if (connection === undefined) {
-        await new Promise<void>((resolve) => timers.after(RETRY_MS, resolve));
+        await sleep(timers, RETRY_MS);
         continue;
       }
       // A client that vanished while connecting stays silent on the new connection too.

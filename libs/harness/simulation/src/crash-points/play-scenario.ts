@@ -1,3 +1,4 @@
+import { sleep } from '@milena/platform';
 import type { CrashMode } from '@milena/platform/testing';
 import type { Machine } from '../machine';
 import { SimulatedQuorum } from '../nodes/simulated-quorum';
@@ -129,7 +130,7 @@ async function demandProgress({ world, workload, run }: Stage, changes: readonly
 }
 
 async function retryUntilDone({ time }: World, send: () => Promise<boolean>): Promise<void> {
-  while (!(await send())) await new Promise<void>((resolve) => time.timers.after(RETRY_PAUSE_MS, resolve));
+  while (!(await send())) await sleep(time.timers, RETRY_PAUSE_MS);
 }
 
 /** Counts the effects of machines and crashes a machine at the chosen one. */

@@ -1,7 +1,7 @@
 import { alterPartitionRpc } from '@milena/cluster-protocol';
 import type { ActiveControllerChannel } from '@milena/controller-client';
 import type { MetadataImage } from '@milena/metadata';
-import type { ChannelFailure, UnaryOutcome } from '@milena/platform';
+import { sleep, type ChannelFailure, type UnaryOutcome } from '@milena/platform';
 import type { SeededRandom } from '@milena/platform/testing';
 import type { AlterPartitionChecker } from '../checkers/alter-partition-checker';
 import { withMethods } from '../with-methods';
@@ -93,7 +93,7 @@ export class AlterPartitionFaults {
   }
 
   #pause(ms: number): Promise<void> {
-    return new Promise((resolve) => this.options.world.time.timers.after(ms, resolve));
+    return sleep(this.options.world.time.timers, ms);
   }
 }
 

@@ -1,4 +1,5 @@
 import { unreachable } from '@milena/model';
+import { sleep } from '@milena/platform';
 import type { SeededRandom } from '@milena/platform/testing';
 import type { ChoiceStream } from '../choices/choice-stream';
 import type { MigratingCluster } from '../nodes/migration/migrating-cluster';
@@ -62,7 +63,7 @@ export class MigrationStrikes {
     if (host === undefined) return;
     const forMs = LAG_MS + world.random.fork(`lag at ${world.time.nowMs()}`).below(FAULT_MS_MAX - LAG_MS);
     this.#inProgress.push(this.#perform({ do: 'cut from ZooKeeper', host, forMs }));
-    await new Promise<void>((resolve) => world.time.timers.after(LAG_MS, resolve));
+    await sleep(world.time.timers, LAG_MS);
   }
 
   /** Injects no more faults, and resolves when those in progress have ended. */
@@ -93,7 +94,7 @@ export class MigrationStrikes {
   async #perform({ do: kind, host, forMs }: Strike): Promise<void> {
     const { world, cluster, shell } = this.options;
     const machine = cluster.machines.find((each) => each.host === host);
-    const lasts = () => new Promise<void>((resolve) => world.time.timers.after(forMs, resolve));
+    const lasts = () => sleep(world.time.timers, forMs);
     switch (kind) {
       case 'kill':
         machine?.crash('keep');

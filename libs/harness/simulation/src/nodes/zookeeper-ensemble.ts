@@ -2,7 +2,7 @@ import { renewZookeeperSessionsRpc, writeZnodesRpc } from '@milena/cluster-proto
 import type { ControllerCalls } from '@milena/controller-client';
 import { decodeMetadataRecord, type ZnodeChange, type ZnodesImage } from '@milena/metadata';
 import { invariant, offset } from '@milena/model';
-import type { UnaryOutcome } from '@milena/platform';
+import { sleep, type UnaryOutcome } from '@milena/platform';
 import type { SeededRandom } from '@milena/platform/testing';
 import type { MetadataLogListener } from '@milena/raft-driver';
 import type { ZookeeperServerOptions } from '@milena/zookeeper-server';
@@ -123,7 +123,7 @@ export class ZookeeperEnsemble {
       const request = renewZookeeperSessionsRpc.encodeRequest(sessions);
       const renewed = await this.#cluster.unary(renewZookeeperSessionsRpc.method, request, 0);
       invariant(renewed.ok, 'a call within the ensemble must succeed', { forMs });
-      await new Promise<void>((resolve) => time.timers.after(RENEWAL_MS, resolve));
+      await sleep(time.timers, RENEWAL_MS);
     }
     this.#isLed = true;
   }
@@ -167,7 +167,7 @@ export class ZookeeperEnsemble {
     request: Uint8Array,
     timeoutMs: number,
   ): Promise<UnaryOutcome> {
-    const pause = (ms: number) => new Promise<void>((resolve) => platform.timers.after(ms, resolve));
+    const pause = (ms: number) => sleep(platform.timers, ms);
     const deadlineMs = platform.clock.monotonicMs() + timeoutMs;
     await pause(this.#random.fraction() * CALL_MS_MAX);
     while (!this.#isLed) {

@@ -1,5 +1,6 @@
 import { OFFSETS_TOPIC, type MetadataImage } from '@milena/metadata';
 import { uuidFromBytes } from '@milena/model';
+import { sleep } from '@milena/platform';
 import type { SeededRandom } from '@milena/platform/testing';
 import { AcknowledgedRecords } from '../checkers/acknowledged-records';
 import { BalancingRules } from '../checkers/balancing-rules';
@@ -158,7 +159,7 @@ class GrowingCluster {
     const setting = { world, random: this.#random, promise: this.#guarantee, image: this.#image, leader };
     const faults = new ClusterFaults({ ...this.nodes, ...setting });
     faults.start();
-    await new Promise<void>((resolve) => world.time.timers.after(FAULTY_MS, resolve));
+    await sleep(world.time.timers, FAULTY_MS);
     faults.heal();
   }
 

@@ -1,5 +1,6 @@
 import type { MetadataImage } from '@milena/metadata';
 import type { Endpoint } from '@milena/model';
+import { sleep } from '@milena/platform';
 import type { SeededRandom } from '@milena/platform/testing';
 import { checkReplicasEqual, checkReplicasMatch } from '../checkers/partition-replicas';
 import { drawDurabilityGuarantee, type DurabilityGuarantee } from '../durability-guarantee';
@@ -161,7 +162,7 @@ class MigrationRun {
       this.#mix,
     );
     faults.start();
-    await new Promise<void>((resolve) => world.time.timers.after(FAULTY_MS, resolve));
+    await sleep(world.time.timers, FAULTY_MS);
     faults.heal();
     cluster.zookeeper.ensemble.settle();
   }

@@ -1,3 +1,4 @@
+import { sleep } from '@milena/platform';
 import type { SeededRandom } from '@milena/platform/testing';
 import { drawFaultMix } from '../faults/fault-mix';
 import { FaultInjector } from '../faults/fault-injector';
@@ -117,7 +118,7 @@ function drawReaders(world: World, quorum: SimulatedQuorum): IndexReaders {
 async function createOnce(world: World, workload: AdminWorkload): Promise<boolean> {
   for (let attempt = 0; attempt < 20; attempt += 1) {
     if (await workload.create(attempt === 0 ? 'after-healing' : `after-healing-${attempt}`)) return true;
-    await new Promise<void>((resolve) => world.time.timers.after(100, resolve));
+    await sleep(world.time.timers, 100);
   }
   return false;
 }

@@ -1,3 +1,4 @@
+import { sleep } from '@milena/platform';
 import type { SeededRandom } from '@milena/platform/testing';
 import { checkReplicasEqual, checkReplicasMatch } from '../checkers/partition-replicas';
 import { drawDurabilityGuarantee, type DurabilityGuarantee } from '../durability-guarantee';
@@ -148,7 +149,7 @@ class ZookeeperModeRun {
 
   async #isRaised(epoch: number): Promise<void> {
     const { timers } = this.world.time;
-    while (this.cluster.writer.epoch === epoch) await new Promise<void>((resolve) => timers.after(5, resolve));
+    while (this.cluster.writer.epoch === epoch) await sleep(timers, 5);
   }
 
   #until(pass: Pass, withinMs: number, complaint: string, done: Promise<unknown>): Promise<void> {

@@ -4,6 +4,7 @@ import { placementLimits, type SetBrokerModeRequest } from '@milena/controller';
 import { createActiveControllerChannel, type ActiveControllerChannel } from '@milena/controller-client';
 import { isActiveBroker, isBalanceActive, type MetadataImage } from '@milena/metadata';
 import { addOffset, randomUuid, runAtOnce } from '@milena/model';
+import { sleep } from '@milena/platform';
 import type { SeededRandom } from '@milena/platform/testing';
 import type { BrokerNode } from '../nodes/broker-node';
 import type { ControllerNode } from '../nodes/controller-node';
@@ -189,7 +190,7 @@ export class BalancingOperator {
   }
 
   #pause(ms: number): Promise<void> {
-    return new Promise((resolve) => this.options.world.time.timers.after(ms, resolve));
+    return sleep(this.options.world.time.timers, ms);
   }
 }
 

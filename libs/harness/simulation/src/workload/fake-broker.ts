@@ -9,6 +9,7 @@ import {
 import type { ActiveControllerChannel } from '@milena/controller-client';
 import type { MetadataImage, SupportedFeature } from '@milena/metadata';
 import { offset, success, uuidFromBytes, type Result, type Uuid } from '@milena/model';
+import { sleep } from '@milena/platform';
 import type { MemoryServer, SeededRandom } from '@milena/platform/testing';
 import type { ChoiceStream } from '../choices/choice-stream';
 import type { World } from '../world';
@@ -270,6 +271,6 @@ export class FakeBroker {
   }
 
   #pause(ms: number): Promise<void> {
-    return new Promise((resolve) => this.options.world.time.timers.after(ms, resolve));
+    return sleep(this.options.world.time.timers, ms);
   }
 }

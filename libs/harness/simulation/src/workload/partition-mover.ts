@@ -1,6 +1,7 @@
 import { alterPartitionReassignmentsRpc } from '@milena/cluster-protocol';
 import type { ActiveControllerChannel } from '@milena/controller-client';
 import type { TopicPartition } from '@milena/model';
+import { sleep } from '@milena/platform';
 import type { SeededRandom } from '@milena/platform/testing';
 import type { ChoiceStream } from '../choices/choice-stream';
 import type { World } from '../world';
@@ -56,7 +57,7 @@ export class PartitionMover {
     const { partitions, brokerIds, world } = this.options;
     for (const partition of partitions) {
       while (!(await this.#move(partition, brokerIds))) {
-        await new Promise<void>((resolve) => world.time.timers.after(RETRY_MS, resolve));
+        await sleep(world.time.timers, RETRY_MS);
       }
     }
   }

@@ -2,6 +2,7 @@ import { brokerHeartbeatRpc, registerBrokerRpc } from '@milena/cluster-protocol'
 import type { ActiveControllerChannel } from '@milena/controller-client';
 import { SUPPORTED_FEATURES } from '@milena/metadata';
 import { uuidFromBytes, type Uuid } from '@milena/model';
+import { sleep } from '@milena/platform';
 import type { World } from '../world';
 
 const CALL_TIMEOUT_MS = 2000;
@@ -52,7 +53,7 @@ export function startPseudoBroker(
     return response.ok || response.error.code !== 'STALE_BROKER_EPOCH';
   }
 
-  const pause = (ms: number): Promise<void> => new Promise((resolve) => world.time.timers.after(ms, resolve));
+  const pause = (ms: number): Promise<void> => sleep(world.time.timers, ms);
   async function live(): Promise<never> {
     let epoch: number | undefined;
     for (;;) {

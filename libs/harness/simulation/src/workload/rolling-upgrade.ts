@@ -8,6 +8,7 @@ import {
   type MetadataRecord,
   type SupportedFeature,
 } from '@milena/metadata';
+import { sleep } from '@milena/platform';
 import type { SeededRandom } from '@milena/platform/testing';
 import type { ChoiceStream } from '../choices/choice-stream';
 import type { Machine } from '../machine';
@@ -156,7 +157,7 @@ export class RollingUpgrade {
   async #raise(controllers: ActiveControllerChannel): Promise<void> {
     const { world } = this;
     for (let next = 0; next < FINAL_LEVELS.length && !this.#stopped;) {
-      await new Promise<void>((resolve) => world.time.timers.after(this.#random.below(500), resolve));
+      await sleep(world.time.timers, this.#random.below(500));
       const update = FINAL_LEVELS[next];
       if (update === undefined) return;
       const outcome = await callController(controllers, updateFeaturesRpc, {

@@ -1,5 +1,6 @@
 import { createTopicsRpc } from '@milena/cluster-protocol';
 import type { Endpoint } from '@milena/model';
+import { sleep } from '@milena/platform';
 import type { SeededRandom } from '@milena/platform/testing';
 import type { World } from '../world';
 import { channelFromOutside } from './channel-from-outside';
@@ -41,6 +42,6 @@ export async function createTopics(
     const responses = outcome.ok ? createTopicsRpc.decodeResponse(outcome.value).topics : [];
     const isThere = responses.map(({ result }) => result.ok || result.error.code === 'TOPIC_ALREADY_EXISTS');
     if (isThere.length === topics.length && !isThere.includes(false)) return channel.close();
-    await new Promise<void>((resolve) => timers.after(100, resolve));
+    await sleep(timers, 100);
   }
 }

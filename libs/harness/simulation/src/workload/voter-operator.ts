@@ -1,5 +1,6 @@
 import type { ActiveControllerChannel } from '@milena/controller-client';
 import { unreachable, type ErrorName } from '@milena/model';
+import { sleep } from '@milena/platform';
 import type { SeededRandom } from '@milena/platform/testing';
 import type { VoterEntry } from '@milena/record-batch';
 import type { ChoiceStream } from '../choices/choice-stream';
@@ -94,7 +95,7 @@ export class VoterOperator {
       const repair = changesVoters ? undefined : this.#nextRepair();
       if (repair?.do === 'remove voter') await this.#removeById(repair.id);
       if (repair?.do === 'add voter') await this.#add(repair.id);
-      await new Promise<void>((resolve) => world.time.timers.after(100, resolve));
+      await sleep(world.time.timers, 100);
     }
   }
 
@@ -115,7 +116,7 @@ export class VoterOperator {
           ? await this.#remove(removed)
           : newcomer === undefined || (await this.#add(newcomer.nodeId));
       if (isDone) return true;
-      await new Promise<void>((resolve) => this.options.world.time.timers.after(50, resolve));
+      await sleep(this.options.world.time.timers, 50);
     }
     return false;
   }

@@ -1,7 +1,7 @@
 import type { NodeConfig } from '@milena/config';
 import { createChannelCache, type ChannelCache } from '@milena/controller-client';
 import { endpointText, randomUuid, type Uuid } from '@milena/model';
-import { noMeter, noTracer, type Logger, type Platform } from '@milena/platform';
+import { noMeter, noTracer, sleep, type Logger, type Platform } from '@milena/platform';
 import { createNodePlatform } from '@milena/platform-node';
 import { formatStorage, readMetaProperties } from '@milena/raft-driver';
 import {
@@ -135,7 +135,7 @@ class AutoFormatter implements Service {
       if (reason !== this.#reason) this.platform.logger.info('waiting to format the log directories', { reason });
       this.#reason = reason;
       previous = latest;
-      await new Promise<void>((resolve) => this.platform.timers.after(SURVEY_INTERVAL_MS, resolve));
+      await sleep(this.platform.timers, SURVEY_INTERVAL_MS);
     }
     return undefined;
   }

@@ -10,6 +10,7 @@ import {
   type Result,
   type TopicPartition,
 } from '@milena/model';
+import { sleep } from '@milena/platform';
 import { describeProducer } from '@milena/replication';
 
 /** Shorter than the timeout of the gateway's call, so that the gateway gets the broker's error. */
@@ -42,7 +43,7 @@ export async function listOpenTransactions(
     .filter(({ isLeader, topicPartition }) => isLeader && (topic === '' || topicPartition.topic === topic));
   const open: PartitionProducer[] = [];
   for (const [index, { topicPartition }] of led.entries()) {
-    if ((index + 1) % SLICE_PARTITIONS === 0) await new Promise<void>((resolve) => platform.timers.after(0, resolve));
+    if ((index + 1) % SLICE_PARTITIONS === 0) await sleep(platform.timers, 0);
     const producers = producersOf(replicaManager, topicPartition);
     for (const each of producers.ok ? producers.value : [])
       if (each.currentTxnStartOffset !== NO_OFFSET && each.lastTimestamp <= newestMs) open.push(each);

@@ -6,7 +6,7 @@ import {
   type RegisterBrokerResponse,
 } from '@milena/controller';
 import { success, type Result, type Uuid } from '@milena/model';
-import type { TraceContext } from '@milena/platform';
+import { sleep, type TraceContext } from '@milena/platform';
 import type { BrokerRegistration } from '@milena/metadata';
 import type { QuorumController } from '../quorum-controller';
 import type { ControllerApi } from './controller-api';
@@ -59,7 +59,7 @@ async function register(
     if (step.kind === 'registered') return success(success({ brokerEpoch: step.brokerEpoch }));
     ({ vacating } = step);
     // A step without records did not wait for a commit, so yield to the event loop.
-    await new Promise<void>((resolve) => controller.options.platform.timers.after(0, resolve));
+    await sleep(controller.options.platform.timers, 0);
   }
 }
 

@@ -1,7 +1,7 @@
 import type { Rpc } from '@milena/cluster-protocol';
 import { OFFSETS_TOPIC, type MetadataImage } from '@milena/metadata';
 import { failure, groupPartition, NO_NODE, success, type ErrorName, type Failure, type Result } from '@milena/model';
-import type { Timers } from '@milena/platform';
+import { sleep } from '@milena/platform';
 import type { AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { groupName } from '../requests/resource-name';
@@ -48,7 +48,7 @@ export async function callCoordinator<Request, Response>(
     if (response.ok) return response;
     if (!RETRIABLE_ERRORS.has(response.error.code) || clock.monotonicMs() >= deadline)
       return ofGroup(response.error, groupId);
-    await pause(timers);
+    await sleep(timers, RETRY_BACKOFF_MS);
   }
 }
 
@@ -64,8 +64,4 @@ export function coordinatorOf(image: MetadataImage, groupId: string): Result<num
 
 function ofGroup(failed: Failure, groupId: string): { readonly ok: false; readonly error: Failure } {
   return { ok: false, error: { ...failed, about: { group: groupName(groupId), ...failed.about } } };
-}
-
-function pause(timers: Timers): Promise<void> {
-  return new Promise((resolve) => void timers.after(RETRY_BACKOFF_MS, resolve));
 }

@@ -9,6 +9,7 @@ import {
 } from '@milena/cluster-protocol';
 import type { MetadataRecord } from '@milena/metadata';
 import { failure, success } from '@milena/model';
+import { sleep } from '@milena/platform';
 import { broker, GatewayFixture, served, testUuid } from '../testing/gateway-fixture';
 
 const controller = (controllerId: number): MetadataRecord => ({
@@ -63,7 +64,7 @@ it.each([
   });
   const server = fixture.network.join(host).server(port);
   server.unary(rpc.method, async () => {
-    await new Promise<void>((resolve) => fixture.time.timers.after(10_000, resolve));
+    await sleep(fixture.time.timers, 10_000);
     return success(rpc.encodeResponse(diagnostics));
   });
   server.start();

@@ -1,7 +1,7 @@
 import { MalformedInput } from '@milena/bytes';
 import type { StoredBatches } from '@milena/cluster-protocol';
 import { failure, success, type Result, type TopicPartition } from '@milena/model';
-import type { Platform } from '@milena/platform';
+import { sleep, type Platform } from '@milena/platform';
 import {
   BATCH_HEADER_BYTES,
   batchesOf,
@@ -93,7 +93,7 @@ export class BatchScanner {
 
   async #pause(): Promise<void> {
     const { clock, timers } = this.platform;
-    await new Promise<void>((resolve) => timers.after(0, resolve));
+    await sleep(timers, 0);
     this.#sliceEndMs = clock.monotonicMs() + SLICE_MS;
   }
 }

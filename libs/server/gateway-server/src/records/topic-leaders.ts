@@ -1,6 +1,7 @@
 import { getLogRangesRpc, type PartitionResults, type Rpc, type TopicAccess } from '@milena/cluster-protocol';
 import type { TopicImage } from '@milena/metadata';
 import { errorInfo, failure, NO_NODE, success, type Failure, type Result } from '@milena/model';
+import { sleep } from '@milena/platform';
 import { ReadConsistency } from '@milena/proto';
 import type { AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
@@ -121,7 +122,7 @@ export class TopicLeaders {
     for (;;) {
       const failed = [...results].flatMap(([index, each]) => (!each.ok && isTransient(each.error) ? [index] : []));
       if (failed.length === 0 || clock.monotonicMs() >= deadlineMs) return results;
-      await new Promise<void>((resolve) => timers.after(RETRY_BACKOFF_MS, resolve));
+      await sleep(timers, RETRY_BACKOFF_MS);
       const topic = this.current();
       if (!topic.ok) return new Map([...results, ...failed.map((partition) => [partition, topic] as const)]);
       for (const [partition, result] of await this.send(failed, request)) results.set(partition, result);

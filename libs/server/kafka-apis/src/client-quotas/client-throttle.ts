@@ -2,7 +2,7 @@ import type { ServerConfig } from '@milena/config-schema';
 import { fetch, produce, shareFetch, type ResponseInputOf } from '@milena/kafka-protocol';
 import type { MetadataImage } from '@milena/metadata';
 import { failure, success, type Result } from '@milena/model';
-import type { Counter, Platform } from '@milena/platform';
+import { sleep, type Counter, type Platform } from '@milena/platform';
 import { clientLimit, createQuotaBuckets, type QuotaBuckets, type ClientQuotaKey } from '@milena/security';
 import type { ClientConnection } from '../client-connection';
 
@@ -69,7 +69,7 @@ export class ClientThrottle {
     if (owed !== undefined && this.broker.image().hasClientQuotas) this.#spend(owed, client, 0);
     if (!this.#pausedUntilMs.has(connection)) return undefined;
     const leftMs = this.#pauseMs(connection);
-    if (leftMs > 0) return new Promise((resolve) => this.broker.platform.timers.after(leftMs, resolve));
+    if (leftMs > 0) return sleep(this.broker.platform.timers, leftMs);
     this.#pausedUntilMs.delete(connection);
     return undefined;
   }

@@ -1,6 +1,6 @@
 import { failure, success, type Result } from '@milena/model';
 import { compilePattern } from '@milena/patterns';
-import type { Timers } from '@milena/platform';
+import { sleep, type Timers } from '@milena/platform';
 
 /** Work between two yields to the event loop, measured as id length times pattern cost. */
 const STEP_WORK = 200_000;
@@ -24,7 +24,7 @@ export async function matchingIds<T extends { readonly transactionalId: string }
     }
     work += pattern.cost * length;
     if (work > STEP_WORK) {
-      await new Promise<void>((resolve) => timers.after(0, resolve));
+      await sleep(timers, 0);
       work = 0;
     }
     if (pattern.matches(transaction.transactionalId)) found.push(transaction);

@@ -1,5 +1,5 @@
 import { failure, success, type Result } from '@milena/model';
-import type { Timers } from '@milena/platform';
+import { sleep, type Timers } from '@milena/platform';
 import type { BrokerDirectories } from './broker-directories';
 
 /** A `*-stray` directory in one of a broker's log directories. */
@@ -42,7 +42,7 @@ export class BrokerStrays {
       const deleted = await directory.logs.deleteStray(name);
       if (!deleted.ok) return deleted;
       // A removal blocks the event loop, so heartbeats and requests get a turn after each.
-      await new Promise<void>((resolve) => this.timers.after(0, resolve));
+      await sleep(this.timers, 0);
     }
     return success(strays);
   }

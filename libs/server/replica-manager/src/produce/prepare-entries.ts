@@ -1,4 +1,4 @@
-import type { Clock, Compressor, Timers } from '@milena/platform';
+import { sleep, type Clock, type Compressor, type Timers } from '@milena/platform';
 import { REJECTED_RECORDS_MAX, type BatchResult } from '@milena/record-batch';
 import type { AppendRequest } from './append-request';
 import type { HostedPartitions } from '../partition/hosted-partitions';
@@ -71,7 +71,7 @@ function createSlices({ clock, timers }: PrepareContext) {
   let usedMs = 0;
   return function inSlice<T>(work: () => T | Promise<T>): T | Promise<T> {
     if (usedMs > SLICE_MS) {
-      return new Promise<void>((resolve) => timers.after(0, resolve)).then(() => {
+      return sleep(timers, 0).then(() => {
         usedMs = 0;
         return inSlice(work);
       });

@@ -10,6 +10,7 @@ import { layeredServerConfig } from '@milena/config-schema';
 import type { GroupConfigs } from '@milena/coordinator-runtime';
 import { SHARE_VERSION_FEATURE, type MetadataImage } from '@milena/metadata';
 import { NO_EPOCH, NO_NODE, timestampMs, ZERO_OFFSET, type ErrorName } from '@milena/model';
+import { sleep } from '@milena/platform';
 import { encodeBatch, type NewRecord } from '@milena/record-batch';
 import type { Partition } from '@milena/replica-manager';
 import type { UndeliverableRecords } from '@milena/share-partitions';
@@ -122,7 +123,7 @@ export class DeadLetters {
       const leftMs = Math.max(1, untilMs - clock.monotonicMs());
       const error = await this.#appendOnce(topic, index, { batch: encodeBatch(batch), leftMs });
       if (!isRetriable(error) || clock.monotonicMs() + RETRY_MS > untilMs) return error;
-      await new Promise<void>((resolve) => timers.after(RETRY_MS, resolve));
+      await sleep(timers, RETRY_MS);
     }
   }
 

@@ -1,6 +1,6 @@
 import { createSnapshotDelta, emptyImage, encodeMetadataRecord, type MetadataImage } from '@milena/metadata';
 import { addOffset, failure, randomUuid, type Offset, type Result } from '@milena/model';
-import type { CallOrigin, Platform } from '@milena/platform';
+import { sleep, type CallOrigin, type Platform } from '@milena/platform';
 import type { MetadataLog } from '@milena/raft-driver';
 import {
   recoveryWrites,
@@ -104,7 +104,7 @@ export class ControllerLog extends LogWithoutQuorum implements MetadataLog {
     const records = loaded.records.map((record) => Buffer.from(encodeMetadataRecord(record)));
     const id = { offset: this.end, epoch: won.epoch };
     const steps = this.listener?.onSnapshot({ id, timestamp: clock.wallMs(), batches: () => [{ records }] }) ?? [];
-    for (const _ of steps) await new Promise<void>((resolve) => timers.after(0, resolve));
+    for (const _ of steps) await sleep(timers, 0);
     this.#leadership = leadership;
     this.listener?.onLeader(won.epoch, this.end, failover.startLeaderElections());
     void leadership.over.then(() => this.listener?.onResigned(won.epoch));

@@ -1,7 +1,7 @@
 import { leaderAndIsrRpc, stopReplicaRpc, updateMetadataRpc } from '@milena/cluster-protocol';
 import type { BrokerRegistration } from '@milena/metadata';
 import type { Failure, Result } from '@milena/model';
-import type { Channel, Connector, Platform, TraceContext } from '@milena/platform';
+import { sleep, type Channel, type Connector, type Platform, type TraceContext } from '@milena/platform';
 import { BrokerPushes, type ImageChange, type PushRequest } from '@milena/zookeeper-controller';
 import { pushedOffset } from '../metadata-offsets';
 import { CLIENT_RECORDS_FEATURE } from './client-records-feature';
@@ -122,7 +122,7 @@ export class BrokerPusher {
         broker: this.broker.id,
         why: outcome.error.message,
       });
-      await new Promise<void>((resolve) => platform.timers.after(RETRY_PAUSE_MS, resolve));
+      await sleep(platform.timers, RETRY_PAUSE_MS);
     }
     return undefined;
   }

@@ -1,7 +1,7 @@
 import { leaderAndIsrRpc, stopReplicaRpc, updateMetadataRpc } from '@milena/cluster-protocol';
 import { encodeMetadataRecord } from '@milena/metadata';
 import { addOffset, failure, NO_OFFSET, success, type Offset, type Result } from '@milena/model';
-import type { Platform, ServiceHost, TraceContext } from '@milena/platform';
+import { sleep, type Platform, type ServiceHost, type TraceContext } from '@milena/platform';
 import type { MetadataLog } from '@milena/raft-driver';
 import { PushInbox, type PushedChange } from '@milena/zookeeper-controller';
 import { LogWithoutQuorum } from '../log-without-quorum';
@@ -89,7 +89,7 @@ export class PushedMetadataLog extends LogWithoutQuorum implements MetadataLog {
         ...(trace === undefined ? {} : { trace: { parent: trace, nodeName: `broker ${this.nodeId}` } }),
       });
     }
-    for (const _ of steps ?? []) await new Promise<void>((resolve) => this.platform.timers.after(0, resolve));
+    for (const _ of steps ?? []) await sleep(this.platform.timers, 0);
     this.listener?.onDelivered(this.end);
   }
 }

@@ -1,5 +1,5 @@
 import { endpointText, failure, success, type Result } from '@milena/model';
-import type { Clock, Logger, Timers } from '@milena/platform';
+import { sleep, type Clock, type Logger, type Timers } from '@milena/platform';
 import {
   brokerBody,
   callTo,
@@ -48,7 +48,7 @@ export class BrokerZnode {
   /** Resolves to the broker epoch once the broker is registered. See the broker server's `Registrar`. */
   async registered(formerEpoch?: number): Promise<Result<number> | undefined> {
     if (formerEpoch !== undefined && formerEpoch === this.#epoch) {
-      await this.#pause(SAME_AGAIN_MS);
+      await sleep(this.options.platform.timers, SAME_AGAIN_MS);
     }
     while (this.#outcome === undefined && !this.#isClosed) await this.#change();
     return this.#isClosed ? undefined : this.#outcome;
@@ -87,7 +87,7 @@ export class BrokerZnode {
       if (isPermanentError(made.error)) {
         this.#settle(this.#createError(made.error));
         // Back off: an immediate retry would fail the same way.
-        await this.#pause(RECHECK_MS);
+        await sleep(this.options.platform.timers, RECHECK_MS);
         return false;
       }
       // Check the time before the read, because a delayed response describes an earlier state.
@@ -135,10 +135,6 @@ export class BrokerZnode {
     this.#epoch = outcome.ok ? outcome.value : undefined;
     this.#notifyWaiters();
     return outcome.ok;
-  }
-
-  #pause(ms: number): Promise<void> {
-    return new Promise((resolve) => this.options.platform.timers.after(ms, resolve));
   }
 
   #change(): Promise<void> {

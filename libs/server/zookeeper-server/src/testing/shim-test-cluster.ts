@@ -7,7 +7,7 @@ import {
 } from '@milena/cluster-protocol';
 import { encodeMetadataRecord, type MetadataRecord, type ZnodesImage } from '@milena/metadata';
 import { failure, offset, runAtOnce, timestampMs, ZERO_UUID } from '@milena/model';
-import type { TraceContext, UnaryOutcome } from '@milena/platform';
+import { sleep, type TraceContext, type UnaryOutcome } from '@milena/platform';
 import { createVirtualTime, type RecordingTracer, type VirtualTime } from '@milena/platform/testing';
 import type { MetadataLogListener } from '@milena/raft-driver';
 import { decideAttach, decideExpiry, decideWrites, SessionLeases } from '@milena/zookeeper';
@@ -191,7 +191,7 @@ export class ShimTestCluster {
   }
 
   #pause(ms: number): Promise<void> {
-    return new Promise((resolve) => this.time.timers.after(ms, resolve));
+    return sleep(this.time.timers, ms);
   }
 }
 

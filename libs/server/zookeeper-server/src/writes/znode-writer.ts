@@ -1,5 +1,5 @@
 import { writeZnodesRpc } from '@milena/cluster-protocol';
-import type { Platform, Span } from '@milena/platform';
+import { sleep, type Platform, type Span } from '@milena/platform';
 import type { ClientWrites, WriteZnodesResponse } from '@milena/zookeeper';
 import type { CallController } from '../call-controller';
 import { traceBatch } from '../tracing/batch-trace';
@@ -85,7 +85,7 @@ export class ZnodeWriter {
     });
     this.#onGathered = undefined;
     // Yield once, so that the last client's pipelined requests join the call.
-    await new Promise<void>((resolve) => this.platform.timers.after(0, resolve));
+    await sleep(this.platform.timers, 0);
   }
 
   async #call(): Promise<void> {

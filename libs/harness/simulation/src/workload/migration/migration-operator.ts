@@ -7,6 +7,7 @@ import {
 } from '@milena/cluster-protocol';
 import type { ActiveControllerChannel } from '@milena/controller-client';
 import { invariant, type Result } from '@milena/model';
+import { sleep } from '@milena/platform';
 import type { SeededRandom } from '@milena/platform/testing';
 import { callTo } from '@milena/zookeeper';
 import { forcedRelease, type MigrationStatus } from '@milena/zookeeper-controller';
@@ -174,6 +175,6 @@ export class MigrationOperator {
   }
 
   #pause(ms: number): Promise<void> {
-    return new Promise((resolve) => this.options.world.time.timers.after(ms, resolve));
+    return sleep(this.options.world.time.timers, ms);
   }
 }

@@ -1,4 +1,5 @@
 import { unreachable } from '@milena/model';
+import { sleep } from '@milena/platform';
 import type { SeededRandom } from '@milena/platform/testing';
 import { callTo, loggedSessionId, partitionStateBody, readPartitionStateBody } from '@milena/zookeeper';
 import { CONTROLLER_PATH } from '@milena/zookeeper-controller';
@@ -106,6 +107,6 @@ export class ZookeeperOperator {
   }
 
   #pause(ms: number): Promise<void> {
-    return new Promise((resolve) => this.options.world.time.timers.after(ms, resolve));
+    return sleep(this.options.world.time.timers, ms);
   }
 }

@@ -2,6 +2,7 @@ import { materializeBytes } from '@milena/bytes';
 import { topicRecords } from '@milena/kafka-apis/testing';
 import { SHARE_VERSION_FEATURE, type MetadataRecord } from '@milena/metadata';
 import { failure, offset, producerId, timestampMs } from '@milena/model';
+import { sleep } from '@milena/platform';
 import { batchesOf, decodeRecords, encodeBatch, encodeTransactionMarker } from '@milena/record-batch';
 import type { BrokerReplicas } from '@milena/replica-manager';
 import type { ShareMemberFetch } from '@milena/share-coordinator';
@@ -228,7 +229,7 @@ describe('a share group', () => {
     let writes = 0;
     persister.write = async (request) => {
       if (++writes > 1) return write(request);
-      await new Promise<void>((resolve) => brokers.time.timers.after(800, resolve));
+      await sleep(brokers.time.timers, 800);
       return 'COORDINATOR_NOT_AVAILABLE';
     };
     expect(await brokers.take(1, 'm', 0)).toEqual([]);
