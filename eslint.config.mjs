@@ -130,6 +130,7 @@ export default tseslint.config(
       '.runtime/**',
       '.milena/**',
       'libs/format/proto/src/gen/**',
+      'libs/format/proto/src/descriptor-set.js',
       '**/node_modules/**',
     ],
   },

@@ -1,13 +1,14 @@
 // The services, messages and enums of the admin API with their comments, read from the descriptors that reflection serves.
 import { createFileRegistry, fromBinary } from '@bufbuild/protobuf';
 import { FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt';
+import { sourcePath } from '../build/descriptors.mjs';
 import { loadSource } from './load-source.mjs';
 
 export const adminPackage = 'milena.admin.v1';
 
 /** Returns the descriptors of the admin API. Nested messages and enums are listed too; each list is sorted by name. */
 export async function loadAdminApi() {
-  const { DESCRIPTOR_SET } = await loadSource('libs/format/proto/src/gen/descriptor-set.ts');
+  const { DESCRIPTOR_SET } = await loadSource('libs/format/proto/src/descriptor-set.js');
   const registry = createFileRegistry(fromBinary(FileDescriptorSetSchema, Buffer.from(DESCRIPTOR_SET, 'base64')));
   const types = [...registry]
     .filter(({ file }) => file.proto.package === adminPackage)
@@ -26,26 +27,4 @@ export function commentOf(element) {
   const { sourceCodeInfo } = (element.file ?? element.parent.file).proto;
   const location = sourceCodeInfo.location.find((each) => `${each.path}` === path);
   return (location?.leadingComments ?? '').replace(/^ /gm, '').trim();
-}
-
-/** Returns an element's path in SourceCodeInfo: pairs of a field number of descriptor.proto and an index. */
-function sourcePath({ kind, proto, parent, file }) {
-  const inParent = (number, list) => [...sourcePath(parent), number, parent.proto[list].indexOf(proto)];
-  const inFile = (number, list) => [number, file.proto[list].indexOf(proto)];
-  switch (kind) {
-    case 'service':
-      return inFile(6, 'service');
-    case 'rpc':
-      return inParent(2, 'method');
-    case 'message':
-      return parent ? inParent(3, 'nestedType') : inFile(4, 'messageType');
-    case 'enum':
-      return parent ? inParent(4, 'enumType') : inFile(5, 'enumType');
-    case 'field':
-      return inParent(2, 'field');
-    case 'oneof':
-      return inParent(8, 'oneofDecl');
-    default:
-      return inParent(2, 'value');
-  }
 }

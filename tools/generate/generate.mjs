@@ -6,6 +6,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { updateDescriptorSet } from '../build/descriptor-set.mjs';
 import { adminApiPage, renderAdminApiPage } from './admin-api.mjs';
 import { cliPage, renderCliPage } from './cli.mjs';
 import { configurationPage, renderConfigurationPage } from './configuration.mjs';
@@ -13,7 +14,6 @@ import { renderDashboards } from './dashboards.mjs';
 import { licencesPage, renderLicencesPage } from './licences.mjs';
 import { packageNamesModule, renderPackageNames } from './package-names.mjs';
 import { renderCoveragePages } from './protocol-coverage.mjs';
-import { descriptorModule, renderDescriptorModule } from './descriptors.mjs';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 const buf = join(root, 'node_modules', '@bufbuild', 'buf', 'bin', 'buf');
@@ -41,12 +41,6 @@ function staleFiles(fresh, checkedIn) {
   return [...paths].filter((path) => fresh.get(path) !== checkedIn.get(path)).sort();
 }
 
-/** Generates the code from the protos below `target`. */
-function generateCode(target) {
-  run('generate', '--output', target);
-  writeFileSync(join(target, generated, descriptorModule), renderDescriptorModule(run));
-}
-
 /** Generated pages by path, rendered by code that needs what is generated from the protos. */
 async function renderPages() {
   return new Map([
@@ -66,7 +60,7 @@ run('format', ...(check ? ['--diff', '--exit-code'] : ['--write']), 'proto');
 if (check) {
   const target = mkdtempSync(join(tmpdir(), 'milena-generate-'));
   try {
-    generateCode(target);
+    run('generate', '--output', target);
     const stale = staleFiles(contents(join(target, generated)), contents(join(root, generated))).map((path) =>
       join(generated, path),
     );
@@ -79,6 +73,7 @@ if (check) {
     rmSync(target, { recursive: true, force: true });
   }
 } else {
-  generateCode(root);
+  run('generate');
+  await updateDescriptorSet();
   for (const [path, text] of await renderPages()) writeFileSync(path, text);
 }

@@ -6,10 +6,15 @@
 import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { updateDescriptorSet } from '../build/descriptor-set.mjs';
 import { bootstrap, root, runtimeEnvironment, runtimeNode } from './bootstrap.mjs';
 
 const omitsDev = process.argv[2] === '--omit-dev';
 bootstrap({ omitsDev });
+// The command still runs: it may be `npm run generate`, which repairs the generated code after a merge conflict.
+await updateDescriptorSet().catch((error) =>
+  console.error(`milena: failed to build the descriptor set: ${error.message}`),
+);
 const [command, ...args] = process.argv.slice(omitsDev ? 3 : 2);
 const script = /\.[cm]?js$/.test(command) ? command : join('node_modules', '.bin', command);
 if (!existsSync(join(root, script))) {

@@ -61,7 +61,7 @@ async function findCoordinator(bootstrap) {
 
 /** Returns the methods of the admin API, by `Service/Method`. */
 export async function adminMethods() {
-  const { DESCRIPTOR_SET } = await loadSource('libs/format/proto/src/gen/descriptor-set.ts');
+  const { DESCRIPTOR_SET } = await loadSource('libs/format/proto/src/descriptor-set.js');
   const registry = createFileRegistry(fromBinary(FileDescriptorSetSchema, Buffer.from(DESCRIPTOR_SET, 'base64')));
   const services = [...registry].filter(({ typeName }) => typeName.startsWith(`${adminPackage}.`));
   const methods = services.flatMap((service) => (service.kind === 'service' ? service.methods : []));

@@ -120,6 +120,14 @@ describe.each(REFLECTION_METHODS)('server reflection, %s', (reflectionMethod) =>
     expect(sourceCodeInfo?.location.map(({ leadingComments }) => leadingComments)).toContain(' Creates a topic.\n');
   });
 
+  it('carries the comments of imported protos', async () => {
+    send({ case: 'fileContainingSymbol', value: 'google.protobuf.Timestamp' });
+    await responded(1);
+    const { sourceCodeInfo } = linked(0).getFile('google/protobuf/timestamp.proto')!.proto;
+    const nanos = sourceCodeInfo?.location.find(({ path }) => `${path}` === '4,0,2,1');
+    expect(nanos?.leadingComments).toMatch(/^ Non-negative fractions of a second/);
+  });
+
   it('returns an error response for an unknown name and keeps the stream open', async () => {
     send({ case: 'fileContainingSymbol', value: 'milena.admin.v1.NoService' });
     send({ case: 'fileByFilename', value: '../../etc/passwd' });
