@@ -1,28 +1,40 @@
 import { addAdopt } from '@milena/adopt-commands';
-import { prepareConnections, type ProgramContext } from '@milena/cli-runtime';
+import { MilenaCommand, prepareConnections, type ProgramContext } from '@milena/cli-runtime';
 import { addMigrateCommands } from '@milena/migrate-commands';
 import { MILENA_VERSION } from '@milena/model';
-import { Command, Help } from 'commander';
-import { addAdminCommands } from './commands/add-admin-commands';
+import { Help } from 'commander';
+import { addAcl } from './commands/acl/acl-definitions';
+import { addAudit } from './commands/audit/audit-definitions';
 import { addBroker } from './commands/broker/broker-definitions';
+import { addCluster } from './commands/cluster/cluster-definitions';
 import { addConfig } from './commands/config/config-definitions';
-import { addExamples } from './commands/examples';
+import { addDebug } from './commands/debug/debug-definitions';
 import { addFeatures } from './commands/features/features-definitions';
 import { addGroup } from './commands/group/group-definitions';
 import { addMetadata } from './commands/metadata/metadata-definitions';
+import { addNode } from './commands/node/node-definitions';
 import { addQuorum } from './commands/quorum/quorum-definitions';
+import { addQuota } from './commands/quota/quota-definitions';
 import { addRecords } from './commands/records/record-definitions';
 import { addSecurity } from './commands/security/security-definitions';
 import { addServer } from './commands/server/server-definitions';
+import { addStorage } from './commands/storage/storage-definitions';
 import { addTopic } from './commands/topic/topic-definitions';
+import { addTransaction } from './commands/transaction/transaction-definitions';
+import { addUser } from './commands/user/user-definitions';
+import { addZnode } from './commands/znode/znode-definitions';
 import { addCompletion } from './completion/completion-definition';
 import { addDev } from './dev/dev-definition';
 import { addLab } from './lab/lab-definition';
 
 /** Defines the CLI. Each command imports its implementation when it runs, which keeps startup fast. */
-export function createProgram(context: ProgramContext): Command {
-  const program = new Command('milena')
+export function createProgram(context: ProgramContext): MilenaCommand {
+  const program = new MilenaCommand('milena')
     .description('Run and manage Milena, a Kafka-compatible event streaming platform')
+    .example('Start a local cluster', 'milena dev')
+    .example('Create a topic, in another terminal', 'milena topic create orders --partitions 3')
+    .example('Produce a record', 'echo hello | milena produce orders')
+    .example('Print all records and exit', 'milena consume orders --exit')
     .version(MILENA_VERSION, '-V, --version', 'Print the version')
     .helpOption('-h, --help', 'Show this help')
     .helpCommand('help [command]', 'Show the help of a command')
@@ -41,15 +53,24 @@ export function createProgram(context: ProgramContext): Command {
   addConfig(program);
   addFeatures(program);
   addSecurity(program);
+  addUser(program);
+  addAcl(program);
+  addAudit(program);
   addQuorum(program, context);
   addMetadata(program);
-  addAdminCommands(program);
+  addCluster(program);
+  addNode(program);
+  addZnode(program);
+  addDebug(program);
+  addTransaction(program);
+  addQuota(program);
   addMigrateCommands(program);
   addServer(program, context);
+  addStorage(program, context);
   addAdopt(program, context);
   addCompletion(program, context);
   prepareConnections(program, context);
-  addExamples(program);
+  program.addExamplesToHelp();
   return program;
 }
 

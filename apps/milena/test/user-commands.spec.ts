@@ -2,7 +2,7 @@ import { connectToBroker, type KafkaClient } from '@milena/cli-runtime/kafka';
 import { alterUserScramCredentials, describeUserScramCredentials } from '@milena/kafka-protocol';
 import { endpointText, type Endpoint } from '@milena/model';
 import { salted } from '../src/commands/security/credentials';
-import { setUser } from '../src/commands/security/user-commands';
+import { setUser } from '../src/commands/user/user-commands';
 import { commandOutcome } from './command-outcome';
 import { InProcessCluster } from './in-process-cluster';
 

@@ -19,6 +19,9 @@ export const covers = [
   'libs/server/controller-server/src/balancing/',
   'libs/server/gateway-server/src/balancing/',
   'apps/milena/src/commands/balancing/',
+  'apps/milena/src/commands/broker/',
+  'apps/milena/src/commands/cluster/balance.ts',
+  'apps/milena/src/commands/topic/set-replication-factor.ts',
 ];
 
 const topic = 'orders';

@@ -1,12 +1,14 @@
-import type { ProgramContext } from '@milena/cli-runtime';
-import { Argument, type Command } from 'commander';
+import type { MilenaCommand, ProgramContext } from '@milena/cli-runtime';
+import { Argument } from 'commander';
 import { COMPLETION_SHELLS, type CompletionShell } from './completion-script';
 
 /** Adds `milena completion`, and the hidden `__complete` command that the shell runs when Tab is pressed. */
-export function addCompletion(program: Command, { environment }: ProgramContext): void {
+export function addCompletion(program: MilenaCommand, { environment }: ProgramContext): void {
   program
     .command('completion')
     .description('Print a shell completion script')
+    .example('Enable completion in the current bash session', 'source <(milena completion bash)')
+    .example('Enable completion in the current fish session', 'milena completion fish | source')
     .addArgument(new Argument('<shell>', 'Shell to print the script for').choices(COMPLETION_SHELLS))
     .action(async (shell: CompletionShell) => {
       const { completionScript } = await import('./completion-script.js');

@@ -1,14 +1,16 @@
 import { resolve } from 'node:path';
-import { count, countOrNone, repeated, type ProgramContext } from '@milena/cli-runtime';
-import { Option, type Command } from 'commander';
+import { count, countOrNone, repeated, type MilenaCommand, type ProgramContext } from '@milena/cli-runtime';
+import { Option } from 'commander';
 import { DEV_DATA } from './dev-directories';
 import type { DevOptions } from './dev-options';
 
 /** `milena dev`. */
-export function addDev(program: Command, { environment }: ProgramContext): void {
+export function addDev(program: MilenaCommand, { environment }: ProgramContext): void {
   program
     .command('dev')
     .description('Run a local development cluster')
+    .example('Start a cluster with example topics and traffic', 'milena dev --demo')
+    .example('Start three controllers and three brokers', 'milena dev --controllers 3 --brokers 3 --data .milena/three')
     .option(
       '--controllers <n>',
       'Number of controllers; if any count is above 1, each service runs in its own process',
@@ -26,7 +28,7 @@ export function addDev(program: Command, { environment }: ProgramContext): void 
     )
     .option('--set <key=value>', 'Set a config key on every node; repeatable', repeated, [])
     .option('--json', 'Print one JSON line to stdout when ready instead of the banner, and info logs to stderr', false)
-    .action(async (options: DevOptions, command: Command) => {
+    .action(async (options: DevOptions, command: MilenaCommand) => {
       const { runDev } = await import('./dev-command.js');
       const isApart = options.secure === true && command.getOptionValueSource('data') === 'default';
       runDev({ ...options, data: resolve(isApart ? `${options.data}-secure` : options.data) }, environment);

@@ -1,16 +1,17 @@
 import { tmpdir } from 'node:os';
 import { resolve } from 'node:path';
-import { count, nonNegativeInteger, outputOption, type ProgramContext } from '@milena/cli-runtime';
-import { InvalidArgumentError, Option, type Command } from 'commander';
+import { count, nonNegativeInteger, outputOption, type MilenaCommand, type ProgramContext } from '@milena/cli-runtime';
+import { InvalidArgumentError, Option } from 'commander';
 import { EXPERIMENTS, LAB_MODES, type LabOptions } from './lab-options';
 
 const PARTITIONS_MAX = 100_000;
 
 /** `milena lab`. */
-export function addLab(program: Command, { environment }: ProgramContext): void {
+export function addLab(program: MilenaCommand, { environment }: ProgramContext): void {
   program
     .command('lab')
     .description('Benchmark ZooKeeper mode against KRaft on this machine (about two minutes)')
+    .example('Compare controller failover times', 'milena lab --experiment controller-dies --plot failover.svg')
     .addOption(listOption('--partitions <n,...>', 'Cluster sizes to measure, in partitions', sizes, [100, 1_000]))
     .option('--rounds <n>', 'Runs per experiment; the median is reported', count, 1)
     .addOption(listOption('--experiment <name,...>', 'Experiments to run', listOf(EXPERIMENTS), EXPERIMENTS))

@@ -1,12 +1,14 @@
-import { repeated, type ProgramContext } from '@milena/cli-runtime';
-import type { Command } from 'commander';
+import { repeated, type MilenaCommand, type ProgramContext } from '@milena/cli-runtime';
 import type { AdoptOptions } from './adopt-options';
 
 /** Adds `milena adopt`, which works on the log directories of a stopped Apache Kafka cluster. */
-export function addAdopt(program: Command, { environment }: ProgramContext): void {
+export function addAdopt(program: MilenaCommand, { environment }: ProgramContext): void {
   program
     .command('adopt')
     .description('Turn a stopped Apache Kafka cluster into a Milena cluster in place; a dry run unless --execute')
+    .example('Plan the adoption of a stopped Kafka node', 'milena adopt --plan adoption --config server.properties')
+    .example('Adopt the nodes of this machine', 'milena adopt --plan adoption --execute')
+    .example('List what an undo would not give back to Kafka', 'milena adopt --undo --plan adoption')
     .requiredOption('--plan <directory>', 'Plan directory: written with --config, read without it')
     .option('--config <file>', "Kafka's server.properties; repeat it for every broker and controller", repeated, [])
     .option('--controllers <voters>', 'From ZooKeeper: the brokers that also become controllers, as id@host:port,...')

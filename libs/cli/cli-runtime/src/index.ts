@@ -1,9 +1,9 @@
 export { CommandFailure } from './command-failure';
 export { DEFAULT_CONTROLLER, type ConnectionFlags, type GatewayOptions } from './connection/connection-flags';
-export { AdminCommand, adminCommand, commandGroup, type Example } from './definitions/admin-command';
 export {
   addConnectionOptions,
   addControllerOptions,
+  adminCommand,
   clusterCommand,
   connectsToBrokers,
   connectsToCluster,
@@ -11,6 +11,7 @@ export {
 } from './definitions/connection-options';
 export { isoTime, pointInTime } from './definitions/iso-time';
 export { keyValues } from './definitions/key-value';
+export { MilenaCommand } from './definitions/milena-command';
 export {
   count,
   countOrNone,

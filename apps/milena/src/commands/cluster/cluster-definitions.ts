@@ -1,25 +1,48 @@
-import { adminCommand, commandGroup, type GatewayOptions } from '@milena/cli-runtime';
-import type { Command } from 'commander';
+import { adminCommand, type GatewayOptions, type MilenaCommand } from '@milena/cli-runtime';
+import { Option } from 'commander';
+import { addLimitOptions } from '../balancing/limit-options';
+import type { BalanceOptions } from './balance';
 import type { HealthOptions } from './cluster-health';
 
 /** `milena cluster`. */
-export function addClusterCommands(program: Command): void {
-  const cluster = commandGroup(program, 'cluster', 'Describe, check and balance the cluster');
-  adminCommand(cluster, {
-    name: 'health',
-    description: 'Show what is wrong and what to do; exit code 0 if healthy, 4 if degraded, 5 if unavailable',
-    methods: ['ClusterService/GetClusterHealth', 'ClusterService/WatchClusterHealth'],
-    examples: [
-      ['Check the cluster', 'milena cluster health'],
-      ['Print a report whenever the health changes', 'milena cluster health --watch'],
-    ],
-  })
+export function addCluster(program: MilenaCommand): void {
+  const cluster = program.command('cluster').description('Describe, check and balance the cluster');
+  adminCommand(
+    cluster,
+    'health',
+    'Show what is wrong and what to do; exit code 0 if healthy, 4 if degraded, 5 if unavailable',
+  )
+    .example('Check the cluster', 'milena cluster health')
+    .example('Print a report whenever the health changes', 'milena cluster health --watch')
     .option('--watch', 'Keep running, and print each report that differs from the one before')
     .action(async (options: HealthOptions) => (await import('./cluster-health.js')).clusterHealth(options));
-  adminCommand(cluster, {
-    name: 'describe',
-    description: 'Show the cluster id, the active controller, and the numbers of brokers, topics and partitions',
-    methods: ['ClusterService/GetCluster'],
-    examples: [['Describe a remote cluster', 'milena cluster describe --admin-server gateway-1:9644']],
-  }).action(async (options: GatewayOptions) => (await import('./describe-cluster.js')).describeCluster(options));
+  adminCommand(
+    cluster,
+    'describe',
+    'Show the cluster id, the active controller, and the numbers of brokers, topics and partitions',
+  )
+    .example('Describe a remote cluster', 'milena cluster describe --admin-server gateway-1:9644')
+    .action(async (options: GatewayOptions) => (await import('./describe-cluster.js')).describeCluster(options));
+  addBalance(cluster);
+}
+
+function addBalance(cluster: MilenaCommand): void {
+  const command = adminCommand(
+    cluster,
+    'balance',
+    'Show the replica moves that would balance the cluster, and execute them with --execute',
+  )
+    .example('Show the plan and change nothing', 'milena cluster balance')
+    .example('Execute the plan that was shown', 'milena cluster balance --execute --plan 12-5f3a9c01')
+    .example('Plan and execute at 50 MB/s per broker', 'milena cluster balance --execute --throttle 50000000')
+    .example('Follow the running balance', 'milena cluster balance --status --wait')
+    .option('--all-moves', 'List every move in the table, not only the first 20')
+    .option('--execute', 'Execute the plan and show its progress')
+    .option('--plan <id>', 'With --execute: execute the plan that an earlier run showed, or fail if it is stale')
+    .option('--detach', 'With --execute: return once the balance has started');
+  addLimitOptions(command)
+    .addOption(new Option('--status', 'Show the running or last balance').conflicts(['execute', 'allMoves']))
+    .addOption(new Option('--cancel', 'Cancel the running balance').conflicts(['execute', 'status', 'allMoves']))
+    .option('--wait', 'With --status or --cancel: wait until the balance has ended')
+    .action(async (options: BalanceOptions) => (await import('./balance.js')).balance(options));
 }

@@ -1,22 +1,23 @@
-import { clusterCommand } from '@milena/cli-runtime';
+import { clusterCommand, type MilenaCommand } from '@milena/cli-runtime';
 import type { ClusterOptions } from '@milena/cli-runtime/kafka';
-import type { Command } from 'commander';
 import type { FeatureChangeOptions } from './feature-commands';
 
 /** `milena features`. */
-export function addFeatures(program: Command): void {
+export function addFeatures(program: MilenaCommand): void {
   const features = program.command('features').description('Manage feature levels, such as metadata.version');
   const commands = () => import('./feature-commands.js');
-  clusterCommand(features, 'describe', 'Show the finalized and supported feature levels').action(
-    async (options: ClusterOptions) => (await commands()).describeFeatures(options),
-  );
+  clusterCommand(features, 'describe', 'Show the finalized and supported feature levels')
+    .example('Show the feature levels', 'milena features describe')
+    .action(async (options: ClusterOptions) => (await commands()).describeFeatures(options));
   clusterCommand(features, 'upgrade', 'Upgrade feature levels atomically')
+    .example('Upgrade the metadata version', 'milena features upgrade metadata.version=29')
     .argument('<feature=level...>', 'Features and their new levels')
     .option('--dry-run', 'Validate the change without applying it')
     .action(async (words: string[], options: FeatureChangeOptions) =>
       (await commands()).changeFeatures('upgrade', words, options),
     );
   clusterCommand(features, 'downgrade', 'Downgrade feature levels atomically')
+    .example('Check whether a downgrade is possible', 'milena features downgrade metadata.version=28 --dry-run')
     .argument('<feature=level...>', 'Features and their new levels; level 0 disables a feature')
     .option('--unsafe', 'Allow a downgrade that loses metadata')
     .option('--dry-run', 'Validate the change without applying it')

@@ -1,6 +1,12 @@
-import { adminCommand, CommandFailure, commandGroup, nonNegativeInteger, repeated } from '@milena/cli-runtime';
-import type { GatewayOptions } from '@milena/cli-runtime';
-import { Argument, type Command } from 'commander';
+import {
+  adminCommand,
+  CommandFailure,
+  nonNegativeInteger,
+  repeated,
+  type GatewayOptions,
+  type MilenaCommand,
+} from '@milena/cli-runtime';
+import { Argument } from 'commander';
 import type { DumpOptions } from './metadata-dump';
 import type { TailOptions } from './metadata-tail';
 import type { RecordFilter } from './through-gateway';
@@ -11,18 +17,12 @@ const SUBJECTS = 'partition (orders-3), broker:ID, znode:/PATH, or config (topic
 const throughGateway = () => import('./through-gateway.js');
 
 /** `milena metadata` and `milena why`. Each reads the log on disk if it is given one, and otherwise calls the gateway. */
-export function addMetadata(program: Command): void {
-  const metadata = commandGroup(program, 'metadata', 'Inspect the metadata log of a running cluster, or on disk');
+export function addMetadata(program: MilenaCommand): void {
+  const metadata = program.command('metadata').description('Inspect the metadata log of a running cluster, or on disk');
   addRecordCommands(metadata);
-  adminCommand(metadata, {
-    name: 'at',
-    description: 'Print the cluster metadata as of an offset or a time',
-    methods: ['MetadataService/ListMetadataState'],
-    examples: [
-      ['Print the metadata as of a time', 'milena metadata at 2026-11-22T07:00:00Z'],
-      ['Print the metadata as of an offset, from a log directory', 'milena metadata at 100 /var/lib/milena'],
-    ],
-  })
+  adminCommand(metadata, 'at', 'Print the cluster metadata as of an offset or a time')
+    .example('Print the metadata as of a time', 'milena metadata at 2026-11-22T07:00:00Z')
+    .example('Print the metadata as of an offset, from a log directory', 'milena metadata at 100 /var/lib/milena')
     .argument('<point>', 'An offset, milliseconds since the Unix epoch, or a time such as 2026-11-22T07:00:00Z')
     .addArgument(logArgument())
     .action(async (point: string, log: string | undefined, options: GatewayOptions) =>
@@ -30,15 +30,13 @@ export function addMetadata(program: Command): void {
         ? (await import('./metadata-at.js')).metadataAtCommand(point, log, options)
         : (await throughGateway()).printState(point, options),
     );
-  adminCommand(program, {
-    name: 'why',
-    description: 'Print the metadata records that explain the state of a partition, broker, znode or config',
-    methods: ['MetadataService/GetExplanation'],
-    examples: [
-      ['Explain the leader and ISR of partition 3 of orders', 'milena why orders-3'],
-      ['Explain a config value from a log directory', 'milena why topic:orders/retention.ms /var/lib/milena'],
-    ],
-  })
+  adminCommand(
+    program,
+    'why',
+    'Print the metadata records that explain the state of a partition, broker, znode or config',
+  )
+    .example('Explain the leader and ISR of partition 3 of orders', 'milena why orders-3')
+    .example('Explain a config value from a log directory', 'milena why topic:orders/retention.ms /var/lib/milena')
     .argument('<subject>', `A ${SUBJECTS}`)
     .addArgument(logArgument())
     .action(async (subject: string, log: string | undefined, options: GatewayOptions) =>
@@ -48,16 +46,10 @@ export function addMetadata(program: Command): void {
     );
 }
 
-function addRecordCommands(metadata: Command): void {
-  const dump = adminCommand(metadata, {
-    name: 'dump',
-    description: 'Print the records of the metadata log',
-    methods: ['MetadataService/ListMetadataRecords'],
-    examples: [
-      ['Print the creations of topics', 'milena metadata dump --type TopicRecord'],
-      ['Print the records of a log directory from offset 100', 'milena metadata dump /var/lib/milena --from 100'],
-    ],
-  });
+function addRecordCommands(metadata: MilenaCommand): void {
+  const dump = adminCommand(metadata, 'dump', 'Print the records of the metadata log')
+    .example('Print the creations of topics', 'milena metadata dump --type TopicRecord')
+    .example('Print the records of a log directory from offset 100', 'milena metadata dump /var/lib/milena --from 100');
   addFilters(dump)
     .option('--from <offset>', 'First offset to print (default: the first retained offset)', nonNegativeInteger)
     .action(async (log: string | undefined, options: Partial<DumpOptions> & GatewayOptions & RecordFilter) =>
@@ -65,12 +57,10 @@ function addRecordCommands(metadata: Command): void {
         ? (await import('./metadata-dump.js')).dumpMetadata(log, { from: 0, ...options })
         : (await throughGateway()).printRecords(options),
     );
-  const tail = adminCommand(metadata, {
-    name: 'tail',
-    description: 'Print the last records of the metadata log',
-    methods: ['MetadataService/ListMetadataRecords', 'MetadataService/WatchMetadataRecords'],
-    examples: [['Follow the changes of a partition', 'milena metadata tail --follow --about orders-3']],
-  });
+  const tail = adminCommand(metadata, 'tail', 'Print the last records of the metadata log').example(
+    'Follow the changes of a partition',
+    'milena metadata tail --follow --about orders-3',
+  );
   addFilters(tail)
     .option('-n, --lines <n>', 'Number of records to print', nonNegativeInteger, LINES)
     .option('-f, --follow', 'Keep printing new records until interrupted')
@@ -81,7 +71,7 @@ function addRecordCommands(metadata: Command): void {
     );
 }
 
-function addFilters(command: Command): Command {
+function addFilters(command: MilenaCommand): MilenaCommand {
   return command
     .addArgument(logArgument())
     .option('--type <type>', 'Print only records of this type, such as TopicRecord; repeatable', repeated, [])

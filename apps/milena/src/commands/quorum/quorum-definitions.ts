@@ -4,9 +4,10 @@ import {
   nodeId,
   nonNegativeInteger,
   outputOption,
+  type MilenaCommand,
   type ProgramContext,
 } from '@milena/cli-runtime';
-import { Option, type Command } from 'commander';
+import { Option } from 'commander';
 import type { DescribeOptions } from './quorum-describe';
 import type { RecoverOptions } from './quorum-recover';
 import type { AddControllerOptions, RemoveControllerOptions } from './quorum-voters';
@@ -14,18 +15,28 @@ import type { AddControllerOptions, RemoveControllerOptions } from './quorum-vot
 const TIMEOUT_MS = 30_000;
 
 /** `milena quorum`. */
-export function addQuorum(program: Command, { environment }: ProgramContext): void {
+export function addQuorum(program: MilenaCommand, { environment }: ProgramContext): void {
   const quorum = program.command('quorum').description('Manage the KRaft metadata quorum');
   const voters = () => import('./quorum-voters.js');
   quorumCommand(quorum, 'describe', 'Show the leader, epoch, high watermark, voters and observers')
+    .example('Show the lag of each node', 'milena quorum describe --replication')
+    .example('Describe the quorum through a broker', 'milena quorum describe -b kafka-1:9092')
     .option('--status', 'Show only the quorum summary')
     .option('--replication', 'Show only the replication progress of each node')
     .action(async (options: DescribeOptions) => (await import('./quorum-describe.js')).describeQuorum(options));
   quorumCommand(quorum, 'add-controller', "Add a running controller to the voters; run this on that controller's host")
+    .example(
+      'Add this controller',
+      'milena quorum add-controller --config server.properties --bootstrap-controller kafka-1:9093',
+    )
     .option('--config <file>', 'server.properties of the new controller (default: only KAFKA_* variables)')
     .addOption(timeoutOption())
     .action(async (options: AddControllerOptions) => (await voters()).addController(options, environment));
   quorumCommand(quorum, 'remove-controller', 'Remove a controller from the voters, whether or not it is running')
+    .example(
+      'Remove controller 103',
+      'milena quorum remove-controller --controller-id 103 --controller-directory-id mXc1PFjsTBWQd8Zo4EJ7lA',
+    )
     .requiredOption('--controller-id <id>', 'Node id of the controller', nodeId)
     .requiredOption('--controller-directory-id <id>', 'Directory id of the controller, as shown by quorum describe')
     .addOption(timeoutOption())
@@ -33,6 +44,14 @@ export function addQuorum(program: Command, { environment }: ProgramContext): vo
   quorum
     .command('recover')
     .description('Make this stopped controller the only voter, with the most complete metadata log of any node')
+    .example(
+      'Print the recovery plan without changing anything',
+      'milena quorum recover --config server.properties --from logs/*',
+    )
+    .example(
+      'Recover, confirming with the cluster id',
+      'milena quorum recover --config server.properties --from logs/* --yes-i-accept-data-loss 5L6g3nShT-eMCtK--X86sw',
+    )
     .option('--config <file>', 'server.properties of this controller (default: only KAFKA_* variables)')
     .option(
       '--from <directory...>',
@@ -53,7 +72,7 @@ export function addQuorum(program: Command, { environment }: ProgramContext): vo
 }
 
 /** Adds a subcommand with the options for connecting to controllers or brokers and for the output format. */
-function quorumCommand(parent: Command, name: string, description: string): Command {
+function quorumCommand(parent: MilenaCommand, name: string, description: string): MilenaCommand {
   const controllers = new Option(
     '--bootstrap-controller <host:port>',
     `Controllers to connect to instead of brokers, comma-separated (default if no cluster is named: ${DEFAULT_CONTROLLER})`,

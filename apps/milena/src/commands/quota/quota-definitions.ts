@@ -1,32 +1,27 @@
-import { adminCommand, commandGroup } from '@milena/cli-runtime';
-import { Option, type Command } from 'commander';
+import { adminCommand, type MilenaCommand } from '@milena/cli-runtime';
+import { Option } from 'commander';
 import { addListOptions, type ListOptions } from '../list-options';
 import type { QuotaOptions } from './quota-commands';
 
 const commands = () => import('./quota-commands.js');
 
 /** `milena quota`. */
-export function addQuotaCommands(program: Command): void {
-  const quota = commandGroup(program, 'quota', 'Manage client quotas');
-  const list = adminCommand(quota, {
-    name: 'list',
-    description: 'List the quotas of users, client ids and IP addresses',
-    methods: ['QuotaService/ListQuotas'],
-    examples: [['List all quotas', 'milena quota list']],
-  });
+export function addQuota(program: MilenaCommand): void {
+  const quota = program.command('quota').description('Manage client quotas');
+  const list = adminCommand(quota, 'list', 'List the quotas of users, client ids and IP addresses').example(
+    'List all quotas',
+    'milena quota list',
+  );
   addListOptions(list, 'user, client_id, ip').action(async (options: ListOptions) =>
     (await commands()).listQuotas(options),
   );
   addEntityOptions(
-    adminCommand(quota, {
-      name: 'set',
-      description: 'Set limits of a user, a client id, both, or an IP address',
-      methods: ['QuotaService/SetQuota'],
-      examples: [
-        ['Limit a user to 1 MiB/s per broker', 'milena quota set --user alice producer_byte_rate=1048576'],
-        ['Limit the new connections of every address', 'milena quota set --default-ip connection_creation_rate=50'],
-      ],
-    }),
+    adminCommand(quota, 'set', 'Set limits of a user, a client id, both, or an IP address')
+      .example('Limit a user to 1 MiB/s per broker', 'milena quota set --user alice producer_byte_rate=1048576')
+      .example(
+        'Limit the new connections of every address',
+        'milena quota set --default-ip connection_creation_rate=50',
+      ),
   )
     .argument(
       '<key=value...>',
@@ -34,18 +29,16 @@ export function addQuotaCommands(program: Command): void {
     )
     .action(async (limits: string[], options: QuotaOptions) => (await commands()).setQuota(limits, options));
   addEntityOptions(
-    adminCommand(quota, {
-      name: 'delete',
-      description: 'Delete limits of a user, a client id, both, or an IP address',
-      methods: ['QuotaService/DeleteQuota'],
-      examples: [['Delete all limits of a user', 'milena quota delete --user alice']],
-    }),
+    adminCommand(quota, 'delete', 'Delete limits of a user, a client id, both, or an IP address').example(
+      'Delete all limits of a user',
+      'milena quota delete --user alice',
+    ),
   )
     .argument('[key...]', 'Keys of the limits to delete (default: all)')
     .action(async (keys: string[], options: QuotaOptions) => (await commands()).deleteQuota(keys, options));
 }
 
-function addEntityOptions(command: Command): Command {
+function addEntityOptions(command: MilenaCommand): MilenaCommand {
   return command
     .option('--user <name>', 'User name')
     .addOption(new Option('--default-user', 'Every user that has no quota of its own').conflicts('user'))

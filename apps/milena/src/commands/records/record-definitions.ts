@@ -4,15 +4,18 @@ import {
   outputOption,
   repeated,
   repeatedIntegers,
+  type MilenaCommand,
 } from '@milena/cli-runtime';
-import { Option, type Command } from 'commander';
+import { Option } from 'commander';
 import type { ConsumeOptions } from './consume';
 import type { ProduceOptions } from './produce';
 
 /** `milena produce` and `milena consume`. */
-export function addRecords(program: Command): void {
+export function addRecords(program: MilenaCommand): void {
   addConnectionOptions(program.command('produce'))
     .description('Produce one record per line of standard input')
+    .example('Produce one record', 'echo hello | milena produce orders')
+    .example('Produce a record with a key and a header', "echo 'alice:paid' | milena produce orders -k : -H source:cli")
     .argument('<topic>', 'Topic name')
     .option('-k, --key-separator <text>', 'Split each line into key and value at the first occurrence of this text')
     .option('-H, --header <name:value>', 'Add a header to every record; repeatable', repeated, [])
@@ -33,6 +36,12 @@ export function addRecords(program: Command): void {
     );
   addConnectionOptions(program.command('consume'))
     .description('Consume records and print them to standard output')
+    .example('Print the last 10 records of each partition and exit', 'milena consume orders --offset -10 --exit')
+    .example('Print the records since a time', 'milena consume orders --offset 2026-01-31T12:00:00Z')
+    .example(
+      'Consume in a group, printing partition, offset and value',
+      "milena consume orders -g billing -f '%p %o %v\\n'",
+    )
     .argument('<topic...>', 'Topic names')
     .option(
       '-o, --offset <position>',

@@ -1,11 +1,11 @@
 import {
   adminCommand,
-  commandGroup,
   nonNegativeInteger,
   partitionIndex,
   type GatewayOptions,
+  type MilenaCommand,
 } from '@milena/cli-runtime';
-import { Option, type Command } from 'commander';
+import { Option } from 'commander';
 
 const STATES = ['empty', 'ongoing', 'prepare-commit', 'prepare-abort', 'complete-commit', 'complete-abort'];
 
@@ -13,49 +13,31 @@ const commands = () => import('./transaction-commands.js');
 const producerCommands = () => import('./producer-commands.js');
 
 /** `milena transaction`. */
-export function addTransactionCommands(program: Command): void {
-  const transaction = commandGroup(program, 'transaction', 'Describe transactions, and abort hanging ones');
-  adminCommand(transaction, {
-    name: 'list',
-    description: 'List transactional ids and the state of their last transaction',
-    methods: ['TransactionService/ListTransactions'],
-    examples: [
-      ['List transactions open for a minute', 'milena transaction list --state ongoing --min-duration-ms 60000'],
-    ],
-  })
+export function addTransaction(program: MilenaCommand): void {
+  const transaction = program.command('transaction').description('Describe transactions, and abort hanging ones');
+  adminCommand(transaction, 'list', 'List transactional ids and the state of their last transaction')
+    .example('List transactions open for a minute', 'milena transaction list --state ongoing --min-duration-ms 60000')
     .addOption(new Option('--state <state...>', 'Only these states').choices(STATES))
     .option('--producer-id <id>', 'Only the transactional id of this producer', nonNegativeInteger)
     .option('--min-duration-ms <ms>', 'Omit transactions that started more recently', nonNegativeInteger)
     .action(async (options) => (await commands()).listTransactions(options));
-  adminCommand(transaction, {
-    name: 'describe',
-    description: 'Show a transactional id with the partitions of its transaction',
-    methods: ['TransactionService/GetTransaction'],
-    examples: [['Describe one transactional id', 'milena transaction describe checkout-1']],
-  })
+  adminCommand(transaction, 'describe', 'Show a transactional id with the partitions of its transaction')
+    .example('Describe one transactional id', 'milena transaction describe checkout-1')
     .argument('<transactional-id>', "The producer's transactional.id")
     .action(async (id: string, options: GatewayOptions) => (await commands()).describeTransaction(id, options));
   addProducerCommands(transaction);
 }
 
-function addProducerCommands(transaction: Command): void {
-  adminCommand(transaction, {
-    name: 'producers',
-    description: 'List the idempotent and transactional producers of a partition',
-    methods: ['TransactionService/ListProducers'],
-    examples: [['List the producers of partition 0', 'milena transaction producers orders 0']],
-  })
+function addProducerCommands(transaction: MilenaCommand): void {
+  adminCommand(transaction, 'producers', 'List the idempotent and transactional producers of a partition')
+    .example('List the producers of partition 0', 'milena transaction producers orders 0')
     .argument('<topic>', 'Topic name')
     .argument('<partition>', 'Partition index', partitionIndex)
     .action(async (topic: string, partition: number, options: GatewayOptions) =>
       (await producerCommands()).listProducers({ topic, partition }, options),
     );
-  adminCommand(transaction, {
-    name: 'find-hanging',
-    description: 'Find open transactions that their coordinator will never end',
-    methods: ['TransactionService/FindHangingTransactions'],
-    examples: [['Search all topics', 'milena transaction find-hanging']],
-  })
+  adminCommand(transaction, 'find-hanging', 'Find open transactions that their coordinator will never end')
+    .example('Search all topics', 'milena transaction find-hanging')
     .argument('[topic]', 'Topic name (default: all topics)')
     .option(
       '--min-idle-ms <ms>',
@@ -63,12 +45,12 @@ function addProducerCommands(transaction: Command): void {
       nonNegativeInteger,
     )
     .action(async (topic: string | undefined, options) => (await producerCommands()).findHanging(topic, options));
-  adminCommand(transaction, {
-    name: 'abort',
-    description: 'Abort a hanging transaction in one partition; a transaction that is not hanging is left open',
-    methods: ['TransactionService/AbortHangingTransaction'],
-    examples: [['Abort a transaction that find-hanging shows', 'milena transaction abort ledger 0 --start-offset 550']],
-  })
+  adminCommand(
+    transaction,
+    'abort',
+    'Abort a hanging transaction in one partition; a transaction that is not hanging is left open',
+  )
+    .example('Abort a transaction that find-hanging shows', 'milena transaction abort ledger 0 --start-offset 550')
     .argument('<topic>', 'Topic name')
     .argument('<partition>', 'Partition index', partitionIndex)
     .requiredOption('--start-offset <offset>', "Offset of the transaction's first record", nonNegativeInteger)

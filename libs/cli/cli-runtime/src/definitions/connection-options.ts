@@ -6,6 +6,7 @@ import {
   DEFAULT_GATEWAY,
   type ConnectionFlags,
 } from '../connection/connection-flags';
+import type { MilenaCommand } from './milena-command';
 import { outputOption } from './option-kinds';
 import type { ProgramContext } from './program-context';
 
@@ -31,30 +32,31 @@ const LOCAL_COMMANDS: Readonly<Record<string, string>> = {
 };
 
 /** Adds the options that select a cluster and credentials. Every command that connects to brokers has them. */
-export function addConnectionOptions(command: Command): Command {
+export function addConnectionOptions(command: MilenaCommand): MilenaCommand {
   const sources = hasOption(command, '--bootstrap-controller') ? '' : `, ${DEFAULT_BROKER}`;
   const description = `Brokers to connect to, comma-separated (default: MILENA_BOOTSTRAP_SERVER, the profile${sources})`;
   return addCredentialOptions(command.option(BOOTSTRAP_SERVER, description));
 }
 
 /** Adds a subcommand with the options for connecting to brokers and for the output format. */
-export function clusterCommand(parent: Command, name: string, description: string): Command {
+export function clusterCommand(parent: MilenaCommand, name: string, description: string): MilenaCommand {
   return addConnectionOptions(parent.command(name).description(description)).addOption(outputOption());
 }
 
-/** Adds the options that select an admin gateway and credentials. */
-export function addGatewayOptions(command: Command): Command {
-  const description = `Admin gateways, comma-separated (default: MILENA_ADMIN_SERVER, the profile, ${DEFAULT_GATEWAY})`;
-  return addCredentialOptions(command.option('--admin-server <host:port>', description));
+/** Adds a subcommand with the options for connecting to a gateway and for the output format: `GatewayOptions`. */
+export function adminCommand(parent: MilenaCommand, name: string, description: string): MilenaCommand {
+  const gateways = `Admin gateways, comma-separated (default: MILENA_ADMIN_SERVER, the profile, ${DEFAULT_GATEWAY})`;
+  const command = parent.command(name).description(description).option('--admin-server <host:port>', gateways);
+  return addCredentialOptions(command).addOption(outputOption());
 }
 
 /** Adds the options that select controllers and credentials, for a command that cannot work through a broker. */
-export function addControllerOptions(command: Command): Command {
+export function addControllerOptions(command: MilenaCommand): MilenaCommand {
   const description = `Controllers to connect to, comma-separated (default: the profile, ${DEFAULT_CONTROLLER})`;
   return addCredentialOptions(command.option('--bootstrap-controller <host:port>', description));
 }
 
-function addCredentialOptions(command: Command): Command {
+function addCredentialOptions(command: MilenaCommand): MilenaCommand {
   return command
     .option('--command-config <file>', 'Client properties file with TLS and SASL settings (env: MILENA_COMMAND_CONFIG)')
     .addOption(

@@ -1,9 +1,9 @@
 import { CommandFailure, dataText, type GatewayOptions } from '@milena/cli-runtime';
 import { allPages, messageJson, withGateway, type GatewayClient } from '@milena/cli-runtime/gateway';
 import { BalancePlanSchema, BalanceService, PlannedMoveSchema, type BalancePlan } from '@milena/proto';
-import { awaitCompletion, followBalance, printBalance } from './follow-balance';
-import { limitFields, type LimitOptions } from './limit-options';
-import { planText } from './plan-text';
+import { awaitCompletion, followBalance, printBalance } from '../balancing/follow-balance';
+import { limitFields, type LimitOptions } from '../balancing/limit-options';
+import { planText } from '../balancing/plan-text';
 
 const PLAN_PREFIX = 'balancePlans/';
 const MOVES_SHOWN_MAX = 20;

@@ -3,7 +3,7 @@ import { CommandFailure, printRows } from '@milena/cli-runtime';
 import { throwOnError, withCluster, type ClusterClient, type ClusterOptions } from '@milena/cli-runtime/kafka';
 import { alterUserScramCredentials, describeUserScramCredentials, type RequestInputOf } from '@milena/kafka-protocol';
 import type { ScramMechanism } from '@milena/metadata';
-import { DEFAULT_MECHANISM, newPassword, salted, SCRAM_MECHANISMS } from './credentials';
+import { DEFAULT_MECHANISM, newPassword, salted, SCRAM_MECHANISMS } from '../security/credentials';
 
 /** Sends one credential change. A request may name a user only once, so each mechanism needs its own request. */
 async function alter(

@@ -1,9 +1,9 @@
 import { CommandFailure, printRows, type GatewayOptions } from '@milena/cli-runtime';
 import { withGateway, type GatewayClient } from '@milena/cli-runtime/gateway';
 import { AdminBrokerMode, BrokerService, type AdminBroker } from '@milena/proto';
+import { followProgress, type Progress } from '../balancing/follow-progress';
+import { limitFields, type LimitOptions } from '../balancing/limit-options';
 import { getBroker, printBrokerModes } from './broker-modes';
-import { followProgress, type Progress } from './follow-progress';
-import { limitFields, type LimitOptions } from './limit-options';
 
 export interface DecommissionOptions extends GatewayOptions, LimitOptions {
   readonly wait?: true;

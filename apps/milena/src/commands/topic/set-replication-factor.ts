@@ -1,9 +1,9 @@
 import type { GatewayOptions } from '@milena/cli-runtime';
 import { printMessage, withGateway } from '@milena/cli-runtime/gateway';
 import { BalancePlanSchema, TopicService } from '@milena/proto';
-import { awaitCompletion, printBalance } from './follow-balance';
-import { limitFields, type LimitOptions } from './limit-options';
-import { planText } from './plan-text';
+import { awaitCompletion, printBalance } from '../balancing/follow-balance';
+import { limitFields, type LimitOptions } from '../balancing/limit-options';
+import { planText } from '../balancing/plan-text';
 
 export interface ReplicationFactorOptions extends GatewayOptions, LimitOptions {
   readonly wait?: true;

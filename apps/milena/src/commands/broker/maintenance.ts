@@ -1,8 +1,8 @@
 import { CommandFailure, type GatewayOptions } from '@milena/cli-runtime';
 import { withGateway, type GatewayClient } from '@milena/cli-runtime/gateway';
 import { BrokerService, type AdminBroker } from '@milena/proto';
+import { followProgress } from '../balancing/follow-progress';
 import { getBroker, printBrokerModes } from './broker-modes';
-import { followProgress } from './follow-progress';
 
 export interface MaintenanceOptions extends GatewayOptions {
   readonly wait?: true;
