@@ -31,9 +31,9 @@ describe('a controller formatted from the command line', () => {
   });
   afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
-  const asking = () => ['--set', `controller.quorum.bootstrap.servers=${address}`];
+  const bootstrapServers = () => ['--set', `controller.quorum.bootstrap.servers=${address}`];
   const format = (...args: readonly string[]) =>
-    run('milena', 'storage', 'format', '--config', config, '--cluster-id', CLUSTER, ...asking(), ...args);
+    run('milena', 'storage', 'format', '--config', config, '--cluster-id', CLUSTER, ...bootstrapServers(), ...args);
 
   it.each([
     ['--standalone', () => ['--standalone']],
@@ -44,7 +44,14 @@ describe('a controller formatted from the command line', () => {
     const [{ directoryId }] = JSON.parse(formatted.stdout) as [{ readonly directoryId: string }];
     if (option === '--initial-controllers') expect(directoryId).toBe(DIRECTORY);
 
-    const controller = Running.start([process.execPath, bundle('milena'), 'server', '--config', config, ...asking()]);
+    const controller = Running.start([
+      process.execPath,
+      bundle('milena'),
+      'server',
+      '--config',
+      config,
+      ...bootstrapServers(),
+    ]);
     const describe = ['quorum', 'describe', '--bootstrap-controller', address, '-o', 'json'];
     await until(async () => (await run('milena', ...describe)).code === 0);
     expect(JSON.parse((await run('milena', ...describe)).stdout)).toMatchObject({

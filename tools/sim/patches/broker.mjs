@@ -78,7 +78,7 @@ export const BROKER_BUGS = [
     ],
   },
   {
-    bug: '7 commit answered before the high watermark passes',
+    bug: '7 commit acknowledged before the high watermark passes',
     profile: 'cluster',
     patches: [
       {

@@ -3,7 +3,7 @@
 /** @type {import('../apply-patches.mjs').PatchedBug[]} */
 export const RAFT_BUGS = [
   {
-    bug: '1 vote answered before it is durable',
+    bug: '1 vote response sent before it is durable',
     profile: 'quorum',
     randomRunsFrom: 0,
     spec: 'effect-queue.spec.ts',

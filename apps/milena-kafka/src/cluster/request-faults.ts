@@ -10,7 +10,8 @@ import { checkPropertyNames, checkIntegerInRange } from './check-options';
 import { namesIn, type Names } from './request-names';
 
 /** The effect of a fault on a matching request. */
-export type RequestEffect = { readonly error: string } | { readonly delayMs: number } | { readonly dropsAnswer: true };
+export type RequestEffect =
+  { readonly error: string } | { readonly delayMs: number } | { readonly dropsResponse: true };
 
 /** A client request and its connection. */
 export interface ClientRequest {
@@ -116,7 +117,7 @@ export class RequestFaults {
       );
     }
     const response = fetched ?? (await carryOut());
-    if ('dropsAnswer' in effect) return void from.close();
+    if ('dropsResponse' in effect) return void from.close();
     if (this.#rules.has(rule)) await this.#hold(rule, effect.delayMs);
     return response;
   }

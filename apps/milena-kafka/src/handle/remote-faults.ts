@@ -22,7 +22,7 @@ export function remoteFaults(remote: Remote): Faults {
     error: async (api, error, scope = {}) => ofRequests(await remote('disturb', api, { error: String(error) }, scope)),
     delay: async (api, by, scope = {}) =>
       ofRequests(await remote('disturb', api, { delayMs: milliseconds(by) }, scope)),
-    dropResponse: async (api, scope = {}) => ofRequests(await remote('disturb', api, { dropsAnswer: true }, scope)),
+    dropResponse: async (api, scope = {}) => ofRequests(await remote('disturb', api, { dropsResponse: true }, scope)),
     closeConnections: (scope = {}) => remote('closeConnections', scope),
     killBroker: async (broker = 1) => fault(await remote('killBroker', broker)),
     restartBroker: (broker = 1) => remote('restartBroker', broker),

@@ -42,8 +42,8 @@ async function append(cluster: Cluster, to: TopicPartition, placed: readonly Pla
     return;
   }
   const topicData = [{ name: to.topic, partitionData: [{ index: to.partition, records }] }];
-  const answering = sendDirectRequest(cluster.leaderOf(to), produce, { acks: -1, topicData, ...TIMEOUT });
-  const { responses } = await cluster.activity.race(answering, `the leader of ${to.topic} has not responded`);
+  const responding = sendDirectRequest(cluster.leaderOf(to), produce, { acks: -1, topicData, ...TIMEOUT });
+  const { responses } = await cluster.activity.race(responding, `the leader of ${to.topic} has not responded`);
   const { baseOffset } = requireSuccess(`write to ${to.topic}`, responses[0]?.partitionResponses[0]);
   for (const [index, each] of placed.entries()) each.offset = baseOffset + index;
 }

@@ -35,7 +35,7 @@ function servedConnectionOptions(): Omit<ServedConnectionOptions, 'handle'> {
  * The possible next steps: a read, the response to the first or last in-flight request, the client reading responses,
  * or other connections taking or releasing memory.
  */
-const steps = ['send', 'send', 'send', 'answer', 'answer last', 'take', 'starve', 'feed'] as const;
+const steps = ['send', 'send', 'send', 'respond', 'respond last', 'take', 'starve', 'feed'] as const;
 type Step = (typeof steps)[number];
 
 const scenario = fc.record({
@@ -56,7 +56,7 @@ class Fixture {
   readonly requests: readonly string[];
   readonly peer: ScriptedPeer;
   readonly #buffers = new FrameBufferPool();
-  readonly #unanswered: (() => void)[] = [];
+  readonly #pending: (() => void)[] = [];
   readonly #takenByOthers: Buffer[] = [];
   #isStarved = false;
 
@@ -67,7 +67,7 @@ class Fixture {
       ...servedConnectionOptions(),
       handle: (frame, _, turn) => {
         const responded = new Promise<Buffer>((resolve) =>
-          this.#unanswered.push(() => resolve(Buffer.from(`answer to ${frame.toString()}`))),
+          this.#pending.push(() => resolve(Buffer.from(`response to ${frame.toString()}`))),
         );
         if (frame.toString().startsWith('o')) turn.passOn();
         return responded;
@@ -100,9 +100,9 @@ class Fixture {
         return this.peer.sendNext();
       case 'take':
         return this.peer.takeNext();
-      case 'answer':
-      case 'answer last': {
-        const response = step === 'answer' ? this.#unanswered.shift() : this.#unanswered.pop();
+      case 'respond':
+      case 'respond last': {
+        const response = step === 'respond' ? this.#pending.shift() : this.#pending.pop();
         response?.();
         return response !== undefined;
       }
@@ -127,12 +127,12 @@ describe('a served connection', () => {
           fixture.step(step);
           await turn();
         }
-        const last = ['send', 'answer', 'take', 'feed'] as const;
+        const last = ['send', 'respond', 'take', 'feed'] as const;
         for (let idle = 0; idle < 3; idle++) {
           for (const step of last) if (fixture.step(step)) idle = 0;
           await turn();
         }
-        expect(fixture.peer.responses()).toEqual(fixture.requests.map((request) => `answer to ${request}`));
+        expect(fixture.peer.responses()).toEqual(fixture.requests.map((request) => `response to ${request}`));
         expect(fixture.peer.socket.isPaused()).toBe(false);
       }),
       { seed: 15, numRuns: 300 },

@@ -37,9 +37,9 @@ describe.each(paths)('a socket that reads through %s', (_name, attach) => {
     await until(3);
     socket.pause();
     client.write('two');
-    socket.write('answer');
+    socket.write('response');
     const [response] = (await once(client, 'data')) as [Buffer];
-    expect(response.toString()).toBe('answer');
+    expect(response.toString()).toBe('response');
     expect(read).toBe('one');
     socket.resume();
     await until(6);

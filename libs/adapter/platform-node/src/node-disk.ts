@@ -52,7 +52,7 @@ export const nodeDisk: Disk = {
     return unlessMissing('list', dir, () => readdirSync(dir).sort(), []);
   },
   isDirectory(path) {
-    return unlessMissing('isFolder', path, () => statSync(path).isDirectory(), false);
+    return unlessMissing('isDirectory', path, () => statSync(path).isDirectory(), false);
   },
   space(path) {
     const { blocks, bavail, bsize } = diskCall('space', path, () => statfsSync(path));

@@ -19,8 +19,8 @@ const behindKey = Buffer.from([2]);
 const WRITER = `
   import { silentLogger } from '@milena/platform';
   import { createRocksDbStateStores } from './rocksdb-state-stores';
-  async function write(folder) {
-    const store = await createRocksDbStateStores({ logger: silentLogger }).open(folder);
+  async function write(directory) {
+    const store = await createRocksDbStateStores({ logger: silentLogger }).open(directory);
     let offset = (await store.get(Buffer.from([0])))?.readUInt32BE() ?? 0;
     const write = async () => {
       const own = (offset += 1);

@@ -21,7 +21,7 @@ describe('a peer whose name resolves to a new address after a restart', () => {
   // grpc-js calls the system resolver directly, so the spec has to replace it.
   const { lookup } = dns.promises;
   const resolve = (name: string) => {
-    if (name !== NAME) return Promise.reject(new Error(`nobody asks for ${name}`));
+    if (name !== NAME) return Promise.reject(new Error(`unexpected lookup of ${name}`));
     lookups += 1;
     return Promise.resolve([{ address, family: 4 }]);
   };
@@ -105,22 +105,22 @@ describe('a peer whose name resolves to a new address after a restart', () => {
     const channel = createGrpcConnector().connect({ host: NAME, port: before.port }, 'test');
     channels.push(channel);
     const reported: string[] = [];
-    const askStream = (): void => {
+    const openStream = (): void => {
       const stream = channel.openStream(WHO_STREAM, {
         onMessage: (message) => void reported.push(Buffer.from(message).toString()),
         onClosed: (failure) => void reported.push(failure?.reason ?? 'ended'),
       });
       stream.send(Buffer.from('who'));
     };
-    askStream();
+    openStream();
     await waitUntil(() => reported.length === 1);
     await before.stop();
     await waitUntil(() => reported.length === 2);
-    askStream();
+    openStream();
     await waitUntil(() => reported.length === 3);
     address = '127.0.0.3';
     await serve(address, before.port);
-    askStream();
+    openStream();
     await waitUntil(() => reported.length === 4);
     expect(reported).toEqual(['127.0.0.2', 'reset', 'refused', '127.0.0.3']);
     expect(lookups).toBe(3);

@@ -35,9 +35,9 @@ describe('streams between a client and a server', () => {
   let server: GrpcServer;
   let relay: Server;
   let pieces: readonly number[] = [];
-  let isAnswering = true;
+  let isResponding = true;
   const sockets = new Set<Socket>();
-  const unanswered: (() => void)[] = [];
+  const pending: (() => void)[] = [];
   const connector = createGrpcConnector({
     maxQueuedBytes: MAX_QUEUED_BYTES,
     tls: undefined,
@@ -51,8 +51,8 @@ describe('streams between a client and a server', () => {
     server.stream(METHOD, (stream) => ({
       onMessage(bytes) {
         const response = (): void => stream.send(bytes);
-        if (isAnswering && unanswered.length === 0) response();
-        else unanswered.push(response);
+        if (isResponding && pending.length === 0) response();
+        else pending.push(response);
       },
       onClosed: () => stream.end(),
     }));
@@ -96,19 +96,19 @@ describe('streams between a client and a server', () => {
   it('respond to every message in order, however the bytes are split and however late the responses are', async () => {
     const sizes = fc.array(fc.integer({ min: 0, max: 1_000 }), { minLength: 1, maxLength: 12 });
     await fc.assert(
-      fc.asyncProperty(cuts, sizes, fc.array(fc.boolean(), { maxLength: 12 }), async (cut, messages, answering) => {
+      fc.asyncProperty(cuts, sizes, fc.array(fc.boolean(), { maxLength: 12 }), async (cut, messages, responding) => {
         pieces = cut;
         const { stream, received, closed } = open();
         const sent = messages.map((size, index) => message(index, size));
         for (const [index, bytes] of sent.entries()) {
-          isAnswering = answering[index] ?? true;
+          isResponding = responding[index] ?? true;
           stream.send(bytes);
           await turn();
-          if (isAnswering) for (const response of unanswered.splice(0)) response();
+          if (isResponding) for (const response of pending.splice(0)) response();
         }
-        isAnswering = true;
+        isResponding = true;
         await waitUntil(() => {
-          for (const response of unanswered.splice(0)) response();
+          for (const response of pending.splice(0)) response();
           return received.length >= sent.length || closed.length > 0;
         });
         expect(received).toEqual(sent);

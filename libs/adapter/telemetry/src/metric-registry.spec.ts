@@ -95,8 +95,8 @@ describe('MetricRegistry', () => {
   it('exports only the metrics requested by name', async () => {
     registry.counter('read_total', 'Reads.').add(1);
     registry.counter('written_total', 'Writes.').add(2);
-    registry.gauge('expensive', 'Not asked for.', () => {
-      throw new Error('asked all the same');
+    registry.gauge('expensive', 'Not requested.', () => {
+      throw new Error('collected although not requested');
     });
     const { families } = await createMetricsPage(registry)(['written_total', 'unknown', 'read_total', 'read_total']);
     const text = families.join('\n');

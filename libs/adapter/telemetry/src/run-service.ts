@@ -1,6 +1,6 @@
 import type { Logger } from '@milena/platform';
 
-/** A service that a process runs until it is asked to stop. */
+/** A service that a process runs until it is signalled to stop. */
 export interface Service {
   /** Resolves once the service is serving, which may depend on its peers. Rejects if the service cannot run. */
   start(): Promise<void>;

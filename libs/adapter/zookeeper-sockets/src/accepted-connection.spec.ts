@@ -9,7 +9,7 @@ import type { ClientSocket } from './zookeeper-handler';
 const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 /** Possible next steps: the client sends, the handler completes a pending request, the client reads responses. */
-const steps = ['send', 'send', 'answer', 'take'] as const;
+const steps = ['send', 'send', 'respond', 'take'] as const;
 type Step = (typeof steps)[number];
 
 const scenario = fc.record({
@@ -26,7 +26,7 @@ type Scenario = typeof scenario extends fc.Arbitrary<infer T> ? T : never;
 class ConnectionFixture {
   readonly requests: readonly string[];
   readonly peer: ScriptedPeer;
-  readonly #unanswered: (() => void)[] = [];
+  readonly #pending: (() => void)[] = [];
 
   constructor({ packets, reads, backlogBytesMax, highWaterMarkBytes }: Omit<Scenario, 'script'>) {
     this.requests = packets.map(([size, isSlow], index) => `${isSlow ? 's' : 'f'}${index}`.padEnd(size, '.'));
@@ -49,10 +49,10 @@ class ConnectionFixture {
   }
 
   #receive(client: ClientSocket, packet: string): Promise<void> | undefined {
-    const response = (): void => client.send(Buffer.from(`answer to ${packet}`));
+    const response = (): void => client.send(Buffer.from(`response to ${packet}`));
     if (!packet.startsWith('s')) return void response();
     return new Promise((resolve) => {
-      this.#unanswered.push(() => {
+      this.#pending.push(() => {
         response();
         resolve();
       });
@@ -62,7 +62,7 @@ class ConnectionFixture {
   step(step: Step): boolean {
     if (step === 'send') return this.peer.sendNext();
     if (step === 'take') return this.peer.takeNext();
-    const response = this.#unanswered.shift();
+    const response = this.#pending.shift();
     response?.();
     return response !== undefined;
   }
@@ -78,10 +78,10 @@ describe('an accepted connection', () => {
           await turn();
         }
         for (let idle = 0; idle < 3; idle++) {
-          for (const step of ['send', 'answer', 'take'] as const) if (fixture.step(step)) idle = 0;
+          for (const step of ['send', 'respond', 'take'] as const) if (fixture.step(step)) idle = 0;
           await turn();
         }
-        expect(fixture.peer.responses()).toEqual(fixture.requests.map((request) => `answer to ${request}`));
+        expect(fixture.peer.responses()).toEqual(fixture.requests.map((request) => `response to ${request}`));
         expect(fixture.peer.socket.isPaused()).toBe(false);
       }),
       { seed: 15, numRuns: 300 },
@@ -101,9 +101,9 @@ describe('an accepted connection', () => {
     await turn();
     // The socket is paused while the first packet is pending, so it buffers these chunks.
     for (const read of [lie, packet, packet]) fixture.peer.socket.push(read);
-    fixture.step('answer');
+    fixture.step('respond');
     await turn();
     expect(fixture.peer.socket.destroyed).toBe(true);
-    expect(fixture.step('answer')).toBe(false);
+    expect(fixture.step('respond')).toBe(false);
   });
 });

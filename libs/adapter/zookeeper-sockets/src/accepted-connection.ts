@@ -159,10 +159,10 @@ export class AcceptedConnection implements ClientSocket {
   #handle(packet: Buffer): void {
     if (!this.options.requiresSasl) this.authenticate();
     if (this.#endedAtMs !== undefined) return;
-    const answering = this.#client?.receive(packet);
-    if (answering === undefined) return;
+    const responding = this.#client?.receive(packet);
+    if (responding === undefined) return;
     this.#isBusy = true;
-    void answering.then(() => {
+    void responding.then(() => {
       this.#isBusy = false;
       this.#continueReading();
     });

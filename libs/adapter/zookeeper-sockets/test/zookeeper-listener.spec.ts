@@ -30,7 +30,7 @@ class EchoHandler {
     };
   }
 
-  runFourLetterWord = (word: string): string => `answer to ${word}`;
+  runFourLetterWord = (word: string): string => `response to ${word}`;
   parseFourLetterWord = (first: Buffer): string | undefined =>
     ['ruok', 'stat'].find((word) => first.toString('latin1', 0, 4) === word);
 }
@@ -112,9 +112,9 @@ describe('a zookeeper listener', () => {
     slow.write('ok');
     await until(() => [plain, echo, slow].every(({ isEnded }) => isEnded));
     expect([plain, echo, slow].map(({ received }) => received.toString())).toEqual([
-      'answer to ruok',
-      'answer to stat',
-      'answer to ruok',
+      'response to ruok',
+      'response to stat',
+      'response to ruok',
     ]);
   });
 

@@ -20,7 +20,7 @@ function quorum(options: Partial<TestClusterOptions> = {}): TestCluster {
 }
 
 /**
- * Replaces a node with a script that responds with the result of `answer`, if any. Returns the requests that it
+ * Replaces a node with a script that responds with the value of `result`, if any. Returns the requests that it
  * receives.
  */
 function script(

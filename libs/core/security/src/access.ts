@@ -21,22 +21,24 @@ export type Denial = `${AuthorizedResourceType}_AUTHORIZATION_FAILED`;
 
 /** Authorizes the operations of one request for its caller. The resource name may be omitted for the cluster. */
 export class Access {
-  /** Without `judged`, no authorizer is configured and every operation is allowed. */
-  constructor(private readonly judged?: { rules: AccessRules; caller: Caller; api: string; audit: Audit }) {}
+  /** Without `authorization`, no authorizer is configured and every operation is allowed. */
+  constructor(private readonly authorization?: { rules: AccessRules; caller: Caller; api: string; audit: Audit }) {}
 
   get isChecked(): boolean {
-    return this.judged !== undefined;
+    return this.authorization !== undefined;
   }
 
   /** The ACLs and configs that decide; undefined without an authorizer. */
   get rules(): AccessRules | undefined {
-    return this.judged?.rules;
+    return this.authorization?.rules;
   }
 
   /** The caller with the rules that restrict it; undefined if the caller may do everything. */
   get restriction(): { readonly rules: AccessRules; readonly caller: Caller } | undefined {
-    const { judged } = this;
-    return judged?.rules.superUsers.includes(judged.caller.principal) === false ? judged : undefined;
+    const { authorization } = this;
+    return authorization?.rules.superUsers.includes(authorization.caller.principal) === false
+      ? authorization
+      : undefined;
   }
 
   /**
@@ -48,8 +50,8 @@ export class Access {
     resourceType: AuthorizedResourceType,
     resourceName = CLUSTER_RESOURCE,
   ): Denial | undefined {
-    if (this.judged === undefined) return undefined;
-    const { rules, caller, api, audit } = this.judged;
+    if (this.authorization === undefined) return undefined;
+    const { rules, caller, api, audit } = this.authorization;
     const action = { operation, resourceType, resourceName };
     const { isAllowed, by } = decideAccess(rules, caller, action);
     if (isAllowed) return undefined;
@@ -62,10 +64,10 @@ export class Access {
    * alternative checks.
    */
   may(operation: Operation, resourceType: AuthorizedResourceType, resourceName = CLUSTER_RESOURCE): boolean {
-    const { judged } = this;
+    const { authorization } = this;
     return (
-      judged === undefined ||
-      decideAccess(judged.rules, judged.caller, { operation, resourceType, resourceName }).isAllowed
+      authorization === undefined ||
+      decideAccess(authorization.rules, authorization.caller, { operation, resourceType, resourceName }).isAllowed
     );
   }
 
@@ -75,7 +77,7 @@ export class Access {
   }
 
   writesSomeTopic(): boolean {
-    return this.judged === undefined || writesSomeTopic(this.judged.rules, this.judged.caller);
+    return this.authorization === undefined || writesSomeTopic(this.authorization.rules, this.authorization.caller);
   }
 
   allowedOperations(resourceType: AuthorizedResourceType, resourceName?: string): Operation[] {

@@ -31,7 +31,7 @@ const ACLS = product<Acl>({
   operation: [...OPERATIONS, 'ALL'],
   permissionType: ['ALLOW', 'DENY'],
 });
-const QUESTIONS = product<Action & Caller>({
+const REQUESTS = product<Action & Caller>({
   resourceType: ['TOPIC', 'GROUP'],
   resourceName: NAMES,
   operation: OPERATIONS,
@@ -72,7 +72,7 @@ describe('decideAccess', () => {
     const agrees = fc.property(
       someAcls,
       fc.boolean(),
-      oneOf(QUESTIONS),
+      oneOf(REQUESTS),
       (acls, isOpen, requested) =>
         decideAccess(rulesOf(acls, isOpen), requested, requested).isAllowed === model(acls, isOpen, requested),
     );
@@ -110,7 +110,7 @@ describe('decideAccess', () => {
 describe('writesSomeTopic', () => {
   it('is true exactly if a writable topic name exists', () => {
     const names = [...NAMES, ''].flatMap((name) => [name, `${name}z`]);
-    const agrees = fc.property(someAcls, oneOf(QUESTIONS), (acls, caller) => {
+    const agrees = fc.property(someAcls, oneOf(REQUESTS), (acls, caller) => {
       const writes = (resourceName: string) =>
         model(acls, false, { ...caller, operation: 'WRITE', resourceType: 'TOPIC', resourceName });
       return writesSomeTopic(rulesOf(acls), caller) === names.some(writes);

@@ -26,7 +26,7 @@ function unsyncedParents(disk: Disk, dir: string): readonly string[] {
 }
 
 /**
- * Opens the log in `options.folder`, creating it if necessary. After an unclean shutdown, the segments from the
+ * Opens the log in `options.dir`, creating it if necessary. After an unclean shutdown, the segments from the
  * recovery point on are validated and truncated at the first invalid batch; the log's `recovery` reports the outcome.
  * Throws DiskError on I/O errors, and Error if recovery finds a message format other than v2.
  */

@@ -57,12 +57,12 @@ function setUp({ maxParked = 100, tracer = noTracer, memoryOf }: SetUp = {}) {
   const add = (name: string, ...records: number[]) =>
     record(
       name,
-      state.submit((sums) => answering(records, { seen: sums.length }), options),
+      state.submit((sums) => decision(records, { seen: sums.length }), options),
     );
   return { log, time, state, outcomes, add, record };
 }
 
-function answering<T>(records: readonly number[], response: T): Decision<number, T> {
+function decision<T>(records: readonly number[], response: T): Decision<number, T> {
   return { records, respond: () => response };
 }
 
@@ -372,7 +372,7 @@ describe('tracing', () => {
     state.onLeader(1);
     record(
       'a',
-      state.submit(() => answering([1], 'done'), { ...options, trace: { traceparent: 'caller' } }),
+      state.submit(() => decision([1], 'done'), { ...options, trace: { traceparent: 'caller' } }),
     );
     state.onCommitted(log.batches[0]!);
     await time.settle();
@@ -397,9 +397,9 @@ describe('tracing', () => {
     const { state } = setUp({ tracer });
     state.onLeader(1);
     const lazy = { ...options, startTrace: () => tracer.startSpan('event').context };
-    void state.submit(() => answering([], 'done'), lazy);
+    void state.submit(() => decision([], 'done'), lazy);
     expect(tracer.spans).toEqual([]);
-    void state.submit(() => answering([1], 'done'), lazy);
+    void state.submit(() => decision([1], 'done'), lazy);
     expect(tracer.outline(tracer.spans[0]!)).toEqual([
       'event',
       '  compute records',

@@ -40,7 +40,7 @@ class PipelineFixture {
     if (kind === 'fail') throw new Error(`${id}`);
     if (kind === 'look') {
       await turn.comes();
-      return `${id} saw ${this.written.length} written, ${this.responses.length} answered`;
+      return `${id} saw ${this.written.length} written, ${this.responses.length} responded`;
     }
     this.written.push(id);
     const responded = new Promise<void>((resolve) => this.#late.push(resolve));
@@ -67,7 +67,7 @@ function oneByOne(kinds: readonly Kind[]): Pick<PipelineFixture, 'written' | 're
     if (kind === 'fail') break;
     if (kind === 'append') written.push(id);
     responses.push(
-      kind === 'append' ? `${id} appended` : `${id} saw ${written.length} written, ${responses.length} answered`,
+      kind === 'append' ? `${id} appended` : `${id} saw ${written.length} written, ${responses.length} responded`,
     );
   }
   return { written, responses };
@@ -117,7 +117,7 @@ describe('a request pipeline', () => {
     expect(fixture.responses).toEqual([]);
     fixture.settle(0);
     await tick();
-    expect(fixture.responses).toEqual(['0 appended', '1 appended', '2 saw 2 written, 2 answered']);
+    expect(fixture.responses).toEqual(['0 appended', '1 appended', '2 saw 2 written, 2 responded']);
     expect(fixture.written).toEqual([0, 1, 3]);
   });
 

@@ -45,7 +45,7 @@ describe('the log directories of a broker', () => {
 
   it('go offline on a disk error, except the one with the metadata log', async () => {
     const config = await configOf('a', 'b');
-    writeFileSync(dir('b'), 'in place of a folder');
+    writeFileSync(dir('b'), 'in place of a directory');
     const opened = await openLogs(platform, config);
     expect(opened.logDirectories.map(({ logs }) => logs.path)).toEqual([dir('a')]);
     expect(opened.unopenedDirectories).toEqual([dir('b')]);

@@ -171,11 +171,11 @@ async function handleCall(
   observe: ObserveCall,
 ) {
   const { call, observed } = beginCall(method, context, observe);
-  const answering = response(request, adminCaller(call)).catch((error: unknown) => {
+  const responding = response(request, adminCaller(call)).catch((error: unknown) => {
     rethrowOutside(error);
     throw error;
   });
-  const outcome = await Promise.race([answering, endOf(context.signal)]);
+  const outcome = await Promise.race([responding, endOf(context.signal)]);
   if (outcome === undefined) {
     observed.end({ reason: 'timeout', message: 'the call timed out or was cancelled' });
     throw ConnectError.from(context.signal.reason);

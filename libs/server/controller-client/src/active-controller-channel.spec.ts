@@ -20,7 +20,7 @@ function setUp(bootstrap: readonly number[]) {
   let leader: LeaderInfo = { leaderId: undefined, epoch: 1 };
   let activeId: number | undefined;
   const calls: number[] = [];
-  const askedBy = new Map<number, number[]>();
+  const recipientsOf = new Map<number, number[]>();
   const client = network.join('broker-1');
   const channel = createActiveControllerChannel({
     platform: { clock: time.clock, timers: time.timers, random, logger: silentLogger },
@@ -33,7 +33,7 @@ function setUp(bootstrap: readonly number[]) {
     const server = process.server(9093);
     server.unary(METHOD, ([id = 0]) => {
       calls.push(nodeId);
-      askedBy.set(id, [...(askedBy.get(id) ?? []), nodeId]);
+      recipientsOf.set(id, [...(recipientsOf.get(id) ?? []), nodeId]);
       const response = nodeId === activeId ? success(Buffer.from(`by ${nodeId}`)) : failure('NOT_CONTROLLER', 'not me');
       return Promise.resolve(response);
     });
@@ -46,7 +46,7 @@ function setUp(bootstrap: readonly number[]) {
     network,
     channel,
     calls,
-    askedBy,
+    recipientsOf,
     serve,
     call,
     activate: (nodeId: number | undefined) => (activeId = nodeId),
@@ -111,12 +111,12 @@ it('finds the active controller among the bootstrap servers while no leader is k
 });
 
 it('tries every bootstrap server within one round for each of several concurrent calls', async () => {
-  const { serve, activate, time, channel, askedBy } = setUp([1, 2, 3, 4, 5]);
+  const { serve, activate, time, channel, recipientsOf } = setUp([1, 2, 3, 4, 5]);
   [1, 2, 3, 4, 5].forEach(serve);
   activate(3);
   const responses = Array.from({ length: 20 }, (_, id) => channel.unary(METHOD, new Uint8Array([id]), 2000));
   for (const response of responses) expect(text(await time.resolve(response))).toBe('by 3');
-  for (const nodeIds of askedBy.values()) expect(nodeIds).toEqual([...new Set(nodeIds)]);
+  for (const nodeIds of recipientsOf.values()) expect(nodeIds).toEqual([...new Set(nodeIds)]);
 });
 
 it('starts with the controller that responded to the last call', async () => {

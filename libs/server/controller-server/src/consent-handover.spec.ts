@@ -35,7 +35,7 @@ describe("the consent of the broker on the active controller's node", () => {
     expect(await isFencedAfterFailover(8_000, { keepTail: false })).toBe(false);
   });
 
-  it('is not confirmed as withdrawn until the next controller is sure to know, however often the broker asks', async () => {
+  it('is not confirmed as withdrawn until the next controller is sure to know, however often the broker retries', async () => {
     const { cluster } = await setUp();
     cluster.quorum.autoCommit = false;
     const responses: unknown[] = [];

@@ -115,9 +115,9 @@ async function invokeHandler<Parts>(
   const isCounted = sasl?.isUnauthenticated !== true;
   let problem: string | undefined;
   try {
-    const answering = handler.handle(request, context);
+    const responding = handler.handle(request, context);
     const workMs = decodeMs + clock.monotonicMs() - decodedMs;
-    const response = await answering;
+    const response = await responding;
     if (span !== undefined) [problem] = errorsIn(response);
     const requestBytes = reader.buffer.length;
     const throttleTimeMs = isCounted

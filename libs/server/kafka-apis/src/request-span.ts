@@ -42,7 +42,7 @@ export function requestSpan(
   };
 }
 
-/** Asks the rate limit only at the end, so that empty fetches do not use it up. */
+/** Checks the rate limit only at the end, so that empty fetches do not use it up. */
 function fetchSpan(tracer: Tracer, name: string, received: ReceivedRequest): RequestSpan {
   let startMs = tracer.nowMs();
   let described: SpanAttributes | undefined;

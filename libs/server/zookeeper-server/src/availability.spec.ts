@@ -8,7 +8,7 @@ describe('a shim without a quorum', () => {
     expect([await early.connect({ readOnly: true }), early.isClosed]).toEqual([undefined, true]);
     fixture.hold();
     fixture.cluster.leader(101);
-    fixture.server.start('scene-cluster');
+    fixture.server.start('test-cluster');
     await fixture.time.advance(1_000);
     expect(await fixture.client().connect()).toBeUndefined();
     fixture.release();
@@ -22,7 +22,7 @@ describe('a shim without a quorum', () => {
     fixture.hold();
     fixture.cluster.leader(101);
     fixture.cluster.register(1);
-    fixture.server.start('scene-cluster');
+    fixture.server.start('test-cluster');
     fixture.release(1);
     await fixture.time.advance(1_000);
     expect([fixture.server.isFollowing(), await fixture.client().connect()]).toEqual([false, undefined]);

@@ -122,15 +122,15 @@ describe('four-letter words', () => {
     expect(fixture.server.runFourLetterWord('ruok')).toBe('imok');
     expect(fixture.server.runFourLetterWord('isro')).toBe('rw');
     expect(fixture.server.runFourLetterWord('srvr')).toMatch(
-      /^Zookeeper version: 3\.8\.4-scene, built on .*\nLatency min\/avg\/max: \d+\/[\d.]+\/\d+\nReceived: 1\nSent: 1\nConnections: 1\nOutstanding: 0\nZxid: 0x5\nMode: observer\nNode count: \d+\n$/,
+      /^Zookeeper version: 3\.8\.4-test, built on .*\nLatency min\/avg\/max: \d+\/[\d.]+\/\d+\nReceived: 1\nSent: 1\nConnections: 1\nOutstanding: 0\nZxid: 0x5\nMode: observer\nNode count: \d+\n$/,
     );
     expect(fixture.server.runFourLetterWord('stat')).toContain(
       '\nClients:\n /10.0.0.1:1[1](queued=0,recved=1,sent=1)\n\nLatency',
     );
-    expect(fixture.server.runFourLetterWord('mntr')).toContain('zk_version\t3.8.4-scene, built on');
+    expect(fixture.server.runFourLetterWord('mntr')).toContain('zk_version\t3.8.4-test, built on');
     expect(fixture.server.runFourLetterWord('mntr')).toContain('\nzk_ephemerals_count\t2\n');
     expect(fixture.server.runFourLetterWord('conf')).toBe('clientPort=2181\ntickTime=500\n');
-    expect(fixture.server.runFourLetterWord('envi')).toMatch(/^Environment:\nzookeeper\.version=3\.8\.4-scene/);
+    expect(fixture.server.runFourLetterWord('envi')).toMatch(/^Environment:\nzookeeper\.version=3\.8\.4-test/);
     expect(fixture.server.runFourLetterWord('hash')).toBe('hash is not executed because it is not in the whitelist.\n');
   });
 

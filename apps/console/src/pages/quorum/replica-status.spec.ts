@@ -15,7 +15,7 @@ const quorum = create(QuorumSchema, {
 });
 const statuses = quorum.voters.map((voter) => replicaStatus(voter, quorum));
 
-it("judges each replica by the leader's clock, also one that stopped without lag", () => {
+it("classifies each replica by the leader's clock, also one that stopped without lag", () => {
   expect(statuses.map(({ state, detail }) => `${state}: ${detail}`)).toEqual([
     'Leader: log end 9007199254740993',
     'Following: lag 3',

@@ -13,7 +13,7 @@ export interface ReplicaStatus {
   readonly detail: string;
 }
 
-/** Judges a replica by the leader's clock, which the leader reports as its own last fetch time. */
+/** Classifies a replica by the leader's clock, which the leader reports as its own last fetch time. */
 export function replicaStatus(replica: QuorumReplica, { leaderId, voters }: Quorum): ReplicaStatus {
   const { nodeId, lag, logEndOffset, lastFetchTime, lastCaughtUpTime } = replica;
   if (nodeId === leaderId) return { nodeId, state: 'Leader', detail: `log end ${logEndOffset ?? 0}` };

@@ -32,8 +32,8 @@ export async function storageInfo(
   });
   if (found.properties === undefined) throw new CommandFailure(3, `${config.metadataDir} is not formatted`);
   await printObject(options.output, {
-    logFolders: found.logDirs,
-    metadataLogFolder: config.metadataDir,
+    logDirectories: found.logDirs,
+    metadataLogDirectory: config.metadataDir,
     ...found.properties,
     ...(found.checkpoint === undefined || found.checkpoint.kraftVersion === 0
       ? {}

@@ -21,7 +21,7 @@ const CONTROLLER = [
   'advertised.listeners=CONTROLLER://one.example:19093',
 ];
 const BROKER = ['node.id=1', 'process.roles=broker', 'controller.listener.names=CONTROLLER'];
-const ASKING = 'controller.quorum.bootstrap.servers=one.example:19093';
+const BOOTSTRAP_SERVERS = 'controller.quorum.bootstrap.servers=one.example:19093';
 const STATIC = 'controller.quorum.voters=1@one.example:19093';
 
 describe('storage format', () => {
@@ -51,25 +51,25 @@ describe('storage format', () => {
 
   it('rejects initial features for a controller that migrates a cluster from ZooKeeper', async () => {
     const migration = ['zookeeper.metadata.migration.enable=true', 'zookeeper.connect=localhost:2181'];
-    const config = configured(...CONTROLLER, ASKING, ...migration);
+    const config = configured(...CONTROLLER, BOOTSTRAP_SERVERS, ...migration);
     expect((await format(config, { standalone: true, feature: ['group.version=1'] })).code).toBe(2);
     expect((await format(config, { standalone: true })).code).toBe(0);
   });
 
   it('makes a standalone controller the only voter, under its own directory id and advertised address', async () => {
-    const config = configured(...CONTROLLER, ASKING);
+    const config = configured(...CONTROLLER, BOOTSTRAP_SERVERS);
     const { code, stdout } = await format(config, { standalone: true, output: 'table' });
     expect(code).toBe(0);
     const { directoryId, ...rest } = await info(config);
     expect(rest).toEqual({
-      logFolders: [`${data()} ${String(directoryId)}`],
-      metadataLogFolder: data(),
+      logDirectories: [`${data()} ${String(directoryId)}`],
+      metadataLogDirectory: data(),
       clusterId: CLUSTER,
       nodeId: 1,
       firstVoters: [`1@one.example:19093:${String(directoryId)}`],
     });
     const [heading, row] = stdout.trim().split('\n');
-    expect(heading?.split(/ +/)).toEqual(['FOLDER', 'NODE', 'CLUSTER', 'DIRECTORY', 'FORMATTED']);
+    expect(heading?.split(/ +/)).toEqual(['PATH', 'NODE', 'CLUSTER', 'DIRECTORY', 'FORMATTED']);
     expect(row?.split(/ +/)).toEqual([data(), '1', CLUSTER, directoryId, 'now']);
     const properties = readFileSync(join(data(), 'meta.properties'), 'utf8');
     expect(properties).toContain(
@@ -78,7 +78,7 @@ describe('storage format', () => {
   });
 
   it('accepts initial controllers by host name, IPv4 and IPv6, with spaces around commas, and uses its listed directory id', async () => {
-    const config = configured(...CONTROLLER, ASKING);
+    const config = configured(...CONTROLLER, BOOTSTRAP_SERVERS);
     const voters = [`1@one.example:19093:${ID_1}`, `2@10.0.0.2:9093:${ID_2}`, `3@[::1]:9093:${ID_3}`];
     expect(await format(config, { initialControllers: voters.join(' , ') })).toMatchObject({ code: 0 });
     expect(await info(config)).toMatchObject({ nodeId: 1, directoryId: ID_1, firstVoters: voters });
@@ -109,7 +109,7 @@ describe('storage format', () => {
     `1@:19093:${ID_1}`,
     `1@one.example:0:${ID_1}`,
   ])('rejects and reports the malformed initial controller %p, and writes nothing', async (malformed) => {
-    const config = configured(...CONTROLLER, ASKING);
+    const config = configured(...CONTROLLER, BOOTSTRAP_SERVERS);
     const message = `--initial-controllers: ${malformed}: must be id@host:port:directoryId`;
     for (const given of [`${malformed},2@two:1:${ID_2}`, `2@two:1:${ID_2},${malformed}`]) {
       expect(await format(config, { initialControllers: given })).toEqual({ code: 2, stdout: '', message });
@@ -118,7 +118,7 @@ describe('storage format', () => {
   });
 
   it('rejects a duplicate voter or directory id, and a list without this node, and writes nothing', async () => {
-    const config = configured(...CONTROLLER, ASKING);
+    const config = configured(...CONTROLLER, BOOTSTRAP_SERVERS);
     const own = `1@one.example:19093:${ID_1}`;
     const other = `2@two.example:19093:${ID_2}`;
     expect(await format(config, { initialControllers: `${own},${other},2@three.example:19093:${ID_3}` })).toEqual({
@@ -171,8 +171,8 @@ describe('storage format', () => {
 
   it.each([
     ['a broker of a static quorum', [...BROKER, 'controller.quorum.voters=2@two.example:19093'], {}],
-    ['a broker of a dynamic quorum', [...BROKER, ASKING], {}],
-    ['a controller that joins a quorum', [...CONTROLLER, ASKING], { initialControllers: false as const }],
+    ['a broker of a dynamic quorum', [...BROKER, BOOTSTRAP_SERVERS], {}],
+    ['a controller that joins a quorum', [...CONTROLLER, BOOTSTRAP_SERVERS], { initialControllers: false as const }],
   ])('warns that the initial metadata has no effect on %s', async (_, lines, options) => {
     const { result, text } = await capturing(process.stderr, () =>
       format(configured(...lines), { ...options, ...SCRAM, releaseVersion: '4.1' }),
@@ -183,7 +183,7 @@ describe('storage format', () => {
   });
 
   it('rejects a broker as a voter', async () => {
-    const config = configured(...BROKER, ASKING);
+    const config = configured(...BROKER, BOOTSTRAP_SERVERS);
     const message = 'node 1 is not a controller, so it cannot be a voter';
     expect(await format(config, { standalone: true })).toEqual({ code: 2, stdout: '', message });
     expect(await format(config)).toMatchObject({ code: 0 });
@@ -191,7 +191,7 @@ describe('storage format', () => {
   });
 
   it('requires a controller to specify whether it creates a quorum or joins one', async () => {
-    const config = configured(...CONTROLLER, ASKING);
+    const config = configured(...CONTROLLER, BOOTSTRAP_SERVERS);
     const unsaid = await format(config);
     expect(unsaid).toMatchObject({ code: 2, stdout: '' });
     expect(unsaid.message).toMatch(/--standalone .*--initial-controllers .*--no-initial-controllers/);
@@ -200,7 +200,7 @@ describe('storage format', () => {
   });
 
   it('rejects a formatted directory, or leaves it and its voters unchanged with --ignore-formatted', async () => {
-    const config = configured(...CONTROLLER, ASKING);
+    const config = configured(...CONTROLLER, BOOTSTRAP_SERVERS);
     await format(config, { standalone: true });
     const before = await info(config);
     const bytes = readFileSync(checkpoint());
@@ -209,14 +209,14 @@ describe('storage format', () => {
     const initialControllers = `1@one.example:19093:${ID_1},2@two.example:19093:${ID_2}`;
     const ignored = await format(config, { initialControllers, ignoreFormatted: true });
     expect(JSON.parse(ignored.stdout)).toEqual([
-      { logFolder: data(), written: false, clusterId: CLUSTER, nodeId: 1, directoryId: before['directoryId'] },
+      { logDirectory: data(), written: false, clusterId: CLUSTER, nodeId: 1, directoryId: before['directoryId'] },
     ]);
     expect(await info(config)).toEqual(before);
     expect(readFileSync(checkpoint())).toEqual(bytes);
   });
 
   it('rejects the directory of another cluster or node even with --ignore-formatted', async () => {
-    const config = configured(...CONTROLLER, ASKING);
+    const config = configured(...CONTROLLER, BOOTSTRAP_SERVERS);
     await format(config, { standalone: true });
     const ignoring = { standalone: true, ignoreFormatted: true } as const;
     expect(await format(config, { ...ignoring, clusterId: ID_3 })).toEqual({
@@ -234,14 +234,14 @@ describe('storage format', () => {
   it.each(['MkU3OEVBNTcwNTJENDM2Qk', 'my cluster', 'YWJj+/==', ' é\\:#\n'])(
     'accepts the cluster id %j, as Kafka does',
     async (clusterId) => {
-      const config = configured(...CONTROLLER, ASKING);
+      const config = configured(...CONTROLLER, BOOTSTRAP_SERVERS);
       expect(await format(config, { standalone: true, clusterId })).toMatchObject({ code: 0 });
       expect(readMetaProperties(nodeDisk, data())).toMatchObject({ clusterId });
     },
   );
 
   it.each([0, 4_097])('rejects a cluster id of %d characters', async (length) => {
-    const config = configured(...CONTROLLER, ASKING);
+    const config = configured(...CONTROLLER, BOOTSTRAP_SERVERS);
     const message = '--cluster-id must have 1 to 4096 characters; milena storage random-uuid generates an id';
     const clusterId = 'a'.repeat(length);
     expect(await format(config, { standalone: true, clusterId })).toEqual({ code: 2, stdout: '', message });

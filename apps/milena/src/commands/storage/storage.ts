@@ -73,9 +73,9 @@ export async function formatStorageCommand(options: FormatOptions, environment: 
     if (!(cause instanceof UnusableLogDirectory)) throw cause;
     throw new CommandFailure(1, cause.message, { cause });
   });
-  const rows = formatted.map(({ logDir, properties, written }) => ({ logFolder: logDir, written, ...properties }));
+  const rows = formatted.map(({ logDir, properties, written }) => ({ logDirectory: logDir, written, ...properties }));
   await printRows(options.output, rows, [
-    { heading: 'FOLDER', cell: ({ logFolder }) => logFolder },
+    { heading: 'PATH', cell: ({ logDirectory }) => logDirectory },
     { heading: 'NODE', cell: ({ nodeId }) => nodeId },
     { heading: 'CLUSTER', cell: ({ clusterId }) => clusterId },
     { heading: 'DIRECTORY', cell: ({ directoryId }) => directoryId },

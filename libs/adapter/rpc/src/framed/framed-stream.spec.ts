@@ -96,7 +96,7 @@ describe('a framed stream', () => {
 
   it.each([
     ['announces too much', lengthBytes(END - 1)],
-    ['asks and never reads', Buffer.alloc(400)],
+    ['sends requests and never reads', Buffer.alloc(400)],
   ])('is closed when its caller %s', async (_, bytes) => {
     const { endpoint, ends } = await serve((stream) => stream.send(Buffer.allocUnsafe(LARGE_BYTES)));
     const socket = connect(endpoint).on('error', () => undefined);

@@ -16,7 +16,7 @@ import { methodPath } from '../typed-service';
 import { waitUntil } from '../testing/wait-until';
 import { BARE_SERVER } from '../testing/bare-server';
 
-type Question = ServerReflectionRequest['messageRequest'];
+type ReflectionRequest = ServerReflectionRequest['messageRequest'];
 
 describe.each(REFLECTION_METHODS)('server reflection, %s', (reflectionMethod) => {
   const connector = createGrpcConnector();
@@ -47,7 +47,7 @@ describe.each(REFLECTION_METHODS)('server reflection, %s', (reflectionMethod) =>
     await server.stop();
   });
 
-  function send(messageRequest: Question): void {
+  function send(messageRequest: ReflectionRequest): void {
     const request = create(ServerReflectionRequestSchema, { host: 'here', messageRequest });
     stream.send(toBinary(ServerReflectionRequestSchema, request));
   }
@@ -59,14 +59,14 @@ describe.each(REFLECTION_METHODS)('server reflection, %s', (reflectionMethod) =>
   /** Links the files of a response as a strict client does: each file after its imports. */
   function linked(index: number) {
     const response = responses[index];
-    if (response?.case !== 'fileDescriptorResponse') throw new Error(`answered ${response?.case}`);
+    if (response?.case !== 'fileDescriptorResponse') throw new Error(`unexpected response ${response?.case}`);
     const files = (response.value.fileDescriptorProto ?? []).map((bytes) =>
       fromBinary(FileDescriptorProtoSchema, bytes),
     );
     const ordered = new Set<FileDescriptorProto>();
     const link = (name: string): void => {
       const file = files.find((each) => each.name === name);
-      if (file === undefined) throw new Error(`the answer lacks ${name}`);
+      if (file === undefined) throw new Error(`the response lacks ${name}`);
       file.dependency.forEach(link);
       ordered.add(file);
     };

@@ -5,7 +5,7 @@ import { createPartitions } from '../topics/create-partitions';
 import { alterConfigs } from './alter-configs';
 import { incrementalAlterConfigs, type ConfigChange, type ConfigChanges } from './incremental-alter-configs';
 
-const ASKED = { principal: 'User:alice', timeoutMs: 1000, validateOnly: false };
+const REQUEST = { principal: 'User:alice', timeoutMs: 1000, validateOnly: false };
 const topic = (name: string) => ({ type: 'TOPIC' as const, name });
 const set = (name: string, value: string | undefined): ConfigChange => ({ name, operation: 'SET', value });
 
@@ -14,7 +14,7 @@ function setUp() {
   scenario.start(1);
   scenario.createTopics([{ name: 'a' }, { name: 'b' }]);
   const alter = (...resources: ConfigChanges[]) =>
-    scenario.commit(incrementalAlterConfigs(scenario.image, { ...ASKED, resources }, scenario));
+    scenario.commit(incrementalAlterConfigs(scenario.image, { ...REQUEST, resources }, scenario));
   return { scenario, alter };
 }
 
@@ -130,7 +130,7 @@ describe('altering configurations', () => {
       { result: { error: { code: 'POLICY_VIOLATION' } } },
     ]);
     const resources = [{ resource: topic('a'), entries: changes }];
-    const replaced = scenario.commit(alterConfigs(scenario.image, { ...ASKED, resources }, scenario));
+    const replaced = scenario.commit(alterConfigs(scenario.image, { ...REQUEST, resources }, scenario));
     expect(replaced.resources).toMatchObject([{ result: { error: { code: 'POLICY_VIOLATION' } } }]);
   });
 });
@@ -141,7 +141,7 @@ describe('adding partitions to several topics', () => {
     const wanted = (name: string, count: number) => ({ name, count, assignments: undefined });
     const add = (...topics: ReturnType<typeof wanted>[]) =>
       scenario
-        .commit(createPartitions(scenario.image, { ...ASKED, topics }, { draw: () => 0 }))
+        .commit(createPartitions(scenario.image, { ...REQUEST, topics }, { draw: () => 0 }))
         .topics.map(({ name, result }) => `${name} ${result.ok ? 'ok' : result.error.code}`);
     expect(add(wanted('a', 3), wanted('nosuch', 3), wanted('b', 2), wanted('b', 4))).toEqual([
       'a ok',
@@ -155,7 +155,7 @@ describe('adding partitions to several topics', () => {
 
 describe('the configuration of a dedicated controller', () => {
   const resource = { type: 'BROKER' as const, name: '3000' };
-  const request = { ...ASKED, resources: [{ resource, changes: [set('max.connections', '5')] }] };
+  const request = { ...REQUEST, resources: [{ resource, changes: [set('max.connections', '5')] }] };
 
   it('can be changed once the controller has registered', () => {
     const { scenario, alter } = setUp();

@@ -121,7 +121,7 @@ function created(
   };
 }
 
-/** The number of partitions that these topics ask for, if a topic without a count gets `defaultCount`. */
+/** The number of partitions that these topics request, if a topic without a count gets `defaultCount`. */
 export function newPartitionCount(topics: readonly CreatableTopic[], defaultCount: number): number {
   const count = ({ assignments, partitions }: CreatableTopic): number => {
     if (assignments.length > 0) return assignments.length;

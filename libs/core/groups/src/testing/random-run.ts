@@ -89,7 +89,7 @@ export class RandomRun {
     }
     if (!isSettled()) this.violations.push(`not stable at the end: ${this.#coordinator.describeGroup(GROUP).state}`);
     this.#failover();
-    if (this.#open !== 0) this.violations.push(`${this.#open} requests without an answer`);
+    if (this.#open !== 0) this.violations.push(`${this.#open} requests without a response`);
   }
 
   #act(client: Client): void {

@@ -25,7 +25,7 @@ export function shownStreamsHeartbeat(response: StreamsHeartbeatResponse): strin
   if (error !== 'NONE') return error;
   const endpointLines = endpoints?.map(({ endpoint, active }) => {
     const read = active.flatMap(({ topic, partitions }) => partitions.map((partition) => `${topic}-${partition}`));
-    return `${endpoint.host} answers for ${read.join(' ') || 'nothing'}`;
+    return `${endpoint.host} serves ${read.join(' ') || 'nothing'}`;
   });
   return [
     `epoch ${memberEpoch}`,

@@ -24,7 +24,7 @@ export function pauseFetch(context: RaftContext, sent: OutgoingRequest): void {
  * Handles a failed fetch: backs off and, if the leader did not respond at all, sends the next fetch to another node to
  * discover a newer leader.
  */
-export function handleFetchFailure(context: RaftContext, sent: OutgoingRequest, how: 'answered' | 'silent'): void {
+export function handleFetchFailure(context: RaftContext, sent: OutgoingRequest, how: 'responded' | 'silent'): void {
   const { role } = context.quorum;
   pauseFetch(context, sent);
   if (role.name !== 'follower') return;

@@ -76,7 +76,7 @@ function chooseDestination(context: RaftContext): Destination | undefined {
 export function handleFetchResponse(context: RaftContext, sent: OutgoingRequest, response: FetchResponse): void {
   const { role } = context.quorum;
   if (role.name !== 'follower' || response.error !== 'NONE') {
-    handleFetchFailure(context, sent, 'answered');
+    handleFetchFailure(context, sent, 'responded');
     return;
   }
   if (response.readRound !== undefined) role.readRound = Math.max(role.readRound ?? 0, response.readRound);

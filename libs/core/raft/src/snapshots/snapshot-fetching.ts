@@ -43,14 +43,14 @@ export function handleFetchSnapshotResponse(
   const { role } = context.quorum;
   const { snapshotFetch } = context;
   const { error, position, size, bytes } = response;
-  if (role.name !== 'follower' || snapshotFetch === undefined) return handleFetchFailure(context, sent, 'answered');
+  if (role.name !== 'follower' || snapshotFetch === undefined) return handleFetchFailure(context, sent, 'responded');
   if (error === 'SNAPSHOT_NOT_FOUND' || error === 'POSITION_OUT_OF_RANGE') {
     // The leader has deleted the snapshot. The next Fetch returns the id of a newer one.
     dropSnapshotFetch(context);
     followsLeader(context, role);
     return pauseFetch(context, sent);
   }
-  if (error !== 'NONE') return handleFetchFailure(context, sent, 'answered');
+  if (error !== 'NONE') return handleFetchFailure(context, sent, 'responded');
   const end = position + bytes.length;
   const isSizeUnchanged = snapshotFetch.size === undefined || snapshotFetch.size === size;
   const fits = isSame(snapshotFetch.id, response.snapshotId) && position === snapshotFetch.position && isSizeUnchanged;

@@ -2,7 +2,7 @@ import { digestServer } from './digest-md5';
 import { AUTHORIZATION_ID_MISMATCH } from './sasl-step';
 
 /** Returns the result of an authentication with these extra directives, on a server that accepts every digest. */
-function judged(more: string) {
+function authenticate(more: string) {
   const step = digestServer({ md5: (bytes) => bytes, isSame: () => true, nonce: 'n', passwordOf: () => 'pencil' });
   step('');
   return step(
@@ -11,6 +11,6 @@ function judged(more: string) {
 }
 
 it('DIGEST-MD5 accepts an authorization id only if it equals the authenticated user', () => {
-  expect(judged(',authzid=ann')).toMatchObject({ proven: { user: 'ann' } });
-  expect(judged(',authzid=bob')).toEqual({ rejection: AUTHORIZATION_ID_MISMATCH, claimed: 'ann' });
+  expect(authenticate(',authzid=ann')).toMatchObject({ proven: { user: 'ann' } });
+  expect(authenticate(',authzid=bob')).toEqual({ rejection: AUTHORIZATION_ID_MISMATCH, claimed: 'ann' });
 });

@@ -33,7 +33,7 @@ function newStore(): ZnodeStore {
   return store;
 }
 
-/** The committed metadata of a quorum, and a ZooKeeper that gets only the writes that a test asks for. */
+/** The committed metadata of a quorum, and a ZooKeeper that gets only the writes that a test requests. */
 class Migration {
   readonly store = newStore();
   readonly quorum = new TestController(newStore());

@@ -14,11 +14,11 @@ type Words = readonly string[];
  * each; session timeout 6000 ms, connection timeout 9000 ms. Lines with `->` are what the client sends.
  *
  *   begin [chroot=PATH] [digest=USER:PASSWORD]
- *   ask get|ls|stat PATH [watch] | ask set|create PATH [DATA] | ask ephemeral|sequential PATH | ask delete PATH
- *     | ask setacl PATH | ask multi STEP ; .. where a step is a write, or check PATH
+ *   request get|ls|stat PATH [watch] | request set|create PATH [DATA] | request ephemeral|sequential PATH | request delete PATH
+ *     | request setacl PATH | request multi STEP ; .. where a step is a write, or check PATH
  *   connect | lose                       a connection opens | is lost or fails to open
  *   greet TIMEOUT_MS                     the server accepts the session; 0 means expired
- *   answer ZXID [ERROR [STEP]]           the server replies to the oldest request
+ *   reply ZXID [ERROR [STEP]]            the server replies to the oldest request
  *   garble ZXID                          the server sends a truncated reply
  *   event TYPE PATH                      the server sends a watch event
  *   wait MS | ping | end
@@ -45,7 +45,7 @@ export class ClientScenario implements TranscriptScenario {
       case 'begin':
         this.#session = this.#begin(words);
         return;
-      case 'ask':
+      case 'request':
         return this.#submit(words);
       case 'connect':
         this.#session.contact.connecting(this.#nowMs);
@@ -86,7 +86,7 @@ export class ClientScenario implements TranscriptScenario {
     switch (command) {
       case 'greet':
         return this.#server.connectResponse(Number(first));
-      case 'answer':
+      case 'reply':
         return this.#server.reply(Number(first), second as ZookeeperError | undefined, Number(third ?? 0));
       case 'garble':
         return this.#server.reply(Number(first)).subarray(0, 18);

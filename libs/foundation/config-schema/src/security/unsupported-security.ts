@@ -20,7 +20,7 @@ const SECURITY_OPTION = /-D(java\.security\.auth\.login\.config|zookeeper\.(ssl|
 const SECURITY = 'org.apache.kafka.common.security';
 
 /**
- * Values, other than a key's default, that ask for nothing beyond what Milena does anyway. Services never authenticate
+ * Values, other than a key's default, that require nothing beyond what Milena does anyway. Services never authenticate
  * with SASL, and the listener checks stop a node that this would leave open, so their mechanism does not matter.
  */
 const HARMLESS_VALUES: ReadonlyMap<string, readonly string[] | 'any'> = new Map(

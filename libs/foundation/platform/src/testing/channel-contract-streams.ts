@@ -85,10 +85,10 @@ function describeEndings(current: CurrentChannelFixture): void {
     stream.end();
     await subject.waitFor(() => server.seen.closed.length === 1);
     expect(seen.closed).toEqual([]);
-    server.stream.send(bytes('late answer'));
+    server.stream.send(bytes('late response'));
     server.stream.end();
     await subject.waitFor(() => seen.closed.length === 1);
-    expect(seen).toMatchObject({ messages: ['late answer'], closed: [undefined] });
+    expect(seen).toMatchObject({ messages: ['late response'], closed: [undefined] });
     expect(server.seen.closed).toEqual([undefined]);
   });
 

@@ -36,7 +36,7 @@ function describeFiles(current: Current): void {
   it('fails to open a missing file unless create is set', () => {
     const { disk, dir } = current();
     expect(codeOf(() => disk.open(`${dir}/missing`))).toBe('ENOENT');
-    expect(codeOf(() => disk.open(`${dir}/no/folder`, { create: true }))).toBe('ENOENT');
+    expect(codeOf(() => disk.open(`${dir}/no/directory`, { create: true }))).toBe('ENOENT');
     disk.open(`${dir}/made`, { create: true }).close();
     expect(disk.exists(`${dir}/made`)).toBe(true);
     expect(disk.open(`${dir}/made`).size()).toBe(0);

@@ -8,7 +8,7 @@ const STATE = { leaderEpoch: 0, partitionEpoch: 3, leaderRecoveryState: 'RECOVER
 const ACCEPTED = success({ ...STATE, leader: 1, isr: [1, 2] });
 const REFUSED = failure('INELIGIBLE_REPLICA', '');
 
-interface Answered {
+interface Exchange {
   readonly result: AlterPartitionResponse['topics'][number]['partitions'][number]['result'];
   /** When the request was sent. All responses arrive at time 0. */
   readonly sentMs?: number;
@@ -16,7 +16,7 @@ interface Answered {
   readonly brokerEpoch?: number;
 }
 
-it.each<[string, readonly Answered[], string | undefined]>([
+it.each<[string, readonly Exchange[], string | undefined]>([
   ['a request that is sent again after its rejection', [{ result: REFUSED }, { result: ACCEPTED }], undefined],
   ['a copy from before the rejection', [{ result: REFUSED }, { result: ACCEPTED, sentMs: -1 }], 'P9'],
   [

@@ -4,7 +4,7 @@ import type { ServiceHost, UnaryHandler } from '@milena/platform';
 import { createWorld } from '../world';
 import { DeposedLeaders } from './deposed-leaders';
 
-const ASKED = voteRpc.encodeRequest({
+const REQUEST = voteRpc.encodeRequest({
   type: 'vote',
   clusterId: ZERO_UUID,
   voter: { id: 101 },
@@ -22,7 +22,7 @@ async function verdict(epoch: number, laterMs: number, wokenMs = 0): Promise<str
   let served: UnaryHandler | undefined;
   const host: ServiceHost = { stream() {}, unary: (_method, handler) => (served = handler) };
   deposed.watch(101, ZERO_UUID, host).unary(voteRpc.method, () => ({ ok: true, value: new Uint8Array() }) as never);
-  await served?.(ASKED, {} as never);
+  await served?.(REQUEST, {} as never);
   await world.time.runUntil(() => false, laterMs);
   deposed.leads(101, epoch, wokenMs);
   return world.violation?.invariant;

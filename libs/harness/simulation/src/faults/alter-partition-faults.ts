@@ -12,7 +12,7 @@ import { pickOne } from './pick-one';
 const LATE_MS_MAX = 4_000;
 const LITTLE_LATE_MS_MAX = 300;
 const LOST: ChannelFailure = { reason: 'reset', message: 'the AlterPartition request or its response was lost' };
-const FATES = ['lost', 'answer lost', 'late', 'late', 'given up and late'] as const;
+const FATES = ['lost', 'response lost', 'late', 'late', 'given up and late'] as const;
 
 /** An AlterPartition request as the leader sent it. */
 interface Sent {
@@ -70,7 +70,7 @@ export class AlterPartitionFaults {
       void this.#late(sent).then(
         ({ ok }) => ok && this.options.world.mark('a proposal came that its leader had given up'),
       );
-    await (fate === 'answer lost' ? this.#deliver(sent, channel) : this.#pause(100));
+    await (fate === 'response lost' ? this.#deliver(sent, channel) : this.#pause(100));
     return { ok: false, error: LOST };
   }
 

@@ -67,7 +67,7 @@ export class DiskErrorInjector {
 
   failNextSync(file: SyncedFile): void {
     this.machine.disk.fail({
-      ...(file === 'folder'
+      ...(file === 'directory'
         ? { operation: 'fsyncDirectory', pathIncludes: METADATA_DIRECTORY }
         : { operation: 'fdatasync', pathIncludes: file }),
       code: 'EIO',

@@ -48,6 +48,6 @@ const SYNCED_MORE_OFTEN = [
   'quorum-state',
   'quorum-state',
   '.checkpoint',
-  'folder',
+  'directory',
 ] as const;
 const READ = ['.log', '.log', '.checkpoint', 'quorum-state'] as const;

@@ -1,7 +1,7 @@
 import type { CrashMode } from '@milena/platform/testing';
 
-/** The target of a failed sync or read: files by a part of their name, or (`folder`) the metadata directory. */
-export type SyncedFile = '.log' | 'quorum-state' | '.checkpoint' | 'folder';
+/** The target of a failed sync or read: files by a part of their name, or (`directory`) the metadata directory. */
+export type SyncedFile = '.log' | 'quorum-state' | '.checkpoint' | 'directory';
 
 /** What a corrupted sector contains. */
 export type SectorContent = 'zeros' | 'another sector';
@@ -37,7 +37,7 @@ export type FaultAction =
   /** Fails the next sync of a file whose path includes `file`, or of the metadata directory. */
   | { readonly do: 'fail sync'; readonly host: string; readonly file: SyncedFile }
   /** The next read of a file whose path includes `file` fails. */
-  | { readonly do: 'fail read'; readonly host: string; readonly file: Exclude<SyncedFile, 'folder'> }
+  | { readonly do: 'fail read'; readonly host: string; readonly file: Exclude<SyncedFile, 'directory'> }
   /** No sync or asynchronous read completes for `forMs`. */
   | { readonly do: 'stall disk'; readonly host: string; readonly forMs: number }
   /** Moves the wall clock by `byMs`. */

@@ -19,7 +19,7 @@ interface Loss {
   readonly position?: number;
   /** If set, the volume drops out this long before the process ends, and the machine stays up. */
   readonly droppedMs?: number;
-  /** Whether the broker is asked to shut down cleanly on the dropped volume. */
+  /** Whether the broker attempts a controlled shutdown on the dropped volume. */
   readonly shutsDown?: boolean;
   readonly downMs: number;
   /** How long after the restart the broker reaches only controllers, so that it is registered but cannot catch up. */

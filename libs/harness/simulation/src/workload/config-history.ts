@@ -1,7 +1,7 @@
 import type { MetadataRecord } from '@milena/metadata';
 import type { World } from '../world';
 
-type Fate = 'asked' | 'acknowledged' | 'nothing done' | 'unknown';
+type Fate = 'requested' | 'acknowledged' | 'nothing done' | 'unknown';
 
 /**
  * Checks that config changes are linearizable. Each value is set only once, so the log shows when it took effect. An
@@ -20,11 +20,11 @@ export class ConfigHistory {
 
   /** Records that a request with a new, unique value is about to be sent. */
   requested(value: string): void {
-    this.#fates.set(value, 'asked');
+    this.#fates.set(value, 'requested');
   }
 
   /** Checks the outcome of a request as its caller saw it. */
-  ended(value: string, fate: Exclude<Fate, 'asked'>): void {
+  ended(value: string, fate: Exclude<Fate, 'requested'>): void {
     this.#fates.set(value, fate);
     const isCommitted = this.#committed.has(value);
     if (fate === 'acknowledged' && !isCommitted) {

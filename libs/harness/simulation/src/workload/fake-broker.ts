@@ -38,7 +38,7 @@ type BrokerAction =
   | { readonly do: 'stop in order'; readonly hauntsAfterMs: number; readonly downMs: number }
   /** The broker proposes an ISR change for one partition that it leads, selected by `rank` from 0 to 1. */
   | { readonly do: 'change isr'; readonly wish: IsrTarget; readonly rank: number }
-  | { readonly do: 'ask for producer ids' };
+  | { readonly do: 'request producer ids' };
 
 /** Options of `FakeBroker`. */
 export interface FakeBrokerOptions {
@@ -127,7 +127,7 @@ export class FakeBroker {
       case 'change isr':
         if (!(await this.#isEpochValid(epoch))) return;
         return this.#changeIsr(epoch, (index, count) => index === Math.floor(action.rank * count), action.wish);
-      case 'ask for producer ids':
+      case 'request producer ids':
         if (!(await this.#isEpochValid(epoch))) return;
         return this.#allocateProducerIds(epoch);
       default:
@@ -143,7 +143,7 @@ export class FakeBroker {
     if (random.chance(0.03)) return { do: 'stop in order', hauntsAfterMs, downMs: random.below(2000) };
     const wish = random.chance(0.5) ? 'alone' : 'all in sync';
     if (random.chance(0.4)) return { do: 'change isr', wish, rank: random.fraction() };
-    return random.chance(0.2) ? { do: 'ask for producer ids' } : undefined;
+    return random.chance(0.2) ? { do: 'request producer ids' } : undefined;
   }
 
   /** Starts a new incarnation, while requests of the old one are still in flight. */

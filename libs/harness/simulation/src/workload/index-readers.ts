@@ -6,7 +6,7 @@ import { ReadIndexClient } from './read-index-client';
 
 /** One ReadIndex request, to the controller on host `at`. */
 interface ReadAction {
-  readonly do: 'ask for the read index';
+  readonly do: 'request the read index';
   readonly at: string;
 }
 
@@ -49,7 +49,7 @@ export class IndexReaders {
     for (;;) {
       const action = await stream.next(
         () => this.#random.below(2 * meanPauseMs),
-        () => ({ do: 'ask for the read index', at: this.#whom(client) }),
+        () => ({ do: 'request the read index', at: this.#whom(client) }),
       );
       if (action === undefined) return;
       const endpoint = controllers.find(({ host }) => host === action.at);

@@ -21,6 +21,6 @@ export function checkOwnRoles(config: NodeConfig, listener: string, uris: readon
   const lacks = missing.map((role) => `the ${role} role (subject alternative name URI:${roleUri(role)})`).join(' and ');
   const options = own.map((role) => `--role ${role}`).join(' ');
   throw new Error(
-    `the certificate in ${keystore} lacks ${lacks}; issue one with: milena certificate <folder> <name> ${options} --host <host> --force`,
+    `the certificate in ${keystore} lacks ${lacks}; issue one with: milena certificate <directory> <name> ${options} --host <host> --force`,
   );
 }

@@ -129,7 +129,7 @@ describe('the certificate of a node', () => {
   ])('with process.roles=%s is rejected if it has only the %s role', (roles, certificate, missing, options) => {
     expect(() => node(roles, certificate).connectorOptions()).toThrow(
       new RegExp(
-        `${certificate}.pem lacks the ${missing} role .* milena certificate <folder> <name> ${options} --host`,
+        `${certificate}.pem lacks the ${missing} role .* milena certificate <directory> <name> ${options} --host`,
       ),
     );
   });

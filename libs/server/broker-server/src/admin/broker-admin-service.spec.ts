@@ -51,7 +51,7 @@ function administered(scripted: Partial<GroupCoordinators>) {
     stream: () => undefined,
   };
   const unused = () => {
-    throw new Error('not asked');
+    throw new Error('unexpected call');
   };
   const groups = fakeGroups({
     describeShareGroup: (id) => Promise.resolve(missingShareGroup(id, 'GROUP_ID_NOT_FOUND')),

@@ -77,7 +77,7 @@ export class GroupCoordinatorFixture extends BrokerFixture {
     request: { groupId: string; offset: number } & Partial<CommitOffsetsRequest>,
   ): Promise<string> {
     const { topics } = await this.time.resolve(this.groups(id).commitOffsets(committing(request)), 60_000);
-    return topics[0]?.partitions[0]?.error ?? 'no answer';
+    return topics[0]?.partitions[0]?.error ?? 'no response';
   }
 
   /** Returns the group's committed offset for partition 0 of `events`, or the error code. */

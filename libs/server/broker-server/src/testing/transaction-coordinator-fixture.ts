@@ -97,7 +97,7 @@ export class TransactionCoordinatorFixture extends GroupCoordinatorFixture {
         }),
     );
     const { topics } = await this.time.resolve(admitted, 60_000);
-    return topics[0]?.partitions[0]?.error ?? 'no answer';
+    return topics[0]?.partitions[0]?.error ?? 'no response';
   }
 
   /** Fetches with `read_committed` without waiting. `outcome` is undefined until the broker responds. */

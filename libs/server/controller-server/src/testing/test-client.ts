@@ -75,7 +75,7 @@ export class TestClient {
     const response = await this.cluster.time.resolve(this.send(nodeId, packets));
     if ('failed' in response) return response.failed;
     const [own] = response.response.clients;
-    if (own?.sessionState !== 'live') return own?.sessionState ?? 'not answered';
+    if (own?.sessionState !== 'live') return own?.sessionState ?? 'no response';
     return own.packets.map((packet) => {
       const reply = readServerPacket(packet);
       return reply.kind === 'reply' ? reply.error : NaN;

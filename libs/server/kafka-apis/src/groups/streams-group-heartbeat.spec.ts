@@ -9,7 +9,7 @@ const NO_TASKS = {
   standby: new Map<string, never>(),
   warmup: new Map<string, never>(),
 };
-const ANSWER: StreamsHeartbeatResponse = {
+const RESPONSE: StreamsHeartbeatResponse = {
   error: 'NONE',
   memberId: 'm',
   memberEpoch: 2,
@@ -37,7 +37,7 @@ function broker(response: Partial<StreamsHeartbeatResponse> = {}, streamsVersion
   fake.groups = {
     streamsHeartbeat: (request) => {
       requested.push(request);
-      return Promise.resolve({ ...ANSWER, ...response });
+      return Promise.resolve({ ...RESPONSE, ...response });
     },
   };
   return { fake, requested };

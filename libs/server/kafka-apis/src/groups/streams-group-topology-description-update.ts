@@ -4,7 +4,7 @@ import type { ApiHandler } from '../api-handler';
 
 /**
  * StreamsGroupTopologyDescriptionUpdate: always rejected, as by Kafka without a topology description plugin. Members
- * are never asked to send a description.
+ * are never required to send a description.
  */
 export const streamsGroupTopologyDescriptionUpdateApi: ApiHandler<typeof streamsGroupTopologyDescriptionUpdate> = {
   api: streamsGroupTopologyDescriptionUpdate,

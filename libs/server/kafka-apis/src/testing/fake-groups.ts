@@ -3,7 +3,7 @@ import type { GroupCoordinators } from '@milena/group-coordinator';
 /** A fake group coordinator. Methods that the spec has not scripted throw. */
 export function fakeGroups(scripted: Partial<GroupCoordinators> = {}): GroupCoordinators {
   const unscripted = (name: string) => (): never => {
-    throw new Error(`the spec has no answer for groups.${name}`);
+    throw new Error(`the spec has no response for groups.${name}`);
   };
   const methods: Partial<GroupCoordinators> = {
     partitionFor: unscripted('partitionFor'),

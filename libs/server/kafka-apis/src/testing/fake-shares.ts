@@ -3,7 +3,7 @@ import type { BrokerShares } from '@milena/share-coordinator';
 /** Fake share group components. Methods that the spec has not scripted throw. */
 export function fakeShares(scripted: Partial<BrokerShares> = {}): BrokerShares {
   const unscripted = (name: string) => (): never => {
-    throw new Error(`the spec has no answer for shares.${name}`);
+    throw new Error(`the spec has no response for shares.${name}`);
   };
   const keeper = {
     initialize: unscripted('states.initialize'),

@@ -11,7 +11,7 @@ const created = {
   configs: [{ name: 'retention.ms', value: '5', readOnly: false, source: 1, sensitive: false }],
 };
 
-function answering(broker: FakeBroker, result: Parameters<typeof createTopicsRpc.encodeResponse>[0]): void {
+function respondWith(broker: FakeBroker, result: Parameters<typeof createTopicsRpc.encodeResponse>[0]): void {
   broker.onController = () => ({ ok: true, value: createTopicsRpc.encodeResponse(result) });
 }
 
@@ -19,7 +19,7 @@ describe('CreateTopics', () => {
   it.each([2, 5, 7])('forwards to the controller and waits for the local image, version %i', async (version) => {
     const broker = new FakeBroker();
     const metadataOffset = broker.commit(topicRecords({ name: 'orders', id: testUuid(20) }, [1]));
-    answering(broker, { topics: [{ name: 'orders', result: success(created) }], metadataOffset });
+    respondWith(broker, { topics: [{ name: 'orders', result: success(created) }], metadataOffset });
     const assignments = [{ partitionIndex: 0, brokerIds: [2, 1] }];
     const configs = [
       { name: 'retention.ms', value: '5' },
@@ -61,7 +61,7 @@ describe('CreateTopics', () => {
   it('with validateOnly, does not wait for the local image', async () => {
     const broker = new FakeBroker();
     const result = success({ ...created, topicId: undefined });
-    answering(broker, { topics: [{ name: 'orders', result }], metadataOffset: -1 as never });
+    respondWith(broker, { topics: [{ name: 'orders', result }], metadataOffset: -1 as never });
     const response = await broker.call(createTopics, 7, { topics: [wanted], validateOnly: true });
     expect(createTopicsRpc.decodeRequest(broker.controllerCalls[0]!.request).validateOnly).toBe(true);
     expect(response.topics).toMatchObject([{ errorCode: 0, topicId: ZERO_UUID }]);
@@ -71,7 +71,7 @@ describe('CreateTopics', () => {
   it("returns the controller's error and its message", async () => {
     const broker = new FakeBroker();
     const result = failure('TOPIC_ALREADY_EXISTS', "topic 'orders' already exists");
-    answering(broker, { topics: [{ name: 'orders', result }], metadataOffset: -1 as never });
+    respondWith(broker, { topics: [{ name: 'orders', result }], metadataOffset: -1 as never });
     expect((await broker.call(createTopics, 4, { topics: [wanted] })).topics).toMatchObject([
       { errorCode: errorCode('TOPIC_ALREADY_EXISTS'), errorMessage: "topic 'orders' already exists" },
     ]);
@@ -79,7 +79,7 @@ describe('CreateTopics', () => {
 
   it('responds at the timeout even if the local image is still behind', async () => {
     const broker = new FakeBroker();
-    answering(broker, { topics: [{ name: 'orders', result: success(created) }], metadataOffset: offset(999) });
+    respondWith(broker, { topics: [{ name: 'orders', result: success(created) }], metadataOffset: offset(999) });
     expect((await broker.call(createTopics, 7, { topics: [wanted] })).topics).toMatchObject([{ errorCode: 0 }]);
   });
 
@@ -99,7 +99,7 @@ describe('CreateTopics', () => {
 
   it('rejects internal topics', async () => {
     const broker = new FakeBroker();
-    answering(broker, { topics: [{ name: 'orders', result: success(created) }], metadataOffset: offset(999) });
+    respondWith(broker, { topics: [{ name: 'orders', result: success(created) }], metadataOffset: offset(999) });
     const topics = [{ ...wanted, name: '__consumer_offsets' }, wanted];
     expect((await broker.call(createTopics, 7, { topics })).topics).toMatchObject([
       { name: '__consumer_offsets', errorCode: errorCode('INVALID_REQUEST') },

@@ -37,7 +37,7 @@ export interface FormatStorageOptions {
   readonly platform: Pick<Platform, 'disk' | 'clock' | 'random'>;
   /** All log directories of the node. */
   readonly logDirs: readonly string[];
-  /** The log directory that holds the metadata log; one of `logFolders`. */
+  /** The log directory that holds the metadata log; one of `logDirs`. */
   readonly metadataLogDir: string;
   readonly clusterId: string;
   readonly nodeId: number;

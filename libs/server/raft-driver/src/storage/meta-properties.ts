@@ -56,7 +56,7 @@ function checksumOf(lines: string): string {
 }
 
 /**
- * Parses `meta.properties`, skipping comments and unknown keys. Throws UnusableLogFolder with `path` and the reason.
+ * Parses `meta.properties`, skipping comments and unknown keys. Throws UnusableLogDirectory with `path` and the reason.
  */
 export function decodeMetaProperties(text: string, path: string): MetaProperties {
   const [first = ''] = text.split('\n', 1);
@@ -135,7 +135,7 @@ export function checkNoOrphanedLog(disk: Disk, logDir: string): void {
 }
 
 /**
- * Reads and validates `meta.properties` of this node's log directory. Throws UnusableLogFolder, with the format command
+ * Reads and validates `meta.properties` of this node's log directory. Throws UnusableLogDirectory, with the format command
  * if the directory is unformatted, or with both node ids if it belongs to another node.
  */
 export function ownMetaProperties(

@@ -48,17 +48,17 @@ describe('disk space monitor', () => {
   });
 
   it('logs a full disk once, and recovers when 125% of the reserve is free', async () => {
-    const scened = setUp();
-    const { diskSpace, time, use, looks } = scened;
+    const fixture = setUp();
+    const { diskSpace, time, use, looks } = fixture;
     use(901);
     await time.advance(3 * LOOK_MS);
     use(880);
     await time.advance(LOOK_MS);
-    expect([diskSpace.isFull, messages(scened)]).toEqual([true, [STOPPED]]);
+    expect([diskSpace.isFull, messages(fixture)]).toEqual([true, [STOPPED]]);
     expect(looks).toHaveLength(4);
     use(875);
     await time.advance(LOOK_MS);
-    expect([diskSpace.isFull, diskSpace.admitProduced(1), messages(scened)]).toEqual([false, true, [STOPPED, SERVED]]);
+    expect([diskSpace.isFull, diskSpace.admitProduced(1), messages(fixture)]).toEqual([false, true, [STOPPED, SERVED]]);
   });
 
   it('reserves a tenth of a small disk by default', () => {

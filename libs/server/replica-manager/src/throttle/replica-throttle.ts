@@ -13,7 +13,7 @@ export interface ReplicaThrottleOptions {
   readonly quota: () => ReplicationQuota | undefined;
   /** Counts the bytes to which a quota applied. */
   readonly throttledBytes: Counter;
-  /** Called when a replica that had to wait may fetch, or must ask again. */
+  /** Called when a replica that had to wait may fetch, or must retry. */
   readonly onReady: () => void;
 }
 
@@ -36,7 +36,7 @@ export class ReplicaThrottle implements QuotaWaiter {
   }
 
   /**
-   * Returns the bytes that a lagging replica may fetch now, or undefined if it must wait. A waiting replica must ask
+   * Returns the bytes that a lagging replica may fetch now, or undefined if it must wait. A waiting replica must try
    * again every QUOTA_RECHECK_MS. A grant stays valid until `replicated` or `release`.
    */
   allowance({ bytesMax, lag }: ThrottledFetch): number | undefined {

@@ -6,7 +6,7 @@ const BURST_MS = 100;
 const GRANT_MS = 500;
 /** Bytes that were never delayed are forgotten after this long, as in Kafka's default quota window. */
 const WINDOW_MS = 11_000;
-/** Interval at which a replica that waits for a quota must ask again, to show that it still needs the quota. */
+/** Interval at which a replica that waits for a quota must retry, to show that it still needs the quota. */
 export const QUOTA_RECHECK_MS = 1_000;
 const ABANDONED_MS = 5 * QUOTA_RECHECK_MS;
 /** Time without progress after which a quota counts as too low. */
@@ -14,7 +14,7 @@ const STALL_MS = 60_000;
 
 /** A replica that waits for its turn. */
 export interface QuotaWaiter {
-  /** Ends the wait. `bytes` were charged to the quota and may be fetched; 0 means that the replica must ask again. */
+  /** Ends the wait. `bytes` were charged to the quota and may be fetched; 0 means that the replica must retry. */
   grant(bytes: number): void;
 }
 
@@ -31,7 +31,7 @@ export interface ReplicationQuotaOptions {
  * and delays the next grant for as long as it takes at that rate.
  */
 export class ReplicationQuota {
-  readonly #queue = new Map<QuotaWaiter, { readonly bytesMax: number; readonly askedMs: number }>();
+  readonly #queue = new Map<QuotaWaiter, { readonly bytesMax: number; readonly requestedMs: number }>();
   #balanceBytes = Infinity;
   #refilledMs: number;
   #timer: Timer | undefined;
@@ -62,7 +62,7 @@ export class ReplicationQuota {
   acquire(waiter: QuotaWaiter, bytesMax: number): number {
     this.#refill();
     if (this.#queue.size === 0 && this.#balanceBytes > 0) return this.#take(bytesMax);
-    this.#queue.set(waiter, { bytesMax, askedMs: this.#refilledMs });
+    this.#queue.set(waiter, { bytesMax, requestedMs: this.#refilledMs });
     if (this.#timer === undefined) this.#schedule();
     return 0;
   }
@@ -129,8 +129,8 @@ export class ReplicationQuota {
     this.#refill();
     this.#checkProgress();
     const grants: [QuotaWaiter, number][] = [];
-    for (const [waiter, { bytesMax, askedMs }] of this.#queue) {
-      const isAbandoned = this.#refilledMs - askedMs > ABANDONED_MS;
+    for (const [waiter, { bytesMax, requestedMs }] of this.#queue) {
+      const isAbandoned = this.#refilledMs - requestedMs > ABANDONED_MS;
       if (!isAbandoned && this.#balanceBytes <= 0) break;
       this.#queue.delete(waiter);
       grants.push([waiter, isAbandoned ? 0 : this.#take(bytesMax)]);

@@ -244,7 +244,7 @@ export class ZookeeperModeFixture {
     const { replicaManager } = this.broker(id).server.context;
     return new Promise((resolve, reject) => {
       replicaManager.append({ acks, timeoutMs: 30_000, entries, onWaiting() {}, onWork() {} }, ([outcome]) => {
-        if (outcome === undefined) reject(new Error('produce found no answer'));
+        if (outcome === undefined) reject(new Error('produce got no response'));
         else resolve(outcome);
       });
     });

@@ -17,7 +17,7 @@ import { ShimTestClient } from './shim-test-client';
 
 /** Shim settings for specs: session timeouts of 1 to 10 s, and reads for 3 s without a quorum. */
 export const SHIM_FIXTURE_SETTINGS: ZookeeperSettings = {
-  version: '3.8.4-scene, built on 2026-01-01 00:00 UTC',
+  version: '3.8.4-test, built on 2026-01-01 00:00 UTC',
   tickMs: 500,
   sessionTimeouts: { minMs: 1_000, maxMs: 10_000 },
   staleReadsMs: 3_000,
@@ -27,7 +27,7 @@ export const SHIM_FIXTURE_SETTINGS: ZookeeperSettings = {
   superUsers: '',
   enabledWords: whitelistedWords(['*']),
   configuration: { clientPort: 2181, tickTime: 500 },
-  environment: { 'host.name': 'scene' },
+  environment: { 'host.name': 'test' },
 };
 
 /** Test fixture: a shim with an in-memory cluster and socketless clients, on virtual time. */
@@ -62,7 +62,7 @@ export class ShimFixture {
         health: () => this.isHealthy,
         leaderHighWatermark: () => offset(cluster.zxid),
         subscribe: (listener) => this.#follow(listener),
-        createSnapshot: () => Promise.resolve(failure('OPERATION_NOT_ATTEMPTED', 'the scene keeps no snapshots')),
+        createSnapshot: () => Promise.resolve(failure('OPERATION_NOT_ATTEMPTED', 'the fixture has no snapshots')),
       },
       snapshotTriggers: { recordBytesMax: Infinity, intervalMs: 0 },
       controllerChannel: cluster,

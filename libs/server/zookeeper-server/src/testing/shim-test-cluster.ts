@@ -14,7 +14,7 @@ import { decideAttach, decideExpiry, decideWrites, SessionLeases } from '@milena
 import { LogWriter } from '@milena/zookeeper/testing';
 
 /** Cluster id used in specs. */
-export const CLUSTER_ID = 'scene-cluster';
+export const CLUSTER_ID = 'test-cluster';
 const EXPIRY_INTERVAL_MS = 100;
 
 type Deliver = (listener: MetadataLogListener) => Iterable<void> | void;
@@ -121,7 +121,7 @@ export class ShimTestCluster {
     if (this.responseDelayMs > 0) await this.#pause(this.responseDelayMs);
     while (!this.isReachable && this.time.nowMs() < deadlineMs) await this.#pause(10);
     if (this.time.nowMs() > deadlineMs || !this.isReachable) {
-      return { ok: false, error: { reason: 'timeout', message: 'nobody answers' } };
+      return { ok: false, error: { reason: 'timeout', message: 'no controller responds' } };
     }
     if (this.busyCalls > 0 && method !== renewZookeeperSessionsRpc.method) {
       this.busyCalls -= 1;

@@ -40,7 +40,7 @@ describe('ZookeeperPrefix', () => {
     ['a state that is behind its offset', {}, 20, false],
     ['a topic that was deleted before its offset', shrunk, 30, false],
     ['an uncommitted state', { isr: [1], partitionEpoch: 2 }, 10, false],
-  ])('judges %s', (_, stored, upTo, isValid) => {
+  ])('checks %s', (_, stored, upTo, isValid) => {
     const world = createWorld(1);
     const prefix = new ZookeeperPrefix(world);
     for (const image of [imageAt(10, {}), imageAt(20, shrunk), imageAt(30)]) prefix.committed(image);
@@ -62,7 +62,7 @@ describe('LeaderPerEpoch', () => {
     ['no leader in the same epoch', { leader: NO_NODE }, true],
     ['another leader in the next epoch', { leader: 2, leaderEpoch: 1 }, true],
     ['another leader in the same epoch', { leader: 2 }, false],
-  ])('judges %s', (_, state, isValid) => {
+  ])('checks %s', (_, state, isValid) => {
     const world = createWorld(1);
     const leaders = new LeaderPerEpoch(world);
     leaders.check('ZooKeeper', imageAt(1, {}));

@@ -14,7 +14,7 @@ export type PortBug =
   /** A failed sync is retried and its success trusted, although the dirty pages were lost. */
   | 'failed syncs are retried'
   /** Renames and new files are treated as durable without a sync of their directory. */
-  | 'folders are not synced'
+  | 'directories are not synced'
   /** A snapshot is renamed to its final name before it is durable. */
   | 'snapshots are not synced'
   /** The controller behaves as if it ignored the topic's `unclean.leader.election.enable`. */
@@ -76,7 +76,7 @@ export function plantInPlatform(platform: Platform, bug: PortBug | undefined): P
       return { ...platform, disk: withFiles(platform.disk, (file) => retrying(platform.disk, file)) };
     case 'snapshots are not synced':
       return { ...platform, disk: withFiles(platform.disk, neverSyncingSnapshots) };
-    case 'folders are not synced':
+    case 'directories are not synced':
       return { ...platform, disk: withMethods(platform.disk, { fsyncDirectory: () => Promise.resolve() }) };
     case 'logs are not checked after a crash':
       return { ...platform, disk: withCleanShutdownFile(platform.disk) };

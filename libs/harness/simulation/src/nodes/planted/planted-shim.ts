@@ -16,7 +16,7 @@ export type ShimBug =
   | 'what watches missed is not told'
   | 'events come behind the next reply'
   | 'events are told twice'
-  | 'writes are answered before the tree has them'
+  | 'writes are acknowledged before the tree has them'
   | 'nothing was committed before a sync'
   /** A shim keeps serving clients while the active controller expires their sessions. */
   | 'renewals count when they are sent'
@@ -53,7 +53,7 @@ export function plantInClients(accept: Accept, bug: ShimBug | undefined): Accept
 /** Plants a bug in a shim's calls to the active controller. */
 export function plantInCalls(channel: SerialChannel, bug: ShimBug | undefined): SerialChannel {
   switch (bug) {
-    case 'writes are answered before the tree has them':
+    case 'writes are acknowledged before the tree has them':
       return rewritingResponses(channel, writeZnodesRpc, (response) => ({ ...response, zxid: 0 }));
     case 'nothing was committed before a sync':
       return rewritingResponses(channel, readIndexRpc, (response) => ({ ...response, readIndex: ZERO_OFFSET }));

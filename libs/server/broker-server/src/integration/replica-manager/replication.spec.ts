@@ -36,9 +36,9 @@ describe('produce with acks=all', () => {
     const second = fixture.produce(1, ['b'], { onWaiting: () => reported.push('second') });
     fixture.produce(1, ['c'], { acks: 1, onWaiting: () => reported.push('acks=1') });
     fixture.produce(1, ['d'], { acks: 0, onWaiting: () => reported.push('acks=0') });
-    expect({ reported, answered: [first.outcome, second.outcome] }).toEqual({
+    expect({ reported, responses: [first.outcome, second.outcome] }).toEqual({
       reported: ['first', 'second'],
-      answered: [undefined, undefined],
+      responses: [undefined, undefined],
     });
     await fixture.time.advance(100);
     expect([first.outcome?.baseOffset, second.outcome?.baseOffset]).toEqual([0, 1]);

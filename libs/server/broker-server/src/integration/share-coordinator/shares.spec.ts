@@ -176,7 +176,7 @@ describe('a ShareFetch response', () => {
     expect(await listed(3)).toEqual(['NONE']);
     expect(await listed(4)).toEqual([]);
     expect(await listed(5, { added: [], removed: [PLACE] })).toEqual([]);
-    // A request that asks for no records reads no partition.
+    // A request for no records reads no partition.
     expect(await listed(6, { recordsMax: 0 })).toEqual([]);
     expect(await listed(7)).toEqual(['NONE']);
   });
